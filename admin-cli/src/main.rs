@@ -6,6 +6,7 @@
 
 mod commands;
 mod guesses;
+mod dry_run;
 mod help_groups;
 mod input;
 mod long_request;
@@ -15,7 +16,7 @@ mod target_node;
 mod tests;
 
 use crate::output::output_and_error::{CliError, CommandOutput};
-use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::{Arg, ArgAction, ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use operations::command_hint;
 use std::process::ExitCode;
 use target_node::TargetNode;
@@ -50,6 +51,10 @@ struct Cli {
     /// Print the response as JSON
     #[arg(long, global = true)]
     json: bool,
+
+    /// Show what the command would do, and change nothing
+    #[arg(long, global = true, hide = true)]
+    dry_run: bool,
 
     #[command(flatten)]
     target: TargetNode,
@@ -211,7 +216,7 @@ enum Command {
 
 /// The definition of all commands, with the final help texts.
 fn command_line() -> clap::Command {
-    help_groups::arrange(mark_repeatable(Cli::command()))
+    help_groups::arrange(dry_run::show_flag(mark_repeatable(Cli::command())))
 }
 
 /// Says which options may be repeated. Their comments don't, because many of them also describe a list in the API.
@@ -227,9 +232,16 @@ fn mark_repeatable(command: clap::Command) -> clap::Command {
     command.mut_args(mark).mut_subcommands(mark_repeatable)
 }
 
+/// Refuses `--dry-run` for a command that has none, before anything is done.
+fn parse(matches: &ArgMatches) -> Result<Cli, clap::Error> {
+    let mut cli = Cli::from_arg_matches(matches)?;
+    cli.target.is_dry_run = cli.dry_run && dry_run::is_previewed(matches)?;
+    Ok(cli)
+}
+
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
-    let cli = match command_line().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
+    let cli = match command_line().try_get_matches().and_then(|matches| parse(&matches)) {
         Ok(cli) => cli,
         Err(error) => {
             let status = output::usage(&error);
@@ -245,7 +257,7 @@ async fn main() -> ExitCode {
     };
     let json = cli.json;
     output::set_json(json);
-    match run(cli).await {
+    match dry_run::finish(run(cli).await) {
         Ok(result) => {
             // a reader that stops early (`| head`) is fine
             let _ = result.print(json);

@@ -41,6 +41,10 @@ pub struct TargetNode {
     /// [default: DATA_DIR/admin]
     #[arg(long, value_name = "DIR", global = true)]
     admin_cert_dir: Option<PathBuf>,
+
+    /// Whether its clients only preview writes.
+    #[arg(skip)]
+    pub is_dry_run: bool,
 }
 
 /// The data directory of `namingo-node dev`.
@@ -164,7 +168,7 @@ impl TargetNode {
     pub fn client(&self) -> Result<Client, CliError> {
         match &self.endpoint {
             Some(url) => self.remote(url, &self.data_dir()?),
-            None => Ok(Client::socket(&self.socket()?)),
+            None => Ok(Client::socket(&self.socket()?).with_dry_run(self.is_dry_run)),
         }
     }
 
@@ -181,7 +185,7 @@ impl TargetNode {
         let sockets = nodes.map(|id| paths::admin_socket(data_dir, id));
         // keep a socket in a directory that this user can't enter: connecting to it gives a clear error
         let sockets = sockets.filter(|socket| socket.try_exists().unwrap_or(true));
-        Ok(sockets.map(|socket| Client::socket(&socket)).collect())
+        Ok(sockets.map(|socket| Client::socket(&socket).with_dry_run(self.is_dry_run)).collect())
     }
 
     /// How to reach the nodes of a file other than `except`: as [`TargetNode::clients_at`], and then through their
@@ -203,6 +207,7 @@ impl TargetNode {
             [paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, paths::CA_CERTIFICATE].map(|name| dir.join(name));
         let own = TlsCredentials::load(&certificate, &key, &authority)
             .map_err(|e| CliError::Usage(format!("{e} (choose the directory with --admin-cert-dir)")))?;
-        Client::https(url, &own).map_err(|e| CliError::Usage(e.to_string()))
+        let client = Client::https(url, &own).map_err(|e| CliError::Usage(e.to_string()))?;
+        Ok(client.with_dry_run(self.is_dry_run))
     }
 }

@@ -2,10 +2,10 @@
 
 use crate::{
     ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, api_error::superseded, approval_request,
-    can_await_approval, operation_traits::with_valid_reason,
+    can_await_approval, dry_run::DryRunLog, operation_traits::with_valid_reason,
 };
 use registry::{
-    Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,
+    Actor, Command, Freshness, Outcome, Refusal, Reply, Request, SvTrid, Timestamp,
     auth::{self, Permission, User},
     contact::IdentityCheck,
 };
@@ -29,6 +29,8 @@ pub struct Context {
     /// `None` for the owner of the node.
     user: Option<Arc<User>>,
     source: ViewSource,
+    /// In a dry run, it gets the commands.
+    dry_run: Option<Arc<DryRunLog>>,
 }
 
 #[derive(Clone)]
@@ -61,7 +63,7 @@ impl Context {
             None => Actor::operator(&format!("owner of node {}", services.svtrids.node())),
         };
         let source = ViewSource::Caller { caller, permissions: &[] };
-        Ok(Context { services, actor, user: user.map(Arc::new), source })
+        Ok(Context { services, actor, user: user.map(Arc::new), source, dry_run: None })
     }
 
     /// The context of a user who is logged in to the panel: staff, or a registrar's user. Operations read `view`, so they
@@ -69,7 +71,16 @@ impl Context {
     pub fn for_session(services: Arc<Services>, user: &User, view: View) -> Context {
         let actor = user.actor("");
         let user = Some(Arc::new(user.clone()));
-        Context { services, actor, user, source: ViewSource::Session(view) }
+        Context { services, actor, user, source: ViewSource::Session(view), dry_run: None }
+    }
+
+    /// The same context, whose commands go to `log` instead of the registry.
+    pub(crate) fn for_dry_run(self, log: Arc<DryRunLog>) -> Context {
+        Context { dry_run: Some(log), ..self }
+    }
+
+    pub(crate) fn is_dry_run(&self) -> bool {
+        self.dry_run.is_some()
     }
 
     pub fn services(&self) -> &Services {
@@ -154,7 +165,14 @@ impl Context {
     /// Executes a command, or refuses it if it needs approval.
     pub(crate) async fn execute(&self, actor: &Actor, command: Command) -> Result<(SvTrid, Reply), ApiError> {
         let svtrid = self.services.svtrids.next();
-        match self.services.backend.execute(command, actor.clone(), svtrid).await? {
+        let outcome = match self.dry_run.clone() {
+            None => self.services.backend.execute(command, actor.clone(), svtrid).await?,
+            Some(log) => {
+                let issued = self.services.backend.now();
+                Box::pin(log.execute(self, Request { svtrid, issued, by: actor.clone(), command })).await?
+            }
+        };
+        match outcome {
             Outcome::Done(reply) => Ok((svtrid, reply)),
             Outcome::Refused(refusal) => Err(refusal.into()),
             Outcome::Superseded => Err(superseded()),

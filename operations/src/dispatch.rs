@@ -1,11 +1,15 @@
 //! Runs the operation that a request names. The macro `catalog!` turns each line of the catalog into code.
 
 use crate::{
-    ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, Prepared, Query, Stream,
-    Workflow, catalog::ROUTES, operation_traits::MutationReply,
+    ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, OperationKind, Prepared, Query,
+    Stream, Workflow,
+    catalog::ROUTES,
+    dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
+    operation_traits::MutationReply,
 };
 use registry::auth::Permission;
 use serde::Serialize;
+use std::sync::Arc;
 
 /// The prefix of every operation's path.
 pub const ROUTE_PREFIX: &str = "/v1/";
@@ -27,6 +31,7 @@ type Start = for<'r> fn(&'r Context, &'r [u8]) -> BoxFuture<'r, Result<Operation
 
 pub(crate) struct Route {
     pub name: &'static str,
+    pub kind: OperationKind,
     pub permissions: &'static [Permission],
     pub start: Start,
 }
@@ -42,6 +47,7 @@ macro_rules! catalog {
 
         pub(crate) const ROUTES: &[dispatch::Route] = &[$(dispatch::Route {
             name: $name,
+            kind: OperationKind::$kind,
             permissions: $request::PERMISSIONS,
             start: |context, body| Box::pin(catalog!(@runner $kind $request)(context, body)),
         }),*];
@@ -59,13 +65,27 @@ macro_rules! catalog {
 
 pub(crate) use catalog;
 
-/// Authorizes and runs the operation with this name and JSON body.
+/// Authorizes and runs the operation with this name and JSON body, or its dry run.
 pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<OperationOutput, ApiError> {
-    let Some(route) = ROUTES.iter().find(|route| route.name == name) else {
+    let previewed = name.strip_prefix(DRY_RUN_PREFIX);
+    let Some(route) = ROUTES.iter().find(|route| route.name == previewed.unwrap_or(name)) else {
         let message = format!("there is no operation {ROUTE_PREFIX}{name}");
         return Err(ApiError::bad_request(ApiError::NO_SUCH_OPERATION, message));
     };
-    (route.start)(&context.authorize(route.permissions).await?, body).await
+    let context = context.authorize(route.permissions).await?;
+    if previewed.is_none() {
+        return (route.start)(&context, body).await;
+    }
+
+    if !has_dry_run(route.name, route.kind) {
+        let message = format!("the operation {} has no dry run; nothing was done", route.name);
+        return Err(ApiError::bad_request("no_dry_run", message));
+    }
+    let view = context.view().await?;
+    let log = Arc::new(DryRunLog::new(context.services(), view));
+    let context = context.for_dry_run(log.clone());
+    let error = (route.start)(&context, body).await.err();
+    encode(&log.finish(error)?)
 }
 
 pub(crate) async fn run_query<O: Query>(context: &Context, body: &[u8]) -> Result<OperationOutput, ApiError> {
@@ -86,6 +106,10 @@ where
     R: MutationReply + Serialize,
 {
     let submitted = context.submit_or_store(prepared).await?;
+    if context.is_dry_run() {
+        // Building the reply can read what the command has written.
+        return Ok(OperationOutput::Json(Vec::new()));
+    }
     let submitted = if R::REPORTS_APPROVAL { submitted } else { submitted.executed()? };
     encode(&R::build(submitted, context).await?)
 }

@@ -1,7 +1,9 @@
 //! The OpenAPI 3.1 document of the admin API, generated from the catalog. The doc comments of requests and replies are
 //! its descriptions. `docs/reference/openapi.json` is a copy.
 
-use crate::{ApiError, Operation, OperationKind, OperationVisitor, each_operation};
+use crate::{
+    ApiError, DryRunReport, Operation, OperationKind, OperationVisitor, dry_run::has_dry_run, each_operation,
+};
 use registry::auth::Permission;
 use schemars::{Schema, SchemaGenerator, generate::SchemaSettings, transform::RecursiveTransform};
 use serde_json::{Map, Value, json};
@@ -10,6 +12,8 @@ use std::sync::LazyLock;
 const INTRODUCTION: &str = "Every operation is `POST /v1/NAME` with a JSON object. A node serves the API on the Unix \
     socket in its directory, and on its `admin` address with mutual TLS. Any node accepts any operation. Reads see \
     every write that was acknowledged before.\n\n\
+    An operation with `x-dry-run` can be tried with the same request at `POST /v1/dry-run/NAME`. That changes nothing, \
+    and answers with a `DryRunReport`, or with the error that the operation would have.\n\n\
     Some routes and fields have older names: `zone` is a TLD except below `/v1/zone`, `person` is a user, `holder` a \
     registrant, `handle` a clID or contact ID, `money` billing, and `verb` the name of a command.";
 
@@ -51,6 +55,7 @@ pub fn schema_generator() -> SchemaGenerator {
 fn document() -> Value {
     let mut paths = Paths { generator: schema_generator(), items: Map::new() };
     each_operation(&mut paths);
+    let _ = paths.generator.subschema_for::<DryRunReport>();
 
     let error = json_content(&paths.generator.subschema_for::<ApiError>());
     let response = |(_, name, description): (_, &str, _)| {
@@ -125,6 +130,7 @@ impl Paths {
             "summary": doc.split_inclusive(". ").next().map(str::trim_end),
             "description": format!("{doc}\n\n{access}"),
             "x-permissions": permissions,
+            "x-dry-run": has_dry_run(route, kind),
             "requestBody": { "required": true, "content": json_content(request) },
             "responses": responses,
         });

@@ -1,9 +1,10 @@
 //! Tries commands in the user's name on a draft of the state.
 
 use crate::{page_error::PageError, request_context::RequestContext};
+pub use operations::lacks_only_approval;
 use registry::{
     Actor, Command, Outcome, Refusal, SvTrid, Unavailable,
-    audit::history::{CommandPreview, PreviewDraft},
+    audit::history::CommandPreview,
     billing::{Decimal, FeeLimit, PurchaseTerms},
     contact::IdentityCheck,
     crypto::seal::Keys,
@@ -13,10 +14,9 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
 use storage::{View, codec};
 
-/// Each command sees the effects of those before it. So the second purchase of a bulk action has the price and the
-/// funds that the first one leaves.
+/// An [`operations::DryRun`] of the user who is logged in.
 pub struct DryRun {
-    draft: PreviewDraft,
+    draft: operations::DryRun,
     keys: Arc<Keys>,
     by: Actor,
 }
@@ -24,7 +24,7 @@ pub struct DryRun {
 impl DryRun {
     pub fn new(ctx: &RequestContext, view: &View, reason: &str) -> Result<DryRun, PageError> {
         Ok(DryRun {
-            draft: PreviewDraft::new(view, ctx.panel.services.backend.now()),
+            draft: operations::DryRun::new(&ctx.panel.services, view),
             keys: ctx.panel.services.keys.clone(),
             by: ctx.current_user()?.user.actor(reason),
         })
@@ -32,11 +32,7 @@ impl DryRun {
 
     /// The effects of a command, and whether it needs four-eyes approval.
     pub fn run(&mut self, command: &Command) -> Result<(CommandPreview, bool), PageError> {
-        let preview = self.draft.preview(&self.by, command)?;
-        if !lacks_only_approval(command, &preview.outcome) {
-            return Ok((preview, false));
-        }
-        Ok((self.draft.preview_approved(&self.by, command)?, true))
+        Ok(self.draft.run(&self.by, command)?)
     }
 
     /// Adds what the command must carry: the check of its registrant's identity number, and its fee if it must state one.
@@ -55,12 +51,8 @@ impl DryRun {
 
     /// An approval holds one command, so a step that needs approval is refused.
     pub fn run_steps(&mut self, steps: &[Step]) -> Result<Vec<CommandPreview>, PageError> {
-        steps.iter().map(|step| Ok(self.draft.preview(&self.by, &step.command)?)).collect()
+        steps.iter().map(|step| Ok(self.draft.run_alone(&self.by, &step.command)?)).collect()
     }
-}
-
-pub fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
-    matches!(outcome, Outcome::Refused(refusal) if operations::can_await_approval(command, refusal))
 }
 
 /// The first refusal among previews.

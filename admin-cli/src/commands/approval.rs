@@ -98,14 +98,8 @@ fn author(pending: &ApprovalView) -> String {
 fn render(pending: &ApprovalDetails) -> String {
     let approval = &pending.approval;
     let lines = |object: &ObjectChange| {
-        let name = object.object.clone();
-        let line = move |change: &operations::FieldChangeView| match (&change.before, &change.after) {
-            (None, None) => format!("{name}: {} changes", change.field),
-            (before, after) => {
-                let [before, after] = [before, after].map(|value| value.as_deref().unwrap_or("none"));
-                format!("{name}: {} {before} -> {after}", change.field)
-            }
-        };
+        let line =
+            |change: &operations::FieldChangeView| crate::dry_run::render_change(&object.object, change);
         let is_below = |field: &str| pending.policy.iter().any(|change| change.key == field);
         object.changes.iter().filter(|change| !is_below(&change.field)).map(line).collect::<Vec<_>>()
     };

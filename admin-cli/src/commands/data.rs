@@ -71,7 +71,8 @@ impl DataCommand {
 }
 
 async fn check(target: &TargetNode) -> Result<DataStatus, CliError> {
-    target.client()?.call(&CheckData {}).await?;
+    // A check changes nothing, so a dry run of `data repair` can start one, too.
+    target.client()?.with_dry_run(false).call(&CheckData {}).await?;
     let status = wait(target).await?;
     if status.failed || status.last.is_none() {
         let message =

@@ -103,7 +103,7 @@ fn is_temporary(error: &CallError) -> bool {
         CallError::Failed(failure) => {
             matches!(failure.kind, ApiErrorKind::Unavailable | ApiErrorKind::Unknown)
         }
-        CallError::InvalidResponse(_) => false,
+        CallError::InvalidResponse(_) | CallError::Previewed(_) => false,
     }
 }
 

@@ -8,6 +8,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
+use admin::CallError;
 use clap::Subcommand;
 use operations::{
     EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
@@ -55,6 +56,16 @@ impl PrivacyCommand {
         let client = target.client()?;
 
         match self {
+            PrivacyCommand::Request { subject, erase } if client.is_dry_run() => {
+                let mut report = client.preview(&subject).await?;
+                if erase {
+                    match client.preview(&EraseDataSubject { subject }).await {
+                        Err(CallError::Failed(error)) if error.reason == "nothing_to_erase" => {}
+                        erasure => report.add(erasure?),
+                    }
+                }
+                crate::dry_run::render(&report)
+            }
             PrivacyCommand::Request { subject, erase } => {
                 // The records are read first, because they can't be shown once they are erased.
                 let streamed = StreamDataSubject { subject: subject.clone() };

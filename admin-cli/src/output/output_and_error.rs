@@ -118,7 +118,7 @@ impl CliError {
     pub fn json(&self) -> String {
         let reason = match self {
             CliError::Usage(_) => "usage",
-            CliError::Failed(_) => "failed",
+            CliError::Failed(_) | CliError::Call(CallError::Previewed(_)) => "failed",
             CliError::Call(CallError::Unreachable { .. }) => "unreachable",
             CliError::Call(CallError::Broken { .. }) => "connection_broken",
             CliError::Call(CallError::InvalidResponse(_)) => "garbled",

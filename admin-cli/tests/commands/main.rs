@@ -5,6 +5,7 @@
 mod billing;
 mod case_lists;
 mod domain;
+mod dry_run;
 mod environment_variables;
 mod file_limits_and_certificates;
 mod help_and_cluster_file;

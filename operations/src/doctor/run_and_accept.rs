@@ -43,6 +43,25 @@ impl Query for RunDoctor {
 /// This node is an edge, or can't read its state.
 pub async fn run_doctor(services: &Services, is_requested: bool) -> Result<DoctorReport, ApiError> {
     let _only_run = services.doctor_run.lock().await;
+    let (report, changed) = run_checks(services, is_requested).await?;
+    for id in changed {
+        let reopen = Command::FindingAccept(FindingAccept { id, seen: None });
+        let reopened = services.backend.execute(reopen, Actor::System, services.svtrids.next());
+        // The next run tries again.
+        if !matches!(timeout(LEADER_TIMEOUT, reopened).await, Ok(Ok(_))) {
+            break;
+        }
+    }
+
+    *services.doctor_report.lock().unwrap_or_else(PoisonError::into_inner) = Some(report.clone());
+    Ok(with_acceptances(&services.backend.view(Freshness::Local).await?, report)?)
+}
+
+/// Changes nothing. Also returns the accepted findings that have changed. The caller holds `doctor_run`.
+async fn run_checks(
+    services: &Services,
+    is_requested: bool,
+) -> Result<(DoctorReport, Vec<String>), ApiError> {
     let cluster = services.control.cluster_status().await;
     if cluster.members.iter().any(|member| member.id == cluster.node && member.role == NodeRole::Edge) {
         return Err(no_keys());
@@ -76,18 +95,8 @@ pub async fn run_doctor(services: &Services, is_requested: bool) -> Result<Docto
     });
     let findings = findings.await?;
 
-    for id in changed_since_acceptance(accepted, &findings, &cluster) {
-        let reopen = Command::FindingAccept(FindingAccept { id, seen: None });
-        let reopened = services.backend.execute(reopen, Actor::System, services.svtrids.next());
-        // The next run tries again.
-        if !matches!(timeout(LEADER_TIMEOUT, reopened).await, Ok(Ok(_))) {
-            break;
-        }
-    }
-
-    let report = DoctorReport { node: cluster.node, checked: DateTime(services.backend.now()), findings };
-    *services.doctor_report.lock().unwrap_or_else(PoisonError::into_inner) = Some(report.clone());
-    Ok(with_acceptances(&services.backend.view(Freshness::Local).await?, report)?)
+    let changed = changed_since_acceptance(accepted, &findings, &cluster);
+    Ok((DoctorReport { node: cluster.node, checked: DateTime(services.backend.now()), findings }, changed))
 }
 
 /// The result of this node's last run, with the acceptances of `view`. `None`: it has not run the checks yet.
@@ -180,7 +189,10 @@ impl Mutation for AcceptFinding {
         };
         // The last report is the one that the user has read.
         let mut seen = last_doctor_report(context.services(), &context.view().await?)?.and_then(find);
-        if seen.is_none() {
+        if seen.is_none() && context.is_dry_run() {
+            let _only_run = context.services().doctor_run.lock().await;
+            seen = find(Box::pin(run_checks(context.services(), true)).await?.0);
+        } else if seen.is_none() {
             seen = find(run_doctor(context.services(), true).await?);
         }
         if seen.is_none() {

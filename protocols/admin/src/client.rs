@@ -10,8 +10,9 @@ use hyper::{
     header::{CONTENT_TYPE, HOST},
 };
 use hyper_util::rt::TokioIo;
-use operations::{ApiError, Operation, ROUTE_PREFIX};
+use operations::{ApiError, DRY_RUN_PREFIX, DryRunReport, Operation, OperationKind, ROUTE_PREFIX};
 use rustls::{ClientConfig, pki_types::ServerName};
+use serde::de::DeserializeOwned;
 use std::{
     fmt, io,
     path::{Path, PathBuf},
@@ -34,6 +35,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(310);
 #[derive(Clone)]
 pub struct Client {
     endpoint: Endpoint,
+    is_dry_run: bool,
 }
 
 #[derive(Clone)]
@@ -60,6 +62,9 @@ pub enum CallError {
     /// This program can't decode the node's response.
     #[error("the node's answer is not understood ({0}); are both of the same version?")]
     InvalidResponse(String),
+    /// A client for dry runs was asked to write, so there is no reply. This is what the request would do.
+    #[error("this is a dry run; nothing was changed")]
+    Previewed(Box<DryRunReport>),
 }
 
 /// Why there is no client for a URL.
@@ -104,7 +109,7 @@ enum TransportError {
 impl Client {
     /// A node on this machine, by its socket.
     pub fn socket(path: &Path) -> Client {
-        Client { endpoint: Endpoint::Socket(path.to_owned()) }
+        Client { endpoint: Endpoint::Socket(path.to_owned()), is_dry_run: false }
     }
 
     /// A node on any machine, by `https://HOST:PORT`.
@@ -117,13 +122,55 @@ impl Client {
         let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
         let name = ServerName::try_from(host.to_owned()).map_err(|_| form())?;
         let config = tls::admin_config(credentials).map_err(|e| EndpointError::Credentials(e.into()))?;
-        Ok(Client { endpoint: Endpoint::Tls { address: address.to_owned(), name, config } })
+        Ok(Client {
+            endpoint: Endpoint::Tls { address: address.to_owned(), name, config },
+            is_dry_run: false,
+        })
+    }
+
+    /// A client for dry runs sends only queries as they are. Any other request ends in [`CallError::Previewed`], or in
+    /// the error that it would have.
+    #[must_use]
+    pub fn with_dry_run(self, is_dry_run: bool) -> Client {
+        Client { is_dry_run, ..self }
+    }
+
+    pub fn is_dry_run(&self) -> bool {
+        self.is_dry_run
+    }
+
+    /// What a request would do. Nothing is changed.
+    pub async fn preview<O: Operation>(&self, operation: &O) -> Result<DryRunReport, CallError> {
+        self.send_dry_run(O::NAME, encode(operation)?).await
+    }
+
+    async fn send_dry_run(&self, name: &str, body: Vec<u8>) -> Result<DryRunReport, CallError> {
+        let (status, body) = self.send(&format!("{DRY_RUN_PREFIX}{name}"), body).await?;
+        decode(status, &body).map_err(|error| match error {
+            CallError::Failed(error) if error.reason == ApiError::NO_SUCH_OPERATION => {
+                let message = "this node is too old for this dry run; nothing was done".to_owned();
+                CallError::Failed(ApiError { message, ..error })
+            }
+            other => other,
+        })
+    }
+
+    /// The end of a write in a dry run. It is boxed, so that it adds nothing to the future of each call.
+    async fn end_with_preview(&self, name: &str, body: Vec<u8>) -> CallError {
+        match Box::pin(self.send_dry_run(name, body)).await {
+            Ok(report) => CallError::Previewed(Box::new(report)),
+            Err(error) => error,
+        }
     }
 
     /// Sends a request and waits for the response.
     pub async fn call<O: Operation>(&self, operation: &O) -> Result<O::Reply, CallError> {
-        let (status, body) = self.send(O::NAME, encode(operation)?).await?;
-        decode::<O>(status, &body)
+        let body = encode(operation)?;
+        if self.is_dry_run && O::KIND != OperationKind::Query {
+            return Err(self.end_with_preview(O::NAME, body).await);
+        }
+        let (status, body) = self.send(O::NAME, body).await?;
+        decode(status, &body)
     }
 
     /// Has no type parameters, so that it is compiled once.
@@ -143,10 +190,13 @@ impl Client {
         out: impl FnMut(&[u8]) -> io::Result<()>,
     ) -> Result<(), CallError> {
         let body = encode(operation)?;
+        if self.is_dry_run {
+            return Err(self.end_with_preview(O::NAME, body).await);
+        }
         let stream = self.open().await?;
         match exchange_streaming(stream, &self.host(), O::NAME, body, out).await {
             Ok(None) => Ok(()),
-            Ok(Some((status, body))) => decode::<O>(status, &body).map(drop),
+            Ok(Some((status, body))) => decode::<String>(status, &body).map(drop),
             Err(error) => Err(self.broken(&error)),
         }
     }
@@ -305,7 +355,7 @@ async fn exchange(
     }
 }
 
-fn decode<O: Operation>(status: StatusCode, body: &[u8]) -> Result<O::Reply, CallError> {
+fn decode<T: DeserializeOwned>(status: StatusCode, body: &[u8]) -> Result<T, CallError> {
     let garbled = |e: serde_json::Error| CallError::InvalidResponse(format!("HTTP status {status}: {e}"));
     if status == StatusCode::OK {
         return serde_json::from_slice(body).map_err(garbled);

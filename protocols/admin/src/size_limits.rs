@@ -1,8 +1,8 @@
 //! The size limits of requests and responses. Those that carry the lists of a policy are larger.
 
 use operations::{
-    AddCaseDomains, ApiError, ApplyPolicy, AttachCaseFile, DiffPolicy, ExportPolicy, ImportStatement,
-    LoadTmchList, OpenDomainCase, Operation, PlanPolicy, PreviewCase, ShowApproval,
+    AddCaseDomains, ApiError, ApplyPolicy, AttachCaseFile, DRY_RUN_PREFIX, DiffPolicy, ExportPolicy,
+    ImportStatement, LoadTmchList, OpenDomainCase, Operation, PlanPolicy, PreviewCase, ShowApproval,
 };
 
 /// The maximum size of a request's body, in bytes.
@@ -14,7 +14,8 @@ const WITH_LISTS_MAX: usize = 512 << 20;
 /// Room for the largest bank statement in JSON, or for the URLs or a file of a case.
 const WITH_FILE_MAX: usize = 16 << 20;
 
-pub fn request_max(operation: &str) -> usize {
+pub fn request_max(route: &str) -> usize {
+    let operation = route.strip_prefix(DRY_RUN_PREFIX).unwrap_or(route);
     if [
         ImportStatement::NAME,
         OpenDomainCase::NAME,

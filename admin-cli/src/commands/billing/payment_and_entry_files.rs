@@ -10,7 +10,8 @@ use crate::{
 };
 use admin::{CallError, Client};
 use operations::{
-    ApiErrorKind, CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment, label_list_columns,
+    ApiErrorKind, CheckPayments, DryRunReport, EntryPosted, NewEntry, PostEntries, PostPayment,
+    label_list_columns,
 };
 use registry::billing::{Currency, Money};
 use spreadsheet::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, same_word};
@@ -139,11 +140,13 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
     let mut posted = 0;
     let mut known = 0;
     let mut waiting = 0;
+    let mut previews = DryRunReport::default();
     let mut progress = output::Progress::default();
     for (line, pay) in &payments {
         progress.show(&format!("{} of {} payments", posted + known + waiting, payments.len()));
         match client.call(pay).await {
             Ok(_) => posted += 1,
+            Err(CallError::Previewed(report)) => previews.add(*report),
             Err(CallError::Failed(failure)) if failure.reason == "exists" => known += 1,
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => waiting += 1,
             Err(error) => {
@@ -155,6 +158,9 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
         }
     }
 
+    if client.is_dry_run() {
+        return crate::dry_run::render(&previews);
+    }
     let text = format!("{posted} payments are posted, {known} were there already");
     if waiting == 0 {
         return CommandOutput::new(&(posted, known), text);

@@ -371,6 +371,14 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     labels: Vec<String>,
     part: impl Fn(Vec<String>) -> O,
 ) -> Result<LabelsChanged, CliError> {
+    if client.is_dry_run() {
+        let mut report = operations::DryRunReport::default();
+        for some in labels.chunks(BATCH_SIZE) {
+            report.add(client.preview(&part(some.to_vec())).await?);
+        }
+        return Err(CallError::Previewed(Box::new(report)).into());
+    }
+
     let mut progress = Progress::default();
     let mut sum = LabelsChanged::default();
     let mut waiting = None::<ApiError>;

@@ -1,0 +1,205 @@
+//! `--dry-run`. Every command that writes has it, unless it is listed here with a reason.
+//!
+//! With the flag, a command's client sends each write to the route of its dry run, and the first one ends the command
+//! with [`CallError::Previewed`]. So a command must be listed if it changes anything on this machine before that.
+
+use crate::{
+    Cli,
+    output::{
+        columns::KeyValues,
+        output_and_error::{CliError, CommandOutput},
+    },
+};
+use admin::CallError;
+use clap::{Arg, ArgAction, ArgMatches, Command, CommandFactory, error::ErrorKind};
+use operations::{DryRunReport, FieldChangeView};
+use std::iter::once;
+
+/// The id of the global flag. A command that has a flag with this id does its dry run itself.
+const ID: &str = "dry_run";
+/// How many changes and effects the text shows.
+const LINES_MAX: usize = 50;
+
+const ONLY_READS: &str = "it changes nothing in the registry";
+/// The last words of commands that only read.
+const READING_WORDS: [&str; 6] = ["count", "history", "list", "search", "show", "status"];
+
+/// The other commands without a dry run, by reason. Each stands for its subcommands, too.
+pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
+    (
+        ONLY_READS,
+        &[
+            "backup verify",
+            "billing accounts",
+            "billing invoice",
+            "billing invoices",
+            "billing reconcile",
+            "billing report",
+            "billing statement",
+            "billing summary",
+            "billing transactions",
+            "case download",
+            "case statistics",
+            "completion",
+            "data check",
+            "domain exemptions",
+            "domain pending",
+            "duty destinations",
+            "export",
+            "history",
+            "import compare",
+            "import dry-run",
+            "invalid-values",
+            "journal",
+            "outcome",
+            "privacy registrant",
+            "registrar checklist",
+            "registrar credentials",
+            "report figures",
+            "report sqlite",
+            "tld diff",
+            "tld export",
+            "tld plan",
+            "user invitation",
+            "user totp",
+            "zone export",
+        ],
+    ),
+    (
+        "it writes files on this machine",
+        &["init", "keys export", "keys import", "manual", "user certificate issue", "zone config"],
+    ),
+    (
+        "it acts on nodes or their files, where no draft can stand in",
+        &["backup", "clock", "cluster", "drill", "keys rotate"],
+    ),
+    ("its result depends on other servers", &["epp", "mail test", "rst", "zone delegation check"]),
+    ("the mail server runs it", &["mail bounce"]),
+    ("`tld plan` shows what it would do", &["tld apply"]),
+    ("`import dry-run` shows what it would do", &["import run"]),
+    ("`move dry-run` tries the data, and `move status` shows the next step", &["move"]),
+    ("`report show` prints what it would send", &["report send"]),
+    ("`restore-hold status` shows what is held", &["restore-hold discard", "jobs discard"]),
+    ("without --yes, it only shows what it would do", &["cluster recover", "cluster replace-node"]),
+    ("without --yes, it only shows the levels", &["cluster upgrade"]),
+];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Support {
+    /// The node previews the command's request.
+    Previewed,
+    /// The command has a flag of its own.
+    Own,
+    /// With the reason.
+    Refused(&'static str),
+}
+
+/// A command's name, and then its aliases.
+pub fn spellings(command: &Command) -> Vec<String> {
+    once(command.get_name()).chain(command.get_all_aliases()).map(str::to_owned).collect()
+}
+
+/// `path` has the [`spellings`] of each word that leads to `command`, whose definition must be as it was derived.
+pub fn support(command: &Command, path: &[Vec<String>]) -> Support {
+    if command.get_arguments().any(|arg| arg.get_id() == ID) {
+        return Support::Own;
+    }
+    if command.has_subcommands() || READING_WORDS.contains(&command.get_name()) {
+        return Support::Refused(ONLY_READS);
+    }
+
+    let leads_here = |listed: &str| {
+        let mut levels = path.iter();
+        listed.split(' ').all(|word| levels.next().is_some_and(|names| names.iter().any(|name| name == word)))
+    };
+    let all = EXCEPTIONS.iter().flat_map(|(reason, all)| all.iter().map(move |listed| (*listed, *reason)));
+    let closest = all.filter(|(listed, _)| leads_here(listed)).max_by_key(|(listed, _)| listed.len());
+    closest.map_or(Support::Previewed, |(_, reason)| Support::Refused(reason))
+}
+
+/// The global flag is hidden. This shows it in the help of the commands that the node previews.
+pub fn show_flag(program: Command) -> Command {
+    program.mut_subcommands(|command| show_flag_below(command, &[]))
+}
+
+fn show_flag_below(command: Command, above: &[Vec<String>]) -> Command {
+    let mut path = above.to_vec();
+    path.push(spellings(&command));
+    if command.has_subcommands() {
+        return command.mut_subcommands(|subcommand| show_flag_below(subcommand, &path));
+    }
+    if support(&command, &path) != Support::Previewed {
+        return command;
+    }
+    let flag = Arg::new(ID).long("dry-run").action(ArgAction::SetTrue).help_heading(None::<&'static str>);
+    command.arg(flag.help("Show what this would do, and change nothing"))
+}
+
+/// Whether the node is to preview the requests of a command line with `--dry-run`.
+///
+/// # Errors
+/// The command has no dry run.
+pub fn is_previewed(mut matches: &ArgMatches) -> Result<bool, clap::Error> {
+    let program = Cli::command();
+    let mut command = &program;
+    let mut path = Vec::new();
+    while let Some((name, below)) = matches.subcommand() {
+        let Some(subcommand) = command.find_subcommand(name) else { break };
+        path.push(spellings(subcommand));
+        command = subcommand;
+        matches = below;
+    }
+
+    match support(command, &path) {
+        Support::Previewed => Ok(true),
+        Support::Own => Ok(false),
+        Support::Refused(reason) => {
+            let words: Vec<&str> = path.iter().map(|names| names[0].as_str()).collect();
+            let message = format!("`{}` has no dry run: {reason}. Nothing was done.\n", words.join(" "));
+            Err(clap::Error::raw(ErrorKind::ArgumentConflict, message))
+        }
+    }
+}
+
+/// Turns the preview that has ended a command into its output.
+pub fn finish(result: Result<CommandOutput, CliError>) -> Result<CommandOutput, CliError> {
+    match result {
+        Err(CliError::Call(CallError::Previewed(report))) => render(&report),
+        other => other,
+    }
+}
+
+/// The exit status is that of the real run.
+pub fn render(report: &DryRunReport) -> Result<CommandOutput, CliError> {
+    let mut changes = Vec::new();
+    for object in &report.objects {
+        changes.extend(object.changes.iter().map(|change| render_change(&object.object, change)));
+    }
+
+    let mut text = KeyValues::default()
+        .with_each("would", report.effects.iter().take(LINES_MAX))
+        .with_each("would change", changes.iter().take(LINES_MAX))
+        .with_each("warning", &report.warnings)
+        .text();
+    let omitted = report.effects.len().saturating_sub(LINES_MAX) + changes.len().saturating_sub(LINES_MAX);
+    if omitted > 0 {
+        text += &format!("and {omitted} more; --json lists all\n");
+    }
+    text += "This is a dry run. Nothing was changed.";
+
+    if !report.needs_approval {
+        return CommandOutput::new(report, text);
+    }
+    Ok(CommandOutput::new(report, text + " A second user would have to approve.")?.awaiting_approval())
+}
+
+/// Both values are absent if the field is secret.
+pub fn render_change(object: &str, change: &FieldChangeView) -> String {
+    match (&change.before, &change.after) {
+        (None, None) => format!("{object}: {} changes", change.field),
+        (before, after) => {
+            let [before, after] = [before, after].map(|value| value.as_deref().unwrap_or("none"));
+            format!("{object}: {} {before} -> {after}", change.field)
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! Dry runs. The panel's review and the routes below `dry-run/` try commands on a draft of the state, and drop it.
+//!
+//! Such a route runs the operation's own code, in a [`Context`] that sends each command to the draft instead of the log.
+//! The operation's reply is dropped too, because it can hold a new secret.
+
+use crate::{
+    ApiError, ApiErrorKind, CommandDetails, Context, ObjectChange, OperationKind, Services,
+    can_await_approval, context::scan,
+};
+use registry::{
+    Actor, Command, Outcome, Refusal, Request,
+    audit::history::{ChangeKind, CommandPreview, PreviewDraft},
+    engine::feature_level,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::sync::{Arc, Mutex, PoisonError};
+use storage::{Read, StorageError, View};
+
+/// Precedes an operation's name in the route of its dry run. An older node would ignore a new header or field and make
+/// the change, but it refuses a route that it doesn't know.
+pub const DRY_RUN_PREFIX: &str = "dry-run/";
+
+/// The workflows that act only through the commands of their context, and never wait for one to show in the state.
+const WORKFLOWS_WITH_DRY_RUN: [&str; 14] = [
+    "api-token/create",
+    "branding/set",
+    "case/attach",
+    "money/book-all",
+    "money/pay",
+    "person/remove",
+    "privacy/request",
+    "provider/add",
+    "rules/set",
+    "tld/create",
+    "tld/mark",
+    "tld/unmark",
+    "tmch/load",
+    "token/create",
+];
+
+pub(crate) fn has_dry_run(name: &str, kind: OperationKind) -> bool {
+    kind == OperationKind::Mutation || WORKFLOWS_WITH_DRY_RUN.contains(&name)
+}
+
+/// Tries commands in turn. Each sees the effects of those before it, so the second purchase of a bulk action has the
+/// price and the funds that the first one leaves.
+pub struct DryRun {
+    draft: PreviewDraft,
+}
+
+impl DryRun {
+    pub fn new(services: &Services, view: &View) -> DryRun {
+        DryRun { draft: PreviewDraft::new(view, services.backend.now()) }
+    }
+
+    /// The state after the commands so far.
+    pub fn state(&self) -> &impl Read {
+        self.draft.state()
+    }
+
+    /// The effects of a command. One that needs four-eyes approval is refused.
+    pub fn run_alone(&mut self, by: &Actor, command: &Command) -> Result<CommandPreview, StorageError> {
+        self.draft.preview(by, command)
+    }
+
+    /// The effects of a command, and whether it needs four-eyes approval.
+    pub fn run(&mut self, by: &Actor, command: &Command) -> Result<(CommandPreview, bool), StorageError> {
+        let preview = self.run_alone(by, command)?;
+        if !lacks_only_approval(command, &preview.outcome) {
+            return Ok((preview, false));
+        }
+        Ok((self.draft.preview_approved(by, command)?, true))
+    }
+}
+
+pub fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Refused(refusal) if can_await_approval(command, refusal))
+}
+
+/// What an operation would do. If it would be refused, the response is that error instead.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DryRunReport {
+    /// Whether it would wait for four-eyes approval.
+    pub needs_approval: bool,
+    /// The fields that would change, by object.
+    pub objects: Vec<ObjectChange>,
+    /// What else it would do, in words.
+    pub effects: Vec<String>,
+    pub warnings: Vec<String>,
+}
+
+impl DryRunReport {
+    /// Adds the report of a further step.
+    pub fn add(&mut self, more: DryRunReport) {
+        self.needs_approval |= more.needs_approval;
+        self.objects.extend(more.objects);
+        self.effects.extend(more.effects);
+        self.warnings.extend(more.warnings);
+    }
+}
+
+/// Takes the place of the log during one request.
+pub(crate) struct DryRunLog {
+    view: View,
+    dry_run: Mutex<DryRun>,
+    findings: Mutex<Findings>,
+}
+
+#[derive(Default)]
+struct Findings {
+    report: DryRunReport,
+    /// The first one. An operation on a list goes on after it, and names it only in its reply.
+    refusal: Option<Refusal>,
+}
+
+impl DryRunLog {
+    pub(crate) fn new(services: &Services, view: View) -> DryRunLog {
+        let dry_run = Mutex::new(DryRun::new(services, &view));
+        DryRunLog { view, dry_run, findings: Mutex::default() }
+    }
+
+    /// The outcome that a request would have in the log.
+    pub(crate) async fn execute(
+        self: Arc<Self>,
+        context: &Context,
+        request: Request,
+    ) -> Result<Outcome, ApiError> {
+        let (command, needs_approval) = match &request.command {
+            Command::ApprovalRequest(stored) => ((*stored.command).clone(), true),
+            command => (command.clone(), false),
+        };
+        let log = self.clone();
+        let (outcome, preview) = scan(self.view.clone(), move |_| Ok(log.try_request(&request)?)).await?;
+
+        let report = match preview {
+            Some(preview) => describe(context, self.view.clone(), command, preview).await,
+            None => DryRunReport::default(),
+        };
+        let mut findings = self.findings.lock().unwrap_or_else(PoisonError::into_inner);
+        findings.report.add(DryRunReport { needs_approval, ..report });
+        if let Outcome::Refused(refusal) = &outcome
+            && *refusal != Refusal::ApprovalRequired
+        {
+            findings.refusal.get_or_insert_with(|| refusal.clone());
+        }
+        Ok(outcome)
+    }
+
+    /// Also returns the effects, if it succeeds. Those of a request for approval are the effects of its command.
+    fn try_request(&self, request: &Request) -> Result<(Outcome, Option<CommandPreview>), StorageError> {
+        if let Some(refusal) = feature_level::refusal_for(&self.view, request)? {
+            return Ok((Outcome::Refused(refusal), None));
+        }
+
+        let mut dry_run = self.dry_run.lock().unwrap_or_else(PoisonError::into_inner);
+        let preview = dry_run.run_alone(&request.by, &request.command)?;
+        let outcome = preview.outcome.clone();
+        let effects = match (&outcome, &request.command) {
+            (Outcome::Done(_), Command::ApprovalRequest(stored)) => {
+                Some(dry_run.run(&request.by, &stored.command)?.0)
+            }
+            (Outcome::Done(_), _) => Some(preview),
+            _ => None,
+        };
+        Ok((outcome, effects))
+    }
+
+    /// The verdict on an operation that has ended with `error`, or without one.
+    pub(crate) fn finish(&self, error: Option<ApiError>) -> Result<DryRunReport, ApiError> {
+        let mut findings = self.findings.lock().unwrap_or_else(PoisonError::into_inner);
+        match (error, findings.refusal.take()) {
+            (Some(error), _) if error.kind != ApiErrorKind::Waiting => Err(error),
+            (None, Some(refusal)) => Err(refusal.into()),
+            _ => Ok(std::mem::take(&mut findings.report)),
+        }
+    }
+}
+
+async fn describe(context: &Context, view: View, command: Command, preview: CommandPreview) -> DryRunReport {
+    let mut report = DryRunReport::default();
+    // Only a request that the journal records may tell which contacts are a person's.
+    let is_about_person = matches!(command, Command::SubjectAccess(_) | Command::SubjectErase(_));
+    for object in preview.objects.into_iter().filter(|_| !is_about_person) {
+        match object.change_kind {
+            ChangeKind::Created => report.effects.push(format!("create {}", object.name)),
+            ChangeKind::Deleted => report.effects.push(format!("remove {}", object.name)),
+            ChangeKind::Changed => {}
+        }
+        let changes = object.changes.into_iter().map(Into::into).collect();
+        report.objects.push(ObjectChange { object: object.name, changes });
+    }
+
+    // The verdict doesn't depend on whether the command can be described.
+    let object = if is_about_person { String::new() } else { command.object() };
+    let title = format!("run {} {object}", command.name());
+    let details = CommandDetails::new(context, view, command, preview.entries).await.unwrap_or_default();
+    for effect in details.effects {
+        report.effects.extend(effect.to_string().lines().map(str::to_owned));
+    }
+    if report.effects.is_empty() && report.objects.iter().all(|object| object.changes.is_empty()) {
+        report.effects.push(title.trim_end().to_owned());
+    }
+    DryRunReport { warnings: details.warnings, ..report }
+}
