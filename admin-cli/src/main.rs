@@ -124,7 +124,7 @@ enum Command {
     /// The prices of the TLDs: list or show them.
     #[command(subcommand)]
     Price(commands::price::PriceCommand),
-    /// Monthly figures by TLD and registrar, and ICANN's monthly reports.
+    /// Monthly figures, ICANN's monthly reports, and a copy for SQL.
     #[command(subcommand)]
     Report(commands::monthly_reports::ReportCommand),
     /// Allocation tokens, which unlock reserved names or give a discount.

@@ -176,6 +176,7 @@ catalog! {
     Mutation "report/dns" => SetDnsFigures -> Receipt, [AccountCredit];
     Mutation "report/disputes" => SetDisputes -> Receipt, [AccountCredit];
     Mutation "report/exemption" => DecideExemption -> Receipt, [AccountCredit];
+    Stream "report/rows" => StreamReportRows -> String, [DomainRead];
     Workflow "report/send" => SendMonthlyReports -> MonthlyReportsView, [AccountCredit];
 
     Workflow "token/create" => CreateToken -> TokenCreated, [RulesDraft];

@@ -70,6 +70,7 @@ mod scenarios_over_epp;
 mod self_repair;
 mod signed_marks;
 mod undo_with_leader_loss;
+mod sql_how_to;
 mod unreachable_leader;
 mod upgrade;
 mod user_certificates;

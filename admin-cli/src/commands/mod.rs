@@ -40,6 +40,7 @@ pub(crate) mod registrar;
 pub(crate) mod registry_lock;
 pub(crate) mod restore_hold;
 pub(crate) mod restore_loss;
+mod sqlite_report;
 pub(crate) mod tld;
 pub(crate) mod undo;
 pub(crate) mod user;

@@ -1,5 +1,6 @@
 //! `namingo-admin report …`: monthly figures, and ICANN's monthly reports.
 
+use super::sqlite_report::SqliteArgs;
 use crate::{
     output::{
         columns::columns,
@@ -49,6 +50,14 @@ pub enum ReportCommand {
     /// The exit status is 1 if a report still waits for data.
     #[command(after_long_help = "Example:\n  namingo-admin report send example 2027-03")]
     Send(SendMonthlyReports),
+    /// Write the registry to one SQLite file, for sqlite3, DuckDB or Metabase.
+    ///
+    /// It has TLDs, registrars, domains, hosts, contacts, life-cycle events, the ledger and invoices, all of one moment,
+    /// and no secrets. docs/reference/sqlite.md describes the tables.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin report sqlite registry.db\n  \
+        namingo-admin report sqlite audit.db --personal-data --reason \"yearly audit\"")]
+    Sqlite(SqliteArgs),
 }
 
 #[derive(Debug, Args)]
@@ -86,6 +95,7 @@ impl ReportCommand {
                     None => CommandOutput::new(&shown, render(&shown)),
                 }
             }
+            ReportCommand::Sqlite(export) => export.run(&client).await,
             ReportCommand::Dns(request) => CommandOutput::receipt(&client.call(&request).await?, "saved"),
             ReportCommand::Disputes(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "saved")

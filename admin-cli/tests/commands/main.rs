@@ -19,6 +19,7 @@ mod price_changes;
 mod run_cli;
 mod second_user;
 mod spreadsheet_input;
+mod sqlite_report;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
 mod zone_publishing;

@@ -176,6 +176,28 @@ pub fn invoices(site: &mut Site) -> BenchResult {
     ensure_equal("the sum of the invoices", sum, site.population.large_names() * PRICE)
 }
 
+pub fn sqlite_report(site: &mut Site) -> BenchResult {
+    let population = site.population;
+    let accounts = site.json("billing accounts")?;
+    let entries: u64 = items(&accounts).filter_map(|account| account["entries"].as_u64()).sum();
+    let report = site.json("report sqlite registry.db")?;
+    let rows = |table: &str| report["rows"][table].as_u64().unwrap_or(0);
+    ensure_equal("ledger entries in the report", rows("ledger"), entries)?;
+
+    // The other registrar's names are in it, too. Each name here was imported, and all but a few were renewed.
+    let least = [
+        ("domains", population.names),
+        ("contacts", population.names + population.registrars),
+        ("name_servers", 2 * population.names),
+        ("events", 2 * population.names - SMALL_NAMES),
+        ("invoices", 1),
+    ];
+    for (table, expected) in least {
+        ensure_equal(&format!("rows of {table} in the report"), rows(table).min(expected), expected)?;
+    }
+    Ok(())
+}
+
 pub fn doctor(site: &mut Site) -> BenchResult {
     // Its exit status is 1, because this registry has no backups yet.
     let report: Value = serde_json::from_reader(site.try_admin("doctor --json")?.1)?;

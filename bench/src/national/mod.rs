@@ -32,7 +32,7 @@ const RESEND_LIMIT: Duration = Duration::from_secs(60);
 type Job = fn(&mut Site) -> BenchResult;
 
 /// In their order. Each can be repeated after an interruption.
-const STEPS: [(&str, Job); 13] = [
+const STEPS: [(&str, Job); 14] = [
     ("set up", jobs::set_up),
     ("import", jobs::import),
     ("zone", jobs::zone),
@@ -42,6 +42,7 @@ const STEPS: [(&str, Job); 13] = [
     ("statement", jobs::statement),
     ("pages", pages::check),
     ("invoices", jobs::invoices),
+    ("sqlite report", jobs::sqlite_report),
     ("doctor", jobs::doctor),
     ("deposit", jobs::deposit),
     ("backup", jobs::backup),

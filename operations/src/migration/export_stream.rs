@@ -67,7 +67,7 @@ impl Stream for ExportRegistry {
         let random = u64::from_be_bytes(random()?);
 
         tokio::task::spawn_blocking(move || {
-            let mut out = JsonLines { chunks: &chunks, buffer: Vec::new() };
+            let mut out = JsonLines::new(&chunks);
             let send = || {
                 let mut view = view;
                 let at = Timestamp(state_time);
@@ -121,20 +121,24 @@ pub struct ExportHeader {
 }
 
 /// Sends JSON, one value on each line.
-struct JsonLines<'p> {
+pub(crate) struct JsonLines<'p> {
     chunks: &'p mpsc::Sender<io::Result<Bytes>>,
     buffer: Vec<u8>,
 }
 
-impl JsonLines<'_> {
-    fn line(&mut self, value: &impl serde::Serialize) -> Result<(), ApiError> {
+impl<'p> JsonLines<'p> {
+    pub(crate) fn new(chunks: &'p mpsc::Sender<io::Result<Bytes>>) -> JsonLines<'p> {
+        JsonLines { chunks, buffer: Vec::new() }
+    }
+
+    pub(crate) fn line(&mut self, value: &impl serde::Serialize) -> Result<(), ApiError> {
         serde_json::to_writer(&mut self.buffer, value)
             .map_err(|cause| ApiError::new(ApiErrorKind::Internal, "internal", cause.to_string()))?;
         self.buffer.push(b'\n');
         if self.buffer.len() >= CHUNK_BYTES { self.flush() } else { Ok(()) }
     }
 
-    fn flush(&mut self) -> Result<(), ApiError> {
+    pub(crate) fn flush(&mut self) -> Result<(), ApiError> {
         let chunk = Bytes::from(std::mem::take(&mut self.buffer));
         let gone = |_| ApiError::new(ApiErrorKind::Unavailable, "gone", "the client is gone");
         self.chunks.blocking_send(Ok(chunk)).map_err(gone)

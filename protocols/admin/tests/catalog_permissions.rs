@@ -57,7 +57,7 @@ const NOT_REACHED: [&str; 10] = [
 ];
 
 /// Commands that only record that a query was made. Their rule does not decide who may send the query.
-const QUERIES: [&str; 3] = ["outcome", "disclosure/show", "zone/config"];
+const QUERIES: [&str; 4] = ["report/rows", "outcome", "disclosure/show", "zone/config"];
 
 /// Requests that lead to each kind of command of an operation. [`complete`] adds the other required fields.
 fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {

@@ -39,8 +39,7 @@ pub(super) fn effective(row: &JournalRow) -> Timestamp {
 /// Counts the rows written since the last count. Also returns whether it reached the end of the journal.
 pub(super) fn count_journal(view: &View) -> Result<(FiguresCount, bool), StorageError> {
     let from = figures::cursor(view)?;
-    let count = FiguresCount { from, to: from, rows: BTreeMap::new() };
-    let mut counter = JournalCounter { view, tlds: tld::all(view)?, policies: BTreeMap::new(), count };
+    let mut counter = JournalCounter::new(view, from)?;
     for (scanned, item) in view.range(&JOURNAL, from.next..).enumerate() {
         if scanned == ROWS_MAX || counter.count.rows.len() >= FIGURES_MAX {
             return Ok((counter.count, false));
@@ -52,7 +51,7 @@ pub(super) fn count_journal(view: &View) -> Result<(FiguresCount, bool), Storage
     Ok((counter.count, true))
 }
 
-struct JournalCounter<'v> {
+pub(super) struct JournalCounter<'v> {
     view: &'v View,
     tlds: Vec<(DomainName, Tld)>,
     /// Newest first, each with the row from which it applied.
@@ -60,7 +59,12 @@ struct JournalCounter<'v> {
     count: FiguresCount,
 }
 
-impl JournalCounter<'_> {
+impl<'v> JournalCounter<'v> {
+    pub(super) fn new(view: &'v View, from: FiguresCursor) -> Result<JournalCounter<'v>, StorageError> {
+        let count = FiguresCount { from, to: from, rows: BTreeMap::new() };
+        Ok(JournalCounter { view, tlds: tld::all(view)?, policies: BTreeMap::new(), count })
+    }
+
     fn tld_of(&self, domain: &str) -> Option<usize> {
         let domain = DomainName::parse(domain).ok()?;
         self.tlds.iter().position(|(name, _)| domain.is_child_of(name))
@@ -89,9 +93,7 @@ impl JournalCounter<'_> {
                     if !was.stage.as_ref().is_some_and(DomainStage::is_pending_create) =>
                 {
                     self.count_missed_report(name, row, was)?;
-                    let mut graces = was.graces.iter().flatten();
-                    let is_new =
-                        graces.any(|it| it.service == BillableService::Create && it.until > effective(row));
+                    let is_new = is_in_add_grace(row, was);
                     let figure = if is_new { Figure::DeletedInGrace } else { Figure::DeletedAfterGrace };
                     self.add(name.as_str(), effective(row), was.sponsor, figure, 1);
                     let is_early = !is_new && was.expiry.is_some_and(|expiry| effective(row) < expiry);
@@ -116,10 +118,24 @@ impl JournalCounter<'_> {
         &mut self,
         key: JournalKey,
         row: &JournalRow,
-        Payment { registrar, service, years }: Payment,
+        payment: Payment,
         sign: i64,
     ) -> Result<(), StorageError> {
-        let Some(policy) = self.policy_at(&row.object, key)? else { return Ok(()) };
+        if let Some((figure, at)) = self.figure_of_charge(&row.object, key, row, payment)? {
+            self.add(&row.object, at, Some(payment.registrar), figure, sign);
+        }
+        Ok(())
+    }
+
+    /// What a charge for a domain counts as, and when.
+    pub(super) fn figure_of_charge(
+        &mut self,
+        domain: &str,
+        key: JournalKey,
+        row: &JournalRow,
+        Payment { service, years, .. }: Payment,
+    ) -> Result<Option<(Figure, Timestamp)>, StorageError> {
+        let Some(policy) = self.policy_at(domain, key)? else { return Ok(None) };
         let years = years.clamp(1, YEARS_MAX);
         let (figure, grace_days) = match service {
             BillableService::Create => (Figure::Adds(years), policy.add_grace_days),
@@ -130,10 +146,9 @@ impl JournalCounter<'_> {
             BillableService::Renew => (Figure::Renews(years), policy.renew_grace_days),
             BillableService::AutoRenew => (Figure::Renews(years), policy.auto_renew_grace_days),
             BillableService::Transfer => (Figure::TransfersGained, policy.transfer_grace_days),
-            BillableService::Restore => return Ok(()),
+            BillableService::Restore => return Ok(None),
         };
-        self.add(&row.object, effective(row).plus_days(grace_days), Some(registrar), figure, sign);
-        Ok(())
+        Ok(Some((figure, effective(row).plus_days(grace_days))))
     }
 
     /// The grace period of an imported domain has no charge, and was never counted.
@@ -213,7 +228,12 @@ impl JournalCounter<'_> {
     }
 }
 
-fn reply(row: &JournalRow) -> Option<&Reply> {
+/// Whether a row purges a domain in its add grace period.
+pub(super) fn is_in_add_grace(row: &JournalRow, was: &DomainPrevious) -> bool {
+    was.graces.iter().flatten().any(|it| it.service == BillableService::Create && it.until > effective(row))
+}
+
+pub(super) fn reply(row: &JournalRow) -> Option<&Reply> {
     match &row.outcome {
         Outcome::Done(Reply::Billed { reply, .. }) => Some(reply),
         Outcome::Done(reply) => Some(reply),
@@ -222,7 +242,7 @@ fn reply(row: &JournalRow) -> Option<&Reply> {
 }
 
 /// The transfer of a domain that a row ends. At least one of its two registrars is notified.
-fn ended_transfer(row: &JournalRow) -> Option<&TransferInfo> {
+pub(super) fn ended_transfer(row: &JournalRow) -> Option<&TransferInfo> {
     if matches!(&*row.command, "domain_move" | "registrar_move_all") {
         return None;
     }

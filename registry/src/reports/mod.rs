@@ -7,6 +7,7 @@ mod add_grace_exemption;
 mod count_journal;
 mod figures;
 mod icann_csv;
+mod lifecycle_events;
 mod month_end_totals;
 mod query_counts;
 mod send_report;
@@ -18,6 +19,7 @@ pub use figures::{
     month_sums,
 };
 pub use icann_csv::{IcannReport, MissingReportData, activity_report, transactions_report};
+pub use lifecycle_events::{LifecycleEvent, LifecycleEventKind, LifecycleReader};
 pub use month_end_totals::next_counts;
 pub(crate) use query_counts::RunningTotals;
 pub use query_counts::{Counter, NodeCounts, NodeKey, QueryCount, RunningTotal, query_totals};

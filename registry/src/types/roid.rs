@@ -2,7 +2,7 @@
 //! another registry have a stored one.
 
 use crate::{
-    ContactId, HostId,
+    ContactId, DomainId, HostId,
     contact::Contact,
     domain::Domain,
     engine::refusal::RuleError,
@@ -14,7 +14,12 @@ use storage::Read;
 
 /// `D12-TEST`: the suffix is the TLD's.
 pub fn domain(domain: &Domain, tld: &Tld) -> String {
-    imported_or(domain.roid.as_deref(), 'D', domain.id, &tld.roid_suffix)
+    of_domain(domain.id, domain.roid.as_deref(), &tld.roid_suffix)
+}
+
+/// The same from a domain's fields, which the journal keeps after its purge.
+pub(crate) fn of_domain(id: DomainId, imported: Option<&str>, suffix: &str) -> String {
+    imported_or(imported, 'D', id, suffix)
 }
 
 /// `H12-NAMINGO`: the suffix is the repository's.

@@ -43,7 +43,9 @@ const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
 ];
 
 /// External crates that only these crates may use.
-const WRAPPED_CRATES: [(&str, &[&str]); 6] = [
+const WRAPPED_CRATES: [(&str, &[&str]); 7] = [
+    // The folder, and the name of its package.
+    ("rusqlite", &["admin-cli", "namingo-admin"]),
     ("openraft", &["raft"]),
     ("openraft_rt_tokio", &["raft"]),
     // bench compares our log with other stores, and one of them is redb.

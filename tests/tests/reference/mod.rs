@@ -14,6 +14,7 @@ mod permissions;
 mod policy;
 mod refusals;
 mod registrar_api;
+mod sqlite;
 
 use std::{
     fs,
