@@ -60,9 +60,11 @@ pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
             "tld diff",
             "tld export",
             "tld plan",
+            "undo review",
             "user invitation",
             "user totp",
             "zone export",
+            "zone withheld",
         ],
     ),
     (

@@ -5,8 +5,8 @@
 //! The registry's rules are not here: the node refuses what is not allowed.
 
 mod commands;
-mod guesses;
 mod dry_run;
+mod guesses;
 mod help_groups;
 mod input;
 mod long_request;

@@ -59,6 +59,8 @@ fn the_queries_agree_with_the_figures_and_the_invoices() {
     }
     let cluster = TestCluster::demo(1);
     let file = cluster.data_dir.join("registry.db");
+    let ds = format!("12345 13 2 {:064}", 1);
+    admin_args(&cluster, &["domain", "create", "with-ds.example", "--registrar", "alpha", "--ds", &ds]);
     let invoices = list(&cluster, "money/invoices", &json!({}));
     let before = present(&cluster);
     admin_args(&cluster, &["report", "sqlite", file.to_str().unwrap()]);
