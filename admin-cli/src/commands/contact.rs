@@ -1,8 +1,10 @@
 //! `namingo-admin contact …`
 
 use crate::{
-    commands::object_history::{AsOfArgs, reveal_as_of},
-    commands::{domain::hold_lock_and_fee_args::is_measure_unknown, object_history::ObjectArgs},
+    commands::{
+        domain::hold_lock_and_fee_args::is_measure_unknown,
+        object_history::{AsOfArgs, ObjectArgs, reveal_as_of},
+    },
     output::{
         columns::{KeyValues, or_dash},
         list::ListArgs,

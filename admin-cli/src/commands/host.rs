@@ -1,8 +1,7 @@
 //! `namingo-admin host …`
 
 use crate::{
-    commands::object_history::ObjectArgs,
-    commands::object_history::{AsOfArgs, show_as_of},
+    commands::object_history::{AsOfArgs, ObjectArgs, show_as_of},
     output::{
         columns::KeyValues,
         list::ListArgs,

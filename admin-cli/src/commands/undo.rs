@@ -171,7 +171,8 @@ async fn show(
         .with("changed", &job.changed)
         .with("left", &job.left);
     let list = list.rows(ITEM_HEADING, &items, item_row).between(&format!("{}\n", about.text()), "");
-    list.if_empty("There are no such items.").output(&BulkJobDetails { job, items, next: None })
+    let next = list.next.as_deref().and_then(|next| next.parse().ok());
+    list.if_empty("There are no such items.").output(&BulkJobDetails { job, items, next })
 }
 
 fn state(job: &BulkJobView) -> String {

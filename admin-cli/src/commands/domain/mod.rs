@@ -5,8 +5,7 @@ pub(crate) mod list_search_count;
 mod pending_creates;
 
 use crate::{
-    commands::object_history::ObjectArgs,
-    commands::object_history::{AsOfArgs, show_as_of},
+    commands::object_history::{AsOfArgs, ObjectArgs, show_as_of},
     output::{
         columns::KeyValues,
         list::{ListArgs, ListOptions},
