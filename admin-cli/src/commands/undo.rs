@@ -9,11 +9,11 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::Client;
+use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    BulkGroupView, BulkItemView, BulkJobDetails, BulkJobView, BulkReview, BulkWorkSpec, ListBulkJobs,
-    ReviewBulkJob, SelectChanges, ShowBulkJob, StartBulkJob,
+    ApiErrorKind, BulkGroupView, BulkItemView, BulkJobDetails, BulkJobView, BulkReview, BulkWorkSpec,
+    ListBulkJobs, ReviewBulkJob, SelectChanges, ShowBulkJob, StartBulkJob,
 };
 use std::time::Duration;
 
@@ -142,15 +142,17 @@ async fn show(
     options: &ListOptions,
 ) -> Result<CommandOutput, CliError> {
     let mut progress = Progress::default();
-    let job = loop {
-        let job =
-            client.call(&ShowBulkJob { number, only_left: false, after: None, limit: Some(1) }).await?.job;
-        if !waits || job.finished.is_some() {
-            break job;
-        }
+    let request = ShowBulkJob { number, only_left: false, after: None, limit: Some(1) };
+    let mut job = client.call(&request).await?.job;
+    while waits && job.finished.is_none() {
         progress.show(&state(&job));
         tokio::time::sleep(POLL_INTERVAL).await;
-    };
+        match client.call(&request).await {
+            // The next leader continues the job.
+            Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Unavailable => {}
+            reply => job = reply?.job,
+        }
+    }
     drop(progress);
 
     let page = async |from: Option<String>, wanted: usize| -> Result<_, CliError> {
