@@ -68,6 +68,7 @@ bulk-left-lost-years = Die Löschung hat die Laufzeit verkürzt. Verlängern Sie
 bulk-left-restored = Es wurde wiederhergestellt. Löschen Sie es erneut, wenn es nicht gewollt ist.
 bulk-left-gone = Es existiert nicht oder lässt sich nicht mehr wiederherstellen. Legen Sie es neu an, wenn der Name frei ist.
 bulk-left-no-former-data = Die früheren Daten sind nicht gespeichert. Der Registrar muss sie neu eingeben.
+bulk-left-unconfirmed = Die Daten sind wiederhergestellt, aber die frühere E-Mail-Adresse gilt erst nach ihrer Bestätigung.
 bulk-left-refused = Die Regeln der Registry lassen die Änderung nicht zu. Die Details nennen den Grund.
 bulk-left-failed = Ein interner Fehler ist aufgetreten. Details stehen im Log des Knotens.
 undo = Rückgängig machen

@@ -68,6 +68,7 @@ bulk-left-lost-years = The deletion took years off its term. Renew the domain.
 bulk-left-restored = It was restored. Delete it again if it isn’t wanted.
 bulk-left-gone = It doesn’t exist, or can no longer be restored. Create it again if the name is available.
 bulk-left-no-former-data = The former data isn’t kept. The registrar must enter it again.
+bulk-left-unconfirmed = The data is back, but the former email address counts only once its owner confirms it.
 bulk-left-refused = The registry’s rules refuse the change. The details say why.
 bulk-left-failed = An internal error occurred. The node’s log has the details.
 undo = Undo

@@ -68,6 +68,7 @@ bulk-left-lost-years = La suppression a réduit sa durée. Renouvelez le domaine
 bulk-left-restored = Il a été restauré. Supprimez-le de nouveau s’il n’est pas souhaité.
 bulk-left-gone = Il n’existe pas ou ne peut plus être restauré. Recréez-le si le nom est disponible.
 bulk-left-no-former-data = Les anciennes données ne sont pas conservées. Le bureau d’enregistrement doit les saisir de nouveau.
+bulk-left-unconfirmed = Les données sont rétablies, mais l’ancienne adresse e-mail ne compte qu’une fois confirmée.
 bulk-left-refused = Les règles du registre refusent la modification. Les détails en donnent la raison.
 bulk-left-failed = Une erreur interne s’est produite. Le journal du nœud donne les détails.
 undo = Annuler

@@ -68,6 +68,7 @@ bulk-left-lost-years = De verwijdering heeft de looptijd verkort. Verleng het do
 bulk-left-restored = Het is hersteld. Verwijder het opnieuw als het niet gewenst is.
 bulk-left-gone = Het bestaat niet of kan niet meer worden hersteld. Maak het opnieuw aan als de naam vrij is.
 bulk-left-no-former-data = De vorige gegevens zijn niet bewaard. De registrar moet ze opnieuw invoeren.
+bulk-left-unconfirmed = De gegevens zijn hersteld, maar het vorige e-mailadres geldt pas na bevestiging.
 bulk-left-refused = De regels van de registry staan de wijziging niet toe. De details zeggen waarom.
 bulk-left-failed = Er is een interne fout opgetreden. Het log van de node bevat de details.
 undo = Ongedaan maken

@@ -21,7 +21,7 @@ pub(crate) use step::run_step;
 pub use step::{BulkAction, BulkChange, BulkItem, BulkStep};
 
 use crate::{
-    Actor, Refusal, RegistrarId, Timestamp,
+    Actor, Refusal, RegistrarId, Reply, Timestamp,
     audit::history::ObjectKind,
     engine::{
         journal::JournalKey,
@@ -80,6 +80,7 @@ words! {
         NoFormerData = "no_former_data" => "the former data is not kept; get it from the registrar's own records",
         Refused = "refused" => "the rules refuse it; remove the cause, and start again",
         Failed = "failed" => "it met an internal error; run `namingo-admin data check`",
+        Unconfirmed = "unconfirmed" => "the data is back, but the former e-mail address counts only once its owner confirms it",
     }
     /// What happened, and what to do instead.
     pub fn advice;
@@ -136,6 +137,11 @@ pub struct BulkResult {
 }
 
 impl Record for BulkResult {}
+
+/// Why a command that has succeeded is listed all the same.
+fn unfinished(reply: &Reply) -> Option<LeftReason> {
+    matches!(reply, Reply::ContactUpdatePending).then_some(LeftReason::Unconfirmed)
+}
 
 pub fn by_number(db: &impl Read, number: u64) -> Result<Option<BulkJob>, StorageError> {
     db.get(&BULK_JOB, &number)

@@ -5,6 +5,7 @@ use super::{
     commands::CommandBuilder,
     plan::{Group, Planner},
     step::Execution,
+    unfinished,
 };
 use crate::{
     Actor, Command, ContactId, HostId, RegistrarId, Timestamp,
@@ -108,10 +109,10 @@ pub fn review(
         let mut budget = scheduler::OVERDUE_MAX;
         let (left, refusal) =
             match change.execute(&mut tx, &mut writer, order, author, &position, &mut budget)? {
-                Execution::Done(_, events) => {
+                Execution::Done(reply, events) => {
                     tx.keep();
                     review.count(&tx, order, &events, &mut fees)?;
-                    (None, None)
+                    (unfinished(&reply), None)
                 }
                 Execution::Refused(refusal) => (Some(LeftReason::Refused), Some(refusal)),
                 Execution::Failed => (Some(LeftReason::Failed), None),

@@ -1,7 +1,7 @@
 //! Carries out one batch of a bulk job. The rule checks the batch against the job's record. Its items follow in the same
 //! log entry, each with a draft and a journal row of its own, so that one refusal doesn't stop the others.
 
-use super::{BulkKind, BulkPosition, BulkResult, BulkStart, LeftReason, by_number};
+use super::{BulkKind, BulkPosition, BulkResult, BulkStart, LeftReason, by_number, unfinished};
 use crate::{
     Actor, Command, Outcome, Refusal, Reply, RuleError, billing,
     engine::{
@@ -125,8 +125,9 @@ pub(crate) fn run_step(tx: &mut Tx, writer: &mut JournalWriter, step: &BulkStep)
                             object: change.command.object().into(),
                             bulk: Some(step.job),
                         };
+                        let left = unfinished(&reply);
                         writer.write_bulk_item(tx, subject, Outcome::Done(reply), events)?;
-                        (None, None)
+                        (left, None)
                     }
                     Execution::Refused(refusal) => (Some(LeftReason::Refused), Some(refusal)),
                     Execution::Failed => (Some(LeftReason::Failed), None),

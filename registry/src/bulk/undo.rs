@@ -8,14 +8,17 @@ use super::{
     plan::{Group, ObjectPlan, Planner, Target},
 };
 use crate::{
-    Actor, DomainName, RegistrarId,
+    Actor, ContactId, DomainName, RegistrarId,
     audit::{
-        history::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectChange, ObjectKind},
+        history::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectChange, ObjectFinder, ObjectKind},
         selection::{ChangeSelection, ChangeType},
     },
     contact::{self, ContactPrevious},
     domain::{self, DomainPrevious, DomainStage},
-    engine::journal::JournalKey,
+    engine::{
+        journal::JournalKey,
+        tables::{CONTACT, DOMAIN_TRANSFER, FORMER_NAME},
+    },
     host::{self, HostPrevious},
     types::{
         epp_status::{Status, Statuses},
@@ -23,6 +26,7 @@ use crate::{
     },
 };
 use std::collections::BTreeSet;
+use storage::Read;
 
 /// The selection, closed at the reviewed state.
 fn closed(planner: &Planner<'_>, selection: &ChangeSelection) -> ChangeSelection {
@@ -30,22 +34,41 @@ fn closed(planner: &Planner<'_>, selection: &ChangeSelection) -> ChangeSelection
     ChangeSelection { last_index, ..selection.clone() }
 }
 
-/// The objects that have a selected change.
+/// Whether a change of a contact can have given it an authInfo. That opens a transfer of its domains, too.
+fn sets_authinfo(kinds: &[ChangeType]) -> bool {
+    kinds.contains(&ChangeType::Authinfo) || kinds.contains(&ChangeType::Create)
+}
+
+/// The objects that have a selected change, and the domains whose pending transfer one may have opened.
 pub(super) fn objects(
     planner: &Planner<'_>,
     selection: &ChangeSelection,
 ) -> Result<BTreeSet<ChangedObject>, PlanError> {
     let selection = closed(planner, selection);
     let mut objects = BTreeSet::new();
+    let mut has_contact_authinfo = false;
     let mut from = None;
     loop {
         let page = selection.walk(planner.view, from, usize::MAX)?;
-        objects.extend(page.changes.into_iter().filter(|it| it.by != Actor::System).map(|it| it.object));
+        for change in page.changes.into_iter().filter(|it| it.by != Actor::System) {
+            has_contact_authinfo |= change.object.kind == ObjectKind::Contact && sets_authinfo(&change.kinds);
+            objects.insert(change.object);
+        }
         from = page.next;
         if from.is_none() {
-            return Ok(objects);
+            break;
         }
     }
+
+    if has_contact_authinfo {
+        let party = selection.registrar.unwrap_or(RegistrarId::NONE);
+        let key = |deadline| (party, deadline, DomainName::lowest());
+        for pending in planner.view.keys(&DOMAIN_TRANSFER, key(i64::MIN)..key(i64::MAX)) {
+            let (_, _, name) = pending?;
+            objects.insert(ChangedObject { kind: ObjectKind::Domain, name: name.to_string(), ended: None });
+        }
+    }
+    Ok(objects)
 }
 
 pub(super) fn plan(
@@ -234,7 +257,7 @@ impl Undo<'_> {
 
     /// What domains and contacts have in common. Changes from the time of another sponsor are no longer selected then.
     fn owned<P>(&mut self, links: &mut [Link<P>], has_authinfo: bool, of: impl Fn(&P) -> Ownership) {
-        let Some((sponsor, _, transfer)) = links.first().map(|link| of(&link.after)) else { return };
+        let Some((sponsor, ..)) = links.first().map(|link| of(&link.after)) else { return };
         for link in links.iter_mut().filter(|link| link.is_selected && of(&link.before).0 != sponsor) {
             link.is_selected = false;
             self.plan.leave(BulkField::Transfer, LeftReason::Transferred);
@@ -246,30 +269,72 @@ impl Undo<'_> {
         if has_authinfo && self.revert_secret(links, ChangeType::Authinfo, BulkField::AuthInfo).is_some() {
             self.plan.add(BulkField::AuthInfo, Target::ClearAuthInfo);
         }
+    }
 
-        // The request may be another registrar's, with an authInfo or without a lock that a selected change is to blame for.
-        let Some(pending) = transfer.filter(|it| it.status == TransferStatus::Pending) else { return };
+    /// Cancels a pending transfer whose request is selected. The request may also be another registrar's, with an authInfo
+    /// or without a lock that a selected change is to blame for. The authInfo may be that of one of `contacts`.
+    fn pending_transfer<P>(
+        &mut self,
+        links: &[Link<P>],
+        of: impl Fn(&P) -> Ownership,
+        contacts: impl Fn(&P) -> Vec<ContactId>,
+    ) -> Result<(), PlanError> {
+        let transfer = links.first().and_then(|link| of(&link.after).2);
+        let pending = transfer.filter(|it| it.status == TransferStatus::Pending);
+        let mut from_request = links.iter().skip_while(|link| of(&link.before).2 == of(&link.after).2);
+        let (Some(pending), Some(request)) = (pending, from_request.next()) else { return Ok(()) };
+
         let is_locked =
             |values: &P| of(values).1.is_some_and(|all| all.has(Status::ClientTransferProhibited));
         let enables = |link: &Link<P>| {
             link.kinds.contains(&ChangeType::Authinfo) || is_locked(&link.before) && !is_locked(&link.after)
         };
-        let mut from_request = links.iter().skip_while(|link| of(&link.before).2 == of(&link.after).2);
-        let Some(request) = from_request.next().filter(|link| link.key.0 <= self.planner.order.reviewed)
-        else {
-            return;
-        };
-        if (request.is_selected || from_request.any(|link| link.is_selected && enables(link)))
-            && self.includes(Group { ids: vec![pending.gaining.0], ..Group::of(BulkField::Transfer) })
-        {
+        let mut is_caused = request.is_selected || from_request.any(|link| link.is_selected && enables(link));
+        for contact in contacts(&request.before) {
+            is_caused = is_caused || self.got_selected_authinfo(contact, pending.losing, request.key)?;
+        }
+        if !is_caused {
+            return Ok(());
+        }
+
+        if request.key.0 > self.planner.order.reviewed {
+            self.plan.leave(BulkField::Transfer, LeftReason::ChangedSince);
+        } else if self.includes(Group { ids: vec![pending.gaining.0], ..Group::of(BulkField::Transfer) }) {
             self.plan.add(BulkField::Transfer, Target::EndTransfer { gaining: pending.gaining });
         }
+        Ok(())
+    }
+
+    /// Whether a selected change before the row `request` can have given a contact of `sponsor` its authInfo. The contact
+    /// may have been deleted since.
+    fn got_selected_authinfo(
+        &self,
+        id: ContactId,
+        sponsor: RegistrarId,
+        request: JournalKey,
+    ) -> Result<bool, PlanError> {
+        let Planner { view, since, .. } = *self.planner;
+        let handle = match view.get(&CONTACT, &id)? {
+            Some(contact) => contact.handle,
+            None => view.get(&FORMER_NAME, &id.0)?.unwrap_or_default(),
+        };
+        let contact = ObjectFinder::new(view, since, 0).holder(ObjectKind::Contact, &handle, request)?;
+
+        Ok(contact.changes(view, since)?.iter().any(|change| {
+            let is_sponsors = change.row.by.registrar().is_none_or(|by| by == sponsor);
+            change.key < request && is_sponsors && sets_authinfo(&change.kinds) && self.selects(change)
+        }))
     }
 
     fn domain(&mut self, mut links: Vec<Link<DomainPrevious>>) -> Result<(), PlanError> {
         let Ok(name) = DomainName::parse(&self.plan.name) else { return Ok(()) };
         let Some(now) = domain::by_name(self.planner.view, &name)? else { return Ok(()) };
-        self.owned(&mut links, now.authinfo.is_some(), |it| (it.sponsor, it.statuses, it.transfer.flatten()));
+        let ownership = |it: &DomainPrevious| (it.sponsor, it.statuses, it.transfer.flatten());
+        self.owned(&mut links, now.authinfo.is_some(), ownership);
+        self.pending_transfer(&links, ownership, |it| {
+            let others = it.contacts.iter().flatten().map(|(_, id)| *id);
+            it.registrant.flatten().into_iter().chain(others).collect()
+        })?;
         self.deletion(&links, &now.stage);
 
         let selected = || links.iter().filter(|link| link.is_selected);
@@ -325,7 +390,12 @@ impl Undo<'_> {
             let attributes = link.after.attributes.iter().flatten().flat_map(|server| {
                 server.addresses.iter().map(ToString::to_string).chain([server.name.to_string()])
             });
-            let words = sorted(attributes.chain((!moves(link)).then(|| "DNSSEC".to_owned())));
+            let mut words = sorted(attributes);
+            // New servers make one group, whatever records came with them.
+            if !moves(link) {
+                let records = sorted(link.after.ds.iter().flatten().map(|ds| format!("DS {}", ds.key_tag)));
+                words.extend(if records.is_empty() { vec!["-DS".to_owned()] } else { records });
+            }
             Group { field: BulkField::Delegation, words, ids: servers(&link.after).0 }
         };
 
@@ -352,7 +422,9 @@ impl Undo<'_> {
 
     fn contact(&mut self, mut links: Vec<Link<ContactPrevious>>) -> Result<(), PlanError> {
         let Some((id, now)) = contact::by_handle(self.planner.view, &self.plan.name)? else { return Ok(()) };
-        self.owned(&mut links, now.authinfo.is_some(), |it| (it.sponsor, it.statuses, it.transfer.flatten()));
+        let ownership = |it: &ContactPrevious| (it.sponsor, it.statuses, it.transfer.flatten());
+        self.owned(&mut links, now.authinfo.is_some(), ownership);
+        self.pending_transfer(&links, ownership, |_| Vec::new())?;
         if let Some((index, step)) =
             self.revert_secret(&links, ChangeType::ContactData, BulkField::ContactData)
         {

@@ -7,7 +7,10 @@ use crate::{
     determinism::assert_consistent,
     four_eyes_approval::{approve, with_staff},
     freeze::freeze,
-    refusals::domain_lifecycle::{renew, transfer, valid_proof},
+    refusals::{
+        domain_lifecycle::{renew, transfer, valid_proof},
+        registrant_verification::{attest, proof},
+    },
     retention::named,
     users_and_sessions,
 };
@@ -15,13 +18,14 @@ use registry::{
     billing::Reconciliation,
     bulk::{BulkAction, BulkField},
     cases::{Category, Measure},
-    contact::{ContactRole, ContactUpdate},
+    contact::{ContactData, ContactRole, ContactTransfer, ContactUpdate},
     domain::{SecDnsUpdate, TransferOp},
     engine::tables::JOURNAL,
     host::{HostAddRem, HostDelete, HostUpdate},
     poll::queue,
     tld::{self, CdsPolicy, Policy},
     types::authinfo::AuthProof,
+    verification::Claim,
 };
 use test_support::Rng;
 
@@ -171,6 +175,67 @@ fn data_that_is_no_longer_kept_never_returns() {
 }
 
 #[test]
+fn an_address_that_waits_for_its_confirmation_is_listed() {
+    let fixture = registry();
+    let stolen = ContactData { email: "mallory@example.com".into(), ..contact_data() };
+    fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &stolen));
+    fixture.done(&staff(), attest("reg-1", vec![proof(Claim::Email, "link", &fixture)]));
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, ["reg-1 contact_data unconfirmed"]);
+}
+
+#[test]
+fn transfers_that_a_contacts_authinfo_opened_are_cancelled() {
+    let fixture = registry();
+    let request = |name| fixture.done(&BETA, transfer(name, TransferOp::Request, valid_proof(), None));
+    fixture.done(&staff(), change("a.example", |it| it.authinfo = Some(strong())));
+    request("a.example");
+    let before = state(&fixture);
+
+    let handle = || "adm-1".to_owned();
+    let unlock = ContactUpdate { handle: handle(), authinfo: Some(strong()), ..ContactUpdate::default() };
+    fixture.done(&ALPHA, Command::ContactUpdate(Box::new(unlock)));
+    request("a.test");
+    let of_contact = ContactTransfer { handle: handle(), op: TransferOp::Request, proof: valid_proof() };
+    fixture.done(&BETA, Command::ContactTransfer(of_contact));
+    let reviewed = undo(&fixture);
+    request("b.test");
+
+    // Nobody has reviewed the last request. The first one is honest, and stays.
+    assert_eq!(run(&fixture, &staff(), reviewed).1, ["b.test transfer changed_since"]);
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, NOTHING);
+    assert_eq!(state(&fixture), before);
+    let (_, contact) = contact::by_handle(&fixture.view(), "adm-1").unwrap().unwrap();
+    assert_eq!((contact.pending_transfer(), contact.authinfo), (None, None));
+}
+
+#[test]
+fn only_staff_rename_a_shared_host_back() {
+    let fixture = registry();
+    let before = state(&fixture);
+    let number = 20_000;
+    fixture.done(&ALPHA, change_host(GLUE_HOST, Some("ns.away.invalid"), &[GLUE], &[]).in_bulk(Some(number)));
+    assert_eq!(
+        run(&fixture, &ALPHA, undo_job(&fixture, number)).1,
+        ["ns.away.invalid host linked_by_others"]
+    );
+    assert_eq!(run(&fixture, &staff(), undo_job(&fixture, number)).1, NOTHING);
+    assert_eq!(state(&fixture), before);
+}
+
+#[test]
+fn ds_records_are_grouped_by_their_new_value() {
+    let fixture = registry();
+    for (name, tag) in [("a.example", 2), ("a.test", 666), ("b.test", 666)] {
+        fixture.done(&ALPHA, set_ds(name, tag));
+    }
+    let groups = review(&fixture, &staff(), &undo(&fixture)).groups;
+    assert_eq!(
+        Vec::from_iter(groups.iter().map(|it| (&*it.value[0], it.objects))),
+        [("DS 666", 2), ("DS 2", 1)]
+    );
+}
+
+#[test]
 fn server_statuses_and_cases_hold() {
     let fixture = registry();
     fixture.done(&ALPHA, statuses("b.example", &["clientHold"], &[]));
@@ -222,7 +287,10 @@ fn a_batch_counts_once_and_only_for_the_state_that_it_was_planned_on() {
     let Command::BulkStep(mut forged) = step.clone() else { unreachable!() };
     let BulkAction::Change(first) = &mut forged.items[0].action else { unreachable!() };
     *first.command = delete("b.test");
-    assert_eq!(fixture.refused(&Actor::System, Command::BulkStep(forged)), Refusal::NotOperator);
+    let too_long = BulkStep { items: vec![forged.items[1].clone(); BulkStep::ITEMS_MAX + 1], ..*forged };
+    for wrong in [*forged, too_long] {
+        assert_eq!(fixture.refused(&Actor::System, Command::BulkStep(Box::new(wrong))), Refusal::NotOperator);
+    }
 
     // The batch ends before the domain that has changed, and another leader continues.
     fixture.done(&ALPHA, swap("b.example", EVIL, NS1));

@@ -27,6 +27,7 @@ fn fields_and_reasons_keep_their_order() {
     );
     assert_eq!(
         LeftReason::ALL.map(LeftReason::as_str).join(" "),
-        "changed_since transferred created renewed lost_years restored gone server_status no_former_data refused failed"
+        "changed_since transferred created renewed lost_years restored gone server_status no_former_data refused \
+         failed unconfirmed"
     );
 }
