@@ -17,7 +17,7 @@ const NO_OBJECTS: [(&str, &[&str]); 4] = [
     ("it is a tool", &["doctor", "epp", "rst"]),
 ];
 /// Lists that neither their last word nor their help gives away.
-const OTHER_LISTS: [&str; 2] = ["billing statement", "journal"];
+const OTHER_LISTS: [&str; 4] = ["billing statement", "journal", "tld show", "undo show"];
 
 /// The options that a command has, with their kinds of values.
 fn list_options(command: &Command) -> Vec<String> {

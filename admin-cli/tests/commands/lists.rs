@@ -37,7 +37,9 @@ async fn start() -> Node {
 async fn a_cut_list_names_the_cursor_of_its_rest() {
     let node = start().await;
     run_ok(&node, "domain hold shop.example --reason test").await;
+    run_ok(&node, "tld reserve example nic whois").await;
     for list in [
+        "tld show example --names",
         "domain list",
         "host list",
         "contact list",

@@ -7,8 +7,8 @@ use crate::{
     input::label_file,
     output::{
         Progress,
-        columns::{KeyValues, columns},
-        list::{ListArgs, ListOptions},
+        columns::KeyValues,
+        list::{ListArgs, ListOptions, page_by_key},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -59,9 +59,11 @@ pub enum TldCommand {
     Show {
         #[command(flatten)]
         request: ShowTld,
-        /// List the reserved and blocked names, too
+        /// List the reserved and blocked names, too. The options for lists imply this
         #[arg(long)]
         names: bool,
+        #[command(flatten)]
+        options: ListOptions,
     },
     /// Write the policy of a TLD as a file, with every key explained.
     #[command(after_long_help = "Examples:\n  \
@@ -179,7 +181,7 @@ impl TldCommand {
                 &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
             TldCommand::List(options) => list(&client, &options).await,
-            TldCommand::Show { request, names } => show(&client, request, names).await,
+            TldCommand::Show { request, names, options } => show(&client, request, names, &options).await,
             TldCommand::Export(export) => export.run(&client).await,
             TldCommand::Plan(plan) => plan.run(&client).await,
             TldCommand::Apply(apply) => apply.run(&client).await,
@@ -286,7 +288,12 @@ fn render_next(state: &TldStateView) -> Option<String> {
     (!steps.is_empty()).then(|| steps.join("; "))
 }
 
-async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandOutput, CliError> {
+async fn show(
+    client: &Client,
+    request: ShowTld,
+    names: bool,
+    options: &ListOptions,
+) -> Result<CommandOutput, CliError> {
     let tld = client.call(&request).await?;
     let state = tld.state.as_ref();
     let mut text = KeyValues::default()
@@ -307,37 +314,28 @@ async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandO
         text += &policy::render_warnings(&[OPEN_AND_FREE.to_owned()]);
     }
 
-    if !names {
+    if !names && options.is_default() {
         return CommandOutput::new(&tld, text);
     }
 
-    let entries = list_all_labels(client, request.name).await?;
-    let rows: Vec<_> = entries
-        .iter()
-        .map(|m| {
-            let class = m.class.as_ref().map(|class| format!("of class {class}"));
-            let is: Vec<_> = m.kind.map(|kind| kind.to_string()).into_iter().chain(class).collect();
-            let name = both_forms(&format!("{}.{}", m.label, tld.name)).into_owned();
-            [name, is.join(", "), m.since.to_string(), m.note.clone()]
+    let (entries, list) = options
+        .fetch(None, usize::MAX, async |after, wanted| {
+            let page = client.call(&ListLabels { name: request.name.clone(), after }).await?;
+            let page_max = if page.more { page.marks.len() } else { usize::MAX };
+            Ok(page_by_key(page.marks, wanted, page_max, |entry| entry.label.clone()))
         })
-        .collect();
+        .await?;
+    let row = |entry: &LabelView| {
+        let class = entry.class.as_ref().map(|class| format!("of class {class}"));
+        let is: Vec<_> = entry.kind.map(|kind| kind.to_string()).into_iter().chain(class).collect();
+        let name = options.name(&format!("{}.{}", entry.label, tld.name));
+        [name, is.join(", "), entry.since.to_string(), entry.note.clone()]
+    };
 
     text.push('\n');
-    text.push_str(&columns(["NAME", "IS", "SINCE", "NOTE"], &rows));
-    CommandOutput::new(&TldWithLabels { tld: &tld, names: &entries }, text)
-}
-
-async fn list_all_labels(client: &Client, name: String) -> Result<Vec<LabelView>, CliError> {
-    let mut entries: Vec<LabelView> = Vec::new();
-    loop {
-        let after = entries.last().map(|entry| entry.label.clone());
-        let page = client.call(&ListLabels { name: name.clone(), after }).await?;
-        let ended = !page.more || page.marks.is_empty();
-        entries.extend(page.marks);
-        if ended {
-            return Ok(entries);
-        }
-    }
+    list.rows(["NAME", "IS", "SINCE", "NOTE"], &entries, row)
+        .between(&text, "")
+        .output(&TldWithLabels { tld: &tld, names: &entries })
 }
 
 impl ReserveArgs {
