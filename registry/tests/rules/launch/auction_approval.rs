@@ -4,6 +4,7 @@ use super::*;
 use crate::{
     billing_scenarios::seller,
     four_eyes_approval::{approve, assert_waits, with_staff},
+    monthly_reports,
     users_and_sessions::{set_approval, staff},
 };
 use registry::{
@@ -53,4 +54,8 @@ fn one_approval_allocates_all_winners() {
         [[Allocated, Rejected], [Rejected, Allocated], [PendingAllocation, PendingAllocation]]
     );
     assert_eq!([funds(&fixture, &ALPHA), funds(&fixture, &BETA)], [(6000, 1200); 2]);
+
+    monthly_reports::count(&fixture);
+    let cells = monthly_reports::cells(&fixture, "2026-01");
+    assert_eq!(cells.iter().filter(|cell| cell.ends_with(" net-adds-1-yr 1")).count(), 2, "{cells:?}");
 }
