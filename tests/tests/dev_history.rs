@@ -42,12 +42,12 @@ fn assert_history_then_present(cluster: &TestCluster) {
     assert!(values(&invoices, "month").len() >= 4 && values(&invoices, "registrar").len() == 5, "{invoices}");
 }
 
-/// No row before the last three days, in which the demonstration has its incident, raised the alarm for mass changes.
+/// Without `--incident`, no row raises the alarm for mass changes.
 fn assert_no_alarm_in_the_ordinary_year(cluster: &TestCluster) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as i64;
     let until = Timestamp(now - 3 * DAY_MS);
     let kinds = "name_servers,glue,host_name,statuses,delete";
-    let found = json(cluster, &format!("journal --kind {kinds} --until {until} --rows 1000"));
+    let found = json(cluster, &format!("journal --kind {kinds} --rows 1000"));
     let rows = found["rows"].as_array().unwrap();
     assert!(rows.len() >= 20 && found["next"].is_null(), "{} rows", rows.len());
     assert!(rows.iter().all(|row| row["mass_change_since"].is_null()), "{found}");
