@@ -17,9 +17,10 @@ use crate::{
 use data_encoding::BASE64URL_NOPAD;
 use operations::{FreezeRegistrar, Secret, UnfreezeRegistrar};
 use registry::{
-    RegistrarId,
+    Command, RegistrarId,
     auth::Permission,
-    registrar::{self, Registrar, Suspension},
+    engine::feature_level,
+    registrar::{self, Registrar, RegistrarFreeze, Suspension},
     view::{self, paged_lists},
 };
 
@@ -32,7 +33,10 @@ form! {
 }
 
 fn may_freeze(ctx: &RequestContext) -> bool {
-    ctx.has_permission(if ctx.is_staff() { Permission::RegistrarManage } else { Permission::UserManage })
+    let command = Command::RegistrarFreeze(RegistrarFreeze { handle: String::new(), note: String::new() });
+    let permission = if ctx.is_staff() { Permission::RegistrarManage } else { Permission::UserManage };
+    ctx.has_permission(permission)
+        && feature_level::current(&ctx.view).is_ok_and(|level| level >= command.since())
 }
 
 /// Leads to the review of a freeze. `None`: the user can't order one.

@@ -220,7 +220,8 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     }
     let kind = TaskKind { key: "transfer", icon: "swap", tab: "transfers", list: "/transfers" };
     inbox.add(kind, all, |(name, transfer)| {
-        let id = if transfer.unanswered.is_approval() { "task-transfer-goes" } else { "task-transfer-stays" };
+        let (unanswered, _) = transfer.at_deadline(&ctx.view)?;
+        let id = if unanswered.is_approval() { "task-transfer-goes" } else { "task-transfer-stays" };
         Ok(Task::new(domains::unicode(&name), domains::path(name.as_str()), ctx.t(id)).action("approve"))
     })
 }
