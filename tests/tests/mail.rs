@@ -5,7 +5,7 @@ use crate::mail_faults::{START, mail_to};
 use registry::audit::mass_changes::FLOOR;
 use std::{collections::BTreeSet, process::Command};
 use tests::{
-    admin_cli::admin_args,
+    admin_cli::{admin, admin_args},
     mail_server::{LINK_BASE, MailServer, header},
     test_cluster::TestCluster,
     wait_until,
@@ -200,4 +200,26 @@ fn staff_and_the_registrar_get_a_link_to_mass_changes() {
         assert_eq!(header(&mail, "Subject"), subject);
         assert!(link(&mail).starts_with("journal?registrar=alpha&since=2027-03-01T12:"), "{mail}");
     }
+}
+
+#[test]
+fn a_frozen_registrar_gets_the_names_that_expire_meanwhile() {
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
+    let Some(server) = MailServer::serve(&mut registry) else { return };
+    registry.set_policy("example", &[("at_expiry", "\"hold\""), ("auto_renew_grace_days", "0")]);
+    for line in [
+        "domain create soon.example --registrar alpha --reason test",
+        "clock advance 340d",
+        "registrar update alpha --email desk@alpha.example",
+        "registrar freeze alpha",
+    ] {
+        admin(&registry, line);
+    }
+
+    // Invoices go to the same address.
+    let is_wanted = |mail: &String| header(mail, "Subject") == "Your registrar account is frozen";
+    wait_until!(server.mails().iter().any(is_wanted), "{:#?}", server.mails());
+    let mail = server.mails().into_iter().find(is_wanted).unwrap().replace("=\n", "");
+    assert!(header(&mail, "To").contains("desk@alpha.example"), "{mail}");
+    assert!(mail.replace('\n', " ").contains("soon.example (2028-03-01)"), "{mail}");
 }

@@ -1,6 +1,9 @@
 //! The runbook for a stolen password: from the alarm in the inbox to the earlier zone at a real name server.
 
-use crate::panel::{browser_driver::Browser, http_client::Client};
+use crate::{
+    panel::{browser_driver::Browser, http_client::Client},
+    runbooks::cluster_harness::commands,
+};
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -212,14 +215,29 @@ async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
 }
 
 #[test]
-fn the_demonstration_stages_an_incident() {
+fn the_runbooks_commands_undo_the_demonstrations_incident() {
     let registry = TestCluster::demo_with_incident();
     let mut client = Client::new(&registry);
     client.log_in("staff");
-    let is_alarm = |link: &String| link.starts_with("/journal?registrar=northwind");
-    let alarm = client.get("/").links().into_iter().find(is_alarm).expect("an alarm in the inbox");
+    let links = client.get("/").links();
+    let since = links.iter().find_map(|link| link.strip_prefix("/journal?registrar=northwind&since="));
+    let since = since.unwrap_or_else(|| panic!("no alarm in the inbox: {links:?}"));
+    let zone = || admin(&registry, "zone export demo");
+    wait_until!(zone().contains("ns1.thief.invalid"), "the thief's servers are not published");
 
-    let review = client.get(&alarm.replace("/journal", "/undo")).text;
-    assert!(review.contains("ns1.thief.invalid") && review.contains("ns1.new-hoster.invalid"), "{review}");
-    assert!(admin(&registry, "registrar freeze northwind").contains("northwind is frozen"));
+    let mut honest_group = String::new();
+    for line in commands("A registrar's password is stolen") {
+        let line = line.replace("namingo-admin ", "").replace("alpha", "northwind");
+        let output =
+            admin(&registry, &line.replace("2027-03-11T12:00:00Z", since).replace("KEY", &honest_group));
+        if line.starts_with("undo review") {
+            let row = output.lines().find(|row| row.contains("ns1.new-hoster.invalid"));
+            let key = row.and_then(|row| row.split(' ').next());
+            key.unwrap_or_else(|| panic!("no honest group in {output}")).clone_into(&mut honest_group);
+        }
+    }
+
+    wait_until!(!zone().contains("thief.invalid"), "{}", admin(&registry, "undo show 1"));
+    assert!(zone().contains("ns1.new-hoster.invalid"));
+    assert_eq!(admin_json(&registry, "registrar show northwind")["suspended"], Value::Null);
 }
