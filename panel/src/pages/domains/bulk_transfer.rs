@@ -34,16 +34,17 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     Ok(portfolio::with_tabs(ctx, page, PATH))
 }
 
-/// The error is the message for the form.
-fn read_list(ctx: &RequestContext, text: &str) -> Result<Vec<TransferLine>, String> {
+/// An error shows `form` again.
+fn read_list(ctx: &RequestContext, form: &Page, text: &str) -> Result<Vec<TransferLine>, PageError> {
+    let invalid = |message| form.error_at("codes", message);
     let lines = parse_transfer_list(text).map_err(|error| match error {
-        TransferListError::Unreadable(line) => at_line(ctx, "bulk-transfer-unreadable", line),
-        TransferListError::Repeated(line) => at_line(ctx, "bulk-transfer-repeated", line),
+        TransferListError::Unreadable(line) => invalid(at_line(ctx, "bulk-transfer-unreadable", line)),
+        TransferListError::Repeated(line) => invalid(at_line(ctx, "bulk-transfer-repeated", line)),
     })?;
     match lines.len() {
-        0 => Err(ctx.t("batch-empty")),
+        0 => Err(invalid(ctx.t("batch-empty"))),
         n if n <= EDITED_MAX => Ok(lines),
-        n => Err(ctx.t_args("batch-too-many", &[("n", n.into()), ("most", EDITED_MAX.into())])),
+        n => Err(invalid(ctx.t_args("batch-too-many", &[("n", n.into()), ("most", EDITED_MAX.into())]))),
     }
 }
 
@@ -54,7 +55,7 @@ fn at_line(ctx: &RequestContext, id: &str, line: usize) -> String {
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let form = page(&ctx)?;
     let TransferForm { codes } = TransferForm::parse(&ctx)?;
-    let lines = read_list(&ctx, &codes).map_err(|message| form.error_at("codes", message))?;
+    let lines = read_list(&ctx, &form, &codes)?;
 
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     let context = latest.operation_context()?;
