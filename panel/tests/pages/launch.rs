@@ -138,6 +138,8 @@ async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
     register("b.shop", Vec::new());
     harness.advance(10 * registry::DAY_MS);
     harness.run_ok(&Actor::System, Command::Tick { limit: 100 });
+    let end = registry::auth::SessionEnd { user: ALPHA.into(), token: None };
+    harness.run_ok(&Actor::operator("test"), Command::SessionEnd(end));
     harness.log_in(ALPHA, 1000);
     register("new.shop", vec!["ns1.alpha-dns.example".into()]);
 
