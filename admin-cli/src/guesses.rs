@@ -3,7 +3,7 @@
 use clap::Command;
 
 /// Words that mean something else here, each with what was probably meant.
-const OTHER_MEANINGS: [(&[&str], &str); 4] = [
+const OTHER_MEANINGS: [(&[&str], &str); 6] = [
     (
         &["domain", "transfer", "--to"],
         "`domain transfer` answers a pending transfer. To give a domain to another registrar: \
@@ -14,6 +14,11 @@ const OTHER_MEANINGS: [(&[&str], &str); 4] = [
         "`token` is about allocation tokens. For a registrar's API tokens: \
          `namingo-admin registrar api-token list CLID`",
     ),
+    (
+        &["domain", "suspend"],
+        "To take a domain out of the zone: `namingo-admin domain hold NAME --reason TEXT`",
+    ),
+    (&["payment", "add"], "To post a payment, see `namingo-admin billing pay --help`."),
     (&["node", "list"], "The nodes are in `namingo-admin cluster status`."),
     (
         &["tld", "update"],

@@ -78,6 +78,8 @@ fn a_guess_names_the_right_command() {
     for (guess, expected) in [
         ("domain transfer a.example --to=beta", Some("domain move NAME --to")),
         ("--node 1 token list --registrar alpha", Some("registrar api-token list")),
+        ("domain suspend a.example --reason r", Some("domain hold NAME")),
+        ("payment add alpha 100", Some("billing pay")),
         ("domain info a.example", Some("`domain show`")),
         ("zone provider create quay", Some("`zone provider add`")),
         ("jobs list", Some("`jobs status`")),
