@@ -183,7 +183,7 @@ fn staff_and_the_registrar_get_a_link_to_mass_changes() {
     send("create", "host", host);
     for n in 0..FLOOR {
         let content = format!(
-            "<domain:name>name-{n}.test</domain:name><domain:ns><domain:hostObj>ns.good.invalid</domain:hostObj>\
+            "<domain:name>name-{n}.example</domain:name><domain:ns><domain:hostObj>ns.good.invalid</domain:hostObj>\
              </domain:ns><domain:authInfo><domain:pw/></domain:authInfo>"
         );
         send("create", "domain", &content);

@@ -63,6 +63,9 @@ pub async fn reveal(ctx: RequestContext) -> PageResult {
     require_step_up(&ctx, &format!("/contacts/{}/history?at={at}", percent_encode(&handle)))?;
     let form = page(&ctx, ObjectKind::Contact, Some(at), None)?;
     let RevealForm { reason, .. } = RevealForm::parse(&ctx).or_show(&form)?;
+    if reason.is_empty() {
+        return Err(form.error_at("reason", ctx.t("refusal-reason-missing")));
+    }
 
     let request = RevealContactAsOf { handle, as_of: DateTime(at), reason };
     let found = request.execute(&ctx.operation_context()?).await?;
@@ -108,6 +111,9 @@ fn page(
         let title = ctx.t_args("as-of-state", &[("time", ctx.texts.date_time(at).into())]);
         let mut card = Card::new("state", title);
         card = match &state {
+            Some(state) if kind == ObjectKind::Contact => {
+                card.section(Section::Properties(properties(ctx, state)))
+            }
             Some(state) => {
                 card.section(Section::Properties(properties(ctx, state))).hint(ctx.t("as-of-hint"))
             }

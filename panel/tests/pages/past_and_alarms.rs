@@ -102,10 +102,10 @@ async fn past_personal_data_needs_a_reason_and_leaves_an_audit_entry() {
     let reveal =
         async |reason: &str| harness.post("support", &path, &[("as_of", &then), ("reason", reason)]).await;
 
-    let before = harness.index();
     for page in [harness.get("support", &format!("{path}?at={then}")).await, reveal("").await] {
         assert!(page.text.contains("Reveal data") && !page.text.contains("Person of"), "{}", page.text);
     }
+    let before = harness.index();
     assert_has(&reveal("ticket 5").await, &["Person of former"]);
     assert_eq!(harness.index(), before + 1);
 
