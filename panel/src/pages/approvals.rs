@@ -25,6 +25,7 @@ use registry::{
     Command, Outcome,
     audit::history::{self, field_text},
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
+    bulk::BulkWork,
 };
 
 const ROWS: usize = 50;
@@ -245,7 +246,9 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     let mut all = Vec::new();
     for (number, approval) in pending_groups(ctx)? {
         if approval.awaits(&ctx.view, &ctx.current_user()?.user, ctx.state_time())? {
-            all.push((Due::At(approval.until), (number, approval)));
+            // Hijacked domains stay hijacked until then.
+            let is_undo = matches!(approval.planned.as_deref(), Some(Command::BulkStart(it)) if matches!(it.work, BulkWork::Undo { .. }));
+            all.push((if is_undo { Due::Now } else { Due::At(approval.until) }, (number, approval)));
         }
     }
     let kind = TaskKind { key: "approval", icon: "checks", tab: "approvals", list: "/approvals" };
