@@ -48,11 +48,13 @@ pub async fn blocks(
     };
     let command = waiting.as_deref().unwrap_or(command);
 
+    let refunds = crate::pages::billing::charges::review_card(ctx, command)?;
     // a registrar's command can also post to the account of another registrar
-    let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
+    let entries = if ctx.is_staff() && refunds.is_none() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
     let mut blocks = crate::review_warnings::alerts(ctx, [preview])?;
     blocks.extend(detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?));
+    blocks.extend(refunds.map(Block::Card));
     if let Command::UserRemove(it) = command
         && let Some(warning) = crate::pages::developers::tokens::removal_warning(ctx, &it.name)?
     {

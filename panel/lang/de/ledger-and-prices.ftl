@@ -16,7 +16,8 @@ waive-fee = Gebühr erlassen
 refund-select = Gebühren erstatten
 refund-charges = Gebühren
 refund-left = Nicht erstattet
-refund-filter = Nach Name, Tag oder Betrag filtern
+refund-amount = Erstattung
+refund-filter = Posten filtern
 refund-button = Erstatten
 refund-title = { $n ->
     [one] { $n } Gebühr erstatten

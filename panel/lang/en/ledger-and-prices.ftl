@@ -16,7 +16,8 @@ waive-fee = Waive the fee
 refund-select = Refund charges
 refund-charges = Charges
 refund-left = Not refunded
-refund-filter = Filter by name, day or amount
+refund-amount = Refund
+refund-filter = Filter charges
 refund-button = Refund
 refund-title = { $n ->
     [one] Refund { $n } charge

@@ -16,7 +16,8 @@ waive-fee = Ne pas facturer
 refund-select = Rembourser des frais
 refund-charges = Frais
 refund-left = Non remboursé
-refund-filter = Filtrer par nom, jour ou montant
+refund-amount = Remboursement
+refund-filter = Filtrer les frais
 refund-button = Rembourser
 refund-title = { $n ->
     [one] Rembourser { $n } débit

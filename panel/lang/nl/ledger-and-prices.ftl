@@ -16,7 +16,8 @@ waive-fee = Kosten kwijtschelden
 refund-select = Kosten terugbetalen
 refund-charges = Kosten
 refund-left = Niet terugbetaald
-refund-filter = Filteren op naam, dag of bedrag
+refund-amount = Terugbetaling
+refund-filter = Kosten filteren
 refund-button = Terugbetalen
 refund-title = { $n ->
     [one] { $n } afschrijving terugbetalen

@@ -2,7 +2,7 @@
 
 use super::format_money;
 use crate::{
-    components::{Cell, Column, Form, List, ListAction, Page, Table},
+    components::{Card, Cell, Column, Form, List, ListAction, Page, Table},
     forms::{Amount, Optional, OrShow, Reason, Text, Words, form},
     list_query::ListQuery,
     page_error::PageError,
@@ -14,7 +14,7 @@ use crate::{
 };
 use operations::{NewEntry, PostEntries};
 use registry::{
-    RegistrarId,
+    Command, RegistrarId,
     billing::{self, Currency, LedgerEntryKind, MANUAL_ENTRIES_MAX, Money, PostedEntry},
     engine::event::EventKey,
     indexes::{self, MonthSums},
@@ -207,6 +207,34 @@ impl Charges {
 fn find(ctx: &RequestContext, key: &str) -> Result<PostedEntry, PageError> {
     billing::find_entry(&ctx.view, EventKey::parse(key).ok_or(PageError::NotFound)?)?
         .ok_or(PageError::NotFound)
+}
+
+/// The charges that a batch of entries refunds. `None`: the command is no such batch, or it also does something else.
+pub fn review_card(ctx: &RequestContext, command: &Command) -> Result<Option<Card>, PageError> {
+    let Command::ManualEntryBatch(batch) = command else { return Ok(None) };
+    let columns = vec![
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("registrar")).secondary(),
+        Column::new(ctx.t("entry")).secondary(),
+        Column::new(ctx.t("time")).secondary(),
+        Column::number(ctx.t("amount")),
+        Column::number(ctx.t("refund-amount")),
+    ];
+    let mut table = Table::new(ctx.t("refund-charges"), columns);
+
+    for refund in &batch.entries {
+        let found = refund.corrects.map(|key| billing::find_entry(&ctx.view, key)).transpose()?.flatten();
+        let Some(charge) = found.filter(PostedEntry::is_charge) else { return Ok(None) };
+        table.push(vec![
+            Cell::from(unicode_name(&charge.row.object).into_owned()),
+            refund.registrar.as_str().into(),
+            account_statement::kind_label(ctx, charge.entry.kind).into(),
+            ctx.texts.date_time(charge.at()).into(),
+            format_money(charge.entry.money.currency, -charge.entry.money.units).into(),
+            format_money(refund.money.currency, refund.money.units).into(),
+        ]);
+    }
+    Ok(Some(Card::new("refunds", ctx.t("refund-charges")).section(table)))
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
