@@ -45,9 +45,15 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     if let Some(panel) = at.panel {
         let registrar = if has_history { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
         lines.push("\nOpen the control panel, and accept its test certificate. A browser has one of these logins at a time:".into());
-        for (role, user) in [("staff", USERS[0].0), ("registrar", registrar)] {
+        let approver = options.has_incident.then_some(("approver", USERS[1].0));
+        for (role, user) in [("staff", USERS[0].0), ("registrar", registrar)].into_iter().chain(approver) {
             lines.push(format!("  as {role:<10} https://{panel}{}", panel::login_link(user, login_key)));
         }
+    }
+    if options.has_incident {
+        lines.push(format!(
+            "A thief has redirected domains of {MAIN_REGISTRAR}. Begin with the alarm in staff's inbox."
+        ));
     }
     let https = file.nodes.values().next().and_then(|node| node.https.rdap_https.first());
     lines.extend(https.map(|address| format!("The public looks up domains at https://{address}/")));
