@@ -23,6 +23,7 @@ type Source = fn(&RequestContext, &mut Inbox<'_>) -> Result<(), PageError>;
 const SOURCES: &[Source] = &[
     crate::pages::journal::tasks,
     approvals::tasks,
+    crate::pages::registrar_freeze::tasks,
     cases::tasks,
     disclosure_queue::tasks,
     verification_cases::tasks,

@@ -6,13 +6,17 @@ use super::{
     registrars::{self, path},
 };
 use crate::{
-    components::{Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Page, Severity, Table},
+    components::{
+        Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Severity, Table,
+    },
     forms::{Checkbox, Reason, form},
+    inbox::{Due, Inbox, Task, TaskKind},
     list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
     request_context::RequestContext,
+    routes::can_open,
 };
 use data_encoding::BASE64URL_NOPAD;
 use operations::{FreezeRegistrar, Secret, UnfreezeRegistrar};
@@ -65,7 +69,22 @@ pub fn banner(ctx: &RequestContext, registrar: &Registrar, freeze: &Suspension) 
         return Banner::new(Severity::Error, since, ctx.t("frozen-own"));
     }
     let lift = Button::new(format!("{}/unfreeze", path(&registrar.handle)), ctx.t("registrar-unfreeze"));
-    Banner::new(Severity::Error, since, freeze.note.as_str()).button(may_freeze(ctx).then_some(lift))
+    let text = if freeze.note.is_empty() { ctx.t("frozen-text") } else { freeze.note.clone() };
+    Banner::new(Severity::Error, since, text).button(may_freeze(ctx).then_some(lift))
+}
+
+/// Only staff can end a freeze, and they may not know of one that an owner has ordered.
+pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    if !ctx.is_staff() || !may_freeze(ctx) || !can_open(ctx, "/registrars/{handle}") {
+        return Ok(());
+    }
+    let kind = TaskKind { key: "freeze", icon: "pause", tab: "registrars", list: "/registrars" };
+    for (_, found) in registrar::all(&ctx.view)? {
+        let Some(freeze) = found.suspended.filter(|it| it.is_freeze) else { continue };
+        let details = ctx.t_args("frozen-since", &[("date", ctx.texts.date_time(freeze.since).into())]);
+        inbox.add_one(kind, Due::Now, Task::new(found.profile.name, path(&found.handle), details));
+    }
+    Ok(())
 }
 
 /// `None`: no domain is in danger, or the user may not see domains.
@@ -136,14 +155,15 @@ pub fn unfreeze_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let mut page = Page::new("registrars", ctx.t_args("will-registrar-unfreeze", &[("name", name.into())]))
         .breadcrumb(to.as_str(), name)
         .subtitle(ctx.t("registrar-unfreeze-text"));
-    if crate::routes::can_open(ctx, "/registrars/{handle}/credentials") {
+    if can_open(ctx, "/registrars/{handle}/credentials") {
         page = page.button(Button::new(format!("{to}/credentials"), ctx.t("credentials")).icon("key"));
     }
 
     let pending = outgoing_transfers(ctx, id)?;
     if pending > 0 {
-        page = page
-            .block(Alert::new(Severity::Warn, ctx.t_args("unfreeze-transfers", &[("n", pending.into())])));
+        let text = Line::from(ctx.t_args("unfreeze-transfers", &[("n", pending.into())]));
+        let link = can_open(ctx, "/transfers").then(|| Inline::link("/transfers", ctx.t("menu-transfers")));
+        page = page.block(Alert::new(Severity::Warn, text.and(link)));
     }
     Ok(page.form(Form::review(ctx, format!("{to}/unfreeze"), UnfreezeForm::fields(ctx)).back(ctx, to)))
 }

@@ -63,6 +63,7 @@ async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
     assert!(!review.text.contains("alpha-dns.example"), "it renews automatically");
     assert_eq!(confirm(&harness, "olga", &review).await.status, 303);
     assert!(alpha(&harness).is_frozen());
+    assert_has(&harness.get("ada", "/").await, &["Resolve the freeze of"]);
     assert_has(
         &harness.get("ada", "/registrars/alpha").await,
         &["Frozen since", "other.shop", "Lift freeze"],
@@ -112,7 +113,9 @@ async fn selected_charges_are_refunded_down_to_the_right_price_and_only_once() {
         harness.post(STAFF, path, &fields).await
     };
     for (approval, price, refunded) in [(1, "9.50", 500), (2, "", 2400)] {
-        assert_eq!(confirm(&harness, STAFF, &post(REFUND, price).await).await.status, 303);
+        let review = post(REFUND, price).await;
+        assert_has(&review, &["sale-a.shop", "sale-b.shop"]);
+        assert_eq!(confirm(&harness, STAFF, &review).await.status, 303);
         harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(approval)));
         assert_eq!(balance(&harness), before + refunded);
         assert_has(&post(REFUND, price).await, &["Nothing is left to refund"]);

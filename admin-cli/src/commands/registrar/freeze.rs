@@ -9,18 +9,19 @@ use crate::{
     },
 };
 use admin::Client;
-use clap::Args;
+use clap::{ArgGroup, Args};
 use operations::{ExpiringDomain, FreezeRegistrar, Secret, UnfreezeRegistrar};
 
 #[derive(Debug, Args)]
+#[command(group(ArgGroup::new("credentials").required(true)))]
 pub struct UnfreezeArgs {
     #[command(flatten)]
     request: UnfreezeRegistrar,
     /// Generate a new EPP password, revoke all API tokens, and sign out the registrar's users
-    #[arg(long, required_unless_present = "keep_credentials")]
+    #[arg(long, group = "credentials")]
     replace_credentials: bool,
     /// Leave the password and the API tokens as they are
-    #[arg(long, conflicts_with = "replace_credentials")]
+    #[arg(long, group = "credentials")]
     keep_credentials: bool,
 }
 
