@@ -216,8 +216,8 @@ fn a_frozen_registrar_gets_the_names_that_expire_meanwhile() {
         admin(&registry, line);
     }
 
-    // Invoices go to the same address.
-    let is_wanted = |mail: &String| header(mail, "Subject") == "Your registrar account is frozen";
+    // Invoices go to the same address. Alpha is Dutch.
+    let is_wanted = |mail: &String| header(mail, "Subject") == "Uw registraraccount is bevroren";
     wait_until!(server.mails().iter().any(is_wanted), "{:#?}", server.mails());
     let mail = server.mails().into_iter().find(is_wanted).unwrap().replace("=\n", "");
     assert!(header(&mail, "To").contains("desk@alpha.example"), "{mail}");

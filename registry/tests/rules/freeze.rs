@@ -163,7 +163,7 @@ fn one_user_freezes_and_two_lift_it() {
 #[test]
 fn only_domains_that_nothing_renews_in_time_are_listed() {
     let fixture = Fixture::new().with_contacts();
-    let policy = Policy { at_expiry: AtExpiry::Hold, ..Policy::default() };
+    let policy = Policy { at_expiry: AtExpiry::Hold, auto_renew_grace_days: 0, ..Policy::default() };
     fixture.done(&operator(), set_policy(&fixture, "example", policy));
     fixture.done(&ALPHA, create(domain("soon.example")));
     fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain("later.example") }));

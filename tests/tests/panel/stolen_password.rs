@@ -22,7 +22,7 @@ use tests::{
 const HIJACKED: usize = 60;
 const CLICKS_MAX: u32 = 12;
 /// The link of the alarm in the inbox.
-const ALARM: &str = "main .todo a.btn[href^='/journal?registrar=alpha']";
+const ALARM: &str = "main [data-task=mass-change] a.btn[href^='/journal?registrar=alpha']";
 const DOMAIN: &str = "xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"";
 
 /// Domains, each with the hoster whose two name servers it has.
