@@ -226,7 +226,7 @@ fn the_runbooks_commands_undo_the_demonstrations_incident() {
     wait_until!(zone().contains("ns1.thief.invalid"), "the thief's servers are not published");
 
     let mut honest_group = String::new();
-    for line in commands("A registrar's password is stolen") {
+    for line in commands("After a stolen password") {
         let line = line.replace("namingo-admin ", "").replace("alpha", "northwind");
         let output =
             admin(&registry, &line.replace("2027-03-11T12:00:00Z", since).replace("KEY", &honest_group));

@@ -20,7 +20,8 @@ use tests::{
 pub fn commands(heading: &str) -> Vec<String> {
     let guides = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/how-to");
     let read = |name: &str| format!("\n{}", fs::read_to_string(guides.join(name)).unwrap());
-    let pages = ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md"].map(read).concat();
+    let pages =
+        ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md", "undo.md"].map(read).concat();
     let below = |level: &str| {
         let (_, rest) = pages.split_once(&format!("\n{level} {heading}\n"))?;
         rest.split("\n# ").next()?.split(&format!("\n{level} ")).next()
