@@ -68,6 +68,10 @@ pub async fn blocks(
     if let Command::RegistrarFreeze(it) = command {
         blocks.extend(crate::pages::registrar_freeze::review_blocks(ctx, &it.handle).await?);
     }
+    if let Command::BulkStart(it) = command {
+        blocks
+            .splice(0..0, crate::pages::bulk_actions::review::selection_card(ctx, &it.work).map(Block::Card));
+    }
     if matches!(command, Command::BulkStart(it) if it.waives_fees) {
         blocks.insert(0, Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
     }

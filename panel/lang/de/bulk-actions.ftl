@@ -72,6 +72,7 @@ bulk-left-unconfirmed = Die Daten sind wiederhergestellt, aber die frühere E-Ma
 bulk-left-refused = Die Regeln der Registry lassen die Änderung nicht zu. Die Details nennen den Grund.
 bulk-left-failed = Ein interner Fehler ist aufgetreten. Details stehen im Log des Knotens.
 undo = Rückgängig machen
+undo-selection = Ausgewählte Änderungen
 undo-these = Diese Änderungen rückgängig machen
 undo-select-changes = Grenzen Sie zuerst das Audit-Log auf die Änderungen ein, etwa nach Registrar und Zeit.
 undo-select-action = Wählen Sie zuerst eine Ihrer Sammelaktionen.

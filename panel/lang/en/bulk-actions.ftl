@@ -72,6 +72,7 @@ bulk-left-unconfirmed = The data is back, but the former email address counts on
 bulk-left-refused = The registry’s rules refuse the change. The details say why.
 bulk-left-failed = An internal error occurred. The node’s log has the details.
 undo = Undo
+undo-selection = Selected changes
 undo-these = Undo these changes
 undo-select-changes = Narrow the audit log to the changes first, for example by registrar and time.
 undo-select-action = Choose one of your bulk actions first.

@@ -72,6 +72,7 @@ bulk-left-unconfirmed = Les données sont rétablies, mais l’ancienne adresse 
 bulk-left-refused = Les règles du registre refusent la modification. Les détails en donnent la raison.
 bulk-left-failed = Une erreur interne s’est produite. Le journal du nœud donne les détails.
 undo = Annuler
+undo-selection = Modifications sélectionnées
 undo-these = Annuler ces modifications
 undo-select-changes = Limitez d’abord le journal d’audit aux modifications, par exemple par bureau d’enregistrement et par période.
 undo-select-action = Choisissez d’abord une de vos actions groupées.

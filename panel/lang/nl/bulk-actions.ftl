@@ -72,6 +72,7 @@ bulk-left-unconfirmed = De gegevens zijn hersteld, maar het vorige e-mailadres g
 bulk-left-refused = De regels van de registry staan de wijziging niet toe. De details zeggen waarom.
 bulk-left-failed = Er is een interne fout opgetreden. Het log van de node bevat de details.
 undo = Ongedaan maken
+undo-selection = Geselecteerde wijzigingen
 undo-these = Deze wijzigingen ongedaan maken
 undo-select-changes = Beperk eerst het auditlog tot de wijzigingen, bijvoorbeeld op registrar en tijd.
 undo-select-action = Kies eerst een van uw bulkacties.

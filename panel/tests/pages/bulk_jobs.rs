@@ -98,7 +98,10 @@ async fn staff_undo_a_selection_but_for_honest_and_unseen_changes() {
     set_servers(&harness, "alpha-dns.example", "a.thief.example.net b.thief.example.net").await;
     assert!(undo(&harness, STAFF, &url, &form, "honest").await.location.starts_with("/approvals/1"));
 
-    assert_has(&harness.get("second", "/approvals/1").await, &["a.thief.example.net", "left out"]);
+    assert_has(
+        &harness.get("second", "/approvals/1").await,
+        &["a.thief.example.net", "left out", "From (UTC)"],
+    );
     approve(&harness).await;
     assert_has(&harness.get(STAFF, "/bulk-actions/1").await, &["Running", "data-live"]);
     run_job(&harness, 1);

@@ -20,8 +20,9 @@ pub(super) fn title(ctx: &RequestContext, job: &BulkJobView) -> String {
     format!("{} #{}", label(ctx, "bulk-kind-{}", job.kind.as_str()), job.number)
 }
 
+/// An undo gets no button, because it would bring back a thief's changes. The audit log can still select it.
 pub(super) fn can_undo(job: &BulkJobView) -> bool {
-    job.finished.is_some() && job.changed > 0
+    job.finished.is_some() && job.changed > 0 && job.kind.known() != Some(registry::bulk::BulkKind::Undo)
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {

@@ -2,13 +2,14 @@
 
 use super::label;
 use crate::{
-    components::{Alert, Block, Card, Cell, Column, Inline, Line, Section, Severity, Stat, Table},
+    components::{Alert, Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Stat, Table},
     i18n::{format_count, group_digits},
     refusal_messages::refusal_message,
     request_context::RequestContext,
 };
 use operations::{BulkGroupView, BulkItemView, BulkReview};
 use registry::{
+    audit::selection::ChangeType,
     bulk::{BulkField, BulkKind, BulkWork},
     registrar,
     view::unicode_name,
@@ -29,6 +30,26 @@ pub fn title(ctx: &RequestContext, work: &BulkWork) -> String {
 
     let kind = label(ctx, "bulk-kind-{}", work.kind().as_str());
     if values.is_empty() { kind } else { format!("{kind}: {}", values.join(", ")) }
+}
+
+/// Which changes an undo has selected, in the words of the audit log's filters. The title has the registrar.
+pub fn selection_card(ctx: &RequestContext, work: &BulkWork) -> Option<Card> {
+    let BulkWork::Undo { selection, .. } = work else { return None };
+    let kind = |kind: &ChangeType| label(ctx, "journal-change-{}", kind.as_str());
+    let kinds: Vec<String> = selection.kinds.iter().map(kind).collect();
+    let filters = [
+        ("journal-since", selection.since.map(|at| ctx.texts.date_time(at))),
+        ("journal-until", selection.until.map(|at| ctx.texts.date_time(at))),
+        ("journal-user", selection.user.clone()),
+        ("journal-token", selection.token.clone()),
+        ("journal-bulk", selection.bulk.map(|number| number.to_string())),
+        ("journal-change", (!kinds.is_empty()).then(|| kinds.join(", "))),
+    ];
+
+    let property = |(id, value): (&str, Option<String>)| Some(Property::new(ctx.t(id), value?));
+    let properties: Vec<Property> = filters.into_iter().filter_map(property).collect();
+    let card = Card::new("selection", ctx.t("undo-selection"));
+    (!properties.is_empty()).then(|| card.section(Section::Properties(properties)))
 }
 
 pub fn blocks(ctx: &RequestContext, review: &BulkReview) -> Vec<Block> {
@@ -118,7 +139,8 @@ pub(super) fn items_card(ctx: &RequestContext, review: &BulkReview) -> Option<Ca
         _ => Inline::Muted(ctx.t("undo")),
     };
     let table = items_table(ctx, &review.items, result);
-    (!table.is_empty()).then(|| Card::new("items", ctx.t("details")).section(Section::Folded(summary, table)))
+    (!table.is_empty())
+        .then(|| Card::new("items", ctx.t("undo-objects")).section(Section::Folded(summary, table)))
 }
 
 /// `changed` is the result of an item that is not left.
