@@ -104,6 +104,8 @@ impl From<redb::StorageError> for StorageError {
     fn from(e: redb::StorageError) -> StorageError {
         match e {
             redb::StorageError::Io(e) => StorageError::Io(e),
+            redb::StorageError::Backend(e) => StorageError::Io(io::Error::other(e)),
+            redb::StorageError::Unsupported => StorageError::Io(io::ErrorKind::Unsupported.into()),
             redb::StorageError::Corrupted(reason) => StorageError::damaged(reason),
             redb::StorageError::PreviousIo => StorageError::Io(io::Error::other(
                 "the file is closed after an earlier I/O error: restart the node",
@@ -151,6 +153,18 @@ mod tests {
     fn table_and_key_are_added_once() {
         let f = StorageError::corrupt("short").with_row("domain", b"\x01\xff").with_row("host", b"");
         assert_eq!(f.to_string(), "corrupt data in table domain, key 01ff: short");
+    }
+
+    #[test]
+    fn a_failure_of_the_backend_is_no_corrupt_data() {
+        use redb::BackendError;
+        let kind = |e: BackendError| match StorageError::from(redb::StorageError::from(e)) {
+            StorageError::Io(e) => e.kind(),
+            other => panic!("{other}"),
+        };
+        assert_eq!(kind(io::Error::from(io::ErrorKind::StorageFull).into()), io::ErrorKind::StorageFull);
+        assert_eq!(kind(BackendError::Other("lost".into())), io::ErrorKind::Other);
+        assert_eq!(kind(BackendError::Unsupported), io::ErrorKind::Unsupported);
     }
 
     #[test]

@@ -5,12 +5,10 @@
 
 use super::{DiskFile, DiskSpace};
 use crate::flush_throttle::FlushThrottle;
-use std::{
-    io,
-    sync::{
-        Arc,
-        atomic::{AtomicU64, Ordering},
-    },
+use redb::BackendError;
+use std::sync::{
+    Arc,
+    atomic::{AtomicU64, Ordering},
 };
 
 #[derive(Debug)]
@@ -35,24 +33,24 @@ impl RedbBackend {
 }
 
 impl redb::StorageBackend for RedbBackend {
-    fn len(&self) -> io::Result<u64> {
-        self.file.size()
+    fn len(&self) -> Result<u64, BackendError> {
+        Ok(self.file.size()?)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.file.read(offset, out)
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
+        Ok(self.file.read(offset, out)?)
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
-        self.space.retry_while_full(|| self.file.set_size(len))
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
+        Ok(self.space.retry_while_full(|| self.file.set_size(len))?)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         self.unsynced.store(0, Ordering::Relaxed);
-        self.file.sync()
+        Ok(self.file.sync()?)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         self.space.retry_while_full(|| self.file.write(offset, data))?;
         let written = data.len() as u64;
         self.throttle.count_bytes(written);
@@ -68,7 +66,7 @@ impl redb::StorageBackend for RedbBackend {
 mod tests {
     use super::*;
     use redb::StorageBackend;
-    use std::time::Duration;
+    use std::{io, time::Duration};
 
     #[derive(Debug, Default)]
     struct SyncCounter(AtomicU64);

@@ -22,7 +22,10 @@ use crate::{
     StateHeader, StorageError, codec,
     table_definition::{TableCatalog, TableKind, TableMeta},
 };
-use redb::{ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableDefinition, WriteTransaction};
+use redb::{
+    ReadTransaction, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition,
+    WriteTransaction,
+};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
