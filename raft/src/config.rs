@@ -59,6 +59,10 @@ impl RaftConfig {
             max_in_snapshot_log_to_keep: u64::MAX,
             enable_pre_vote: Some(true),
             enable_leader_restore: Some(false),
+            // `fast_failover` elects a leader before the old one's lease ends, so a lease read could be stale.
+            enable_local_lease_read: Some(false),
+            // This needs every leader to cap the commit index that it announces, and 0.4.0 doesn't.
+            enable_relaxed_read: Some(false),
             ..Config::default()
         };
         config.validate().map(Arc::new).map_err(|e| StartError::Config(e.to_string()))

@@ -1,6 +1,6 @@
 //! openraft's type configuration. The types are spelled out so that log and state don't depend on the runtime.
 
-use openraft::{RaftTypeConfig, declare_raft_types};
+use openraft::{ChangeMembers, RaftTypeConfig, declare_raft_types};
 use registry::{Outcome, StampedRequest};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -14,10 +14,11 @@ declare_raft_types!(
 pub(crate) type Leader = openraft::impls::leader_id_adv::LeaderId<u64, u64>;
 pub(crate) type LogId = openraft::LogId<Leader>;
 pub(crate) type Vote = openraft::impls::Vote<Leader>;
-pub(crate) type Payload = openraft::EntryPayload<StampedRequest, u64, NodeInfo>;
+pub(crate) type MemberSet = openraft::Membership<u64, NodeInfo>;
+pub(crate) type Payload = openraft::EntryPayload<StampedRequest, MemberSet>;
 pub(crate) type RaftEntry = openraft::Entry<Leader, Payload>;
-pub(crate) type Membership = openraft::StoredMembership<Leader, u64, NodeInfo>;
-pub(crate) type Meta = openraft::SnapshotMeta<Leader, u64, NodeInfo>;
+pub(crate) type Membership = openraft::StoredMembership<Leader, MemberSet>;
+pub(crate) type Meta = openraft::SnapshotMeta<Leader, MemberSet>;
 
 /// Any configuration that this crate supports. Only the runtime can vary.
 pub trait TypeConfig:
@@ -29,6 +30,8 @@ pub trait TypeConfig:
         Term = u64,
         LeaderId = Leader,
         Vote = Vote,
+        Membership = MemberSet,
+        MembershipEdit = ChangeMembers<u64, NodeInfo>,
         Payload = Payload,
         Entry = RaftEntry,
     >
@@ -44,6 +47,8 @@ impl<T> TypeConfig for T where
             Term = u64,
             LeaderId = Leader,
             Vote = Vote,
+            Membership = MemberSet,
+            MembershipEdit = ChangeMembers<u64, NodeInfo>,
             Payload = Payload,
             Entry = RaftEntry,
         >

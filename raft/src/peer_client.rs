@@ -3,9 +3,9 @@
 use crate::{
     leader_peer_tracking::LeaderState,
     network_trait::{Network, PeerCallError, TrafficClass},
-    openraft_type_config::{NodeInfo, TypeConfig, Vote},
+    openraft_type_config::{NodeInfo, RaftRole, TypeConfig, Vote},
     outgoing_snapshot_tracker::SnapshotSender,
-    peer_messages::{self, PeerRequest},
+    peer_messages::{self, AppendResponse, PeerRequest},
     request_batching::batch_requests,
     snapshot_transfer::{DiskWorkMode, OutgoingSnapshot},
     state_machine::{Snapshot, SnapshotHandle},
@@ -17,9 +17,10 @@ use openraft::{
     errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable},
     network::{Backoff, RPCOption, RaftNetworkFactory, stream_append_sequential, v2::RaftNetworkV2},
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult,
-        TransferLeaderError, TransferLeaderRequest, VoteRequest, VoteResponse,
+        AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
+        VoteRequest, VoteResponse,
     },
+    type_config::TypeConfigExt,
 };
 use serde::de::DeserializeOwned;
 use std::{
@@ -32,7 +33,7 @@ use std::{
 };
 
 /// The shortest time limit for an append, because answers from a distant edge can take longer than the heartbeat
-/// interval. openraft limits heartbeats itself.
+/// interval. Only heartbeats to voters end sooner.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause before a peer that did not answer is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
@@ -57,9 +58,14 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
             snapshot_sender: self.snapshot_sender.clone(),
             leader_state: self.leader_state.clone(),
             work: self.work,
+            sends_heartbeats: false,
             acknowledged: None,
             is_logged: AtomicBool::new(false),
         }
+    }
+
+    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient<C, N> {
+        PeerClient { sends_heartbeats: true, ..self.new_client(target, node).await }
     }
 }
 
@@ -70,6 +76,7 @@ pub(crate) struct PeerClient<C: TypeConfig, N> {
     snapshot_sender: Arc<SnapshotSender<C>>,
     leader_state: Arc<LeaderState<C>>,
     work: DiskWorkMode,
+    sends_heartbeats: bool,
     /// The highest index that the peer has acknowledged to this client.
     acknowledged: Option<u64>,
     /// A warning about implausible answers was logged.
@@ -96,6 +103,41 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         response.map_err(|reason| RPCError::Unreachable(Unreachable::from_string(reason)))
     }
 
+    async fn append(
+        &mut self,
+        rpc: AppendEntriesRequest<C>,
+        limit: Duration,
+    ) -> Result<AppendResult<C>, RPCError<C>> {
+        if let Some(committed) = &rpc.leader_commit {
+            self.leader_state.announce(committed.index);
+        }
+
+        let timed = (!rpc.entries.is_empty()).then(|| self.leader_state.begin_append(self.id));
+        let sent = SentAppend::new(&rpc);
+        let leader = rpc.vote;
+        let last = rpc.entries.last().map(|entry| entry.log_id.index);
+        let response: AppendResponse = self.call(&PeerRequest::Append(rpc), limit).await?;
+
+        let has = || self.leader_state.matched(self.id).max(self.acknowledged);
+        let reported = if let AppendResponse::HigherVote(vote) = &response { Some(vote) } else { None };
+        let validated = sent.validate::<C>(self.node.role, &response, has);
+        if matches!(validated, Err(InvalidMessage::ConflictInAcknowledged))
+            && let Some(index) = self.leader_state.matched_under(leader, self.id)
+        {
+            // If this is lost, the next heartbeat repeats it.
+            drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, limit).await);
+        }
+        let result = validated.map_err(|reason| self.reject_response(reason, reported))?;
+
+        if let Some(timed) = timed {
+            timed.answered();
+        }
+        if result.is_ok() {
+            self.acknowledged = self.acknowledged.max(last);
+        }
+        Ok(result)
+    }
+
     /// Treats a peer with an implausible answer as unreachable. Logs it once, unless the vote that it `reported` shows
     /// that the response is only late.
     fn reject_response(&self, reason: InvalidMessage, reported: Option<&Vote>) -> RPCError<C> {
@@ -116,44 +158,26 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         &mut self,
         rpc: AppendEntriesRequest<C>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<C>, RPCError<C>> {
-        if let Some(committed) = &rpc.leader_commit {
-            self.leader_state.announce(committed.index);
-        }
-
-        let timed = (!rpc.entries.is_empty()).then(|| self.leader_state.begin_append(self.id));
+    ) -> Result<AppendResult<C>, RPCError<C>> {
         let limit = option.soft_ttl().max(APPEND_TIMEOUT);
-        let sent = SentAppend::new(&rpc);
-        let leader = rpc.vote;
-        let last = rpc.entries.last().map(|entry| entry.log_id.index);
-        let response = self.call(&PeerRequest::Append(rpc), limit).await?;
+        if !self.sends_heartbeats || self.node.role != RaftRole::Voter {
+            return self.append(rpc, limit).await;
+        }
 
-        let has = || self.leader_state.matched(self.id).max(self.acknowledged);
-        let reported =
-            if let AppendEntriesResponse::HigherVote(vote) = &response { Some(vote) } else { None };
-        let validated = sent.validate(self.node.role, &response, has);
-        if validated == Err(InvalidMessage::ConflictInAcknowledged)
-            && let Some(index) = self.leader_state.matched_under(leader, self.id)
-        {
-            // If this is lost, the next heartbeat repeats it.
-            drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, limit).await);
-        }
-        validated.map_err(|reason| self.reject_response(reason, reported))?;
-
-        if let Some(timed) = timed {
-            timed.answered();
-        }
-        if response.is_success() {
-            self.acknowledged = self.acknowledged.max(last);
-        }
-        Ok(response)
+        // openraft sends no further heartbeat until this one ends, and a voter that hears none starts an election. So
+        // this one ends when the next is due. A shorter `limit` would not do: it applies twice if the connection is
+        // new, and would close one that is busy with a large append.
+        C::timeout(option.hard_ttl(), self.append(rpc, limit)).await.unwrap_or_else(|_| {
+            let late = PeerCallError::Lost("the next heartbeat is due".into());
+            Err(RPCError::Network(NetworkError::new(&late)))
+        })
     }
 
     fn stream_append<'s, S>(
         &'s mut self,
         requests: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<C>, RPCError<C>>>, RPCError<C>>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<C>, RPCError<C>>>, RPCError<C>>>
     where
         S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
     {
@@ -163,7 +187,8 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
 
     async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
         self.leader_state.campaign(rpc.vote.leader_id.term);
-        let response = self.call(&PeerRequest::Vote(rpc.clone()), option.soft_ttl()).await?;
+        let rpc = peer_messages::VoteRequest::new(&rpc);
+        let response: VoteResponse<C> = self.call(&PeerRequest::Vote(rpc), option.soft_ttl()).await?;
         validate_peer_messages::validate_vote_response(self.node.role, &rpc, &response, false)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
         Ok(response)
@@ -174,7 +199,8 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         rpc: VoteRequest<C>,
         option: RPCOption,
     ) -> Result<VoteResponse<C>, RPCError<C>> {
-        let response = self.call(&PeerRequest::PreVote(rpc.clone()), option.soft_ttl()).await?;
+        let rpc = peer_messages::VoteRequest::new(&rpc);
+        let response: VoteResponse<C> = self.call(&PeerRequest::PreVote(rpc), option.soft_ttl()).await?;
         validate_peer_messages::validate_vote_response(self.node.role, &rpc, &response, true)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
         Ok(response)

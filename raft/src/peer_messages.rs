@@ -7,10 +7,10 @@
 use crate::{
     network_trait::RemoteError,
     node_version::NodeRelease,
-    openraft_type_config::{Leader, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
+    openraft_type_config::{Leader, LogId, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
     state_machine::replication_meta,
 };
-use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest};
 use registry::{Outcome, Request, Timestamp};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
@@ -26,8 +26,8 @@ const MESSAGE_MAX: usize = 300;
 #[serde(bound = "")]
 pub(crate) enum PeerRequest<C: TypeConfig> {
     Append(AppendEntriesRequest<C>),
-    Vote(VoteRequest<C>),
-    PreVote(VoteRequest<C>),
+    Vote(VoteRequest),
+    PreVote(VoteRequest),
     TransferLeader(TransferLeaderRequest<C>),
     Submit {
         command: Box<Request>,
@@ -105,6 +105,45 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     DigestOffset {
         index: u64,
     },
+}
+
+/// Asks for a vote or a pre-vote. openraft's own type has another layout.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) struct VoteRequest {
+    pub(crate) vote: Vote,
+    pub(crate) last_log_id: Option<LogId>,
+    /// The candidate stands because of a hand-over or a fast failover, so the leader's lease doesn't apply.
+    pub(crate) leadership_transfer: bool,
+}
+
+impl VoteRequest {
+    pub(crate) fn new<C: TypeConfig>(rpc: &openraft::raft::VoteRequest<C>) -> VoteRequest {
+        let leadership_transfer = rpc.leadership_transfer_from.is_some();
+        VoteRequest { vote: rpc.vote, last_log_id: rpc.last_log_id, leadership_transfer }
+    }
+}
+
+/// The response to an append. The order is part of the wire format: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum AppendResponse {
+    /// The log matches up to the request's last entry.
+    Success,
+    /// No node sends this. It holds its position.
+    PartialSuccess(Option<LogId>),
+    /// The log lacks the entry before the request's entries.
+    Conflict,
+    HigherVote(Vote),
+}
+
+impl AppendResponse {
+    /// Drops a conflict's hint. Without it, the leader finds the last common entry by binary search.
+    pub(crate) fn new<C: TypeConfig>(result: AppendResult<C>) -> AppendResponse {
+        match result {
+            Ok(_) => AppendResponse::Success,
+            Err(AppendError::Conflict { .. }) => AppendResponse::Conflict,
+            Err(AppendError::HigherVote(vote)) => AppendResponse::HigherVote(vote),
+        }
+    }
 }
 
 /// Announces a snapshot.

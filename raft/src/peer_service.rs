@@ -5,11 +5,11 @@ use crate::{
     leader_eligibility::LeaderTransferError,
     network_trait::{Network, PeerService, RemoteError},
     openraft_type_config::{TypeConfig, Vote},
-    peer_messages::{self, PeerRequest},
+    peer_messages::{self, AppendResponse, PeerRequest, VoteRequest},
     repair_source::{RepairOffer, SourceError},
 };
 use futures_util::future::BoxFuture;
-use openraft::type_config::TypeConfigExt;
+use openraft::{errors::RaftError, raft::VoteResponse, type_config::TypeConfigExt};
 use serde::Serialize;
 use std::{fmt::Display, io, sync::Arc};
 
@@ -47,7 +47,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Append(rpc) if !rpc.entries.is_empty() && self.eligibility.is_behind() => {
                 encode_error("this node's disk is full, or far behind")
             }
-            PeerRequest::Append(rpc) => encode_result(self.node.raft.append_entries(rpc).await),
+            PeerRequest::Append(rpc) => {
+                encode_result(self.node.raft.append_entries(rpc).await.map(AppendResponse::new::<C>))
+            }
             PeerRequest::Acknowledged { leader, index } => {
                 encode_result(self.withdraw_if_lost(leader, index))
             }
@@ -55,8 +57,11 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Vote(_) | PeerRequest::PreVote(_) if self.digests.is_quarantined() => {
                 encode_error("this node is withdrawn")
             }
-            PeerRequest::Vote(rpc) => encode_result(self.node.raft.vote(rpc).await),
-            PeerRequest::PreVote(rpc) => encode_result(self.node.raft.pre_vote(rpc).await),
+            PeerRequest::Vote(rpc) => encode_result(self.vote(rpc).await),
+            PeerRequest::PreVote(rpc) => {
+                let rpc = openraft::raft::VoteRequest::new(rpc.vote, rpc.last_log_id);
+                encode_result(self.node.raft.pre_vote(rpc).await)
+            }
             // a node that must not stand for election can't accept leadership either
             PeerRequest::TransferLeader(rpc)
                 if *rpc.to_node_id() == self.node.id && !self.eligibility.may_lead() =>
@@ -112,6 +117,20 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
+    }
+
+    /// openraft overrides its lease only for a transfer from the leader that it follows. The request doesn't name that
+    /// leader, so this node's own vote takes its place. A late transfer can therefore override a newer leader's lease,
+    /// which is safe because no read relies on one.
+    async fn vote(&self, request: VoteRequest) -> Result<VoteResponse<C>, RaftError<C>> {
+        let raft = &self.node.raft;
+        let mut rpc = openraft::raft::VoteRequest::<C>::new(request.vote, request.last_log_id);
+        if request.leadership_transfer {
+            // the vote in the metrics can lag
+            let own = raft.with_raft_state(|state| *state.vote_ref()).await.map_err(RaftError::Fatal)?;
+            rpc.leadership_transfer_from = Some(own);
+        }
+        raft.vote(rpc).await
     }
 
     /// Boxed, because it sends requests itself, and would enlarge the future of every other request.

@@ -6,7 +6,7 @@
 use crate::{
     node_version::NodeRelease,
     openraft_type_config::{
-        AppliedOutcome, Leader, LogId, Membership, Meta, NodeInfo, Payload, RaftEntry, TypeConfig,
+        AppliedOutcome, Leader, LogId, MemberSet, Membership, Meta, Payload, RaftEntry, TypeConfig,
     },
     wait_for_apply::ApplyProgress,
 };
@@ -58,7 +58,7 @@ pub enum SnapshotHandle {
 }
 
 /// openraft's snapshot: what it covers, and its data.
-pub(crate) type Snapshot = openraft::Snapshot<Leader, u64, NodeInfo, SnapshotHandle>;
+pub(crate) type Snapshot = openraft::Snapshot<Leader, MemberSet, SnapshotHandle>;
 
 impl<C: TypeConfig> StateMachine<C> {
     /// # Errors

@@ -13,11 +13,9 @@
 
 use crate::{
     openraft_type_config::{LogId, RaftRole, TypeConfig, Vote},
-    peer_messages::{PART_BYTES, PeerRequest, SnapshotOffer},
+    peer_messages::{AppendResponse, PART_BYTES, PeerRequest, SnapshotOffer, VoteRequest},
 };
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
-};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, VoteResponse};
 
 /// How far a peer's term may be above the highest one known here.
 ///
@@ -198,11 +196,7 @@ fn append<C: TypeConfig>(from: u64, known: u64, rpc: &AppendEntriesRequest<C>) -
     Ok(())
 }
 
-fn validate_candidate<C: TypeConfig>(
-    from: u64,
-    known: u64,
-    rpc: &VoteRequest<C>,
-) -> Result<(), InvalidMessage> {
+fn validate_candidate(from: u64, known: u64, rpc: &VoteRequest) -> Result<(), InvalidMessage> {
     if rpc.vote.leader_id.node_id != from {
         return Err(InvalidMessage::WrongSender);
     }
@@ -237,35 +231,38 @@ pub(crate) fn validate_against_committed(
 pub(crate) struct SentAppend {
     vote: Vote,
     prev: Option<LogId>,
-    is_empty: bool,
+    /// The last entry, or `prev` without entries.
+    last: Option<LogId>,
 }
 
 impl SentAppend {
     pub(crate) fn new<C: TypeConfig>(rpc: &AppendEntriesRequest<C>) -> SentAppend {
-        SentAppend { vote: rpc.vote, prev: rpc.prev_log_id, is_empty: rpc.entries.is_empty() }
+        SentAppend { vote: rpc.vote, prev: rpc.prev_log_id, last: rpc.last_log_id() }
     }
 
-    /// Whether the response to this append is plausible. `has` returns the index up to which the peer has acknowledged
-    /// this leader's log.
+    /// What the response to this append means to openraft, if it is plausible. `has` returns the index up to which the
+    /// peer has acknowledged this leader's log.
     pub(crate) fn validate<C: TypeConfig>(
         &self,
         peer: RaftRole,
-        response: &AppendEntriesResponse<C>,
+        response: &AppendResponse,
         has: impl FnOnce() -> Option<u64>,
-    ) -> Result<(), InvalidMessage> {
+    ) -> Result<AppendResult<C>, InvalidMessage> {
         match response {
-            AppendEntriesResponse::Success => Ok(()),
-            AppendEntriesResponse::PartialSuccess(_) => Err(InvalidMessage::PartialSuccess),
-            AppendEntriesResponse::Conflict => match self.prev {
+            AppendResponse::Success => Ok(Ok(self.last)),
+            AppendResponse::PartialSuccess(_) => Err(InvalidMessage::PartialSuccess),
+            AppendResponse::Conflict => match self.prev {
                 None => Err(InvalidMessage::ConflictBeforeFirstEntry),
                 // without entries, a leader refers only to what the peer has acknowledged
-                Some(_) if self.is_empty => Err(InvalidMessage::ConflictInAcknowledged),
+                Some(_) if self.last == self.prev => Err(InvalidMessage::ConflictInAcknowledged),
                 Some(prev) if has().is_some_and(|index| prev.index <= index) => {
                     Err(InvalidMessage::ConflictInAcknowledged)
                 }
-                Some(_) => Ok(()),
+                Some(log_id) => Ok(Err(AppendError::Conflict { log_id, hint: None })),
             },
-            AppendEntriesResponse::HigherVote(vote) => validate_higher_vote(peer, &self.vote, vote),
+            AppendResponse::HigherVote(vote) => {
+                validate_higher_vote(peer, &self.vote, vote).map(|()| Err(AppendError::HigherVote(*vote)))
+            }
         }
     }
 }
@@ -297,7 +294,7 @@ pub(crate) fn validate_snapshot_response<C: TypeConfig>(
 /// the peer would vote.
 pub(crate) fn validate_vote_response<C: TypeConfig>(
     peer: RaftRole,
-    request: &VoteRequest<C>,
+    request: &VoteRequest,
     response: &VoteResponse<C>,
     is_pre_vote: bool,
 ) -> Result<(), InvalidMessage> {
@@ -359,8 +356,7 @@ mod tests {
     fn extreme_numbers_do_not_overflow() {
         for (vote, index) in votes().flat_map(|vote| EXTREMES.map(|index| (vote, index))) {
             let last = LogId::new(vote.leader_id, index);
-            let vote_request =
-                VoteRequest::<LiveConfig> { vote, last_log_id: Some(last), leadership_transfer: false };
+            let vote_request = VoteRequest { vote, last_log_id: Some(last), leadership_transfer: false };
             let response = VoteResponse::<LiveConfig> { vote, vote_granted: true, last_log_id: Some(last) };
             for known in EXTREMES {
                 let is_far = vote.leader_id.term.saturating_sub(known) > TERMS_AHEAD;
@@ -369,7 +365,8 @@ mod tests {
                     PeerRequest::Append(append).validate(7, known).is_err(),
                     "an entry that is its own successor"
                 );
-                let request = PeerRequest::Vote(vote_request.clone()).validate(vote.leader_id.node_id, known);
+                let request =
+                    PeerRequest::<LiveConfig>::Vote(vote_request).validate(vote.leader_id.node_id, known);
                 assert!(!is_far || request.is_err(), "{vote} where {known} is known");
             }
             for peer in ROLES {
@@ -384,12 +381,12 @@ mod tests {
     #[test]
     fn higher_vote_needs_a_voter_and_a_plausible_term() {
         let own = vote(7, 1, true);
-        let request = SentAppend { vote: own, prev: None, is_empty: false };
+        let request = SentAppend { vote: own, prev: None, last: Some(id(7, 1, 0)) };
         let reported = |peer, vote| {
-            let response = AppendEntriesResponse::<LiveConfig>::HigherVote(vote);
+            let response = AppendResponse::HigherVote(vote);
             let by_snapshot =
                 validate_snapshot_response(peer, &own, &SnapshotResponse::<LiveConfig>::new(vote));
-            let by_append = request.validate(peer, &response, || None);
+            let by_append = request.validate::<LiveConfig>(peer, &response, || None).map(drop);
             assert!(by_append == by_snapshot || vote == own, "{vote}");
             by_append.is_ok()
         };
@@ -409,9 +406,9 @@ mod tests {
         let own = vote(7, 1, true);
         let prev = id(7, 1, 20);
         let response = |rpc: &AppendEntriesRequest<LiveConfig>, response, has| {
-            SentAppend::new(rpc).validate(RaftRole::Voter, &response, || has).is_ok()
+            SentAppend::new(rpc).validate::<LiveConfig>(RaftRole::Voter, &response, || has).is_ok()
         };
-        let conflict = || AppendEntriesResponse::<LiveConfig>::Conflict;
+        let conflict = || AppendResponse::Conflict;
         let entries = [id(7, 1, 21)];
         assert!(
             response(&append(own, Some(prev), &entries), conflict(), None),
@@ -425,7 +422,7 @@ mod tests {
             "openraft unwraps what is not there"
         );
         for part in [None, Some(prev), Some(id(7, 1, u64::MAX))] {
-            let part = AppendEntriesResponse::PartialSuccess(part);
+            let part = AppendResponse::PartialSuccess(part);
             assert!(!response(&append(own, Some(prev), &entries), part, None));
         }
     }
@@ -450,11 +447,8 @@ mod tests {
 
     #[test]
     fn a_vote_is_granted_as_it_was_asked_for() {
-        let vote_request = VoteRequest::<LiveConfig> {
-            vote: vote(8, 1, false),
-            last_log_id: None,
-            leadership_transfer: false,
-        };
+        let vote_request =
+            VoteRequest { vote: vote(8, 1, false), last_log_id: None, leadership_transfer: false };
         let vote_reply = |vote, vote_granted, is_pre_vote| {
             let response = VoteResponse::<LiveConfig> { vote, vote_granted, last_log_id: None };
             validate_vote_response(RaftRole::Voter, &vote_request, &response, is_pre_vote).is_ok()
@@ -470,11 +464,8 @@ mod tests {
 
     #[test]
     fn response_to_an_overtaken_request_counts_as_late() {
-        let vote_request = VoteRequest::<LiveConfig> {
-            vote: vote(8, 1, false),
-            last_log_id: None,
-            leadership_transfer: false,
-        };
+        let vote_request =
+            VoteRequest { vote: vote(8, 1, false), last_log_id: None, leadership_transfer: false };
         for (is_pre_vote, committed) in [(true, false), (true, true), (false, true)] {
             let late = |term, campaign_term| {
                 let vote = vote(term, 1, committed);

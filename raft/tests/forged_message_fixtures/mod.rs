@@ -5,10 +5,7 @@
 use openraft::{
     Entry, EntryPayload, LogId,
     impls::leader_id_adv::LeaderId,
-    raft::{
-        AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, VoteRequest,
-        VoteResponse,
-    },
+    raft::{AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, VoteResponse},
 };
 use raft::{LiveConfig, NodeInfo};
 use serde::Serialize;
@@ -21,8 +18,8 @@ type Vote = openraft::impls::Vote<Leader>;
 #[derive(Serialize)]
 pub enum PeerRequest {
     Append(AppendEntriesRequest<LiveConfig>),
-    Vote(VoteRequest<LiveConfig>),
-    PreVote(VoteRequest<LiveConfig>),
+    Vote(VoteRequest),
+    PreVote(VoteRequest),
     TransferLeader(TransferLeaderRequest<LiveConfig>),
     Submit,
     ReadIndex { follows: Option<Leader> },
@@ -37,11 +34,26 @@ pub enum PeerRequest {
     Digest { index: u64, recompute: bool },
 }
 
+#[derive(Serialize)]
+pub struct VoteRequest {
+    vote: Vote,
+    last_log_id: Option<LogId<Leader>>,
+    leadership_transfer: bool,
+}
+
+#[derive(Serialize)]
+enum AppendResponse {
+    Success,
+    PartialSuccess(Option<LogId<Leader>>),
+    Conflict,
+    HigherVote(Vote),
+}
+
 /// Announces a snapshot.
 #[derive(Serialize)]
 pub struct SnapshotOffer {
     vote: Vote,
-    meta: openraft::SnapshotMeta<Leader, u64, NodeInfo>,
+    meta: openraft::SnapshotMeta<Leader, openraft::Membership<u64, NodeInfo>>,
     index: u64,
     state_time: i64,
     next_id: u64,
@@ -102,12 +114,11 @@ pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
 /// Everything that node `from` could answer to `leader`, to make somebody else lead in `term` or to make the leader
 /// believe something impossible.
 pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
-    let encoded =
-        |response: AppendEntriesResponse<LiveConfig>| codec::encode_record(&Ok::<_, String>(response));
+    let encoded = |response: AppendResponse| codec::encode_record(&Ok::<_, String>(response));
     let mut all = vec![
-        encoded(AppendEntriesResponse::Conflict),
-        encoded(AppendEntriesResponse::PartialSuccess(None)),
-        encoded(AppendEntriesResponse::PartialSuccess(Some(id(term, from, u64::MAX)))),
+        encoded(AppendResponse::Conflict),
+        encoded(AppendResponse::PartialSuccess(None)),
+        encoded(AppendResponse::PartialSuccess(Some(id(term, from, u64::MAX)))),
         codec::encode_record(&Err::<(), _>("\u{1b}]0;gone\u{7}".repeat(10_000))),
         codec::encode_record(&Ok::<_, String>(u64::MAX)),
         vec![0xff; 64],
@@ -117,7 +128,7 @@ pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
     {
         let vote = vote(term, node, committed);
         let last_log_id = Some(id(term, node, u64::MAX));
-        all.push(encoded(AppendEntriesResponse::HigherVote(vote)));
+        all.push(encoded(AppendResponse::HigherVote(vote)));
         all.push(codec::encode_record(&Ok::<_, String>(SnapshotResponse::<LiveConfig>::new(vote))));
         for vote_granted in [true, false] {
             let response = VoteResponse::<LiveConfig> { vote, vote_granted, last_log_id };
