@@ -10,6 +10,7 @@ mod module_cycles;
 mod mutation_script_is_current;
 mod named_feature_levels;
 mod no_orphaned_test_files;
+mod pinned_dependencies;
 mod repeatable_tests;
 mod source_scanner;
 mod stored_texts;
@@ -57,14 +58,19 @@ const WRAPPED_CRATES: [(&str, &[&str]); 7] = [
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
-const REGISTRY_USES: [&str; 14] = [
+const REGISTRY_USES: [&str; 19] = [
     "argon2",
     "crc32fast",
     "data-encoding",
     "icu_normalizer",
+    "icu_normalizer_data",
+    "icu_properties",
+    "icu_properties_data",
     "idna",
+    "idna_adapter",
     "ipnet",
     "jiff",
+    "jiff-core",
     "regex-lite",
     "ring",
     "serde",

@@ -1,0 +1,40 @@
+//! Checks that an update of the dependencies can't change results or stored bytes unnoticed, or bring a pre-release.
+
+use super::{assert_none, cargo_metadata, source_scanner::root};
+use std::fs;
+
+/// The only external crates of `registry` and `storage` that decide neither a rule's result nor stored bytes.
+const NOT_PINNED: [&str; 5] = ["arc-swap", "foldhash", "rustix", "thiserror", "tracing"];
+
+#[test]
+fn libraries_of_the_rules_and_the_storage_have_exact_versions() {
+    let metadata = cargo_metadata();
+    let mut found = Vec::new();
+    for name in ["registry", "storage"] {
+        let package = metadata["packages"].as_array().unwrap().iter().find(|package| package["name"] == name);
+        for dependency in package.unwrap()["dependencies"].as_array().unwrap() {
+            let is_external = dependency["kind"].is_null() && dependency["path"].is_null();
+            let version = dependency["req"].as_str().unwrap();
+            // `=1.2` allows every 1.2.x.
+            let is_exact = version.starts_with('=') && version.split('.').count() == 3;
+            if is_external && !is_exact && !NOT_PINNED.iter().any(|free| dependency["name"] == *free) {
+                found.push(format!("{name}: {} {version}", dependency["name"]));
+            }
+        }
+    }
+    assert_none(&found, "give these an exact version, and test their results");
+}
+
+#[test]
+fn no_dependency_is_a_pre_release() {
+    let lock: toml::Table = fs::read_to_string(root().join("Cargo.lock")).unwrap().parse().unwrap();
+    let mut found = Vec::new();
+    for package in lock["package"].as_array().unwrap() {
+        // What follows a `+` is build metadata, as in `1.2.3+spec-1.1.0`.
+        let version = package["version"].as_str().unwrap().split('+').next().unwrap();
+        if package.get("source").is_some() && version.contains('-') {
+            found.push(format!("{} {version}", package["name"].as_str().unwrap()));
+        }
+    }
+    assert_none(&found, "use stable releases");
+}
