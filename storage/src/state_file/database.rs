@@ -19,7 +19,7 @@ pub(crate) struct FileLimits {
 
 pub(crate) struct Database {
     /// `None` while it is dropped.
-    redb: Option<redb::Database>,
+    pub(super) redb: Option<redb::Database>,
     pub(crate) file: Arc<VerifiedFile>,
 }
 
@@ -53,7 +53,7 @@ impl Database {
     }
 }
 
-fn open_redb(
+pub(super) fn open_redb(
     file: Arc<dyn DiskFile>,
     name: &str,
     limits: &FileLimits,

@@ -5,6 +5,8 @@ mod block_format;
 mod convert;
 mod database;
 mod page_walk;
+#[cfg(test)]
+mod redb_assumption_tests;
 mod redb_format;
 mod scrub;
 mod table_reader;
