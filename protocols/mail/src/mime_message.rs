@@ -36,9 +36,17 @@ impl FromStr for Mailbox {
     fn from_str(text: &str) -> Result<Mailbox, ComposeError> {
         let named = text.strip_suffix('>').and_then(|text| text.rsplit_once('<'));
         let (name, address) = named.unwrap_or(("", text));
-        let address = ascii_email(address).parse().map_err(|_| ComposeError::Mailbox(text.into()))?;
+        let address =
+            parse_address(&ascii_email(address)).ok_or_else(|| ComposeError::Mailbox(text.into()))?;
         Ok(Mailbox { name: one_line(name).trim().to_owned(), address })
     }
+}
+
+/// Unlike lettre, allows underscores in the domain. The operator's own addresses may name an internal host that has one.
+pub(crate) fn parse_address(text: &str) -> Option<Address> {
+    let (user, domain) = text.rsplit_once('@')?;
+    let is_valid = Address::new(user, domain.replace('_', "x")).is_ok();
+    is_valid.then(|| Address::new_dangerous(user, domain))
 }
 
 /// Whom our mail comes from.
@@ -85,7 +93,7 @@ pub(crate) fn compose_with(
     text: &str,
     attachments: &[Attachment],
 ) -> Result<EncodedMail, ComposeError> {
-    let to: Address = ascii_email(headers.to).parse().map_err(|_| ComposeError::Recipient)?;
+    let to = parse_address(&ascii_email(headers.to)).ok_or(ComposeError::Recipient)?;
     let Mailbox { name, address } = &sender.from;
     let builder = MessageBuilder::new();
     let builder = match name.as_str() {
@@ -143,6 +151,13 @@ mod tests {
     fn a_non_ascii_domain_is_sent_as_a_labels() {
         let made = mail("ada@bücher.example", "s", "text").unwrap();
         assert!(made.contains("<ada@xn--bcher-kva.example>"), "{made}");
+    }
+
+    #[test]
+    fn the_name_of_an_internal_host_may_have_an_underscore() {
+        assert!(mail("root@mail_relay", "s", "text").unwrap().contains("To: <root@mail_relay>"));
+        assert_eq!("a@mail_relay".parse::<Mailbox>().unwrap().address.domain(), "mail_relay");
+        assert!(parse_address("a@mail_relay>\r\nDATA").is_none());
     }
 
     #[test]

@@ -4,17 +4,15 @@
 use crate::{
     EncodedMail, PasswordFileError, SmtpConnectError,
     bounce_classification::{is_status, missing_recipient},
+    mime_message::parse_address,
 };
-use lettre::{
-    Address,
-    transport::smtp::{
-        Error,
-        authentication::{Credentials, Mechanism},
-        client::{AsyncSmtpConnection, TlsParameters},
-        commands::{Data, Mail as From, Rcpt, Rset},
-        extension::{ClientId, Extension, MailBodyParameter, MailParameter},
-        response::{Response, Severity},
-    },
+use lettre::transport::smtp::{
+    Error,
+    authentication::{Credentials, Mechanism},
+    client::{AsyncSmtpConnection, TlsParameters},
+    commands::{Data, Mail as From, Rcpt, Rset},
+    extension::{ClientId, Extension, MailBodyParameter, MailParameter},
+    response::{Response, Severity},
 };
 use std::{
     error::Error as _,
@@ -165,7 +163,7 @@ impl SmtpConnection {
     /// [`DeliveryError`]. After some of them the connection is closed: see [`SmtpConnection::is_usable`].
     pub async fn send(&mut self, mail: &EncodedMail) -> Result<(), DeliveryError> {
         let address = |text: &str| {
-            text.parse::<Address>().map_err(|_| DeliveryError::NoMailbox("the address is malformed".into()))
+            parse_address(text).ok_or_else(|| DeliveryError::NoMailbox("the address is malformed".into()))
         };
         let from = address(&mail.sender)?;
         let to = address(&mail.to)?;
