@@ -17,11 +17,18 @@ pub fn this_release() -> PathBuf {
     program(THIS_RELEASE).parent().expect("a directory").to_owned()
 }
 
-/// The directory with the real programs of an earlier release. A test that uses it must have `#[ignore]`.
+/// The directory with the real programs of an earlier release. Ask [`is_built`] first.
 pub fn earlier_release(version: &str) -> PathBuf {
-    let dir = crate::package_dir().join("../target/releases").join(version);
-    assert!(dir.join(THIS_RELEASE).is_file(), "{version} is not built: run tests/build-release {version}");
-    dir
+    crate::package_dir().join("../target/releases").join(version)
+}
+
+/// Whether the programs of an earlier release are there. If not, prints that the test is skipped.
+pub fn is_built(version: &str) -> bool {
+    let exists = earlier_release(version).join(THIS_RELEASE).is_file();
+    if !exists {
+        println!("SKIPPED: {version} is not built; run tests/build-release {version}");
+    }
+    exists
 }
 
 /// A directory with the example configuration.
@@ -40,6 +47,7 @@ impl ExampleCluster {
 
     /// The same with the programs and the example of an earlier release.
     pub fn released(version: &str) -> ExampleCluster {
+        assert!(is_built(version), "the programs of {version} are missing");
         let programs = earlier_release(version);
         let config = programs.join("cluster.toml");
         ExampleCluster::with(programs, &config)

@@ -109,8 +109,10 @@ pub struct TestCluster {
     manual_nodes: Vec<(u64, Process)>,
     voters: u64,
     nodes: u64,
+    /// The program of `dev`, and of each node that is not in `programs`.
+    default_program: PathBuf,
     /// The programs of nodes that run another release.
-    programs: BTreeMap<u64, &'static str>,
+    programs: BTreeMap<u64, PathBuf>,
     /// The value of `RUST_LOG` for the nodes.
     logging: &'static str,
     _dir: TempDir,
@@ -189,6 +191,14 @@ impl TestCluster {
         registry
     }
 
+    /// Starts a registry with the real `namingo-node` of an earlier release, and so at its feature level.
+    pub fn start_released(path: PathBuf, voters: u64) -> TestCluster {
+        let mut registry = TestCluster::new(voters, 0, "");
+        registry.default_program = path;
+        registry.restart(voters, 0);
+        registry
+    }
+
     fn launch(voters: u64, edges: u64, logging: &'static str, more: &[&str]) -> TestCluster {
         let mut registry = TestCluster::new(voters, edges, logging);
         registry.dev(voters, edges, more);
@@ -207,6 +217,7 @@ impl TestCluster {
             manual_nodes: Vec::new(),
             voters,
             nodes: voters + edges,
+            default_program: program(THIS_RELEASE),
             programs: BTreeMap::new(),
             logging,
             _dir: dir,
@@ -218,7 +229,7 @@ impl TestCluster {
         drop(fs::File::create(&path).expect("a log file"));
         // Append, because nodes that are started by hand write to this file too.
         let log = append_to(&path);
-        let mut command = Command::new(program("namingo-node"));
+        let mut command = Command::new(&self.default_program);
         if !self.logging.is_empty() {
             command.env("RUST_LOG", self.logging);
         }
@@ -420,15 +431,23 @@ impl TestCluster {
     }
 
     /// Stops a node as an operator would, and starts it with the next release, or with this one again.
-    pub fn change_release(&mut self, node: u64, program: &'static str) {
+    pub fn change_release(&mut self, node: u64, release: &str) {
         self.terminate_node(node);
-        self.programs.insert(node, program);
+        self.set_program(node, program(release));
         self.start_node(node);
     }
 
+    /// Chooses the program for the next starts of a node. If a `namingo-admin` is beside it, that one asks the node.
+    pub fn set_program(&mut self, node: u64, path: PathBuf) {
+        self.programs.insert(node, path);
+    }
+
+    fn program_of(&self, node: u64) -> &Path {
+        self.programs.get(&node).unwrap_or(&self.default_program)
+    }
+
     fn spawn(&mut self, node: u64, environment: &[(&str, &str)], log: Stdio) {
-        let release = self.programs.get(&node).copied().unwrap_or(THIS_RELEASE);
-        let mut command = run_command(release, &self.data_dir.join("cluster.toml"), node);
+        let mut command = run_program(self.program_of(node), &self.data_dir.join("cluster.toml"), node);
         command.env("NAMINGO_JOB_SPEEDUP", self.speedup).envs(environment.iter().copied()).stderr(log);
         self.manual_nodes.push((node, Process::spawn(&mut command)));
     }
@@ -490,18 +509,19 @@ impl TestCluster {
 
     /// Runs `namingo-admin` on this registry. Returns whether it succeeded, and its output.
     pub fn admin(&self, node: u64, arguments: &[&str]) -> (bool, String) {
-        self.run_admin(&["--node", &node.to_string()], arguments)
+        self.run_admin(node, &["--node", &node.to_string()], arguments)
     }
 
     /// Runs `namingo-admin` as if from another machine, with the certificate in `own`.
     pub fn admin_remote(&self, node: u64, own: &Path, arguments: &[&str]) -> (bool, String) {
         let url = format!("https://{}", self.at(node, 7091));
         let own = own.display().to_string();
-        self.run_admin(&["--endpoint", &url, "--admin-cert-dir", &own], arguments)
+        self.run_admin(node, &["--endpoint", &url, "--admin-cert-dir", &own], arguments)
     }
 
-    fn run_admin(&self, target: &[&str], arguments: &[&str]) -> (bool, String) {
-        let output = Command::new(program("namingo-admin"))
+    fn run_admin(&self, node: u64, target: &[&str], arguments: &[&str]) -> (bool, String) {
+        let beside = self.program_of(node).with_file_name("namingo-admin");
+        let output = Command::new(if beside.is_file() { beside } else { program("namingo-admin") })
             .arg("--data-dir")
             .arg(&self.data_dir)
             .args(target)

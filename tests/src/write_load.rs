@@ -25,6 +25,11 @@ pub struct WriteLoad {
 
 impl WriteLoad {
     pub fn start(registry: &TestCluster, writers: usize, prefix: &str) -> WriteLoad {
+        WriteLoad::with_pause(registry, writers, prefix, Duration::ZERO)
+    }
+
+    /// Each writer waits for `pause` after a create, which leaves processor time to others.
+    pub fn with_pause(registry: &TestCluster, writers: usize, prefix: &str, pause: Duration) -> WriteLoad {
         let stop = Arc::new(AtomicBool::new(false));
         let created = Arc::new(Mutex::new(BTreeMap::new()));
         let next = Arc::new(AtomicUsize::new(0));
@@ -36,7 +41,7 @@ impl WriteLoad {
                 let next = next.clone();
                 let at = at.clone();
                 let prefix = prefix.to_owned();
-                thread::spawn(move || write(n, &at, &prefix, &stop, &created, &next))
+                thread::spawn(move || write(n, &at, &prefix, pause, &stop, &created, &next))
             })
             .collect();
         WriteLoad { stop, created, workers }
@@ -67,6 +72,7 @@ fn write(
     n: usize,
     at: &[SocketAddr],
     prefix: &str,
+    pause: Duration,
     stop: &AtomicBool,
     created: &Mutex<BTreeMap<String, &'static str>>,
     next: &AtomicUsize,
@@ -94,6 +100,7 @@ fn write(
             // The outcome is unknown, so the name is not counted.
             _ => session = None,
         }
+        thread::sleep(pause);
     }
 }
 

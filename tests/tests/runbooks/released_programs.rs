@@ -7,7 +7,10 @@ use super::{
 use registry::Timestamp;
 use std::fs;
 use tests::{
-    admin_cli::plan_number, epp_session::Session, example_cluster::this_release, test_cluster::is_ready,
+    admin_cli::plan_number,
+    epp_session::Session,
+    example_cluster::{is_built, this_release},
+    test_cluster::is_ready,
     wait_until,
 };
 
@@ -45,8 +48,10 @@ fn break_a_link(deployment: &mut Deployment) -> Timestamp {
 }
 
 #[test]
-#[ignore = "needs `tests/build-release 0.4.0`"]
 fn a_cluster_of_0_4_0_that_a_broken_link_has_stopped_serves_again() {
+    if !is_built("0.4.0") {
+        return;
+    }
     let mut deployment = Deployment::bootstrap_released("0.4.0");
     assert_eq!(session(&deployment, 1).create("other.example").unwrap().code, 1000);
     let expiry = break_a_link(&mut deployment);

@@ -4,6 +4,7 @@
 mod before_feature_levels;
 mod data_formats;
 mod index_build;
+mod mixed_cluster;
 mod released_data;
 mod webhook_urls;
 
