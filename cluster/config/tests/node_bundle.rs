@@ -5,7 +5,7 @@ use config::{
 };
 use std::{
     fs,
-    os::unix::fs::PermissionsExt,
+    os::unix::fs::{PermissionsExt, chown, symlink},
     path::{Path, PathBuf},
 };
 use tempfile::TempDir;
@@ -221,8 +221,8 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
         ),
         (
             1,
-            |m| fs::set_permissions(m.node(1).join("node.key"), fs::Permissions::from_mode(0o640)).unwrap(),
-            "data/node-1/node.key: contains a secret, but other users can open it (mode 0640); run chmod 600 on it",
+            |m| fs::set_permissions(m.node(1).join("node.key"), fs::Permissions::from_mode(0o644)).unwrap(),
+            "data/node-1/node.key: contains a secret, but other users can open it (mode 0644); run chmod 600 on it, or in Kubernetes set fsGroup and defaultMode 0440",
         ),
         (
             1,
@@ -251,6 +251,48 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
         damage(&fixture);
         assert_eq!(fixture.load(*id).unwrap_err(), *message);
     }
+}
+
+#[test]
+fn keys_may_be_open_to_an_own_group_only() {
+    const FOREIGN_GROUP: u32 = 54_321;
+    for name in ["node.key", "keys/epoch-1.key"] {
+        let fixture = Fixture::new();
+        let key = fixture.node(1).join(name);
+        fs::set_permissions(&key, fs::Permissions::from_mode(0o660)).unwrap();
+        fixture.load(1).unwrap();
+
+        if chown(&key, None, Some(FOREIGN_GROUP)).is_err() {
+            println!("SKIPPED: only root can give a file to a foreign group");
+            continue;
+        }
+        let refused = fixture.load(1).unwrap_err();
+        assert!(
+            refused.contains(name) && refused.contains("group 54321, which this process is not in"),
+            "{refused}"
+        );
+        fs::set_permissions(&key, fs::Permissions::from_mode(0o600)).unwrap();
+        fixture.load(1).unwrap();
+    }
+}
+
+#[test]
+fn keys_may_be_mounted_as_a_secret_of_kubernetes() {
+    let fixture = Fixture::new();
+    let before = fixture.load(1).unwrap().keys;
+    let keys = fixture.node(1).join("keys");
+    let target = keys.join("..2027_01_10/epoch-1.key");
+    fs::create_dir(keys.join("..2027_01_10")).unwrap();
+    fs::rename(keys.join("epoch-1.key"), &target).unwrap();
+    symlink("..2027_01_10", keys.join("..data")).unwrap();
+    symlink("..data/epoch-1.key", keys.join("epoch-1.key")).unwrap();
+
+    fs::set_permissions(&target, fs::Permissions::from_mode(0o440)).unwrap();
+    assert_eq!(fixture.load(1).unwrap().keys, before);
+
+    // The default mode of a secret.
+    fs::set_permissions(&target, fs::Permissions::from_mode(0o644)).unwrap();
+    assert!(fixture.load(1).unwrap_err().contains("defaultMode 0440"));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The sealing keys of a node: 64 random bytes for each epoch, in a file that only its owner can read.
+//! The sealing keys of a node: 64 random bytes for each epoch, in a file that other users can't read.
 
 use crate::{
     BundleError,
@@ -7,7 +7,8 @@ use crate::{
 };
 use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
-use std::{collections::BTreeMap, fmt, fs, io, os::unix::fs::PermissionsExt, path::Path};
+use rustix::process::{getegid, getgroups};
+use std::{collections::BTreeMap, fmt, fs, io, os::unix::fs::MetadataExt, path::Path};
 use zeroize::Zeroize;
 
 /// Length of a secret in bytes.
@@ -121,8 +122,12 @@ impl SealingKeys {
             if keys.0.len() == MAX_EPOCHS {
                 return Err(BundleError::new(dir, format!("more than {MAX_EPOCHS} files")));
             }
-            let epoch = path.file_name().and_then(|name| paths::epoch_of(&name.to_string_lossy()));
-            let Some(epoch) = epoch else {
+            let name = path.file_name().unwrap_or_default().to_string_lossy();
+            // Kubernetes mounts a secret as links into `..data`, which is a link to a directory such as `..2027_01_10`.
+            if name.starts_with("..") {
+                continue;
+            }
+            let Some(epoch) = paths::epoch_of(&name) else {
                 return Err(BundleError::new(
                     &path,
                     "only files named epoch-N.key may be in this directory; move the file elsewhere",
@@ -147,17 +152,27 @@ fn read_secret(path: &Path) -> Result<[u8; SECRET_LEN], BundleError> {
     })
 }
 
-/// Refuses a secret that other users can open.
+/// Refuses a secret that other users can open. One of this process's own groups may, because Kubernetes gives a pod
+/// its volumes and secrets that way (`fsGroup`).
 pub(crate) fn ensure_private(path: &Path) -> Result<(), BundleError> {
-    let mode = fs::metadata(path).map_err(|e| BundleError::unreadable(path, &e))?.permissions().mode();
-    if mode & 0o077 != 0 {
-        let mode = mode & 0o777;
-        return Err(BundleError::new(
-            path,
-            format!("contains a secret, but other users can open it (mode {mode:04o}); run chmod 600 on it"),
-        ));
-    }
-    Ok(())
+    let metadata = fs::metadata(path).map_err(|e| BundleError::unreadable(path, &e))?;
+    let mode = metadata.mode() & 0o777;
+    let who = if mode & 0o007 != 0 {
+        "other users".to_owned()
+    } else if mode & 0o070 != 0 && !is_own_group(metadata.gid()) {
+        format!("group {}, which this process is not in,", metadata.gid())
+    } else {
+        return Ok(());
+    };
+    let reason = format!(
+        "contains a secret, but {who} can open it (mode {mode:04o}); run chmod 600 on it, or in Kubernetes set \
+         fsGroup and defaultMode 0440"
+    );
+    Err(BundleError::new(path, reason))
+}
+
+fn is_own_group(group: u32) -> bool {
+    getgroups().unwrap_or_default().into_iter().chain([getegid()]).any(|own| own.as_raw() == group)
 }
 
 impl fmt::Debug for SealingKeys {
