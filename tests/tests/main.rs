@@ -14,6 +14,7 @@ mod clients;
 mod clock_skew;
 mod cluster_replication;
 mod contact_copies_after_transfer;
+mod containers;
 mod crash_recovery;
 mod damaged_state_file;
 mod data_repair;

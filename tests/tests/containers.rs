@@ -1,0 +1,16 @@
+//! Runs the commands of `packaging/compose/compose.yaml` in plain namespaces. See `tests/containers/play.py`.
+
+use std::process::Command;
+use tests::{example_cluster::this_release, name_servers::are_installed, permit::Permit, process::printed};
+
+#[test]
+fn the_compose_file_starts_a_cluster_that_restarts_on_the_volumes_of_kubernetes() {
+    if !are_installed(&["python3", "curl", "ip", "pgrep"]) {
+        return;
+    }
+    let _permit = Permit::take();
+    let script = tests::package_dir().join("containers/play.py");
+    let played = Command::new(script).arg(this_release()).output().unwrap();
+    println!("{}", printed(&played));
+    assert!(played.status.success());
+}
