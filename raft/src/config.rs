@@ -2,7 +2,7 @@
 
 use crate::{
     backpressure::WriteLimits, clock_trust::ClockTolerance, node_version::NodeRelease,
-    snapshot_transfer::DiskWorkMode, startup_checks::StartError, state_machine::ApplyCallback,
+    snapshot_parts::DiskWorkMode, startup_checks::StartError, state_machine::ApplyCallback,
 };
 use openraft::{Config, SnapshotPolicy};
 use registry::engine::backend_trait::Clock;

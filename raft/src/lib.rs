@@ -14,7 +14,7 @@
 //! fast_failover                                                 elections when the leader's process is gone
 //! leader_eligibility ──► node_status ──► clock_trust            who may lead
 //! state_rebuild ──► repair_download ──► repair_source           a new state for a node with a damaged one
-//! state_digest_check, digest_offset, peer_client ──► snapshot_transfer
+//! state_digest_check, digest_offset, peer_client ──► snapshot_transfer ──► snapshot_parts
 //! linearizable_read_queue ──► read_index
 //! non_consensus_requests   log_retention   lost_acknowledgements   recover_lost_cluster
 //! shared_node_state                                             identity, consensus, state, log, requests to peers
@@ -34,6 +34,7 @@ mod cluster_handle;
 mod config;
 mod digest_offset;
 mod fast_failover;
+mod fuzzing;
 mod inbound_reachability;
 mod join;
 mod leader_eligibility;
@@ -62,6 +63,7 @@ mod repair_download;
 mod repair_source;
 mod request_batching;
 mod shared_node_state;
+mod snapshot_parts;
 mod snapshot_transfer;
 mod startup_checks;
 mod state_digest_check;
@@ -77,6 +79,8 @@ pub use clock_trust::{ClockState, ClockTolerance};
 pub use cluster_handle::Cluster;
 pub use config::{RaftConfig, TimingProfile};
 pub use digest_offset::OffsetVerdict;
+#[doc(hidden)]
+pub use fuzzing::read_peer_request;
 pub use leader_eligibility::LeaderTransferError;
 pub use log_retention::BackupRetention;
 pub use log_store::{LogStore, LoggedEntry};
@@ -91,7 +95,7 @@ pub use non_consensus_requests::{
 pub use openraft_type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
 pub use recover_lost_cluster::{RecoveredLog, bootstrap_from_state, flush_store, highest_member};
 pub use repair_download::{RepairError, StateDownload};
-pub use snapshot_transfer::DiskWorkMode;
+pub use snapshot_parts::DiskWorkMode;
 pub use startup_checks::StartError;
 pub use state_digest_check::{DigestComparison, DigestReply};
 pub use state_machine::{ApplyCallback, ApplyStats, SnapshotHandle, StateMachine, rebuild_outcomes};

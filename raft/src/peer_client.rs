@@ -7,7 +7,8 @@ use crate::{
     outgoing_snapshot_tracker::SnapshotSender,
     peer_messages::{self, AppendResponse, PeerRequest},
     request_batching::batch_requests,
-    snapshot_transfer::{DiskWorkMode, OutgoingSnapshot},
+    snapshot_parts::DiskWorkMode,
+    snapshot_transfer::OutgoingSnapshot,
     state_machine::{Snapshot, SnapshotHandle},
     validate_peer_messages::{self, InvalidMessage, SentAppend},
 };

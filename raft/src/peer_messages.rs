@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use storage::{StateHeader, StorageError, codec};
 
-/// Size of one part of a snapshot in bytes.
+/// Size of a plain part of a snapshot in bytes. No part in a request is longer.
 pub(crate) const PART_BYTES: usize = 1 << 20;
 /// The most characters kept of a peer's error message.
 const MESSAGE_MAX: usize = 300;
@@ -104,6 +104,23 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     /// Asks by how much the digest misses the rows, after the entry `index` or a later one.
     DigestOffset {
         index: u64,
+    },
+    /// Asks whether a part of a snapshot has arrived. A node that answers this takes compressed parts.
+    SnapshotHasPart {
+        transfer: u64,
+        number: u64,
+    },
+    /// It may overtake other parts, and may come again.
+    SnapshotCompressedPart {
+        transfer: u64,
+        number: u64,
+        #[serde(with = "serde_bytes")]
+        bytes: Vec<u8>,
+    },
+    /// Asks for a compressed part of the state for a repair, possibly again. Parts after the last are empty.
+    RepairCompressedPart {
+        transfer: u64,
+        number: u64,
     },
 }
 

@@ -7,6 +7,7 @@ use crate::{
     openraft_type_config::{TypeConfig, Vote},
     peer_messages::{self, AppendResponse, PeerRequest, VoteRequest},
     repair_source::{RepairOffer, SourceError},
+    snapshot_parts::Encoding,
 };
 use futures_util::future::BoxFuture;
 use openraft::{errors::RaftError, raft::VoteResponse, type_config::TypeConfigExt};
@@ -95,13 +96,24 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::AcceptClock => encode_value(&self.eligibility.clocks.accept()),
             PeerRequest::SnapshotBegin(announced) => encode_result(self.inbox.begin(from, *announced).await),
             PeerRequest::SnapshotPart { transfer, number, bytes } => {
-                encode_result(self.inbox.part(from, transfer, number, bytes).await)
+                encode_result(self.inbox.part(from, transfer, number, (Encoding::Plain, bytes)).await)
+            }
+            PeerRequest::SnapshotCompressedPart { transfer, number, bytes } => {
+                encode_result(self.inbox.part(from, transfer, number, (Encoding::Deflate, bytes)).await)
+            }
+            PeerRequest::SnapshotHasPart { transfer, number } => {
+                encode_result(self.inbox.has_part(from, transfer, number).await)
             }
             PeerRequest::SnapshotEnd { transfer } => encode_result(self.inbox.end(from, transfer).await),
             PeerRequest::RepairBegin { min_index } => {
                 encode_result(self.clone().offer_state(from, min_index).await)
             }
-            PeerRequest::RepairPart { transfer } => encode_result(self.repairs.part(from, transfer).await),
+            PeerRequest::RepairPart { transfer } => {
+                encode_result(self.repairs.part(from, transfer, None).await)
+            }
+            PeerRequest::RepairCompressedPart { transfer, number } => {
+                encode_result(self.repairs.part(from, transfer, Some(number)).await)
+            }
             PeerRequest::HandOver { to } => {
                 // a separate task, because it asks another node, and answering that can involve asking again
                 let eligibility = self.eligibility.clone();

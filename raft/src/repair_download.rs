@@ -15,14 +15,18 @@ use crate::{
     openraft_type_config::{LiveConfig, LogId, NodeInfo, RaftEntry, Vote},
     peer_messages::{self, PeerRequest},
     repair_source::RepairOffer,
-    snapshot_transfer::PART_TIMEOUT,
+    snapshot_parts::{Encoding, PART_TIMEOUT, PartReader, RESUME_TIMEOUT, ReceivedPart, wait_to_retry},
     state_machine::replication_meta,
 };
+use openraft::type_config::TypeConfigExt;
 use serde::de::DeserializeOwned;
 use serde_bytes::ByteBuf;
-use std::{io, sync::Arc, time::Duration};
+use std::{collections::VecDeque, io, iter, sync::Arc, time::Duration};
 use storage::{Log, LogMetaKey, SnapshotError, StorageError, Store, WriteCallback, codec};
-use tokio::{runtime::Handle, task::spawn_blocking};
+use tokio::{
+    runtime::Handle,
+    task::{JoinHandle, spawn_blocking},
+};
 
 /// How long a peer may take to compare its digest and to flush.
 const OFFER_TIMEOUT: Duration = Duration::from_secs(60);
@@ -66,6 +70,25 @@ impl<N: Network> Peer<N> {
         let response = self.net.call(self.id, &self.node, TrafficClass::Snapshot, request, limit).await?;
         peer_messages::decode_response(&response)?.map_err(|refusal| PeerCallError::Refused(refusal.0).into())
     }
+
+    /// Asks for a compressed part until it has arrived, and for a plain one once.
+    async fn part(
+        self: Arc<Self>,
+        transfer: u64,
+        number: u64,
+        encoding: Encoding,
+    ) -> Result<ByteBuf, RepairError> {
+        if encoding == Encoding::Plain {
+            return self.call(PeerRequest::RepairPart { transfer }, PART_TIMEOUT).await;
+        }
+        let until = LiveConfig::now() + RESUME_TIMEOUT;
+        loop {
+            match self.call(PeerRequest::RepairCompressedPart { transfer, number }, PART_TIMEOUT).await {
+                Err(RepairError::Call(error)) => wait_to_retry::<LiveConfig>(error, until).await?,
+                answered => return answered,
+            }
+        }
+    }
 }
 
 /// A state that a peer has offered.
@@ -99,15 +122,16 @@ impl<N: Network> StateDownload<N> {
     /// The transfer broke off, the state is damaged, or the disk failed or is full.
     pub async fn finish(self, store: Store, log: &Log) -> Result<(), RepairError> {
         let RepairOffer { transfer, header } = self.offer;
-        let part = io::Cursor::default();
-        let mut stream = PartStream {
-            peer: self.peer,
+        let mut parts = IncomingParts {
+            peer: Arc::new(self.peer),
             transfer,
             runtime: Handle::current(),
-            part,
+            encoding: Encoding::Deflate,
+            in_flight: VecDeque::new(),
+            received: 0,
             bytes: 0,
-            has_ended: false,
         };
+        let mut stream = PartReader::new(iter::from_fn(move || parts.receive().transpose()));
         spawn_blocking(move || store.import(&mut stream, &header)).await.map_err(io::Error::other)??;
         continue_log(log, self.last)
     }
@@ -156,29 +180,50 @@ fn write_durably(log: &Log, queue: impl FnOnce(WriteCallback)) -> io::Result<()>
     written.try_recv().map_err(io::Error::other)?
 }
 
-/// The peer's parts as one blocking stream.
-struct PartStream<N> {
-    peer: Peer<N>,
+/// The peer's parts in their order. Each request has a task, so that it goes on while the state is being written.
+struct IncomingParts<N> {
+    peer: Arc<Peer<N>>,
     transfer: u64,
     runtime: Handle,
-    part: io::Cursor<Vec<u8>>,
+    encoding: Encoding,
+    in_flight: VecDeque<JoinHandle<Result<ByteBuf, RepairError>>>,
+    received: u64,
     bytes: usize,
-    has_ended: bool,
 }
 
-impl<N: Network> io::Read for PartStream<N> {
-    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        if self.part.position() == self.part.get_ref().len() as u64 && !self.has_ended {
-            let call = self.peer.call(PeerRequest::RepairPart { transfer: self.transfer }, PART_TIMEOUT);
-            let part: ByteBuf = self.runtime.block_on(call).map_err(io::Error::other)?;
-
-            self.bytes += part.len();
-            if self.bytes % PROGRESS_BYTES < part.len() {
-                tracing::info!(from = self.peer.id, received_mib = self.bytes >> 20, "fetching the state");
-            }
-            self.has_ended = part.is_empty();
-            self.part = io::Cursor::new(part.into_vec());
+impl<N: Network> IncomingParts<N> {
+    /// Blocks until the next part is here. `None` after the last.
+    fn receive(&mut self) -> io::Result<Option<ReceivedPart>> {
+        // The first request goes alone: a peer that refuses it may know only plain parts.
+        let window = if self.received == 0 { 1 } else { self.encoding.window() };
+        while self.in_flight.len() < window {
+            let number = self.received + self.in_flight.len() as u64;
+            let request = self.peer.clone().part(self.transfer, number, self.encoding);
+            self.in_flight.push_back(self.runtime.spawn(request));
         }
-        self.part.read(out)
+
+        let Some(oldest) = self.in_flight.pop_front() else { return Ok(None) };
+        let part = match self.runtime.block_on(oldest).map_err(io::Error::other)? {
+            Err(RepairError::Call(PeerCallError::Refused(_)))
+                if self.received == 0 && self.encoding == Encoding::Deflate =>
+            {
+                self.encoding = Encoding::Plain;
+                return self.receive();
+            }
+            other => other.map_err(io::Error::other)?.into_vec(),
+        };
+
+        self.received += 1;
+        self.bytes += part.len();
+        if self.bytes % PROGRESS_BYTES < part.len() {
+            tracing::info!(from = self.peer.id, received_mib = self.bytes >> 20, "fetching the state");
+        }
+        Ok((!part.is_empty()).then_some((self.encoding, part)))
+    }
+}
+
+impl<N> Drop for IncomingParts<N> {
+    fn drop(&mut self) {
+        self.in_flight.iter().for_each(JoinHandle::abort);
     }
 }

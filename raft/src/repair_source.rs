@@ -7,27 +7,29 @@ use crate::{
     network_trait::Network,
     openraft_type_config::TypeConfig,
     shared_node_state::Node,
-    snapshot_transfer::{DiskWorkMode, PART_TIMEOUT, PAUSE_FACTOR, PAUSE_MAX, is_too_slow, read_parts},
+    snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT},
     state_machine::wait_until_flushed,
 };
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, VecDeque},
     io,
     sync::{Arc, Weak},
     time::Duration,
 };
-use storage::{SnapshotError, StateHeader};
-use tokio::sync::{Mutex, mpsc};
+use storage::{Snapshot, SnapshotError, SnapshotPermit, StateHeader};
+use tokio::sync::Mutex;
 
-/// A part must fit in a response, which is shorter than a request.
+/// A plain part must fit in a response, which is shorter than a request.
 const RESPONSE_BYTES: usize = 512 << 10;
 /// How long a standby or an edge must wait after its last transfer.
 const LEARNER_PAUSE: Duration = Duration::from_secs(60);
 /// The same if it got none, or had to make way. Each request costs the cluster a checkpoint.
 const LEARNER_RETRY: Duration = Duration::from_secs(2);
+/// How often the progress of a transfer is checked.
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The state that a peer will get.
 #[derive(Serialize, Deserialize)]
@@ -48,6 +50,8 @@ pub(crate) enum SourceError {
     TooSoon,
     #[error("the transfer was too slow, or has made way for another")]
     Cancelled,
+    #[error("part {0} is too far from the last one that was sent")]
+    OutsideWindow(u64),
     #[error(transparent)]
     Snapshot(#[from] SnapshotError),
     #[error(transparent)]
@@ -76,14 +80,13 @@ impl<C: TypeConfig> Transfers<C> {
 struct Transfer<C: TypeConfig> {
     number: u64,
     to: u64,
-    parts: mpsc::Receiver<io::Result<Vec<u8>>>,
-    /// What didn't fit in the last response.
-    rest: Vec<u8>,
-    sent_bytes: u64,
-    began: InstantOf<C>,
-    /// When the last part was sent, and what this node had applied then.
+    /// It is read when the first request has told the encoding.
+    offered: Option<(Arc<Snapshot>, SnapshotPermit)>,
+    parts: Option<OutgoingParts<C>>,
+    /// The latest parts, because their responses may get lost.
+    sent: VecDeque<Vec<u8>>,
     sent_at: InstantOf<C>,
-    applied: u64,
+    is_read: bool,
 }
 
 impl<C: TypeConfig, N: Network> RepairSource<C, N> {
@@ -130,20 +133,25 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
         transfers.open = Some(Transfer {
             number,
             to,
-            parts: read_parts(snapshot, permit, self.work),
-            rest: Vec::new(),
-            sent_bytes: 0,
-            began: C::now(),
+            offered: Some((snapshot, permit)),
+            parts: None,
+            sent: VecDeque::new(),
             sent_at: C::now(),
-            applied: self.node.store.applied(),
+            is_read: false,
         });
         drop(C::spawn(drop_when_slow(Arc::downgrade(self), number)));
         Ok(RepairOffer { transfer: number, header })
     }
 
-    pub(crate) async fn part(&self, to: u64, number: u64) -> Result<ByteBuf, SourceError> {
+    /// The compressed part with this number, or else the next plain part.
+    pub(crate) async fn part(
+        &self,
+        to: u64,
+        transfer: u64,
+        number: Option<u64>,
+    ) -> Result<ByteBuf, SourceError> {
         let mut transfers = self.transfers.lock().await;
-        let open = transfers.open.take_if(|open| open.number == number && open.to == to);
+        let open = transfers.open.take_if(|open| open.number == transfer && open.to == to);
         let mut open = open.ok_or(SourceError::Cancelled)?;
         transfers.pause(to, LEARNER_PAUSE);
         if !self.node.voters().contains(&to) && self.node.snapshot_sender.voter_has_priority(C::now()) {
@@ -151,34 +159,54 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
             return Err(SourceError::Cancelled);
         }
 
-        if open.rest.is_empty() {
-            let Some(part) = open.parts.recv().await else { return Ok(ByteBuf::new()) };
-            open.rest = part?;
-            // The transfer slows down while the log advances, to leave capacity for writes.
-            if self.node.store.applied() != open.applied {
-                C::sleep(((C::now() - open.sent_at) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
-            }
+        let part = self.read(&mut open, number).await;
+        // A request from a connection that has broken may come late. That must not end the transfer.
+        if matches!(part, Ok(_) | Err(SourceError::OutsideWindow(_))) {
+            transfers.open = Some(open);
+        }
+        part.map(ByteBuf::from)
+    }
+
+    async fn read(&self, open: &mut Transfer<C>, number: Option<u64>) -> Result<Vec<u8>, SourceError> {
+        let encoding = if number.is_some() { Encoding::Deflate } else { Encoding::Plain };
+        if let Some((snapshot, permit)) = open.offered.take() {
+            open.parts = Some(OutgoingParts::start(snapshot, permit, self.work, encoding, RESPONSE_BYTES));
+        }
+        let parts = open.parts.as_mut().filter(|parts| parts.encoding == encoding);
+        let parts = parts.ok_or(SourceError::Cancelled)?;
+        let number = number.unwrap_or(parts.count);
+        if number >= parts.count + encoding.window() as u64 && !open.is_read {
+            return Err(SourceError::OutsideWindow(number));
         }
 
-        let rest = open.rest.split_off(open.rest.len().min(RESPONSE_BYTES));
-        let part = std::mem::replace(&mut open.rest, rest);
-        open.sent_bytes += part.len() as u64;
-        open.sent_at = C::now();
-        open.applied = self.node.store.applied();
-        transfers.open = Some(open);
-        Ok(ByteBuf::from(part))
+        while parts.count <= number {
+            let Some(part) = parts.next(|| self.node.store.applied()).await? else {
+                open.is_read = true;
+                return Ok(Vec::new());
+            };
+            if open.sent.len() == encoding.window() {
+                open.sent.pop_front();
+            }
+            open.sent.push_back(part);
+            open.sent_at = C::now();
+        }
+        let age = usize::try_from(parts.count - 1 - number).unwrap_or(usize::MAX);
+        open.sent.iter().rev().nth(age).cloned().ok_or(SourceError::OutsideWindow(number))
     }
 }
 
-/// Releases the snapshot if its receiver is slow or gone.
+/// Releases the snapshot and the latest parts if their receiver is slow, gone or done.
 async fn drop_when_slow<C: TypeConfig, N: Network>(source: Weak<RepairSource<C, N>>, number: u64) {
     loop {
-        C::sleep(PART_TIMEOUT).await;
+        C::sleep(CHECK_INTERVAL).await;
         let Some(source) = source.upgrade() else { return };
         let mut transfers = source.transfers.lock().await;
         let Some(open) = transfers.open.as_ref().filter(|open| open.number == number) else { return };
-        if C::now() - open.sent_at >= PART_TIMEOUT || is_too_slow(open.sent_bytes, C::now() - open.began) {
-            tracing::warn!(to = open.to, "cancelled the transfer for a repair, because it is too slow");
+        let is_slow = !open.is_read && open.parts.as_ref().is_some_and(OutgoingParts::is_too_slow);
+        if is_slow || C::now() - open.sent_at >= RESUME_TIMEOUT {
+            if !open.is_read {
+                tracing::warn!(to = open.to, "cancelled the transfer for a repair, because it is too slow");
+            }
             transfers.open = None;
         }
     }

@@ -1,9 +1,9 @@
 //! Sends a snapshot to a node that needs log entries that were already purged.
 //!
 //! The sender reads the flushed state. The receiver builds a new state file from the stream and meanwhile serves the
-//! old one. Only the final switch, and the purge of the log, is up to openraft. Parts are sent one at a time on a
-//! separate lane, so a transfer uses little memory and never delays a heartbeat. If a transfer fails, openraft starts a
-//! new one, and the receiver deletes what it has.
+//! old one. Only the final switch, and the purge of the log, is up to openraft. Parts are sent on a separate lane, so
+//! a transfer never delays a heartbeat. It outlasts a broken connection. If it fails, openraft starts a new one, and the
+//! receiver deletes what it has.
 
 use crate::{
     leader_peer_tracking::LeaderState,
@@ -12,10 +12,18 @@ use crate::{
     outgoing_snapshot_tracker::SnapshotSender,
     peer_messages::{self, PART_BYTES, PeerRequest, SnapshotOffer},
     shared_node_state::Node,
+    snapshot_parts::{
+        DiskWorkMode, Encoding, OutgoingParts, PART_TIMEOUT, PARTS_AHEAD, PartReader, RESUME_TIMEOUT,
+        RETRY_PAUSE, ReceivedPart, wait_to_retry,
+    },
     state_machine::{Snapshot, SnapshotHandle},
     validate_peer_messages::{self, InvalidMessage},
 };
-use futures_util::future::{Either, select};
+use futures_util::{
+    StreamExt,
+    future::{Either, select},
+    stream::FuturesOrdered,
+};
 use openraft::{
     async_runtime::WatchReceiver,
     errors::{NetworkError, ReplicationClosed, StreamingError, Unreachable},
@@ -24,8 +32,9 @@ use openraft::{
 };
 use serde::de::DeserializeOwned;
 use std::{
+    collections::BTreeMap,
     future::Future,
-    io,
+    io, iter,
     pin::pin,
     sync::{Arc, Weak},
     thread,
@@ -34,14 +43,6 @@ use std::{
 use storage::{SnapshotError, StagedSnapshot, StateHeader, Store};
 use tokio::sync::{mpsc, oneshot};
 
-/// The most parts waiting between the disk thread and the network.
-const PARTS_AHEAD: usize = 4;
-/// While there are writes, a transfer pauses after each part: this many times as long as the part took, up to the
-/// maximum. This leaves processor time and disk bandwidth for the writes.
-pub(crate) const PAUSE_FACTOR: u32 = 4;
-pub(crate) const PAUSE_MAX: Duration = Duration::from_millis(50);
-/// How long one part may take, or the building of the last one.
-pub(crate) const PART_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a peer may take to accept a transfer. Other transfers must wait meanwhile.
 const BEGIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the last step may take: syncing the file and switching to it.
@@ -49,18 +50,6 @@ const END_TIMEOUT: Duration = Duration::from_secs(300);
 /// How often to ask whether the last step is done, because the response can be lost. Until it arrives, the peer gets no
 /// new entries.
 const END_POLL_INTERVAL: Duration = Duration::from_secs(5);
-const END_PAUSE: Duration = Duration::from_millis(500);
-/// After this time a transfer must reach this average rate, in bytes per second. A slow receiver blocks all other
-/// transfers, and the file can't reuse the snapshot's pages.
-const RATE_FROM: Duration = Duration::from_secs(60);
-const RATE_MIN: u64 = 1 << 20;
-
-/// Whether disk work runs on separate threads. A simulation has none and keeps the whole stream in memory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DiskWorkMode {
-    Threads,
-    Inline,
-}
 
 pub(crate) struct OutgoingSnapshot<'a, C: TypeConfig, N> {
     pub(crate) net: &'a N,
@@ -107,8 +96,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
 
         let index = announced.index;
         let begin = PeerRequest::SnapshotBegin(Box::new(announced));
-        let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await?;
-        let sent = self.parts(vote, transfer, index, source, permit).await;
+        let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await.map_err(streaming_error::<C>)?;
+        let sent = self.complete(vote, transfer, index, source, permit).await;
         if sent.is_err() {
             // this releases the snapshot first, so the next attempt uses a newer one
             C::sleep(self.snapshot_sender.record_failure(self.id)).await;
@@ -116,7 +105,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         sent
     }
 
-    async fn parts(
+    async fn complete(
         &self,
         vote: Vote,
         transfer: u64,
@@ -124,35 +113,16 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         source: Arc<storage::Snapshot>,
         permit: storage::SnapshotPermit,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        let mut parts = read_parts(source, permit, self.work);
-        let mut number = 0;
-        let mut sent = 0;
-        let began = C::now();
+        // The peer has just accepted the transfer. So if it refuses this, it doesn't know the request.
+        let encoding = match self.has_part(transfer, 0).await {
+            Ok(_) => Encoding::Deflate,
+            Err(PeerCallError::Refused(_)) => Encoding::Plain,
+            Err(error) => return Err(streaming_error(error)),
+        };
+        let parts = OutgoingParts::start(source, permit, self.work, encoding, PART_BYTES);
+        let count = self.send_parts(transfer, parts).await?;
 
-        while let Some(part) = parts.recv().await {
-            let bytes = part.map_err(|e| StreamingError::Unreachable(Unreachable::new(&e)))?;
-            sent += bytes.len() as u64;
-            let request = PeerRequest::<C>::SnapshotPart { transfer, number, bytes };
-            let asked = C::now();
-            let before = self.leader_state.announced();
-            let () = self.call(&request, PART_TIMEOUT).await?;
-            number += 1;
-
-            self.yield_to_voter()?;
-
-            // The transfer slows down while the log advances, to leave capacity for writes.
-            if self.leader_state.announced() != before {
-                C::sleep(((C::now() - asked) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
-            }
-            if is_too_slow(sent, C::now() - began) {
-                let reason =
-                    format!("node {} received {sent} bytes of a snapshot in {:?}", self.id, C::now() - began);
-                tracing::warn!(reason, "cancelled a transfer that is too slow");
-                return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
-            }
-        }
-
-        let response = self.end(transfer).await?;
+        let response = self.end(transfer).await.map_err(streaming_error::<C>)?;
         validate_peer_messages::validate_snapshot_response(self.node.role, &vote, &response).map_err(
             |reason| {
                 if !validate_peer_messages::is_late(reason, &response.vote, self.leader_state.campaign_term())
@@ -163,8 +133,70 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             },
         )?;
 
-        tracing::info!(to = self.id, index, parts = number, "the peer has installed the snapshot");
+        tracing::info!(to = self.id, index, parts = count, ?encoding, "the peer has installed the snapshot");
         Ok(response)
+    }
+
+    /// Returns the number of parts. The window begins at the oldest part without an acknowledgement, which bounds what
+    /// the receiver must put in order.
+    async fn send_parts(&self, transfer: u64, mut parts: OutgoingParts<C>) -> Result<u64, StreamingError<C>> {
+        let encoding = parts.encoding;
+        let mut in_flight = FuturesOrdered::new();
+        let mut is_read = false;
+
+        while !is_read || !in_flight.is_empty() {
+            let has_room = !is_read && in_flight.len() < encoding.window();
+            tokio::select! {
+                biased;
+                part = parts.next(|| self.leader_state.announced()), if has_room => match part {
+                    Ok(Some(bytes)) => in_flight.push_back(self.send_part(transfer, parts.count - 1, encoding, bytes)),
+                    Ok(None) => is_read = true,
+                    Err(error) => return Err(StreamingError::Unreachable(Unreachable::new(&error))),
+                },
+                Some(sent) = in_flight.next() => sent.map_err(streaming_error::<C>)?,
+                // the checks below also apply while the connection is broken
+                () = C::sleep(RETRY_PAUSE) => {}
+            }
+
+            self.yield_to_voter()?;
+            if parts.is_too_slow() {
+                tracing::warn!(to = self.id, bytes = parts.bytes, "cancelled a transfer that is too slow");
+                return Err(StreamingError::Unreachable(Unreachable::from_string(
+                    "the transfer is too slow",
+                )));
+            }
+        }
+        Ok(parts.count)
+    }
+
+    /// Sends a compressed part until it has arrived, and a plain one once.
+    async fn send_part(
+        &self,
+        transfer: u64,
+        number: u64,
+        encoding: Encoding,
+        bytes: Vec<u8>,
+    ) -> Result<(), PeerCallError> {
+        if encoding == Encoding::Plain {
+            return self.call(&PeerRequest::SnapshotPart { transfer, number, bytes }, PART_TIMEOUT).await;
+        }
+
+        let request = PeerRequest::SnapshotCompressedPart { transfer, number, bytes };
+        let until = C::now() + RESUME_TIMEOUT;
+        let mut sent = self.call::<()>(&request, PART_TIMEOUT).await;
+        while let Err(error) = sent {
+            wait_to_retry::<C>(error, until).await?;
+            // often only the acknowledgement was lost
+            sent = match self.has_part(transfer, number).await {
+                Ok(false) => self.call(&request, PART_TIMEOUT).await,
+                other => other.map(drop),
+            };
+        }
+        Ok(())
+    }
+
+    async fn has_part(&self, transfer: u64, number: u64) -> Result<bool, PeerCallError> {
+        self.call(&PeerRequest::SnapshotHasPart { transfer, number }, BEGIN_TIMEOUT).await
     }
 
     /// Fails if a voter is waiting for a transfer and this peer isn't one.
@@ -177,116 +209,34 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         )))
     }
 
-    async fn end(&self, transfer: u64) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+    async fn end(&self, transfer: u64) -> Result<SnapshotResponse<C>, PeerCallError> {
         let until = C::now() + END_TIMEOUT;
         loop {
             match self.call(&PeerRequest::<C>::SnapshotEnd { transfer }, END_POLL_INTERVAL).await {
-                Err(StreamingError::Network(_)) if C::now() < until => C::sleep(END_PAUSE).await,
-                other => return other,
+                Ok(response) => return Ok(response),
+                Err(error) => wait_to_retry::<C>(error, until).await?,
             }
         }
     }
 
+    /// An answer that can't be read counts as a refusal, because asking again would not help.
     async fn call<T: DeserializeOwned>(
         &self,
         request: &PeerRequest<C>,
         limit: Duration,
-    ) -> Result<T, StreamingError<C>> {
+    ) -> Result<T, PeerCallError> {
         let node = self.leader_state.locate(self.id, self.node);
-        let called = self
-            .net
-            .call(self.id, &node, TrafficClass::Snapshot, peer_messages::encode(request), limit)
-            .await;
-        let bytes = called.map_err(|e| match e {
-            PeerCallError::Unreachable(_)
-            | PeerCallError::ConnectionRefused(_)
-            | PeerCallError::Refused(_) => StreamingError::Unreachable(Unreachable::new(&e)),
-            PeerCallError::Lost(_) => StreamingError::Network(NetworkError::new(&e)),
-        })?;
-        let response = peer_messages::decode_response(&bytes)
-            .map_err(|e| StreamingError::Network(NetworkError::new(&e)))?;
-        response.map_err(|reason| StreamingError::Unreachable(Unreachable::from_string(reason)))
+        let request = peer_messages::encode(request);
+        let bytes = self.net.call(self.id, &node, TrafficClass::Snapshot, request, limit).await?;
+        let response = peer_messages::decode_response(&bytes).unwrap_or_else(|e| Err(RemoteError::new(e)));
+        response.map_err(|refusal| PeerCallError::Refused(refusal.0))
     }
 }
 
-/// Cuts the snapshot's stream into parts. Ends with the stream or with an error.
-pub(crate) fn read_parts(
-    source: Arc<storage::Snapshot>,
-    permit: storage::SnapshotPermit,
-    work: DiskWorkMode,
-) -> mpsc::Receiver<io::Result<Vec<u8>>> {
-    match work {
-        DiskWorkMode::Threads => {
-            let (queue, parts) = mpsc::channel(PARTS_AHEAD);
-            let errors = queue.clone();
-            let writing = move || write_parts(&source, permit, &queue);
-            if let Err(error) = thread::Builder::new().name("snapshot".into()).spawn(writing) {
-                drop(errors.try_send(Err(error)));
-            }
-            parts
-        }
-        DiskWorkMode::Inline => {
-            let mut all = Vec::new();
-            let written = source.write_with_permit(permit, &mut all).map_err(io::Error::other);
-
-            let (queue, parts) = mpsc::channel(all.len() / PART_BYTES + 2);
-            for part in all.chunks(PART_BYTES) {
-                drop(queue.try_send(Ok(part.to_vec())));
-            }
-            if let Err(error) = written {
-                drop(queue.try_send(Err(error)));
-            }
-            parts
-        }
-    }
-}
-
-pub(crate) fn is_too_slow(bytes: u64, took: Duration) -> bool {
-    took > RATE_FROM && bytes < RATE_MIN * took.as_secs()
-}
-
-fn write_parts(
-    source: &storage::Snapshot,
-    permit: storage::SnapshotPermit,
-    queue: &mpsc::Sender<io::Result<Vec<u8>>>,
-) {
-    let mut writer = PartWriter { part: Vec::with_capacity(PART_BYTES), queue };
-    let written =
-        source.write_with_permit(permit, &mut writer).map_err(io::Error::other).and_then(|()| writer.send());
-    if let Err(error) = written {
-        // if nobody listens, the transfer is already over
-        drop(queue.blocking_send(Err(error)));
-    }
-}
-
-/// Collects bytes into parts. Waits when the network is slower.
-struct PartWriter<'a> {
-    part: Vec<u8>,
-    queue: &'a mpsc::Sender<io::Result<Vec<u8>>>,
-}
-
-impl PartWriter<'_> {
-    fn send(&mut self) -> io::Result<()> {
-        let part = std::mem::replace(&mut self.part, Vec::with_capacity(PART_BYTES));
-        if part.is_empty() {
-            return Ok(());
-        }
-        self.queue.blocking_send(Ok(part)).map_err(|_| io::Error::new(io::ErrorKind::BrokenPipe, "cancelled"))
-    }
-}
-
-impl io::Write for PartWriter<'_> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let taken = bytes.len().min(PART_BYTES - self.part.len());
-        self.part.extend_from_slice(&bytes[..taken]);
-        if self.part.len() == PART_BYTES {
-            self.send()?;
-        }
-        Ok(taken)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
+fn streaming_error<C: TypeConfig>(error: PeerCallError) -> StreamingError<C> {
+    match error {
+        lost @ PeerCallError::Lost(_) => StreamingError::Network(NetworkError::new(&lost)),
+        other => StreamingError::Unreachable(Unreachable::new(&other)),
     }
 }
 
@@ -316,16 +266,18 @@ pub(crate) struct IncomingSnapshot {
     from: u64,
     announced: SnapshotOffer,
     next: u64,
+    /// Parts that have overtaken the next one.
+    early: BTreeMap<u64, ReceivedPart>,
     sink: Sink,
 }
 
 enum Sink {
     /// A thread builds the new file as parts arrive.
     Thread {
-        parts: mpsc::Sender<Vec<u8>>,
+        parts: mpsc::Sender<ReceivedPart>,
         built: oneshot::Receiver<Result<StagedSnapshot, SnapshotError>>,
     },
-    Memory(Vec<u8>),
+    Memory(Vec<ReceivedPart>),
 }
 
 /// Receives snapshots. Keeps the incoming one between its parts.
@@ -365,7 +317,7 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
             DiskWorkMode::Threads => build_on_thread(self.node.store.clone(), announced.header())?,
             DiskWorkMode::Inline => Sink::Memory(Vec::new()),
         };
-        inbox.1 = Some(IncomingSnapshot { transfer, from, announced, next: 0, sink });
+        inbox.1 = Some(IncomingSnapshot { transfer, from, announced, next: 0, early: BTreeMap::new(), sink });
         drop(C::spawn(drop_when_silent::<C, N>(Arc::downgrade(self), transfer)));
         Ok(transfer)
     }
@@ -375,24 +327,18 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         from: u64,
         transfer: u64,
         number: u64,
-        bytes: Vec<u8>,
+        part: ReceivedPart,
     ) -> Result<(), ReceiveError> {
         let mut inbox = self.open.lock().await;
         let incoming = inbox.1.as_mut().filter(|i| i.transfer == transfer && i.from == from);
         let incoming = incoming.ok_or(ReceiveError::Cancelled)?;
-        if incoming.next != number {
+        let Some(ahead) = number.checked_sub(incoming.next) else { return Ok(()) };
+        if ahead >= part.0.window() as u64 {
             return Err(ReceiveError::OutOfOrder { number, expected: incoming.next });
         }
 
-        incoming.next += 1;
-        let taken = match &mut incoming.sink {
-            Sink::Memory(all) => {
-                all.extend_from_slice(&bytes);
-                true
-            }
-            Sink::Thread { parts, .. } => parts.send(bytes).await.is_ok(),
-        };
-        if taken {
+        incoming.early.insert(number, part);
+        if incoming.pass_on().await {
             return Ok(());
         }
 
@@ -401,6 +347,12 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
             Some(incoming) => incoming.staged(&self.node.store).await.map(drop),
             None => Err(ReceiveError::Cancelled),
         }
+    }
+
+    pub(crate) async fn has_part(&self, from: u64, transfer: u64, number: u64) -> Result<bool, ReceiveError> {
+        let inbox = self.open.lock().await;
+        let incoming = inbox.1.as_ref().filter(|i| i.transfer == transfer && i.from == from);
+        incoming.map(|i| number < i.next || i.early.contains_key(&number)).ok_or(ReceiveError::Cancelled)
     }
 
     pub(crate) async fn end(&self, from: u64, transfer: u64) -> Result<SnapshotResponse<C>, RemoteError> {
@@ -442,7 +394,7 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
 async fn drop_when_silent<C: TypeConfig, N: Network>(inbox: Weak<SnapshotReceiver<C, N>>, transfer: u64) {
     let mut before = None;
     loop {
-        C::sleep(2 * PART_TIMEOUT).await;
+        C::sleep(RESUME_TIMEOUT).await;
         let Some(inbox) = inbox.upgrade() else { return };
         let mut open = inbox.open.lock().await;
         let Some(next) = open.1.as_ref().filter(|i| i.transfer == transfer).map(|i| i.next) else { return };
@@ -459,10 +411,10 @@ async fn drop_when_silent<C: TypeConfig, N: Network>(inbox: Weak<SnapshotReceive
 }
 
 fn build_on_thread(store: Arc<Store>, header: StateHeader) -> io::Result<Sink> {
-    let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
+    let (parts, mut queue) = mpsc::channel::<ReceivedPart>(PARTS_AHEAD);
     let (sender, built) = oneshot::channel();
     thread::Builder::new().name("receive".into()).spawn(move || {
-        let mut stream = PartReader { queue: &mut queue, part: Vec::new(), at: 0 };
+        let mut stream = PartReader::new(iter::from_fn(|| queue.blocking_recv().map(Ok)));
         let staged = store.stage(&mut stream, &header);
         if let Err(reason) = &staged {
             tracing::warn!(index = header.index, %reason, "the received snapshot is dropped");
@@ -474,9 +426,25 @@ fn build_on_thread(store: Arc<Store>, header: StateHeader) -> io::Result<Sink> {
 }
 
 impl IncomingSnapshot {
+    /// Gives the sink the parts that are next in order. Returns whether it still takes parts.
+    async fn pass_on(&mut self) -> bool {
+        while let Some(part) = self.early.remove(&self.next) {
+            self.next += 1;
+            match &mut self.sink {
+                Sink::Memory(all) => all.push(part),
+                Sink::Thread { parts, .. } => {
+                    let Ok(()) = parts.send(part).await else { return false };
+                }
+            }
+        }
+        true
+    }
+
     async fn staged(self, store: &Store) -> Result<StagedSnapshot, ReceiveError> {
         match self.sink {
-            Sink::Memory(all) => Ok(store.stage(&mut all.as_slice(), &self.announced.header())?),
+            Sink::Memory(all) => {
+                Ok(store.stage(&mut PartReader::new(all.into_iter().map(Ok)), &self.announced.header())?)
+            }
             Sink::Thread { parts, built } => {
                 drop(parts);
                 Ok(built.await.map_err(|_| ReceiveError::Aborted)??)
@@ -490,38 +458,5 @@ impl IncomingSnapshot {
             drop(parts);
             drop(built.await);
         }
-    }
-}
-
-/// Reads the parts as one stream.
-struct PartReader<'a> {
-    queue: &'a mut mpsc::Receiver<Vec<u8>>,
-    part: Vec<u8>,
-    at: usize,
-}
-
-impl io::Read for PartReader<'_> {
-    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        while self.at == self.part.len() {
-            let Some(next) = self.queue.blocking_recv() else { return Ok(0) };
-            (self.part, self.at) = (next, 0);
-        }
-        let taken = out.len().min(self.part.len() - self.at);
-        out[..taken].copy_from_slice(&self.part[self.at..self.at + taken]);
-        self.at += taken;
-        Ok(taken)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_transfer_has_a_minute_and_then_a_rate() {
-        let minute = Duration::from_secs(60);
-        assert!(!is_too_slow(0, minute));
-        assert!(is_too_slow(60 << 20, minute + Duration::from_secs(5)));
-        assert!(!is_too_slow(65 << 20, minute + Duration::from_secs(5)));
     }
 }

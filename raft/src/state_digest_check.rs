@@ -8,7 +8,7 @@ use crate::{
     openraft_type_config::{RaftRole, TypeConfig},
     peer_messages::{self, PeerRequest},
     shared_node_state::Node,
-    snapshot_transfer::DiskWorkMode,
+    snapshot_parts::DiskWorkMode,
 };
 use futures_util::future::join_all;
 use openraft::type_config::TypeConfigExt;

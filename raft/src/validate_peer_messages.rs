@@ -86,6 +86,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                         | PeerRequest::Moved { .. }
                         | PeerRequest::RepairBegin { .. }
                         | PeerRequest::RepairPart { .. }
+                        | PeerRequest::RepairCompressedPart { .. }
                         | PeerRequest::DigestOffset { .. }
                 ) || matches!(self, PeerRequest::Application { bytes } if bytes.first() == Some(&crate::EDGE_REQUEST))
             }
@@ -107,6 +108,8 @@ impl<C: TypeConfig> PeerRequest<C> {
                 | PeerRequest::TransferLeader(_)
                 | PeerRequest::SnapshotBegin(_)
                 | PeerRequest::SnapshotPart { .. }
+                | PeerRequest::SnapshotHasPart { .. }
+                | PeerRequest::SnapshotCompressedPart { .. }
                 | PeerRequest::SnapshotEnd { .. }
                 | PeerRequest::Follows
                 | PeerRequest::LeaderGone { .. }
@@ -122,11 +125,15 @@ impl<C: TypeConfig> PeerRequest<C> {
             PeerRequest::TransferLeader(rpc) => validate_leader(from, known, rpc.from_leader()),
             PeerRequest::Acknowledged { leader, .. } => validate_leader(from, known, leader),
             PeerRequest::SnapshotBegin(announced) => validate_snapshot(from, known, announced),
-            PeerRequest::SnapshotPart { bytes, .. } if bytes.len() > PART_BYTES => {
+            PeerRequest::SnapshotPart { bytes, .. } | PeerRequest::SnapshotCompressedPart { bytes, .. }
+                if bytes.len() > PART_BYTES =>
+            {
                 Err(InvalidMessage::PartTooLong)
             }
             // these have only numbers that are compared with others
             PeerRequest::SnapshotPart { .. }
+            | PeerRequest::SnapshotHasPart { .. }
+            | PeerRequest::SnapshotCompressedPart { .. }
             | PeerRequest::SnapshotEnd { .. }
             | PeerRequest::ReadIndex { .. }
             | PeerRequest::Follows
@@ -136,6 +143,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::HandOver { .. }
             | PeerRequest::RepairBegin { .. }
             | PeerRequest::RepairPart { .. }
+            | PeerRequest::RepairCompressedPart { .. }
             | PeerRequest::LeaderGone { .. }
             | PeerRequest::Expel { .. } => Ok(()),
             // these have no content

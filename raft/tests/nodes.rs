@@ -9,6 +9,7 @@ mod malicious_peers;
 mod node_replacement;
 mod non_consensus_requests;
 mod openraft_suite;
+mod snapshot_transfers;
 mod state_repair;
 mod support;
 mod three_node_cluster;

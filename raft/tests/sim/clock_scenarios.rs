@@ -363,8 +363,8 @@ fn a_snapshot_whose_sender_falls_silent_is_dropped() {
                 return Err("nothing is purged".into());
             }
         }
-        // the announcement gets through, but none of the parts
-        world.lock().network.snapshot_calls_left = Some(1);
+        // the announcement and the question about compression get through, but none of the parts
+        world.lock().network.snapshot_calls_left = Some(2);
         world.boot(away);
         let node = wait_until(world, away, |_| world.lock().network.withheld.is_some()).await?;
         let Some((sender, part)) = world.lock().network.withheld.clone() else {
@@ -373,9 +373,8 @@ fn a_snapshot_whose_sender_falls_silent_is_dropped() {
         let response =
             async || String::from_utf8_lossy(&node.handle(sender, part.clone()).await).into_owned();
         let taken = response().await;
-        assert!(!taken.contains("part"), "the first part: {taken}");
-        let again = response().await;
-        assert!(again.contains("expected"), "the same once more: {again}");
+        assert_eq!(taken.as_bytes(), storage::codec::encode_record(&Ok::<(), String>(())), "the first part");
+        assert_eq!(response().await, taken, "the same once more");
         Sim::sleep(Duration::from_secs(200)).await;
         let late = response().await;
         assert!(late.contains("transfer was"), "after a long silence: {late}");

@@ -20,6 +20,7 @@ const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(40);
 /// The second byte of a request, after the version, is its kind.
 const VOTE: u8 = 1;
 const LEADER_GONE: u8 = 21;
+const SNAPSHOT_HAS_PART: u8 = 26;
 const UNKNOWN_KIND: u8 = 127;
 
 #[derive(Debug)]
@@ -179,7 +180,9 @@ impl SimNet {
         };
         let from = self.from;
         let connection = self.world.lock().connect((from, self.life), to);
-        if request.get(1) == Some(&LEADER_GONE) && self.world.lock().runs_old_release(to) {
+        if matches!(request.get(1), Some(&(LEADER_GONE | SNAPSHOT_HAS_PART)))
+            && self.world.lock().runs_old_release(to)
+        {
             request[1] = UNKNOWN_KIND;
         }
         let answering = group.spawn(async move { node.handle(from, request).await });

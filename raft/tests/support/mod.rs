@@ -6,6 +6,7 @@
 pub mod forged_message_fixtures;
 
 use forged_message_fixtures::PeerRequest;
+use futures_util::{FutureExt, future::BoxFuture};
 use openraft::type_config::TypeConfigExt;
 use raft::{
     ClockTolerance, Cluster, DiskWorkMode, LiveConfig, NodeInfo, NodeRelease, RaftConfig, RaftRole,
@@ -57,9 +58,13 @@ pub struct Hello {
 type Forgery = Arc<dyn Fn(&mut Hello) + Send + Sync>;
 /// A false answer of a node.
 type ForgedResponse = Arc<dyn Fn() -> Vec<u8> + Send + Sync>;
+pub type CallResult = Result<Vec<u8>, PeerCallError>;
+/// Delivers a request in the network's place. Gets the sender's id and the receiver.
+type Interceptor = Arc<dyn Fn(u64, Node, Vec<u8>) -> BoxFuture<'static, CallResult> + Send + Sync>;
 
 #[derive(Default)]
 struct Shared {
+    snapshot_interceptor: Option<Interceptor>,
     nodes: BTreeMap<u64, Node>,
     cut: BTreeSet<u64>,
     /// Nodes that are cut off as soon as they are offered leadership.
@@ -76,7 +81,7 @@ impl Network for MemNet {
         &self,
         to: u64,
         _: &NodeInfo,
-        _: TrafficClass,
+        lane: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {
@@ -95,6 +100,10 @@ impl Network for MemNet {
             (shared.nodes.get(&to).filter(|_| !cut).cloned(), shared.forged.get(&to).cloned())
         };
         let node = node.ok_or_else(|| PeerCallError::Unreachable("cut off".into()))?;
+        let interceptor = self.shared.lock().unwrap().snapshot_interceptor.clone();
+        if let Some(interceptor) = interceptor.filter(|_| lane == TrafficClass::Snapshot) {
+            return interceptor(self.from, node, request).await;
+        }
         let forgery = forgery.filter(|_| request == codec::encode_record(&PeerRequest::Hello));
         let response = LiveConfig::timeout(limit, node.handle(self.from, request))
             .await
@@ -354,6 +363,15 @@ impl Harness {
     /// Makes a node answer every request with `lie`.
     pub fn forge_responses(&self, id: u64, forged: impl Fn() -> Vec<u8> + Send + Sync + 'static) {
         self.shared.lock().unwrap().lies.insert(id, Arc::new(forged));
+    }
+
+    /// Lets `deliver` carry the requests of snapshots and repairs.
+    pub fn intercept_snapshots<F: Future<Output = CallResult> + Send + 'static>(
+        &self,
+        deliver: impl Fn(u64, Node, Vec<u8>) -> F + Send + Sync + 'static,
+    ) {
+        let boxed: Interceptor = Arc::new(move |from, node, request| deliver(from, node, request).boxed());
+        self.shared.lock().unwrap().snapshot_interceptor = Some(boxed);
     }
 
     /// From now on only `only` can reach node `id`. `None`: all can again.

@@ -1,0 +1,194 @@
+//! Snapshots and repairs over a connection that breaks, with an older release, and with a peer that lies.
+
+use crate::support::{CallResult, Harness, Node};
+use flate2::{Compression, write::DeflateEncoder};
+use raft::{
+    RaftRole::{Edge, Voter},
+    network_trait::{PeerCallError, PeerService},
+};
+use registry::{Backend, Freshness, Outcome, engine::tables::FORMER_NAME};
+use std::{
+    collections::BTreeMap,
+    io::Write,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+use storage::{Read, codec};
+use tokio::{
+    sync::watch,
+    time::{sleep, timeout},
+};
+
+/// A request begins with its level and its kind. That of a part goes on with the transfer and the part's number, which
+/// have a byte each while they are small.
+const HAS_PART: u8 = 26;
+const COMPRESSED_PART: u8 = 27;
+const REPAIR_COMPRESSED_PART: u8 = 28;
+const UNKNOWN_KIND: u8 = 127;
+
+/// The rows fill ten parts, and a little of the eleventh.
+const ROWS: u64 = 640;
+const ROW_BYTES: usize = 4096;
+/// The connection breaks after 80 % of them.
+const PARTS_BEFORE_CUT: u8 = 8;
+
+#[derive(Clone, Copy, Debug)]
+enum Transfer {
+    Snapshot,
+    Repair,
+}
+
+fn row(number: u64) -> String {
+    let name = |position: usize| format!("{number:04}{position:03}.example ");
+    (0..ROW_BYTES / 16).map(name).collect()
+}
+
+/// A voter with these rows, and an edge that is down and lacks them.
+async fn prepare(rows: u64) -> Harness {
+    let mut harness = Harness::new(&[Voter, Edge]).await;
+    harness.seed().await;
+    assert!(harness.node(2).view(Freshness::Linearizable).await.is_ok());
+    harness.wait_until_flushed(2).await;
+    harness.crash(1).await;
+
+    let node = harness.node(1);
+    let mut batch = node.store().begin();
+    for number in 0..rows {
+        batch.insert(&FORMER_NAME, &number, &row(number)).unwrap();
+    }
+    let header = batch.header().clone();
+    batch.commit(header.index, header.meta);
+
+    assert!(matches!(harness.submit(&node, Harness::reserve("last")).await, Ok(Outcome::Done(_))));
+    node.snapshot().await.unwrap();
+    harness
+}
+
+/// Brings the edge back. The rows are in no log entry, so only a transfer can give them to it.
+async fn complete(harness: &mut Harness, transfer: Transfer, rows: u64) {
+    match transfer {
+        Transfer::Snapshot => harness.purge(0).await,
+        Transfer::Repair => harness.repair(1, 1).await.unwrap(),
+    }
+    harness.start(1).await;
+    let edge = harness.node(2);
+    let arrival = async {
+        while edge.store().view().get(&FORMER_NAME, &(rows - 1)).unwrap() != Some(row(rows - 1)) {
+            sleep(Duration::from_millis(10)).await;
+        }
+    };
+    timeout(Duration::from_secs(120), arrival).await.expect("the rows arrive");
+    storage::verify_digest(&edge.store().view()).unwrap();
+}
+
+/// The bytes that went over a connection that breaks once.
+#[derive(Default)]
+struct Traffic {
+    /// The first attempt of each part.
+    parts: BTreeMap<u8, usize>,
+    has_refused: bool,
+    after_cut: usize,
+}
+
+/// Answers no part until all before the cut are in flight. Then loses the later parts and all acknowledgements, and
+/// refuses one call.
+async fn break_once(traffic: watch::Sender<Traffic>, from: u64, node: Node, request: Vec<u8>) -> CallResult {
+    let is_cut =
+        |traffic: &Traffic| traffic.parts.range(..PARTS_BEFORE_CUT).count() == usize::from(PARTS_BEFORE_CUT);
+    let kind = request[1];
+    let sent = request.len();
+    let part = [COMPRESSED_PART, REPAIR_COMPRESSED_PART].contains(&kind).then(|| request[3]);
+
+    let Some(number) = part.filter(|number| !traffic.borrow().parts.contains_key(number)) else {
+        if !is_cut(&traffic.borrow()) {
+            return Ok(node.handle(from, request).await);
+        }
+        if traffic.send_if_modified(|traffic| !std::mem::replace(&mut traffic.has_refused, true)) {
+            return Err(PeerCallError::ConnectionRefused("not yet".into()));
+        }
+        let response = node.handle(from, request).await;
+        traffic.send_modify(|traffic| traffic.after_cut += sent + response.len());
+        return Ok(response);
+    };
+
+    let is_repair = kind == REPAIR_COMPRESSED_PART;
+    let is_early = number < PARTS_BEFORE_CUT;
+    let response = if is_repair || is_early { node.handle(from, request).await } else { Vec::new() };
+    traffic.send_modify(|traffic| traffic.parts.extend([(number, sent + response.len())]));
+    // The first part of a repair goes alone, because its answer tells what the peer knows.
+    if !is_repair || number > 0 {
+        let mut changes = traffic.subscribe();
+        let cut = async { changes.wait_for(is_cut).await.is_ok() };
+        assert!(timeout(Duration::from_secs(120), cut).await.expect("several parts are in flight"));
+    }
+    if is_repair && is_early { Ok(response) } else { Err(PeerCallError::Lost("the connection broke".into())) }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_transfer_is_compressed_has_several_parts_in_flight_and_resumes() {
+    for transfer in [Transfer::Snapshot, Transfer::Repair] {
+        let mut harness = prepare(ROWS).await;
+        let traffic = watch::Sender::new(Traffic::default());
+        let shared = traffic.clone();
+        harness
+            .intercept_snapshots(move |from, node, request| break_once(shared.clone(), from, node, request));
+        complete(&mut harness, transfer, ROWS).await;
+
+        let whole: usize = traffic.borrow().parts.values().sum();
+        let after_cut = traffic.borrow().after_cut;
+        assert!(whole < ROWS as usize * ROW_BYTES / 2, "{transfer:?}: {whole} bytes");
+        assert!(
+            (whole / 10..=whole * 3 / 10).contains(&after_cut),
+            "{transfer:?}: {after_cut} of {whole} bytes"
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_transfer_has_plain_parts_if_the_peer_knows_no_others() {
+    for (transfer, expected) in [(Transfer::Snapshot, HAS_PART), (Transfer::Repair, REPAIR_COMPRESSED_PART)] {
+        let mut harness = prepare(ROWS / 2).await;
+        let unknown = Arc::new(Mutex::new(Vec::new()));
+        let seen = unknown.clone();
+        harness.intercept_snapshots(move |from, node, mut request| {
+            if request[1] >= HAS_PART {
+                seen.lock().unwrap().push(std::mem::replace(&mut request[1], UNKNOWN_KIND));
+            }
+            async move { Ok(node.handle(from, request).await) }
+        });
+        complete(&mut harness, transfer, ROWS / 2).await;
+        assert_eq!(unknown.lock().unwrap().first(), Some(&expected));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_part_that_unpacks_to_too_much_ends_its_transfer() {
+    let mut encoder = DeflateEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(&vec![0; 2 << 20]).unwrap();
+    let bomb = encoder.finish().unwrap();
+
+    let mut harness = prepare(1).await;
+    let answers = Arc::new(Mutex::new(String::new()));
+    let seen = answers.clone();
+    let as_response = codec::encode_record(&Ok::<_, String>(bomb.clone()));
+    let as_request = Mutex::new(Some(bomb));
+    harness.intercept_snapshots(move |from, node, mut request| {
+        if let Some(bomb) = as_request.lock().unwrap().take_if(|_| request[1] == COMPRESSED_PART) {
+            request = codec::encode_record(&(COMPRESSED_PART, request[2], request[3], bomb));
+        }
+        let forged = (request[1] == REPAIR_COMPRESSED_PART).then(|| as_response.clone());
+        let seen = seen.clone();
+        async move {
+            let response = node.handle(from, request).await;
+            seen.lock().unwrap().push_str(&String::from_utf8_lossy(&response));
+            Ok(forged.unwrap_or(response))
+        }
+    });
+
+    let error = harness.repair(1, 1).await.unwrap_err().to_string();
+    assert!(error.contains("a part unpacks to more than"), "{error}");
+
+    // The leader begins again, and then sends the true part.
+    complete(&mut harness, Transfer::Snapshot, 1).await;
+    assert!(answers.lock().unwrap().contains("a part unpacks to more than"));
+}
