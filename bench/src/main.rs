@@ -131,6 +131,9 @@ enum Benchmark {
     /// Nodes and registrars on several continents, and the loss of a region; needs root
     #[command(after_help = "Example:\n  bench regions --voters-ms 40")]
     Regions(regions::Settings),
+    /// A snapshot to an edge on another continent, and one whose connection breaks; needs root
+    #[command(after_help = "Example:\n  bench distant-snapshot --names 40000 --cut")]
+    DistantSnapshot(regions::distant_snapshot::Settings),
     /// Transfers of a large zone: time, memory, and the effect on EPP
     #[command(after_help = "Example:\n  bench zone --names 1000000 --data-dir data/bench-zone")]
     Zone(zone_transfer::Settings),
@@ -176,6 +179,7 @@ fn main() -> ExitCode {
         Benchmark::Failover(settings) => on_one_thread(settings.run()),
         Benchmark::Referral(settings) => on_one_thread(settings.run()),
         Benchmark::Regions(settings) => settings.run(),
+        Benchmark::DistantSnapshot(settings) => settings.run(),
         Benchmark::Zone(settings) => on_one_thread(settings.run()),
         Benchmark::National(settings) => settings.run(),
         Benchmark::Panel(settings) => with_all_cores(settings.run()),

@@ -88,15 +88,19 @@ pub async fn seed_tld(
     let epp = Arc::new(epp.with_tld(tld, None));
     epp.create_fixtures().await?;
 
-    let missing: Arc<[Label]> = missing_labels(endpoints, epp.tld(), seeds.names).await?.into();
-    if missing.is_empty() {
-        return Ok(0);
-    }
+    let missing = missing_labels(endpoints, epp.tld(), seeds.names).await?;
+    create(epp, missing.into(), seeds.own).await
+}
 
-    let work = Arc::new(Missing { labels: missing, next: AtomicUsize::new(0), done: AtomicU64::new(0) });
+/// Registers these labels and returns their number. With `own`, each gets a contact and a name server.
+///
+/// # Errors
+/// As [`seed`].
+pub async fn create(epp: Arc<Epp>, labels: Arc<[Label]>, own: bool) -> Result<u64, Box<dyn Error>> {
+    let work = Arc::new(Missing { labels, next: AtomicUsize::new(0), done: AtomicU64::new(0) });
     let mut sessions = JoinSet::new();
     for number in 0..SESSIONS.min(work.labels.len()) {
-        let creates = if seeds.own {
+        let creates = if own {
             create_own(epp.account_number(number)).to_vec()
         } else {
             vec![epp.create_frame(number)]

@@ -7,6 +7,7 @@ use crate::{
     http_client,
 };
 use std::{
+    collections::BTreeMap,
     error::Error,
     fmt::Write,
     fs,
@@ -35,13 +36,15 @@ pub struct NodePlacement {
 
 pub struct Cluster {
     placements: &'static [NodePlacement],
-    nodes: Vec<ChildProcess>,
+    /// Those that run.
+    nodes: BTreeMap<usize, ChildProcess>,
+    config: PathBuf,
     data_dir: PathBuf,
     _dir: TempDir,
 }
 
 impl Cluster {
-    /// Bootstraps a cluster as an operator would, with a TLD and a registrar.
+    /// Bootstraps a cluster as an operator would, with a TLD and a registrar. `settings` are further lines of `[cluster]`.
     ///
     /// # Errors
     /// A program fails, or the nodes don't become ready.
@@ -49,10 +52,11 @@ impl Cluster {
         wan: &SimulatedWan,
         placements: &'static [NodePlacement],
         profile: &str,
+        settings: &str,
     ) -> Result<Cluster, Box<dyn Error>> {
         let dir = tempfile::Builder::new().prefix("namingo-regions").tempdir()?;
         let config = dir.path().join("cluster.toml");
-        fs::write(&config, file(wan, placements, profile)?)?;
+        fs::write(&config, file(wan, placements, profile, settings)?)?;
         let made = Command::new(child_process::sibling_binary("namingo-admin")?)
             .args(["cluster", "init", "--config"])
             .arg(&config)
@@ -61,14 +65,10 @@ impl Cluster {
             return Err(String::from_utf8_lossy(&made.stderr).into());
         }
 
-        let node = child_process::sibling_binary("namingo-node")?;
-        let mut cluster =
-            Cluster { placements, nodes: Vec::new(), data_dir: dir.path().join("data"), _dir: dir };
-        for (number, endpoints) in (1..).zip(placements) {
-            let mut command = wan.command(endpoints.region, &node);
-            command.args(["run", "--id", &number.to_string(), "--config"]).arg(&config);
-            let log = cluster.data_dir.join(format!("node-{number}.log"));
-            cluster.nodes.push(ChildProcess::start(&mut command, &log)?);
+        let data_dir = dir.path().join("data");
+        let mut cluster = Cluster { placements, nodes: BTreeMap::new(), config, data_dir, _dir: dir };
+        for node in 0..placements.len() {
+            cluster.start(wan, node)?;
         }
         cluster.wait_ready(wan)?;
 
@@ -76,8 +76,41 @@ impl Cluster {
         // the sessions of this program also log in to contacts and hosts
         admin(&cluster.data_dir, &["tld", "create", "test"], "")?;
         let create = ["registrar", "create", "alpha", "--name", "Alpha", "--password-stdin"];
-        admin(&cluster.data_dir, &create, "alpha-secret")?;
+        admin(&cluster.data_dir, &[&create[..], &["--max-sessions", "200"]].concat(), "alpha-secret")?;
         Ok(cluster)
+    }
+
+    /// Starts a node, with an empty log of its output.
+    ///
+    /// # Errors
+    /// The program can't be started.
+    pub fn start(&mut self, wan: &SimulatedWan, node: usize) -> Result<(), Box<dyn Error>> {
+        let program = child_process::sibling_binary("namingo-node")?;
+        let mut command = wan.command(self.placements[node].region, &program);
+        command.args(["run", "--id", &(node + 1).to_string(), "--config"]).arg(&self.config);
+        let process = ChildProcess::start(&mut command, &self.log_path(node))?;
+        self.nodes.insert(node, process);
+        Ok(())
+    }
+
+    /// Stops a node, and waits until it has ended.
+    pub fn stop(&mut self, node: usize) {
+        self.nodes.remove(&node);
+    }
+
+    /// # Errors
+    /// A node has ended by itself.
+    pub fn ensure_running(&mut self) -> Result<(), Box<dyn Error>> {
+        self.nodes.values_mut().try_for_each(ChildProcess::ensure_running)
+    }
+
+    /// A node's output since its last start.
+    pub fn log(&self, node: usize) -> String {
+        fs::read_to_string(self.log_path(node)).unwrap_or_default()
+    }
+
+    fn log_path(&self, node: usize) -> PathBuf {
+        self.data_dir.join(format!("node-{}.log", node + 1))
     }
 
     /// The address of a node's EPP service. Nodes are numbered from 0.
@@ -99,9 +132,9 @@ impl Cluster {
     /// One ended, or it takes too long.
     pub fn wait_ready(&mut self, wan: &SimulatedWan) -> Result<(), Box<dyn Error>> {
         let until = Instant::now() + READY_TIMEOUT;
-        for node in 0..self.nodes.len() {
+        for node in 0..self.placements.len() {
             loop {
-                self.nodes[node].ensure_running()?;
+                self.ensure_running()?;
                 let region = self.placements[node].region;
                 let address = self.metrics(wan, node);
                 let asked =
@@ -149,10 +182,15 @@ fn at(region: Ipv4Addr, port: u16, node: usize) -> SocketAddr {
     SocketAddr::from((region, port + u16::try_from(node).unwrap_or_default() * 100))
 }
 
-fn file(wan: &SimulatedWan, placements: &[NodePlacement], profile: &str) -> Result<String, std::fmt::Error> {
+fn file(
+    wan: &SimulatedWan,
+    placements: &[NodePlacement],
+    profile: &str,
+    settings: &str,
+) -> Result<String, std::fmt::Error> {
     let mut text = format!(
         "[cluster]\nname = \"regions\"\ndata_dir = \"data\"\nprofile = \"{profile}\"\nstate_cache_mib = 64\n\
-         das_memory_mib = 64\n[repository]\nname = \"main\"\nroid_suffix = \"BENCH\"\n\
+         das_memory_mib = 64\n{settings}\n[repository]\nname = \"main\"\nroid_suffix = \"BENCH\"\n\
          [limits.das]\nqueries_per_minute = 0\nqueries_per_minute_of_network = 0\n"
     );
     for (node, endpoints) in placements.iter().enumerate() {

@@ -3,6 +3,7 @@
 
 mod clients;
 mod cluster;
+pub mod distant_snapshot;
 mod simulated_wan;
 
 use crate::{clients::epp, latency_percentiles::Percentiles, load_subcommands::BenchResult};
@@ -104,7 +105,7 @@ impl Settings {
             _ => voters,
         };
         let wan = SimulatedWan::open(REGIONS.len(), apart)?;
-        let mut cluster = Cluster::bootstrap(&wan, &PLACEMENTS, &self.profile)?;
+        let mut cluster = Cluster::bootstrap(&wan, &PLACEMENTS, &self.profile, "")?;
         cluster.transfer_leader(0)?;
 
         let mut report = Report {

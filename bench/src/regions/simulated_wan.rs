@@ -15,7 +15,7 @@ use std::{
     process::Command,
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU64, Ordering},
         mpsc,
     },
     thread::{self, sleep},
@@ -38,6 +38,7 @@ struct Region {
     namespace: String,
     /// Nothing arrives here, and nothing leaves.
     lost: Arc<AtomicBool>,
+    received_bytes: Arc<AtomicU64>,
 }
 
 impl SimulatedWan {
@@ -54,7 +55,11 @@ impl SimulatedWan {
         for number in 0..count {
             let namespace = format!("bench-{}-{number}", std::process::id());
             ip(&["netns", "add", &namespace])?;
-            wan.regions.push(Region { namespace: namespace.clone(), lost: Arc::default() });
+            wan.regions.push(Region {
+                namespace: namespace.clone(),
+                lost: Arc::default(),
+                received_bytes: Arc::default(),
+            });
             let device = wan.inside(number, || DeviceBuilder::new().name(DEVICE).build_sync())??;
             let address = format!("{}/16", wan.address(number));
             ip(&["-n", &namespace, "address", "add", &address, "dev", DEVICE])?;
@@ -66,7 +71,12 @@ impl SimulatedWan {
         for from in 0..count {
             let links = (0..count).map(|to| {
                 let lost = [from, to].map(|region| wan.regions[region].lost.clone());
-                spawn_link(devices[to].clone(), apart(from, to) / 2, lost)
+                spawn_link(
+                    devices[to].clone(),
+                    apart(from, to) / 2,
+                    lost,
+                    wan.regions[to].received_bytes.clone(),
+                )
             });
             let device = devices[from].clone();
             let links = links.collect::<Vec<_>>();
@@ -122,6 +132,11 @@ impl SimulatedWan {
         }))
     }
 
+    /// The size of all packets that have reached a region from the others.
+    pub fn received_bytes(&self, region: usize) -> u64 {
+        self.regions[region].received_bytes.load(Ordering::Relaxed)
+    }
+
     /// Cuts a region off from all others, or connects it again.
     pub fn lose(&self, region: usize, is_lost: bool) {
         self.regions[region].lost.store(is_lost, Ordering::Relaxed);
@@ -163,12 +178,18 @@ fn ip(arguments: &[&str]) -> Result<(), Box<dyn Error>> {
 type Packet = (Instant, Vec<u8>);
 
 /// Starts a way to a region. What is sent into it arrives after `delay`.
-fn spawn_link(to: Arc<SyncDevice>, delay: Duration, lost: [Arc<AtomicBool>; 2]) -> mpsc::SyncSender<Packet> {
+fn spawn_link(
+    to: Arc<SyncDevice>,
+    delay: Duration,
+    lost: [Arc<AtomicBool>; 2],
+    received_bytes: Arc<AtomicU64>,
+) -> mpsc::SyncSender<Packet> {
     let (enter, packets) = mpsc::sync_channel::<Packet>(IN_FLIGHT_MAX);
     thread::spawn(move || {
         for (entered, packet) in packets {
             sleep((entered + delay).saturating_duration_since(Instant::now()));
             if !lost.iter().any(|region| region.load(Ordering::Relaxed)) {
+                received_bytes.fetch_add(packet.len() as u64, Ordering::Relaxed);
                 // a packet that is refused is lost, too
                 let _ = to.send(&packet);
             }
