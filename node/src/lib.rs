@@ -93,9 +93,10 @@ enum Command {
     Check(check_command::CheckArgs),
     /// Make this machine a node, with a token from `namingo-admin cluster invite`.
     ///
-    /// It creates the node's keys, and fetches its certificate, cluster.toml and the secrets of its role.
+    /// It creates the node's keys, and fetches its certificate, cluster.toml and the secrets of its role. On a machine
+    /// that has joined, it changes nothing.
     ///
-    /// Example: namingo-node join --token-file node-2.token
+    /// Example: namingo-node join --start --token-file b.example.net.token
     Join(join_command::JoinArgs),
     /// Print the built-in texts as a basis for your own, or check your translation files.
     ///

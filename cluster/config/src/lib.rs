@@ -15,6 +15,7 @@ pub mod environment;
 pub mod join;
 pub mod paths;
 pub mod pki;
+pub mod service_start;
 
 pub use crate::{
     bootstrap::{
@@ -36,6 +37,7 @@ pub use crate::{
             FeedConfig, NodeSection, PARTITIONS_MAX, PartitionSection, PartitionsFile, StripeConfig,
             TermsOfUse, WebhooksConfig,
         },
+        host::Host,
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},
         limits::{EppLimits, LimitsConfig, ServiceLimits},
         mail_and_verification_service::{MailConfig, MailTls, ServiceConfig},

@@ -5,6 +5,7 @@
 mod add_node;
 mod command_hint;
 mod config;
+mod growth;
 mod node_bundle;
 mod sealing_keys;
 mod tls;

@@ -2,14 +2,17 @@
 //! their certificates.
 
 use crate::{
-    output::output_and_error::{CliError, CommandOutput},
+    output::{
+        self,
+        output_and_error::{CliError, CommandOutput},
+    },
     target_node::{CONFIG_HELP, TargetNode},
 };
 use admin::CallError;
 use clap::Args;
 use config::{
-    CertificateRenewal, CertificateSource, HttpsConfig, NodeAddress, NodeAddresses, NodeSection, PendingNode,
-    ProvisionError,
+    AddedNode, CertificateRenewal, CertificateSource, ClusterFile, HttpsConfig, NodeAddress, NodeAddresses,
+    NodeSection, PendingNode, ProvisionError,
 };
 use operations::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, Operation, RemoveNode};
 use serde::Serialize;
@@ -148,26 +151,47 @@ impl AddNodeArgs {
             https,
         };
 
-        let prepared = PendingNode::prepare_section(
-            &target.cluster_file(self.config.as_deref()),
-            section,
-            self.keys.as_deref(),
-        );
-        let pending = prepared.map_err(failed)?;
-
-        let allocate = AllocateNode {
-            role: api_role(self.role),
-            cluster_id: pending.cluster_id().to_owned(),
-            at_least: pending.highest_node_id(),
-        };
-        let NodeAllocated { id, contacts } =
-            call_any_node(target, &pending.data_dir(), pending.nodes(), &allocate).await?;
-
-        let created = pending.complete(id, contacts).map_err(failed)?;
+        let path = target.cluster_file(self.config.as_deref());
+        let created = add(target, &path, section, self.keys.as_deref()).await?;
+        if self.role == config::ConfiguredRole::Voter
+            && let Ok(file) = ClusterFile::load(&path)
+        {
+            warn_of_local_backups(&file);
+        }
         CommandOutput::new(
-            &AddNodeReport { id, written: &created.written, config: &created.config },
+            &AddNodeReport { id: created.id, written: &created.written, config: &created.config },
             created.to_string(),
         )
+    }
+}
+
+/// Gets a number from the cluster, and creates the node's directory and its section in the file at `path`.
+pub async fn add(
+    target: &TargetNode,
+    path: &Path,
+    section: NodeSection,
+    keys: Option<&Path>,
+) -> Result<AddedNode, CliError> {
+    let role = api_role(section.role);
+    let pending = PendingNode::prepare_section(path, section, keys).map_err(failed)?;
+    let allocate = AllocateNode {
+        role,
+        cluster_id: pending.cluster_id().to_owned(),
+        at_least: pending.highest_node_id(),
+    };
+    let NodeAllocated { id, contacts } =
+        call_any_node(target, &pending.data_dir(), pending.nodes(), &allocate).await?;
+    pending.complete(id, contacts).map_err(failed)
+}
+
+/// For a cluster that gets another voter.
+pub fn warn_of_local_backups(file: &ClusterFile) {
+    if let Some(dir) = file.local_backup_directory() {
+        output::note(&format!(
+            "Warning: backups go to {}, which doesn't seem to be shared. Whichever voter leads writes them, so mount \
+             one network file system there on all voters, or use a bucket.",
+            dir.display()
+        ));
     }
 }
 

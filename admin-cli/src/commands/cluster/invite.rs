@@ -1,6 +1,7 @@
 //! `namingo-admin cluster invite`
 
 use crate::{
+    commands::cluster::add_remove_renew_node::{add, warn_of_local_backups},
     output::{
         self,
         output_and_error::{CliError, CommandOutput},
@@ -9,8 +10,8 @@ use crate::{
 };
 use clap::Args;
 use config::{
-    ClusterFile, NodeAddress,
-    join::{Invitation, InvitationEvent, JoinToken},
+    ClusterFile, ConfiguredRole, Host, NodeAddress, ParseAddressError,
+    join::{Invitation, InvitationEvent, JoinToken, is_prepared},
     paths,
 };
 use serde::Serialize;
@@ -28,18 +29,25 @@ const PORT: u16 = 7002;
 
 #[derive(Debug, Args)]
 pub struct InviteArgs {
-    /// The nodes [default: all whose directories were prepared here and have no data]
-    #[arg(value_name = "N")]
-    ids: Vec<u64>,
+    /// The host name or address of a new machine, or the number of a prepared node [default: all whose directories were
+    /// prepared here and have no data]
+    #[arg(value_name = "HOST|N", value_parser = invitee)]
+    invitees: Vec<Invitee>,
+    /// What the new machines are for: voter, standby or edge [default: voter]
+    #[arg(long, value_name = "ROLE")]
+    role: Option<ConfiguredRole>,
+    /// Their encryption keys, as `keys export` wrote them [default: those of a node whose directory is here]
+    #[arg(long, value_name = "FILE")]
+    keys: Option<PathBuf>,
     /// For a new cluster: run `cluster init` first, unless the certificate authority is here already
     #[arg(long)]
     init: bool,
     #[arg(long, value_name = "FILE", help = CONFIG_HELP)]
     config: Option<PathBuf>,
-    /// Where the nodes reach this machine [default: its address towards the first node, port 7002]
+    /// Where the nodes reach this machine [default: port 7002 of its node's host, or of its address towards them]
     #[arg(long, value_name = "HOST:PORT")]
     listen: Option<NodeAddress>,
-    /// Write each token to DIR/node-N.token instead of printing it
+    /// Write each token to DIR/HOST.token or DIR/node-N.token instead of printing it
     #[arg(long, value_name = "DIR")]
     token_dir: Option<PathBuf>,
     /// How long the tokens are valid, at most a day
@@ -47,7 +55,17 @@ pub struct InviteArgs {
     expires_in_s: u64,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Invitee {
+    Node(u64),
+    Machine(Host),
+}
+
+fn invitee(text: &str) -> Result<Invitee, ParseAddressError> {
+    text.parse().map(Invitee::Node).or_else(|_| text.parse().map(Invitee::Machine))
+}
+
+#[derive(Default, Serialize)]
 struct InviteReport {
     joined: Vec<u64>,
     expired: Vec<u64>,
@@ -58,13 +76,12 @@ fn failed(error: impl Display) -> CliError {
 }
 
 impl InviteArgs {
-    pub fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let flag = self.config.as_deref();
         let path = if self.init { target.new_cluster_file(flag) } else { target.cluster_file(flag) };
-        let file = ClusterFile::load(&path).map_err(failed)?;
+        let mut file = ClusterFile::load(&path).map_err(failed)?;
         let address = self.address(&file)?;
-        let authority = paths::ca_dir(&file.data_dir());
-        if self.init && !authority.exists() {
+        if self.init && !paths::ca_dir(&file.data_dir()).exists() {
             let created = config::init(&file).map_err(failed)?;
             output::note(&format!(
                 "Created cluster {} in {}.",
@@ -73,57 +90,147 @@ impl InviteArgs {
             ));
         }
 
+        let mut nodes = Vec::new();
+        for invitee in &self.invitees {
+            match invitee {
+                Invitee::Node(node) => nodes.push(*node),
+                Invitee::Machine(host) => {
+                    nodes.extend(self.prepare(target, &file, host).await?);
+                    file = ClusterFile::load(&path).map_err(failed)?;
+                }
+            }
+        }
+        if nodes.is_empty() && !self.invitees.is_empty() {
+            return CommandOutput::new(&InviteReport::default(), "Nobody is left to invite.");
+        }
+
         let lifetime = Duration::from_secs(self.expires_in_s);
-        let mut invitation = Invitation::open(&path, &self.ids, &address, lifetime).map_err(failed)?;
+        let invitation = Invitation::open(&path, &nodes, &address, lifetime).map_err(failed)?;
+        if invitation.tokens().any(|token| token.role == ConfiguredRole::Voter) {
+            warn_of_voters(&file);
+        }
         output::note(&format!(
             "Waiting at {address} for {} s. Run on each node's machine:",
             self.expires_in_s
         ));
-        invitation.tokens().try_for_each(|token| self.show(&file, token))?;
+        let report = self.wait(&file, invitation)?;
+        Ok(CommandOutput::new(&report, self.summary(&file, &report))?.with_success(report.expired.is_empty()))
+    }
+
+    fn has_machines(&self) -> bool {
+        self.invitees.iter().any(|invitee| matches!(invitee, Invitee::Machine(_)))
+    }
+
+    /// The node for a machine: the one that waits for it, or else a new one. `None` if the machine has its node.
+    async fn prepare(
+        &self,
+        target: &TargetNode,
+        file: &ClusterFile,
+        host: &Host,
+    ) -> Result<Option<u64>, CliError> {
+        let listed = file.nodes.iter().filter(|(_, node)| node.addresses.raft.host() == *host);
+        if let Some((id, node)) = listed.max_by_key(|(id, _)| is_prepared(file, **id)) {
+            if self.role.is_some_and(|role| role != node.role) {
+                return Err(CliError::Failed(format!(
+                    "{host} is node {id}, with the role {}; first remove it with `cluster remove-node {id}`, and \
+                     delete [node.{id}] from {}",
+                    node.role,
+                    file.path.display()
+                )));
+            }
+            if is_prepared(file, *id) {
+                return Ok(Some(*id));
+            }
+            output::note(&format!(
+                "{host} has joined already, as node {id}. If it has lost its data or was removed, it needs a new \
+                 number: run `cluster replace-node {id}`, and invite it again."
+            ));
+            return Ok(None);
+        }
+
+        if host.resolve().is_empty() {
+            output::note(&format!(
+                "Warning: {host} has no address yet. The other nodes need one to reach it."
+            ));
+        }
+        let section = file.section_for(self.role.unwrap_or(ConfiguredRole::Voter), host);
+        let section = section.ok_or_else(|| failed(format!("{} has no node", file.path.display())))?;
+        Ok(Some(add(target, &file.path, section, self.keys.as_deref()).await?.id))
+    }
+
+    fn wait(&self, file: &ClusterFile, mut invitation: Invitation) -> Result<InviteReport, CliError> {
+        invitation.tokens().try_for_each(|token| self.show(file, token))?;
 
         let mut joined = Vec::new();
         while let Some(event) = invitation.next_event().map_err(failed)? {
             match event {
                 InvitationEvent::Joined { node, from } => {
-                    output::note(&format!("Node {node} has joined from {}.", from.ip()));
+                    output::note(&format!("Node {node} has joined from {}.", from.ip().to_canonical()));
                     joined.push(node);
                 }
                 InvitationEvent::Refused { from } => {
-                    output::note(&format!("Refused {}: its token is used or unknown.", from.ip()));
+                    output::note(&format!(
+                        "Refused {}: its token is used or unknown.",
+                        from.ip().to_canonical()
+                    ));
                 }
                 InvitationEvent::Failed { error, next } => {
                     output::note(&format!("Node {} used its token, but did not confirm: {error}", next.node));
                     output::note("Unless it succeeded there, try again with this new token:");
-                    self.show(&file, &next)?;
+                    self.show(file, &next)?;
                 }
             }
         }
+        Ok(InviteReport { joined, expired: invitation.tokens().map(|token| token.node).collect() })
+    }
 
-        let report = InviteReport { joined, expired: invitation.tokens().map(|token| token.node).collect() };
-        let expired: Vec<String> = report.expired.iter().map(u64::to_string).collect();
-        let text = match expired.is_empty() {
-            true => format!(
-                "All invited nodes have their files. Start them, and keep {} offline.\n\
-                 Only the nodes have the encryption keys now: save them with `keys export` on a voter.",
-                authority.display()
-            ),
-            false => {
-                format!("The tokens have expired. For new ones, run `cluster invite {}`.", expired.join(" "))
-            }
-        };
-        Ok(CommandOutput::new(&report, text)?.with_success(expired.is_empty()))
+    fn summary(&self, file: &ClusterFile, report: &InviteReport) -> String {
+        let authority = paths::ca_dir(&file.data_dir());
+        let authority = authority.display();
+        if !report.expired.is_empty() {
+            let expired: Vec<String> = report.expired.iter().map(u64::to_string).collect();
+            format!("The tokens have expired. For new ones, run `cluster invite {}`.", expired.join(" "))
+        } else if self.has_machines() {
+            format!(
+                "All invited machines have their files. `cluster status` shows when they have caught up.\n\
+                 Then add them to the services' names in the DNS and to your monitoring, renew the name servers' \
+                 files with `zone config`, and take {authority} offline."
+            )
+        } else {
+            format!(
+                "All invited nodes have their files. Start them, and keep {authority} offline.\n\
+                 Only the nodes have the encryption keys now: save them with `keys export` on a voter."
+            )
+        }
     }
 
     fn address(&self, file: &ClusterFile) -> Result<NodeAddress, CliError> {
+        // A new node must reach this machine's node anyway, also through a router.
+        let of_own_node = || {
+            let (_, own) = file.nodes.iter().find(|(id, _)| self.has_machines() && file.is_in_use(**id))?;
+            Some(own.addresses.raft.host().with_port(PORT))
+        };
         // Connecting a UDP socket sends nothing. It only asks the system for the route.
         let routed = || {
-            let first = self.ids.first().and_then(|id| file.nodes.get(id)).or(file.nodes.values().next())?;
-            let node = first.addresses.raft.to_string().to_socket_addrs().ok()?.next()?;
+            let first = match self.invitees.first() {
+                Some(Invitee::Machine(host)) => Some(host.with_port(PORT)),
+                Some(Invitee::Node(id)) => file.nodes.get(id).map(|node| node.addresses.raft.clone()),
+                None => None,
+            };
+            let first =
+                first.or_else(|| file.nodes.values().next().map(|node| node.addresses.raft.clone()))?;
+            let node = first.to_string().to_socket_addrs().ok()?.next()?;
             let socket = UdpSocket::bind(if node.is_ipv4() { "0.0.0.0:0" } else { "[::]:0" }).ok()?;
             socket.connect(node).ok()?;
-            Some(NodeAddress::Ip(SocketAddr::new(socket.local_addr().ok()?.ip(), PORT)))
+            let own = socket.local_addr().ok()?.ip();
+            // A machine often resolves its own name to loopback, which is of no use to the others.
+            Some(if own.is_loopback() && !first.host().is_loopback() {
+                first.host().with_port(PORT)
+            } else {
+                NodeAddress::Ip(SocketAddr::new(own, PORT))
+            })
         };
-        let address = self.listen.clone().or_else(routed);
+        let address = self.listen.clone().or_else(of_own_node).or_else(routed);
         address.filter(|address| address.ip().is_none_or(|ip| !ip.is_unspecified())).ok_or_else(|| {
             CliError::Usage("say where the nodes reach this machine, as in --listen 192.0.2.10:7002".into())
         })
@@ -131,19 +238,34 @@ impl InviteArgs {
 
     fn show(&self, file: &ClusterFile, token: &JoinToken) -> Result<(), CliError> {
         let JoinToken { node, role, .. } = token;
+        let host = file.nodes[node].addresses.raft.host();
+        // Whoever names a machine can't know its number in advance.
+        let is_named = self.invitees.contains(&Invitee::Machine(host.clone()));
         let argument = match &self.token_dir {
             None => token.encode(),
             Some(dir) => {
-                let name = format!("node-{node}.token");
+                let name = if is_named { format!("{host}.token") } else { format!("node-{node}.token") };
                 write_token(dir, &name, token)
                     .map_err(|error| failed(format!("{}: {error}", dir.display())))?;
                 format!("--token-file {name}")
             }
         };
-        let raft = &file.nodes[node].addresses.raft;
-        let machine = raft.ip().map_or_else(|| raft.to_string(), |ip| ip.to_string());
-        output::note(&format!("  node {node} ({role}, {machine}): namingo-node join {argument}"));
+        let start = if is_named { " --start" } else { "" };
+        output::note(&format!("  node {node} ({role}, {host}): namingo-node join{start} {argument}"));
         Ok(())
+    }
+}
+
+fn warn_of_voters(file: &ClusterFile) {
+    let voters = file.nodes.values().filter(|node| node.role == ConfiguredRole::Voter).count();
+    if voters > 1 {
+        warn_of_local_backups(file);
+    }
+    if voters.is_multiple_of(2) {
+        output::note(&format!(
+            "Warning: {} of {voters} voters must run for anything to be written. Add one more soon.",
+            voters / 2 + 1
+        ));
     }
 }
 

@@ -38,12 +38,17 @@ pub enum ClusterCommand {
         #[arg(long, value_name = "FILE", help = CONFIG_HELP)]
         config: Option<PathBuf>,
     },
-    /// Print a token for each new node, and wait until their machines have joined (works without a node).
+    /// Add machines: print a token for each, and wait until they have joined.
     ///
-    /// Run this on the machine with the certificate authority (data_dir/ca), after `cluster init`, `cluster add-node` or
-    /// `cluster replace-node`. Each machine runs `namingo-node join` with its token, creates its own keys, and gets its
-    /// certificate, cluster.toml and the secrets of its role. A token works once, and only while this command runs.
+    /// Run this on the machine with the certificate authority (data_dir/ca). A new host gets a number, and the services
+    /// of the other nodes. Nodes that `cluster init`, `cluster add-node` or `cluster replace-node` has prepared are
+    /// invited without a running node.
+    ///
+    /// Each machine runs `namingo-node join` with its token, creates its own keys, and gets its certificate,
+    /// cluster.toml and the secrets of its role. A token works once, and only while this command runs.
     #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster invite b.example.net c.example.net\n  \
+        namingo-admin cluster invite 198.51.100.7 --role edge\n  \
         namingo-admin cluster invite --init\n  \
         namingo-admin cluster invite 4 --listen 192.0.2.10:7002 --token-dir tokens")]
     Invite(invite::InviteArgs),
@@ -73,6 +78,8 @@ pub enum ClusterCommand {
         to: Option<u64>,
     },
     /// Add a node: assign its number, and create its directory and its section in cluster.toml.
+    ///
+    /// This is for a node with services or ports of its own. For one like the others, `cluster invite HOST` is enough.
     ///
     /// Run this on the machine with the certificate authority (data_dir/ca). Then copy the new directory to the node's
     /// machine and start the node. It joins automatically. A voter votes once it has caught up. Voters and standbys
@@ -149,7 +156,7 @@ impl ClusterCommand {
                 let status = target.client()?.call(&ShowClusterStatus {}).await?;
                 CommandOutput::new(&status, render_status(&status))
             }
-            ClusterCommand::Invite(invite) => invite.run(target),
+            ClusterCommand::Invite(invite) => Box::pin(invite.run(target)).await,
             ClusterCommand::AddNode(add) => add.run(target).await,
             ClusterCommand::RemoveNode(request) => add_remove_renew_node::remove(target, &request).await,
             ClusterCommand::ReplaceNode(replace) => replace.run(target).await,

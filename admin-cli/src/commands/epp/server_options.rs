@@ -58,6 +58,8 @@ impl EppServerArgs {
         let address = file.nodes.get(&id).and_then(|node| node.addresses.epp);
         let address = address.ok_or_else(|| unknown(format!("{}: node {id} has no EPP", path.display())))?;
         let (name, trust) = configured_certificate(&file, id, &node_dir);
+        // The test certificate of a node that listens on all addresses has none of them.
+        let name = name.or_else(|| address.ip().is_unspecified().then(|| "localhost".to_owned()));
         let trust = ca_file.unwrap_or(trust);
         Ok(EppEndpoint { hosts: vec![address.to_string()], trust, name, data_dir: Some(data_dir) })
     }

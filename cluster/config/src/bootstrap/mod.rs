@@ -2,6 +2,7 @@
 
 pub(crate) mod add_node;
 pub(crate) mod bootstrap_manifest;
+mod growth;
 pub(crate) mod init;
 pub(crate) mod join_manifest;
 mod manifest_checksum;

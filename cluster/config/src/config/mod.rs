@@ -3,6 +3,7 @@
 pub(crate) mod backup;
 pub(crate) mod dns_checks;
 pub(crate) mod file;
+pub(crate) mod host;
 pub(crate) mod https;
 pub(crate) mod limits;
 pub(crate) mod mail_and_verification_service;

@@ -64,6 +64,8 @@ pub enum ParseAddressError {
     Invalid(String),
     #[error("{0:?} has port 0; choose a fixed port")]
     PortZero(String),
+    #[error("{0:?} is neither a host name nor an IP address; write it without a port")]
+    InvalidHost(String),
 }
 
 impl FromStr for NodeAddress {

@@ -3,11 +3,12 @@
 use super::{
     COPIED, JoinError, JoinToken,
     channel::{self, DeadlineStream, JoinGrant, JoinRequest, Message, TIMEOUT},
-    files_of_role, pinned_authority,
+    files_of_role,
+    pinned_authority::{self, sha256},
     token::unix_time,
 };
 use crate::{
-    ClusterFile, InitError, NodeBundle, SealingKeys,
+    ClusterFile, ConfiguredRole, InitError, NodeBundle, SealingKeys,
     bootstrap::staging_dir::{
         PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync_dir, write_new,
     },
@@ -15,7 +16,10 @@ use crate::{
     paths,
 };
 use rcgen::{CertificateParams, KeyPair, PKCS_ECDSA_P256_SHA256};
-use rustls::{ClientConnection, StreamOwned};
+use rustls::{
+    ClientConnection, StreamOwned,
+    pki_types::{CertificateDer, pem::PemObject},
+};
 use std::{
     fs, io,
     net::{TcpStream, ToSocketAddrs},
@@ -28,11 +32,25 @@ use zeroize::Zeroizing;
 pub struct JoinedNode {
     pub file: ClusterFile,
     pub written: Vec<PathBuf>,
+    /// The directory of the backups, if a voter that joins a running cluster finds none of that cluster there.
+    pub unshared_backups: Option<PathBuf>,
 }
 
 struct NodeKeys {
     node: KeyPair,
     epp: KeyPair,
+}
+
+/// Whether this machine is the token's node already. A directory that only waits for its machine doesn't count.
+pub fn has_joined(file: &ClusterFile, token: &JoinToken) -> bool {
+    let is_authority = |path: &Path| {
+        let pem = read_text(path).unwrap_or_default();
+        CertificateDer::from_pem_slice(pem.as_bytes()).is_ok_and(|der| sha256(&der) == token.authority)
+    };
+    let authority = file.node_dir(token.node).join(paths::CA_CERTIFICATE);
+    // A damaged certificate must not keep the node from starting, because the start replaces it with its copy.
+    file.is_in_use(token.node)
+        && (is_authority(&authority) || is_authority(&authority.with_added_extension("copy")))
 }
 
 /// Fetches the files of the token's node, and writes the cluster's file to `config`.
@@ -91,7 +109,7 @@ fn install(node: u64, config: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Resu
     let staging = StagingDir::open(&file.data_dir(), &format!("join-{node}"))?;
     let dir = create_private_dir(&paths::node_dir(staging.dir(), node))?;
     write_bundle(&dir, keys, grant)?;
-    NodeBundle::load(&dir, node)?;
+    let bundle = NodeBundle::load(&dir, node)?;
 
     let mut written = vec![config.to_owned()];
     replace(config, &grant.config, PUBLIC)?;
@@ -106,7 +124,12 @@ fn install(node: u64, config: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Resu
 
     // The directory comes last, because a join can be repeated until it exists.
     written.extend(staging.commit(&[format!("node-{node}")])?);
-    Ok(JoinedNode { file, written })
+
+    let is_further_voter = bundle.joining.is_some() && bundle.spec.role == ConfiguredRole::Voter;
+    let unshared_backups = file
+        .backup_directory()
+        .filter(|backups| is_further_voter && !backups.join(bundle.cluster_id()).exists());
+    Ok(JoinedNode { file, written, unshared_backups })
 }
 
 fn write_bundle(dir: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Result<(), JoinError> {

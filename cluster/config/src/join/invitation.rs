@@ -86,7 +86,7 @@ impl Invitation {
         let file = ClusterFile::parse(config, &text)?;
         let (manifest, authority) = load_authority(&file)?;
         let nodes = match nodes {
-            [] => file.nodes.keys().copied().filter(|id| prepared_dir(&file, *id).is_some()).collect(),
+            [] => file.nodes.keys().copied().filter(|id| is_prepared(&file, *id)).collect(),
             named => named.to_vec(),
         };
 
@@ -242,6 +242,11 @@ fn read_request(tls: Arc<ServerConfig>, tcp: TcpStream, from: SocketAddr) -> Res
 /// Where a prepared directory is from the first use of a token until its node confirms.
 fn transit_dir(file: &ClusterFile, node: u64) -> PathBuf {
     file.data_dir().join(format!("invited-{node}"))
+}
+
+/// Whether a node's directory waits here for its machine.
+pub fn is_prepared(file: &ClusterFile, node: u64) -> bool {
+    prepared_dir(file, node).is_some()
 }
 
 fn prepared_dir(file: &ClusterFile, node: u64) -> Option<PathBuf> {

@@ -10,8 +10,8 @@ mod invitation;
 mod pinned_authority;
 mod token;
 
-pub use install::{JoinedNode, join};
-pub use invitation::{Invitation, InvitationEvent};
+pub use install::{JoinedNode, has_joined, join};
+pub use invitation::{Invitation, InvitationEvent, is_prepared};
 pub use token::JoinToken;
 
 use crate::{
@@ -48,11 +48,11 @@ pub enum JoinError {
     Listen { address: NodeAddress, cause: io::Error },
     #[error(
         "node {0} is not waiting for its files here: it has joined or has data, or was never prepared. \
-         `cluster add-node` prepares a new node, and `cluster replace-node` the successor of a lost one"
+         `cluster invite HOST` adds a new node, and `cluster replace-node` prepares the successor of a lost one"
     )]
     NotPrepared(u64),
     #[error(
-        "no node is waiting for its files here; prepare one with `cluster add-node` or `cluster replace-node`"
+        "no node is waiting for its files here; name the new machine, as in `cluster invite b.example.net`"
     )]
     NonePrepared,
     #[error("node {0} was prepared for another role than cluster.toml gives it now")]

@@ -145,14 +145,22 @@ fn is_wildcard(address: &NodeAddress) -> bool {
     address.ip().is_none_or(|ip| ip.is_unspecified())
 }
 
+/// Whether each of two nodes has a loopback interface of its own.
+fn are_apart(one: &NodeSection, other: &NodeSection) -> bool {
+    let [one, other] = [one, other].map(|node| node.addresses.raft.host());
+    one != other && !one.is_loopback() && !other.is_loopback()
+}
+
 /// Checks that no two listeners share an address. A wildcard address conflicts only within its own node, because other
-/// nodes are on other machines.
+/// nodes are on other machines. A loopback address conflicts only within its machine.
 fn validate_addresses(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigError> {
     let mut taken: Vec<(u64, &str, NodeAddress)> = Vec::new();
     for (id, node) in &file.nodes {
         for (name, address) in node.listeners() {
             let clash = taken.iter().find(|(other_id, _, other)| {
-                let any = is_wildcard(&address) || is_wildcard(other);
+                let any = is_wildcard(&address)
+                    || is_wildcard(other)
+                    || (address.host().is_loopback() && are_apart(node, &file.nodes[other_id]));
                 address.port() == other.port() && if any { id == other_id } else { address == *other }
             });
             if let Some((other_id, other_name, _)) = clash {

@@ -1,0 +1,61 @@
+//! Tests the section that a further machine gets.
+
+use config::{ClusterFile, ConfiguredRole, NodeSection};
+use std::path::Path;
+
+const HEAD: &str =
+    "[cluster]\nname = 'example'\ndata_dir = 'data'\n[repository]\nname = 'main'\nroid_suffix = 'X'\n";
+const VOTER: &str = "role = 'voter'
+    raft = '192.0.2.1:7001'
+    admin = '192.0.2.1:7091'
+    metrics = '127.0.0.1:7090'
+    epp = '198.51.100.1:700'
+    dns = '192.0.2.1:7053'
+    rdap_https = ['192.0.2.1:443', '[2001:db8::1]:443']
+    ";
+const CERTIFICATE: &str = "epp_certificate = 'tls.crt'\nepp_key = 'tls.key'\n";
+
+fn file(sections: &str) -> ClusterFile {
+    ClusterFile::parse(Path::new("nowhere/cluster.toml"), &format!("{HEAD}{sections}")).unwrap()
+}
+
+/// Also checks that the file stays valid with the section.
+fn added(sections: &str, role: ConfiguredRole, host: &str) -> NodeSection {
+    let mut file = file(sections);
+    let section = file.section_for(role, &host.parse().unwrap()).unwrap();
+    file.nodes.insert(9, section.clone());
+    ClusterFile::parse(&file.path, &file.to_string()).unwrap();
+    section
+}
+
+fn listeners(section: &NodeSection) -> String {
+    section.listeners().map(|(name, at)| format!("{name} {at}")).collect::<Vec<_>>().join(", ")
+}
+
+#[test]
+fn a_voter_gets_the_services_of_the_voter_that_has_most() {
+    let bare = "[node.2]\nrole = 'voter'\nraft = '192.0.2.2:7001'\nadmin = '192.0.2.2:7091'\n";
+    let sections = format!("[node.1]\n{VOTER}{CERTIFICATE}{bare}");
+    let voter = added(&sections, ConfiguredRole::Voter, "192.0.2.3");
+    assert_eq!(
+        listeners(&voter),
+        "raft 192.0.2.3:7001, admin 192.0.2.3:7091, metrics 127.0.0.1:7090, epp 0.0.0.0:700, dns 192.0.2.3:7053, \
+         rdap_https [::]:443"
+    );
+    assert_eq!(voter.epp_key, Some("tls.key".into()));
+
+    let named = file(&sections).section_for(ConfiguredRole::Voter, &"localhost".parse().unwrap()).unwrap();
+    assert_eq!(named.addresses.admin.to_string(), "localhost:7091");
+    assert!(named.addresses.dns.unwrap().ip().is_unspecified());
+}
+
+#[test]
+fn an_edge_gets_the_public_services_and_https_only_with_a_certificate() {
+    let common = "raft 192.0.2.3:7001, admin 192.0.2.3:7091, metrics 127.0.0.1:7090";
+    let plain = added(&format!("[node.1]\n{VOTER}"), ConfiguredRole::Edge, "192.0.2.3");
+    assert_eq!(listeners(&plain), format!("{common}, rdap 192.0.2.3:7080"));
+
+    let secure = added(&format!("[node.1]\n{VOTER}{CERTIFICATE}"), ConfiguredRole::Edge, "192.0.2.3");
+    assert_eq!(listeners(&secure), format!("{common}, rdap_https [::]:443"));
+    assert_eq!(secure.https.rdap, Some(config::CertificateSource::Files("tls.crt".into(), "tls.key".into())));
+}
