@@ -8,7 +8,7 @@ use crate::{
         output_and_error::{CliError, CommandOutput},
     },
 };
-use admin::Client;
+use admin::{CallError, Client};
 use clap::Args;
 use config::command_hint;
 use operations::{ListAccounts, OnboardRegistrar, ShowInvitation};
@@ -26,7 +26,15 @@ impl OnboardArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let chosen = self.password.choose()?;
         let request = OnboardRegistrar { password: chosen.password.clone(), ..self.request };
-        let submission = Submission::from_result(client.call(&request).await)?;
+        let mut result = client.call(&request).await;
+        // The panel shows the same message, so the node's text has no flag.
+        if let Err(CallError::Failed(failure)) = &mut result
+            && failure.reason == "name"
+            && request.name.is_none()
+        {
+            failure.message += "; give it with --name";
+        }
+        let submission = Submission::from_result(result)?;
         let mut output =
             submission.render(&format!("registrar {} is onboarded", request.handle), chosen.secrets())?;
 
