@@ -278,7 +278,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
     let target = &cli.target.with_environment()?;
     target.options().install();
     match cli.command {
-        Command::Init(init) => init.run(),
+        Command::Init(init) => Box::pin(init.run()).await,
         Command::Cluster(command) => command.run(target).await,
         Command::Doctor(command) => command.run(target).await,
         Command::Data(command) => command.run(target).await,

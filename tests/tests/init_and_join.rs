@@ -5,7 +5,7 @@ use std::{
     fs,
     io::Write,
     net::TcpStream,
-    os::unix::fs::PermissionsExt,
+    os::unix::fs::{PermissionsExt, symlink},
     path::PathBuf,
     process::{Command, Stdio},
 };
@@ -25,7 +25,13 @@ struct Machines {
 
 impl Machines {
     fn new() -> Machines {
-        Machines { dir: tempfile::tempdir().unwrap(), ports: PortRange::take() }
+        let machines = Machines { dir: tempfile::tempdir().unwrap(), ports: PortRange::take() };
+        // The only program in the PATH. It notes its arguments in the machine's directory.
+        let systemctl = machines.path("bin/systemctl");
+        fs::create_dir(machines.path("bin")).unwrap();
+        fs::write(&systemctl, "#!/bin/sh\necho \"$*\" >> systemctl.log\n").unwrap();
+        fs::set_permissions(systemctl, fs::Permissions::from_mode(0o755)).unwrap();
+        machines
     }
 
     fn ip(&self, machine: u8) -> String {
@@ -54,6 +60,7 @@ impl Machines {
             .args(words)
             .current_dir(self.path(machine))
             .env("NAMINGO_CONFIG", "cluster.toml")
+            .env("PATH", self.path("bin"))
             .stdin(Stdio::null());
         command
     }
@@ -88,7 +95,11 @@ impl Machines {
         );
         self.run("a", &line, 0, "cluster invite --init");
         fs::write(self.path("a/mail.password"), "secret\n").unwrap();
-        // Only root may use the real ports.
+        self.use_high_ports();
+    }
+
+    /// Only root may use the real ports.
+    fn use_high_ports(&self) {
         for port in [43, 443, 700] {
             self.edit("a/cluster.toml", &format!(":{port}\""), &format!(":{}\"", 7000 + port));
         }
@@ -240,6 +251,94 @@ fn an_edge_with_https_is_added(machines: &Machines) {
 }
 
 #[test]
+fn one_server_starts_with_one_command_and_grows_by_invitations() {
+    let machines = Machines::new();
+    let [first, second, third] = [1, 2, 3].map(|machine| machines.ip(machine));
+    let mut init = machines.spawn(
+        "a",
+        &format!(
+            "admin init --start --tld xx --service-domain nic.xx --voter {first} --node-data-dir data \
+             --resolver {first}:7054 --backup backup --output policies"
+        ),
+    );
+    machines.wait_until("the service is started", || machines.path("a/systemctl.log").exists());
+    machines.use_high_ports();
+    let _first = machines.spawn("a", "node run --id 1");
+    assert!(init.wait_for_exit().success(), "{}", machines.read("log"));
+    assert_eq!(machines.read("a/systemctl.log"), "enable --now namingo\n");
+    assert!(
+        machines.path("a/policies/xx.toml").exists() && !machines.path("a/policies/cluster.toml").exists()
+    );
+    machines.wait_ready(1);
+    machines.run("a", "admin registrar onboard alpha", 1, "give it with --name");
+
+    let invite = format!("admin cluster invite {second}");
+    let expired = machines.run("a", &format!("{invite} --expires-in-s 1"), 1, "join --start namingo1_");
+    assert!(expired.contains("doesn't seem to be shared") && expired.contains("2 of 2 voters"), "{expired}");
+    machines.run("a", &format!("{invite} --role edge"), 1, "is node 2, with the role voter");
+
+    // The third machine shares the backups, and starts as a container does: before it is invited.
+    machines.wait_until("the cluster has a folder for its backups", || {
+        let mut folders = fs::read_dir(machines.path("a/backup")).into_iter().flatten().flatten();
+        folders.any(|folder| folder.file_name().len() == 32)
+    });
+    fs::create_dir(machines.path("c")).unwrap();
+    symlink("../a/backup", machines.path("c/backup")).unwrap();
+    let _third = machines.spawn("c", &format!("node join --run --token-file ../tokens/{third}.token"));
+    let mut invitation = machines.spawn("a", &format!("{invite} {third} --token-dir ../tokens"));
+
+    let token_file = format!("tokens/{second}.token");
+    machines.wait_until("a token is written", || machines.path(&token_file).exists());
+    let token = machines.read(&token_file);
+    let joined = machines.run("b", &format!("node join --start {token}"), 0, "node 2 (voter)");
+    assert!(joined.contains("has no backups of this cluster"), "{joined}");
+    assert_eq!(machines.read("b/systemctl.log"), "enable --now namingo\n");
+    assert!(invitation.wait_for_exit().success(), "{}", machines.read("log"));
+
+    // A repetition needs neither the invitation nor the token.
+    let key = machines.read("b/data/node-2/node.key");
+    machines.run("b", &format!("node join {token}"), 0, "Nothing was changed");
+    fs::remove_file(machines.path(&token_file)).unwrap();
+    let node = machines.spawn("b", &format!("node join --run --token-file ../{token_file}"));
+    (2..=3).for_each(|machine| machines.wait_ready(machine));
+    assert_eq!(machines.read("b/data/node-2/node.key"), key);
+    assert!(!machines.read("log").contains("has no backups of this cluster"));
+    for port in [7043, 7053, 7070, 7443, 7700] {
+        machines.wait_until("the service listens", || TcpStream::connect(format!("{third}:{port}")).is_ok());
+    }
+
+    drop(node);
+    fs::remove_dir_all(machines.path("b/data")).unwrap();
+    machines.run("b", &format!("node join {token}"), 1, "it needs a new number");
+    let refused = machines.run("a", &invite, 0, "cluster replace-node 2");
+    assert!(!refused.contains("namingo1_") && !machines.path("b/data").exists(), "{refused}");
+}
+
+#[test]
+fn init_takes_a_host_name() {
+    let machines = Machines::new();
+    machines.run(
+        "a",
+        "admin init --tld xx --service-domain nic.test --voter localhost",
+        0,
+        "epp.nic.test localhost",
+    );
+    let file = ClusterFile::load(&machines.path("a/cluster.toml")).unwrap();
+    let addresses = &file.nodes[&1].addresses;
+    assert_eq!(addresses.raft.to_string(), "localhost:7001");
+    assert!(addresses.epp.unwrap().ip().is_unspecified());
+    assert!(machines.read("a/prometheus.yml").contains("\"localhost:7090\""));
+
+    // Loopback is no glue.
+    machines.run(
+        "b",
+        "admin init --tld xx --service-domain nic.xx --voter localhost",
+        2,
+        "needs its address",
+    );
+}
+
+#[test]
 fn a_token_is_for_one_node_role_and_authority_and_works_once_until_it_expires() {
     let machines = Machines::new();
     machines.init("");
@@ -288,6 +387,9 @@ fn init_refuses_bad_options_and_writes_nothing() {
     for (more, expected) in [
         ("--voter 192.0.2.2", "1, 3 or 5 voters"),
         ("--edge 192.0.2.1", "given twice"),
+        ("--edge 192.0.2.2:7001", "without a port"),
+        ("--start --voter 192.0.2.2,192.0.2.3", "--start is for one voter"),
+        ("--start --mail 127.0.0.1 --mail-user registry", "mail.password"),
         ("--second-level com", "such as com.xx"),
         ("--name-server a.nic.xx", "needs its address"),
         ("--roid-suffix TOO-LONG-A-SUFFIX", "repository.roid_suffix"),
@@ -299,6 +401,15 @@ fn init_refuses_bad_options_and_writes_nothing() {
     fs::write(machines.path("a/xx.toml"), "ours").unwrap();
     machines.run("a", &format!("{init} --voter 192.0.2.1"), 1, "xx.toml exists already");
     assert_eq!(fs::read_dir(machines.path("a")).unwrap().count(), 1);
+
+    fs::create_dir_all(machines.path("b/data/ca")).unwrap();
+    machines.run(
+        "b",
+        &format!("{init} --voter 192.0.2.1 --start --node-data-dir data"),
+        1,
+        "ca exists already",
+    );
+    assert_eq!(fs::read_dir(machines.path("b")).unwrap().count(), 1);
 }
 
 #[test]
@@ -312,7 +423,7 @@ fn init_asks_at_a_terminal() {
         .stdin(Stdio::piped())
         .stdout(Stdio::piped());
     let Ok(mut child) = script.spawn() else { return println!("SKIPPED: script is not installed") };
-    let answers = "shop\ny\nexample.net\nno address\n2001:db8::1\n192.0.2.4\ns3://bucket/main\n\nhttps://acme.example/dir\ny\n";
+    let answers = "shop\ny\nexample.net\n192.0.2.300\n2001:db8::1\n192.0.2.4\ns3://bucket/main\n\nhttps://acme.example/dir\ny\n";
     child.stdin.take().unwrap().write_all(answers.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
     assert!(output.status.success(), "{output:?}");

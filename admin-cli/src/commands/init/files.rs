@@ -2,16 +2,13 @@
 
 use super::{NameServer, Setup, is_inside, spaced};
 use crate::output::output_and_error::CliError;
-use config::{ClusterFile, ConfiguredRole};
+use config::{ClusterFile, ConfiguredRole, Host, NodeAddress};
 use registry::DomainName;
 use serde_json::{Value, json};
-use std::{
-    net::{IpAddr, SocketAddr},
-    path::Path,
-};
+use std::{net::SocketAddr, path::Path};
 
 const METRICS_PORT: u16 = 7090;
-const PORTS: [(&str, u16); 4] = [("raft", 7001), ("admin", 7091), ("metrics", METRICS_PORT), ("whois", 43)];
+const PORTS: [(&str, u16); 2] = [("metrics", METRICS_PORT), ("whois", 43)];
 const PORTS_WITH_KEYS: [(&str, u16); 3] = [("epp", 700), ("dns", 7053), ("panel", 7070)];
 
 /// A section of TOML, which writes strings, numbers and lists as JSON does. Keys that are null are left out.
@@ -46,15 +43,15 @@ impl Setup {
             let acme = json!({ "directory": url, "agree_to_terms": true, "email": self.hostmaster() });
             draft += &section("acme", &acme);
         }
-        for (index, (role, ip)) in self.machines().enumerate() {
-            draft += &section(&format!("node.{}", index + 1), &self.node(role, ip));
+        for (index, (role, host)) in self.machines().enumerate() {
+            draft += &section(&format!("node.{}", index + 1), &self.node(role, host));
         }
 
         let file = ClusterFile::parse(Path::new("cluster.toml"), &draft);
         file.map(|file| file.to_string()).map_err(|error| CliError::Usage(error.without_position()))
     }
 
-    fn panel_url(&self) -> String {
+    pub(super) fn panel_url(&self) -> String {
         format!("https://panel.{}:7070/", self.domain)
     }
 
@@ -96,10 +93,16 @@ impl Setup {
         }))
     }
 
-    fn node(&self, role: ConfiguredRole, ip: IpAddr) -> Value {
+    fn node(&self, role: ConfiguredRole, host: &Host) -> Value {
         let Setup { domain, options, .. } = self;
-        let mut keys = json!({ "role": role, "rdap_url": format!("https://rdap.{domain}/") });
+        let mut keys = json!({
+            "role": role,
+            "raft": host.with_port(7001),
+            "admin": host.with_port(7091),
+            "rdap_url": format!("https://rdap.{domain}/"),
+        });
 
+        let ip = host.listen_ip();
         let mut ports = PORTS.to_vec();
         ports.extend(PORTS_WITH_KEYS.into_iter().filter(|_| role.holds_keys()));
         ports.push(if self.has_https(role) { ("rdap_https", 443) } else { ("rdap", 7080) });
@@ -142,8 +145,8 @@ impl Setup {
     pub(super) fn prometheus(&self) -> String {
         let example = include_str!("../../../../packaging/prometheus/prometheus.yml");
         let head = example.split("- targets:").next().unwrap_or_default();
-        let targets: Vec<SocketAddr> =
-            self.machines().map(|(_, ip)| SocketAddr::new(ip, METRICS_PORT)).collect();
+        let targets: Vec<NodeAddress> =
+            self.machines().map(|(_, host)| host.with_port(METRICS_PORT)).collect();
         format!("{head}- targets: {}\n", json!(targets))
     }
 }

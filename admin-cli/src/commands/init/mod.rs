@@ -2,13 +2,15 @@
 
 mod files;
 mod questions;
+mod start;
 
 use crate::output::output_and_error::{CliError, CommandOutput};
 use clap::Args;
-use config::{ConfiguredRole, command_hint::quote};
+use config::{ConfiguredRole, Host, command_hint::quote, service_start};
 use registry::DomainName;
 use serde::Serialize;
 use std::{
+    fmt::Display,
     fs::{self, File},
     io::Write,
     net::{IpAddr, SocketAddr},
@@ -22,8 +24,13 @@ use std::{
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \
     namingo-admin init\n  \
+    namingo-admin init --start --tld example --service-domain example.net --voter a.example.net\n  \
     namingo-admin init --tld example --service-domain example.net --voter 192.0.2.1,192.0.2.2,192.0.2.3")]
 pub struct InitArgs {
+    /// Make this machine the only voter: write cluster.toml to /etc/namingo or NAMINGO_CONFIG, create the cluster, and
+    /// start the package's service
+    #[arg(long, conflicts_with_all = ["standby", "edge"])]
+    start: bool,
     /// The TLD
     #[arg(long, value_name = "TLD", value_parser = name)]
     tld: Option<DomainName>,
@@ -36,15 +43,15 @@ pub struct InitArgs {
     /// The domain of the services' names: epp.DOMAIN, panel.DOMAIN, rdap.DOMAIN
     #[arg(long, value_name = "DOMAIN", value_parser = name)]
     service_domain: Option<DomainName>,
-    /// The address of a voter's machine; a cluster has 1, 3 or 5
-    #[arg(long, value_name = "IP", value_delimiter = ',')]
-    voter: Vec<IpAddr>,
-    /// The address of a standby's machine
-    #[arg(long, value_name = "IP", value_delimiter = ',')]
-    standby: Vec<IpAddr>,
-    /// The address of an edge's machine
-    #[arg(long, value_name = "IP", value_delimiter = ',')]
-    edge: Vec<IpAddr>,
+    /// The host name or address of a voter's machine; a cluster has 1, 3 or 5
+    #[arg(long, value_name = "HOST", value_delimiter = ',')]
+    voter: Vec<Host>,
+    /// The host name or address of a standby's machine
+    #[arg(long, value_name = "HOST", value_delimiter = ',')]
+    standby: Vec<Host>,
+    /// The host name or address of an edge's machine
+    #[arg(long, value_name = "HOST", value_delimiter = ',')]
+    edge: Vec<Host>,
     /// A name server of the TLD; one inside it needs its addresses [default: ns1.DOMAIN and so on, on the voters]
     #[arg(long, value_name = "NAME[=IP]", value_delimiter = ',', value_parser = name_server)]
     name_server: Vec<NameServer>,
@@ -125,7 +132,7 @@ struct InitReport {
 }
 
 impl InitArgs {
-    pub fn run(mut self) -> Result<CommandOutput, CliError> {
+    pub async fn run(mut self) -> Result<CommandOutput, CliError> {
         questions::ask_if_incomplete(&mut self)?;
         let (Some(tld), Some(domain), false) =
             (self.tld.take(), self.service_domain.take(), self.voter.is_empty())
@@ -136,17 +143,26 @@ impl InitArgs {
         };
         if self.name_server.is_empty() {
             // A zone needs two name servers, even if they begin on one machine.
-            for (n, ip) in (1..=self.voter.len().max(2)).zip(self.voter.iter().cycle()) {
-                self.name_server.push(name_server(&format!("ns{n}.{domain}={ip}"))?);
+            for (n, host) in (1..=self.voter.len().max(2)).zip(self.voter.iter().cycle()) {
+                let mut addresses = host.resolve();
+                // A machine often resolves its own name to loopback, which is no glue.
+                addresses.retain(|ip| !ip.is_loopback() || matches!(host, Host::Ip(_)));
+                self.name_server.push(NameServer { name: name(&format!("ns{n}.{domain}"))?, addresses });
             }
         }
         let setup = Setup { tld, domain, options: self };
         setup.validate()?;
 
-        let mut files = vec![(setup.path("cluster.toml"), setup.cluster_file()?)];
+        let config = setup.config_path();
+        let mut files = vec![(config.clone(), setup.cluster_file()?)];
         files.extend(setup.zones().map(|zone| (setup.policy_path(zone), setup.policy(zone))));
         files.push((setup.path("prometheus.yml"), setup.prometheus()));
-        let written = write_all(&setup.options.output, &files)?;
+        let written = write_all(&files)?;
+
+        if setup.options.start {
+            let file = start::create_cluster(&config).inspect_err(|_| remove_all(&written))?;
+            start::start_node(&file).await?;
+        }
 
         let list: String = written.iter().map(|path| format!("  {}\n", path.display())).collect();
         CommandOutput::new(&InitReport { written }, format!("Wrote:\n{list}\n{}", setup.next_steps()))
@@ -155,14 +171,14 @@ impl InitArgs {
 
 impl Setup {
     /// In the order of their numbers.
-    fn machines(&self) -> impl Iterator<Item = (ConfiguredRole, IpAddr)> {
+    fn machines(&self) -> impl Iterator<Item = (ConfiguredRole, &Host)> {
         let InitArgs { voter, standby, edge, .. } = &self.options;
         let roles = [
             (ConfiguredRole::Voter, voter),
             (ConfiguredRole::Standby, standby),
             (ConfiguredRole::Edge, edge),
         ];
-        roles.into_iter().flat_map(|(role, all)| all.iter().map(move |ip| (role, *ip)))
+        roles.into_iter().flat_map(|(role, all)| all.iter().map(move |host| (role, host)))
     }
 
     fn zones(&self) -> impl Iterator<Item = &DomainName> {
@@ -171,6 +187,10 @@ impl Setup {
 
     fn path(&self, name: &str) -> PathBuf {
         self.options.output.join(name)
+    }
+
+    fn config_path(&self) -> PathBuf {
+        if self.options.start { service_start::config_path() } else { self.path("cluster.toml") }
     }
 
     fn policy_path(&self, zone: &DomainName) -> PathBuf {
@@ -185,12 +205,21 @@ impl Setup {
     fn validate(&self) -> Result<(), CliError> {
         let Setup { tld, domain, options } = self;
         let lacks_glue = |server: &&NameServer| is_inside(&server.name, tld) && server.addresses.is_empty();
-        let is_repeated = |ip: &IpAddr| self.machines().filter(|(_, other)| other == ip).count() > 1;
+        let is_repeated = |host: &Host| self.machines().filter(|(_, other)| *other == host).count() > 1;
+        let password = self.config_path().with_file_name("mail.password");
 
         let problem = if ![1, 3, 5].contains(&options.voter.len()) {
             format!("--voter: a new cluster needs 1, 3 or 5 voters, not {}", options.voter.len())
-        } else if let Some(ip) = self.machines().map(|(_, ip)| ip).find(is_repeated) {
-            format!("{ip} is given twice; each node needs an address of its own")
+        } else if options.start && options.voter.len() > 1 {
+            "--start is for one voter, on this machine; add the others afterwards with `cluster invite HOST`"
+                .to_owned()
+        } else if options.start && options.mail_user.is_some() && !password.exists() {
+            format!(
+                "--start needs the password of --mail-user in {}, readable by the node's user",
+                password.display()
+            )
+        } else if let Some((_, host)) = self.machines().find(|(_, host)| is_repeated(host)) {
+            format!("{host} is given twice; each node needs an address of its own")
         } else if !domain.as_str().contains('.') {
             format!("--service-domain must be a domain such as nic.{tld}")
         } else if let Some(zone) = options.second_level.iter().find(|zone| !is_inside(zone, tld)) {
@@ -212,7 +241,7 @@ impl Setup {
                 "whois" => true,
                 _ => role.holds_keys(),
             });
-            text += &format!("  {service}.{domain}{}\n", spaced(serving.map(|(_, ip)| ip)));
+            text += &format!("  {service}.{domain}{}\n", spaced(serving.map(|(_, host)| host)));
         }
         for server in options.name_server.iter().filter(|server| !server.addresses.is_empty()) {
             text += &format!("  {}{}\n", server.name, spaced(server.addresses.iter().copied()));
@@ -226,7 +255,7 @@ impl Setup {
             ),
             (has_bucket, "Put the bucket's keys into s3-credentials, beside cluster.toml."),
             (
-                options.mail_user.is_some(),
+                options.mail_user.is_some() && !options.start,
                 "Put the mail server's password into mail.password, beside cluster.toml.",
             ),
             (options.backup.is_none(), "There are no backups until cluster.toml has [backup]."),
@@ -238,12 +267,19 @@ impl Setup {
         ];
         text.extend(notes.iter().filter(|(applies, _)| *applies).map(|(_, note)| format!("{note}\n")));
 
-        let config = quote(self.path("cluster.toml"));
-        text += &format!(
-            "\nCreate the cluster. This prints the command for each machine, and waits for them:\n  \
-             namingo-admin cluster invite --init --config {config}\n\
-             Start the nodes. Read and edit the policy, and then, on a voter's machine:\n"
-        );
+        text += &if options.start {
+            format!(
+                "\nThe node runs, with its control panel at {}\nRead and edit the policy, and then:\n",
+                self.panel_url()
+            )
+        } else {
+            let config = quote(self.config_path());
+            format!(
+                "\nCreate the cluster. This prints the command for each machine, and waits for them:\n  \
+                 namingo-admin cluster invite --init --config {config}\n\
+                 Start the nodes. Read and edit the policy, and then, on a voter's machine:\n"
+            )
+        };
         text.extend(
             self.zones().map(|zone| format!("  namingo-admin tld plan {}\n", quote(self.policy_path(zone)))),
         );
@@ -253,27 +289,32 @@ impl Setup {
 }
 
 /// Each address after a space.
-fn spaced(addresses: impl Iterator<Item = IpAddr>) -> String {
+fn spaced(addresses: impl Iterator<Item = impl Display>) -> String {
     addresses.map(|ip| format!(" {ip}")).collect()
 }
 
 /// Writes all files or none.
-fn write_all(dir: &Path, files: &[(PathBuf, String)]) -> Result<Vec<PathBuf>, CliError> {
+fn write_all(files: &[(PathBuf, String)]) -> Result<Vec<PathBuf>, CliError> {
     if let Some((path, _)) = files.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
         return Err(CliError::Failed(format!(
-            "{} exists already; move it away, or choose another directory with --output",
+            "{} exists already, and is never overwritten; move it away",
             path.display()
         )));
     }
 
     let mut written = Vec::new();
     for (path, text) in files {
+        let dir = path.parent().unwrap_or(Path::new("."));
         let created = fs::create_dir_all(dir).and_then(|()| File::create_new(path));
         written.extend(created.is_ok().then(|| path.clone()));
         if let Err(error) = created.and_then(|mut file| file.write_all(text.as_bytes())) {
-            written.iter().for_each(|path| drop(fs::remove_file(path)));
+            remove_all(&written);
             return Err(CliError::Failed(format!("{}: {error}", path.display())));
         }
     }
     Ok(written)
+}
+
+fn remove_all(files: &[PathBuf]) {
+    files.iter().for_each(|path| drop(fs::remove_file(path)));
 }

@@ -1,14 +1,12 @@
 //! Asks at a terminal for what the flags leave open.
 
-use super::{InitArgs, address, name};
+use super::{InitArgs, name};
 use crate::{
     input,
     output::{self, output_and_error::CliError},
 };
-use std::{
-    io::{self, IsTerminal},
-    net::IpAddr,
-};
+use config::Host;
+use std::io::{self, IsTerminal};
 
 /// A command line with everything that is required gets no question, so that it can be pasted.
 pub(super) fn ask_if_incomplete(args: &mut InitArgs) -> Result<(), CliError> {
@@ -25,10 +23,10 @@ pub(super) fn ask_if_incomplete(args: &mut InitArgs) -> Result<(), CliError> {
         args.service_domain = Some(ask("Domain of the services, such as nic.example", name)?);
     }
     while ![1, 3, 5].contains(&args.voter.len()) {
-        args.voter = ask("IP addresses of 1, 3 or 5 voters", addresses)?;
+        args.voter = ask("Host names or addresses of 1, 3 or 5 voters", hosts)?;
     }
-    if args.edge.is_empty() {
-        args.edge = ask("IP addresses of edges [none]", addresses)?;
+    if args.edge.is_empty() && !args.start {
+        args.edge = ask("Host names or addresses of edges [none]", hosts)?;
     }
 
     ask_optional("Place for backups, such as s3://bucket/main", &mut args.backup)?;
@@ -72,6 +70,7 @@ fn yes_or_no(text: &str) -> Result<bool, CliError> {
     }
 }
 
-fn addresses(text: &str) -> Result<Vec<IpAddr>, CliError> {
-    text.split([',', ' ']).filter(|word| !word.is_empty()).map(address).collect()
+fn hosts(text: &str) -> Result<Vec<Host>, CliError> {
+    let words = text.split([',', ' ']).filter(|word| !word.is_empty());
+    words.map(|word| word.parse::<Host>().map_err(|error| CliError::Usage(error.to_string()))).collect()
 }

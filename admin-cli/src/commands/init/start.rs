@@ -1,0 +1,48 @@
+//! `init --start`: makes this machine the only node of a new cluster.
+
+use crate::output::output_and_error::CliError;
+use admin::Client;
+use config::{ClusterFile, paths, service_start};
+use operations::ListKeys;
+use std::{
+    fs::{self, Permissions},
+    os::unix::fs::PermissionsExt,
+    path::Path,
+    time::Duration,
+};
+use tokio::time::{sleep, timeout};
+
+const NODE: u64 = 1;
+/// How long the node may take to set up the registry, once its service has started.
+const SETUP_TIMEOUT: Duration = Duration::from_secs(60);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
+
+/// Creates the certificate authority and the node's directory, both or neither.
+pub(super) fn create_cluster(config: &Path) -> Result<ClusterFile, CliError> {
+    // Root's umask must not hide the configuration from the node's user.
+    fs::set_permissions(config, Permissions::from_mode(0o644))
+        .map_err(|error| CliError::Failed(format!("{}: {error}", config.display())))?;
+    let file = ClusterFile::load(config).map_err(|error| CliError::Failed(error.to_string()))?;
+    config::init(&file).map_err(|error| CliError::Failed(error.to_string()))?;
+    Ok(file)
+}
+
+/// Starts the service, and waits until the node takes commands.
+pub(super) async fn start_node(file: &ClusterFile) -> Result<(), CliError> {
+    service_start::start().map_err(|error| CliError::Failed(error.to_string()))?;
+
+    let socket = paths::admin_socket(&file.data_dir(), NODE);
+    let client = Client::socket(&socket);
+    // The first leader sets the feature level and creates the repository. Its last step is to activate the key.
+    let is_set_up = async {
+        while !client.call(&ListKeys {}).await.is_ok_and(|keys| keys.current.is_some()) {
+            sleep(RETRY_DELAY).await;
+        }
+    };
+    timeout(SETUP_TIMEOUT, is_set_up).await.map_err(|_| {
+        CliError::Failed(format!(
+            "the service was started, but no node takes commands at {}; `journalctl -u namingo` says why",
+            socket.display()
+        ))
+    })
+}
