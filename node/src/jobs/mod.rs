@@ -292,7 +292,7 @@ impl Jobs {
             // The wall clock only prompts a tick. What the tick does depends on the confirmed time of its command.
             let is_due = scheduler::is_due(&self.cluster.store().view(), self.cluster.now());
             let command = match is_due? {
-                true => Command::Tick { limit: scheduler::TICK_MAX },
+                true => Command::Tick { limit: scheduler::TICK_BATCH },
                 false if is_idle => Command::Heartbeat,
                 false => return Ok(()),
             };

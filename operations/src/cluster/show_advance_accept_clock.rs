@@ -92,7 +92,7 @@ pub struct ClockAccepted {
 async fn run_overdue(context: &Context) -> Result<(), ApiError> {
     let services = context.services();
     loop {
-        let tick = Command::Tick { limit: scheduler::TICK_MAX };
+        let tick = Command::Tick { limit: scheduler::TICK_BATCH };
         match services.backend.submit(tick, Actor::System, services.svtrids.next()).await? {
             Outcome::Done(Reply::Ticked { more: true, .. }) => {}
             _ => return Ok(()),

@@ -35,6 +35,8 @@ pub const POSTPONED: &str = "put_off";
 pub const RETRY_MS: i64 = DAY_MS;
 /// How many tasks one tick runs at most.
 pub const TICK_MAX: u16 = 500;
+/// How many tasks a node asks for in one tick. Registrars' commands wait while it runs.
+pub const TICK_BATCH: u16 = 100;
 /// How many overdue tasks one command runs first, at most. A contact may be linked to more domains than that.
 pub(crate) const OVERDUE_MAX: u16 = 500;
 /// How many overdue tasks a rule examines. It is more than one task can make due, or that task would wait for itself.
