@@ -20,37 +20,86 @@ use tests::{api_client::ApiClient, epp_session::insecure_tls_config, test_cluste
 const ROUNDS: usize = 5;
 
 pub fn check(site: &mut Site) -> BenchResult {
+    check_panel(site)?;
+    check_api(site)
+}
+
+fn check_panel(site: &mut Site) -> BenchResult {
+    // An interrupted run may have added the user already. Signing in shows whether it exists.
+    site.try_admin(&format!("user add {LARGE} --role owner --registrar {LARGE}"))?;
+
     let at = site.dev.endpoints.node(1, PANEL)?;
     let month_sum = format!("{}.00", grouped(site.population.large_names_of_last_month() * PRICE));
+    // The user, the path, and a text that the page must have.
     let pages = [
-        (SMALL, "/contacts".to_owned(), "small-9"),
-        (SMALL, "/domains".into(), "n9.land"),
-        (SMALL, "/hosts".into(), "ns2.alpha.invalid"),
-        ("staff", "/domains/n0.land".into(), "small-0"),
-        ("staff", "/journal?q=n0.land".into(), "href=\"/domains/n0.land\""),
-        ("staff", format!("/registrars/{LARGE}"), LARGE),
-        ("staff", format!("/registrars/{LARGE}/account"), month_sum.as_str()),
+        (SMALL, "/contacts", "small-9"),
+        (SMALL, "/domains", "n9.land"),
+        (SMALL, "/hosts", "ns2.alpha.invalid"),
+        (SMALL, "/journal", "n0.land"),
+        (LARGE, "/", "/domains"),
+        (LARGE, "/account", &month_sum),
+        (LARGE, "/contacts", "c-10"),
+        (LARGE, "/contacts/tech-beta", "n10.land"),
+        (LARGE, "/domains", "n10.land"),
+        (LARGE, "/domains?sort=expiry", ".land"),
+        (LARGE, "/hosts/ns1.beta.invalid", "n10.land"),
+        (LARGE, "/messages", ".land"),
+        ("staff", "/", "/domains"),
+        ("staff", "/contacts", "c-10"),
+        ("staff", "/domains?registrar=alpha", "n9.land"),
+        ("staff", "/domains/n0.land", "small-0"),
+        ("staff", "/journal?q=n0.land", "href=\"/domains/n0.land\""),
+        ("staff", "/registrars", LARGE),
+        ("staff", "/registrars/beta", LARGE),
+        ("staff", "/registrars/beta/account", &month_sum),
+        ("staff", "/zones/land", "land"),
     ];
-    for (user, path, expected) in pages {
-        let cookie = log_in(site, at, user)?;
-        timed(site, format!("{user}: {path}"), || {
-            let page = get(at, &path, &cookie)?;
-            let is_right = page.split(' ').nth(1) == Some("200") && page.contains(expected);
-            ensure_equal(&format!("{path} has {expected}"), is_right, true)
-        })?;
+    for same_user in pages.chunk_by(|one, other| one.0 == other.0) {
+        let cookie = log_in(site, at, same_user[0].0)?;
+        for (user, path, expected) in same_user {
+            timed(site, format!("{user}: {path}"), || {
+                let page = get(at, path, &cookie)?;
+                let is_right = page.split(' ').nth(1) == Some("200") && page.contains(expected);
+                ensure_equal(&format!("{path} of {user} has {expected}"), is_right, true)
+            })?;
+        }
     }
+    Ok(())
+}
 
-    let created = site.json(&format!("registrar api-token create {SMALL} --name {}", unique_label()))?;
-    let client = ApiClient { at, token: created["token"].as_str().ok_or("no token")?.to_owned() };
+fn check_api(site: &mut Site) -> BenchResult {
+    let small = api_client(site, SMALL)?;
     for (request, field, prefix) in [("GET /contacts", "id", "small-"), ("GET /domains", "name", "n")] {
-        timed(site, format!("API: {request}"), || {
-            let page = client.try_send(request, &[], &Value::Null)?.body;
+        timed(site, format!("API of {SMALL}: {request}"), || {
+            let page = small.try_send(request, &[], &Value::Null)?.body;
             let items = page["items"].as_array().into_iter().flatten();
             let own = items.filter(|item| item[field].as_str().is_some_and(|text| text.starts_with(prefix)));
             ensure_equal(request, own.count() as u64, SMALL_NAMES)
         })?;
     }
+
+    let large = api_client(site, LARGE)?;
+    let requests = [
+        ("GET /accounts/EUR/entries", "auto_renew"),
+        ("GET /contacts", "c-10"),
+        ("GET /contacts/tech-beta", "linked"),
+        ("GET /domains", "n10.land"),
+        ("GET /hosts/ns1.beta.invalid", "linked"),
+        ("GET /messages", ".land"),
+    ];
+    for (request, expected) in requests {
+        timed(site, format!("API of {LARGE}: {request}"), || {
+            let body = large.try_send(request, &[], &Value::Null)?.body.to_string();
+            ensure_equal(&format!("{request} has {expected}"), body.contains(expected), true)
+        })?;
+    }
     Ok(())
+}
+
+fn api_client(site: &mut Site, registrar: &str) -> Result<ApiClient, Box<dyn Error>> {
+    let created = site.json(&format!("registrar api-token create {registrar} --name {}", unique_label()))?;
+    let token = created["token"].as_str().ok_or("no token")?.to_owned();
+    Ok(ApiClient { at: site.dev.endpoints.node(1, PANEL)?, token })
 }
 
 fn timed(site: &mut Site, name: String, request: impl Fn() -> BenchResult) -> BenchResult {
