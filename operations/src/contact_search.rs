@@ -21,6 +21,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     fmt,
     hash::{BuildHasher, RandomState},
+    ops::Bound,
     sync::Arc,
 };
 use storage::View;
@@ -55,9 +56,11 @@ pub struct ContactMatches {
     pub contacts: Vec<(ContactId, Contact, ContactData)>,
     /// Whether there may be more: a limit was reached, or this node lacks the key of a contact.
     pub is_partial: bool,
+    /// Where the search can go on, if a limit was reached.
+    pub next: Option<ContactId>,
 }
 
-/// Finds at most `max` contacts, of one registrar or of all. A text with `@` is a whole e-mail address, which may also be
+/// Finds at most `max` contacts, of one registrar or of all, beginning at `from`. A text with `@` is a whole e-mail address, which may also be
 /// one that awaits confirmation. Otherwise each word must begin a word of the name or the organization; case and accents
 /// make no difference. The caller checks the permission and writes the audit entry.
 ///
@@ -68,6 +71,7 @@ pub async fn find_contacts(
     view: View,
     text: &str,
     registrar: Option<RegistrarId>,
+    from: Option<ContactId>,
     max: usize,
 ) -> Result<ContactMatches, ApiError> {
     let terms = if text.contains('@') { vec![text.trim().to_lowercase()] } else { words(text) };
@@ -76,7 +80,7 @@ pub async fn find_contacts(
         return Err(ApiError::bad_request("text", message));
     }
     with_index(context.services(), view, move |filters, view, opener| {
-        filters.search(view, opener, &terms, registrar, max)
+        filters.search(view, opener, &terms, registrar, from, max)
     })
     .await
 }
@@ -177,11 +181,13 @@ impl Filters {
         opener: &Opener<'_>,
         terms: &[String],
         registrar: Option<RegistrarId>,
+        from: Option<ContactId>,
         max: usize,
     ) -> Result<ContactMatches, ApiError> {
         let [low, high] = self.filter(terms);
         let is_own = |sponsor: RegistrarId| registrar.is_none_or(|own| own == sponsor);
-        let candidates = self.contacts.iter().filter(|(_, (sponsor, filter))| {
+        let start = from.map_or(Bound::Unbounded, Bound::Included);
+        let candidates = self.contacts.range((start, Bound::Unbounded)).filter(|(_, (sponsor, filter))| {
             filter[0] & low == low && filter[1] & high == high && is_own(*sponsor)
         });
 
@@ -189,7 +195,7 @@ impl Filters {
         let mut is_partial = false;
         for (opened, (id, _)) in candidates.enumerate() {
             if opened == OPENED_MAX {
-                return Ok(ContactMatches { contacts, is_partial: true });
+                return Ok(ContactMatches { contacts, is_partial: true, next: Some(*id) });
             }
 
             let found = view::contact_by_id(view, *id)?;
@@ -202,13 +208,13 @@ impl Filters {
             // The filter has false positives, so the decrypted words decide.
             if terms.iter().all(|term| own.iter().any(|word| is_match(word, term))) {
                 if contacts.len() == max {
-                    return Ok(ContactMatches { contacts, is_partial: true });
+                    return Ok(ContactMatches { contacts, is_partial: true, next: Some(*id) });
                 }
                 contacts.push((*id, contact, data));
             }
         }
 
-        Ok(ContactMatches { contacts, is_partial })
+        Ok(ContactMatches { contacts, is_partial, next: None })
     }
 }
 
@@ -241,6 +247,10 @@ pub struct SearchContacts {
     #[serde(default)]
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
+    /// The `next` of an earlier result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(skip)]
+    pub from: Option<String>,
 }
 
 /// Prints no personal data.
@@ -257,6 +267,9 @@ pub struct ContactsFound {
     pub contacts: Vec<FoundContact>,
     /// Whether there may be more.
     pub partial: bool,
+    /// Where the search goes on, if it reached a limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -273,7 +286,11 @@ impl Workflow for SearchContacts {
     async fn execute(self, context: &Context) -> Result<ContactsFound, ApiError> {
         let view = context.view().await?;
         let own = context.actor().registrar();
-        let found = find_contacts(context, view.clone(), &self.text, own, ContactSearch::FOUND_MAX).await?;
+        let from = self.from.as_deref().map(str::parse).transpose();
+        let from = from.map_err(|_| ApiError::bad_request("from", "use the cursor of an earlier result"))?;
+        let max = ContactSearch::FOUND_MAX;
+        let found = find_contacts(context, view.clone(), &self.text, own, from, max).await?;
+
         let mut contacts = Vec::new();
         for (id, contact, _) in found.contacts {
             let domains = view::domains_of_contact(&view, id).take(DOMAINS_MAX);
@@ -286,7 +303,7 @@ impl Workflow for SearchContacts {
         drop(view);
         let search = ContactSearch { found: contacts.iter().map(|one| one.handle.clone()).collect() };
         context.submit(Prepared::with_optional_reason(Command::ContactSearch(search), self.reason)).await?;
-        Ok(ContactsFound { contacts, partial: found.is_partial })
+        Ok(ContactsFound { contacts, partial: found.is_partial, next: found.next.map(|id| id.to_string()) })
     }
 }
 

@@ -15,9 +15,11 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AddContact, ContactListItem, ContactView, DeleteContact, FoundContact, HistoryObjectKind, ListContacts,
-    OBJECTS_LISTED_DEFAULT, PostalInfoView, RevealContact, SearchContacts, StatusPreset, UpdateContact,
+    AddContact, ContactListItem, ContactView, ContactsFound, DeleteContact, FoundContact, HistoryObjectKind,
+    ListContacts, OBJECTS_LISTED_DEFAULT, PostalInfoView, RevealContact, SearchContacts, StatusPreset,
+    UpdateContact,
 };
+use registry::contact::ContactSearch;
 
 #[derive(Debug, Subcommand)]
 pub enum ContactCommand {
@@ -152,14 +154,22 @@ async fn list(client: &Client, args: ListArgs<ListContacts>) -> Result<CommandOu
 }
 
 async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<CommandOutput, CliError> {
-    let mut found = client.call(&args.request).await?;
+    let mut is_incomplete = false;
+    let request = async |from, _| {
+        let page = client.call(&SearchContacts { from, ..args.request.clone() }).await?;
+        is_incomplete |= page.partial && page.next.is_none();
+        Ok((page.contacts, page.next))
+    };
+    let (contacts, list) = args.options.fetch(None, ContactSearch::FOUND_MAX, request).await?;
+    let next = list.next.clone();
+    let found = ContactsFound { contacts, partial: is_incomplete || next.is_some(), next };
+
     let row = |one: &FoundContact| [one.handle.clone(), one.sponsor.clone(), one.domains.join(" ")];
     let block = |one: &FoundContact| {
         let fields = KeyValues::default().with("contact", &one.handle).with("registrar", &one.sponsor);
         fields.with_each("domain", &one.domains).text()
     };
 
-    let list = args.options.cut(&mut found.contacts)?;
     let mut blocks = found.contacts.iter().map(block).collect::<Vec<_>>().join("\n");
     if found.partial && !blocks.is_empty() {
         blocks.push('\n');
@@ -167,6 +177,9 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
     let list = if found.partial { list } else { list.if_empty("no contact matches") };
     list.rows(["CONTACT", "REGISTRAR", "DOMAINS"], &found.contacts, row)
         .blocks(blocks)
+        .own_hint(|next| {
+            format!("there may be more; add a word to narrow the search, or use --cursor {next}\n")
+        })
         .partial(found.partial, "there may be more; add a word to narrow the search")
         .output(&found)
 }

@@ -115,3 +115,21 @@ async fn guessed_commands_work_or_name_the_right_one() {
         assert!(output.status == status && text.contains(expected), "{guess}: {text}");
     }
 }
+
+#[tokio::test]
+async fn a_search_for_people_goes_on_after_its_limit() {
+    let node = start().await;
+    for n in 0..49 {
+        node.create_contact(&format!("more-{n}"));
+    }
+
+    let first = run_ok(&node, "contact search ada@example.com --json").await;
+    let first: Value = serde_json::from_str(&first.out).unwrap();
+    assert_eq!((first["contacts"].as_array().unwrap().len(), &first["partial"]), (50, &json!(true)));
+
+    let cursor = first["next"].as_str().unwrap();
+    let rest = run_ok(&node, &format!("contact search ada@example.com --json --cursor {cursor}")).await;
+    let last = json!({"handle": "more-48", "sponsor": "alpha", "domains": []});
+    let rest: Value = serde_json::from_str(&rest.out).unwrap();
+    assert_eq!(rest, json!({"contacts": [last], "partial": false}));
+}

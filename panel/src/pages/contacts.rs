@@ -141,7 +141,7 @@ pub async fn find_own(
     if !sees_personal_data(ctx) || text.is_empty() {
         return Ok(Vec::new());
     }
-    match find_contacts(&ctx.operation_context()?, ctx.view.clone(), text, ctx.registrar(), max).await {
+    match find_contacts(&ctx.operation_context()?, ctx.view.clone(), text, ctx.registrar(), None, max).await {
         Ok(found) => Ok(found.contacts.into_iter().map(|(_, contact, data)| (contact, data)).collect()),
         Err(error) if error.kind == operations::ApiErrorKind::BadRequest => Ok(Vec::new()),
         Err(error) => Err(error.into()),

@@ -30,7 +30,7 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
         }
         is_partial = found.len() == ContactSearch::FOUND_MAX;
     } else if ctx.has_permission(Permission::ContactReveal) {
-        let search = SearchContacts { text: text.to_owned(), reason: String::new() };
+        let search = SearchContacts { text: text.to_owned(), reason: String::new(), from: None };
         match search.execute(&ctx.operation_context()?).await {
             Ok(result) => {
                 found.extend(
