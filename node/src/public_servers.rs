@@ -18,7 +18,7 @@ use operations::Services;
 use registrar_api::RegistrarApi;
 use registry::{Backend, reports::Counter, view::ViewCache};
 use std::{
-    net::{IpAddr, SocketAddr},
+    net::{IpAddr, Ipv4Addr, SocketAddr},
     sync::Arc,
     thread::available_parallelism,
     time::Duration,
@@ -164,19 +164,26 @@ impl Servers {
             ));
         }
 
+        let dns_context =
+            Arc::new(dns::DnsContext::new(deps.services.keys.clone(), &file.repository.name, &deps.metrics));
         if let Some(address) = addresses.dns {
             let listener = bind(Service::Dns, address).await?;
             let datagrams =
                 UdpSocket::bind(address).await.map_err(|e| FatalError::bind("dns", address, &e))?;
-            let context = Arc::new(dns::DnsContext::new(
-                deps.services.keys.clone(),
-                &file.repository.name,
-                &deps.metrics,
+            open.spawn(dns::serve(
+                listener,
+                datagrams,
+                cluster.clone(),
+                dns_context.clone(),
+                shutdown.clone(),
             ));
-            let notifier = dns::Notifier::bind(deps.watch.clone(), context.clone(), address.ip()).await;
-            let notifier = notifier.map_err(|e| FatalError::bind("dns", address, &e))?;
+        }
+        // Only the leader notifies, so each node that may come to lead must be able to, even if it serves no zones.
+        if addresses.dns.is_some() || section.role.holds_keys() {
+            let source = addresses.dns.unwrap_or(SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0)));
+            let notifier = dns::Notifier::bind(deps.watch.clone(), dns_context, source.ip()).await;
+            let notifier = notifier.map_err(|e| FatalError::bind("dns", source, &e))?;
             open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
-            open.spawn(dns::serve(listener, datagrams, cluster.clone(), context, shutdown.clone()));
         }
 
         if file.mail.is_some() && section.role.holds_keys() {
