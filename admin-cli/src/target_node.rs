@@ -1,13 +1,12 @@
 //! The global options that choose the node which gets a request.
 
-use crate::output::output_and_error::CliError;
+use crate::output::{self, output_and_error::CliError};
 use admin::Client;
 use clap::Args;
-use config::{ClusterFile, TlsCredentials, command_hint, environment, paths};
+use config::{ClusterFile, InstalledService, TlsCredentials, command_hint, environment, is_listening, paths};
 use std::{
-    fs,
-    os::unix::net::UnixStream,
     path::{Path, PathBuf},
+    sync::Once,
 };
 
 pub const OPTIONS_HEADING: &str = "Which node to ask";
@@ -19,7 +18,7 @@ pub const CONFIG_HELP: &str = "The cluster's file [env: NAMINGO_CONFIG] [default
 #[command(next_help_heading = OPTIONS_HEADING)]
 pub struct TargetNode {
     /// The directory that holds node-1, node-2 and so on: `data_dir` of cluster.toml [env: NAMINGO_DATA_DIR]
-    /// [default: that of the file in NAMINGO_CONFIG, else ./data/dev, else /var/lib/namingo]
+    /// [default: that of the file in NAMINGO_CONFIG, else ./data/dev, else /var/lib/namingo or that of the service]
     #[arg(long, value_name = "DIR", global = true)]
     data_dir: Option<PathBuf>,
 
@@ -45,25 +44,25 @@ pub struct TargetNode {
     /// Whether its clients only preview writes.
     #[arg(skip)]
     pub is_dry_run: bool,
+
+    /// The node in the --socket-dir, or else the package's service.
+    #[arg(skip)]
+    service: Option<InstalledService>,
 }
 
 /// The data directory of `namingo-node dev`.
 const DEV_DIR: &str = "./data/dev";
-/// The data directory of an installed node, and the directory of its socket for other users.
-const INSTALLED_DIR: &str = "/var/lib/namingo";
-const INSTALLED_SOCKET_DIR: &str = "/run/namingo";
 
-/// The numbers in the names `node-N` + `suffix` in a directory.
-fn numbers_in(dir: &Path, suffix: &str) -> Vec<u64> {
-    let names = fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.file_name());
-    names
-        .filter_map(|name| name.to_str()?.strip_prefix("node-")?.strip_suffix(suffix)?.parse().ok())
-        .collect()
+/// Prints each kind of note once, although a command may look for its files several times.
+fn note_once(once: &Once, note: Option<String>) {
+    if let Some(note) = note {
+        once.call_once(|| output::aside(&format!("namingo-admin: {note}")));
+    }
 }
 
-/// A node that was killed leaves its socket behind, so the file alone proves nothing.
-fn is_listening(socket: &Path) -> bool {
-    UnixStream::connect(socket).is_ok()
+/// What this user may not look at counts as present.
+fn is_present(dir: &Path) -> bool {
+    dir.try_exists().unwrap_or(true)
 }
 
 impl TargetNode {
@@ -79,6 +78,8 @@ impl TargetNode {
         }
         self.data_dir = self.data_dir.or_else(|| environment::path(environment::DATA_DIR));
         self.admin_cert_dir = self.admin_cert_dir.or_else(|| environment::path(environment::ADMIN_CERT_DIR));
+        let beside_socket = self.socket_dir.as_deref().and_then(InstalledService::running_in);
+        self.service = beside_socket.or_else(InstalledService::find);
         Ok(self)
     }
 
@@ -94,6 +95,14 @@ impl TargetNode {
         }
     }
 
+    /// The data directory of a node to work with. Names the service's if that is another one.
+    fn local_data_dir(&self) -> Result<PathBuf, CliError> {
+        static NOTED: Once = Once::new();
+        let dir = self.data_dir()?;
+        note_once(&NOTED, self.service.as_ref().and_then(|service| service.data_dir_note(&dir)));
+        Ok(dir)
+    }
+
     fn data_dir(&self) -> Result<PathBuf, CliError> {
         if let Some(dir) = &self.data_dir {
             return Ok(dir.clone());
@@ -104,24 +113,49 @@ impl TargetNode {
                 .map_err(|e| CliError::Usage(format!("{}: {e}", environment::CONFIG)))?
                 .data_dir());
         }
-        let default = [DEV_DIR, INSTALLED_DIR].into_iter().find(|dir| Path::new(dir).is_dir());
-        Ok(default.unwrap_or(DEV_DIR).into())
+        let installed =
+            Some(self.installed_dir()).filter(|dir| !Path::new(DEV_DIR).is_dir() && is_present(dir));
+        Ok(installed.unwrap_or_else(|| DEV_DIR.into()))
+    }
+
+    /// `/var/lib/namingo`, unless no node runs there and the service has its node elsewhere, as after a restore.
+    fn installed_dir(&self) -> PathBuf {
+        let usual = environment::installed(environment::INSTALLED_DATA_DIR);
+        let runs = |id: u64| is_listening(&paths::admin_socket(&usual, id));
+        let service = self.service.as_ref().filter(|it| it.node.is_some() && !it.uses_data_dir(&usual));
+        let elsewhere = service.filter(|_| !paths::node_numbers(&usual, "").into_iter().any(runs));
+        elsewhere.and_then(|service| service.data_dir.clone()).unwrap_or(usual)
+    }
+
+    /// Names the service's file if a command uses another one.
+    pub fn note_other_config(&self, config: &Path) {
+        static NOTED: Once = Once::new();
+        note_once(&NOTED, self.service.as_ref().and_then(|service| service.config_note(config)));
     }
 
     /// The file of an existing cluster. `flag` is the command's `--config`.
     pub fn cluster_file(&self, flag: Option<&Path>) -> PathBuf {
-        let path = self.new_cluster_file(flag);
+        let path = self.named_cluster_file(flag);
         let is_chosen =
             flag.is_some() || self.data_dir.is_some() || environment::path(environment::CONFIG).is_some();
 
         // The source directory has an example file, which must not hide the demo unless its cluster was created.
         let is_unused =
             || !path.exists() || ClusterFile::load(&path).is_ok_and(|file| !file.data_dir().exists());
-        environment::config_in(Path::new(DEV_DIR)).filter(|_| !is_chosen && is_unused()).unwrap_or(path)
+        let path =
+            environment::config_in(Path::new(DEV_DIR)).filter(|_| !is_chosen && is_unused()).unwrap_or(path);
+        self.note_other_config(&path);
+        path
     }
 
     /// The same for a cluster that is yet to be created, and so is not the demo.
     pub fn new_cluster_file(&self, flag: Option<&Path>) -> PathBuf {
+        let path = self.named_cluster_file(flag);
+        self.note_other_config(&path);
+        path
+    }
+
+    fn named_cluster_file(&self, flag: Option<&Path>) -> PathBuf {
         let in_data_dir = || environment::config_in(self.data_dir.as_deref()?);
         flag.map(Path::to_owned).or_else(in_data_dir).unwrap_or_else(environment::config)
     }
@@ -129,8 +163,10 @@ impl TargetNode {
     /// The node to use among those in a data directory.
     pub fn node(&self, data_dir: &Path) -> u64 {
         // where a cluster was bootstrapped, there are directories of nodes that run elsewhere
-        let rank = |id: &u64| (!is_listening(&paths::admin_socket(data_dir, *id)), *id);
-        let first = || match numbers_in(data_dir, "").as_slice() {
+        let of_service = self.service.as_ref().filter(|it| it.uses_data_dir(data_dir)).and_then(|it| it.node);
+        let rank =
+            |id: &u64| (!is_listening(&paths::admin_socket(data_dir, *id)), Some(*id) != of_service, *id);
+        let first = || match paths::node_numbers(data_dir, "").as_slice() {
             [only] => Some(*only),
             all => all.iter().copied().min_by_key(rank),
         };
@@ -139,16 +175,20 @@ impl TargetNode {
 
     fn socket(&self) -> Result<PathBuf, CliError> {
         let shared = |dir: &Path| {
-            let first = || numbers_in(dir, ".sock").into_iter().min();
+            let first = || paths::node_numbers(dir, ".sock").first().copied();
             paths::shared_socket(dir, self.node.or_else(first).unwrap_or(1))
         };
         if let Some(dir) = &self.socket_dir {
             return Ok(shared(dir));
         }
-        let dir = self.data_dir()?;
+        let dir = self.local_data_dir()?;
         let own = paths::admin_socket(&dir, self.node(&dir));
-        let is_for_others = dir == Path::new(INSTALLED_DIR) && own.try_exists().is_err();
-        Ok(if is_for_others { shared(Path::new(INSTALLED_SOCKET_DIR)) } else { own })
+        let is_for_others = own.try_exists().is_err() && dir == self.installed_dir();
+        Ok(if is_for_others {
+            shared(&environment::installed(environment::INSTALLED_SOCKET_DIR))
+        } else {
+            own
+        })
     }
 
     /// The directory of a node on this machine, and the node's id, for commands that work on files.
@@ -158,11 +198,35 @@ impl TargetNode {
                 "this works on the files of a node of this machine: use --data-dir and --node, not --endpoint".into(),
             )),
             None => {
-                let dir = self.data_dir()?;
+                let dir = self.local_data_dir()?;
                 let node = self.node(&dir);
                 Ok((paths::node_dir(&dir, node), node))
             }
         }
+    }
+
+    /// The directory of a node, for a command whose result is worthless if it is that of a former cluster. Unless the
+    /// user has chosen one, it must be the running registry's.
+    pub fn live_directory(&self) -> Result<PathBuf, CliError> {
+        let (dir, node) = self.directory()?;
+        if self.data_dir.is_some() || self.node.is_some() || environment::path(environment::CONFIG).is_some()
+        {
+            return Ok(dir);
+        }
+
+        let data_dir = self.data_dir()?;
+        let service = self.service.as_ref().filter(|service| service.node.is_some());
+        let is_live = is_listening(&dir.join(paths::ADMIN_SOCKET))
+            && service.is_none_or(|service| service.uses_data_dir(&data_dir) && service.node == Some(node));
+        // For a directory that is missing or closed, the caller has the better message.
+        if is_live || !dir.exists() {
+            return Ok(dir);
+        }
+        Err(CliError::Failed(format!(
+            "{} is not known to belong to the running registry, and may be left from an earlier one. Start the \
+             service, or choose a directory with --data-dir",
+            dir.display()
+        )))
     }
 
     pub fn client(&self) -> Result<Client, CliError> {

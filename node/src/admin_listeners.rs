@@ -2,11 +2,11 @@
 
 use crate::fatal_error::FatalError;
 use admin::{Server, TlsSocket, UnixSocket};
-use config::{NodeBundle, paths};
+use config::{ClusterFile, InstalledService, NodeBundle, paths};
 use futures_util::future::OptionFuture;
 use net::Shutdown;
 use operations::Services;
-use std::{net::SocketAddr, path::Path, sync::Arc};
+use std::{path::Path, sync::Arc};
 
 pub struct AdminListeners {
     unix: UnixSocket,
@@ -18,13 +18,18 @@ impl AdminListeners {
     /// # Errors
     /// A port is in use, or a socket path is too long.
     pub async fn bind(
+        file: &ClusterFile,
         bundle: &NodeBundle,
         socket_dir: Option<&Path>,
-        address: SocketAddr,
     ) -> Result<AdminListeners, FatalError> {
         let unix = UnixSocket::bind(&bundle.dir.join(paths::ADMIN_SOCKET))?;
+        // Whoever finds the shared socket must find this too. Without it, commands go by the service's settings.
+        if let Some(Err(error)) = socket_dir.map(|dir| InstalledService::announce(dir, file, bundle.node)) {
+            tracing::warn!(%error, "commands can't see which files this node uses");
+        }
         let shared =
             socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
+        let address = file.nodes[&bundle.node].addresses.admin.listen_address();
         let tls = TlsSocket::bind(address, config::pki::tls::server_config(bundle)?).await?;
         Ok(AdminListeners { unix, shared, tls })
     }

@@ -6,7 +6,7 @@ use crate::{
     mail_settings_and_job, start_and_stop, translation_files,
 };
 use clap::Args;
-use config::{ClusterFile, PartitionsFile, environment};
+use config::{ClusterFile, InstalledService, PartitionsFile, environment};
 use std::{
     collections::BTreeSet,
     io::{self, Write},
@@ -19,7 +19,7 @@ pub struct CheckArgs {
     /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Also check this node's files and addresses [env: NAMINGO_NODE] [default: the only node with a directory here]
+    /// Also check this node's files and addresses [env: NAMINGO_NODE] [default: the one in the data directory]
     #[arg(long, value_name = "N")]
     id: Option<u64>,
     /// Check an edge that follows the clusters in this file [env: NAMINGO_PARTITIONS]
@@ -36,10 +36,17 @@ impl CheckArgs {
             return report(&path, &partition_problems(&path)?, "The edge's files and addresses are usable.");
         }
 
-        let file = ClusterFile::load(&self.config.unwrap_or_else(environment::config))?;
-        let here: Vec<u64> = file.nodes.keys().copied().filter(|id| file.node_dir(*id).exists()).collect();
-        let id = self.id.map_or_else(environment::node, |id| Ok(Some(id))).map_err(FatalError::new)?;
-        match id.or(here.first().copied().filter(|_| here.len() == 1)) {
+        let path = self.config.unwrap_or_else(environment::config);
+        if let Some(note) = InstalledService::find().and_then(|service| service.config_note(&path)) {
+            eprintln!("namingo-node: {note}");
+        }
+
+        let file = ClusterFile::load(&path)?;
+        let id = match self.id {
+            Some(id) => Some(id),
+            None => file.choose_node(environment::node().map_err(FatalError::new)?).ok(),
+        };
+        match id {
             Some(id) => report(
                 &file.path,
                 &problems(&file, id),

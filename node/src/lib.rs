@@ -54,7 +54,7 @@ mod translation_files;
 mod zone_metrics;
 
 use clap::{Args, Parser, Subcommand};
-use config::{command_hint, environment};
+use config::{ClusterFile, command_hint, environment};
 use fatal_error::FatalError;
 use registry::Timestamp;
 use std::{path::PathBuf, process::ExitCode};
@@ -154,8 +154,15 @@ impl DevArgs {
 
 impl RunArgs {
     fn id(&self) -> Result<u64, FatalError> {
-        let id = self.id.map_or_else(environment::node, |id| Ok(Some(id))).map_err(FatalError::new)?;
-        id.ok_or_else(|| FatalError::new("say with --id which node this is"))
+        if let Some(id) = self.id {
+            return Ok(id);
+        }
+        let variable = environment::node().map_err(FatalError::new)?;
+        ClusterFile::load(&self.config())?.choose_node(variable).map_err(FatalError::new)
+    }
+
+    fn config(&self) -> PathBuf {
+        self.config.clone().unwrap_or_else(environment::config)
     }
 
     /// The file of an edge that follows several clusters. `--id` and `--config` win over the variable.
@@ -173,7 +180,16 @@ impl RunArgs {
             return partitioned_edge::run(&partitions, socket_dir.as_deref(), demo);
         }
         let id = self.id()?;
-        start_and_stop::run(&self.config.unwrap_or_else(environment::config), id, socket_dir.as_deref(), demo)
+        if self.id.is_none()
+            && let Ok(Some(named)) = environment::node()
+            && named != id
+        {
+            tracing::warn!(
+                "{} is {named}, but the data directory has node {id}, which runs",
+                environment::NODE
+            );
+        }
+        start_and_stop::run(&self.config(), id, socket_dir.as_deref(), demo)
     }
 }
 
@@ -182,8 +198,8 @@ struct RunArgs {
     /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml in NAMINGO_DATA_DIR, . or /etc/namingo]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Number of this node, as in [node.N] [env: NAMINGO_NODE]
-    #[arg(long, value_name = "N", required = [environment::NODE, environment::PARTITIONS].into_iter().all(|name| environment::path(name).is_none()))]
+    /// Number of this node, as in [node.N] [env: NAMINGO_NODE] [default: the one in the data directory]
+    #[arg(long, value_name = "N")]
     id: Option<u64>,
     /// Run an edge that follows the clusters in this file, instead of one node [env: NAMINGO_PARTITIONS]
     #[arg(long, value_name = "FILE", conflicts_with_all = ["config", "id"])]

@@ -10,7 +10,7 @@ use crate::{
     quarantine_on_divergence, raft_startup,
 };
 use backup::{Rebuild, RebuildError, RebuiltState};
-use config::{ClusterFile, ConfiguredRole, NodeBundle};
+use config::{ClusterFile, ConfiguredRole, KnownMembers, NodeBundle};
 use hyper::StatusCode;
 use prometheus_client::{metrics::gauge::ConstGauge, registry::Registry};
 use raft::{RepairError, StartError, StateDownload, transport::PeerCertificateStatus};
@@ -70,12 +70,13 @@ impl<'a> SelfRepair<'a> {
         fs::metadata(self.dir.join(LAST_REPAIR)).and_then(|file| file.modified()).ok()
     }
 
-    /// The nodes to ask, with their addresses. The membership is in the damaged file, so they come from `cluster.toml`.
-    /// Edges run anywhere, and are not trusted with this.
-    pub fn peers(&self) -> Vec<(u64, String)> {
-        let others = self.file.nodes.iter().filter(|(id, _)| **id != self.bundle.node);
-        let trusted = others.filter(|(_, node)| node.role != ConfiguredRole::Edge);
-        trusted.map(|(id, node)| (*id, node.addresses.raft.to_string())).collect()
+    /// The nodes to ask, with their addresses.
+    fn peers(&self) -> Vec<(u64, String)> {
+        self.members().repair_sources(self.file, self.bundle.node)
+    }
+
+    fn members(&self) -> KnownMembers {
+        KnownMembers::load(&self.dir, self.bundle.cluster_id())
     }
 
     /// Makes the next start repair `damage`.
@@ -174,10 +175,9 @@ impl<'a> SelfRepair<'a> {
             )
         };
         FatalError::new(format!(
-            "{reason}. {} lists no other voter or standby to repair it from, and a rebuild has failed: {error}. Remove \
+            "{reason}. This node knows no other voter or standby to repair it from, and a rebuild has failed: {error}. Remove \
              the cause and start again, or restore: \
-             `namingo-admin backup restore --from LOCATION --keys FILE --config NEW_FILE`. {remedy}",
-            self.file.path.display()
+             `namingo-admin backup restore --from LOCATION --keys FILE --config NEW_FILE`. {remedy}"
         ))
     }
 
@@ -231,7 +231,7 @@ impl<'a> SelfRepair<'a> {
             log: log.clone(),
             location: self.file.backup_location(),
             cluster_id: self.bundle.cluster_id(),
-            nodes: self.file.nodes.keys().copied().collect(),
+            nodes: self.file.nodes.keys().copied().chain(self.members().node.into_keys()).collect(),
             staging: &staging,
             cache_bytes: MemoryLimits::from_config(self.file).cache_bytes,
         };

@@ -238,7 +238,7 @@ async fn serve_until_stopped(
     raft_startup::serve_peers(&mut tasks, peers, bundle, &cluster, &injector, &net_metrics, raft_threads)?;
 
     // No job begins on a node that can't be administered.
-    let admin = AdminListeners::bind(bundle, socket_dir, section.addresses.admin.listen_address()).await?;
+    let admin = AdminListeners::bind(file, bundle, socket_dir).await?;
     let command_log = open_command_log(bundle, &cluster, section.addresses.epp.is_some());
     let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
     jobs.start(&mut tasks, file, bundle, demo, command_log.clone(), mail_settings.clone());

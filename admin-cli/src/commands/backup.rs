@@ -15,7 +15,7 @@ use backup::{
     BackupLocation, BackupManifest, ClusterSelector, RestoreOptions, RestoredCluster, SelectedCluster,
 };
 use clap::{Args, Subcommand};
-use config::{ClusterFile, NodeBundle, command_hint::quote};
+use config::{ClusterFile, InstalledService, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
 use registry::{DAY_MS, Timestamp};
 use serde::Serialize;
@@ -188,7 +188,10 @@ impl BackupCommand {
                     format!("{notice}removed {backups} backups and {files} files of the archived log"),
                 )
             }
-            BackupCommand::Restore(restore) => restore.run().await,
+            BackupCommand::Restore(restore) => {
+                target.note_other_config(&restore.config);
+                restore.run().await
+            }
         }
     }
 }
@@ -371,6 +374,14 @@ pub fn render_bootstrap(
             cluster.data_dir.display()
         );
         text.extend(others.into_iter().map(start));
+    }
+
+    if let Some(service) = InstalledService::find() {
+        let copy = match service.config_note(config) {
+            Some(_) => format!("put {} in the place of {}, and ", config.display(), service.config.display()),
+            None => String::new(),
+        };
+        let _ = writeln!(text, "To run it as the service instead, {copy}run `systemctl restart namingo`.");
     }
 
     let options = format!("--data-dir {} --node {first}", quote(&cluster.data_dir));

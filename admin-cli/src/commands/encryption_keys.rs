@@ -32,6 +32,8 @@ pub enum KeysCommand {
     /// Write the encryption keys of a node of this machine into a file, as a backup (works without a node).
     ///
     /// Anyone with this file can read every contact. Keep it safe, and away from the backups of the data.
+    ///
+    /// Without --data-dir or --node, it saves the keys of the running registry, or fails.
     #[command(after_long_help = "Example:\n  \
         namingo-admin --data-dir data --node 1 keys export /media/safe/namingo.keys")]
     Export {
@@ -106,7 +108,7 @@ impl KeysCommand {
 }
 
 fn export(target: &TargetNode, file: PathBuf) -> Result<CommandOutput, CliError> {
-    let (dir, _) = target.directory()?;
+    let dir = target.live_directory()?;
     let epochs: Vec<_> =
         export_keys(&dir, &file).map_err(|e| CliError::Failed(e.to_string()))?.into_iter().collect();
     let mut text = format!("{} holds now:\n", file.display());

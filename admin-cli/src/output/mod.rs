@@ -41,6 +41,13 @@ pub fn interim(part: &str) {
     }
 }
 
+/// Prints a [`note`] that is no error. With `--json`, it prints nothing.
+pub fn aside(message: &str) {
+    if !IS_JSON.load(Ordering::Relaxed) {
+        note(message);
+    }
+}
+
 /// Prints a JSON document to standard output.
 pub fn json(json: &str) -> io::Result<()> {
     write(escape_json(json).as_bytes())

@@ -12,6 +12,17 @@ pub const PARTITIONS: &str = "NAMINGO_PARTITIONS";
 pub const SOCKET_DIR: &str = "NAMINGO_SOCKET_DIR";
 pub const ENDPOINT: &str = "NAMINGO_ENDPOINT";
 pub const ADMIN_CERT_DIR: &str = "NAMINGO_ADMIN_CERT_DIR";
+pub const ROOT: &str = "NAMINGO_ROOT";
+
+/// The places of an installed node. Pass them through [`installed`].
+pub const INSTALLED_CONFIG: &str = "/etc/namingo/cluster.toml";
+pub const INSTALLED_DATA_DIR: &str = "/var/lib/namingo";
+pub const INSTALLED_SOCKET_DIR: &str = "/run/namingo";
+
+/// An absolute path of the package, below the directory in `NAMINGO_ROOT` if that is set.
+pub fn installed(absolute: &str) -> PathBuf {
+    path(ROOT).map_or_else(|| absolute.into(), |root| root.join(absolute.trim_start_matches('/')))
+}
 
 pub fn path(variable: &str) -> Option<PathBuf> {
     env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from)
@@ -37,8 +48,9 @@ pub fn config_in(data_dir: &Path) -> Option<PathBuf> {
 /// The default of `--config`: what the variables lead to, else the file in the working directory, else that of an
 /// installed node.
 pub fn config() -> PathBuf {
-    let default = ["cluster.toml", "/etc/namingo/cluster.toml"].map(Path::new);
+    let local = PathBuf::from("cluster.toml");
     path(CONFIG)
         .or_else(|| config_in(&path(DATA_DIR)?))
-        .unwrap_or_else(|| default.into_iter().find(|path| path.exists()).unwrap_or(default[0]).to_owned())
+        .or_else(|| Some(installed(INSTALLED_CONFIG)).filter(|file| !local.exists() && file.exists()))
+        .unwrap_or(local)
 }

@@ -12,7 +12,9 @@ pub mod bounded_read;
 pub mod command_hint;
 mod config;
 pub mod environment;
+mod installed_service;
 pub mod join;
+mod local_node;
 pub mod paths;
 pub mod pki;
 pub mod service_start;
@@ -23,6 +25,7 @@ pub use crate::{
         bootstrap_manifest::{BootstrapManifest, NodeAddresses, NodeSpec, RepositoryConfig},
         init::{InitError, InitializedCluster, OPERATOR, init},
         join_manifest::JoinManifest,
+        known_members::{KnownMember, KnownMembers},
         new_cluster_from_old_data::Rebootstrap,
         node_bundle::{BundleError, NodeBundle},
         replace_node::NodeReplacement,
@@ -45,6 +48,8 @@ pub use crate::{
         node_address::{NodeAddress, ParseAddressError},
         role_and_election_profile::{ConfiguredRole, ElectionProfile},
     },
+    installed_service::{InstalledService, is_listening},
+    local_node::LocalNodeError,
     pki::{
         certificate_identity::{CertificateSubject, PeerIdentity, expiry_of},
         describe_server_certificate::ServerChain,

@@ -1,6 +1,9 @@
 //! The names and paths of all files of nodes and of the certificate authority.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 /// The list of bootstrap nodes, the same in every bundle.
 pub const BOOTSTRAP_MANIFEST: &str = "founding.toml";
@@ -12,6 +15,8 @@ pub const REPLACES: &str = "replaces";
 pub const JOINED_MARKER: &str = "joined.txt";
 /// Says why a node may not start again. Other nodes don't have this file.
 pub const QUARANTINE_MARKER: &str = "withdrawn";
+/// The current members, in the directory of the log.
+pub const MEMBERS: &str = "members.toml";
 /// The certificate of the cluster's authority.
 pub const CA_CERTIFICATE: &str = "ca.crt";
 /// The node's own certificate, for its peers and for administrators.
@@ -68,6 +73,21 @@ pub fn admin_socket(data_dir: &Path, id: u64) -> PathBuf {
 /// The socket of a node in its `--socket-dir`, for users who may not enter the data directory.
 pub fn shared_socket(socket_dir: &Path, id: u64) -> PathBuf {
     socket_dir.join(format!("node-{id}.sock"))
+}
+
+/// Names the files of the node that has the [`shared_socket`].
+pub(crate) fn service_record(socket_dir: &Path, id: u64) -> PathBuf {
+    socket_dir.join(format!("node-{id}.toml"))
+}
+
+/// The numbers in the names `node-N` + `suffix` in a directory, in ascending order.
+pub fn node_numbers(dir: &Path, suffix: &str) -> Vec<u64> {
+    let names = fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.file_name());
+    let mut numbers: Vec<u64> = names
+        .filter_map(|name| name.to_str()?.strip_prefix("node-")?.strip_suffix(suffix)?.parse().ok())
+        .collect();
+    numbers.sort_unstable();
+    numbers
 }
 
 pub fn epoch_file(epoch: u32) -> String {

@@ -21,7 +21,7 @@ pub enum DrillError {
     NoSuccessor,
     #[error("node {node} is not fit for this drill, so nothing was damaged: {cause}")]
     Unfit { node: u64, cause: Box<DrillError> },
-    #[error("its cluster.toml lists no other voter or standby to fetch a state from")]
+    #[error("the cluster has no other voter or standby to fetch a state from")]
     NoPeers,
     #[error("its digest is unknown, or not that of the majority")]
     DigestDiffers,

@@ -77,7 +77,7 @@ impl DrillRunner {
             faults,
             backups: backups.clone(),
             folder: bundle.dir.join(FOLDER),
-            state: StateDamage::new(file, bundle, &jobs.cluster),
+            state: StateDamage::new(bundle, &jobs.cluster),
             allowed: file.drills,
             boot_id: random_u64(),
             restart,

@@ -1,8 +1,9 @@
 //! A node's own part in the drill `damaged-disk`. The damage is real, and is found and repaired like any other.
 
 use super::DrillError;
-use crate::{fault_injection::FaultInjector, raft_startup::RaftNode, self_repair::SelfRepair};
-use config::{ClusterFile, NodeBundle};
+use crate::{fault_injection::FaultInjector, raft_startup::RaftNode};
+use config::NodeBundle;
+use raft::RaftRole;
 use std::{
     fs::OpenOptions,
     io,
@@ -19,20 +20,19 @@ const ATTEMPTS_MAX: usize = 3;
 pub(super) struct StateDamage {
     cluster: RaftNode,
     path: PathBuf,
-    has_peers: bool,
 }
 
 impl StateDamage {
-    pub(super) fn new(file: &ClusterFile, bundle: &NodeBundle, cluster: &RaftNode) -> StateDamage {
+    pub(super) fn new(bundle: &NodeBundle, cluster: &RaftNode) -> StateDamage {
         StateDamage {
             cluster: cluster.clone(),
             path: bundle.dir.join(&bundle.manifest.repository.name).join(STATE_FILE),
-            has_peers: !SelfRepair::new(file, bundle).peers().is_empty(),
         }
     }
 
     pub(super) fn ensure_repairable(&self) -> Result<(), DrillError> {
-        if !self.has_peers {
+        let members = self.cluster.status().members;
+        if members.iter().all(|(id, member)| *id == self.cluster.id() || member.role == RaftRole::Edge) {
             return Err(DrillError::NoPeers);
         }
         let blocks = self.path.metadata().map_err(|cause| self.io_error(cause))?.blocks();

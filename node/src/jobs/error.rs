@@ -18,6 +18,8 @@ pub enum JobError {
     #[error(transparent)]
     Plan(#[from] registry::bulk::PlanError),
     #[error(transparent)]
+    Files(#[from] config::InitError),
+    #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
     #[error("{0:?}")]
     Rule(Box<RuleError>),

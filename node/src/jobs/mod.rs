@@ -22,6 +22,7 @@ mod log_purge;
 mod month_end;
 pub mod monthly_figures;
 mod readiness_check;
+mod record_members;
 mod reencrypt;
 mod reseal_migrated_contacts;
 mod retention;
@@ -108,6 +109,8 @@ impl Jobs {
         tasks.spawn(self.clone().scrub_state().in_current_span());
         tasks.spawn(self.clone().check_data().in_current_span());
         tasks.spawn(self.clone().log_peer_events().in_current_span());
+        let log_dir = bundle.dir.join(&bundle.manifest.repository.name);
+        tasks.spawn(self.clone().record_members(log_dir, bundle.cluster_id().to_owned()).in_current_span());
         tasks.spawn(self.clone().count_domains().in_current_span());
         tasks.spawn(self.clone().maintain_das_index().in_current_span());
         tasks.spawn(self.clone().purge_log(log_purge::LogRetention::new(file, bundle)).in_current_span());

@@ -2,8 +2,8 @@
 
 use super::{
     ClockObservation,
-    DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Mail, Nodes, Ports, Settings},
-    DoctorFinding, NodeObservation, Observations,
+    DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Mail, Nodes, Peers, Ports, Settings},
+    DoctorFinding, NodeObservation, Observations, Probe,
     finding::{comma_separated, node_subject},
 };
 use crate::{ClusterStatus, MemberStatus};
@@ -21,14 +21,17 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     let silent =
         comma_separated(ids.filter(|id| !seen.nodes.contains_key(id)).map(|id| format!("node {id}")));
     if !silent.is_empty() {
-        found.extend([Settings, Clocks, AuthorityKey, Backup, Certificates, Ports, Mail].map(|check| {
-            let finding = check.unknown("unreported", format!("There is no report from {silent}."));
-            finding.with_step("Start all nodes with this version.")
-        }));
+        found.extend([Settings, Peers, Clocks, AuthorityKey, Backup, Certificates, Ports, Mail].map(
+            |check| {
+                let finding = check.unknown("unreported", format!("There is no report from {silent}."));
+                finding.with_step("Start all nodes with this version.")
+            },
+        ));
     }
 
     found.extend(settings(seen));
     for (id, node) in &seen.nodes {
+        found.extend(peers(*id, node.peers.as_ref()));
         found.extend(clock(*id, node.clock));
         found.extend(node.authority_dir.as_ref().map(|dir| {
             let message = format!("The certificate authority's key is on the machine of node {id}.");
@@ -74,6 +77,23 @@ fn settings(seen: &Observations) -> Vec<DoctorFinding> {
         found.push(Settings.failure(&node_subject(**id), message).with_step(step));
     }
     found
+}
+
+/// A node knows its peers without the file, so this is no failure.
+fn peers(id: u64, probe: Option<&Probe>) -> Option<DoctorFinding> {
+    let subject = node_subject(id);
+    Some(match probe? {
+        Probe::Passed(()) => return None,
+        Probe::Failed(reason) => Peers
+            .warning(&subject, format!("The list of peers of node {id} is stale: {reason}."))
+            .with_step(
+                "Correct its [node.N] sections, or copy the current file there. It needs no restart. A restore and \
+                 the commands that change nodes go by this list.",
+            ),
+        Probe::Unknown(reason) => Peers
+            .unknown(&subject, format!("Node {id} can't check its list of peers: {reason}."))
+            .with_step("Run `namingo-node check` on its machine before it restarts."),
+    })
 }
 
 fn clock(id: u64, clock: ClockObservation) -> Option<DoctorFinding> {

@@ -38,6 +38,8 @@ pub struct NodeObservation {
     pub is_voter: bool,
     /// A hash of the value of each key that voters must share.
     pub settings: BTreeMap<String, String>,
+    /// Whether its `cluster.toml` lists the current members; `None` from a version that doesn't check that.
+    pub peers: Option<Probe>,
     pub clock: ClockObservation,
     /// The directory of the certificate authority, if it has the key.
     pub authority_dir: Option<String>,

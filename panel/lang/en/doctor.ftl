@@ -21,6 +21,7 @@ doctor-group-services = Services
 doctor-group-users = Users and registrars
 doctor-check-nodes = Nodes
 doctor-check-settings = Equal settings
+doctor-check-peers = Lists of peers
 doctor-check-clocks = Clocks
 doctor-check-authority-key = Key of the certificate authority
 doctor-check-imports = Imports

@@ -161,7 +161,7 @@ impl ClusterCommand {
             ClusterCommand::RemoveNode(request) => add_remove_renew_node::remove(target, &request).await,
             ClusterCommand::ReplaceNode(replace) => replace.run(target).await,
             ClusterCommand::RenewCertificate(renew) => renew.run(target).await,
-            ClusterCommand::Recover(recover) => recover.run().await,
+            ClusterCommand::Recover(recover) => recover.run(target).await,
             ClusterCommand::Upgrade(upgrade) => upgrade.run(target).await,
             ClusterCommand::TransferLeader { voter, to } => {
                 let new = target.client()?.call(&TransferLeader { to: voter.or(to) }).await?;

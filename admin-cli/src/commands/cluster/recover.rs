@@ -6,6 +6,7 @@ use crate::{
         columns::{columns, or_dash},
         output_and_error::{CliError, CommandOutput},
     },
+    target_node::TargetNode,
 };
 use backup::{RecoveryLoss, RestoredCluster, UncertainCommand};
 use clap::Args;
@@ -50,7 +51,8 @@ struct UncertainCommandReport {
 }
 
 impl RecoverArgs {
-    pub async fn run(self) -> Result<CommandOutput, CliError> {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        target.note_other_config(&self.config);
         let work = tokio::task::spawn_blocking(move || self.run_blocking());
         work.await.map_err(|e| CliError::Failed(e.to_string()))?
     }

@@ -237,7 +237,7 @@ impl ReplaceNodeArgs {
             "Node {new} replaces node {old}: its directory is {}, and [node.{old}] in {} is now [node.{new}].\n\
              Copy the file to all machines, and the directory (mode 0700) to the new node's. Node {old} stops by itself.\n\
              Instead of copying the directory, `cluster invite {new}` lets the machine fetch it.\n\
-             Then start node {new}. With the package, set NAMINGO_NODE={new} in /etc/default/namingo. Otherwise:\n  \
+             Then start node {new}. With the package, run `systemctl restart namingo`. Otherwise:\n  \
              namingo-node run --config {} --id {new}\n\
              It joins automatically. To see when it has caught up:\n  \
              namingo-admin --data-dir {} --node {new} cluster status",

@@ -5,6 +5,7 @@ pub(crate) mod bootstrap_manifest;
 mod growth;
 pub(crate) mod init;
 pub(crate) mod join_manifest;
+pub(crate) mod known_members;
 mod manifest_checksum;
 pub(crate) mod new_cluster_from_old_data;
 pub(crate) mod node_bundle;
