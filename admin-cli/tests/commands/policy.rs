@@ -89,6 +89,24 @@ async fn if_changed_makes_a_repeated_apply_succeed() {
 }
 
 #[tokio::test]
+async fn apply_new_creates_a_tld_and_never_changes_one() {
+    let node = Node::start().await;
+    let new = ["tld", "apply", "gtld.toml", "--new"];
+    write(&node, "zone = \"shop\"\nno_such_key = 1\n", "", "");
+    assert_ne!(run_on(&node, &new).await.status, 0);
+
+    write(&node, "zone = \"shop\"\n", "", "");
+    let created = run_ok(&node, &new).await;
+    assert_contains(&created, &[".shop: the TLD is created", "Contacts: NOT ALLOWED", "open and free"]);
+
+    write(&node, "zone = \"shop\"\nlock_after_create_days = 60\n", "", "");
+    let refused = run_on(&node, &new).await;
+    assert_eq!(refused.status, 1);
+    assert_contains(&refused.out, &["Nothing was changed: the TLD exists already", "--plan"]);
+    assert_contains(&run_ok(&node, PLAN).await, &["To do exactly this"]);
+}
+
+#[tokio::test]
 async fn a_plan_says_whether_contacts_are_allowed() {
     let node = Node::start().await;
     write(&node, "zone = \"shop\"\n", "", "");

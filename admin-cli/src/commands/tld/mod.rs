@@ -87,7 +87,8 @@ pub enum TldCommand {
     ///
     /// Long lists are stored in batches first, and then take effect at once with the policy. If the command is
     /// interrupted, run it again: it continues where it stopped.
-    #[command(after_long_help = "Example:\n  \
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld apply example.toml --new\n  \
         namingo-admin tld apply example.toml --plan 7f3c-22e1 --reason \"board decision 4/27\"")]
     Apply(policy::ApplyArgs),
     /// List the versions of a TLD's policy: since when, by whom, why, and what changed.

@@ -52,8 +52,11 @@ pub struct ApplyArgs {
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The number that `tld plan` showed
-    #[arg(long, value_name = "NUMBER")]
-    plan: String,
+    #[arg(long, value_name = "NUMBER", required_unless_present = "new")]
+    plan: Option<String>,
+    /// Create a TLD that does not exist yet, without a separate plan
+    #[arg(long, conflicts_with = "plan")]
+    new: bool,
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
@@ -176,8 +179,19 @@ impl PlanArgs {
 impl ApplyArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let file = read_policy_file(&self.file)?;
+        let request = PlanPolicy { lists: read_lists(&self.file, &file)?, file };
+        let number = match self.plan {
+            Some(number) => number,
+            None => {
+                match ListProgressWatcher::new(client, &request.file).during(client.call(&request)).await? {
+                    PolicyPlanned::Plan(plan) if plan.is_new => plan.number,
+                    // No plan has this number, so the node changes nothing, and answers with the errors or the plan.
+                    _ => String::new(),
+                }
+            }
+        };
         let apply =
-            ApplyPolicy { lists: read_lists(&self.file, &file)?, file, plan: self.plan, reason: self.reason };
+            ApplyPolicy { file: request.file, lists: request.lists, plan: number, reason: self.reason };
 
         let mut watcher = ListProgressWatcher::new(client, &apply.file);
         let applied = watcher.during(client.call(&apply)).await.map_err(interrupted)?;
@@ -194,9 +208,15 @@ impl ApplyArgs {
                 )
             }
             PolicyApplied::Moved(plan) => {
+                let reason = match self.new {
+                    true => "the TLD exists already. This is the plan for it".to_owned(),
+                    false => format!(
+                        "{} is not the plan for this file and the TLD as it is now. This is",
+                        apply.plan
+                    ),
+                };
                 let text = format!(
-                    "Nothing was changed: {} is not the plan for this file and the TLD as it is now. This is:\n\n{}\n{}",
-                    apply.plan,
+                    "Nothing was changed: {reason}:\n\n{}\n{}",
                     title(plan),
                     render_next_step(plan, &self.file)
                 );
@@ -204,10 +224,12 @@ impl ApplyArgs {
             }
             PolicyApplied::Done { svtrid, plan } => {
                 let what = if plan.is_new { "the TLD is created" } else { "the new policy is in effect" };
+                // Without a separate plan, nobody has seen these yet.
+                let notes = if self.new { render_notes(plan) } else { String::new() };
                 CommandOutput::new(
                     &applied,
                     format!(
-                        ".{}: {what} (svTRID {svtrid})\n{}",
+                        ".{}: {what} (svTRID {svtrid})\n{}{notes}",
                         both_forms(&plan.zone),
                         render_changes(plan)
                     ),
@@ -227,7 +249,8 @@ pub async fn plan_and_apply(client: &Client, path: &Path, reason: &str) -> Resul
         PolicyPlanned::Plan(plan) => {
             let apply = ApplyArgs {
                 file: path.to_owned(),
-                plan: plan.number.clone(),
+                plan: Some(plan.number.clone()),
+                new: false,
                 reason: reason.to_owned(),
                 if_changed: true,
             };
@@ -285,10 +308,7 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
         let about = render_launch(plan) + &render_warnings(&plan.thoughts);
         return format!("\n{about}The file matches the current policy: there is nothing to apply.\n");
     }
-    let mut about: String = plan.contacts.iter().map(|notice| format!("Contacts: {notice}\n")).collect();
-    about.extend(plan.idn_tables.iter().map(|counts| format!("IDN table {counts}\n")));
-    about += &render_launch(plan);
-    about += &render_warnings(&plan.thoughts);
+    let mut about = render_notes(plan);
     if plan.told > 0 {
         let noun = if plan.told == 1 { "registrar" } else { "registrars" };
         let _ = writeln!(about, "Notified: {} {noun}, by message and mail, when it is applied.", plan.told);
@@ -298,6 +318,14 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     }
     let apply = format!("namingo-admin tld apply {} --plan {}", command_hint::quote(file), plan.number);
     format!("\n{}{about}\nTo do exactly this: {}\n", render_changes(plan), command_hint::complete(&apply))
+}
+
+/// What a plan says besides its changes.
+fn render_notes(plan: &PolicyPlan) -> String {
+    let mut notes: String = plan.contacts.iter().map(|notice| format!("Contacts: {notice}\n")).collect();
+    notes.extend(plan.idn_tables.iter().map(|counts| format!("IDN table {counts}\n")));
+    notes += &render_launch(plan);
+    notes + &render_warnings(&plan.thoughts)
 }
 
 fn render_launch(plan: &PolicyPlan) -> String {

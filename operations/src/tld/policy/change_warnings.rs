@@ -192,7 +192,10 @@ pub(crate) fn publication(
     }
 
     let is_importing = tld::by_name(view, zone)?.is_some_and(|tld| tld.import.is_some());
-    if !is_importing && tld::domains(view, zone).next().transpose()?.is_none() {
+    // A new TLD is expected to be empty. That can only do harm if a name server takes its zone at once.
+    let is_taken = registry::zone::providers(view)?.iter().any(|(_, provider)| provider.serves(zone));
+    if !is_importing && (old.is_some() || is_taken) && tld::domains(view, zone).next().transpose()?.is_none()
+    {
         let warning = "The zone has no names and would be published empty. If you will import names, add dns afterwards.";
         warnings.push(warning.to_owned());
     }

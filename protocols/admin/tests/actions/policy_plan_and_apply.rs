@@ -3,8 +3,8 @@
 use crate::support::Node;
 use admin::CallError;
 use operations::{
-    ApplyPolicy, ContactModel, CreateTld, DateTime, DiffPolicy, ExportPolicy, ListPolicyVersions, PlanPolicy,
-    PolicyApplied, PolicyPlan, PolicyPlanned, SearchJournal, SetAccount,
+    AddProvider, ApplyPolicy, ContactModel, CreateTld, DateTime, DiffPolicy, ExportPolicy,
+    ListPolicyVersions, PlanPolicy, PolicyApplied, PolicyPlan, PolicyPlanned, SearchJournal, SetAccount,
 };
 use registry::{DAY_MS, domain::check::availability, view::ViewCache};
 use std::collections::BTreeMap;
@@ -355,9 +355,14 @@ async fn a_plan_shows_rows_and_warns_of_misspelt_phases_and_of_bad_publication()
         dns = { servers = ["a.nic.launch", "ns.example.net"] }
         phases = [{ phase = "sunrize", from = 2027-02-01T00:00:00Z, until = 2027-03-01T00:00:00Z }]"#;
     let first = plan(&node, file).await;
-    for expected in ["can register during the phase \"sunrize\"", "a.nic.launch ADDRESS", "published empty"] {
+    for expected in ["can register during the phase \"sunrize\"", "a.nic.launch ADDRESS"] {
         assert!(first.thoughts.concat().contains(expected), "{first:?}");
     }
+    // An empty zone does harm only if a name server takes it.
+    assert!(!first.thoughts.concat().contains("published empty"), "{first:?}");
+    let provider = AddProvider { name: "quay".into(), servers: Vec::new(), key: None, zones: Vec::new() };
+    node.client.call(&provider).await.unwrap();
+    assert!(plan(&node, file).await.thoughts.concat().contains("published empty"));
     assert!(diagnostics_of(&node, &file.replace("sunrize", "Sunrise")).await[0].contains("lower case"));
     apply(&node, file, &first.number).await.unwrap();
     let change = plan(&node, &file.replace("sunrize", "sunrise")).await.changes.remove(0);
