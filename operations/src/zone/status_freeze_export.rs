@@ -12,7 +12,7 @@ use bytes::Bytes;
 use clap::Args;
 use registry::{
     Command, DomainName,
-    zone::{self, PublicationHold, PublishedZone, SigningStatus},
+    zone::{self, ProblemKind, PublicationHold, PublishedZone, SigningProblem, SigningStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,8 +31,21 @@ pub struct ListZones {}
 
 impl Query for ListZones {
     async fn run(self, context: &Context) -> Result<Vec<ZoneView>, ApiError> {
-        let secondaries = context.services().control.secondaries();
-        let signed = context.services().control.signed_zones();
+        let control = &context.services().control;
+        let mut secondaries = control.secondaries();
+        let mut signed = control.signed_zones();
+
+        // Serials and signatures are checked at different times. If only the second check missed a server, it is
+        // repeated, and then its result holds for both.
+        if secondaries.iter().any(|server| unnoticed_silence(server, &signed).is_some()) {
+            signed = control.check_signed_zones().await;
+        }
+        for server in &mut secondaries {
+            if let Some(problem) = unnoticed_silence(server, &signed) {
+                server.error = Some(problem.to_string());
+            }
+        }
+
         scan(context.view().await?, move |view| {
             let zones = zone::all(view)?.into_iter();
             Ok(zones
@@ -41,6 +54,16 @@ impl Query for ListZones {
         })
         .await
     }
+}
+
+/// The finding that a server is silent, although it has answered the last query for its serial.
+fn unnoticed_silence<'s>(server: &SecondaryView, signed: &'s [SigningStatus]) -> Option<&'s SigningProblem> {
+    let is_silence = |problem: &&SigningProblem| {
+        matches!(problem.kind, ProblemKind::SignerDown | ProblemKind::ServerDown)
+            && problem.subject == server.address
+    };
+    let status = signed.iter().find(|status| status.zone.as_str() == server.zone)?;
+    status.problems.iter().find(is_silence).filter(|_| server.serial.is_some() && server.error.is_none())
 }
 
 /// Checks the signed zones at their servers now, and then answers like `zone/status`.
