@@ -46,6 +46,7 @@ pub(crate) mod undo;
 pub(crate) mod user;
 pub(crate) mod verification;
 mod zone_delegations;
+mod zone_install;
 pub(crate) mod zone_publishing;
 mod zone_servers;
 mod zone_signing;

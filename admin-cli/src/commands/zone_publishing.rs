@@ -83,9 +83,10 @@ pub enum ZoneCommand {
     /// Write configuration files for a signer, a validator and public name servers.
     ///
     /// The provider's --server is the signer, its first --behind-signer the validator, and the others are public.
-    /// Providers without a --server take the signed zones from the validator, with their own keys.
+    /// Without a validator on another machine, the signer answers the public and feeds each --secondary.
+    /// Providers without a --server take the signed zones too, with their own keys.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin zone config --output dns\n  \
+        namingo-admin zone config --install\n  \
         namingo-admin zone config --output dns --signer bind --public knot --standby 192.0.2.32:53")]
     Config(zone_signing::ConfigArgs),
     /// Delegation checks and DS automation.
@@ -110,6 +111,7 @@ pub enum ProviderCommand {
     /// old one.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin zone provider add quay --server 192.0.2.1:53 --server 192.0.2.2:53\n  \
+        namingo-admin zone provider add own --server 192.0.2.1:53 --secondary 192.0.2.53:53\n  \
         namingo-admin zone provider add signer --server 192.0.2.9:53 --behind-signer 192.0.2.1:53\n  \
         namingo-admin zone provider add pier --key-name xfr.pier.example --secret-file pier.secret --zone example")]
     Add {
@@ -159,6 +161,9 @@ pub struct ProviderArgs {
     /// A server behind a signer. It is also notified, so that it updates sooner
     #[arg(long, value_name = "ADDRESS:PORT")]
     behind_signer: Vec<String>,
+    /// A public server that takes the signed zones. Unlike the first --behind-signer, it is never the validator
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    secondary: Vec<String>,
     /// Limit the provider to this zone. Repeat it for several
     #[arg(long, value_name = "ZONE")]
     zone: Vec<String>,
@@ -274,7 +279,8 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
         let name = both_forms(&zone.zone).into_owned();
         let behind = move |s: u64| format!("{s} s behind");
         let each = zone.secondaries.iter().map(move |server| {
-            let lag = server.behind_s.map_or_else(|| "current".to_owned(), behind);
+            let state = if server.error.is_some() { "failing" } else { "current" };
+            let lag = server.behind_s.map_or_else(|| state.to_owned(), behind);
             let lag = server
                 .ahead_of(zone.serial, &zone.secondaries)
                 .map_or(lag, |source| format!("ahead of the {}", source.as_str()));
@@ -348,10 +354,12 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
 
 impl ProviderArgs {
     fn servers(&self) -> Vec<ProviderServer> {
-        let server = |behind_signer: bool| {
-            move |address: &String| ProviderServer { address: address.clone(), behind_signer }
+        let server = |behind_signer: bool, public: bool| {
+            move |address: &String| ProviderServer { address: address.clone(), behind_signer, public }
         };
-        self.server.iter().map(server(false)).chain(self.behind_signer.iter().map(server(true))).collect()
+        let direct = self.server.iter().map(server(false, false));
+        let behind = self.behind_signer.iter().map(server(true, false));
+        direct.chain(behind).chain(self.secondary.iter().map(server(true, true))).collect()
     }
 }
 
@@ -433,8 +441,12 @@ async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, C
         if provider.servers.is_empty() {
             return vec![row("-", "-")];
         }
-        let how = |is_behind: bool| if is_behind { "behind a signer" } else { "from here" };
-        provider.servers.iter().map(|server| row(&server.address, how(server.behind_signer))).collect()
+        let how = |server: &ProviderServer| match (server.public, server.behind_signer) {
+            (true, _) => "as a secondary",
+            (false, true) => "behind a signer",
+            (false, false) => "from here",
+        };
+        provider.servers.iter().map(|server| row(&server.address, how(server))).collect()
     };
 
     let mut text = String::new();

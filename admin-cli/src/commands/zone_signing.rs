@@ -1,12 +1,15 @@
 //! `zone config`, and the DNSSEC part of `zone status`.
 
+use super::zone_install;
 use crate::output::{
     columns::{columns, or_dash},
     output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Args;
-use operations::{GenerateServerConfig, NameServerSoftware, ServerConfigFile, SigningView, ZoneKeyView};
+use operations::{
+    GenerateServerConfig, NameServerSoftware, ServerConfigFile, ServerRole, SigningView, ZoneKeyView,
+};
 use registry::{
     view::both_forms,
     zone::{KeyRole, NextStepKind, SigningStage},
@@ -23,8 +26,11 @@ use std::{
 #[derive(Debug, Args)]
 pub struct ConfigArgs {
     /// The directory for the files. Files of the same name are replaced
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", default_value = "dns")]
     output: PathBuf,
+    /// Also put the files for this machine's addresses in their places. An earlier file stays as FILE.old
+    #[arg(long, conflicts_with = "local")]
+    install: bool,
     /// Keep the servers' data in that directory too, to run them on this machine as any user
     #[arg(long)]
     local: bool,
@@ -41,6 +47,9 @@ struct WrittenFile<'f> {
     follows_catalog: bool,
     /// Makes a running server read the file, without an interruption.
     reload: String,
+    /// Where `--install` has put it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    installed: Option<&'static str>,
 }
 
 #[derive(Serialize)]
@@ -59,6 +68,7 @@ impl ConfigArgs {
         }
 
         let configs = client.call(&self.request).await?;
+        let installed = if self.install { zone_install::install_own(&configs.files)? } else { Vec::new() };
 
         let mut files = Vec::new();
         let mut rows = Vec::new();
@@ -80,6 +90,7 @@ impl ConfigArgs {
                 software: file.software,
                 follows_catalog: file.follows_catalog,
                 reload,
+                installed: installed.contains(&file).then(|| zone_install::package(file.software).path),
             });
         }
 
@@ -93,8 +104,19 @@ impl ConfigArgs {
             ],
             &rows,
         );
-        text.push_str("\nInstall them in this order, with mode 640 and the server's group.\nRestart a server for its first file; after that, a reload interrupts nothing.");
+        for file in &installed {
+            let zone_install::Package { path, service, .. } = zone_install::package(file.software);
+            let _ = write!(text, "\n{} is installed as {path}, for the service {service}.", file.name);
+        }
+        let which = if installed.is_empty() { "them" } else { "the others" };
+        let _ = write!(text, "\nInstall {which} in this order, with mode 640 and the server's group.");
+        text.push_str("\nRestart a server for its first file; after that, a reload interrupts nothing.");
         text.push_str("\nThe files contain TSIG secrets. `namingo-admin zone status` shows the next step once the servers run.\n");
+        if configs.files.iter().any(|file| file.role == ServerRole::Signer) {
+            text.push_str(
+                "For a new zone, it shows the DS record, and from when the parent may publish it.\n",
+            );
+        }
         for warning in &configs.warnings {
             let _ = writeln!(text, "warning: {warning}");
         }
@@ -126,15 +148,15 @@ impl ConfigArgs {
     }
 
     fn usage(&self, software: NameServerSoftware, path: &Path) -> String {
-        let (command, installed) = match software {
-            NameServerSoftware::Knot => ("knotd", "/etc/knot/knot.conf"),
-            NameServerSoftware::Bind => ("named -g", "/etc/bind/named.conf"),
-            NameServerSoftware::Nsd => ("nsd -d", "/etc/nsd/nsd.conf"),
+        let command = match software {
+            NameServerSoftware::Knot => "knotd",
+            NameServerSoftware::Bind => "named -g",
+            NameServerSoftware::Nsd => "nsd -d",
         };
         if self.local {
             format!("{command} -c {}", config::command_hint::quote(path))
         } else {
-            installed.to_owned()
+            zone_install::package(software).path.to_owned()
         }
     }
 }
@@ -202,7 +224,16 @@ pub fn describe(zone: &str, signing: &SigningView, has_open_import: bool) -> Str
                  knotc zone-ksk-submitted {zone}"
             );
         }
-        (Some(NextStepKind::Wait), _) => text.push_str(&describe_wait(zone, signing)),
+        (Some(NextStepKind::Wait), _) => {
+            text.push_str(&describe_wait(zone, signing));
+            if signing.stage == SigningStage::Stable && signing.parent_ds.as_ref().is_some_and(Vec::is_empty)
+            {
+                text.push_str("After that, and not earlier, the parent needs this record:\n");
+                for key in signing.keys.iter().filter(|key| key.role != KeyRole::Zsk) {
+                    let _ = writeln!(text, "  {zone}. DS {}", key.ds);
+                }
+            }
+        }
         _ => {}
     }
 
@@ -220,6 +251,29 @@ fn describe_wait(zone: &str, signing: &SigningView) -> String {
         None if is_everywhere => {
             "Next: wait a minute. The registry sets the DS records at its next check.\n".to_owned()
         }
-        None => "Next: wait until all servers have had the signed zone for its longest TTL.\n".to_owned(),
+        None => "Next: wait until all servers have had the signed zone for its longest TTL. The time shows here once all have it.\n".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_ds_record_is_announced_with_its_time() {
+        let key = |role: &str, ds: &str| {
+            serde_json::json!({
+                "tag": 1, "algorithm": 13, "role": role, "signs_keys": true, "signs_zone": true, "in_cds": true,
+                "in_parent": false, "ds": ds,
+            })
+        };
+        let signing = serde_json::json!({
+            "checked": "2027-03-01T12:00:00.000Z", "stage": "stable", "parent_ds": [], "problems": [],
+            "keys": [key("KSK", "1 13 2 AA"), key("ZSK", "2 13 2 BB")],
+            "next_step": "wait", "wanted_ds": [], "wait_until": "2027-03-01T13:00:00.000Z",
+        });
+        let text = describe("example", &serde_json::from_value(signing).unwrap(), false);
+        assert!(text.contains("Next: wait until 2027-03-01T13:00"), "{text}");
+        assert!(text.ends_with("the parent needs this record:\n  example. DS 1 13 2 AA\n"), "{text}");
     }
 }

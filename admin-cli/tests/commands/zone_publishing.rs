@@ -135,3 +135,31 @@ async fn providers_are_added_and_removed_and_keys_shown_once() {
     let output = run_on(&node, &["zone", "provider", "remove", "quay"]).await;
     assert!(output.err.contains("provider quay does not exist"), "{}", output.err);
 }
+
+#[tokio::test]
+async fn one_machine_gets_one_file_for_knot() {
+    let node = Node::start().await;
+    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    serve(&node, "\"ns.elsewhere.invalid\"").await;
+    publish(&node, &SvTridGenerator::new(2, 1));
+    let run = async |line: &str| run_ok(&node, &Vec::from_iter(line.split(' '))).await;
+    let read = |name: &str| fs::read_to_string(node.data_dir().join("dns").join(name)).unwrap();
+
+    let servers = "--server 192.0.2.1:5300 --behind-signer 192.0.2.1:53 --secondary 192.0.2.53:53";
+    run(&format!("zone provider add own {servers}")).await;
+    run("zone provider add pier --secondary 192.0.2.54:53").await;
+    let out = run("zone config --primary 192.0.2.1:7053").await;
+    assert_eq!(out.matches("/etc/knot/knot.conf").count(), 1, "{out}");
+
+    let knot = read("signer-192.0.2.1-5300.conf");
+    for line in [
+        "listen: 192.0.2.1@5300\n    listen: 192.0.2.1@53\n",
+        "dnssec-signing: on",
+        "acl: [notify, \"transfer own\", \"transfer pier\"]",
+        "notify: [\"secondary 192.0.2.53:53\", \"secondary 192.0.2.54:53\"]",
+    ] {
+        assert!(knot.contains(line), "{line}\n{knot}");
+    }
+    let nsd = read("public-192.0.2.54.conf");
+    assert!(nsd.contains("request-xfr: 192.0.2.1@53 pier") && nsd.contains("ip-freebind: yes"), "{nsd}");
+}

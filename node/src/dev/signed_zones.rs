@@ -52,8 +52,11 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     let dir = std::path::absolute(options.data_dir.join("dns")).map_err(failed)?;
     let [signer, validator] = PORTS.map(|port| port.saturating_add(options.port_offset));
 
-    let server =
-        |port: u16, behind_signer| ProviderServer { address: format!("127.0.0.1:{port}"), behind_signer };
+    let server = |port: u16, behind_signer| ProviderServer {
+        address: format!("127.0.0.1:{port}"),
+        behind_signer,
+        public: false,
+    };
     let name = PROVIDER.to_owned();
     let servers = vec![server(signer, false), server(validator, true)];
     if client.call(&ListProviders {}).await.map_err(failed)?.iter().any(|provider| provider.name == PROVIDER)

@@ -23,6 +23,9 @@ pub struct ProviderServer {
     /// Whether it gets the zone from a signer.
     #[serde(default)]
     pub behind_signer: bool,
+    /// Whether it is a public server, and so never the validator. It implies `behind_signer`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public: bool,
 }
 
 /// Adds a DNS provider. Unless it brings its own TSIG key, one is generated.
@@ -163,6 +166,7 @@ impl Query for ListProviders {
         let server = |secondary: Secondary| ProviderServer {
             address: secondary.at.to_string(),
             behind_signer: secondary.behind_signer,
+            public: secondary.public,
         };
         let providers = zone::providers(&context.view().await?)?.into_iter();
         Ok(providers
@@ -192,7 +196,11 @@ pub struct ProviderView {
 
 fn parse_secondaries(servers: &[ProviderServer]) -> Result<Vec<Secondary>, ApiError> {
     let read = |server: &ProviderServer| {
-        Ok(Secondary { at: super::parse_address(&server.address)?, behind_signer: server.behind_signer })
+        Ok(Secondary {
+            at: super::parse_address(&server.address)?,
+            behind_signer: server.behind_signer || server.public,
+            public: server.public,
+        })
     };
     servers.iter().map(read).collect()
 }

@@ -73,6 +73,9 @@ pub struct Secondary {
     pub at: SocketAddr,
     /// Whether it gets the zone from a signer, which uses its own serials.
     pub behind_signer: bool,
+    /// Whether it is a public server behind a signer, and so never the validator.
+    #[serde(with = "storage::Since::<5>")]
+    pub public: bool,
 }
 
 /// Adds a provider, or replaces the servers of an existing one.

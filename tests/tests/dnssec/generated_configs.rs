@@ -104,6 +104,34 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
     check_system_files(&registry);
 }
 
+#[test]
+fn one_knot_signs_and_feeds_an_outside_secondary() {
+    if !are_installed(&PROGRAMS) || !are_installed(&["named-checkconf"]) {
+        return;
+    }
+    let registry = TestCluster::start(1, 0);
+    signed::create_tld(&registry, "xx", &[]);
+    let chain = [SIGNER, PUBLIC].map(|host| at(&registry, host));
+    admin(&registry, 1, &format!("zone provider add own --server {} --secondary {}", chain[0], chain[1]));
+    let files = signed::write_configs(&registry, 1, "");
+    assert_eq!(files.len(), 2, "{files:?}");
+    let _servers = chain.map(|server| {
+        let daemon = signed::start_server(&files[&server]);
+        registry.wait_until("signatures", || dig(server, "+tcp xx SOA").contains("RRSIG"));
+        daemon
+    });
+
+    // `zone config` has found both servers silent, and the next regular check is a minute away.
+    registry.wait_until("both servers are current", || {
+        let status = admin(&registry, 1, "zone status");
+        let is_current = status.matches("current").count() == 2;
+        assert!(!(is_current && status.contains("does not answer")), "{status}");
+        is_current
+    });
+
+    check_system_files(&registry);
+}
+
 /// Has each program check the files for Debian's directories.
 fn check_system_files(registry: &TestCluster) {
     let dir = registry.data_dir.join("system");

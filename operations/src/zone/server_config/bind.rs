@@ -80,7 +80,9 @@ impl BindConfig<'_> {
         servers(f, &server.primaries, Some(&server.key.name))?;
         writeln!(f, "    }};")?;
         if server.signs() {
-            writeln!(f, "    allow-transfer {{ key \"{}\"; }};\n    also-notify {{", server.key.name)?;
+            write!(f, "    allow-transfer {{")?;
+            secondaries.iter().try_for_each(|(key, _)| write!(f, " key \"{}\";", key.name))?;
+            writeln!(f, " }};\n    also-notify {{")?;
             secondaries.iter().try_for_each(|(key, all)| servers(f, all, Some(&key.name)))?;
             writeln!(f, "    }};")?;
         }

@@ -1,4 +1,5 @@
-//! The way of a zone: from the registry to the signer, to the validator, to the public servers.
+//! The way of a zone: from the registry to the signer, to the validator, to the public servers. Without a
+//! validator, the signer answers the public itself and feeds the other servers.
 
 use registry::DomainName;
 use std::net::SocketAddr;
@@ -57,9 +58,13 @@ pub(super) struct Chain {
     /// The servers that take the zones from the registry. If no server is behind them, they are public and don't sign.
     pub signers: Vec<SocketAddr>,
     pub standby: Option<SocketAddr>,
-    /// The signer's provider. Its first server behind the signer is the validator.
+    /// One of the own provider's servers behind the signer.
+    pub validator: Option<SocketAddr>,
+    /// One of those servers that is the signer itself, at another port.
+    pub signer_alias: Option<SocketAddr>,
+    /// The signer's provider.
     pub own: Party,
-    /// The providers that take the zones from the validator.
+    /// The providers that take the signed zones.
     pub guests: Vec<Party>,
     /// The name of the catalog zone; `None`: every file lists its zones.
     pub catalog: Option<String>,
@@ -80,6 +85,10 @@ words! {
 pub(super) struct Server<'c> {
     pub role: ServerRole,
     pub at: SocketAddr,
+    /// A second address on which it listens. Only Knot has one.
+    pub alias: Option<SocketAddr>,
+    /// Whether the chain has a validator.
+    has_validator: bool,
     /// For its transfers, and for the NOTIFY messages that it accepts.
     pub key: &'c TsigKey,
     pub primaries: Vec<SocketAddr>,
@@ -115,6 +124,8 @@ impl Chain {
         let server = |role: ServerRole, at: SocketAddr, party: &'c Party, primaries: &[SocketAddr]| Server {
             role,
             at,
+            alias: self.signer_alias.filter(|_| role == ServerRole::Signer),
+            has_validator: self.validator.is_some(),
             key: &party.key,
             primaries: primaries.to_vec(),
             zones: self
@@ -128,24 +139,27 @@ impl Chain {
             base_directory,
         };
 
-        let Some((validator, public)) = self.own.behind_signer.split_first() else {
+        if !self.is_signed() {
             return self
                 .signers
                 .iter()
                 .map(|at| server(ServerRole::Public, *at, &self.own, &self.nodes))
                 .collect();
-        };
+        }
 
         let mut servers: Vec<_> =
             self.signers.iter().map(|at| server(ServerRole::Signer, *at, &self.own, &self.nodes)).collect();
         servers.extend(self.standby.map(|at| server(ServerRole::Standby, at, &self.own, &self.nodes)));
-        let signers: Vec<_> = servers.iter().map(|signer| signer.at).collect();
+        let signers: Vec<_> = servers.iter().map(|signer| signer.alias.unwrap_or(signer.at)).collect();
 
-        servers.push(server(ServerRole::Validator, *validator, &self.own, &signers));
-        servers.extend(public.iter().map(|at| server(ServerRole::Public, *at, &self.own, &[*validator])));
+        servers.extend(self.validator.map(|at| server(ServerRole::Validator, at, &self.own, &signers)));
+        let sources = self.validator.map_or(signers, |validator| vec![validator]);
+        servers.extend(
+            self.own_public().into_iter().map(|at| server(ServerRole::Public, at, &self.own, &sources)),
+        );
         for guest in &self.guests {
             servers.extend(
-                guest.behind_signer.iter().map(|at| server(ServerRole::Public, *at, guest, &[*validator])),
+                guest.behind_signer.iter().map(|at| server(ServerRole::Public, *at, guest, &sources)),
             );
         }
 
@@ -153,59 +167,66 @@ impl Chain {
         servers
     }
 
+    /// The public servers of the signer's provider.
+    fn own_public(&self) -> Vec<SocketAddr> {
+        let is_public = |at: &SocketAddr| ![self.validator, self.signer_alias].contains(&Some(*at));
+        self.own.behind_signer.iter().copied().filter(is_public).collect()
+    }
+
+    /// Who takes a zone from a server, by key. `is_served` chooses the guests that have the zone.
+    fn secondaries(
+        &self,
+        role: ServerRole,
+        is_served: impl Fn(&Party) -> bool,
+    ) -> Vec<(&TsigKey, Vec<SocketAddr>)> {
+        match (role, self.validator) {
+            (ServerRole::Public, _) => Vec::new(),
+            (ServerRole::Signer | ServerRole::Standby, Some(validator)) => {
+                vec![(&self.own.key, vec![validator])]
+            }
+            _ => {
+                let mut all = vec![(&self.own.key, self.own_public())];
+                let guests = self.guests.iter().filter(|guest| is_served(guest));
+                all.extend(guests.map(|guest| (&guest.key, guest.behind_signer.clone())));
+                all
+            }
+        }
+    }
+
     fn catalog_of(&self, role: ServerRole, party: &Party) -> Option<Catalog<'_>> {
         let name = self.catalog.as_deref()?;
-        let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
         // There is one catalog, that of the signer's provider. A guest with fewer zones must not learn of the others.
         let has_all = |guest: &Party| guest.zones.is_empty();
+        let secondaries = self.secondaries(role, has_all);
 
         match role {
             // Knot deletes the keys of a zone that leaves its catalog, so a signer never follows one.
-            ServerRole::Signer | ServerRole::Standby => Some(Catalog {
-                name,
-                is_followed: false,
-                secondaries: vec![(&self.own.key, validator.to_vec())],
-            }),
+            ServerRole::Signer | ServerRole::Standby => {
+                Some(Catalog { name, is_followed: false, secondaries })
+            }
             ServerRole::Validator => {
-                let mut secondaries = vec![(&self.own.key, public.to_vec())];
-                let guests = self.guests.iter().filter(|guest| has_all(guest));
-                secondaries.extend(guests.map(|guest| (&guest.key, guest.behind_signer.clone())));
                 Some(Catalog { name, is_followed: self.guests.iter().all(has_all), secondaries })
             }
             ServerRole::Public => (self.has_public_consumers
                 && (has_all(party) || party.key.name == self.own.key.name))
-                .then_some(Catalog { name, is_followed: true, secondaries: Vec::new() }),
+                .then_some(Catalog { name, is_followed: true, secondaries }),
         }
     }
 
     fn served<'c>(&'c self, role: ServerRole, zone: &'c Zone) -> ServedZone<'c> {
-        let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
-        let guests =
-            |name: &DomainName| Vec::from_iter(self.guests.iter().filter(|guest| guest.serves(name)));
-
-        let mut secondaries = Vec::new();
         let mut parents = Vec::new();
-        match role {
-            ServerRole::Signer | ServerRole::Standby => {
-                secondaries.push((&self.own.key, validator.to_vec()));
-                parents.clone_from(&zone.parents);
-                if let Some(outer) =
-                    zone.name.parent().filter(|outer| self.zones.iter().any(|zone| zone.name == *outer))
-                {
-                    parents.clone_from(&self.own.behind_signer);
-                    parents.extend(guests(&outer).iter().flat_map(|guest| &guest.behind_signer));
-                }
+        if matches!(role, ServerRole::Signer | ServerRole::Standby) {
+            parents.clone_from(&zone.parents);
+            if let Some(outer) =
+                zone.name.parent().filter(|outer| self.zones.iter().any(|zone| zone.name == *outer))
+            {
+                parents.clone_from(&self.own.behind_signer);
+                let guests = self.guests.iter().filter(|guest| guest.serves(&outer));
+                parents.extend(guests.flat_map(|guest| &guest.behind_signer));
             }
-            ServerRole::Validator => {
-                secondaries.push((&self.own.key, public.to_vec()));
-                secondaries.extend(
-                    guests(&zone.name).into_iter().map(|guest| (&guest.key, guest.behind_signer.clone())),
-                );
-            }
-            ServerRole::Public => {}
         }
 
-        ServedZone { zone, secondaries, parents }
+        ServedZone { zone, secondaries: self.secondaries(role, |guest| guest.serves(&zone.name)), parents }
     }
 }
 
@@ -247,6 +268,9 @@ impl Server<'_> {
     /// The comment at the top of its file.
     pub fn heading(&self) -> String {
         let purpose = match self.role {
+            ServerRole::Signer if !self.has_validator => {
+                "The signer takes the zones from the registry, signs them, and serves the public and the secondaries."
+            }
             ServerRole::Signer => {
                 "The signer takes the zones from the registry, signs them, and gives them to the validator."
             }

@@ -37,12 +37,12 @@ impl fmt::Display for KnotConfig<'_> {
         let run = own.as_deref().unwrap_or("/run/knot");
         let storage = own.as_deref().unwrap_or("/var/lib/knot");
 
-        writeln!(
-            f,
-            "{}\nserver:\n    listen: {}\n    rundir: \"{run}\"",
-            server.heading(),
-            address(server.at)
-        )?;
+        // Knot also listens on an address that the machine doesn't have yet.
+        writeln!(f, "{}\nserver:", server.heading())?;
+        for at in [server.at].into_iter().chain(server.alias) {
+            writeln!(f, "    listen: {}", address(at))?;
+        }
+        writeln!(f, "    rundir: \"{run}\"")?;
         if own.is_none() {
             writeln!(f, "\nlog:\n  - target: syslog\n    any: info")?;
         }

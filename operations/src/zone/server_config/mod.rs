@@ -20,11 +20,14 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::net::SocketAddr;
+use std::{net::SocketAddr, time::Duration};
 use storage::View;
+use tokio::{net::lookup_host, time::timeout};
 
 /// The longest TTL with which timings of seconds are safe.
 const SHORT_TIMINGS_TTL_MAX: u32 = 30;
+/// For the host name of one node.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A name server program.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -109,16 +112,17 @@ impl Workflow for GenerateServerConfig {
         let control = &context.services().control;
         let cluster = control.cluster_status().await;
         let statuses = control.check_signed_zones().await;
-        let view = context.view().await?;
         let mut warnings = Vec::new();
+        let nodes = self.nodes(&cluster, &mut warnings).await?;
+        let view = context.view().await?;
 
         let providers = zone::providers(&view)?;
         let (name, provider) = self.choose(&providers)?;
         let is_guest =
             |(_, other): &&(String, DnsProvider)| other.secondaries.iter().all(|server| server.behind_signer);
         let guests = providers.iter().filter(is_guest).map(|(name, guest)| party(context, name, guest));
-        let chain = Chain {
-            nodes: self.nodes(&cluster, &mut warnings)?,
+        let mut chain = Chain {
+            nodes,
             zones: self.zones(&view, provider, &statuses, &mut warnings)?,
             signers: provider
                 .secondaries
@@ -127,6 +131,8 @@ impl Workflow for GenerateServerConfig {
                 .map(|server| server.at)
                 .collect(),
             standby: self.standby.as_deref().map(super::parse_address).transpose()?,
+            validator: provider.secondaries.iter().find(|it| it.behind_signer && !it.public).map(|it| it.at),
+            signer_alias: None,
             own: party(context, name, provider)?,
             catalog: (!self.no_catalog).then(|| format!("{}.catalog.invalid", context.services().repository)),
             has_public_consumers: self.nsd_catalog
@@ -153,14 +159,56 @@ impl Workflow for GenerateServerConfig {
             ));
         }
 
+        // The validator is a Knot too, and a machine has one /etc/knot/knot.conf.
+        if signer == NameServerSoftware::Knot && self.directory.is_none() {
+            let is_beside_signer = |at: &mut SocketAddr| chain.signers.iter().any(|it| it.ip() == at.ip());
+            chain.signer_alias = chain.validator.take_if(is_beside_signer);
+        }
+        if let Some(at) = chain.signer_alias {
+            warnings.push(format!(
+                "{at} is on the signer's machine, so one Knot signs and answers there, without a validator"
+            ));
+        }
+
         drop(view);
         let guest_names = providers.iter().filter(is_guest).map(|(guest, _)| guest.as_str());
         let filter = [name].into_iter().chain(guest_names).collect::<Vec<_>>().join(" ");
         context.write(Command::ListExport(ListExport { list: "tsig-secrets".into(), filter })).await?;
 
-        let files = chain.servers(self.directory.as_deref(), self.short_timings);
-        Ok(ServerConfigs { files: files.iter().map(|server| self.file(server, signer)).collect(), warnings })
+        let servers = chain.servers(self.directory.as_deref(), self.short_timings);
+        let files: Vec<_> = servers.iter().map(|server| self.file(server, signer)).collect();
+        if self.directory.is_none() {
+            warnings.extend(collisions(&files));
+        }
+        Ok(ServerConfigs { files, warnings })
     }
+}
+
+/// Warns of two files for the same program on one machine.
+fn collisions(files: &[ServerConfigFile]) -> Vec<String> {
+    let place =
+        |file: &ServerConfigFile| (file.address.parse().ok().map(|at: SocketAddr| at.ip()), file.software);
+    let mut warnings = Vec::new();
+    for (index, file) in files.iter().enumerate() {
+        warnings.extend(files[..index].iter().find(|other| place(other) == place(file)).map(|other| {
+            format!(
+                "{} and {} are for the same program on one machine; choose other software with --public",
+                other.name, file.name
+            )
+        }));
+    }
+    warnings
+}
+
+/// Where others reach a node that listens on `dns`. If that is all addresses, it is where its peers reach it.
+async fn reachable(dns: SocketAddr, raft: Option<&String>) -> Option<SocketAddr> {
+    if !dns.ip().is_unspecified() {
+        return Some(dns);
+    }
+    let found = timeout(LOOKUP_TIMEOUT, lookup_host(raft?.as_str())).await.ok()?.ok()?;
+    // The choice must not depend on the order of the answer, so that the files stay the same.
+    let ip = found.map(|at| at.ip()).min_by_key(|ip| (ip.is_loopback(), *ip))?;
+    Some(SocketAddr::new(ip, dns.port()))
 }
 
 impl GenerateServerConfig {
@@ -199,13 +247,13 @@ impl GenerateServerConfig {
             ))),
             ([], None) => Err(invalid(
                 "no provider has a signer; add one with `namingo-admin zone provider add NAME --server SIGNER:53 \
-                 --behind-signer VALIDATOR:53 --behind-signer PUBLIC:53`",
+                 --secondary PUBLIC:53`",
             )),
             _ => Err(invalid("several providers have a signer; choose one with --provider")),
         }
     }
 
-    fn nodes(
+    async fn nodes(
         &self,
         cluster: &ClusterStatus,
         warnings: &mut Vec<String>,
@@ -216,13 +264,11 @@ impl GenerateServerConfig {
 
         let mut nodes = Vec::new();
         for member in &cluster.members {
-            let address = |service: &str| member.addresses.get(service)?.parse::<SocketAddr>().ok();
-            // a node that listens on all addresses is reached where its peers reach it
-            let reachable = |dns: SocketAddr| match dns.ip().is_unspecified() {
-                true => address("raft").map(|raft| SocketAddr::new(raft.ip(), dns.port())),
-                false => Some(dns),
+            let found = match member.addresses.get("dns").and_then(|dns| dns.parse().ok()) {
+                Some(dns) => Some(reachable(dns, member.addresses.get("raft")).await),
+                None => None,
             };
-            match address("dns").map(reachable) {
+            match found {
                 Some(Some(at)) => nodes.push(at),
                 None if member.reachable => {}
                 _ => warnings.push(format!(

@@ -168,7 +168,7 @@ impl Registrar {
     }
 
     pub fn add_secondary(&mut self, at: std::net::SocketAddr) {
-        let secondaries = vec![zone::Secondary { at, behind_signer: false }];
+        let secondaries = vec![zone::Secondary { at, behind_signer: false, public: false }];
         let set = ProviderSet { name: PROVIDER.into(), secret: None, secondaries, ..ProviderSet::default() };
         assert!(matches!(self.replicate(Command::ProviderSet(set), Actor::System), Outcome::Done(_)));
     }
