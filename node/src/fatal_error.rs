@@ -10,6 +10,17 @@ pub type NodeResult = Result<(), FatalError>;
 pub struct FatalError {
     message: String,
     damage: Option<DamageCause>,
+    persistence: Persistence,
+}
+
+/// Whether another start can end differently.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Persistence {
+    Unknown,
+    /// Only an operator can remove the cause.
+    Lasting,
+    /// Something is missing that a machine may get late, such as an address.
+    Late,
 }
 
 /// Why the state file is damaged.
@@ -23,16 +34,24 @@ pub enum DamageCause {
 
 impl FatalError {
     pub fn new(reason: impl fmt::Display) -> FatalError {
-        FatalError { message: reason.to_string(), damage: None }
+        FatalError { message: reason.to_string(), damage: None, persistence: Persistence::Unknown }
     }
 
     /// Proved damage to the state file, which the node repairs.
     pub fn damaged(cause: DamageCause, reason: impl fmt::Display) -> FatalError {
-        FatalError { message: reason.to_string(), damage: Some(cause) }
+        FatalError { damage: Some(cause), ..FatalError::new(reason) }
     }
 
     pub fn damage(&self) -> Option<DamageCause> {
         self.damage
+    }
+
+    pub fn persistence(&self) -> Persistence {
+        self.persistence
+    }
+
+    pub fn with_persistence(self, persistence: Persistence) -> FatalError {
+        FatalError { persistence, ..self }
     }
 
     /// Formats the message as `what: reason`.
@@ -48,7 +67,12 @@ impl FatalError {
             io::ErrorKind::PermissionDenied => "not permitted (ports below 1024 need a privilege)".to_owned(),
             _ => cause.to_string(),
         };
-        FatalError::new(format!("{what} cannot listen on {address}: {reason}"))
+        FatalError::new(format!("{what} cannot listen on {address}: {reason}")).of_bind(cause)
+    }
+
+    fn of_bind(self, cause: &io::Error) -> FatalError {
+        let is_late = cause.kind() == io::ErrorKind::AddrNotAvailable;
+        self.with_persistence(if is_late { Persistence::Late } else { Persistence::Unknown })
     }
 }
 
@@ -74,9 +98,14 @@ impl_from!(
     config::BundleError,
     config::InitError,
     storage::StorageError,
-    net::BindError,
     rustls::Error,
 );
+
+impl From<net::BindError> for FatalError {
+    fn from(error: net::BindError) -> FatalError {
+        FatalError::new(&error).of_bind(&error.cause)
+    }
+}
 
 impl From<upgrade::Error> for FatalError {
     fn from(error: upgrade::Error) -> FatalError {

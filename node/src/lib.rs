@@ -49,6 +49,7 @@ mod self_repair;
 mod self_restart;
 mod start_and_stop;
 mod stop_signal;
+mod systemd;
 mod tokio_runtimes;
 mod translation_files;
 mod zone_metrics;
@@ -173,6 +174,19 @@ impl RunArgs {
             .or_else(|| environment::path(environment::PARTITIONS).filter(|_| !is_one_node))
     }
 
+    fn supervise(self) -> fatal_error::NodeResult {
+        let partitions = self.partitions();
+        let path = self.config.clone().unwrap_or_else(environment::config);
+        // The node itself reports a file that it can't read.
+        let clusters = || match partitions {
+            Some(path) => {
+                config::PartitionsFile::load(&path).and_then(|file| file.load_clusters()).unwrap_or_default()
+            }
+            None => Vec::from_iter(config::ClusterFile::load(&path).ok()),
+        };
+        systemd::supervise(|| self.run(), clusters)
+    }
+
     fn run(self) -> fatal_error::NodeResult {
         let socket_dir = self.socket_dir.clone().or_else(|| environment::path(environment::SOCKET_DIR));
         let demo = dev_mode::DevMode::from_environment();
@@ -257,7 +271,7 @@ pub fn main() -> ExitCode {
             port_offset: args.port_offset,
             clock: args.clock,
         }),
-        Command::Run(args) => args.run(),
+        Command::Run(args) => args.supervise(),
         Command::Check(args) => args.run(),
         Command::Join(args) => args.run(),
         Command::Translations(args) => args.run(),

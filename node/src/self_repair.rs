@@ -216,6 +216,8 @@ impl<'a> SelfRepair<'a> {
                 }
                 next_rebuild = Instant::now() + REBUILD_RETRY;
             }
+            // The peers may be started after this node, so its start must not wait for them.
+            crate::systemd::report_started("waiting for a peer, to repair the state file");
             sleep(pause).await;
             pause = (2 * pause).min(RETRY_MAX);
         }

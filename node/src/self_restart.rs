@@ -9,13 +9,18 @@ const DOWNTIME_VAR: &str = "NAMINGO_DOWN_MS";
 /// Ends this process abruptly, like a kill, and starts the same program in its place. A supervisor does not notice.
 /// Returns only if that fails.
 pub fn restart(down: Duration) -> io::Error {
-    match env::current_exe() {
-        Ok(program) => Command::new(program)
-            .args(env::args_os().skip(1))
-            .env(DOWNTIME_VAR, down.as_millis().to_string())
-            .exec(),
-        Err(e) => e,
-    }
+    command(down).exec()
+}
+
+/// This program with its arguments. It first waits for `down`.
+pub fn command(down: Duration) -> Command {
+    let mut arguments = env::args_os();
+    let called_as = arguments.next().unwrap_or_default();
+    // After an upgrade, the file of this process is gone.
+    let program = env::current_exe().ok().filter(|path| path.exists()).unwrap_or_else(|| called_as.into());
+    let mut command = Command::new(program);
+    command.args(arguments).env(DOWNTIME_VAR, down.as_millis().to_string());
+    command
 }
 
 /// Waits for the time that the previous process has set.

@@ -31,7 +31,7 @@ use crate::{
     raft_startup::{self, RaftNode},
     random::random_u64,
     self_repair::SelfRepair,
-    self_restart, stop_signal, tokio_runtimes,
+    self_restart, stop_signal, systemd, tokio_runtimes,
     zone_metrics::ZoneCollector,
 };
 use command_log::CommandLog;
@@ -267,6 +267,7 @@ async fn serve_until_stopped(
         tasks.spawn(page.open(address, cluster.clone()).await?);
     }
 
+    tasks.spawn(systemd::report_started_without_cluster());
     let mut open = None;
     let stop = partition.map(|member| member.stop.clone());
     let serving = async {
@@ -288,6 +289,7 @@ async fn serve_until_stopped(
         let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
         jobs.readiness.set_serving(true);
         tracing::info!(node = bundle.node, "ready");
+        systemd::report_started("serving");
         OptionFuture::from(partition.map(|member| member.follow(&cluster))).await;
         Err(servers.wait_for_failure().await)
     };

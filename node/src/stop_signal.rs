@@ -1,7 +1,7 @@
 //! Waits for a reason to stop: a signal or a failure.
 
 use crate::{
-    fatal_error::{DamageCause, FatalError, NodeResult},
+    fatal_error::{DamageCause, FatalError, NodeResult, Persistence},
     quarantine_on_divergence,
     raft_startup::RaftNode,
 };
@@ -48,10 +48,11 @@ pub async fn wait_for_stop(
         Some(reason) = errors.recv() => Err(FatalError::with_context("storage failed; this node stops", reason)),
         reason = cluster.quarantined() => {
             let error = quarantine_on_divergence::record(dir, &reason);
-            Err(FatalError::new(format!("{error}; replace it: `namingo-admin cluster replace-node {}`", cluster.id())))
+            Err(FatalError::new(format!("{error}; replace it: `namingo-admin cluster replace-node {}`", cluster.id()))
+                .with_persistence(Persistence::Lasting))
         }
         () = cluster.rebuild_requested() => Err(FatalError::damaged(DamageCause::Digest, "the digest misses the rows")),
-        reason = cluster.removed() => Err(FatalError::new(reason)),
+        reason = cluster.removed() => Err(FatalError::new(reason).with_persistence(Persistence::Lasting)),
         reason = cluster.failed() => Err(FatalError::with_context("consensus failed; this node stops", reason)),
         failure = wait_for_panic(tasks) => Err(failure),
     }

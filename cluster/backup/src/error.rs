@@ -25,7 +25,8 @@ impl BackupError {
     }
 
     pub(crate) fn location(location: &str, reason: impl fmt::Display) -> BackupError {
-        BackupError::Location { location: location.to_owned(), reason: reason.to_string() }
+        let hint = config::service_sandbox::hint(&format!("{location}: {reason}"));
+        BackupError::Location { location: location.to_owned(), reason: format!("{reason}{hint}") }
     }
 
     pub(crate) fn state(reason: impl fmt::Display) -> BackupError {

@@ -17,6 +17,7 @@ pub mod join;
 mod local_node;
 pub mod paths;
 pub mod pki;
+pub mod service_sandbox;
 pub mod service_start;
 
 pub use crate::{

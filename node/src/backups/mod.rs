@@ -158,6 +158,11 @@ impl BackupService {
         });
 
         if let Some(config) = &file.backup {
+            // Writes to the service's own /tmp succeed, so no error would say this.
+            let hint = config::service_sandbox::hint(&config.to);
+            if !hint.is_empty() {
+                tracing::error!("backups in {} will be lost{hint}", config.to);
+            }
             jobs.metrics.set_backup_interval(config.every_h);
             let every = Duration::from_secs(config.log_every_s.into());
             // A failed backup of the state has read much of the disk, so it is not repeated at once.

@@ -6,7 +6,7 @@ mod status;
 use crate::{
     certificates::{self, ChallengeExchange},
     dev_mode::DevMode,
-    fatal_error::{FatalError, NodeResult},
+    fatal_error::{FatalError, NodeResult, Persistence},
     fault_injection, open_files_and_huge_pages,
     partition_member::{PartitionMember, PartitionTable},
     public_servers::{self, QueryDependencies, Servers},
@@ -147,12 +147,15 @@ fn run_member(
 async fn wait_for_members(
     members: &mut JoinSet<Result<AfterStop, FatalError>>,
 ) -> Result<AfterStop, FatalError> {
+    let mut persistence = Persistence::Unknown;
     while let Some(ended) = members.join_next().await {
-        if let Ok(Ok(then)) = ended {
-            return Ok(then);
+        match ended {
+            Ok(Ok(then)) => return Ok(then),
+            Ok(Err(error)) if error.persistence() == Persistence::Late => persistence = Persistence::Late,
+            _ => {}
         }
     }
-    Err(FatalError::new("every partition has failed; the log says why"))
+    Err(FatalError::new("every partition has failed; the log says why").with_persistence(persistence))
 }
 
 /// Refuses one cluster as two partitions, and warns if the ROIDs of two can be equal.
