@@ -38,9 +38,6 @@ fn bootstrap(root: &Path, ports: &PortRange) {
         .replace("127.0.0.1:7", &format!("127.0.0.1:{}", 7 + ports.offset / 1000));
     let config = root.join("etc/namingo/cluster.toml");
     fs::write(&config, text).unwrap();
-    let default = root.join("etc/default/namingo");
-    fs::write(&default, fs::read_to_string(&default).unwrap().replace("NAMINGO_NODE=1", "NAMINGO_NODE=2"))
-        .unwrap();
     output(
         Command::new(root.join("usr/bin/namingo-admin")).args(["cluster", "init", "--config"]).arg(config),
     );
@@ -50,7 +47,7 @@ fn bootstrap(root: &Path, ports: &PortRange) {
 fn start(root: &Path, unit: &str) -> Process {
     let setting = |key: &str| unit.lines().find_map(|line| line.strip_prefix(key)).unwrap();
     let rooted = |word: &str| word.strip_prefix('/').map_or_else(|| word.into(), |path| root.join(path));
-    let environment = fs::read_to_string(rooted(setting("EnvironmentFile=-"))).unwrap();
+    let environment = fs::read_to_string(rooted(setting("EnvironmentFile=-"))).unwrap_or_default();
     let variables = environment.lines().filter(|line| !line.starts_with('#'));
     for (parent, kind) in [("var/lib", "State"), ("run", "Runtime")] {
         let dir = root.join(parent).join(setting(&format!("{kind}Directory=")));
@@ -127,6 +124,36 @@ fn assert_serves(root: &Path, unit: &str) {
     output(admin.args(["tld", "create", "example", "--minimum-data"]));
     assert_accepts_bounces(root);
     assert!(node.stop().success());
+    // systemd removes the `RuntimeDirectory=` of a stopped service.
+    fs::remove_dir_all(root.join("run/namingo")).unwrap();
+}
+
+/// Version 0.4.0 had the service's environment as a conffile, which `join` edited.
+fn assert_upgrade_asks_nothing(root: &Path, package: &Path) {
+    let old = root.with_file_name("old");
+    let architecture = output(Command::new("dpkg").arg("--print-architecture"));
+    let control = format!(
+        "Package: namingo\nVersion: 0.4.0\nArchitecture: {}\nMaintainer: none\nDescription: registry\n",
+        architecture.trim()
+    );
+    for (name, text) in [
+        ("DEBIAN/control", control.as_str()),
+        ("DEBIAN/conffiles", "/etc/default/namingo\n"),
+        ("etc/default/namingo", "NAMINGO_NODE=1\n"),
+    ] {
+        let path = old.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, text).unwrap();
+        fs::set_permissions(path, fs::Permissions::from_mode(0o644)).unwrap();
+    }
+    output(Command::new("dpkg-deb").args(["--nocheck", "--build"]).arg(&old).arg(old.with_extension("deb")));
+    output(dpkg(root).arg("--install").arg(old.with_extension("deb")));
+
+    let default = root.join("etc/default/namingo");
+    fs::write(&default, "NAMINGO_NODE=2\n").unwrap();
+    // Without an input, a question is a failure.
+    output(dpkg(root).arg("--install").arg(package).stdin(Stdio::null()));
+    assert_eq!(fs::read_to_string(default).unwrap(), "NAMINGO_NODE=2\n");
 }
 
 /// Other users can't read S3 keys, even if an earlier version had them in the service's environment.
@@ -164,7 +191,7 @@ fn the_package_installs_works_and_is_removed() {
     let version = output(Command::new(root.join("usr/bin/namingo-node")).arg("--version"));
     assert_eq!(version.trim(), format!("namingo-node {}", env!("CARGO_PKG_VERSION")));
     assert!(root.join("usr/share/man/man1/namingo-admin-cluster-status.1.gz").exists());
-    assert!(root.join("etc/default/namingo").exists());
+    assert!(!root.join("etc/default/namingo").exists());
 
     // An upgrade restarts the node once: the package does it, so the manual must not.
     let restarts = |path: &str, command: &str| fs::read_to_string(root.join(path)).unwrap().contains(command);
@@ -185,6 +212,7 @@ fn the_package_installs_works_and_is_removed() {
 
     assert_serves(&root, &fs::read_to_string(&unit).unwrap());
 
+    assert_upgrade_asks_nothing(&root, &package);
     assert_secrets_private(&root, &package);
 
     output(dpkg(&root).args(["--purge", "namingo"]));

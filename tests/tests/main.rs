@@ -71,6 +71,7 @@ mod scenarios_over_epp;
 mod self_repair;
 mod signed_marks;
 mod sql_how_to;
+mod systemd_service;
 mod undo_with_leader_loss;
 mod unreachable_leader;
 mod upgrade;
