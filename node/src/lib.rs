@@ -176,13 +176,13 @@ impl RunArgs {
 
     fn supervise(self) -> fatal_error::NodeResult {
         let partitions = self.partitions();
-        let path = self.config.clone().unwrap_or_else(environment::config);
+        let path = self.config();
         // The node itself reports a file that it can't read.
         let clusters = || match partitions {
             Some(path) => {
                 config::PartitionsFile::load(&path).and_then(|file| file.load_clusters()).unwrap_or_default()
             }
-            None => Vec::from_iter(config::ClusterFile::load(&path).ok()),
+            None => Vec::from_iter(ClusterFile::load(&path).ok()),
         };
         systemd::supervise(|| self.run(), clusters)
     }
