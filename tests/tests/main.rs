@@ -53,6 +53,7 @@ mod mailed_invoices;
 mod metrics_and_logs;
 mod monthly_reports;
 mod move_with_approval;
+mod node_identity;
 mod node_replacement;
 mod node_startup;
 mod otlp_traces;

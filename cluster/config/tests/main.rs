@@ -6,6 +6,7 @@ mod add_node;
 mod command_hint;
 mod config;
 mod growth;
+mod identity;
 mod node_bundle;
 mod sealing_keys;
 mod tls;

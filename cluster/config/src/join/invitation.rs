@@ -251,8 +251,7 @@ pub fn is_prepared(file: &ClusterFile, node: u64) -> bool {
 
 fn prepared_dir(file: &ClusterFile, node: u64) -> Option<PathBuf> {
     let own = file.node_dir(node);
-    let is_in_use = own.join(&file.repository.name).exists() || own.join(paths::JOINED_MARKER).exists();
-    [own, transit_dir(file, node)].into_iter().find(|dir| dir.exists()).filter(|_| !is_in_use)
+    [own, transit_dir(file, node)].into_iter().find(|dir| dir.exists()).filter(|_| !file.is_in_use(node))
 }
 
 fn load_prepared(file: &ClusterFile, node: u64) -> Result<NodeBundle, JoinError> {
