@@ -14,6 +14,7 @@ use std::{
         net::{SocketAddr, UnixDatagram},
         process::CommandExt,
     },
+    path::PathBuf,
     sync::atomic::{AtomicBool, Ordering},
     thread,
     time::{Duration, Instant},
@@ -67,7 +68,7 @@ pub fn supervise(
     extender.map_err(|error| FatalError::with_context("a thread could not be started", error))?;
 
     // Checked before the start, because the mount may come between its failure and a later check.
-    let is_unmounted = clusters().iter().any(has_empty_data_dir);
+    let is_unmounted = clusters().iter().any(lacks_mount);
     let Err(error) = run() else { return Ok(()) };
 
     let hint = service_sandbox::hint(&error.to_string());
@@ -101,12 +102,15 @@ fn next_start(persistence: Persistence, has_started: bool, earlier: u32) -> Opti
     }
 }
 
-/// That is how the directory looks before its disk is mounted.
-fn has_empty_data_dir(file: &ClusterFile) -> bool {
-    match fs::read_dir(file.data_dir()) {
+/// Whether the data directory, or the node's directory in it, looks as before its disk is mounted.
+fn lacks_mount(file: &ClusterFile) -> bool {
+    let is_empty = |dir: &PathBuf| match fs::read_dir(dir) {
         Ok(mut entries) => entries.next().is_none(),
         Err(error) => error.kind() == io::ErrorKind::NotFound,
-    }
+    };
+    let node_dirs: Vec<_> =
+        file.nodes.keys().map(|id| file.node_dir(*id)).filter(|dir| dir.exists()).collect();
+    if node_dirs.is_empty() { is_empty(&file.data_dir()) } else { node_dirs.iter().all(is_empty) }
 }
 
 /// A start that is retried fails sooner than the first request. So `systemctl start` does time out if an address never

@@ -1,6 +1,6 @@
 //! Tests what a node tells systemd, and when it starts again by itself. The test owns the socket for notifications.
 
-use std::{fs, os::unix::net::UnixDatagram, path::Path};
+use std::{fs, os::unix::net::UnixDatagram, path::Path, process::Command};
 use tests::{example_cluster::ExampleCluster, process::Process, wait_until};
 
 struct Service {
@@ -43,6 +43,15 @@ fn a_lasting_error_fails_the_start_with_the_usual_status() {
 }
 
 #[test]
+fn a_long_start_asks_for_more_time() {
+    let example = ExampleCluster::bare();
+    // Opening a pipe without a writer never ends.
+    let config = example.dir.path().join("pipe");
+    assert!(Command::new("mkfifo").arg(&config).status().unwrap().success());
+    Service::start(&example, &config).wait_for("EXTEND_TIMEOUT_USEC=");
+}
+
+#[test]
 fn a_node_outlasts_a_late_mount_and_a_late_address_and_starts_without_a_quorum() {
     let example = ExampleCluster::initialized();
     // No machine has an address of TEST-NET-3.
@@ -53,7 +62,14 @@ fn a_node_outlasts_a_late_mount_and_a_late_address_and_starts_without_a_quorum()
 
     let mut service = Service::start(&example, &config);
     service.wait_for("STATUS=");
-    fs::rename(&disk, example.data_dir()).unwrap();
+
+    // The node's own directory can be a mount point too.
+    fs::create_dir(example.node_dir(1)).unwrap();
+    for _ in 0..2 {
+        service.messages.clear();
+        service.wait_for("STATUS=");
+    }
+    fs::rename(disk.join("node-1"), example.node_dir(1)).unwrap();
     service.wait_for("this machine has no such address");
     assert!(!service.has_said("READY=1"));
 

@@ -1,6 +1,9 @@
 //! Explains the errors that the sandbox of the systemd unit causes. They look like faults of a disk, or of permissions.
 
-use crate::{bounded_read::read_text, environment};
+use crate::{
+    bounded_read::read_text,
+    environment::{self, INSTALLED_DATA_DIR},
+};
 use std::path::Path;
 
 /// systemd names its socket here, for a service that reports when it has started.
@@ -22,8 +25,8 @@ fn hint_for_mounts(message: &str, mountinfo: &str) -> String {
         |dir: &&str| message.split([' ', '"', '\'', ':']).any(|word| Path::new(word).starts_with(dir));
     match mountinfo.lines().filter_map(hidden_dir).find(is_named) {
         Some(dir) => format!("; {UNIT} hides {dir} (ProtectHome=, PrivateTmp=), so choose another place"),
-        None if message.contains("Read-only file system") => format!(
-            "; {UNIT} forbids writing outside /var/lib/namingo: run `systemctl edit namingo`, and add the directory as \
+        None if message.contains("Read-only file system") && !is_named(&INSTALLED_DATA_DIR) => format!(
+            "; {UNIT} forbids writing outside {INSTALLED_DATA_DIR}: run `systemctl edit namingo`, and add the directory as \
              ReadWritePaths= under [Service]"
         ),
         None => String::new(),
@@ -50,6 +53,7 @@ mod tests {
         assert!(hint("/srv/backup: Read-only file system (os error 30)").contains("ReadWritePaths="));
         assert!(hint("epp_key: /home/ada/epp.key: Permission denied").contains("hides /home "));
         assert!(hint("/tmp/backup").contains("hides /tmp "));
+        assert_eq!(hint("/var/lib/namingo/backup: Read-only file system (os error 30)"), "");
         assert_eq!(hint("/homes/ada/epp.key: Permission denied"), "");
     }
 }
