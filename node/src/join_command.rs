@@ -81,7 +81,7 @@ impl JoinArgs {
 
         if self.lacks_token_file()
             && let Some(file) = &file
-            && let Some(node) = file.nodes.keys().copied().rfind(|id| file.is_in_use(*id))
+            && let Some(node) = file.local_node().ok().filter(|id| file.is_in_use(*id))
         {
             return unchanged(node);
         }
@@ -96,7 +96,7 @@ impl JoinArgs {
 
     fn join(&self, token: &JoinToken, config: &Path) -> NodeResult {
         let node = token.node;
-        let joined = join(token, config).map_err(|error| match error {
+        let joined = join(token, config, self.start || self.run).map_err(|error| match error {
             JoinError::UnknownToken | JoinError::Expired | JoinError::Unreachable { .. } => FatalError::new(format!(
                 "{error}. If this machine was node {node} and has lost its data, it needs a new number: run \
                  `cluster replace-node {node}` before the invitation"

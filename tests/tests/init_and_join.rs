@@ -60,6 +60,7 @@ impl Machines {
             .args(words)
             .current_dir(self.path(machine))
             .env("NAMINGO_CONFIG", "cluster.toml")
+            .env("NAMINGO_ROOT", self.path(machine))
             .env("PATH", self.path("bin"))
             .stdin(Stdio::null());
         command
@@ -269,13 +270,14 @@ fn one_server_starts_with_one_command_and_grows_by_invitations() {
     assert!(
         machines.path("a/policies/xx.toml").exists() && !machines.path("a/policies/cluster.toml").exists()
     );
-    machines.wait_ready(1);
+    machines.run("a", "admin keys list --json", 0, "\"active\"");
     machines.run("a", "admin registrar onboard alpha", 1, "give it with --name");
 
     let invite = format!("admin cluster invite {second}");
     let expired = machines.run("a", &format!("{invite} --expires-in-s 1"), 1, "join --start namingo1_");
     assert!(expired.contains("doesn't seem to be shared") && expired.contains("2 of 2 voters"), "{expired}");
     machines.run("a", &format!("{invite} --role edge"), 1, "is node 2, with the role voter");
+    let outdated = machines.read("a/cluster.toml");
 
     // The third machine shares the backups, and starts as a container does: before it is invited.
     machines.wait_until("the cluster has a folder for its backups", || {
@@ -306,12 +308,37 @@ fn one_server_starts_with_one_command_and_grows_by_invitations() {
     for port in [7043, 7053, 7070, 7443, 7700] {
         machines.wait_until("the service listens", || TcpStream::connect(format!("{third}:{port}")).is_ok());
     }
+    a_machine_gets_no_second_number(&machines, &outdated);
 
     drop(node);
     fs::remove_dir_all(machines.path("b/data")).unwrap();
     machines.run("b", &format!("node join {token}"), 1, "it needs a new number");
     let refused = machines.run("a", &invite, 0, "cluster replace-node 2");
     assert!(!refused.contains("namingo1_") && !machines.path("b/data").exists(), "{refused}");
+}
+
+/// `outdated` is a file from before the third node.
+fn a_machine_gets_no_second_number(machines: &Machines, outdated: &str) {
+    let [third, fourth] = [3, 4].map(|machine| machines.ip(machine));
+    machines.wait_until("the first node knows the third", || {
+        machines.run("a", "admin cluster status", 0, "").contains(&third)
+    });
+    fs::write(machines.path("a/cluster.toml"), outdated).unwrap();
+    machines.run("a", &format!("admin cluster invite {third} --expires-in-s 1"), 0, "already, as node 3");
+    assert_eq!(machines.read("a/cluster.toml"), outdated);
+
+    let _invitation =
+        machines.spawn("a", &format!("admin cluster invite {fourth} --role edge --token-dir ../tokens"));
+    let token_file = format!("tokens/{fourth}.token");
+    machines.wait_until("a token is written", || machines.path(&token_file).exists());
+    assert!(machines.read("log").contains("lacks [node.3]"));
+    machines.run(
+        "b",
+        &format!("node join --start --token-file ../{token_file}"),
+        1,
+        "on the machine of node 2",
+    );
+    assert!(!machines.path("b/data/node-4").exists() && !machines.path("b/cluster.toml.old").exists());
 }
 
 #[test]

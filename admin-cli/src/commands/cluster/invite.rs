@@ -1,7 +1,10 @@
 //! `namingo-admin cluster invite`
 
 use crate::{
-    commands::cluster::add_remove_renew_node::{add, warn_of_local_backups},
+    commands::cluster::{
+        add_remove_renew_node::{add, warn_of_local_backups},
+        known_nodes::KnownNodes,
+    },
     output::{
         self,
         output_and_error::{CliError, CommandOutput},
@@ -11,11 +14,12 @@ use crate::{
 use clap::Args;
 use config::{
     ClusterFile, ConfiguredRole, Host, NodeAddress, ParseAddressError,
-    join::{Invitation, InvitationEvent, JoinToken, is_prepared},
+    join::{Invitation, InvitationEvent, JoinToken},
     paths,
 };
 use serde::Serialize;
 use std::{
+    collections::BTreeMap,
     fmt::Display,
     fs::{self, DirBuilder, OpenOptions},
     io::{self, Write},
@@ -90,12 +94,16 @@ impl InviteArgs {
             ));
         }
 
+        let known = KnownNodes::ask(target, &file, &Vec::from_iter(self.machines())).await?;
         let mut nodes = Vec::new();
+        let mut named = BTreeMap::new();
         for invitee in &self.invitees {
             match invitee {
                 Invitee::Node(node) => nodes.push(*node),
                 Invitee::Machine(host) => {
-                    nodes.extend(self.prepare(target, &file, host).await?);
+                    let Some(node) = self.prepare(target, &file, &known, host).await? else { continue };
+                    nodes.push(node);
+                    named.insert(node, host);
                     file = ClusterFile::load(&path).map_err(failed)?;
                 }
             }
@@ -107,18 +115,31 @@ impl InviteArgs {
         let lifetime = Duration::from_secs(self.expires_in_s);
         let invitation = Invitation::open(&path, &nodes, &address, lifetime).map_err(failed)?;
         if invitation.tokens().any(|token| token.role == ConfiguredRole::Voter) {
-            warn_of_voters(&file);
+            warn_of_voters(&file, known.voters(&file));
+        }
+        for node in known.unlisted(&file) {
+            output::note(&format!(
+                "Warning: {} lacks [node.{node}], and the new machines get a copy of it.",
+                path.display()
+            ));
         }
         output::note(&format!(
             "Waiting at {address} for {} s. Run on each node's machine:",
             self.expires_in_s
         ));
-        let report = self.wait(&file, invitation)?;
+        let report = self.wait(&file, &named, invitation)?;
         Ok(CommandOutput::new(&report, self.summary(&file, &report))?.with_success(report.expired.is_empty()))
     }
 
+    fn machines(&self) -> impl Iterator<Item = &Host> {
+        self.invitees.iter().filter_map(|invitee| match invitee {
+            Invitee::Machine(host) => Some(host),
+            Invitee::Node(_) => None,
+        })
+    }
+
     fn has_machines(&self) -> bool {
-        self.invitees.iter().any(|invitee| matches!(invitee, Invitee::Machine(_)))
+        self.machines().next().is_some()
     }
 
     /// The node for a machine: the one that waits for it, or else a new one. `None` if the machine has its node.
@@ -126,24 +147,28 @@ impl InviteArgs {
         &self,
         target: &TargetNode,
         file: &ClusterFile,
+        known: &KnownNodes,
         host: &Host,
     ) -> Result<Option<u64>, CliError> {
-        let listed = file.nodes.iter().filter(|(_, node)| node.addresses.raft.host() == *host);
-        if let Some((id, node)) = listed.max_by_key(|(id, _)| is_prepared(file, **id)) {
+        if let Some(node) = known.on(file, host) {
+            let id = node.id;
+            let is_listed = file.nodes.contains_key(&id);
             if self.role.is_some_and(|role| role != node.role) {
                 return Err(CliError::Failed(format!(
                     "{host} is node {id}, with the role {}; first remove it with `cluster remove-node {id}`, and \
-                     delete [node.{id}] from {}",
+                     delete any [node.{id}] from {}",
                     node.role,
                     file.path.display()
                 )));
             }
-            if is_prepared(file, *id) {
-                return Ok(Some(*id));
+            if node.is_waiting {
+                return Ok(Some(id));
             }
+            // A replacement takes over the section.
+            let remedy = if is_listed { "replace-node" } else { "remove-node" };
             output::note(&format!(
                 "{host} has joined already, as node {id}. If it has lost its data or was removed, it needs a new \
-                 number: run `cluster replace-node {id}`, and invite it again."
+                 number: run `cluster {remedy} {id}`, and invite it again."
             ));
             return Ok(None);
         }
@@ -158,8 +183,14 @@ impl InviteArgs {
         Ok(Some(add(target, &file.path, section, self.keys.as_deref()).await?.id))
     }
 
-    fn wait(&self, file: &ClusterFile, mut invitation: Invitation) -> Result<InviteReport, CliError> {
-        invitation.tokens().try_for_each(|token| self.show(file, token))?;
+    fn wait(
+        &self,
+        file: &ClusterFile,
+        named: &BTreeMap<u64, &Host>,
+        mut invitation: Invitation,
+    ) -> Result<InviteReport, CliError> {
+        let show = |token: &JoinToken| self.show(file, token, named.get(&token.node).copied());
+        invitation.tokens().try_for_each(show)?;
 
         let mut joined = Vec::new();
         while let Some(event) = invitation.next_event().map_err(failed)? {
@@ -177,7 +208,7 @@ impl InviteArgs {
                 InvitationEvent::Failed { error, next } => {
                     output::note(&format!("Node {} used its token, but did not confirm: {error}", next.node));
                     output::note("Unless it succeeded there, try again with this new token:");
-                    self.show(file, &next)?;
+                    show(&next)?;
                 }
             }
         }
@@ -236,11 +267,11 @@ impl InviteArgs {
         })
     }
 
-    fn show(&self, file: &ClusterFile, token: &JoinToken) -> Result<(), CliError> {
+    /// `named` is the machine as the command line has it. Whoever names one can't know its number in advance.
+    fn show(&self, file: &ClusterFile, token: &JoinToken, named: Option<&Host>) -> Result<(), CliError> {
         let JoinToken { node, role, .. } = token;
-        let host = file.nodes[node].addresses.raft.host();
-        // Whoever names a machine can't know its number in advance.
-        let is_named = self.invitees.contains(&Invitee::Machine(host.clone()));
+        let host = named.cloned().unwrap_or_else(|| file.nodes[node].addresses.raft.host());
+        let is_named = named.is_some();
         let argument = match &self.token_dir {
             None => token.encode(),
             Some(dir) => {
@@ -256,8 +287,7 @@ impl InviteArgs {
     }
 }
 
-fn warn_of_voters(file: &ClusterFile) {
-    let voters = file.nodes.values().filter(|node| node.role == ConfiguredRole::Voter).count();
+fn warn_of_voters(file: &ClusterFile, voters: usize) {
     if voters > 1 {
         warn_of_local_backups(file);
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod add_remove_renew_node;
 pub(crate) mod invite;
+mod known_nodes;
 pub(crate) mod recover;
 pub(crate) mod replace_node;
 pub(crate) mod upgrade;

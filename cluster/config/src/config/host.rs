@@ -41,6 +41,15 @@ impl Host {
         }
     }
 
+    /// Also finds the machine of a name by its address, or by another name.
+    pub fn is_same_machine(&self, other: &Host) -> bool {
+        if self == other {
+            return true;
+        }
+        let own = self.resolve();
+        other.resolve().iter().any(|ip| own.contains(ip))
+    }
+
     pub fn is_loopback(&self) -> bool {
         match self {
             Host::Ip(ip) => ip.is_loopback(),
@@ -98,5 +107,12 @@ mod tests {
         for wrong in ["", "4", "192.0.2.300", "a.example:7001", "../a", "[a]"] {
             assert!(wrong.parse::<Host>().is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_name_and_its_address_are_one_machine() {
+        let name = Host::Name("localhost".into());
+        assert!(name.is_same_machine(&Host::Ip(Ipv4Addr::LOCALHOST.into())));
+        assert!(!name.is_same_machine(&"192.0.2.1".parse().unwrap()));
     }
 }

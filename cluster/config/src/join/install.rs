@@ -53,11 +53,12 @@ pub fn has_joined(file: &ClusterFile, token: &JoinToken) -> bool {
         && (is_authority(&authority) || is_authority(&authority.with_added_extension("copy")))
 }
 
-/// Fetches the files of the token's node, and writes the cluster's file to `config`.
+/// Fetches the files of the token's node, and writes the cluster's file to `config`. With `is_only_node`, the machine
+/// must not have another node of that file.
 ///
 /// # Errors
 /// The token is not accepted, or the files can't be written. The node's directory is then not created.
-pub fn join(token: &JoinToken, config: &Path) -> Result<JoinedNode, JoinError> {
+pub fn join(token: &JoinToken, config: &Path, is_only_node: bool) -> Result<JoinedNode, JoinError> {
     // The most common mistake, a missing sudo, should not cost the token.
     drop(StagingDir::open(parent(config), &format!("probe-{}", token.node))?);
 
@@ -69,7 +70,7 @@ pub fn join(token: &JoinToken, config: &Path) -> Result<JoinedNode, JoinError> {
     let mut stream = connect(token)?;
     channel::send(&mut stream, Message::Request(request))?;
     let Message::Grant(grant) = channel::receive(&mut stream)? else { return Err(JoinError::Protocol) };
-    let joined = install(token.node, config, &keys, &grant)
+    let joined = install(token.node, config, &keys, &grant, is_only_node)
         .inspect_err(|error| channel::send_failure(&mut stream, error))?;
 
     // The node is complete even if this is lost. The invitation then says that it got no confirmation.
@@ -96,13 +97,23 @@ fn connect(token: &JoinToken) -> Result<StreamOwned<ClientConnection, DeadlineSt
     Ok(StreamOwned::new(tls, tcp))
 }
 
-fn install(node: u64, config: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Result<JoinedNode, JoinError> {
+fn install(
+    node: u64,
+    config: &Path,
+    keys: &NodeKeys,
+    grant: &JoinGrant,
+    is_only_node: bool,
+) -> Result<JoinedNode, JoinError> {
     let file = ClusterFile::parse(config, &grant.config)?;
     if ClusterFile::load(config).is_ok_and(|old| old.name != file.name) {
         return Err(JoinError::OtherCluster(config.to_owned()));
     }
     if file.node_dir(node).symlink_metadata().is_ok() {
         return Err(InitError::Exists(file.node_dir(node)).into());
+    }
+    // Only the cluster's current file tells a node that was replaced from one that still counts.
+    if is_only_node && let Some(own) = file.nodes.keys().copied().find(|id| file.is_in_use(*id)) {
+        return Err(JoinError::OtherMachine { own, invited: node });
     }
 
     fs::create_dir_all(parent(config)).map_err(|e| InitError::io(parent(config), e))?;

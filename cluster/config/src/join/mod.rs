@@ -59,6 +59,10 @@ pub enum JoinError {
     OtherRole(u64),
     #[error("{0} describes another cluster; move it away, or choose another file with --config")]
     OtherCluster(PathBuf),
+    #[error(
+        "the token is for node {invited}, but it was used on the machine of node {own}; use the next one on its own machine"
+    )]
+    OtherMachine { own: u64, invited: u64 },
     /// What the other side reported.
     #[error("{0}")]
     Peer(String),
