@@ -7,7 +7,7 @@ use crate::{
     network_trait::Network,
     openraft_type_config::TypeConfig,
     shared_node_state::Node,
-    snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT},
+    snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT, WINDOW},
     state_machine::wait_until_flushed,
 };
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
@@ -28,6 +28,9 @@ const RESPONSE_BYTES: usize = 512 << 10;
 const LEARNER_PAUSE: Duration = Duration::from_secs(60);
 /// The same if it got none, or had to make way. Each request costs the cluster a checkpoint.
 const LEARNER_RETRY: Duration = Duration::from_secs(2);
+/// How many answers a transfer may have beyond two for each part. A short request costs a whole part, which stays in
+/// memory if the peer doesn't read it.
+const SPARE_ANSWERS: u64 = 4 * WINDOW as u64;
 /// How often the progress of a transfer is checked.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -52,6 +55,8 @@ pub(crate) enum SourceError {
     Cancelled,
     #[error("part {0} is too far from the last one that was sent")]
     OutsideWindow(u64),
+    #[error("its parts were asked for too often")]
+    TooManyRepeats,
     #[error(transparent)]
     Snapshot(#[from] SnapshotError),
     #[error(transparent)]
@@ -86,6 +91,8 @@ struct Transfer<C: TypeConfig> {
     /// The latest parts, because their responses may get lost.
     sent: VecDeque<Vec<u8>>,
     sent_at: InstantOf<C>,
+    /// The answers that had a part.
+    answers: u64,
     is_read: bool,
 }
 
@@ -137,6 +144,7 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
             parts: None,
             sent: VecDeque::new(),
             sent_at: C::now(),
+            answers: 0,
             is_read: false,
         });
         drop(C::spawn(drop_when_slow(Arc::downgrade(self), number)));
@@ -154,7 +162,7 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
         let open = transfers.open.take_if(|open| open.number == transfer && open.to == to);
         let mut open = open.ok_or(SourceError::Cancelled)?;
         transfers.pause(to, LEARNER_PAUSE);
-        if !self.node.voters().contains(&to) && self.node.snapshot_sender.voter_has_priority(C::now()) {
+        if self.must_yield(to) {
             transfers.pause(to, LEARNER_RETRY);
             return Err(SourceError::Cancelled);
         }
@@ -165,6 +173,11 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
             transfers.open = Some(open);
         }
         part.map(ByteBuf::from)
+    }
+
+    /// Whether a voter waits for a snapshot, and `to` isn't one.
+    fn must_yield(&self, to: u64) -> bool {
+        self.node.snapshot_sender.voter_has_priority(C::now()) && !self.node.voters().contains(&to)
     }
 
     async fn read(&self, open: &mut Transfer<C>, number: Option<u64>) -> Result<Vec<u8>, SourceError> {
@@ -190,12 +203,17 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
             open.sent.push_back(part);
             open.sent_at = C::now();
         }
+
+        open.answers += 1;
+        if open.answers > 2 * parts.count + SPARE_ANSWERS {
+            return Err(SourceError::TooManyRepeats);
+        }
         let age = usize::try_from(parts.count - 1 - number).unwrap_or(usize::MAX);
         open.sent.iter().rev().nth(age).cloned().ok_or(SourceError::OutsideWindow(number))
     }
 }
 
-/// Releases the snapshot and the latest parts if their receiver is slow, gone or done.
+/// Releases the snapshot and the latest parts if their receiver is slow, gone or done, or must make way.
 async fn drop_when_slow<C: TypeConfig, N: Network>(source: Weak<RepairSource<C, N>>, number: u64) {
     loop {
         C::sleep(CHECK_INTERVAL).await;
@@ -208,6 +226,11 @@ async fn drop_when_slow<C: TypeConfig, N: Network>(source: Weak<RepairSource<C, 
                 tracing::warn!(to = open.to, "cancelled the transfer for a repair, because it is too slow");
             }
             transfers.open = None;
+        } else if !open.is_read && source.must_yield(open.to) {
+            // a receiver whose connection is broken would not notice
+            let to = open.to;
+            transfers.open = None;
+            transfers.pause(to, LEARNER_RETRY);
         }
     }
 }

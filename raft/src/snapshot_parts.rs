@@ -32,7 +32,7 @@ pub(crate) const PART_TIMEOUT: Duration = Duration::from_secs(30);
 pub(crate) const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) const RETRY_PAUSE: Duration = Duration::from_millis(500);
 /// After this time a transfer must reach this average rate, in bytes per second before compression. A slow receiver
-/// blocks all other transfers, and the file can't reuse the snapshot's pages.
+/// blocks all other transfers, and the file can't reuse the snapshot's pages. One outage doesn't count.
 const RATE_FROM: Duration = Duration::from_secs(60);
 const RATE_MIN: u64 = 1 << 20;
 
@@ -111,8 +111,11 @@ pub(crate) struct OutgoingParts<C: TypeConfig> {
     pub(crate) count: u64,
     pub(crate) bytes: u64,
     began: InstantOf<C>,
-    /// How far the log was when the last part was taken.
+    /// When the last part was taken, and how far the log was then.
+    taken_at: InstantOf<C>,
     log_index: Option<u64>,
+    /// The longest time between two parts.
+    longest_gap: Duration,
     paused_until: InstantOf<C>,
 }
 
@@ -126,9 +129,22 @@ impl<C: TypeConfig> OutgoingParts<C> {
         plain_bytes: usize,
     ) -> OutgoingParts<C> {
         let size = if encoding == Encoding::Plain { plain_bytes } else { UNPACKED_BYTES };
-        let queue = read_parts(source, permit, work, encoding, size);
+        OutgoingParts::new(read_parts(source, permit, work, encoding, size), encoding)
+    }
+
+    fn new(queue: mpsc::Receiver<io::Result<Part>>, encoding: Encoding) -> OutgoingParts<C> {
         let began = C::now();
-        OutgoingParts { queue, encoding, count: 0, bytes: 0, began, log_index: None, paused_until: began }
+        OutgoingParts {
+            queue,
+            encoding,
+            count: 0,
+            bytes: 0,
+            began,
+            taken_at: began,
+            log_index: None,
+            longest_gap: Duration::ZERO,
+            paused_until: began,
+        }
     }
 
     /// The next part, or `None` after the last. Slows down while `log_index` advances. No part is lost if the future is
@@ -140,6 +156,8 @@ impl<C: TypeConfig> OutgoingParts<C> {
         let Some(Part { encoded, length }) = self.queue.recv().await.transpose()? else { return Ok(None) };
         self.count += 1;
         self.bytes += length as u64;
+        self.longest_gap = self.longest_gap();
+        self.taken_at = C::now();
 
         let index = log_index();
         if self.log_index.replace(index).is_some_and(|before| before != index) {
@@ -149,7 +167,12 @@ impl<C: TypeConfig> OutgoingParts<C> {
     }
 
     pub(crate) fn is_too_slow(&self) -> bool {
-        is_too_slow(self.bytes, C::now() - self.began)
+        let outage = self.longest_gap().min(RESUME_TIMEOUT);
+        is_too_slow(self.bytes, (C::now() - self.began).saturating_sub(outage))
+    }
+
+    fn longest_gap(&self) -> Duration {
+        self.longest_gap.max(C::now() - self.taken_at)
     }
 }
 
@@ -262,6 +285,7 @@ impl<I: Iterator<Item = io::Result<ReceivedPart>>> Read for PartReader<I> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::LiveConfig;
 
     #[test]
     fn a_transfer_has_a_minute_and_then_a_rate() {
@@ -269,6 +293,19 @@ mod tests {
         assert!(!is_too_slow(0, minute));
         assert!(is_too_slow(60 << 20, minute + Duration::from_secs(5)));
         assert!(!is_too_slow(65 << 20, minute + Duration::from_secs(5)));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn one_outage_does_not_count_against_the_rate() {
+        let (sender, queue) = mpsc::channel(1);
+        let mut parts = OutgoingParts::<LiveConfig>::new(queue, Encoding::Deflate);
+        for (outage_s, is_slow) in [(20, false), (55, false), (50, true)] {
+            tokio::time::sleep(Duration::from_secs(outage_s)).await;
+            assert_eq!(parts.is_too_slow(), is_slow, "during an outage of {outage_s} s");
+            assert!(sender.try_send(Ok(Part { encoded: vec![7], length: 1 })).is_ok());
+            assert_eq!(parts.next(|| 0).await.unwrap(), Some(vec![7]));
+            assert_eq!(parts.is_too_slow(), is_slow, "after an outage of {outage_s} s");
+        }
     }
 
     #[test]

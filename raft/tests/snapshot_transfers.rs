@@ -25,6 +25,7 @@ const HAS_PART: u8 = 26;
 const COMPRESSED_PART: u8 = 27;
 const REPAIR_COMPRESSED_PART: u8 = 28;
 const UNKNOWN_KIND: u8 = 127;
+const WINDOW: u8 = 64;
 
 /// The rows fill ten parts, and a little of the eleventh.
 const ROWS: u64 = 640;
@@ -191,4 +192,50 @@ async fn a_part_that_unpacks_to_too_much_ends_its_transfer() {
     // The leader begins again, and then sends the true part.
     complete(&mut harness, Transfer::Snapshot, 1).await;
     assert!(answers.lock().unwrap().contains("a part unpacks to more than"));
+}
+
+/// Why a node refuses this request for a part, once its byte at `position` has grown by `step`.
+async fn refusal(node: &Node, from: u64, request: &[u8], position: usize, step: u8) -> String {
+    let mut request = request.to_vec();
+    request[position] += step;
+    let response = node.handle(from, request).await;
+    codec::decode_record::<Result<(), String>>(&response).unwrap().unwrap_err()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_part_of_another_transfer_or_outside_the_window_is_refused_and_does_no_harm() {
+    for transfer in [Transfer::Snapshot, Transfer::Repair] {
+        let mut harness = prepare(1).await;
+        let refusals = Arc::new(Mutex::new(Vec::new()));
+        let seen = refusals.clone();
+        harness.intercept_snapshots(move |from, node, request| {
+            let seen = seen.clone();
+            async move {
+                if [COMPRESSED_PART, REPAIR_COMPRESSED_PART].contains(&request[1]) && request[3] == 0 {
+                    let other = refusal(&node, from, &request, 2, 1).await;
+                    let distant = refusal(&node, from, &request, 3, WINDOW).await;
+                    seen.lock().unwrap().push((other, distant));
+                }
+                Ok(node.handle(from, request).await)
+            }
+        });
+        complete(&mut harness, transfer, 1).await;
+
+        let (other, distant) = refusals.lock().unwrap()[0].clone();
+        assert!(other.contains("transfer was") && distant.contains("part 64"), "{other}; {distant}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_repair_that_asks_for_the_same_part_again_and_again_is_ended() {
+    let mut harness = prepare(1).await;
+    harness.intercept_snapshots(|from, node, request| async move {
+        let repeats = if request[1] == REPAIR_COMPRESSED_PART { 1000 } else { 0 };
+        for _ in 0..repeats {
+            node.handle(from, request.clone()).await;
+        }
+        Ok(node.handle(from, request).await)
+    });
+    let error = harness.repair(1, 1).await.unwrap_err().to_string();
+    assert!(error.contains("the transfer was"), "{error}");
 }
