@@ -42,9 +42,11 @@ impl CheckArgs {
         }
 
         let file = ClusterFile::load(&path)?;
+        let here: Vec<u64> = file.nodes.keys().copied().filter(|id| file.node_dir(*id).exists()).collect();
+        let only = here.first().copied().filter(|_| here.len() == 1);
         let id = match self.id {
             Some(id) => Some(id),
-            None => file.choose_node(environment::node().map_err(FatalError::new)?).ok(),
+            None => file.choose_node(environment::node().map_err(FatalError::new)?).ok().or(only),
         };
         match id {
             Some(id) => report(

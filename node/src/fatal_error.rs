@@ -1,6 +1,6 @@
 //! Fatal errors: one line that says what was wrong, where, and what to do.
 
-use std::{fmt, io, net::SocketAddr};
+use std::{fmt, io, net::SocketAddr, process::ExitCode};
 
 /// The result of functions whose errors end the process.
 pub type NodeResult = Result<(), FatalError>;
@@ -11,6 +11,7 @@ pub struct FatalError {
     message: String,
     damage: Option<DamageCause>,
     persistence: Persistence,
+    is_usage: bool,
 }
 
 /// Whether another start can end differently.
@@ -34,7 +35,21 @@ pub enum DamageCause {
 
 impl FatalError {
     pub fn new(reason: impl fmt::Display) -> FatalError {
-        FatalError { message: reason.to_string(), damage: None, persistence: Persistence::Unknown }
+        FatalError {
+            message: reason.to_string(),
+            damage: None,
+            persistence: Persistence::Unknown,
+            is_usage: false,
+        }
+    }
+
+    /// The command line lacks something.
+    pub fn usage(reason: impl fmt::Display) -> FatalError {
+        FatalError { is_usage: true, ..FatalError::new(reason) }
+    }
+
+    pub fn exit_code(&self) -> ExitCode {
+        ExitCode::from(if self.is_usage { 2 } else { 1 })
     }
 
     /// Proved damage to the state file, which the node repairs.

@@ -159,7 +159,13 @@ impl RunArgs {
             return Ok(id);
         }
         let variable = environment::node().map_err(FatalError::new)?;
-        ClusterFile::load(&self.config())?.choose_node(variable).map_err(FatalError::new)
+
+        // If nothing names a node and none is found, --id is missing.
+        let is_named = variable.is_some() || environment::path(environment::PARTITIONS).is_some();
+        let fail =
+            |reason: String| if is_named { FatalError::new(reason) } else { FatalError::usage(reason) };
+        let file = ClusterFile::load(&self.config()).map_err(|e| fail(e.to_string()))?;
+        file.choose_node(variable).map_err(|e| fail(e.to_string()))
     }
 
     fn config(&self) -> PathBuf {
@@ -282,7 +288,7 @@ pub fn main() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             eprintln!("namingo-node: {}", command_hint::complete(&failure.to_string()));
-            ExitCode::FAILURE
+            failure.exit_code()
         }
     }
 }

@@ -83,6 +83,7 @@ pub fn supervise(
     let Some(failures) =
         next_start(persistence, has_started, earlier).filter(|_| !stop_signal::is_signalled())
     else {
+        // Also for a usage error, whose own status would make the unit try again.
         return Err(FatalError::new(format!("{error}{hint}")));
     };
 
