@@ -206,7 +206,7 @@ impl TargetNode {
     }
 
     /// The directory of a node, for a command whose result is worthless if it is that of a former cluster. Unless the
-    /// user has chosen one, it must be the running registry's.
+    /// user has chosen one, it fails if this machine has a sign of a registry that has taken its place.
     pub fn live_directory(&self) -> Result<PathBuf, CliError> {
         let (dir, node) = self.directory()?;
         if self.data_dir.is_some() || self.node.is_some() || environment::path(environment::CONFIG).is_some()
@@ -214,19 +214,37 @@ impl TargetNode {
             return Ok(dir);
         }
 
-        let data_dir = self.data_dir()?;
-        let service = self.service.as_ref().filter(|service| service.node.is_some());
-        let is_live = is_listening(&dir.join(paths::ADMIN_SOCKET))
-            && service.is_none_or(|service| service.uses_data_dir(&data_dir) && service.node == Some(node));
         // For a directory that is missing or closed, the caller has the better message.
-        if is_live || !dir.exists() {
+        if !dir.exists() {
             return Ok(dir);
         }
-        Err(CliError::Failed(format!(
-            "{} is not known to belong to the running registry, and may be left from an earlier one. Start the \
-             service, or choose a directory with --data-dir",
-            dir.display()
-        )))
+
+        let data_dir = self.data_dir()?;
+        let runs = |dir: &Path| is_listening(&dir.join(paths::ADMIN_SOCKET));
+        let service =
+            self.service.as_ref().filter(|it| !it.uses_data_dir(&data_dir) || it.node != Some(node));
+        let of_service = service.and_then(InstalledService::node_dir);
+        let is_running = runs(&dir);
+        let other = if is_running {
+            of_service.filter(|other| runs(other))
+        } else {
+            of_service.or_else(|| config::possible_successor(&data_dir, node))
+        };
+
+        if let Some(other) = other {
+            return Err(CliError::Failed(format!(
+                "{} may be left from an earlier registry, because there is also {}. Choose one with --data-dir and --node",
+                dir.display(),
+                other.display()
+            )));
+        }
+        if !is_running {
+            output::aside(&format!(
+                "namingo-admin: {} doesn't run. If the registry runs elsewhere, it may have newer keys",
+                dir.display()
+            ));
+        }
+        Ok(dir)
     }
 
     pub fn client(&self) -> Result<Client, CliError> {

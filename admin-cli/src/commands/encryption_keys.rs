@@ -33,7 +33,7 @@ pub enum KeysCommand {
     ///
     /// Anyone with this file can read every contact. Keep it safe, and away from the backups of the data.
     ///
-    /// Without --data-dir or --node, it saves the keys of the running registry, or fails.
+    /// Without --data-dir or --node, it fails if the service, or a restored copy beside the node, is another registry.
     #[command(after_long_help = "Example:\n  \
         namingo-admin --data-dir data --node 1 keys export /media/safe/namingo.keys")]
     Export {

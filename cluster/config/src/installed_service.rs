@@ -81,6 +81,11 @@ impl InstalledService {
             .map_err(|e| InitError::io(&record, e))
     }
 
+    /// The directory of its node.
+    pub fn node_dir(&self) -> Option<PathBuf> {
+        Some(paths::node_dir(self.data_dir.as_deref()?, self.node?))
+    }
+
     pub fn uses_data_dir(&self, dir: &Path) -> bool {
         self.data_dir.as_deref().is_some_and(|own| is_same(own, dir))
     }

@@ -50,7 +50,7 @@ pub use crate::{
         role_and_election_profile::{ConfiguredRole, ElectionProfile},
     },
     installed_service::{InstalledService, is_listening},
-    local_node::LocalNodeError,
+    local_node::{LocalNodeError, possible_successor},
     pki::{
         certificate_identity::{CertificateSubject, PeerIdentity, expiry_of},
         describe_server_certificate::ServerChain,

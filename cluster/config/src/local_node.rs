@@ -1,16 +1,18 @@
 //! Finds the node of this machine from the directories in `data_dir`, so that no setting needs its number.
 
-use crate::{ClusterFile, NodeAddress, paths};
+use crate::{BootstrapManifest, ClusterFile, NodeAddress, paths};
 use std::{
+    fs,
     net::{ToSocketAddrs, UdpSocket},
-    path::PathBuf,
+    path::{Path, PathBuf},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LocalNodeError {
     #[error(
         "{data_dir} has no directory for this machine's node of {config}. Mount its disk, or create a node with \
-         `namingo-node join` or `namingo-admin cluster init`"
+         `namingo-node join` or `namingo-admin cluster init`. If its disk was lost, see \"Replace a node\" in \
+         docs/how-to/nodes.md"
     )]
     Missing { data_dir: PathBuf, config: PathBuf },
     #[error(
@@ -79,4 +81,20 @@ fn prefer(nodes: &mut Vec<u64>, is_better: impl Fn(&u64) -> bool) {
 fn is_own_address(address: &NodeAddress) -> bool {
     let mut resolved = address.to_string().to_socket_addrs().into_iter().flatten();
     resolved.any(|at| UdpSocket::bind((at.ip(), 0)).is_ok())
+}
+
+/// The directory of a node whose cluster may have replaced that of `node`, in `data_dir` or one level below. A restore
+/// and a recovery give the cluster a new ID, and its nodes higher numbers.
+pub fn possible_successor(data_dir: &Path, node: u64) -> Option<PathBuf> {
+    let cluster_of = |dir: &Path| {
+        BootstrapManifest::load(&dir.join(paths::BOOTSTRAP_MANIFEST)).ok().map(|manifest| manifest.cluster_id)
+    };
+    let own = cluster_of(&paths::node_dir(data_dir, node))?;
+
+    let below = fs::read_dir(data_dir).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut later = below.chain([data_dir.to_owned()]).flat_map(|dir| {
+        let numbers = paths::node_numbers(&dir, "").into_iter().filter(move |id| *id > node);
+        numbers.map(move |id| paths::node_dir(&dir, id))
+    });
+    later.find(|dir| cluster_of(dir).is_some_and(|other| other != own))
 }
