@@ -110,6 +110,10 @@ impl NodeControl for NodeController {
         self.observer.observe(cluster, is_requested).await
     }
 
+    fn record_primaries(&self, provider: &str, generated: operations::GeneratedPrimaries) {
+        self.observer.record_primaries(provider, generated);
+    }
+
     fn identity_of(&self, certificate: &config::ClientCertificate) -> Option<config::PeerIdentity> {
         config::pki::tls::verified_identity(&self.credentials, &certificate.der)
     }

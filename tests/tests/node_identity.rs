@@ -29,7 +29,9 @@ role = "voter"
 raft = "127.0.0.1:7001"
 admin = "127.0.0.1:7091"
 metrics = "127.0.0.1:7090"
+dns = "127.0.0.1:7053"
 "#;
+const NOTHING_STALE: &str = "No list of nodes that is in use is stale.";
 const INSTALLED: &str = "etc/namingo/cluster.toml";
 
 struct Server {
@@ -97,7 +99,10 @@ impl Server {
         let settings = self.read("etc/default/namingo");
         let mut command = self.command("node run --socket-dir run/namingo");
         command.env("NAMINGO_CONFIG", self.path(INSTALLED));
-        self.start(command.envs(settings.lines().filter_map(|line| line.split_once('='))), 7090)
+        let node = self.start(command.envs(settings.lines().filter_map(|line| line.split_once('='))), 7090);
+        // That is the last step of a new cluster's first leader.
+        self.wait_for("admin --json journal --command key_activate", "\"key_activate\"");
+        node
     }
 
     #[track_caller]
@@ -105,6 +110,17 @@ impl Server {
         let expected = format!("but the service uses {}\n", self.path(path).display());
         assert!(output.contains(&expected), "{output}");
     }
+}
+
+#[test]
+fn a_run_that_finds_no_node_is_a_usage_error_unless_one_is_named() {
+    let server = Server::new();
+    fs::remove_dir_all(server.path("var/lib/namingo/node-1")).unwrap();
+    assert!(server.run("node run", 2).contains("has no directory"));
+    server.run("node run --config missing.toml", 2);
+    server.run("node run --id 1", 1);
+    let named = server.command("node run").env("NAMINGO_NODE", "1").output().unwrap();
+    assert_eq!(named.status.code(), Some(1), "{}", printed(&named));
 }
 
 #[test]
@@ -121,16 +137,19 @@ fn check_names_the_file_of_the_service() {
 #[test]
 fn after_a_restore_the_keys_of_the_running_registry_are_exported_or_none() {
     let server = Server::new();
+    server.run("admin keys export early.keys", 0);
     let mut service = server.start_service();
     server.wait_for("admin backup create", "holds a new backup");
     server.run("admin keys export first.keys", 0);
     service.stop();
-    assert!(server.run("admin keys export none.keys", 1).contains("--data-dir"));
+    assert!(server.run("admin keys export stopped.keys", 0).contains("doesn't run"));
 
     server.write("restored.toml", &server.read(INSTALLED).replace("lib/namingo", "lib/namingo/restored"));
     let restored =
         server.run("admin backup restore --from backup --keys first.keys --config restored.toml", 0);
     server.assert_names_service(&restored, INSTALLED);
+    // The restored node may have been started by hand.
+    assert!(server.run("admin keys export none.keys", 1).contains("restored/node-"));
 
     // The number is that of the dead cluster's node, as the package of 0.4.0 has left it.
     let settings = format!("NAMINGO_NODE=1\nNAMINGO_CONFIG={}\n", server.path("restored.toml").display());
@@ -161,6 +180,8 @@ fn after_growth_any_leader_notifies_and_the_first_node_repairs_itself() {
     server.write("etc/default/namingo", "NAMINGO_NODE=1\n");
     let mut service = server.start_service();
     publish_a_zone(&server);
+    server.run("admin zone provider add own --server 127.0.0.1:7056", 0);
+    server.wait_for("admin zone config --provider own --output dns", "serve the zones unsigned");
 
     let _added = [2_u16, 3].map(|id| {
         let base = 6900 + 100 * id;
@@ -174,6 +195,9 @@ fn after_growth_any_leader_notifies_and_the_first_node_repairs_itself() {
         node
     });
     server.wait_for("admin doctor --json", "cluster.toml lacks node 2, lacks node 3");
+    // Without the authority, no command changes nodes here.
+    fs::rename(server.path("var/lib/namingo/ca"), server.path("offline")).unwrap();
+    server.wait_for("admin doctor --json", NOTHING_STALE);
 
     service.stop();
     assert_leader_notifies(&server);
@@ -182,13 +206,19 @@ fn after_growth_any_leader_notifies_and_the_first_node_repairs_itself() {
     let mut bytes = fs::read(&path).unwrap();
     bytes.chunks_mut(4096).skip(1).for_each(|page| page[8] ^= 1);
     fs::write(&path, bytes).unwrap();
+    let [old, new] = [7053, 7057].map(|port| server.ports.at(port).to_string());
+    server.write(INSTALLED, &server.read(INSTALLED).replace(&old, &new));
     let _service = server.start_service();
     let is_repaired = || server.path("var/lib/namingo/node-1/main/last-repair").exists();
     let asks_peers = || server.read("log").contains("repairs its state from a peer");
     wait_until!(is_repaired() && asks_peers(), "no peer was asked:\n{}", server.read("log"));
 
-    server.write(INSTALLED, &server.read("cluster.toml"));
-    server.wait_for("admin doctor --json", "lists the current members");
+    server.wait_for(
+        "admin doctor --json",
+        &format!("only from node 1 at {old}, but the cluster has node 1 at {new}"),
+    );
+    server.wait_for("admin --node 2 zone config --provider own --output renewed", "serve the zones unsigned");
+    server.wait_for("admin doctor --json", NOTHING_STALE);
 }
 
 fn publish_a_zone(server: &Server) {

@@ -17,6 +17,8 @@ pub const JOINED_MARKER: &str = "joined.txt";
 pub const QUARANTINE_MARKER: &str = "withdrawn";
 /// The current members, in the directory of the log.
 pub const MEMBERS: &str = "members.toml";
+/// The nodes that `zone config` last wrote into the name servers' files, in the directory of the log.
+pub const PRIMARIES: &str = "primaries.json";
 /// The certificate of the cluster's authority.
 pub const CA_CERTIFICATE: &str = "ca.crt";
 /// The node's own certificate, for its peers and for administrators.

@@ -5,6 +5,7 @@
 
 mod certificates;
 mod job_and_metric;
+mod peers;
 mod ports_and_rdap;
 mod zones;
 
@@ -102,7 +103,8 @@ impl Observer {
                 ClockState::Off | ClockState::Behind { .. } => ClockObservation::Wrong,
                 ClockState::Jumped { .. } | ClockState::Gap { .. } => ClockObservation::Unconfirmed,
             },
-            peers: Some(self.listed_peers()),
+            peers: self.listed_peers(has_key),
+            primaries: self.primaries(),
             authority_dir: has_key.then(|| authority.display().to_string()),
             backup,
             mail,
@@ -112,19 +114,6 @@ impl Observer {
             recent_registrars: self.command_log.iter().flat_map(CommandLog::counted_registrars).collect(),
             data_check: self.jobs.data_checker.newest(),
             is_checking_data: self.jobs.data_checker.state().progress.is_some(),
-        }
-    }
-
-    /// Reads the file again, because commands and the next start use what it has now.
-    fn listed_peers(&self) -> Probe {
-        let path = std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone());
-        match (ClusterFile::load(&path), self.jobs.known_members()) {
-            (Ok(file), Ok(members)) => match members.differences(&file).as_slice() {
-                [] => Probe::Passed(()),
-                found => Probe::Failed(format!("{} {}", path.display(), found.join(", "))),
-            },
-            (Err(error), _) => Probe::Unknown(error.to_string()),
-            (_, Err(error)) => Probe::Unknown(error.to_string()),
         }
     }
 

@@ -3,7 +3,7 @@
 use super::{
     ClockObservation,
     DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Mail, Nodes, Peers, Ports, Settings},
-    DoctorFinding, NodeObservation, Observations, Probe,
+    DoctorFinding, NodeObservation, Observations,
     finding::{comma_separated, node_subject},
 };
 use crate::{ClusterStatus, MemberStatus};
@@ -31,7 +31,6 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
 
     found.extend(settings(seen));
     for (id, node) in &seen.nodes {
-        found.extend(peers(*id, node.peers.as_ref()));
         found.extend(clock(*id, node.clock));
         found.extend(node.authority_dir.as_ref().map(|dir| {
             let message = format!("The certificate authority's key is on the machine of node {id}.");
@@ -77,23 +76,6 @@ fn settings(seen: &Observations) -> Vec<DoctorFinding> {
         found.push(Settings.failure(&node_subject(**id), message).with_step(step));
     }
     found
-}
-
-/// A node knows its peers without the file, so this is no failure.
-fn peers(id: u64, probe: Option<&Probe>) -> Option<DoctorFinding> {
-    let subject = node_subject(id);
-    Some(match probe? {
-        Probe::Passed(()) => return None,
-        Probe::Failed(reason) => Peers
-            .warning(&subject, format!("The list of peers of node {id} is stale: {reason}."))
-            .with_step(
-                "Correct its [node.N] sections, or copy the current file there. It needs no restart. A restore and \
-                 the commands that change nodes go by this list.",
-            ),
-        Probe::Unknown(reason) => Peers
-            .unknown(&subject, format!("Node {id} can't check its list of peers: {reason}."))
-            .with_step("Run `namingo-node check` on its machine before it restarts."),
-    })
 }
 
 fn clock(id: u64, clock: ClockObservation) -> Option<DoctorFinding> {

@@ -29,7 +29,7 @@ macro_rules! checks {
 checks! {
     Nodes "nodes" "cluster" "The cluster has a leader, and all nodes answer.",
     Settings "settings" "cluster" "All voters run with the same settings.",
-    Peers "peers" "cluster" "The cluster.toml of each node lists the current members.",
+    Peers "peers" "cluster" "No list of nodes that is in use is stale.",
     Clocks "clocks" "cluster" "The clocks agree.",
     AuthorityKey "authority-key" "cluster" "No node's data directory has the certificate authority's key.",
     Imports "imports" "data" "No import is open, incomplete or without a comparison.",

@@ -1,6 +1,6 @@
 //! What the nodes have seen outside the replicated state.
 
-use crate::DataCheckSummary;
+use crate::{ClusterStatus, DataCheckSummary};
 use registry::{DomainName, Timestamp, zone::SigningStatus};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -38,8 +38,10 @@ pub struct NodeObservation {
     pub is_voter: bool,
     /// A hash of the value of each key that voters must share.
     pub settings: BTreeMap<String, String>,
-    /// Whether its `cluster.toml` lists the current members; `None` from a version that doesn't check that.
+    /// Whether its `cluster.toml` lists the current members; `None` if nothing goes by that list.
     pub peers: Option<Probe>,
+    /// By provider, for the name servers' files that this node has generated.
+    pub primaries: BTreeMap<String, GeneratedPrimaries>,
     pub clock: ClockObservation,
     /// The directory of the certificate authority, if it has the key.
     pub authority_dir: Option<String>,
@@ -66,6 +68,21 @@ pub enum ClockObservation {
     Agrees,
     Wrong,
     Unconfirmed,
+}
+
+/// The nodes from which the generated files of a provider transfer the zones.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct GeneratedPrimaries {
+    pub at: Timestamp,
+    /// Each with its `dns` address. `None`: the user has chosen the addresses.
+    pub nodes: Option<BTreeMap<u64, String>>,
+}
+
+impl GeneratedPrimaries {
+    /// The value of `nodes` for files that are generated now.
+    pub(crate) fn nodes_of(cluster: &ClusterStatus) -> BTreeMap<u64, String> {
+        cluster.members.iter().filter_map(|it| Some((it.id, it.addresses.get("dns")?.clone()))).collect()
+    }
 }
 
 /// The newest backup that a node finds.

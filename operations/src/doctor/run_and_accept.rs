@@ -2,7 +2,7 @@
 
 use super::{
     DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, cluster_checks, data_checks,
-    dns_checks, growth_checks, service_checks, user_checks,
+    dns_checks, growth_checks, peer_checks, service_checks, user_checks,
 };
 use crate::{
     ApiError, ClusterStatus, Context, DateTime, Mutation, Prepared, Query, Services, context::scan,
@@ -80,6 +80,7 @@ async fn run_checks(
     let status = cluster.clone();
     let findings = scan(newest_view(services, &cluster).await?, move |view| {
         let mut found = cluster_checks::check(&status, &seen);
+        found.extend(peer_checks::check(view, &status, &seen)?);
         found.extend(data_checks::check(view, &seen)?);
         found.extend(values);
         found.extend(growth_checks::retention(view)?);

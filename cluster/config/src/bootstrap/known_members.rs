@@ -29,10 +29,13 @@ pub struct KnownMember {
 impl KnownMembers {
     /// Reads the file in the directory of the log. It has no members if it is missing, damaged or of another cluster.
     pub fn load(dir: &Path, cluster_id: &str) -> KnownMembers {
-        let text = read_text(&dir.join(paths::MEMBERS)).unwrap_or_default();
-        let found =
-            manifest_checksum::strip(&text).and_then(|text| toml::from_str::<KnownMembers>(text).ok());
-        found.filter(|found| found.cluster_id == cluster_id).unwrap_or_default()
+        KnownMembers::read(dir).filter(|found| found.cluster_id == cluster_id).unwrap_or_default()
+    }
+
+    /// The same for any cluster.
+    pub fn read(dir: &Path) -> Option<KnownMembers> {
+        let text = read_text(&dir.join(paths::MEMBERS)).ok()?;
+        toml::from_str(manifest_checksum::strip(&text)?).ok()
     }
 
     /// # Errors

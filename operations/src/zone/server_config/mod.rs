@@ -9,7 +9,7 @@ mod nsd;
 
 pub use chain::ServerRole;
 
-use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, Open, Secret, Workflow};
+use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, GeneratedPrimaries, Open, Secret, Workflow};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use chain::{Chain, Party, Server, SigningAlgorithm, TsigKey, Zone};
 use clap::{Args, ValueEnum};
@@ -174,6 +174,9 @@ impl Workflow for GenerateServerConfig {
         let guest_names = providers.iter().filter(is_guest).map(|(guest, _)| guest.as_str());
         let filter = [name].into_iter().chain(guest_names).collect::<Vec<_>>().join(" ");
         context.write(Command::ListExport(ListExport { list: "tsig-secrets".into(), filter })).await?;
+
+        let nodes = self.primaries.is_empty().then(|| GeneratedPrimaries::nodes_of(&cluster));
+        control.record_primaries(name, GeneratedPrimaries { at: context.services().backend.now(), nodes });
 
         let servers = chain.servers(self.directory.as_deref(), self.short_timings);
         let files: Vec<_> = servers.iter().map(|server| self.file(server, signer)).collect();

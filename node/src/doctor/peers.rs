@@ -1,0 +1,50 @@
+//! Looks at the lists of nodes that growth can outdate: in `cluster.toml`, and in the name servers' files.
+
+use super::Observer;
+use config::{ClusterFile, KnownMembers, paths};
+use operations::{GeneratedPrimaries, Probe};
+use std::{collections::BTreeMap, fs, path::PathBuf};
+
+impl Observer {
+    /// `None` if nothing goes by the list in this machine's `cluster.toml`. The commands that change nodes do, and they
+    /// need the authority's key. So does a repair, if the node could not save its own list.
+    pub(super) fn listed_peers(&self, has_authority_key: bool) -> Option<Probe> {
+        let members = match self.jobs.known_members() {
+            Ok(members) => members,
+            Err(error) => return Some(Probe::Unknown(error.to_string())),
+        };
+        let is_saved = KnownMembers::read(&self.log_dir()).is_some_and(|saved| saved.node == members.node);
+        if is_saved && !has_authority_key {
+            return None;
+        }
+
+        // Commands and the next start use what the file has now.
+        let path = std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone());
+        Some(match ClusterFile::load(&path).map(|file| members.differences(&file)) {
+            Ok(found) if found.is_empty() => Probe::Passed(()),
+            Ok(found) => Probe::Failed(format!("{} {}", path.display(), found.join(", "))),
+            Err(error) => Probe::Unknown(error.to_string()),
+        })
+    }
+
+    /// What this node last wrote into the files of each provider.
+    pub(super) fn primaries(&self) -> BTreeMap<String, GeneratedPrimaries> {
+        let bytes = fs::read(self.log_dir().join(paths::PRIMARIES)).unwrap_or_default();
+        serde_json::from_slice(&bytes).unwrap_or_default()
+    }
+
+    /// Only a warning depends on the record, so it need not survive a crash.
+    pub fn record_primaries(&self, provider: &str, generated: GeneratedPrimaries) {
+        let mut all = self.primaries();
+        all.insert(provider.to_owned(), generated);
+
+        let path = self.log_dir().join(paths::PRIMARIES);
+        if let Err(error) = fs::write(&path, serde_json::to_vec(&all).unwrap_or_default()) {
+            tracing::warn!(file = %path.display(), %error, "doctor won't see when the name servers' files are stale");
+        }
+    }
+
+    fn log_dir(&self) -> PathBuf {
+        self.file.node_dir(self.jobs.cluster.id()).join(&self.file.repository.name)
+    }
+}
