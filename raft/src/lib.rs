@@ -35,6 +35,8 @@ mod config;
 mod digest_offset;
 mod fast_failover;
 mod fuzzing;
+#[cfg(test)]
+mod golden_bytes_tests;
 mod inbound_reachability;
 mod join;
 mod leader_eligibility;
