@@ -445,16 +445,13 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// Resolves with the reason when consensus has failed on this node for good. The process must then end.
     pub async fn failed(&self) -> String {
         let raft = &self.inner.node.raft;
-        let mut metrics = raft.server_metrics();
-        loop {
-            let running = raft.metrics().borrow_watched().running_state.clone();
-            if let Err(fatal) = running {
-                return self.inner.node.progress.unsupported_level().unwrap_or_else(|| fatal.to_string());
-            }
-            if metrics.changed().await.is_err() {
-                return "consensus has stopped".into();
-            }
-        }
+        // This channel closes when consensus ends. Unlike the metrics, it doesn't change with every append.
+        let mut votes = raft.watch_vote_progress();
+        while votes.changed().await.is_ok() {}
+
+        let fatal = raft.metrics().borrow_watched().running_state.clone().err();
+        let reason = self.inner.node.progress.unsupported_level().or(fatal.map(|fatal| fatal.to_string()));
+        reason.unwrap_or_else(|| "consensus has stopped".into())
     }
 
     /// Prepares a stop: from now on this node stands for no election and accepts no leadership.

@@ -162,7 +162,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
 
     /// On the leader: hands leadership to another voter. openraft can't take this back once it has begun, and proposes
     /// nothing more. So this first refuses voters that are silent, unfit or far behind. If the voter dies after that,
-    /// an election is needed.
+    /// this node steps down, and an election follows.
     pub(crate) async fn transfer_leader(&self, to: u64) -> Result<(), LeaderTransferError> {
         if unresponsive(&self.node, &self.clocks).contains(&to) {
             return Err(LeaderTransferError::Silent(to));

@@ -14,7 +14,7 @@ use crate::{
     validate_peer_messages::InvalidMessage,
 };
 use futures_util::future::join_all;
-use openraft::{ChangeMembers, async_runtime::WatchReceiver, type_config::TypeConfigExt};
+use openraft::{ChangeMembers, RaftMetrics, async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::{
@@ -278,7 +278,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// Changes the membership, one change at a time. Continues even if the caller stops waiting, because a change of
-    /// voters has two steps and must not end after the first.
+    /// voters can have two steps and must not end after the first.
     pub(crate) async fn change(
         self: &Arc<Self>,
         change: ChangeMembers<u64, NodeInfo>,
@@ -289,6 +289,14 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         let (sender, response) = oneshot::channel();
         let own = self.clone();
         drop(C::spawn(async move {
+            // openraft refuses a change until the leader has committed an entry of its own term. If that takes too long,
+            // the refusal says so.
+            let is_established = |metrics: &RaftMetrics<C>| {
+                !metrics.state.is_leader()
+                    || metrics.local_committed.is_some_and(|id| id.leader_id == metrics.vote.leader_id)
+            };
+            drop(own.node.raft.wait(Some(CHANGE_TIMEOUT)).metrics(is_established, "a first commit").await);
+
             let changed = own.node.raft.change_membership(change, false).await;
             own.changing.store(false, Ordering::Release);
             // the caller may have stopped waiting

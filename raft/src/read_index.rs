@@ -86,8 +86,8 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
 
     /// Whether a majority follows `leader`. `followers` already reported it.
     async fn is_confirmed(&self, leader: Leader, mut followers: BTreeSet<u64>, lane: TrafficClass) -> bool {
-        // the newest membership in this log, or also the previous one while a change is being written: a majority of it
-        // must accept every change
+        // The newest membership in this log, or the previous one while a change is being written. Either will do, because
+        // the majorities of two successive memberships intersect. openraft adds a joint one where they would not.
         let (configs, mut others) = self.quorum(&followers);
         let is_enough = |followers: &BTreeSet<u64>| {
             // During a membership change, both the old and the new voters must have a majority.
