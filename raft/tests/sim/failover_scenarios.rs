@@ -18,6 +18,7 @@ use registry::{
 use std::{sync::Arc, time::Duration};
 use storage::Read;
 
+const STANDBY: u64 = 4;
 /// No election that waits for silence begins sooner after the last heartbeat.
 const LEASE: Duration = Duration::from_millis(TimingProfile::REGION.election_max_ms);
 /// The longest acceptable pause in writes after a kill, with round trips of up to 4 ms.
@@ -148,6 +149,48 @@ fn load_and_delay_cause_no_election_even_with_resets() {
             assert_eq!(elections_during(world, resets).await, 0, "delay {delay_ms} ms, sync {sync_ms} ms");
         }
     });
+}
+
+/// Without clients, every append is a heartbeat.
+#[test]
+fn a_lost_heartbeat_causes_no_election() {
+    simulate_with_clients(14, 0, async |world: &Arc<World>| {
+        let (leader, followers) = roles(world);
+        for round in 1..=3 {
+            let loss = async { world.lock().network.loses_append.extend(followers) };
+            assert_eq!(elections_during(world, loss).await, 0, "round {round}");
+            assert!(world.lock().network.loses_append.is_empty(), "both heartbeats were lost");
+        }
+        assert_eq!(roles(world).0, leader);
+    });
+}
+
+#[test]
+fn a_learner_that_is_several_heartbeats_away_follows_and_is_not_silent() {
+    simulate_with_clients(15, 0, async |world: &Arc<World>| {
+        world.lock().network.distance_ms.insert(STANDBY, 350);
+        let (index, _) = write(world, roles(world).0).await;
+        sleep_ms(5_000).await;
+        assert!(world.node(STANDBY).unwrap().0.store().applied() >= index);
+        assert!(!world.leader().unwrap().status().silent.contains(&STANDBY));
+    });
+}
+
+#[test]
+fn a_leader_that_was_just_elected_changes_the_membership() {
+    let played = run_scenario(16, Mutant::None, async |world: &Arc<World>| {
+        world.bootstrap().await?;
+        settle().await;
+        // The new leader's first entry is not committed yet when the hand-over returns.
+        world.lock().machines.values_mut().for_each(|machine| machine.sync_ms = 40);
+        let (_, [next, _]) = roles(world);
+        let (node, _) = world.node(next).unwrap();
+        node.transfer_leader(next).await.map_err(|error| error.to_string())?;
+        node.remove(STANDBY).await.map_err(|error| error.to_string())
+    });
+    if let Err(failure) = played {
+        panic!("{failure}");
+    }
 }
 
 #[test]

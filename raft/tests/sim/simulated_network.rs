@@ -11,13 +11,18 @@ use raft::{
     NodeInfo,
     network_trait::{Network, PeerCallError, PeerService, TrafficClass},
 };
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 use tokio::sync::oneshot;
 
 /// How often a delayed message checks whether the peer still hangs.
 const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(40);
 
 /// The second byte of a request, after the version, is its kind.
+const APPEND: u8 = 0;
 const VOTE: u8 = 1;
 const LEADER_GONE: u8 = 21;
 const SNAPSHOT_HAS_PART: u8 = 26;
@@ -31,6 +36,10 @@ pub struct NetworkFaults {
     pub rejected: BTreeSet<(u64, u64)>,
     /// Messages from and to these nodes are delayed.
     pub hung: BTreeSet<u64>,
+    /// The next append to each of these nodes is lost.
+    pub loses_append: BTreeSet<u64>,
+    /// Requests to these nodes take this much longer.
+    pub distance_ms: BTreeMap<u64, u64>,
     pub lost_permille: u64,
     pub repeated_permille: u64,
     pub delay_ms: u64,
@@ -52,6 +61,8 @@ impl Default for NetworkFaults {
             cut: BTreeSet::new(),
             rejected: BTreeSet::new(),
             hung: BTreeSet::new(),
+            loses_append: BTreeSet::new(),
+            distance_ms: BTreeMap::new(),
             lost_permille: 0,
             repeated_permille: 0,
             delay_ms: 2,
@@ -107,12 +118,13 @@ impl SimNet {
         let fate = if network.cut.contains(&(self.from, to)) {
             if rng.permille(500) { Delivery::Unreachable } else { Delivery::Lost }
         } else if (lane == TrafficClass::Snapshot && network.is_snapshot_withheld(self.from, request))
+            || (request.get(1) == Some(&APPEND) && network.loses_append.remove(&to))
             || rng.permille(network.lost_permille)
         {
             Delivery::Lost
         } else {
             let mut after = || rng.between(0, network.delay_ms);
-            let after_ms = after();
+            let after_ms = after() + network.distance_ms.get(&to).copied().unwrap_or(0);
             let later = 3 * after() + 5;
             let repeated = rng.permille(network.repeated_permille);
             Delivery::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
