@@ -1,16 +1,14 @@
 //! Settings of the process: the limit on open files, because every connection is one, and small memory pages.
 
 use config::LimitsConfig;
-use rustix::{
-    process::{Resource, Rlimit, getrlimit, setrlimit},
-    thread::disable_transparent_huge_pages,
-};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// Open files for peers, operators, metrics, and the files of log and state.
 const RESERVED_FILES: u64 = 1000;
 
 /// Applies the settings. The node also runs if this fails.
 pub fn prepare(limits: &LimitsConfig) {
+    #[cfg(target_os = "linux")]
     use_small_pages();
     raise_file_limit(limits);
 }
@@ -40,8 +38,9 @@ fn raise_file_limit(limits: &LimitsConfig) {
 
 /// Turns off huge pages. Otherwise a write may have to wait while the kernel clears two megabytes. Systems without this
 /// setting have no huge pages.
+#[cfg(target_os = "linux")]
 fn use_small_pages() {
-    if let Err(cause) = disable_transparent_huge_pages(true) {
+    if let Err(cause) = rustix::thread::disable_transparent_huge_pages(true) {
         tracing::debug!(%cause, "huge pages can't be switched off");
     }
 }

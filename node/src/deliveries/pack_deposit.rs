@@ -64,8 +64,10 @@ struct Written {
 impl DepositOrder {
     /// Blocks, and lowers the priority of its thread for good.
     pub fn pack(mut self) -> Result<PackedDeposit, DeliveryError> {
-        // on Linux this affects only the calling thread and those that it starts
-        let _ = rustix::process::nice(NICENESS);
+        // On Linux this affects only the calling thread and those that it starts. Elsewhere it slows the whole node.
+        if cfg!(target_os = "linux") {
+            let _ = rustix::process::nice(NICENESS);
+        }
 
         self.view = delivery::settled(&self.view, self.watermark)?;
         let id = &self.id;

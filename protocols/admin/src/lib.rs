@@ -11,4 +11,4 @@ pub use client::{CallError, Client, EndpointError};
 pub use server::{Server, SocketError, TlsSocket, UnixSocket};
 
 /// Maximum length of a path in a Unix socket address, in bytes (`sun_path` without its final zero).
-const SOCKET_PATH_MAX: usize = 107;
+const SOCKET_PATH_MAX: usize = if cfg!(target_os = "linux") { 107 } else { 103 };

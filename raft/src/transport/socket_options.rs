@@ -6,6 +6,7 @@ use tokio::net::TcpStream;
 
 /// How long sent data or a probe may stay unacknowledged before the connection counts as dead. Without this limit, a
 /// silently dropped connection would hang for a quarter of an hour or longer.
+#[cfg(target_os = "linux")]
 const USER_TIMEOUT: Duration = Duration::from_secs(5);
 /// When a silent connection is probed first, how often after that, and how many probes may be lost.
 const PROBE_AFTER: Duration = Duration::from_secs(2);
@@ -19,11 +20,13 @@ pub(super) fn prepare(tcp: &TcpStream) -> io::Result<()> {
     sockopt::set_tcp_keepidle(tcp, PROBE_AFTER)?;
     sockopt::set_tcp_keepintvl(tcp, PROBE_EVERY)?;
     sockopt::set_tcp_keepcnt(tcp, PROBES_LOST)?;
-    let timeout_ms = u32::try_from(USER_TIMEOUT.as_millis()).unwrap_or(u32::MAX);
-    Ok(sockopt::set_tcp_user_timeout(tcp, timeout_ms)?)
+    #[cfg(target_os = "linux")]
+    sockopt::set_tcp_user_timeout(tcp, u32::try_from(USER_TIMEOUT.as_millis()).unwrap_or(u32::MAX))?;
+    Ok(())
 }
 
 #[cfg(test)]
+#[cfg(target_os = "linux")]
 mod tests {
     use super::*;
     use tokio::net::TcpListener;

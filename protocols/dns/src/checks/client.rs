@@ -274,8 +274,8 @@ async fn connect(at: SocketAddr) -> io::Result<UdpSocket> {
 
 fn is_unroutable(error: &io::Error) -> bool {
     use io::ErrorKind::{AddrNotAvailable, HostUnreachable, NetworkUnreachable};
-    /// Linux's error for a kernel without IPv6.
-    const EAFNOSUPPORT: i32 = 97;
+    /// The error of a kernel without IPv6: on Linux, and on macOS and the BSDs.
+    const EAFNOSUPPORT: i32 = if cfg!(target_os = "linux") { 97 } else { 47 };
     matches!(error.kind(), AddrNotAvailable | HostUnreachable | NetworkUnreachable)
         || error.raw_os_error() == Some(EAFNOSUPPORT)
 }
