@@ -1,8 +1,26 @@
 //! Tells a node whether it belongs to a `dev` registry. `dev` passes this on to the nodes that it starts.
+//!
+//! Their standard input is a pipe from `dev`, to which nothing is written. Unlike a variable, it can't be copied into
+//! another environment by mistake, and it closes however `dev` ends. It stays open when a node replaces its process.
 
-use crate::fatal_error::{FatalError, NodeResult};
+use crate::fatal_error::FatalError;
 use registry::Timestamp;
-use std::{env, fs, process, str::FromStr};
+use rustix::process::{Signal, getpid, kill_process};
+use std::{
+    env,
+    fs::File,
+    io::{self, PipeReader},
+    os::{
+        fd::AsFd,
+        unix::{
+            fs::{FileTypeExt, MetadataExt},
+            process::parent_id,
+        },
+    },
+    process::{self, Command},
+    str::FromStr,
+    thread,
+};
 
 /// Whether the node belongs to a `dev` registry. Such a node fills an empty repository with demonstration data and ends
 /// with the process that started it.
@@ -10,7 +28,7 @@ use std::{env, fs, process, str::FromStr};
 pub enum DevMode {
     Off,
     InProcess(DevSettings),
-    ChildOf { parent: i32, settings: DevSettings },
+    Child(DevSettings),
 }
 
 /// What `dev` tells its nodes.
@@ -33,7 +51,7 @@ pub const PARTITION_PREFIX: &str = "part";
 /// The TLD of the history that verifies its registrants. They don't exist, so it needs no mail server.
 pub const VERIFYING_TLD: &str = "town";
 
-/// Set by `dev` for its child processes: the process ID of `dev`, and its [`DevSettings`] as numbers.
+/// Set by `dev` for its child processes: the [`pipe_identity`], and its [`DevSettings`] as numbers.
 const PARENT_VAR: &str = "NAMINGO_DEV_PARENT";
 const CLOCK_VAR: &str = "NAMINGO_DEV_CLOCK";
 const HISTORY_VAR: &str = "NAMINGO_DEV_HISTORY";
@@ -41,16 +59,32 @@ const INCIDENT_VAR: &str = "NAMINGO_DEV_INCIDENT";
 const LOGIN_KEY_VAR: &str = "NAMINGO_DEV_LOGIN_KEY";
 
 impl DevSettings {
-    /// The environment variables for a child process of `dev`.
-    pub fn child_environment(self) -> [(&'static str, String); 5] {
-        [
-            (PARENT_VAR, process::id().to_string()),
+    /// Makes `command` start a node of this `dev`. That node ends when the other end of `pipe` closes.
+    pub fn pass_to(self, command: &mut Command, pipe: &PipeReader) -> io::Result<()> {
+        command.stdin(pipe.try_clone()?).envs([
+            (PARENT_VAR, pipe_identity(process::id(), pipe)?),
             (CLOCK_VAR, self.clock.map_or_else(String::new, |at| at.0.to_string())),
             (HISTORY_VAR, self.history.to_string()),
             (INCIDENT_VAR, self.incident.to_string()),
             (LOGIN_KEY_VAR, self.login_key.map_or_else(String::new, |key| key.to_string())),
-        ]
+        ]);
+        Ok(())
     }
+}
+
+/// The process ID of `dev` and the inode of its pipe. Fails if the file is no pipe.
+fn pipe_identity(parent: u32, pipe: impl AsFd) -> io::Result<String> {
+    let metadata = File::from(pipe.as_fd().try_clone_to_owned()?).metadata()?;
+    if !metadata.file_type().is_fifo() {
+        return Err(io::ErrorKind::InvalidInput.into());
+    }
+    Ok(format!("{parent}:{}", metadata.ino()))
+}
+
+/// Waits for the end of the pipe. A kill needs no other thread's help, and the node's files are made to survive one.
+fn exit_with_parent() {
+    drop(io::copy(&mut io::stdin(), &mut io::sink()));
+    let _ = kill_process(getpid(), Signal::KILL);
 }
 
 fn variable<T: FromStr>(name: &str) -> Option<T> {
@@ -58,22 +92,36 @@ fn variable<T: FromStr>(name: &str) -> Option<T> {
 }
 
 impl DevMode {
-    /// Reads the variables that the parent process has set.
-    pub fn from_environment() -> DevMode {
-        let Some(parent) = variable(PARENT_VAR) else { return DevMode::Off };
-        let settings = DevSettings {
+    /// Reads the variables that the parent process has set. If that is `dev`, this process ends with it from now on.
+    ///
+    /// # Errors
+    /// The variables came without their pipe. So stray ones give no production node demonstration users, login links or
+    /// a clock in the past.
+    pub fn from_parent() -> Result<DevMode, FatalError> {
+        let Some(named) = variable::<String>(PARENT_VAR).filter(|named| !named.is_empty()) else {
+            return Ok(DevMode::Off);
+        };
+        if !pipe_identity(parent_id(), io::stdin()).is_ok_and(|own| own == named) {
+            return Err(FatalError::with_context(PARENT_VAR, "only the dev command sets this; unset it"));
+        }
+
+        // A stopped process reads no pipe. Linux can end that one too.
+        #[cfg(target_os = "linux")]
+        let _ = rustix::process::set_parent_process_death_signal(Some(Signal::KILL));
+        let watcher = thread::Builder::new().name("dev-parent".into()).spawn(exit_with_parent);
+        watcher.map_err(|e| FatalError::with_context("this process can't be tied to its parent", e))?;
+        Ok(DevMode::Child(DevSettings {
             clock: variable(CLOCK_VAR).map(Timestamp),
             history: variable(HISTORY_VAR).unwrap_or(false),
             incident: variable(INCIDENT_VAR).unwrap_or(false),
             login_key: variable(LOGIN_KEY_VAR),
-        };
-        DevMode::ChildOf { parent, settings }
+        }))
     }
 
     fn settings(self) -> DevSettings {
         match self {
             DevMode::Off => DevSettings::default(),
-            DevMode::InProcess(settings) | DevMode::ChildOf { settings, .. } => settings,
+            DevMode::InProcess(settings) | DevMode::Child(settings) => settings,
         }
     }
 
@@ -92,21 +140,5 @@ impl DevMode {
     /// The key of the login links, as they spell it.
     pub fn login_key(self) -> Option<String> {
         self.settings().login_key.map(|key| format!("{key:032x}"))
-    }
-
-    /// Asks the kernel to end this process together with its parent. Fails unless that is a running `dev`, so that
-    /// stray variables give no production node demonstration users, login links or a clock in the past.
-    pub fn exit_with_parent(self) -> NodeResult {
-        let DevMode::ChildOf { parent, .. } = self else { return Ok(()) };
-        let arguments = fs::read(format!("/proc/{parent}/cmdline")).unwrap_or_default();
-        if arguments.split(|byte| *byte == 0).nth(1) != Some(b"dev") {
-            return Err(FatalError::with_context(PARENT_VAR, "only the dev command sets this; unset it"));
-        }
-        rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL))
-            .map_err(|e| FatalError::with_context("this process can't be tied to its parent", e))?;
-        match rustix::process::getppid() {
-            Some(pid) if pid.as_raw_pid() == parent => Ok(()),
-            _ => Err(FatalError::new("the dev command that started this node is gone")),
-        }
     }
 }

@@ -56,6 +56,7 @@ mod zone_metrics;
 
 use clap::{Args, Parser, Subcommand};
 use config::{ClusterFile, command_hint, environment};
+use dev_mode::DevMode;
 use fatal_error::FatalError;
 use registry::Timestamp;
 use std::{path::PathBuf, process::ExitCode};
@@ -180,7 +181,7 @@ impl RunArgs {
             .or_else(|| environment::path(environment::PARTITIONS).filter(|_| !is_one_node))
     }
 
-    fn supervise(self) -> fatal_error::NodeResult {
+    fn supervise(self, demo: DevMode) -> fatal_error::NodeResult {
         let partitions = self.partitions();
         let path = self.config();
         // The node itself reports a file that it can't read.
@@ -190,12 +191,11 @@ impl RunArgs {
             }
             None => Vec::from_iter(ClusterFile::load(&path).ok()),
         };
-        systemd::supervise(|| self.run(), clusters)
+        systemd::supervise(|| self.run(demo), clusters)
     }
 
-    fn run(self) -> fatal_error::NodeResult {
+    fn run(self, demo: DevMode) -> fatal_error::NodeResult {
         let socket_dir = self.socket_dir.clone().or_else(|| environment::path(environment::SOCKET_DIR));
-        let demo = dev_mode::DevMode::from_environment();
         if let Some(partitions) = self.partitions() {
             return partitioned_edge::run(&partitions, socket_dir.as_deref(), demo);
         }
@@ -259,6 +259,8 @@ pub fn main() -> ExitCode {
     logging::start(node, &logging::filter(is_quiet));
     install_panic_hook();
     tls_provider::install_default();
+    // Before the wait, so that a node also ends with `dev` while it is down for a drill.
+    let demo = if matches!(cli.command, Command::Run(_)) { DevMode::from_parent() } else { Ok(DevMode::Off) };
     self_restart::wait_for_downtime();
 
     let result = match cli.command {
@@ -277,7 +279,7 @@ pub fn main() -> ExitCode {
             port_offset: args.port_offset,
             clock: args.clock,
         }),
-        Command::Run(args) => args.supervise(),
+        Command::Run(args) => demo.and_then(|demo| args.supervise(demo)),
         Command::Check(args) => args.run(),
         Command::Join(args) => args.run(),
         Command::Translations(args) => args.run(),

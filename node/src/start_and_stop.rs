@@ -48,7 +48,6 @@ use tokio::{runtime, sync::mpsc, task::JoinSet};
 /// # Errors
 /// Why it could not start, or why it stopped.
 pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
-    demo.exit_with_parent()?;
     let file = ClusterFile::load(config)?;
     hint_options(&file, id).install();
     load_translations(&file)?;

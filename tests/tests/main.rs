@@ -21,6 +21,7 @@ mod data_repair;
 mod debian_package;
 mod dev_command_hints;
 mod dev_history;
+mod dev_pipe;
 mod dns_secondaries;
 mod dnssec;
 mod docs_match_code;

@@ -9,9 +9,9 @@ use config::{ClusterFile, ConfiguredRole, PartitionsFile};
 use std::{
     env,
     ffi::{OsStr, OsString},
-    io::Write,
+    io::{self, PipeReader, Write},
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Child, Command},
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -85,9 +85,12 @@ pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSe
 /// A node can't be started.
 pub fn supervise(nodes: Vec<Node>, program: &Path, log_filter: &str) -> NodeResult {
     let interrupted = on_interrupt()?;
+    // The nodes end when `_writer` is closed, which also happens if this process is killed.
+    let (pipe, _writer) = io::pipe().map_err(|e| FatalError::with_context("a pipe can't be opened", e))?;
     let mut children: Vec<(Node, Child)> = Vec::new();
     for node in nodes {
-        let child = start(&node, program, log_filter)?;
+        let child = start(&node, program, log_filter, &pipe)
+            .map_err(|e| FatalError::with_context(program.display(), e))?;
         children.push((node, child));
     }
     while !interrupted.load(Ordering::Acquire) {
@@ -104,15 +107,11 @@ pub fn supervise(nodes: Vec<Node>, program: &Path, log_filter: &str) -> NodeResu
     Ok(())
 }
 
-fn start(node: &Node, program: &Path, log_filter: &str) -> Result<Child, FatalError> {
-    Command::new(program)
-        .arg("run")
-        .args(&node.arguments)
-        .envs(node.settings.child_environment())
-        .env("RUST_LOG", log_filter)
-        .stdin(Stdio::null())
-        .spawn()
-        .map_err(|e| FatalError::with_context(program.display(), e))
+fn start(node: &Node, program: &Path, log_filter: &str, pipe: &PipeReader) -> io::Result<Child> {
+    let mut command = Command::new(program);
+    command.arg("run").args(&node.arguments).env("RUST_LOG", log_filter);
+    node.settings.pass_to(&mut command, pipe)?;
+    command.spawn()
 }
 
 fn is_running(node: &Node, child: &mut Child, program: &Path) -> bool {

@@ -29,7 +29,6 @@ use tokio::{runtime::Handle, signal::unix::Signal, task::JoinSet};
 /// # Errors
 /// The files or the public ports can't be used, or every partition has failed.
 pub fn run(path: &Path, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
-    demo.exit_with_parent()?;
     let file = PartitionsFile::load(path)?;
     let clusters = file.load_clusters()?;
     start_and_stop::load_translations(&clusters[0])?;
