@@ -31,6 +31,7 @@ mod keys;
 mod logging;
 mod mail_metrics;
 mod mail_settings_and_job;
+mod man_pages_and_completion;
 mod metrics;
 mod node_control;
 mod open_files_and_huge_pages;
@@ -54,7 +55,7 @@ mod tokio_runtimes;
 mod translation_files;
 mod zone_metrics;
 
-use clap::{Args, Parser, Subcommand};
+use clap::{Args, CommandFactory, Parser, Subcommand};
 use config::{ClusterFile, command_hint, environment};
 use dev_mode::DevMode;
 use fatal_error::FatalError;
@@ -104,6 +105,14 @@ enum Command {
     ///
     /// Example: namingo-node translations panel > texts/panel/is.ftl
     Translations(translation_files::TranslationsArgs),
+    /// Write the manual pages into a directory.
+    ///
+    /// Example: namingo-node manual /usr/local/share/man/man1
+    Manual(man_pages_and_completion::ManualArgs),
+    /// Print a script that completes commands in your shell.
+    ///
+    /// Example: namingo-node completion bash > ~/.local/share/bash-completion/completions/namingo-node
+    Completion(man_pages_and_completion::CompletionArgs),
 }
 
 #[derive(Args)]
@@ -253,7 +262,11 @@ pub fn main() -> ExitCode {
     let (node, is_quiet) = match &cli.command {
         Command::Run(args) => (args.id().ok().filter(|_| args.partitions().is_none()), false),
         Command::Dev(args) => (None, !args.is_minimal()),
-        Command::Check(_) | Command::Join(_) | Command::Translations(_) => (None, true),
+        Command::Check(_)
+        | Command::Join(_)
+        | Command::Translations(_)
+        | Command::Manual(_)
+        | Command::Completion(_) => (None, true),
     };
 
     logging::start(node, &logging::filter(is_quiet));
@@ -283,6 +296,8 @@ pub fn main() -> ExitCode {
         Command::Check(args) => args.run(),
         Command::Join(args) => args.run(),
         Command::Translations(args) => args.run(),
+        Command::Manual(args) => args.run(Cli::command()),
+        Command::Completion(args) => args.run(Cli::command()),
     };
 
     logging::flush();

@@ -191,6 +191,9 @@ fn the_package_installs_works_and_is_removed() {
     let version = output(Command::new(root.join("usr/bin/namingo-node")).arg("--version"));
     assert_eq!(version.trim(), format!("namingo-node {}", env!("CARGO_PKG_VERSION")));
     assert!(root.join("usr/share/man/man1/namingo-admin-cluster-status.1.gz").exists());
+    assert!(root.join("usr/share/man/man1/namingo-node-run.1.gz").exists());
+    let completion = fs::read_to_string(root.join("usr/share/bash-completion/completions/namingo-node"));
+    assert!(completion.unwrap().contains("--port-offset"));
     assert!(!root.join("etc/default/namingo").exists());
 
     // An upgrade restarts the node once: the package does it, so the manual must not.
