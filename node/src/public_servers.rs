@@ -101,11 +101,13 @@ pub fn offer_counters(cluster: &RaftNode, NodeSection { addresses, https, .. }: 
 }
 
 fn panel_context(file: &ClusterFile, node: u64, deps: &ServerDependencies) -> panel::PanelContext {
+    let of_demo =
+        |key: &str| panel::PanelMemory::with_login_links(key).expecting(crate::demo::expected_findings(file));
     panel::PanelContext {
         node,
         services: deps.services.clone(),
         cache: ViewCache::default(),
-        memory: deps.login_key.as_deref().map(panel::PanelMemory::with_login_links).unwrap_or_default(),
+        memory: deps.login_key.as_deref().map(of_demo).unwrap_or_default(),
         provider: deps.verification_provider.clone(),
         stripe: deps.stripe.clone(),
         lookup_url: crate::deliveries::rdap_url(file),

@@ -6,6 +6,7 @@
 
 mod bank_statements;
 mod cases_and_locks;
+mod expected_findings;
 mod fake_names;
 mod incident;
 mod minimal_data;
@@ -16,6 +17,7 @@ mod sandbox;
 mod tlds_and_registrars;
 mod year_of_history;
 
+pub use expected_findings::expected_findings;
 pub use minimal_data::{REGISTRARS, USERS, domain_name, tld_names};
 pub use tlds_and_registrars::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
 

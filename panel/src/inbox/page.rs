@@ -27,6 +27,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         doctor::ensure_first_run(&ctx).await?;
         let health = ctx.panel.services.control.cluster_status().await;
         page = page.subtitle(cluster_status::summary(&ctx, &health));
+        page.subtitle.extend(doctor::checklist_link(&ctx).map(Line::from));
     }
 
     page.blocks.extend(ctx.blocking(tlds::first_steps).await?.map(Block::Card));

@@ -1,7 +1,11 @@
 //! Whether the registry is ready: the findings of `doctor`, each with its remedy.
+//!
+//! In the demonstration, the findings that it is known to have are a checklist. They are no task, and raise no alarm.
 
 use crate::{
-    components::{Button, Card, Cell, Column, Form, Inline, Line, Page, Severity, Shape, Table},
+    components::{
+        Button, Card, Cell, CheckItem, Column, Form, Inline, Line, Page, Section, Severity, Shape, Table,
+    },
     forms::{Reason, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
@@ -18,6 +22,8 @@ use registry::{auth::Permission, engine::defect};
 use std::{collections::BTreeMap, time::Duration};
 
 const PATH: &str = "/readiness";
+/// The id of the card with the expected findings.
+const CHECKLIST: &str = "demo-checklist";
 /// How long the inbox waits for the first result after a start. In a large registry, a later page gets it.
 const FIRST_RUN_WAIT: Duration = Duration::from_millis(30);
 /// How many defects the inbox names.
@@ -43,11 +49,36 @@ fn title(ctx: &RequestContext, finding: &DoctorFinding) -> String {
     ctx.t(&format!("doctor-check-{}", finding.check))
 }
 
+fn is_expected(ctx: &RequestContext, finding: &DoctorFinding) -> bool {
+    let mut expected = ctx.panel.memory.expected_findings.iter();
+    finding.is_open()
+        && expected
+            .any(|(status, start)| finding.status == *status && finding.message.starts_with(start.as_str()))
+}
+
+fn needs_attention(ctx: &RequestContext, finding: &DoctorFinding) -> bool {
+    finding.is_open() && !is_expected(ctx, finding)
+}
+
 /// The result of this node's last run, in a line.
 pub fn summary(ctx: &RequestContext) -> Inline {
-    let report = last_doctor_report(&ctx.panel.services, &ctx.view).ok().flatten();
-    let status = report.map_or(FindingStatus::Unknown, |report| report.status());
-    badge(status, ctx.t(&format!("doctor-summary-{}", status.as_str())))
+    let of_status =
+        |status: FindingStatus| badge(status, ctx.t(&format!("doctor-summary-{}", status.as_str())));
+    let Ok(Some(report)) = last_doctor_report(&ctx.panel.services, &ctx.view) else {
+        return of_status(FindingStatus::Unknown);
+    };
+
+    match report.findings.iter().filter(|it| needs_attention(ctx, it)).map(|it| it.status).max() {
+        Some(worst) => of_status(worst),
+        None if report.status() == FindingStatus::Ok => of_status(FindingStatus::Ok),
+        None => Inline::ok(ctx.t("doctor-summary-demo")),
+    }
+}
+
+/// `None` outside the demonstration.
+pub fn checklist_link(ctx: &RequestContext) -> Option<Inline> {
+    let has_checklist = !ctx.panel.memory.expected_findings.is_empty() && routes::can_open(ctx, PATH);
+    has_checklist.then(|| Inline::link(format!("{PATH}#{CHECKLIST}"), ctx.t("doctor-checklist")))
 }
 
 /// Starts the checks if this node has no result yet.
@@ -77,17 +108,46 @@ fn page(ctx: &RequestContext, report: &DoctorReport) -> Page {
         .subtitle(ctx.texts.date_time(report.checked.0))
         .button(Button::new(PATH, ctx.t("doctor-again")));
 
-    for group in report.findings.chunk_by(|one, next| one.group == next.group) {
+    let (expected, others): (Vec<_>, Vec<_>) = report.findings.iter().partition(|it| is_expected(ctx, it));
+    for group in others.chunk_by(|one, next| one.group == next.group) {
         let id = format!("doctor-group-{}", group[0].group);
-        let columns = vec![
-            Column::key(ctx.t("doctor-check")),
-            Column::new(ctx.t("state")),
-            Column::new(ctx.t("doctor-finding")),
-        ];
-        let table = Table::new(ctx.t(&id), columns).with_rows(group.iter().map(|finding| row(ctx, finding)));
-        page = page.block(Card::new(id.clone(), ctx.t(&id)).section(table));
+        page = page.block(Card::new(id.clone(), ctx.t(&id)).section(table(ctx, ctx.t(&id), group)));
+    }
+
+    if !expected.is_empty() {
+        // Real problems come first.
+        let position = if others.iter().any(|it| it.is_open()) { page.blocks.len() } else { 0 };
+        page.blocks.insert(position, checklist(ctx, &expected).into());
     }
     page
+}
+
+/// One item for each check. The findings and their remedies are folded away.
+fn checklist(ctx: &RequestContext, expected: &[&DoctorFinding]) -> Card {
+    let item = |of_check: &[&DoctorFinding]| CheckItem {
+        severity: Severity::Neutral,
+        shape: Shape::Ring,
+        title: title(ctx, of_check[0]).into(),
+        text: Line::default(),
+    };
+    let items = expected.chunk_by(|one, next| one.check == next.check).map(item).collect();
+
+    Card::new(CHECKLIST, ctx.t("doctor-checklist"))
+        .hint(ctx.t("doctor-checklist-hint"))
+        .section(Section::Checks(items))
+        .section(Section::Folded(
+            ctx.t("doctor-checklist-details"),
+            table(ctx, ctx.t("doctor-checklist-details"), expected),
+        ))
+}
+
+fn table(ctx: &RequestContext, caption: String, findings: &[&DoctorFinding]) -> Table {
+    let columns = vec![
+        Column::key(ctx.t("doctor-check")),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("doctor-finding")),
+    ];
+    Table::new(caption, columns).with_rows(findings.iter().map(|finding| row(ctx, finding)))
 }
 
 /// A text whose commands stand between backticks.
@@ -100,7 +160,8 @@ fn with_code(text: &str) -> Line {
 }
 
 fn row(ctx: &RequestContext, finding: &DoctorFinding) -> Vec<Cell> {
-    let status = if finding.accepted.is_some() { FindingStatus::Unknown } else { finding.status };
+    let is_quiet = finding.accepted.is_some() || is_expected(ctx, finding);
+    let status = if is_quiet { FindingStatus::Unknown } else { finding.status };
     let state = badge(status, ctx.t(&format!("doctor-state-{}", finding.state())));
 
     let remedy = match &finding.accepted {
@@ -118,7 +179,7 @@ fn row(ctx: &RequestContext, finding: &DoctorFinding) -> Vec<Cell> {
     });
 
     let message = finding.message.clone();
-    let message = if finding.is_open() { Inline::Strong(message) } else { Inline::Text(message) };
+    let message = if needs_attention(ctx, finding) { Inline::Strong(message) } else { Inline::Text(message) };
     vec![Cell::from(title(ctx, finding)), state.into(), Line::from(message).and(remedy).and(button).into()]
 }
 
@@ -169,7 +230,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     }
     let mut open =
         last_doctor_report(&ctx.panel.services, &ctx.view)?.map(|report| report.findings).unwrap_or_default();
-    open.retain(DoctorFinding::is_open);
+    open.retain(|finding| needs_attention(ctx, finding));
     let Some(worst) = open.iter().map(|finding| finding.status).max() else { return Ok(()) };
 
     let mut checks: Vec<_> = open.iter().filter(|it| it.status == worst).map(|it| title(ctx, it)).collect();

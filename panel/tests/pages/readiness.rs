@@ -4,6 +4,8 @@ use crate::{
     bulk_drafts_and_exports::confirm,
     harness::{Harness, assert_has},
 };
+use operations::FindingStatus;
+use panel::PanelMemory;
 
 const PATH: &str = "/readiness/finding";
 const MESSAGE: &str = "No backups are configured.";
@@ -29,4 +31,24 @@ async fn a_failure_needs_attention_until_staff_accept_it() {
 
     confirm(&harness, "operator", &harness.post("operator", PATH, &fields).await).await;
     assert_has(&harness.get("operator", "/").await, &["Backups"]);
+}
+
+#[tokio::test]
+async fn a_finding_is_expected_only_with_its_status_and_its_message() {
+    for (expected, is_listed) in [
+        (vec![(FindingStatus::Failure, MESSAGE.to_owned())], true),
+        (vec![(FindingStatus::Warning, MESSAGE.to_owned())], false),
+        (vec![(FindingStatus::Failure, "Node 1 finds no backup.".to_owned())], false),
+        (Vec::new(), false),
+    ] {
+        let is_demo = !expected.is_empty();
+        let harness = Harness::with_memory(PanelMemory::default().expecting(expected));
+        let page = harness.get("operator", "/readiness").await;
+        assert_has(&page, &[MESSAGE, "finding?id=backup"]);
+        assert_eq!(page.text.contains("id=\"demo-checklist\""), is_listed, "{}", page.text);
+
+        let inbox = harness.get("operator", "/").await.text;
+        assert_eq!(inbox.contains("Backups"), !is_listed, "{inbox}");
+        assert_eq!(inbox.contains("Checklist for production"), is_demo, "{inbox}");
+    }
 }

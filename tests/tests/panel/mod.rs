@@ -11,6 +11,7 @@ mod chromedriver;
 mod click_counts;
 mod common_tasks_in_browser;
 mod crawler;
+mod demo_checklist;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
