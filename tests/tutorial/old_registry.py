@@ -18,7 +18,7 @@ dnssec-policy rsa { keys { ksk lifetime unlimited algorithm 8 2048; zsk lifetime
 
 class OldRegistry:
     def __init__(self, names: int) -> None:
-        self.machine = Machine(101)
+        self.machine = Machine(101).create()
         # for each delegated domain, whether it has a DS record
         self.domains: dict[str, bool] = {}
         self.ds: dict[str, str] = {}

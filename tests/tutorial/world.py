@@ -1,4 +1,6 @@
-"""What the registry finds around it: a root zone, resolvers, an ACME server, a mail server and an escrow agent."""
+"""What the registry finds around it: a root zone, resolvers, an ACME server, a mail server, an escrow agent
+and a registrant's name server. Run as a script, this is the mail server.
+"""
 
 import contextlib
 import json
@@ -8,57 +10,47 @@ import socketserver
 import ssl
 import struct
 import threading
-import time
 from pathlib import Path
 
-from machines import Machine, wait_for
+from machines import Machine, start, wait_for
 
 ADDRESSES = {
     "root": [100], "acme": [100], "sftp": [100], "old": [101], "smtp": [254],
-    "ns1": [1], "ns2": [2], "ns3": [3], "epp": [1, 2, 3], "panel": [1, 2, 3], "rdap": [1, 2, 3, 4],
+    "ns1": [1], "ns2": [2], "ns3": [3], "server2": [2], "server3": [3], "secondary": [53], "a": [103], "b": [103],
 }
-ROOT_SERVER = """
+SIGNER = """
 server:
-    listen: 192.0.2.100
+    listen: {address}
     rundir: /run
 database:
     storage: /root
 zone:
-  - domain: .
-    file: /root/root.zone
+  - domain: {zone}
+    file: /root/zone
     dnssec-signing: on
     zonefile-sync: -1
     zonefile-load: difference-no-serial
     journal-content: all
 """
-# Nothing stays in the cache for long, so that every stage of the move is put to the test.
-RESOLVER = """
-server:
-    interface: {address}
-    access-control: 192.0.2.0/24 allow
-    username: ""
-    use-syslog: no
-    do-ip6: no
-    root-hints: /mnt/root.hints
-    trust-anchor-file: /mnt/root.ds
-    cache-max-ttl: 2
-    cache-max-negative-ttl: 2
-    val-log-level: 2
-"""
+APEX = "$TTL 3600\n@ SOA root.example.net. hostmaster.example.net. 1 3600 900 1209600 900\n"
 
 
 class World:
-    def __init__(self, ds: str) -> None:
+    def __init__(self) -> None:
         self.machine = Machine(100)
-        self.ds = ds
-        self.write_root(["old"])
-        self.machine.path("knot.conf").write_text(ROOT_SERVER)
-        self.machine.serve("knotd -c knot.conf")
-        self.machine.wait_for("257 3", "kdig @192.0.2.100 +tcp +short . DNSKEY")
-        self.machine.run("keymgr -c knot.conf . ds >/mnt/root.ds")
-        Path("/mnt/root.hints").write_text(". 3600 NS root.example.net.\nroot.example.net. 3600 A 192.0.2.100\n")
         self.resolver = Machine(102)
-        start_resolver(self.resolver, self.resolver.address)
+        self.registrant = Machine(103)
+
+    def create(self) -> None:
+        start_signer(self.registrant, "first.example", "@ NS a.example.net.\n@ NS b.example.net.\n")
+        records = "".join(f"{name}.example.net. A 192.0.2.{n}\n" for name, numbers in ADDRESSES.items() for n in numbers)
+        start_signer(self.machine, ".", f"@ NS root.example.net.\nexample.net. MX 10 smtp.example.net.\n{records}")
+        self.machine.run("keymgr -c knot.conf . ds >/mnt/root.ds && cp zone fixed.part")
+        Path("/mnt/root.hints").write_text(". 3600 NS root.example.net.\nroot.example.net. 3600 A 192.0.2.100\n")
+        self.resolver.create()
+        self.resolver.install("unbound")
+        self.resolver.run(f"sed -i s/127.0.0.1/{self.resolver.address}/ /etc/unbound/unbound.conf && systemctl restart unbound")
+        self.resolver.wait_for(" ad;", "kdig +tcp +dnssec . SOA")
 
         self.machine.run("""
             new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
@@ -70,9 +62,7 @@ class World:
             gpg --armor --output /mnt/agent.asc --export agent@example.net
         """)
         self.start_acme_server()
-        mail = socketserver.ThreadingTCPServer(("192.0.2.254", 465), MailSession)
-        mail.daemon_threads = True
-        threading.Thread(target=mail.serve_forever, daemon=True).start()
+        start(f"exec python3 -B '{__file__}' >/mnt/mail.log 2>&1")
 
     def start_acme_server(self) -> None:
         settings = {
@@ -80,31 +70,42 @@ class World:
             "certificate": "/mnt/tls.crt", "privateKey": "/mnt/tls.key", "httpPort": 80, "tlsPort": 443,
         }
         self.machine.path("pebble.json").write_text(json.dumps({"pebble": settings}))
-        self.acme = self.machine.serve("env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config pebble.json")
+        acme = self.machine.serve("env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config pebble.json")
+        self.machine.path("pebble.pid").write_text(str(acme.pid))
         root = self.machine.wait_for("END CERTIFICATE", "curl -sS --cacert /mnt/roots.pem https://acme.example.net:15000/roots/0")
         with open("/mnt/roots.pem", "a") as roots:
             roots.write(root)
 
-    def write_root(self, servers: list[str]) -> None:
-        lines = ["$TTL 3600", ". SOA root.example.net. hostmaster.example.net. 1 3600 900 1209600 900", ". NS root.example.net."]
-        lines += [f"{name}.example.net. A 192.0.2.{n}" for name, numbers in ADDRESSES.items() for n in numbers]
-        lines += [f"example. NS {server}.example.net." for server in servers]
-        lines += [f"example. DS {self.ds}", "example.net. MX 10 smtp.example.net.", ""]
-        self.machine.path("root.zone").write_text("\n".join(lines))
+    def signal_acme_server(self, name: str) -> None:
+        self.machine.run(f"kill -{name} $(cat pebble.pid)")
 
-    def delegate(self, servers: list[str]) -> None:
-        self.write_root(servers)
-        self.machine.run("knotc -c knot.conf -b zone-reload .")
+    def publish(self, part: str, lines: list[str]) -> None:
+        """Replaces a part of the root zone."""
+        self.machine.path(f"{part}.part").write_text("\n".join([*lines, ""]))
+        self.machine.run("cat fixed.part $(ls *.part | grep -v fixed) >zone && knotc -c knot.conf -b zone-reload .")
+
+    def delegate(self, servers: list[str], *ds: str) -> None:
+        self.publish("tld", [f"example. NS {server}.example.net." for server in servers] + [f"example. DS {record}" for record in ds])
+
+    def point_services(self, numbers: list[int]) -> None:
+        """Machine 4 is an edge."""
+        names = {number: ["rdap", "whois"] + ["epp", "panel"] * (number != 4) for number in numbers}
+        self.publish("services", [f"{name}.example.net. A 192.0.2.{number}" for number in numbers for name in names[number]])
+
+    def registrant_ds(self) -> str:
+        return self.registrant.run("keymgr -c knot.conf first.example ds").splitlines()[0].split(" DS ")[1]
 
     def admit_depositor(self, public_key: str) -> None:
-        self.machine.path("/var/lib/escrow/.ssh").mkdir()
+        self.machine.path("/var/lib/escrow/.ssh").mkdir(exist_ok=True)
         self.machine.path("/var/lib/escrow/.ssh/authorized_keys").write_text(public_key)
 
 
-def start_resolver(machine: Machine, address: str) -> None:
-    machine.path("/etc/unbound/unbound.conf").write_text(RESOLVER.format(address=address))
-    machine.serve("unbound -d")
-    machine.wait_for(" ad;", f"kdig @{address} +tcp +dnssec . SOA")
+def start_signer(machine: Machine, zone: str, records: str) -> None:
+    machine.create()
+    machine.path("zone").write_text(APEX + records)
+    machine.path("knot.conf").write_text(SIGNER.format(address=machine.address, zone=zone))
+    machine.serve("knotd -c knot.conf")
+    machine.wait_for("257 3", f"kdig @{machine.address} +tcp +short {zone} DNSKEY")
 
 
 class MailSession(socketserver.BaseRequestHandler):
@@ -130,11 +131,11 @@ class Sampler(threading.Thread):
         self.domains = list(domains.items())
         self.count = 0
         self.failures: list[str] = []
+        self.ended = threading.Event()
 
     def run(self) -> None:
         chance = random.Random(0)
-        while True:
-            time.sleep(0.04)
+        while not self.ended.wait(0.04):
             name, has_ds = chance.choice(self.domains)
             for asked, expected in [(name, "DS" if has_ds else "no DS"), (f"free-{name}", "NXDOMAIN")]:
                 if (answer := ask_for_ds(asked)) != expected:
@@ -159,3 +160,7 @@ def ask_for_ds(name: str) -> str:
     if not flags & 0x20:
         return f"not validated (response code {flags & 15})"
     return "NXDOMAIN" if flags & 15 == 3 else "DS" if answers else "no DS"
+
+
+if __name__ == "__main__":
+    socketserver.ThreadingTCPServer(("192.0.2.254", 465), MailSession).serve_forever()

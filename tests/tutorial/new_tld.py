@@ -1,0 +1,157 @@
+"""Plays "One server" and "Grow to three servers", and what happens to that registry afterwards."""
+
+import json
+import re
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from machines import Machine, wait_for
+from pages import FIRST_DAY, GROWTH, ONE_SERVER, explained_warnings
+from player import Player
+
+PAGE_SIZE = 4096
+
+
+class NewTld(Player):
+    def server(self) -> None:
+        self.begin(1)
+        self.values["12345 13 2 DIGEST"] = self.world.registrant_ds()
+        self.play(ONE_SERVER, *FIRST_DAY, "Register a name")
+        self.store_secrets()
+        self.assert_working("server")
+
+    def reboot(self) -> None:
+        """The address comes late, and the backups' mount only after a registration."""
+        self.one.reboot_with_late_address()
+        self.register(self.new_name("unmounted"))
+        self.one.mount_backups()
+        self.assert_working("reboot", cause="backup")
+        self.one.run("namingo-admin backup verify --keys /mnt/offline/namingo.keys --newest")
+
+    def grow(self) -> None:
+        for number in [2, 3]:
+            self.machines[number].create()
+        self.one.run("cp /mnt/offline/ca.tar.gz .")
+        self.play(GROWTH, "Bring back the authority", "Add two voters", "Remove the authority", "Tell the signer", "Check the cluster")
+        assert len(self.voters()) == 3
+        self.assert_working("grow")
+
+    def damage(self) -> None:
+        self.one.run("systemctl stop namingo")
+        [path] = self.one.path("/var/lib/namingo").glob("node-*/main/state.redb")
+        state = bytearray(path.read_bytes())
+        for offset in range(PAGE_SIZE + 100, len(state), PAGE_SIZE):
+            state[offset] ^= 1
+        path.write_bytes(state)
+
+        self.one.run("systemctl start namingo")
+        # Its own log would do as well, but only a node that knows its peers can name one.
+        self.one.wait_for("from=node ", "journalctl --unit namingo | grep 'is repaired'")
+        self.assert_working("damage")
+
+    def lead(self) -> None:
+        """Knot's own refresh comes too late, so each name shows that this leader sends NOTIFY."""
+        for voter in reversed(self.voters()):
+            if self.status()["leader"] != voter:
+                self.one.run(f"namingo-admin cluster transfer-leader {voter}")
+            wait_for("True", lambda voter=voter: str(self.status()["leader"] == voter))
+            self.assert_working(f"leader{voter}")
+
+    def restore(self) -> None:
+        self.lose_all_machines()
+        self.store_secrets()
+        self.assert_working("restore")
+
+    def rotate(self) -> None:
+        """The contact is encrypted with the new key, so only the new export can read it."""
+        contact = self.new_name("c").removesuffix(".example")
+        self.one.run(f"""
+            namingo-admin keys rotate
+            namingo-admin contact create {contact} --registrar alpha --name Rotated --city Town --country DK --email c@example.net --reason test
+        """)
+        self.play(ONE_SERVER, "Export the keys")
+        self.one.run("mv namingo.keys /mnt/offline")
+        self.assert_working("rotate")
+
+        self.lose_all_machines()
+        self.one.expect(f"namingo-admin epp --host epp.example.net --as alpha --password-file /mnt/offline/alpha.password info --kind contact {contact}", 0, "Rotated")
+        self.store_secrets()
+        self.assert_working("second")
+
+    def lose_all_machines(self) -> None:
+        last = self.new_name("last")
+        self.register(last)
+        # The archived log follows within `log_every_s`.
+        time.sleep(10)
+        self.replace_machines(1)
+
+        self.play(ONE_SERVER, "Install")
+        self.one.run("cp /mnt/offline/{server.tar.gz,namingo.keys} .")
+        self.play(ONE_SERVER, "If the server is lost")
+        self.one.run(f"namingo-admin domain show {last}")
+        self.wait_for_no_failure()
+
+    def store_secrets(self) -> None:
+        self.play(ONE_SERVER, "Store the secrets offline")
+        self.one.run("mv server.tar.gz ca.tar.gz namingo.keys /mnt/offline")
+
+    @contextmanager
+    def around(self, command: str) -> Iterator[None]:
+        if "zone status" in command:
+            self.start_secondary()
+            yield
+            ds = r"example\.\s+(?:\d+\s+)?(?:IN\s+)?DS\s+(\d+ 13 2 \w+)"
+            wait_for("True", lambda: str(bool(re.search(ds, self.one.run(command)))))
+            self.world.delegate(["ns1", "secondary"], re.findall(ds, self.one.run(command))[0])
+        elif "registrar onboard" in command:
+            yield
+            self.keep_password()
+        elif command == "namingo-admin doctor":
+            self.wait_for_no_failure()
+            yield
+            self.wait_for_explained_warnings()
+        elif command.startswith("dig "):
+            self.one.wait_for("ad; QUERY: 1, ANSWER: 2", command)
+            yield
+        else:
+            yield
+
+    def start_secondary(self) -> None:
+        secondary = Machine(53).create()
+        secondary.path("/etc/nsd/nsd.conf").write_text(self.one.run(f"cat dns/*{secondary.address}*.conf"))
+        secondary.run("systemctl start nsd")
+        secondary.wait_for("RRSIG", f"kdig @{secondary.address} +dnssec example SOA")
+
+    def assert_working(self, step: str, cause: str | None = None) -> None:
+        """A new name resolves at both servers. `doctor` has no failure, or one of the check `cause`, with its remedy."""
+        name = self.new_name(step)
+        self.register(name)
+        for server in ["ns1", "secondary"]:
+            self.world.resolver.wait_for("a.example.net", f"kdig @{server}.example.net {name} NS")
+        self.world.resolver.wait_for(" ad;", "kdig +dnssec first.example SOA")
+
+        for finding in self.findings("failure"):
+            if finding["check"] == cause and finding["command"]:
+                self.say(f"doctor: {finding['message']} {finding['command']}")
+                self.one.run(finding["command"])
+        self.wait_for_no_failure()
+
+    def wait_for_no_failure(self) -> None:
+        """Certificates are ordered in the background, and the zone is checked once a minute."""
+        wait_for("[]", lambda: str(self.findings("failure")))
+
+    def wait_for_explained_warnings(self) -> None:
+        explained = explained_warnings()
+        wait_for("[]", lambda: str([finding for finding in self.findings("warning", "unknown") if finding["check"] not in explained]))
+
+    def status(self) -> dict:
+        return json.loads(self.one.run("namingo-admin cluster status --json"))
+
+    def voters(self) -> list[int]:
+        return [member["id"] for member in self.status()["members"] if member["role"] == "voter"]
+
+    @staticmethod
+    def new_name(step: str) -> str:
+        """A step may be repeated on the same registry."""
+        return f"{step}-{int(time.time())}.example"

@@ -1,0 +1,123 @@
+"""Runs the sections of a tutorial as printed."""
+
+import json
+import re
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+from machines import Machine, finish, start, wait_for
+from pages import Command, Edit, read_steps
+from world import World, ask_for_ds
+
+
+class Player:
+    def __init__(self, machine: Callable[[int], Machine]) -> None:
+        self.world = World()
+        self.machines = {number: machine(number) for number in [1, 2, 3, 4]}
+        self.one = self.machines[1]
+        # what the reader puts in place of the tutorial's examples
+        self.values: dict[str, str] = {}
+        self.output = ""
+        self.started = time.monotonic()
+
+    def begin(self, *numbers: int) -> None:
+        """Forgets the last registry, and makes these machines."""
+        self.replace_machines(*numbers)
+        Machine(53).destroy()
+        finish(start("find /mnt/backup /mnt/offline -mindepth 1 -delete && chown root: /mnt/backup && rm -rf /mnt/relay"))
+        self.world.delegate([])
+
+    def replace_machines(self, *numbers: int) -> None:
+        for machine in self.machines.values():
+            machine.destroy()
+        for number in numbers:
+            self.machines[number].create()
+        self.world.point_services([1])
+
+    def say(self, text: str) -> None:
+        print(f"[{time.monotonic() - self.started:.0f} s] {text}")
+
+    def play(self, page: str, *titles: str) -> None:
+        for step in read_steps(page, *titles):
+            for example, value in self.values.items():
+                step.text = step.text.replace(example, value)
+            if isinstance(step, Edit):
+                self.say(f"edit {step.file}")
+                self.edit(step)
+            else:
+                self.say(f"{step.machines}: {step.text}")
+                with self.around(step.text):
+                    self.run(step)
+
+    @contextmanager
+    def around(self, command: str) -> Iterator[None]:
+        """What others do before and after a command, and what must be true then."""
+        yield
+
+    def edit(self, edit: Edit) -> None:
+        path = self.one.path(edit.file)
+        keys = tuple(re.findall(r"^\w+ =", edit.text, re.MULTILINE))
+        lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+        path.write_text("\n".join([*(line for line in lines if not line.startswith(keys)), edit.text]), encoding="utf-8")
+
+    def run(self, command: Command) -> None:
+        machines = [self.machines[number] for number in command.machines]
+        if command.text.startswith("apt install"):
+            for machine in machines:
+                machine.install(command.text)
+                if "namingo_" in command.text and machine.number != 4:
+                    machine.mount_backups()
+        elif "cluster invite" in command.text:
+            self.invitation = self.one.start(f"{command.text} 2>&1 | tee /var/log/invite.log")
+        elif "TOKEN" in command.text:
+            self.join(machines, command.text)
+        else:
+            for machine in machines:
+                self.output = machine.run(command.text)
+                print(self.output, end="")
+
+    def join(self, machines: list[Machine], command: str) -> None:
+        def tokens() -> list[str]:
+            printed = self.one.run("cat /var/log/invite.log", None)
+            assert self.invitation.poll() is None, printed
+            return re.findall(r"namingo-node join (?:--\S+ )*(namingo\d\S+)", printed)
+
+        wait_for("True", lambda: str(len(tokens()) == len(machines)))
+        commands = [command.replace("TOKEN", token) for token in tokens()]
+        for machine, text in zip(machines, commands):
+            print(machine.run(text), end="")
+        print(re.sub(r"namingo\d_\S+", "TOKEN", finish(self.invitation)), end="")
+        self.one.run("rm /var/log/invite.log")
+
+        for machine, text in zip(machines, commands):
+            machine.wait_for("200 OK", f"curl -si http://{machine.address}:7090/readyz")
+            identity = "sha256sum /etc/namingo/* /var/lib/namingo/node-*/node.*"
+            before = machine.run(identity)
+            machine.run(text)
+            assert machine.run(identity) == before, "a second join has changed something"
+        self.world.point_services(list(range(1, machines[-1].number + 1)))
+
+    def keep_password(self) -> None:
+        """From the output of `registrar onboard`."""
+        password = re.findall(r"password.*: (\S+)", self.output)[0]
+        self.one.path("alpha.password").write_text(password)
+        self.one.run("cp alpha.password /mnt/offline")
+
+    def register(self, name: str) -> None:
+        """The registrar registers a name, and the resolver validates its delegation."""
+        epp = "namingo-admin epp --host epp.example.net --as alpha --password-file /mnt/offline/alpha.password"
+        # A node that has just started may not listen yet, or lack its certificate.
+        self.one.wait_for(name, f"{epp} check {name}")
+        self.one.run(f"{epp} create {name} --registrant registrant --ns a.example.net --ns b.example.net")
+        wait_for("no DS", lambda: ask_for_ds(name))
+        self.say(f"{name} resolves")
+
+    def findings(self, *statuses: str) -> list[dict[str, str]]:
+        report = json.loads(self.one.run("namingo-admin doctor --json 2>/dev/null", None))
+        return [finding for finding in report["findings"] if finding["status"] in statuses]
+
+    def print_logs(self) -> None:
+        for machine in [self.world.machine, self.world.resolver, Machine(101), Machine(53), *self.machines.values()]:
+            if machine.exists():
+                print(machine.address, machine.logs())
