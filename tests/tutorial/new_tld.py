@@ -108,9 +108,12 @@ class NewTld(Player):
             yield
             self.keep_password()
         elif command == "namingo-admin doctor":
-            self.wait_for_no_failure()
             yield
             self.wait_for_explained_warnings()
+        elif "restore-hold resume" in command:
+            # The service has started before the election, and no reader types that fast.
+            self.one.wait_for(" leads", "namingo-admin cluster status")
+            yield
         elif command.startswith("dig "):
             self.one.wait_for("ad; QUERY: 1, ANSWER: 2", command)
             yield
@@ -138,7 +141,6 @@ class NewTld(Player):
         self.wait_for_no_failure()
 
     def wait_for_no_failure(self) -> None:
-        """Certificates are ordered in the background, and the zone is checked once a minute."""
         wait_for("[]", lambda: str(self.findings("failure")))
 
     def wait_for_explained_warnings(self) -> None:

@@ -72,6 +72,10 @@ class Player:
             self.invitation = self.one.start(f"{command.text} 2>&1 | tee /var/log/invite.log")
         elif "TOKEN" in command.text:
             self.join(machines, command.text)
+        elif command.text == "namingo-admin doctor":
+            # Certificates are ordered in the background, and the zone is checked once a minute.
+            self.output = self.one.wait_for("status 0", f"{command.text} && echo status 0")
+            print(self.output, end="")
         else:
             for machine in machines:
                 self.output = machine.run(command.text)
@@ -107,9 +111,9 @@ class Player:
     def register(self, name: str) -> None:
         """The registrar registers a name, and the resolver validates its delegation."""
         epp = "namingo-admin epp --host epp.example.net --as alpha --password-file /mnt/offline/alpha.password"
-        # A node that has just started may not listen yet, or lack its certificate.
-        self.one.wait_for(name, f"{epp} check {name}")
-        self.one.run(f"{epp} create {name} --registrant registrant --ns a.example.net --ns b.example.net")
+        create = f"{epp} create {name} --registrant registrant --ns a.example.net --ns b.example.net"
+        # A node that has just started may not listen yet, or lack its certificate. 2302: an earlier try has worked.
+        self.one.wait_for("registered", f"{create} 2>&1 | sed -E 's/^(1000|2302) /registered /'")
         wait_for("no DS", lambda: ask_for_ds(name))
         self.say(f"{name} resolves")
 
