@@ -89,7 +89,7 @@ fn render(report: &DoctorReport) -> String {
 
 fn render_finding(finding: &DoctorFinding) -> String {
     if finding.status == FindingStatus::Ok {
-        return format!("  ok        {:16}{}\n", finding.id, finding.message);
+        return format!("  ok        {:15} {}\n", finding.id, finding.message);
     }
 
     let mut lines = vec![finding.message.clone()];
