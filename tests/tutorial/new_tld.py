@@ -5,6 +5,7 @@ import re
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import datetime
 
 from machines import Machine, wait_for
 from pages import FIRST_DAY, GROWTH, ONE_SERVER, explained_warnings
@@ -36,9 +37,11 @@ class NewTld(Player):
         self.play(GROWTH, "Bring back the authority", "Add two voters", "Remove the authority", "Tell the signer", "Check the cluster")
         assert len(self.voters()) == 3
         self.assert_working("grow")
+        self.wait_for_explained_warnings()
 
     def damage(self) -> None:
-        self.one.run("systemctl stop namingo")
+        """The node has the configuration of the first day, which lists no peer."""
+        self.one.run("systemctl stop namingo && tar -C / -xzf /mnt/offline/server.tar.gz etc/namingo/cluster.toml")
         [path] = self.one.path("/var/lib/namingo").glob("node-*/main/state.redb")
         state = bytearray(path.read_bytes())
         for offset in range(PAGE_SIZE + 100, len(state), PAGE_SIZE):
@@ -82,8 +85,8 @@ class NewTld(Player):
     def lose_all_machines(self) -> None:
         last = self.new_name("last")
         self.register(last)
-        # The archived log follows within `log_every_s`.
-        time.sleep(10)
+        created = self.ask(f"domain show {last}")["created"]
+        wait_for("True", lambda: str(self.is_archived(created)))
         self.replace_machines(1)
 
         self.play(ONE_SERVER, "Install")
@@ -147,8 +150,15 @@ class NewTld(Player):
         explained = explained_warnings()
         wait_for("[]", lambda: str([finding for finding in self.findings("warning", "unknown") if finding["check"] not in explained]))
 
+    def is_archived(self, moment: str) -> bool:
+        until = self.ask("backup verify --newest")["until"]
+        return datetime.fromisoformat(until) >= datetime.fromisoformat(moment)
+
+    def ask(self, command: str) -> dict:
+        return json.loads(self.one.run(f"namingo-admin {command} --json 2>/dev/null"))
+
     def status(self) -> dict:
-        return json.loads(self.one.run("namingo-admin cluster status --json"))
+        return self.ask("cluster status")
 
     def voters(self) -> list[int]:
         return [member["id"] for member in self.status()["members"] if member["role"] == "voter"]
