@@ -154,11 +154,11 @@ pub(crate) enum AppendResponse {
 
 impl AppendResponse {
     /// Drops a conflict's hint. Without it, the leader finds the last common entry by binary search.
-    pub(crate) fn new<C: TypeConfig>(result: AppendResult<C>) -> AppendResponse {
+    pub(crate) fn new<C: TypeConfig>(result: &AppendResult<C>) -> AppendResponse {
         match result {
             Ok(_) => AppendResponse::Success,
             Err(AppendError::Conflict { .. }) => AppendResponse::Conflict,
-            Err(AppendError::HigherVote(vote)) => AppendResponse::HigherVote(vote),
+            Err(AppendError::HigherVote(vote)) => AppendResponse::HigherVote(*vote),
         }
     }
 }

@@ -49,7 +49,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 encode_error("this node's disk is full, or far behind")
             }
             PeerRequest::Append(rpc) => {
-                encode_result(self.node.raft.append_entries(rpc).await.map(AppendResponse::new::<C>))
+                encode_result(self.node.raft.append_entries(rpc).await.as_ref().map(AppendResponse::new::<C>))
             }
             PeerRequest::Acknowledged { leader, index } => {
                 encode_result(self.withdraw_if_lost(leader, index))
