@@ -20,7 +20,7 @@ with socket.socket() as reserved:
     reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     reserved.bind(("127.0.0.1", 0))
     own = {
-        "target/debug/namingo-admin": shlex.join(ADMIN),
+        "namingo-admin": shlex.join(ADMIN),
         "data/dev": shlex.quote(str(DATA)),
         "7070": str(7070 + PORT_OFFSET),
         "7043": str(7043 + PORT_OFFSET),

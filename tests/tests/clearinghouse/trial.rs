@@ -1,7 +1,7 @@
 //! Runs the commands of docs/how-to/launch.md as they are printed.
 
 use super::word_after;
-use std::{fs, os::unix::fs::symlink, process::Command};
+use std::{env, fs, os::unix::fs::symlink, process::Command};
 use tests::{
     process::printed,
     test_cluster::{TestCluster, program},
@@ -19,16 +19,17 @@ fn a_launch_can_be_tried_as_its_page_says() {
     let location = tempfile::tempdir().unwrap();
     let at = |path: &str| location.path().join(path);
     fs::create_dir(at("data")).unwrap();
-    fs::create_dir(at("target")).unwrap();
     symlink(&registry.data_dir, at(word_after(start, "--data-dir ").unwrap())).unwrap();
-    symlink(program("namingo-admin").parent().unwrap(), at("target/debug")).unwrap();
     symlink(docs, at("docs")).unwrap();
+    let programs = program("namingo-admin").parent().unwrap().to_owned();
+    let path = format!("{}:{}", programs.display(), env::var("PATH").unwrap());
 
     let mut plan = String::new();
     let mut application = String::new();
     for command in commands {
         let shell = format!("{function}; {}", command.replace("NUMBER", &plan).replace("ID", &application));
-        let ran = Command::new("sh").args(["-c", &shell]).current_dir(location.path()).output().unwrap();
+        let mut sh = Command::new("sh");
+        let ran = sh.args(["-c", &shell]).env("PATH", &path).current_dir(location.path()).output().unwrap();
         let output = printed(&ran);
         println!("$ {command}\n{output}");
 
