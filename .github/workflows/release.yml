@@ -1,0 +1,65 @@
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  files:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # Programs that are built on a newer system may not start on Debian 12.
+    container: rust:1.95-bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: mdbook@0.5.2
+      - run: git config --global --add safe.directory "$PWD"
+      - run: apt-get update && apt-get install --yes --no-install-recommends gcc-aarch64-linux-gnu libc6-dev-arm64-cross python3 qemu-user
+      - run: rustup target add aarch64-unknown-linux-gnu
+      - run: packaging/release --tag "$GITHUB_REF_NAME"
+        env:
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
+      - uses: actions/upload-artifact@v5
+        with:
+          name: release
+          path: target/dist
+
+  image:
+    needs: files
+    strategy:
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/download-artifact@v6
+        with:
+          name: release
+      - run: tar --extract --strip-components 1 --file namingo-*-linux-${{ matrix.architecture }}.tar.gz
+      - run: docker build --tag namingo --file packaging/Containerfile bin
+      - run: docker run --rm namingo --version
+
+  draft:
+    needs: image
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v6
+        with:
+          name: release
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'Read CHANGELOG.md before you upgrade.' ./*
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
