@@ -280,9 +280,12 @@ impl Setup {
                  Start the nodes. Read and edit the policy, and then, on a voter's machine:\n"
             )
         };
-        text.extend(
-            self.zones().map(|zone| format!("  namingo-admin tld plan {}\n", quote(self.policy_path(zone)))),
-        );
+        for policy in self.zones().map(|zone| quote(self.policy_path(zone))) {
+            text += &match options.start {
+                true => format!("  namingo-admin tld apply {policy} --new\n"),
+                false => format!("  namingo-admin tld plan {policy}\n"),
+            };
+        }
         text + "To take over a TLD from another registry, give its policy to `move start` instead.\n\
                 See what is still missing:\n  namingo-admin doctor\n"
     }

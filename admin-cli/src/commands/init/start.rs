@@ -6,7 +6,7 @@ use config::{ClusterFile, paths, service_start};
 use operations::ListKeys;
 use std::{
     fs::{self, Permissions},
-    os::unix::fs::PermissionsExt,
+    os::unix::fs::{MetadataExt, PermissionsExt, chown},
     path::Path,
     time::Duration,
 };
@@ -24,7 +24,19 @@ pub(super) fn create_cluster(config: &Path) -> Result<ClusterFile, CliError> {
         .map_err(|error| CliError::Failed(format!("{}: {error}", config.display())))?;
     let file = ClusterFile::load(config).map_err(|error| CliError::Failed(error.to_string()))?;
     config::init(&file).map_err(|error| CliError::Failed(error.to_string()))?;
+    give_away_backup_directory(&file);
     Ok(file)
+}
+
+/// A file system that was mounted before the package made the node's user belongs to root. If its server refuses the
+/// change, `doctor` reports that the backups fail.
+fn give_away_backup_directory(file: &ClusterFile) {
+    let (Some(dir), Ok(owner)) = (file.backup_directory(), fs::metadata(file.data_dir())) else { return };
+    let is_unused = fs::read_dir(&dir)
+        .is_ok_and(|mut entries| entries.all(|entry| entry.is_ok_and(|it| it.file_name() == "lost+found")));
+    if is_unused && fs::metadata(&dir).is_ok_and(|found| found.uid() == 0) {
+        let _ = chown(&dir, Some(owner.uid()), Some(owner.gid()));
+    }
 }
 
 /// Starts the service, and waits until the node takes commands.

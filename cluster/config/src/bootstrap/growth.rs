@@ -29,7 +29,7 @@ impl ClusterFile {
     }
 
     /// The directory of the backups. `None` if there are none, or if they go to a bucket.
-    pub(crate) fn backup_directory(&self) -> Option<PathBuf> {
+    pub fn backup_directory(&self) -> Option<PathBuf> {
         let backup = self.backup.as_ref().filter(|backup| backup.is_directory())?;
         Some(self.resolve(Path::new(&backup.to)))
     }
