@@ -381,7 +381,11 @@ pub fn render_bootstrap(
             Some(_) => format!("put {} in the place of {}, and ", config.display(), service.config.display()),
             None => String::new(),
         };
-        let _ = writeln!(text, "To run it as the service instead, {copy}run `systemctl restart namingo`.");
+        let _ = writeln!(
+            text,
+            "To run it as the service instead, now and at each boot, {copy}run:\n  \
+             systemctl enable namingo && systemctl restart namingo"
+        );
     }
 
     let options = format!("--data-dir {} --node {first}", quote(&cluster.data_dir));
