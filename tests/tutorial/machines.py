@@ -161,11 +161,7 @@ class Machine:
             self.run("systemctl start unbound")
 
     def mount_backups(self) -> None:
-        self.run("""
-            install -d -o namingo -g namingo /var/lib/namingo/backup
-            mount --bind /mnt/backup /var/lib/namingo/backup
-            chown namingo: /mnt/backup
-        """)
+        self.run("mkdir -p /var/lib/namingo/backup && mount --bind /mnt/backup /var/lib/namingo/backup")
 
     def logs(self) -> str:
         return self.run("tail -n 12 /var/log/*.log | cut -c -300", None)

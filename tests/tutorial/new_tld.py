@@ -24,6 +24,8 @@ class NewTld(Player):
 
     def reboot(self) -> None:
         """The address comes late, and the backups' mount only after a registration."""
+        # The worse case: the node can write into the directory that the mount will hide.
+        self.one.run("mkdir /run/disk && mount --bind /var/lib/namingo /run/disk && chown namingo: /run/disk/backup")
         self.one.reboot_with_late_address()
         self.register(self.new_name("unmounted"))
         self.one.mount_backups()
@@ -52,6 +54,14 @@ class NewTld(Player):
         # Its own log would do as well, but only a node that knows its peers can name one.
         self.one.wait_for("from=node ", "journalctl --unit namingo | grep 'is repaired'")
         self.assert_working("damage")
+
+    def outage(self) -> None:
+        """The first start must succeed without a quorum."""
+        voters = [self.machines[number] for number in [1, 2, 3]]
+        for verb in ["stop", "start"]:
+            for machine in voters:
+                machine.run(f"systemctl {verb} namingo")
+        self.assert_working("outage")
 
     def lead(self) -> None:
         """Knot's own refresh comes too late, so each name shows that this leader sends NOTIFY."""
@@ -103,10 +113,9 @@ class NewTld(Player):
     def around(self, command: str) -> Iterator[None]:
         if "zone status" in command:
             self.start_secondary()
+            self.one.wait_for("Next: wait until 2", command)
             yield
-            ds = r"example\.\s+(?:\d+\s+)?(?:IN\s+)?DS\s+(\d+ 13 2 \w+)"
-            wait_for("True", lambda: str(bool(re.search(ds, self.one.run(command)))))
-            self.world.delegate(["ns1", "secondary"], re.findall(ds, self.one.run(command))[0])
+            self.world.delegate(["ns1", "secondary"], re.findall(r"example\. DS (.+)", self.output)[0])
         elif "registrar onboard" in command:
             yield
             self.keep_password()

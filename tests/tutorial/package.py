@@ -1,10 +1,10 @@
-"""The life of the package under systemd: its upgrade, a broken configuration, and its removal."""
+"""The life of the package under systemd: its upgrade, starts that fail, and its removal."""
 
 import re
 from pathlib import Path
 
 from booted import BootedMachine
-from machines import finish
+from machines import finish, wait_for
 from pages import ONE_SERVER
 from player import Player
 
@@ -58,7 +58,21 @@ class Package(Player):
         self.one.run("systemd-analyze verify namingo.service")
         self.replace_package(self.one)
 
-        self.one.run("cp /etc/namingo/cluster.toml good.toml && echo oops >>/etc/namingo/cluster.toml")
+        before = self.one.run(MAIN_PID)
+        self.one.run("systemctl kill --signal KILL namingo")
+        wait_for("True", lambda: str(self.one.run(MAIN_PID) not in (before, "MainPID=0\n")))
+        self.one.wait_for("node 1 leads", "namingo-admin cluster status")
+        self.mount_data_late()
+
+        self.one.run("""
+            cp /etc/namingo/cluster.toml good.toml
+            install -d -o namingo /srv/backup
+            sed -i s,/var/lib/namingo/backup,/srv/backup, /etc/namingo/cluster.toml
+            systemctl restart namingo
+        """)
+        self.one.wait_for("ReadWritePaths=", "namingo-admin backup create")
+
+        self.one.run("echo oops >>/etc/namingo/cluster.toml")
         self.one.run("systemctl restart namingo", 1)
         self.one.expect("systemctl is-failed namingo", 0, "failed")
         self.one.run("cp good.toml /etc/namingo/cluster.toml && systemctl start namingo")
@@ -68,3 +82,15 @@ class Package(Player):
         self.one.expect("systemctl show --property ActiveState namingo", 0, "=inactive")
         left = self.one.run("find /usr /etc -name '*namingo*' -not -path '/etc/namingo*'")
         assert not left, f"left behind: {left}"
+
+    def mount_data_late(self) -> None:
+        self.one.run("""
+            systemctl stop namingo
+            umount /var/lib/namingo/backup
+            mv /var/lib/namingo /srv/disk
+            systemctl start --no-block namingo
+        """)
+        self.one.wait_for("trying again", "journalctl --unit namingo")
+        self.one.run("mount --bind /srv/disk /var/lib/namingo")
+        self.one.mount_backups()
+        self.one.wait_for("node 1 leads", "namingo-admin cluster status")

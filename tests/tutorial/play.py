@@ -26,7 +26,7 @@ PROGRAMS = ["curl", "dig", "dnssec-signzone", "gpg", "ip", "kdig", "knotd", "nam
 # When this script ends, the kernel ends all that it has started.
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 STEPS = {
-    **dict.fromkeys(["server", "reboot", "grow", "damage", "lead", "restore", "rotate"], NewTld),
+    **dict.fromkeys(["server", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
     "move": Takeover,
     **dict.fromkeys(["package", "upgrade", "reinstall"], Package),
 }

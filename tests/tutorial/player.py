@@ -65,9 +65,9 @@ class Player:
         machines = [self.machines[number] for number in command.machines]
         if command.text.startswith("apt install"):
             for machine in machines:
-                machine.install(command.text)
                 if "namingo_" in command.text and machine.number != 4:
                     machine.mount_backups()
+                machine.install(command.text)
         elif "cluster invite" in command.text:
             self.invitation = self.one.start(f"{command.text} 2>&1 | tee /var/log/invite.log")
         elif "TOKEN" in command.text:
