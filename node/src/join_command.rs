@@ -3,6 +3,7 @@
 use crate::{
     check_command,
     fatal_error::{FatalError, NodeResult},
+    stop_signal::{is_signalled, record_signals_in_background},
 };
 use clap::Args;
 use config::{
@@ -51,7 +52,10 @@ pub struct JoinArgs {
 impl JoinArgs {
     pub fn run(self) -> NodeResult {
         let config = self.config.clone().unwrap_or_else(service_start::config_path);
-        let node = self.ensure_joined(&config)?;
+        // The kernel drops a signal that a container's process 1 doesn't handle.
+        let _signals = self.awaited_token_file().map(|_| record_signals_in_background()).transpose()?;
+        // A join that has begun is finished despite a signal, because its token works only once.
+        let Some(node) = self.ensure_joined(&config)?.filter(|_| !is_signalled()) else { return Ok(()) };
 
         if self.run {
             let program = env::current_exe().unwrap_or_else(|_| "namingo-node".into());
@@ -71,12 +75,13 @@ impl JoinArgs {
         Ok(())
     }
 
-    /// Returns the node's number. A machine that has joined calls nobody and writes nothing.
-    fn ensure_joined(&self, config: &Path) -> Result<u64, FatalError> {
+    /// Returns the node's number, or `None` if a signal ended the wait for the token. A machine that has joined calls
+    /// nobody and writes nothing.
+    fn ensure_joined(&self, config: &Path) -> Result<Option<u64>, FatalError> {
         let file = ClusterFile::load(config).ok();
         let unchanged = |node: u64| {
             print(&format!("This machine has joined already, as node {node}. Nothing was changed."));
-            Ok(node)
+            Ok(Some(node))
         };
 
         if self.lacks_token_file()
@@ -86,12 +91,17 @@ impl JoinArgs {
             return unchanged(node);
         }
 
+        self.wait_for_token_file();
+        if is_signalled() {
+            return Ok(None);
+        }
+
         let token = self.read_token()?;
         if file.as_ref().is_some_and(|file| has_joined(file, &token)) {
             return unchanged(token.node);
         }
         self.join(&token, config)?;
-        Ok(token.node)
+        Ok(Some(token.node))
     }
 
     fn join(&self, token: &JoinToken, config: &Path) -> NodeResult {
@@ -133,18 +143,23 @@ impl JoinArgs {
         self.token_file.as_ref().is_some_and(|path| path != Path::new("-") && !path.exists())
     }
 
+    fn awaited_token_file(&self) -> Option<&Path> {
+        self.token_file.as_deref().filter(|_| self.run && self.lacks_token_file())
+    }
+
+    fn wait_for_token_file(&self) {
+        let Some(path) = self.awaited_token_file() else { return };
+        print(&format!("Waiting for {}.", path.display()));
+        let until = Instant::now() + TOKEN_FILE_TIMEOUT;
+        while self.lacks_token_file() && !is_signalled() && Instant::now() < until {
+            thread::sleep(TOKEN_FILE_INTERVAL);
+        }
+    }
+
     fn read_token(&self) -> Result<JoinToken, FatalError> {
         let Some(path) = &self.token_file else {
             return self.token.as_deref().unwrap_or_default().parse::<JoinToken>().map_err(FatalError::new);
         };
-        if self.run && self.lacks_token_file() {
-            print(&format!("Waiting for {}.", path.display()));
-            let until = Instant::now() + TOKEN_FILE_TIMEOUT;
-            while self.lacks_token_file() && Instant::now() < until {
-                thread::sleep(TOKEN_FILE_INTERVAL);
-            }
-        }
-
         let text = if path == Path::new("-") {
             io::read_to_string(io::stdin().take(TOKEN_BYTES_MAX))
         } else {

@@ -12,7 +12,8 @@ use std::{
     sync::atomic::{AtomicBool, Ordering},
 };
 use tokio::{
-    signal::unix::{SignalKind, signal},
+    runtime::{Builder, Runtime},
+    signal::unix::{Signal, SignalKind, signal},
     sync::mpsc,
     task::JoinSet,
 };
@@ -63,20 +64,38 @@ pub async fn wait_for_stop(
 /// # Errors
 /// Signals can't be handled.
 pub async fn wait_for_signal() -> NodeResult {
-    let listen =
-        |kind| signal(kind).map_err(|e| FatalError::with_context("signals can't be listened for", e));
     let mut term = listen(SignalKind::terminate())?;
     let mut int = listen(SignalKind::interrupt())?;
-    for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
-        let mut signals = listen(kind)?;
-        tokio::spawn(async move { IS_SIGNALLED.fetch_or(signals.recv().await.is_some(), Ordering::Release) });
-    }
+    record_signals()?;
 
     tokio::select! {
         biased;
         _ = term.recv() => Ok(()),
         _ = int.recv() => Ok(()),
     }
+}
+
+/// Makes [`is_signalled`] work for code without a runtime, as long as the result is kept.
+///
+/// # Errors
+/// Signals can't be handled.
+pub fn record_signals_in_background() -> Result<Runtime, FatalError> {
+    let built = Builder::new_multi_thread().worker_threads(1).enable_all().build();
+    let runtime = built.map_err(|e| FatalError::with_context("signals can't be listened for", e))?;
+    runtime.block_on(async { record_signals() })?;
+    Ok(runtime)
+}
+
+fn record_signals() -> NodeResult {
+    for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
+        let mut signals = listen(kind)?;
+        tokio::spawn(async move { IS_SIGNALLED.fetch_or(signals.recv().await.is_some(), Ordering::Release) });
+    }
+    Ok(())
+}
+
+fn listen(kind: SignalKind) -> Result<Signal, FatalError> {
+    signal(kind).map_err(|e| FatalError::with_context("signals can't be listened for", e))
 }
 
 /// Completes when a task has panicked, because the node must not continue without it.
