@@ -29,22 +29,27 @@ x-node: &node
     start_period: 60s
 
 services:
-  # Creates the cluster, and ends once all nodes have joined. Each token works once. The key of the certificate authority
-  # stays in this volume.
+  # Creates the cluster, and ends once all nodes have joined. Each token works once, and only its node sees it. The key of
+  # the certificate authority stays in this volume.
   authority:
     <<: *container
     entrypoint: [sh, -ec]
     command:
       - |
-        test ! -e /var/lib/namingo/all-joined || exit 0
-        namingo-admin cluster invite --init --listen authority:7002 --token-dir /var/lib/namingo-tokens
-        touch /var/lib/namingo/all-joined
+        for node in 1 2 3 4; do
+          test ! -e /var/lib/namingo/joined-$$node || continue
+          namingo-admin cluster invite $$node --init --listen authority:7002 --token-dir /var/lib/namingo-token-$$node
+          touch /var/lib/namingo/joined-$$node
+        done
     environment:
       NAMINGO_CONFIG: /etc/namingo/cluster.toml
     volumes:
       - ./cluster.toml:/etc/namingo/cluster.toml:ro
       - authority:/var/lib/namingo
-      - tokens:/var/lib/namingo-tokens
+      - token-1:/var/lib/namingo-token-1
+      - token-2:/var/lib/namingo-token-2
+      - token-3:/var/lib/namingo-token-3
+      - token-4:/var/lib/namingo-token-4
 
   node-1:
     <<: *node
@@ -52,7 +57,7 @@ services:
     ports: ["127.0.0.1:7700:7700", "127.0.0.1:7070:7070"]
     volumes:
       - node-1:/var/lib/namingo
-      - tokens:/var/lib/namingo-tokens:ro
+      - token-1:/var/lib/namingo-tokens:ro
       - backup:/var/lib/namingo-backup
 
   node-2:
@@ -61,7 +66,7 @@ services:
     ports: ["127.0.0.1:7800:7700", "127.0.0.1:7170:7070"]
     volumes:
       - node-2:/var/lib/namingo
-      - tokens:/var/lib/namingo-tokens:ro
+      - token-2:/var/lib/namingo-tokens:ro
       - backup:/var/lib/namingo-backup
 
   node-3:
@@ -70,7 +75,7 @@ services:
     ports: ["127.0.0.1:7900:7700", "127.0.0.1:7270:7070"]
     volumes:
       - node-3:/var/lib/namingo
-      - tokens:/var/lib/namingo-tokens:ro
+      - token-3:/var/lib/namingo-tokens:ro
       - backup:/var/lib/namingo-backup
 
   # The edge has no keys, and doesn't see the backups.
@@ -80,11 +85,14 @@ services:
     ports: ["127.0.0.1:7343:7043", "127.0.0.1:7344:7044", "127.0.0.1:7380:7080"]
     volumes:
       - node-4:/var/lib/namingo
-      - tokens:/var/lib/namingo-tokens:ro
+      - token-4:/var/lib/namingo-tokens:ro
 
 volumes:
   authority:
-  tokens:
+  token-1:
+  token-2:
+  token-3:
+  token-4:
   backup:
   node-1:
   node-2:

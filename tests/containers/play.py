@@ -24,8 +24,8 @@ except ImportError:
     sys.exit()
 
 PACKAGING = Path(__file__).resolve().parents[2] / "packaging"
-IMAGE = (PACKAGING / "Containerfile").read_text(encoding="utf-8")
-SERVICES = yaml.safe_load((PACKAGING / "compose/compose.yaml").read_text(encoding="utf-8"))["services"]
+IMAGE = (PACKAGING / "Containerfile").read_text(encoding="utf-8").replace("\\\n", "")
+SERVICES = yaml.safe_load((PACKAGING / "compose/compose.yaml").read_text(encoding="utf-8").replace("$$", "$"))["services"]
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SERVICES, 1)}
 NODES = [name for name in SERVICES if name != "authority"]
 FS_GROUP = 2000
@@ -75,7 +75,7 @@ def create_image_and_volumes() -> None:
 
 
 class Container:
-    def __init__(self, name: str, programs: Path, user: list[str], more_volumes: list[str]) -> None:
+    def __init__(self, name: str, programs: Path, user: list[str], more_volumes: list[str], stdout: int | None = None) -> None:
         service = SERVICES[name]
         assert service["read_only"] and service["cap_drop"] == ["ALL"]
         self.name = name
@@ -93,7 +93,7 @@ class Container:
         script.append(shlex.join(["exec", "chroot", "root", *self.user, *command]))
 
         network = ["nsenter", f"--net=/run/netns/{name}"]
-        self.process = subprocess.Popen([*network, *NEW_PROCESSES, "sh", "-ec", "\n".join(script)], env=self.environment)
+        self.process = subprocess.Popen([*network, *NEW_PROCESSES, "sh", "-ec", "\n".join(script)], env=self.environment, stdout=stdout)
 
     def pid(self) -> str:
         assert self.process.poll() is None, f"{self.name} has ended"
@@ -139,7 +139,7 @@ def imitate_kubernetes() -> dict[str, list[str]]:
     """Does what `fsGroup` does, and turns the keys of node 1 into a secret. Returns that mount."""
     shell(f"""
         cd volumes
-        rm tokens/*
+        rm token-*/*.token
         chgrp -R {FS_GROUP} .
         chmod -R g+rwX .
         find . -type d -exec chmod g+s {{}} +
@@ -158,9 +158,18 @@ def play(programs: Path) -> None:
     create_image_and_volumes()
     expected = [(1, "voter"), (2, "voter"), (3, "voter"), (4, "edge")]
 
-    print("== the first start")
     uid, gid = instruction("USER").split(":")
-    nodes = up(programs, [f"--reuid={uid}", f"--regid={gid}", "--clear-groups"], {})
+    user = [f"--reuid={uid}", f"--regid={gid}", "--clear-groups"]
+
+    print("== a node is stopped while it waits for its token")
+    early = Container("node-1", programs, user, [], subprocess.PIPE)
+    assert early.process.stdout.readline().startswith(b"Waiting for ")
+    early.stop()
+
+    print("== the first start")
+    nodes = up(programs, user, {})
+    for node in nodes:
+        assert node.run("ls -A /var/lib/namingo-tokens").split() == [f"{node.name}.token"]
     wait_for("node 1 knows all members", lambda: members(nodes[0]) == expected)
     wait_for("the registry is set up", lambda: '"active"' in nodes[1].execute("namingo-admin keys list --json").stdout)
     assert "Read-only file system" in nodes[0].execute("touch /var/file").stderr
