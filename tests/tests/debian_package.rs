@@ -9,6 +9,7 @@ use std::{
 };
 use test_support::files_below;
 use tests::{
+    name_servers::are_installed,
     process::{Process, printed},
     test_cluster::{PortRange, is_ready, program},
     wait_until,
@@ -175,6 +176,9 @@ fn assert_secrets_private(root: &Path, package: &Path) {
 fn the_package_installs_works_and_is_removed() {
     if Command::new("dpkg-deb").arg("--version").output().is_err() {
         println!("SKIPPED: this is no Debian: no package can be made");
+        return;
+    }
+    if !are_installed(&["python3"]) {
         return;
     }
     let dir = tempfile::tempdir().unwrap();
