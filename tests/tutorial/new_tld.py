@@ -36,7 +36,9 @@ class NewTld(Player):
         for number in [2, 3]:
             self.machines[number].create()
         self.one.run("cp /mnt/offline/ca.tar.gz .")
-        self.play(GROWTH, "Bring back the authority", "Add two voters", "Remove the authority", "Tell the signer", "Check the cluster")
+        self.play(GROWTH, "Bring back the authority", "Add two voters", "Remove the authority")
+        self.one.wait_for(" at server3.example.net:7053", "namingo-admin doctor")
+        self.play(GROWTH, "Tell the signer", "Check the cluster")
         assert len(self.voters()) == 3
         self.assert_working("grow")
         self.wait_for_explained_warnings()

@@ -5,7 +5,7 @@ use registry::{DomainName, Timestamp, zone::SigningStatus};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    net::IpAddr,
+    net::{IpAddr, SocketAddr},
 };
 
 /// The result of trying something. The texts say why it has none.
@@ -81,8 +81,19 @@ pub struct GeneratedPrimaries {
 impl GeneratedPrimaries {
     /// The value of `nodes` for files that are generated now.
     pub(crate) fn nodes_of(cluster: &ClusterStatus) -> BTreeMap<u64, String> {
-        cluster.members.iter().filter_map(|it| Some((it.id, it.addresses.get("dns")?.clone()))).collect()
+        cluster.members.iter().filter_map(|it| Some((it.id, dns_address(&it.addresses)?))).collect()
     }
+}
+
+/// A node that listens on all addresses is reached at the same host as by its peers.
+fn dns_address(addresses: &BTreeMap<String, String>) -> Option<String> {
+    let dns = addresses.get("dns")?;
+    let wildcard = dns.parse::<SocketAddr>().ok().filter(|at| at.ip().is_unspecified());
+    let raft = addresses.get("raft").and_then(|raft| raft.rsplit_once(':'));
+    Some(match wildcard.zip(raft) {
+        Some((at, (host, _))) => format!("{host}:{}", at.port()),
+        None => dns.clone(),
+    })
 }
 
 /// The newest backup that a node finds.
