@@ -27,7 +27,7 @@ PROGRAMS = ["curl", "dig", "dnssec-signzone", "gpg", "ip", "kdig", "knotd", "nam
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 STEPS = {
     **dict.fromkeys(["server", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
-    "move": Takeover,
+    **dict.fromkeys(["move", "nsd"], Takeover),
     **dict.fromkeys(["package", "upgrade", "reinstall"], Package),
 }
 

@@ -38,6 +38,11 @@ class Takeover(Player):
         self.sampler.ended.set()
         print(f"Unbound validated all {self.sampler.count} answers")
 
+    def nsd(self) -> None:
+        machine = self.machines[3]
+        machine.reboot_with_late_address()
+        self.one.wait_for("RRSIG", f"kdig @{machine.address} +dnssec example SOA")
+
     def add_edge(self) -> None:
         self.world.signal_acme_server("STOP")
         try:
