@@ -22,7 +22,7 @@ pub struct ChargeArgs {
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
-    /// Waive the fee, for this reason. A large waiver needs four-eyes approval
+    /// Waive the fee, for this reason. A waiver needs four-eyes approval
     #[arg(long, alias = "free", value_name = "REASON")]
     waive_fee: Option<String>,
 }

@@ -169,7 +169,7 @@ pub struct CreateDomainArgs {
     /// Technical contacts
     #[arg(long, value_name = "HANDLE")]
     tech: Vec<String>,
-    /// Waive the fee, for this reason. A large waiver needs four-eyes approval
+    /// Waive the fee, for this reason. A waiver needs four-eyes approval
     #[arg(long, alias = "free", value_name = "REASON", conflicts_with = "reason")]
     waive_fee: Option<String>,
 }
