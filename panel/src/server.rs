@@ -399,7 +399,7 @@ fn download(name: &str, format: &str, body: Body) -> Response<Body> {
     let headers = response.headers_mut();
     let media_type = format!("text/{format}; charset=utf-8");
     headers.extend(HeaderValue::from_str(&media_type).map(|value| (header::CONTENT_TYPE, value)));
-    headers.extend(HeaderValue::from_str(&name).map(|name| (header::CONTENT_DISPOSITION, name)));
+    headers.extend(HeaderValue::from_bytes(name.as_bytes()).map(|name| (header::CONTENT_DISPOSITION, name)));
     response
 }
 
@@ -430,7 +430,8 @@ pub fn percent_encode(text: &str) -> String {
 fn redirect(to: &str) -> Response<Body> {
     let mut response = Response::new(Body::empty());
     *response.status_mut() = StatusCode::SEE_OTHER;
-    let to = HeaderValue::from_str(to).unwrap_or(HeaderValue::from_static("/"));
+    // `from_str` takes only ASCII, and a path can have a name in any script.
+    let to = HeaderValue::from_bytes(to.as_bytes()).unwrap_or(HeaderValue::from_static("/"));
     response.headers_mut().insert(header::LOCATION, to);
     response
 }
@@ -443,4 +444,15 @@ pub fn text_response(status: StatusCode, text: &str) -> Response<Body> {
         .headers_mut()
         .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_redirect_keeps_a_name_in_any_script() {
+        let path = "/domains/bücher.test";
+        assert_eq!(redirect(path).headers()[header::LOCATION].as_bytes(), path.as_bytes());
+    }
 }

@@ -83,7 +83,7 @@ pub struct Request<'c> {
 
 impl Request<'_> {
     pub fn header(self, name: &str, value: &str) -> Self {
-        Request { builder: self.builder.header(name, value), ..self }
+        Request { builder: self.builder.header(name, value.as_bytes()), ..self }
     }
 
     pub fn headers(self, headers: HeaderMap) -> Self {

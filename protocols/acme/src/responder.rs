@@ -56,7 +56,8 @@ fn respond<B>(request: &Request<B>, challenges: &Challenges, own_names: &[String
     let is_own = |name: &&String| name.split(':').next().is_some_and(|own| own.eq_ignore_ascii_case(host));
     let name = own_names.iter().find(is_own).filter(|_| token.is_none());
     let target = request.uri().path_and_query().map_or("/", |target| target.as_str());
-    let location = name.and_then(|name| HeaderValue::from_str(&format!("https://{name}{target}")).ok());
+    let location =
+        name.and_then(|name| HeaderValue::from_bytes(format!("https://{name}{target}").as_bytes()).ok());
     let mut response = Response::new(Full::default());
     *response.status_mut() =
         if location.is_some() { StatusCode::MOVED_PERMANENTLY } else { StatusCode::NOT_FOUND };

@@ -283,7 +283,7 @@ fn allowed_methods(path: &str) -> String {
 fn respond(answer: Answer<Vec<u8>>, activity: &Activity, path: &str) -> Response<Body> {
     let mut headers = HeaderMap::with_capacity(10);
     let mut add = |name: &'static str, text: &str| {
-        if let Ok(value) = HeaderValue::from_str(text) {
+        if let Ok(value) = HeaderValue::from_bytes(text.as_bytes()) {
             headers.insert(name, value);
         }
     };

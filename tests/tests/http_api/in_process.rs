@@ -100,7 +100,8 @@ impl Server {
             BTreeMap::from([("Authorization", bearer.as_str()), ("Content-Type", "application/json")]);
         all.extend(headers.iter().map(|header| header.split_once(": ").unwrap()));
         let request = Request::builder().method(method).uri(format!("{PREFIX}{path}"));
-        let request = all.into_iter().fold(request, |request, (name, value)| request.header(name, value));
+        let request =
+            all.into_iter().fold(request, |request, (name, value)| request.header(name, value.as_bytes()));
 
         let request = request.body(Body::from(body.to_owned())).unwrap();
         let (head, body) = Box::pin(self.connection.clone().handle(request)).await.into_parts();
