@@ -71,7 +71,9 @@ pub fn zone(site: &mut Site) -> BenchResult {
     site.try_admin("import finish 1 --reason measurement")?;
     wait_for_count("delegations", names, || {
         let zones = site.json("zone status")?;
-        let zone = items(&zones).find(|zone| zone["zone"] == "land" && zone["state"] == "published");
+        // A zone can have all its delegations one batch before it has its serial.
+        let is_served = |zone: &&Value| zone["state"] == "published" && zone["rebuilding"].is_null();
+        let zone = items(&zones).filter(is_served).find(|zone| zone["zone"] == "land");
         Ok(zone.and_then(|zone| zone["delegations"].as_u64()).unwrap_or(0))
     })?;
     let records =
