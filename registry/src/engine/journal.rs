@@ -267,6 +267,7 @@ impl JournalWriter {
         };
 
         let key = self.write(tx, &row)?;
+        forget_expired(tx, request.svtrid)?;
         remember(tx, request.svtrid, request.issued, key)?;
         tx.keep();
         Ok(())
@@ -332,6 +333,16 @@ pub struct TaskRun<'a> {
 fn remember(tx: &mut Tx, svtrid: SvTrid, issued: Timestamp, key: JournalKey) -> Result<(), StorageError> {
     tx.insert(&OUTCOME, &svtrid, &key)?;
     tx.add(&OUTCOME_UNTIL, &(issued.plus_ms(OUTCOME_RETENTION_MS).0, svtrid))
+}
+
+/// Deletes an expired outcome whose svTRID comes again with a later date. Nodes purge at different moments, and one that
+/// had kept the old deadline would forget the new outcome too early.
+fn forget_expired(tx: &mut Tx, svtrid: SvTrid) -> Result<(), StorageError> {
+    let Some(key) = tx.get(&OUTCOME, &svtrid)? else { return Ok(()) };
+    if let Some(row) = tx.get(&JOURNAL, &key)? {
+        tx.remove_key(&OUTCOME_UNTIL, &(row.issued.plus_ms(OUTCOME_RETENTION_MS).0, svtrid))?;
+    }
+    tx.remove(&OUTCOME, &svtrid, &key)
 }
 
 /// Whether the outcome of a command issued at `issued` is remembered at state time `now`. This depends on nothing else,

@@ -126,6 +126,23 @@ fn forgotten_after_three_minutes_and_then_expired() {
     assert_eq!(searched(&fixture, &svtrid(999)), None);
 }
 
+/// Only the state time may decide what is remembered, and not whether a node has purged yet.
+#[test]
+fn an_svtrid_with_a_new_date_replaces_its_expired_outcome() {
+    let fixture = Fixture::new();
+    let first = fixture.request(&ALPHA, create_host("ns1.a.example", &[]));
+    assert!(matches!(fixture.send(&first), Outcome::Refused(_)));
+
+    fixture.advance(journal::OUTCOME_RETENTION_MS + 1);
+    let second = Request { svtrid: first.svtrid, ..fixture.request(&ALPHA, create(domain("a.example"))) };
+    let outcome = fixture.send(&second);
+    assert!(matches!(outcome, Outcome::Done(_)));
+
+    fixture.heartbeat();
+    assert_eq!(remembered(&fixture), 1);
+    assert_eq!(fixture.send(&second), outcome);
+}
+
 #[test]
 fn the_memory_of_outcomes_is_bounded() {
     let fixture = Fixture::new();
