@@ -186,6 +186,8 @@ impl World {
 
     fn skew_a_clock(&self) {
         const YEAR_MS: i64 = 365 * 24 * 3_600_000;
+        // Writes go on while state time is ahead by at most this.
+        const TOLERATED_MS: i64 = 10_000;
         let mut inner = self.lock();
         // a confirmation by the operator may still be on its way; it must not apply to a clock that was changed since
         if inner.now_ms < inner.clocks_accepted_ms + ACCEPT_LIMIT_MS {
@@ -194,6 +196,12 @@ impl World {
         let id = inner.rng.pick(&NODES).unwrap();
         let wrong_ms =
             inner.rng.pick(&[3_000, -8_000, 45_000, -45_000, 3_600_000, -3_600_000, YEAR_MS]).unwrap();
+        // Once they have restarted, a majority with the same wrong time can't be told from one with the right time. The
+        // registry then runs in the future, and only a restore leads back.
+        let agrees = |other: &u64| *other != id && self.clock_error_ms(*other) == wrong_ms;
+        if wrong_ms > TOLERATED_MS && VOTERS.contains(&id) && VOTERS.iter().any(agrees) {
+            return;
+        }
         inner.note(format_args!("the clock of {id} is wrong by {wrong_ms} ms"));
         self.set_clock(id, wrong_ms);
     }

@@ -120,8 +120,7 @@ impl World {
 
     /// A node's wall clock.
     pub fn clock(&self, id: u64) -> Timestamp {
-        let wrong_ms = self.clock_wrong_ms[&id].load(Ordering::Relaxed);
-        Timestamp(self.true_ms() + self.clock_offset_ms[&id] + wrong_ms)
+        Timestamp(self.true_ms() + self.clock_offset_ms[&id] + self.clock_error_ms(id))
     }
 
     /// The correct time.
@@ -131,6 +130,10 @@ impl World {
 
     pub fn set_clock(&self, id: u64, wrong_ms: i64) {
         self.clock_wrong_ms[&id].store(wrong_ms, Ordering::Relaxed);
+    }
+
+    pub fn clock_error_ms(&self, id: u64) -> i64 {
+        self.clock_wrong_ms[&id].load(Ordering::Relaxed)
     }
 
     pub fn are_clocks_right(&self) -> bool {
