@@ -138,7 +138,8 @@ fn a_directory_in_use_is_not_opened_twice() {
     let _running = start(&example, 1);
     // Use the same directory with other ports. Otherwise the ports would cause the error.
     let elsewhere = PortRange::take();
-    let config = example.variant(|text| elsewhere.shift(text));
+    let unshifted = fs::read_to_string(tests::package_dir().join("../cluster.toml")).unwrap();
+    let config = example.variant(|_| elsewhere.shift(&unshifted));
     let output = refusal(&config, 1);
     assert!(output.contains("node-1/main is locked by another process"), "{output}");
 }
