@@ -18,8 +18,8 @@ use std::{
 /// Everything that is needed to know before the objects are sent. It holds little more than names.
 #[derive(Debug, Default)]
 pub struct SourceIndex {
-    /// A hash of each object, by kind and name.
-    objects: BTreeMap<RecordKind, HashMap<String, u64>>,
+    /// A hash of each object, by kind and name. This is most of an import's memory, and a `String` would be larger.
+    objects: BTreeMap<RecordKind, HashMap<Box<str>, u64>>,
     /// Objects that are there several times, always the same.
     pub repeated: HashSet<(RecordKind, String)>,
     /// Objects that were read, but are among the `lost`.
@@ -121,7 +121,8 @@ impl SourceIndex {
         // A hash tells a harmless repeat from a conflict without keeping every object in memory.
         let mut hasher = DefaultHasher::new();
         json.hash(&mut hasher);
-        let error = match self.objects.entry(kind).or_default().insert(name.clone(), hasher.finish()) {
+        let error = match self.objects.entry(kind).or_default().insert(name.as_str().into(), hasher.finish())
+        {
             Some(hash) if hash == hasher.finish() => {
                 self.repeated.insert((kind, name.clone()));
                 return notes.add(
@@ -184,8 +185,8 @@ impl SourceIndex {
         self.unreadable.contains(&kind)
     }
 
-    pub fn names(&self, kind: RecordKind) -> impl Iterator<Item = &String> {
-        self.objects.get(&kind).into_iter().flat_map(HashMap::keys)
+    pub fn names(&self, kind: RecordKind) -> impl Iterator<Item = &str> {
+        self.objects.get(&kind).into_iter().flat_map(HashMap::keys).map(Box::as_ref)
     }
 
     /// Whether an object belongs to the selected TLDs.
