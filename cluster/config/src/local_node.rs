@@ -3,7 +3,7 @@
 use crate::{BootstrapManifest, ClusterFile, NodeAddress, paths};
 use std::{
     fs,
-    net::{ToSocketAddrs, UdpSocket},
+    net::UdpSocket,
     path::{Path, PathBuf},
 };
 
@@ -79,7 +79,7 @@ fn prefer(nodes: &mut Vec<u64>, is_better: impl Fn(&u64) -> bool) {
 
 /// It sends nothing to the address: only one's own can be bound.
 fn is_own_address(address: &NodeAddress) -> bool {
-    let mut resolved = address.to_string().to_socket_addrs().into_iter().flatten();
+    let mut resolved = address.resolve().into_iter().flatten();
     resolved.any(|at| UdpSocket::bind((at.ip(), 0)).is_ok())
 }
 

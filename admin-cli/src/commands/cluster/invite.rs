@@ -23,7 +23,7 @@ use std::{
     fmt::Display,
     fs::{self, DirBuilder, OpenOptions},
     io::{self, Write},
-    net::{SocketAddr, ToSocketAddrs, UdpSocket},
+    net::{SocketAddr, UdpSocket},
     os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
     time::Duration,
@@ -250,7 +250,7 @@ impl InviteArgs {
             };
             let first =
                 first.or_else(|| file.nodes.values().next().map(|node| node.addresses.raft.clone()))?;
-            let node = first.to_string().to_socket_addrs().ok()?.next()?;
+            let node = first.resolve().ok()?.into_iter().next()?;
             let socket = UdpSocket::bind(if node.is_ipv4() { "0.0.0.0:0" } else { "[::]:0" }).ok()?;
             socket.connect(node).ok()?;
             let own = socket.local_addr().ok()?.ip();

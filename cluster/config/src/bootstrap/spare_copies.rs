@@ -17,6 +17,10 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 const MANIFESTS: [&str; 2] = [paths::BOOTSTRAP_MANIFEST, paths::JOIN_MANIFEST];
 const CERTIFICATES: [&str; 3] = [paths::CA_CERTIFICATE, paths::NODE_CERTIFICATE, paths::EPP_CERTIFICATE];
 
+pub(crate) fn copy_of(path: &Path) -> PathBuf {
+    path.with_added_extension("copy")
+}
+
 /// Copies each file to `NAME.copy`, with a checksum. Call it once the node has accepted them.
 ///
 /// # Errors
@@ -26,11 +30,7 @@ pub fn save(node_dir: &Path) -> Result<(), InitError> {
         let path = node_dir.join(name);
         // An operator's own certificate may have its key in the same file.
         if let Some(text) = read_text(&path).ok().filter(|text| !text.contains("PRIVATE KEY")) {
-            replace_file(
-                &path.with_added_extension("copy"),
-                manifest_checksum::prepend(&text).as_bytes(),
-                PUBLIC,
-            )?;
+            replace_file(&copy_of(&path), manifest_checksum::prepend(&text).as_bytes(), PUBLIC)?;
         }
     }
     Ok(())
@@ -45,7 +45,7 @@ pub fn restore_damaged(node_dir: &Path) -> Result<Vec<PathBuf>, InitError> {
     let mut restored = Vec::new();
     for name in MANIFESTS.into_iter().chain(CERTIFICATES) {
         let path = node_dir.join(name);
-        let copy = read_text(&path.with_added_extension("copy")).unwrap_or_default();
+        let copy = read_text(&copy_of(&path)).unwrap_or_default();
         let Some(copy) = manifest_checksum::strip(&copy) else { continue };
         let is_damaged = match read_text(&path) {
             Ok(text) if text == copy => false,

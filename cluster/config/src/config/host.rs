@@ -4,7 +4,7 @@ use super::node_address::is_host;
 use crate::{NodeAddress, ParseAddressError};
 use std::{
     fmt,
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs},
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
     str::FromStr,
 };
 
@@ -25,12 +25,7 @@ impl Host {
 
     /// Asks the system's resolver about a name. Empty if it has no address yet, as that of a container that is down.
     pub fn resolve(&self) -> Vec<IpAddr> {
-        match self {
-            Host::Ip(ip) => vec![*ip],
-            Host::Name(name) => {
-                (name.as_str(), 0).to_socket_addrs().into_iter().flatten().map(|at| at.ip()).collect()
-            }
-        }
+        self.with_port(0).resolve().into_iter().flatten().map(|at| at.ip()).collect()
     }
 
     /// Where its services listen. With a name, that is every address: the name may be a router's, and may change.

@@ -13,7 +13,7 @@ use crate::{
         PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync_dir, write_new,
     },
     bounded_read::read_text,
-    paths,
+    paths, spare_copies,
 };
 use rcgen::{CertificateParams, KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls::{
@@ -22,7 +22,7 @@ use rustls::{
 };
 use std::{
     fs, io,
-    net::{TcpStream, ToSocketAddrs},
+    net::TcpStream,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
@@ -50,7 +50,7 @@ pub fn has_joined(file: &ClusterFile, token: &JoinToken) -> bool {
     let authority = file.node_dir(token.node).join(paths::CA_CERTIFICATE);
     // A damaged certificate must not keep the node from starting, because the start replaces it with its copy.
     file.is_in_use(token.node)
-        && (is_authority(&authority) || is_authority(&authority.with_added_extension("copy")))
+        && (is_authority(&authority) || is_authority(&spare_copies::copy_of(&authority)))
 }
 
 /// Fetches the files of the token's node, and writes the cluster's file to `config`. With `is_only_node`, the machine
@@ -84,7 +84,7 @@ fn connect(token: &JoinToken) -> Result<StreamOwned<ClientConnection, DeadlineSt
         false => JoinError::Unreachable { address: token.address.clone(), cause },
     };
     let mut connected: io::Result<TcpStream> = Err(io::ErrorKind::AddrNotAvailable.into());
-    for address in token.address.to_string().to_socket_addrs().map_err(unreachable)? {
+    for address in token.address.resolve().map_err(unreachable)? {
         connected = connected.or_else(|_| TcpStream::connect_timeout(&address, TIMEOUT / 4));
     }
 
