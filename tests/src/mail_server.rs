@@ -2,7 +2,7 @@
 //! file. Addresses that begin with `gone`, `bare`, `spam`, `busy` or `closing` are refused. Those with `unrouted` or
 //! `relayed` are accepted, and then bounce.
 
-use crate::test_cluster::TestCluster;
+use crate::test_cluster::{PortRange, TestCluster};
 use std::{
     fmt::Write,
     fs,
@@ -17,6 +17,8 @@ use tempfile::TempDir;
 
 /// What all links in mails begin with.
 pub const LINK_BASE: &str = "https://registry.example/";
+/// Where the server listens, without the offset of the test's range.
+pub const PORT: u16 = 7925;
 /// Exim appends a mail in several writes. This mark in the mailbox shows that one is complete.
 const END_OF_MAIL: &str = "<<end of mail>>";
 /// How long the server may take for anything on a busy machine.
@@ -30,7 +32,7 @@ pub struct MailServer {
 
 impl MailServer {
     /// Starts the server. If it is not installed, says so and returns `None`.
-    pub fn start(port: u16) -> Option<MailServer> {
+    pub fn start(ports: &PortRange) -> Option<MailServer> {
         let unpacked = test_support::unpacked("bin/exim4");
         if !unpacked.exists() {
             test_support::not_installed("Exim");
@@ -43,7 +45,7 @@ impl MailServer {
             // Exim gives up its rights before it writes
             fs::set_permissions(&path, fs::Permissions::from_mode(0o777)).expect("our own folder");
         }
-        let mut server = MailServer { port, server: None, dir };
+        let mut server = MailServer { port: ports.at(PORT).port(), server: None, dir };
         // Exim executes itself again as its own user, who may not reach the project's folder. The copy is made by another
         // process, because a file that one of our threads has open for writing can't be executed.
         let copied = Command::new("cp").arg(unpacked).arg(server.program()).status();
@@ -55,7 +57,7 @@ impl MailServer {
 
     /// Starts the server, and restarts a registry without edges so that it sends its mail there.
     pub fn serve(registry: &mut TestCluster) -> Option<MailServer> {
-        let server = MailServer::start(registry.ports.offset + 925)?;
+        let server = MailServer::start(&registry.ports)?;
         MailServer::configure(registry, server.port, "");
         Some(server)
     }

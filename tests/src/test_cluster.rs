@@ -52,7 +52,7 @@ pub fn run_program(path: &Path, config: &Path, node: u64) -> Command {
     command
 }
 
-/// A range of ports that no other running test uses.
+/// A range of ports that no other running test uses: 7000 to 7999, plus the offset.
 pub struct PortRange {
     pub offset: u16,
     _lock: fs::File,
@@ -82,6 +82,7 @@ impl PortRange {
 
     /// The local address of a port, moved into this range.
     pub fn at(&self, port: u16) -> SocketAddr {
+        assert!(port < 8000, "port {port} would be in another test's range; was it moved twice?");
         SocketAddr::from((Ipv4Addr::LOCALHOST, port + self.offset))
     }
 
@@ -267,7 +268,8 @@ impl TestCluster {
         let position =
             if node <= self.voters { node - 1 } else { node - self.voters - 1 + self.voters.max(3) };
         let step = u16::try_from(position).expect("a small number of nodes") * 100;
-        self.ports.at(base + step)
+        // EPP of a fourth node would be past the end of the range.
+        self.ports.at(7000 + (base + step) % 1000)
     }
 
     pub fn nodes(&self) -> impl Iterator<Item = u64> + use<> {

@@ -144,7 +144,7 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 #[test]
 fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
-    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    let Some(server) = MailServer::start(&registry.ports) else { return };
     MailServer::configure(&mut registry, server.port, "staff = \"staff@registry.example\"\n");
     let form = "domain=example.test&ground=rights&why=A+trademark&name=Rita&email=rita%40rights.example&wants-name=yes";
     let (status, shown) = page(&registry, 1, "disclosure/new", Some(form));
@@ -168,7 +168,7 @@ fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
 #[test]
 fn staff_and_the_registrar_get_a_link_to_mass_changes() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
-    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    let Some(server) = MailServer::start(&registry.ports) else { return };
     MailServer::configure(&mut registry, server.port, "staff = \"staff@registry.example\"\n");
     admin_args(&registry, &["registrar", "update", "alpha", "--email", "desk@alpha.example"]);
 

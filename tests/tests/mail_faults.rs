@@ -64,7 +64,7 @@ fn last_error(registry: &TestCluster, job: &str) -> String {
 #[test]
 fn mail_recovers_from_each_fault_of_the_mail_server() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
-    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    let Some(server) = MailServer::start(&registry.ports) else { return };
     let proxy = FaultProxy::start(([127, 0, 0, 1], server.port).into());
     registry.speedup = "mail=100";
     MailServer::configure(&mut registry, proxy.at.port(), "");
@@ -115,7 +115,7 @@ fn verification_service() -> SocketAddr {
 #[test]
 fn verification_recovers_from_each_fault_of_the_service() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
-    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    let Some(server) = MailServer::start(&registry.ports) else { return };
     let proxy = FaultProxy::start(verification_service());
     fs::write(registry.data_dir.join("service.secret"), "secret\n").unwrap();
     let service = format!("[service]\nurl = \"http://{}/\"\nsecret_file = \"service.secret\"\n", proxy.at);
@@ -218,7 +218,7 @@ impl Backend for InterruptsOnce {
 #[test]
 fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
     let ports = PortRange::take();
-    let Some(exim) = MailServer::start(ports.offset + 925) else { return };
+    let Some(exim) = MailServer::start(&ports) else { return };
     let fixture = verifying_registry();
     register(&fixture, "first");
     register(&fixture, "second");
@@ -230,7 +230,7 @@ fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
 #[test]
 fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
     let ports = PortRange::take();
-    let Some(exim) = MailServer::start(ports.offset + 925) else { return };
+    let Some(exim) = MailServer::start(&ports) else { return };
     let fixture = verifying_registry();
     let refuse = |mail| {
         let fate = DeliveryResult::Refused { error: "450".into() };

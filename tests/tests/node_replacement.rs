@@ -60,12 +60,8 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     assert!(said.contains("was removed from the cluster permanently"), "{said}");
 
     let config = registry.data_dir.join("cluster.toml");
-    let at = |base: u16| format!("127.0.0.1:{}", base + 300 + registry.ports.offset);
-    let raft = at(7001);
-    let admin = at(7091);
-    let metrics = at(7090);
-    let epp = at(7700);
-    let answers = at(7044);
+    let [raft, admin, metrics, epp, answers] =
+        [7001, 7091, 7090, 7700, 7044].map(|port| registry.at(4, port).to_string());
     let add = ["cluster", "add-node", "--role", "voter", "--config", config.to_str().unwrap()];
     let services =
         ["--raft", &raft, "--admin", &admin, "--metrics", &metrics, "--epp", &epp, "--das", &answers];

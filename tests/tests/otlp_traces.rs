@@ -108,7 +108,7 @@ fn collector_gets_spans_from_all_nodes_without_personal_data() {
         .arg(dir.path().join("dev"))
         .env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{}", collector.at))
         .env("OTEL_BSP_SCHEDULE_DELAY", "100");
-    let _dev = Process::spawn(dev.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()));
+    let mut running = Process::spawn(dev.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()));
     for port in [7090, 7190, 7290] {
         wait_until!(is_ready(ports.at(port)), "the node with port {port} is not ready");
     }
@@ -140,4 +140,6 @@ fn collector_gets_spans_from_all_nodes_without_personal_data() {
     for secret in ["alpha", "traced-name", "127.0.0.1"] {
         assert!(!all.contains(secret), "{secret} in {all}");
     }
+    // If `dev` were killed, its nodes would hold their ports after the range is released.
+    running.stop();
 }

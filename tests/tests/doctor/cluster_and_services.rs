@@ -60,7 +60,7 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
     };
     let base = fs::read_to_string(registry.data_dir.join("cluster.toml")).unwrap();
     let base = (1..=3).fold(base, |config, node| with_keys(&config, node, &keys("epp", "good")));
-    let mail_port = registry.ports.offset + 925;
+    let mail_port = registry.ports.at(tests::mail_server::PORT).port();
     let good = with_keys(&base, 3, &format!("rdap_url = \"https://{}/\"", registry.at(3, 7081)))
         + &format!(
             "\n[backup]\nto = \"shared\"\n[mail]\nserver = \"127.0.0.1\"\nport = {mail_port}\ntls = \"none\"\n\
@@ -108,7 +108,7 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
         &registry,
         &["ok nodes", "ok settings", "ok clocks", "ok backup", "ok certificates", "ok ports", "ok rdap"],
     );
-    if let Some(_server) = MailServer::start(mail_port) {
+    if let Some(_server) = MailServer::start(&registry.ports) {
         expect(&registry, &["ok mail"]);
     }
 
