@@ -1,7 +1,6 @@
 //! Programs that this one starts: the registry, reference servers, etcd. Each one is ended by its process id, at the
 //! latest when its handle is dropped.
 
-use crate::process_stats;
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     env,
@@ -16,8 +15,6 @@ use std::{
 
 /// How long a program may take to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long the kernel may take to clean up a killed process.
-const KILL_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The directory of `--programs`.
@@ -88,21 +85,6 @@ impl ChildProcess {
         }
         Err("it did not stop in time and was killed".into())
     }
-
-    /// Kills it and its children at once. This is like a power failure, except that the disk keeps unsynced data. Waits
-    /// until they have released their files and ports.
-    pub fn kill(mut self) {
-        let ids: Vec<u32> = process_stats::children(self.id()).chain([self.id()]).collect();
-        for id in &ids {
-            signal(*id, Signal::KILL);
-        }
-        // fails only if the process has already ended
-        let _ = self.child.wait();
-        let until = Instant::now() + KILL_TIMEOUT;
-        while ids.iter().any(|id| process_stats::holds_files(*id)) && Instant::now() < until {
-            sleep(POLL_INTERVAL);
-        }
-    }
 }
 
 impl Drop for ChildProcess {
@@ -122,7 +104,7 @@ impl Drop for ChildProcess {
 }
 
 /// Sends a signal. Does nothing if the process has ended.
-pub fn signal(id: u32, signal: Signal) {
+fn signal(id: u32, signal: Signal) {
     if let Some(id) = i32::try_from(id).ok().and_then(Pid::from_raw) {
         let _ = kill_process(id, signal);
     }
@@ -132,24 +114,15 @@ pub fn signal(id: u32, signal: Signal) {
 mod tests {
     use super::*;
 
-    fn sleeper(dir: &Path) -> ChildProcess {
-        ChildProcess::start(Command::new("sleep").arg("600"), &dir.join("log")).unwrap()
-    }
-
     #[test]
     fn a_program_ends_with_its_handle() {
         let dir = tempfile::tempdir().unwrap();
-        for kill in [true, false] {
-            let mut program = sleeper(dir.path());
-            program.ensure_running().unwrap();
-            let id = program.id();
-            if kill {
-                program.kill();
-            } else {
-                drop(program);
-            }
-            assert!(!Path::new(&format!("/proc/{id}")).exists());
-        }
+        let mut program =
+            ChildProcess::start(Command::new("sleep").arg("600"), &dir.path().join("log")).unwrap();
+        program.ensure_running().unwrap();
+        let id = program.id();
+        drop(program);
+        assert!(!Path::new(&format!("/proc/{id}")).exists());
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use crate::{
     child_process,
-    clients::epp::{self, Account, Accounts},
+    clients::epp::{Account, Accounts},
 };
 use std::{
     error::Error,
@@ -57,18 +57,6 @@ fn create_missing(data_dir: &Path, accounts: &[Account]) -> Result<usize, Box<dy
         admin(data_dir, &create, &account.password)?;
     }
     Ok(missing().count())
-}
-
-/// Gives a registrar an API token with all scopes, and returns its secret.
-///
-/// # Errors
-/// As [`admin()`].
-pub fn create_token(data_dir: &Path, account: &Account) -> Result<String, Box<dyn Error>> {
-    // The directory may have the tokens of an earlier run.
-    let name = format!("bench-{}", epp::run());
-    let create = ["registrar", "api-token", "create", &account.registrar, "--name", &name, "--json"];
-    let reply: serde_json::Value = serde_json::from_str(&admin(data_dir, &create, "")?)?;
-    Ok(reply["token"].as_str().ok_or("the reply has no token")?.to_owned())
 }
 
 /// Runs `namingo-admin` and returns its output.

@@ -50,8 +50,6 @@ pub struct DevCluster {
     program: ChildProcess,
     pub endpoints: Endpoints,
     pub data_dir: PathBuf,
-    /// The time from starting the process until all nodes were ready.
-    pub took: Duration,
 }
 
 impl DevCluster {
@@ -60,21 +58,7 @@ impl DevCluster {
     /// # Errors
     /// They don't become ready.
     pub async fn start(data_dir: &Path, nodes: u16, port_offset: u16) -> Result<DevCluster, Box<dyn Error>> {
-        DevCluster::start_partitioned(data_dir, nodes, port_offset, None).await
-    }
-
-    /// The same, with this many clusters and one edge for all. Waits only for the voters of the first.
-    ///
-    /// # Errors
-    /// They don't become ready.
-    pub async fn start_partitioned(
-        data_dir: &Path,
-        nodes: u16,
-        port_offset: u16,
-        partitions: Option<u16>,
-    ) -> Result<DevCluster, Box<dyn Error>> {
-        let option = partitions.map(|count| format!("--partitions={count}"));
-        DevCluster::start_with(data_dir, nodes, port_offset, option).await
+        DevCluster::start_with(data_dir, nodes, port_offset, None).await
     }
 
     /// The same, with another option of `dev`.
@@ -112,8 +96,7 @@ impl DevCluster {
             sleep(POLL_INTERVAL).await;
         }
 
-        let took = started.elapsed();
-        Ok(DevCluster { program, endpoints, data_dir: data_dir.to_owned(), took })
+        Ok(DevCluster { program, endpoints, data_dir: data_dir.to_owned() })
     }
 
     /// Waits for the scrub that follows each start.
@@ -129,22 +112,6 @@ impl DevCluster {
             sleep(Duration::from_millis(100)).await;
         }
         Ok(())
-    }
-
-    /// The path that signs a user in to the control panel.
-    ///
-    /// # Errors
-    /// `dev` prints no login link.
-    pub async fn login_link(&self, user: &str) -> Result<String, Box<dyn Error>> {
-        let started = Instant::now();
-        while started.elapsed() < READY_TIMEOUT {
-            let log = std::fs::read_to_string(self.data_dir.with_extension("log"))?;
-            if let Some((key, _)) = log.split_once("&key=").and_then(|(_, rest)| rest.split_once('\n')) {
-                return Ok(panel::login_link(user, key));
-            }
-            sleep(Duration::from_millis(100)).await;
-        }
-        Err("dev has printed no login link".into())
     }
 
     /// The nodes' processes.
@@ -165,10 +132,5 @@ impl DevCluster {
     /// It doesn't stop in time.
     pub fn stop(self) -> Result<(), Box<dyn Error>> {
         self.program.stop()
-    }
-
-    /// Kills all nodes at once.
-    pub fn kill(self) {
-        self.program.kill();
     }
 }

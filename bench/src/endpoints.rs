@@ -7,7 +7,6 @@ use std::{error::Error, net::SocketAddr};
 pub const EPP: u16 = 7700;
 pub const WHOIS: u16 = 7043;
 pub const DAS: u16 = 7044;
-pub const DNS: u16 = 7053;
 pub const PANEL: u16 = 7070;
 pub const RDAP: u16 = 7080;
 pub const RDAP_HTTPS: u16 = 7081;

@@ -1,21 +1,12 @@
 //! Three members of etcd on this machine. They show what a durable, replicated write costs without checks, indexes and
 //! a journal.
 
-use crate::{
-    child_process::ChildProcess,
-    clients::etcd::Etcd,
-    http_client,
-    load::{self, LoadPlan},
-    load_subcommands::BenchResult,
-    process_stats::Processes,
-    report::{self, ReportRow, ReportTable},
-};
+use crate::{child_process::ChildProcess, http_client, process_stats::Processes};
 use std::{
     error::Error,
     net::{SocketAddr, TcpListener},
     path::PathBuf,
     process::Command,
-    sync::Arc,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
@@ -27,41 +18,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Size of a value in bytes: about that of a domain command in the log.
 pub const VALUE_BYTES: usize = 500;
-
-#[derive(Debug, clap::Args)]
-pub struct Settings {
-    #[command(flatten)]
-    plan: LoadPlan,
-    /// Size of a value in bytes
-    #[arg(long, default_value_t = VALUE_BYTES)]
-    value_bytes: usize,
-    /// Where to create the members' temporary directory; its disk is measured
-    #[arg(long)]
-    dir: Option<PathBuf>,
-    /// Print JSON instead of a table
-    #[arg(long)]
-    json: bool,
-}
-
-impl Settings {
-    /// Starts the members, measures puts, and stops the members.
-    ///
-    /// # Errors
-    /// etcd is not installed or doesn't start.
-    pub async fn run(self) -> BenchResult {
-        let members = Members::start(self.dir).await?;
-        let target = Arc::new(Etcd::new(members.clients.clone(), self.value_bytes));
-        let measured = load::run(target, &self.plan, &members.processes()).await?;
-        let title = format!(
-            "etcd, {MEMBERS} members, puts of {} bytes by {} clients, {} s",
-            self.value_bytes, self.plan.connections, self.plan.seconds
-        );
-        Ok(report::print(
-            &[ReportTable::plain(title, vec![ReportRow::new("etcd put", &measured)])],
-            self.json,
-        )?)
-    }
-}
 
 /// Running members. They stop when this is dropped.
 pub struct Members {

@@ -116,7 +116,7 @@ impl Registrars {
     async fn log_in(&self, number: usize, at: SocketAddr) -> io::Result<Session> {
         loop {
             let mut session = self.connect(number, at).await?;
-            if session.login(&self.accounts[number % self.accounts.len()], false).await? == 1000 {
+            if session.login(&self.accounts[number % self.accounts.len()]).await? == 1000 {
                 return Ok(session);
             }
             self.refused_logins.update(|count| count + 1);

@@ -5,16 +5,11 @@ use std::{
     fs,
     net::SocketAddr,
     path::{Path, PathBuf},
-    pin::pin,
     time::Duration,
 };
-use tokio::time::sleep;
 
-/// Pause between two looks at a process's memory.
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// The numbers of `utime` and `stime` in proc(5), and of `cutime` and `cstime`.
-const OWN_TIME: [usize; 2] = [14, 15];
-const CHILDREN_TIME: [usize; 2] = [16, 17];
+/// The numbers of `utime` and `stime` in proc(5).
+const TIME_FIELDS: [usize; 2] = [14, 15];
 
 /// Processes to measure together.
 #[derive(Clone, Debug, Default)]
@@ -60,13 +55,8 @@ impl Processes {
         if self.0.is_empty() {
             return None;
         }
-        self.0.iter().map(|id| time(*id, OWN_TIME)).sum()
+        self.0.iter().map(|id| time(*id)).sum()
     }
-}
-
-/// The total user and system time of this process's children that have ended, and of their children.
-pub fn time_of_ended_children() -> Option<Duration> {
-    time(std::process::id(), CHILDREN_TIME)
 }
 
 /// The process that listens on a port.
@@ -76,44 +66,16 @@ pub fn listener(port: u16) -> Option<u32> {
     all().find(|id| holds_one_of(*id, &sockets))
 }
 
-/// A process's current memory in bytes; 0 if it has ended.
-pub fn memory(id: u32) -> u64 {
-    status(id, "VmRSS:").unwrap_or(0)
-}
-
-/// Does some work, and returns the highest memory of a process meanwhile.
-pub async fn memory_during<T>(id: u32, work: impl Future<Output = T>) -> (T, u64) {
-    let mut work = pin!(work);
-    let mut max = memory(id);
-    loop {
-        tokio::select! {
-            done = &mut work => return (done, max.max(memory(id))),
-            () = sleep(POLL_INTERVAL) => max = max.max(memory(id)),
-        }
-    }
-}
-
 /// A process's peak memory in bytes.
 fn peak_memory(id: u32) -> Option<u64> {
-    status(id, "VmHWM:")
-}
-
-/// A size from `/proc/ID/status`, in bytes.
-fn status(id: u32, name: &str) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{id}/status")).ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix(name))?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
     Some(line.trim().strip_suffix(" kB")?.parse::<u64>().ok()? * 1024)
 }
 
 /// The running children of a process.
-pub fn children(id: u32) -> impl Iterator<Item = u32> {
+fn children(id: u32) -> impl Iterator<Item = u32> {
     all().filter(move |child| parent(*child) == Some(id))
-}
-
-/// Whether a process may still have open files and ports. Its first thread can end before the others.
-pub fn holds_files(id: u32) -> bool {
-    let count = |what: &str| fs::read_dir(format!("/proc/{id}/{what}")).map_or(0, Iterator::count);
-    count("fd") > 0 || count("task") > 1
 }
 
 fn all() -> impl Iterator<Item = u32> {
@@ -135,10 +97,10 @@ fn program(id: u32) -> Option<PathBuf> {
     fs::read_link(format!("/proc/{id}/exe")).ok()
 }
 
-/// The sum of two times in `/proc/ID/stat`.
-fn time(id: u32, fields: [usize; 2]) -> Option<Duration> {
+/// The user and system time of a process.
+fn time(id: u32) -> Option<Duration> {
     let stat = stat(id)?;
-    let ticks = fields.iter().map(|n| stat.get(n - 3)?.parse::<u64>().ok()).sum::<Option<u64>>()?;
+    let ticks = TIME_FIELDS.iter().map(|n| stat.get(n - 3)?.parse::<u64>().ok()).sum::<Option<u64>>()?;
     Some(Duration::from_secs_f64(ticks as f64 / rustix::param::clock_ticks_per_second() as f64))
 }
 

@@ -50,7 +50,7 @@ pub async fn prepare(
         ("dns", dns.as_str()),
     ];
     tld_setup::change(&dev.data_dir, tld(true), &keys)?;
-    tld_setup::add_provider(&dev.data_dir, &[])?;
+    tld_setup::add_provider(&dev.data_dir)?;
     let creates = RealCreates::new(dev.endpoints.addresses(EPP).await?, accounts, objects)?;
     creates.create_fixtures().await?;
     eprintln!("the TLD, contacts and hosts were set up in {:.1} s", started.elapsed().as_secs_f64());

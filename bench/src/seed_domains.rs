@@ -4,7 +4,7 @@
 use crate::{
     clients::{
         das,
-        epp::{self, Account, Accounts, Epp, EppWorkload, Frame, create_own},
+        epp::{Account, Accounts, Epp, EppWorkload, Frame, create_own},
     },
     endpoints::{DAS, EPP, Endpoints},
     name_generator::{Label, label},
@@ -71,21 +71,8 @@ pub async fn seed(
     seeds: Seeds,
     accounts: Vec<Account>,
 ) -> Result<u64, Box<dyn Error>> {
-    seed_tld(endpoints, epp::tld(seeds.thick), seeds, accounts).await
-}
-
-/// The same in another TLD.
-///
-/// # Errors
-/// As [`seed`].
-pub async fn seed_tld(
-    endpoints: &Endpoints,
-    tld: &'static str,
-    seeds: Seeds,
-    accounts: Vec<Account>,
-) -> Result<u64, Box<dyn Error>> {
     let epp = Epp::new(endpoints.addresses(EPP).await?, accounts, seeds.thick, &EppWorkload::Create)?;
-    let epp = Arc::new(epp.with_tld(tld, None));
+    let epp = Arc::new(epp);
     epp.create_fixtures().await?;
 
     let missing = missing_labels(endpoints, epp.tld(), seeds.names).await?;

@@ -2,12 +2,12 @@
 
 use crate::{clients::epp::Account, create_registrars::admin};
 use serde_json::Value;
-use std::{error::Error, fs, net::SocketAddr, path::Path};
+use std::{error::Error, path::Path};
 
-/// The provider that takes the zones. Its key has the same name.
-pub const PROVIDER: &str = "bench";
+/// The provider that takes the zones.
+const PROVIDER: &str = "bench";
 /// The price of a create, in EUR and in cents.
-pub const PRICE: &str = "12.00";
+const PRICE: &str = "12.00";
 pub const PRICE_CENTS: u64 = 1200;
 /// How much a registrar may spend: enough for any run.
 const CREDIT_LIMIT: &str = "10000000000.00";
@@ -44,27 +44,6 @@ pub fn change(data_dir: &Path, zone: &str, keys: &[(&str, &str)]) -> Result<(), 
     apply(data_dir, "-", &file)
 }
 
-/// Gives a TLD these IDN tables, each by its name and text. It also reserves A-labels, so that there are variants to look
-/// for.
-///
-/// # Errors
-/// `namingo-admin` reports an error.
-pub fn add_idn_tables(
-    data_dir: &Path,
-    zone: &str,
-    tables: &[(String, String)],
-) -> Result<(), Box<dyn Error>> {
-    let folder = tempfile::tempdir()?;
-    tables.iter().try_for_each(|(name, text)| fs::write(folder.path().join(name), text))?;
-    let labels: String = (0..500).map(|n| format!("straße-{n},blocked\n")).collect();
-    fs::write(folder.path().join("reserved.csv"), format!("label,kind\n{labels}"))?;
-    let names = format!("{:?}", Vec::from_iter(tables.iter().map(|(name, _)| name)));
-    let path = folder.path().join("policy.toml");
-    let policy = admin(data_dir, &["tld", "export", zone], "")?;
-    fs::write(&path, edited(&policy, &[("idn", &names), ("reserved", "\"reserved.csv\"")]))?;
-    apply(data_dir, &path.to_string_lossy(), "")
-}
-
 /// Plans and applies the policy in a file, or in `input` if the path is `-`.
 pub fn apply(data_dir: &Path, path: &str, input: &str) -> Result<(), Box<dyn Error>> {
     let planned: Value = serde_json::from_str(&admin(data_dir, &["tld", "plan", path, "--json"], input)?)?;
@@ -85,26 +64,15 @@ fn edited(file: &str, keys: &[(&str, &str)]) -> String {
     kept.chain(new).map(|line| line + "\n").collect()
 }
 
-/// Names servers for the zone, so that it is published.
+/// Adds a provider without servers.
 ///
 /// # Errors
 /// `namingo-admin` reports an error.
-pub fn publish(data_dir: &Path, zone: &str) -> Result<(), Box<dyn Error>> {
-    change(data_dir, zone, &[("dns", &dns(zone))])
-}
-
-/// Lets servers take the zones, and tells them of changes. Returns the secret of [`PROVIDER`]'s key in base64.
-///
-/// # Errors
-/// `namingo-admin` reports an error.
-pub fn add_provider(data_dir: &Path, servers: &[SocketAddr]) -> Result<String, Box<dyn Error>> {
+pub fn add_provider(data_dir: &Path) -> Result<(), Box<dyn Error>> {
     // fails if no earlier run left one
     let _ = admin(data_dir, &["zone", "provider", "remove", PROVIDER], "");
-    let servers: Vec<String> = servers.iter().map(ToString::to_string).collect();
-    let mut arguments = vec!["zone", "provider", "add", PROVIDER, "--json"];
-    arguments.extend(servers.iter().flat_map(|server| ["--server", server.as_str()]));
-    let added: Value = serde_json::from_str(&admin(data_dir, &arguments, "")?)?;
-    Ok(added["secret"].as_str().ok_or("a new provider has no secret")?.to_owned())
+    admin(data_dir, &["zone", "provider", "add", PROVIDER, "--json"], "")?;
+    Ok(())
 }
 
 #[cfg(test)]

@@ -48,7 +48,7 @@ pub struct EppEndpoint {
 }
 
 /// The operations' access to their node. The default methods describe a single process without consensus and without
-/// background jobs, as tests and benchmarks run it.
+/// background jobs, as tests run it.
 #[async_trait]
 pub trait NodeControl: Send + Sync {
     /// The cluster's present state, as this node sees it.

@@ -58,28 +58,6 @@ impl HttpConnection {
         }
     }
 
-    /// Sends a request, and returns the header of the response. The body can be of any size, and chunked.
-    pub async fn send_for_head(&mut self, request: &[u8]) -> io::Result<String> {
-        self.write(request).await?;
-
-        let mut response = Vec::new();
-        loop {
-            let received = self.read(0).await?;
-            response.extend_from_slice(&self.buffer[..received]);
-            let Some(end) = memmem::find(&response, b"\r\n\r\n") else { continue };
-            let head = String::from_utf8_lossy(&response[..end]);
-            let length =
-                head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse::<usize>().ok());
-            let is_complete = match length {
-                Some(length) => response.len() >= end + 4 + length,
-                None => response.ends_with(b"\r\n0\r\n\r\n"),
-            };
-            if is_complete {
-                return Ok(head.into_owned());
-            }
-        }
-    }
-
     async fn write(&mut self, request: &[u8]) -> io::Result<()> {
         match &mut self.stream {
             Stream::Plain(stream) => stream.write_all(request).await,

@@ -4,11 +4,9 @@
 pub mod das;
 pub mod epp;
 pub mod etcd;
-pub mod expensive_requests;
 mod http;
 pub mod insecure_tls;
 pub mod rdap;
-pub mod registrar_api;
 pub mod whois;
 
 use crate::name_generator::{LABEL_LEN, Labels, NameSampler, Population};
@@ -28,19 +26,13 @@ async fn connect(at: SocketAddr) -> io::Result<TcpStream> {
 pub struct PublicTarget {
     addresses: Vec<SocketAddr>,
     sampler: NameSampler,
-    tlds: Vec<&'static str>,
+    tld: &'static str,
 }
 
 impl PublicTarget {
     /// Queries names of `tld`, spread evenly over all addresses.
     pub fn new(addresses: Vec<SocketAddr>, population: &Population, tld: &'static str) -> PublicTarget {
-        PublicTarget { addresses, sampler: NameSampler::new(population), tlds: vec![tld] }
-    }
-
-    /// Each connection asks for names of these TLDs in turn.
-    #[must_use]
-    pub fn with_tlds(self, tlds: Vec<&'static str>) -> PublicTarget {
-        PublicTarget { tlds, ..self }
+        PublicTarget { addresses, sampler: NameSampler::new(population), tld }
     }
 
     fn address(&self, number: usize) -> SocketAddr {
@@ -49,28 +41,23 @@ impl PublicTarget {
 
     /// A request with a label between the two texts.
     fn request(&self, before: &str, after: &str) -> Request {
-        let form = |tld: &&str| format!("{before}{}.{tld}{after}", "x".repeat(LABEL_LEN)).into_bytes();
-        let forms = self.tlds.iter().map(form).collect();
-        Request { forms, turn: 0, at: before.len(), labels: self.sampler.source() }
+        let bytes = format!("{before}{}.{}{after}", "x".repeat(LABEL_LEN), self.tld).into_bytes();
+        Request { bytes, at: before.len(), labels: self.sampler.source() }
     }
 }
 
 /// A request that is repeated with a new name each time.
 #[derive(Debug)]
 struct Request {
-    /// One for each TLD.
-    forms: Vec<Vec<u8>>,
-    turn: usize,
+    bytes: Vec<u8>,
     at: usize,
     labels: Labels,
 }
 
 impl Request {
     fn next(&mut self) -> &[u8] {
-        self.turn = (self.turn + 1) % self.forms.len();
-        let bytes = &mut self.forms[self.turn];
-        bytes[self.at..self.at + LABEL_LEN].copy_from_slice(&self.labels.next());
-        bytes
+        self.bytes[self.at..self.at + LABEL_LEN].copy_from_slice(&self.labels.next());
+        &self.bytes
     }
 
     /// Adds `count` requests to `batch`.
@@ -94,10 +81,6 @@ mod tests {
         assert_eq!(request.next(), format!("GET /{name}.example HTTP").as_bytes());
         let mut batch = Vec::new();
         request.fill(3, &mut batch);
-        assert_eq!(batch.len(), 3 * request.forms[0].len());
-        let two = PublicTarget::new(Vec::new(), &population, "a").with_tlds(vec!["a", "bb"]);
-        batch.clear();
-        two.request("", "\n").fill(3, &mut batch);
-        assert_eq!(batch, format!("{name}.bb\n{name}.a\n{name}.bb\n").as_bytes());
+        assert_eq!(batch.len(), 3 * request.bytes.len());
     }
 }

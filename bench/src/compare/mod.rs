@@ -2,12 +2,9 @@
 //! machine affect both. The median slice of each counts.
 
 mod background_writes;
-mod checksum_cost;
 mod creates_against_etcd;
 mod queries_against_reference;
-mod rdap_under_search;
 mod reference_server_process;
-mod registrar_api;
 
 use crate::{
     clients::epp::{self, Accounts, REAL_TLD, SharedObjects},
@@ -16,13 +13,11 @@ use crate::{
     load::{self, LoadPlan, Measurement, Target},
     load_subcommands::BenchResult,
     name_generator::Population,
-    partitioned_edge,
     process_stats::Processes,
     real_registry,
     report::{self, ReportRow, ReportTable, grouped},
     seed_domains::{Seeds, seed},
 };
-use checksum_cost::ChecksumCost;
 use std::{error::Error, pin::Pin, sync::Arc, time::Instant};
 
 /// What to compare.
@@ -34,23 +29,11 @@ pub enum Comparison {
     Rdap,
     /// RDAP over HTTPS, compared with a fixed body from hyper with rustls
     RdapHttps,
-    /// RDAP look-ups during the most expensive searches, compared with an idle registry
-    RdapSearch,
     /// DAS, one query at a time, compared with fixed lines
     Das,
-    /// DAS, 32 queries at a time, compared with fixed lines
-    DasPipelined,
-    /// EPP check on the leader and on a follower, compared with fixed frames over TLS
-    EppCheck,
-    /// EPP info, in the same way
-    EppInfo,
     /// EPP create with contacts, name servers, a price and a published zone on three voters, compared with puts into
     /// three members of etcd
     EppCreate,
-    /// The same create over the HTTP API with an Idempotency-Key, compared with EPP
-    ApiCreate,
-    /// Pages of 100 domains from the HTTP API on three voters
-    ApiList,
 }
 
 #[derive(Debug, clap::Args)]
@@ -60,23 +43,14 @@ pub struct Settings {
     home: DevClusterArgs,
     #[command(flatten)]
     population: Population,
-    /// Number of registrars that share the sessions [default: 32 for real creates, otherwise 3]
+    /// Number of registrars that share the sessions [default: 32 for creates and --real, otherwise 3]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=99))]
     registrars: Option<u16>,
     #[command(flatten)]
     objects: SharedObjects,
-    /// Use names in .test with three contacts and two name servers, instead of .example without any
+    /// For queries: use names in .shop with contacts and name servers, as `bench grow --nodes 1` leaves them
     #[arg(long)]
-    thick: bool,
-    /// For creates: use names in .example without contacts, name servers and price, instead of real ones
-    #[arg(long, conflicts_with = "thick")]
-    thin: bool,
-    /// For queries: use the real names in .shop, as `bench grow` leaves them
-    #[arg(long, conflicts_with_all = ["thick", "thin"])]
     real: bool,
-    /// For WHOIS, DAS and RDAP look-ups: ask an edge that follows this many clusters, each with `--names` names
-    #[arg(long, conflicts_with = "real", value_parser = clap::value_parser!(u16).range(2..=3))]
-    partitions: Option<u16>,
     /// Connections; can be repeated for several comparisons [default: 32, for creates also 128]
     #[arg(long)]
     connections: Vec<u32>,
@@ -107,37 +81,29 @@ impl Settings {
     /// # Errors
     /// A program doesn't start, or the registry can't be seeded.
     pub async fn run(self) -> BenchResult {
-        if self.partitions.is_some() && (self.nodes() > 1 || self.what == Comparison::RdapSearch) {
-            return Err("--partitions is for whois, das, das-pipelined, rdap and rdap-https".into());
-        }
-
         let (folder, _temporary) = self.home.folder()?;
-        let dev =
-            DevCluster::start_partitioned(&folder, self.nodes(), self.home.port_offset, self.partitions)
-                .await?;
+        // A single node answers public queries.
+        let nodes = if self.what == Comparison::EppCreate { 3 } else { 1 };
+        let dev = DevCluster::start(&folder, nodes, self.home.port_offset).await?;
 
-        let usual = if self.has_real_names() { real_registry::REGISTRARS } else { 3 };
+        let has_real_names = self.real || self.what == Comparison::EppCreate;
+        let usual = if has_real_names { real_registry::REGISTRARS } else { 3 };
         let registrars = Accounts { registrars: self.registrars.unwrap_or(usual) };
         let accounts = create_registrars::ensure(&registrars, &dev.data_dir)?;
-        let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
-        if let Some(partitions) = self.partitions {
-            partitioned_edge::seed(&dev, partitions, seeds, &registrars).await?;
-        } else if self.has_real_names() {
+        let names = self.population.names;
+        if has_real_names {
             let creates = real_registry::prepare(&dev, accounts.clone(), self.objects).await?;
-            real_registry::seed(&dev, &creates, seeds.names).await?;
+            real_registry::seed(&dev, &creates, names).await?;
         } else {
-            seed(&dev.endpoints, seeds, accounts.clone()).await?;
+            seed(&dev.endpoints, Seeds { names, thick: false, own: false }, accounts.clone()).await?;
         }
 
         dev.wait_scrubbed().await?;
-        let cost_before = ChecksumCost::read(&dev).await?;
         let term = dev.endpoints.term().await?;
         let mut tables = match self.what {
             Comparison::EppCreate => creates_against_etcd::compare(&self, &dev, accounts).await?,
-            Comparison::ApiCreate => registrar_api::creates(&self, &dev, accounts).await?,
-            Comparison::ApiList => registrar_api::pages(&self, &dev, &accounts).await?,
             _ if self.writes > 0 => self.queries_beside_writes(&dev, accounts).await?,
-            _ => queries_against_reference::compare(&self, &dev, accounts).await?,
+            _ => queries_against_reference::compare(&self, &dev).await?,
         };
 
         let elections = dev.endpoints.term().await? - term;
@@ -145,10 +111,6 @@ impl Settings {
         let note =
             format!("in the whole run: {elections} elections, at most {memory} MiB of memory in a process");
         tables.iter_mut().for_each(|table| table.notes.push(note.clone()));
-        // With partitions an edge answers, and its checksums are not counted.
-        let cost_after = ChecksumCost::read(&dev).await?.filter(|_| self.partitions.is_none());
-        let cost = cost_after.zip(cost_before).map(|(after, before)| after.note_since(&before));
-        tables.iter_mut().for_each(|table| table.notes.extend(cost.clone()));
         report::print(&tables, self.json)?;
         dev.stop()
     }
@@ -157,8 +119,8 @@ impl Settings {
         let started = Instant::now();
         let mut done = 0;
         let mut tables = tokio::select! {
-            Err(error) = Box::pin(background_writes::run(dev, accounts.clone(), self.writes, &mut done)) => Err(error),
-            tables = Box::pin(queries_against_reference::compare(self, dev, accounts)) => tables,
+            Err(error) = Box::pin(background_writes::run(dev, accounts, self.writes, &mut done)) => Err(error),
+            tables = Box::pin(queries_against_reference::compare(self, dev)) => tables,
         }?;
 
         let rate = f64::from(done) / started.elapsed().as_secs_f64();
@@ -168,32 +130,7 @@ impl Settings {
 
     /// The TLD of the names that are queried.
     fn tld(&self) -> &'static str {
-        if self.real { REAL_TLD } else { epp::tld(self.thick) }
-    }
-
-    fn has_real_names(&self) -> bool {
-        self.real || self.is_real_create() || matches!(self.what, Comparison::ApiCreate | Comparison::ApiList)
-    }
-
-    fn is_real_create(&self) -> bool {
-        self.what == Comparison::EppCreate && !self.thick && !self.thin
-    }
-
-    /// The number of voters. A single node answers public queries; EPP needs a cluster.
-    fn nodes(&self) -> u16 {
-        match self.what {
-            Comparison::Whois
-            | Comparison::Rdap
-            | Comparison::RdapHttps
-            | Comparison::RdapSearch
-            | Comparison::Das
-            | Comparison::DasPipelined => 1,
-            Comparison::EppCheck
-            | Comparison::EppInfo
-            | Comparison::EppCreate
-            | Comparison::ApiCreate
-            | Comparison::ApiList => 3,
-        }
+        if self.real { REAL_TLD } else { epp::tld(false) }
     }
 
     fn plans(&self) -> Vec<LoadPlan> {
@@ -231,12 +168,7 @@ impl Settings {
 
     /// Describes for a title how names are drawn.
     fn drawn(&self) -> String {
-        let drawn =
-            self.population.zipf.map_or_else(|| "uniform".into(), |exponent| format!("Zipf {exponent}"));
-        match self.partitions {
-            Some(partitions) => format!("{drawn}, at an edge with {partitions} partitions"),
-            None => drawn,
-        }
+        self.population.zipf.map_or_else(|| "uniform".into(), |exponent| format!("Zipf {exponent}"))
     }
 }
 
@@ -260,12 +192,8 @@ impl Candidate {
         Candidate { what: what.into(), load }
     }
 
-    pub fn name(&self) -> &str {
-        &self.what
-    }
-
     /// Measures one slice.
-    pub async fn slice(&self, plan: &LoadPlan) -> Result<ReportRow, Box<dyn Error>> {
+    async fn slice(&self, plan: &LoadPlan) -> Result<ReportRow, Box<dyn Error>> {
         let measured = (self.load)(plan).await?;
         Ok(ReportRow::new(&self.what, &measured))
     }

@@ -11,7 +11,8 @@ use hyper::{
     service::service_fn,
 };
 use hyper_util::rt::TokioIo;
-use std::{convert::Infallible, io};
+use net::tls::ServerIdentity;
+use std::{convert::Infallible, error::Error, fs, io};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
@@ -38,4 +39,15 @@ pub async fn serve(listener: TcpListener, bytes: usize, tls: Option<TlsAcceptor>
             }
         });
     }
+}
+
+/// A self-signed certificate like the product's own, loaded in the same way.
+pub fn identity() -> Result<ServerIdentity, Box<dyn Error>> {
+    let dir = tempfile::tempdir()?;
+    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()])?;
+    let chain = dir.path().join("https.crt");
+    let key = dir.path().join("https.key");
+    fs::write(&chain, made.cert.pem())?;
+    fs::write(&key, made.signing_key.serialize_pem())?;
+    Ok(ServerIdentity::load(&chain, &key)?)
 }

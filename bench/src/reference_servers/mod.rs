@@ -2,7 +2,6 @@
 //! they show what a plain server reaches on this machine.
 
 mod das;
-mod epp;
 mod http;
 mod whois;
 
@@ -24,8 +23,6 @@ pub enum ReferenceKind {
     Http,
     /// The same with the product's TLS
     Https,
-    /// RFC 5734 frames with the product's TLS
-    EppTls,
 }
 
 #[derive(Debug, clap::Args)]
@@ -81,10 +78,9 @@ pub async fn serve(
         ReferenceKind::Das => Ok(das::serve(listener, bytes.unwrap_or(20)).await?),
         ReferenceKind::Http => Ok(http::serve(listener, bytes.unwrap_or(3000), None).await?),
         ReferenceKind::Https => {
-            let tls = epp::identity()?.web_config()?;
+            let tls = http::identity()?.web_config()?;
             Ok(http::serve(listener, bytes.unwrap_or(3000), Some(tls.into())).await?)
         }
-        ReferenceKind::EppTls => epp::serve(listener, bytes.unwrap_or(500)).await,
     }
 }
 
@@ -98,13 +94,7 @@ fn padded(text: &str, bytes: usize, end: &str) -> Vec<u8> {
 mod tests {
     use super::*;
     use crate::{
-        clients::{
-            PublicTarget,
-            das::Das,
-            epp::{Account, Epp, EppWorkload},
-            rdap::Rdap,
-            whois::Whois,
-        },
+        clients::{PublicTarget, das::Das, rdap::Rdap, whois::Whois},
         load::{self, LoadPlan, ResponseKind, Target},
         name_generator::Population,
         process_stats::Processes,
@@ -152,11 +142,8 @@ mod tests {
                 responses(ReferenceKind::Das, None, |at| Das { public: public(at), pipeline }).await;
             assert_eq!(registered, ResponseKind::Text("registered"));
         }
-        let account = Account { registrar: "alpha".into(), password: "alpha-secret".into() };
-        for (rate, work) in [(None, EppWorkload::Check(population())), (Some(100.0), EppWorkload::Create)] {
-            let epp = |at| Epp::new(at, vec![account.clone()], false, &work).unwrap();
-            assert_eq!(responses(ReferenceKind::EppTls, rate, epp).await, ResponseKind::Code(1000));
-        }
+        let https = |at| Rdap::https(public(at)).unwrap();
+        assert_eq!(responses(ReferenceKind::Https, Some(100.0), https).await, ResponseKind::Code(200));
     }
 
     #[test]

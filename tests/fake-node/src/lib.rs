@@ -1,4 +1,4 @@
-//! The [`NodeControl`] of tests and benchmarks that run operations without a cluster.
+//! The [`NodeControl`] of tests that run operations without a cluster.
 //!
 //! It is not in `test-support`, because the tests of the crates below `operations` would then have to compile that.
 

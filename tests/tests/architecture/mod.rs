@@ -49,8 +49,7 @@ const WRAPPED_CRATES: [(&str, &[&str]); 7] = [
     ("rusqlite", &["admin-cli", "namingo-admin"]),
     ("openraft", &["raft"]),
     ("openraft_rt_tokio", &["raft"]),
-    // bench compares our log with other stores, and one of them is redb.
-    ("redb", &["storage", "bench"]),
+    ("redb", &["storage"]),
     ("bincode", &["storage"]),
     ("pgp", &["formats/openpgp"]),
     // The library for S3 builds its own client.

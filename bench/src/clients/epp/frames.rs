@@ -6,10 +6,9 @@ use crate::name_generator::{LABEL_LEN, Label};
 const OPEN: &str =
     r#"<?xml version="1.0" encoding="UTF-8"?><epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><command>"#;
 const CLOSE: &str = "<clTRID>bench</clTRID></command></epp>";
-pub(super) const DOMAIN: &str = "urn:ietf:params:xml:ns:domain-1.0";
-pub(super) const CONTACT: &str = "urn:ietf:params:xml:ns:contact-1.0";
-pub(super) const HOST: &str = "urn:ietf:params:xml:ns:host-1.0";
-const FEE: &str = "urn:ietf:params:xml:ns:epp:fee-1.0";
+const DOMAIN: &str = "urn:ietf:params:xml:ns:domain-1.0";
+const CONTACT: &str = "urn:ietf:params:xml:ns:contact-1.0";
+const HOST: &str = "urn:ietf:params:xml:ns:host-1.0";
 
 /// The TLD without contacts, and the one that requires them.
 pub const THIN_TLD: &str = "example";
@@ -54,15 +53,10 @@ pub(super) fn frame(command: &str) -> Vec<u8> {
     [&length.to_be_bytes(), document.as_bytes()].concat()
 }
 
-pub fn login(registrar: &str, password: &str, uses_fees: bool) -> Vec<u8> {
-    let extensions = if uses_fees {
-        format!("<svcExtension><extURI>{FEE}</extURI></svcExtension>")
-    } else {
-        String::new()
-    };
+pub fn login(registrar: &str, password: &str) -> Vec<u8> {
     frame(&format!(
         "<login><clID>{registrar}</clID><pw>{password}</pw><options><version>1.0</version><lang>en</lang></options>\
-         <svcs><objURI>{DOMAIN}</objURI><objURI>{CONTACT}</objURI><objURI>{HOST}</objURI>{extensions}</svcs></login>"
+         <svcs><objURI>{DOMAIN}</objURI><objURI>{CONTACT}</objURI><objURI>{HOST}</objURI></svcs></login>"
     ))
 }
 
@@ -78,14 +72,9 @@ pub fn info(tld: &str) -> Frame {
     ))
 }
 
-/// A create without contacts and name servers. `fee`: the amount in EUR that it agrees to (RFC 8748).
-pub fn create_thin(tld: &str, fee: Option<&str>) -> Frame {
-    let extension = fee.map_or_else(String::new, |fee| {
-        format!(
-            r#"<extension><fee:create xmlns:fee="{FEE}"><fee:currency>EUR</fee:currency><fee:fee>{fee}</fee:fee></fee:create></extension>"#
-        )
-    });
-    Frame::new(&(create(tld, "", "") + &extension))
+/// A create without contacts and name servers.
+pub fn create_thin(tld: &str) -> Frame {
+    Frame::new(&create(tld, "", ""))
 }
 
 /// A create with the registrar's three contacts, see [`contacts`], and two name servers, see [`hosts`].
@@ -167,12 +156,8 @@ mod tests {
 
     #[test]
     fn a_frame_counts_itself_and_holds_the_name() {
-        let frames = [
-            check("example"),
-            info("test"),
-            create_thin(THIN_TLD, Some("1.00")),
-            create_thick(THICK_TLD, "alpha"),
-        ];
+        let frames =
+            [check("example"), info("test"), create_thin(THIN_TLD), create_thick(THICK_TLD, "alpha")];
         let [contact, host, domain] = create_own(98);
         let domains = frames.into_iter().chain([domain]).map(|frame| (frame, "<domain:name>LABEL."));
         let others = [(contact, "<contact:id>LABEL-98<"), (host, "<host:name>ns.LABEL.bench-dns.net<")];

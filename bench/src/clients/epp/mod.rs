@@ -1,11 +1,9 @@
 //! EPP: check, info and create over many sessions of logged-in registrars.
 
-mod expensive_commands;
 mod frames;
 mod real_creates;
 mod session;
 
-pub use expensive_commands::{ExpensiveCommand, RepeatedCommand, create_fixtures};
 pub use frames::{Frame, create_own};
 pub use real_creates::{REAL_TLD, RealCreates, SharedObjects};
 pub use session::{Account, Session};
@@ -67,9 +65,6 @@ pub struct Epp {
     addresses: Vec<SocketAddr>,
     accounts: Vec<Account>,
     thick: bool,
-    tld: &'static str,
-    /// The fee in EUR that creates state; `None`: the sessions don't use fee-1.0.
-    fee: Option<&'static str>,
     kind: Kind,
     logins: Semaphore,
 }
@@ -98,22 +93,7 @@ impl Epp {
             EppWorkload::Create => Kind::Create { run: run(), created: Arc::default() },
         };
         let logins = Semaphore::new(LOGINS);
-        Ok(Epp {
-            tls: Connector::new()?,
-            addresses,
-            accounts,
-            thick,
-            tld: tld(thick),
-            fee: None,
-            kind,
-            logins,
-        })
-    }
-
-    /// Uses another TLD. Creates without contacts state `fee`, in EUR.
-    #[must_use]
-    pub fn with_tld(self, tld: &'static str, fee: Option<&'static str>) -> Epp {
-        Epp { tld, fee, ..self }
+        Ok(Epp { tls: Connector::new()?, addresses, accounts, thick, kind, logins })
     }
 
     /// Opens a session outside of a load. As the number grows, the address changes first, then the registrar.
@@ -123,7 +103,7 @@ impl Epp {
     pub async fn session(&self, number: usize) -> io::Result<Session> {
         let at = self.addresses[number % self.addresses.len()];
         let _login = self.logins.acquire().await.map_err(io::Error::other)?;
-        Session::open(&self.tls, at, self.account(number), self.fee.is_some()).await
+        Session::open(&self.tls, at, self.account(number)).await
     }
 
     fn account(&self, number: usize) -> &Account {
@@ -144,7 +124,7 @@ impl Epp {
             return Ok(());
         }
         for account in &self.accounts {
-            let mut session = Session::open(&self.tls, self.addresses[0], account, false).await?;
+            let mut session = Session::open(&self.tls, self.addresses[0], account).await?;
             for create in frames::contacts(&account.registrar).into_iter().chain(frames::hosts()) {
                 match session.command(&create).await? {
                     1000 | 2302 => {}
@@ -161,25 +141,15 @@ impl Epp {
     /// The create that the session with this number sends. Its name can be changed.
     pub fn create_frame(&self, number: usize) -> Frame {
         if self.thick {
-            frames::create_thick(self.tld, &self.account(number).registrar)
+            frames::create_thick(self.tld(), &self.account(number).registrar)
         } else {
-            frames::create_thin(self.tld, self.fee)
+            frames::create_thin(self.tld())
         }
     }
 
     /// The TLD of the names.
     pub fn tld(&self) -> &'static str {
-        self.tld
-    }
-
-    /// The response to a session's first command.
-    ///
-    /// # Errors
-    /// The connection fails.
-    pub async fn sample(&self) -> io::Result<Vec<u8>> {
-        let mut line = self.connect(0).await?;
-        let label = line.next();
-        Ok(line.session.request(line.frame.with_label(&label)).await?.to_vec())
+        tld(self.thick)
     }
 }
 
@@ -189,7 +159,7 @@ pub fn tld(thick: bool) -> &'static str {
 }
 
 /// A number for this run that differs from those of the last few years: seconds since 1970, shortened to 27 bits.
-pub fn run() -> u64 {
+fn run() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs()) & ((1 << 27) - 1)
 }
 

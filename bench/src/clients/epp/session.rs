@@ -37,14 +37,9 @@ impl Session {
     ///
     /// # Errors
     /// The connection fails or the login is refused.
-    pub async fn open(
-        tls: &Connector,
-        at: SocketAddr,
-        account: &Account,
-        uses_fees: bool,
-    ) -> io::Result<Session> {
+    pub async fn open(tls: &Connector, at: SocketAddr, account: &Account) -> io::Result<Session> {
         let mut session = Session::greeted(tls.open(at).await?).await?;
-        let code = session.login(account, uses_fees).await?;
+        let code = session.login(account).await?;
         if code == 1000 {
             Ok(session)
         } else {
@@ -66,8 +61,8 @@ impl Session {
     ///
     /// # Errors
     /// The connection fails.
-    pub async fn login(&mut self, account: &Account, uses_fees: bool) -> io::Result<u16> {
-        self.command(&frames::login(&account.registrar, &account.password, uses_fees)).await
+    pub async fn login(&mut self, account: &Account) -> io::Result<u16> {
+        self.command(&frames::login(&account.registrar, &account.password)).await
     }
 
     /// Waits until the server ends the connection.

@@ -3,10 +3,9 @@
 //! The connection is the kernel's own TCP over delayed packets, so its slow start and its buffers count. A send buffer
 //! of 4 MiB, Linux's default limit, carries at most 28 MB a second over 150 ms.
 
-use super::{
-    cluster::{Cluster, NodePlacement},
-    simulated_wan::SimulatedWan,
-};
+mod cluster;
+mod simulated_wan;
+
 use crate::{
     clients::epp::{Accounts, Epp, EppWorkload},
     http_client,
@@ -15,7 +14,9 @@ use crate::{
     report::grouped,
     seed_domains,
 };
+use cluster::{Cluster, NodePlacement};
 use serde::Serialize;
+use simulated_wan::SimulatedWan;
 use std::{
     error::Error,
     io,
@@ -73,8 +74,8 @@ impl Settings {
     /// # Errors
     /// This user may not make network namespaces, or a node fails.
     pub fn run(self) -> BenchResult {
-        let wan = SimulatedWan::open(2, |_, _| Duration::from_millis(self.round_trip_ms))?;
-        let mut cluster = Cluster::bootstrap(&wan, &PLACEMENTS, "continent", "log_keep_mib = 0")?;
+        let wan = SimulatedWan::open(2, Duration::from_millis(self.round_trip_ms))?;
+        let mut cluster = Cluster::bootstrap(&wan, &PLACEMENTS)?;
         cluster.stop(EDGE);
         cluster.stop(CUT_EDGE);
         self.seed(&wan, &mut cluster)?;

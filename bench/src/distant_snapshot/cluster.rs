@@ -44,19 +44,17 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Bootstraps a cluster as an operator would, with a TLD and a registrar. `settings` are further lines of `[cluster]`.
+    /// Bootstraps a cluster as an operator would, with a TLD and a registrar. Its log keeps nothing that is flushed.
     ///
     /// # Errors
     /// A program fails, or the nodes don't become ready.
     pub fn bootstrap(
         wan: &SimulatedWan,
         placements: &'static [NodePlacement],
-        profile: &str,
-        settings: &str,
     ) -> Result<Cluster, Box<dyn Error>> {
         let dir = tempfile::Builder::new().prefix("namingo-regions").tempdir()?;
         let config = dir.path().join("cluster.toml");
-        fs::write(&config, file(wan, placements, profile, settings)?)?;
+        fs::write(&config, file(wan, placements)?)?;
         let made = Command::new(child_process::sibling_binary("namingo-admin")?)
             .args(["cluster", "init", "--config"])
             .arg(&config)
@@ -72,8 +70,6 @@ impl Cluster {
         }
         cluster.wait_ready(wan)?;
 
-        admin(&cluster.data_dir, &["tld", "create", super::TLD, "--minimum-data"], "")?;
-        // the sessions of this program also log in to contacts and hosts
         admin(&cluster.data_dir, &["tld", "create", "test"], "")?;
         let create = ["registrar", "create", "alpha", "--name", "Alpha", "--password-stdin"];
         admin(&cluster.data_dir, &[&create[..], &["--max-sessions", "200"]].concat(), "alpha-secret")?;
@@ -118,10 +114,6 @@ impl Cluster {
         at(wan.address(self.placements[node].region), EPP, node)
     }
 
-    pub fn das(&self, wan: &SimulatedWan, node: usize) -> SocketAddr {
-        at(wan.address(self.placements[node].region), DAS, node)
-    }
-
     pub fn metrics(&self, wan: &SimulatedWan, node: usize) -> SocketAddr {
         at(wan.address(self.placements[node].region), METRICS, node)
     }
@@ -130,7 +122,7 @@ impl Cluster {
     ///
     /// # Errors
     /// One ended, or it takes too long.
-    pub fn wait_ready(&mut self, wan: &SimulatedWan) -> Result<(), Box<dyn Error>> {
+    fn wait_ready(&mut self, wan: &SimulatedWan) -> Result<(), Box<dyn Error>> {
         let until = Instant::now() + READY_TIMEOUT;
         for node in 0..self.placements.len() {
             loop {
@@ -150,48 +142,17 @@ impl Cluster {
         }
         Ok(())
     }
-
-    /// Moves leadership to a node, unless it leads already.
-    ///
-    /// # Errors
-    /// It doesn't take over.
-    pub fn transfer_leader(&self, node: usize) -> Result<(), Box<dyn Error>> {
-        let number = (node + 1).to_string();
-        let until = Instant::now() + READY_TIMEOUT;
-        loop {
-            let status = admin(&self.data_dir, &["--node", &number, "cluster", "status", "--json"], "")?;
-            let status: serde_json::Value = serde_json::from_str(&status)?;
-            if status["leader"] == node + 1 {
-                return Ok(());
-            }
-            if Instant::now() > until {
-                return Err(format!("node {number} does not take over").into());
-            }
-            // fails while there is no leader
-            let _ = admin(
-                &self.data_dir,
-                &["--node", &number, "cluster", "transfer-leader", "--to", &number],
-                "",
-            );
-            sleep(POLL_INTERVAL);
-        }
-    }
 }
 
 fn at(region: Ipv4Addr, port: u16, node: usize) -> SocketAddr {
     SocketAddr::from((region, port + u16::try_from(node).unwrap_or_default() * 100))
 }
 
-fn file(
-    wan: &SimulatedWan,
-    placements: &[NodePlacement],
-    profile: &str,
-    settings: &str,
-) -> Result<String, std::fmt::Error> {
-    let mut text = format!(
-        "[cluster]\nname = \"regions\"\ndata_dir = \"data\"\nprofile = \"{profile}\"\nstate_cache_mib = 64\n\
-         das_memory_mib = 64\n{settings}\n[repository]\nname = \"main\"\nroid_suffix = \"BENCH\"\n\
-         [limits.das]\nqueries_per_minute = 0\nqueries_per_minute_of_network = 0\n"
+fn file(wan: &SimulatedWan, placements: &[NodePlacement]) -> Result<String, std::fmt::Error> {
+    let mut text = String::from(
+        "[cluster]\nname = \"regions\"\ndata_dir = \"data\"\nprofile = \"continent\"\nstate_cache_mib = 64\n\
+         das_memory_mib = 64\nlog_keep_mib = 0\n[repository]\nname = \"main\"\nroid_suffix = \"BENCH\"\n\
+         [limits.das]\nqueries_per_minute = 0\nqueries_per_minute_of_network = 0\n",
     );
     for (node, endpoints) in placements.iter().enumerate() {
         let address = |port| at(wan.address(endpoints.region), port, node);
@@ -201,9 +162,6 @@ fn file(
         }
         if endpoints.role != "edge" {
             writeln!(text, "epp = \"{}\"", address(EPP))?;
-        }
-        if node == super::STANDBY_WITH_LOCAL_CHECKS {
-            writeln!(text, "local_checks_ms = 1000")?;
         }
     }
     Ok(text)

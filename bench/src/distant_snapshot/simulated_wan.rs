@@ -42,14 +42,11 @@ struct Region {
 }
 
 impl SimulatedWan {
-    /// Makes `count` regions. `apart` is the round trip between two of them.
+    /// Makes `count` regions. `round_trip` is the time between two of them and back.
     ///
     /// # Errors
     /// This user may not make network namespaces and devices.
-    pub fn open(
-        count: usize,
-        apart: impl Fn(usize, usize) -> Duration,
-    ) -> Result<SimulatedWan, Box<dyn Error>> {
+    pub fn open(count: usize, round_trip: Duration) -> Result<SimulatedWan, Box<dyn Error>> {
         let mut wan = SimulatedWan { regions: Vec::new() };
         let mut devices = Vec::new();
         for number in 0..count {
@@ -71,12 +68,7 @@ impl SimulatedWan {
         for from in 0..count {
             let links = (0..count).map(|to| {
                 let lost = [from, to].map(|region| wan.regions[region].lost.clone());
-                spawn_link(
-                    devices[to].clone(),
-                    apart(from, to) / 2,
-                    lost,
-                    wan.regions[to].received_bytes.clone(),
-                )
+                spawn_link(devices[to].clone(), round_trip / 2, lost, wan.regions[to].received_bytes.clone())
             });
             let device = devices[from].clone();
             let links = links.collect::<Vec<_>>();
@@ -101,7 +93,7 @@ impl SimulatedWan {
     ///
     /// # Errors
     /// The thread can't enter the region.
-    pub fn inside<T: Send + 'static>(
+    fn inside<T: Send + 'static>(
         &self,
         region: usize,
         work: impl FnOnce() -> T + Send + 'static,
