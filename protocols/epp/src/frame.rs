@@ -5,7 +5,7 @@
 //! time, the frame is skipped and the connection continues.
 
 use registry::RegistrarId;
-use std::{fmt, io, sync::Arc, time::Duration};
+use std::{io, sync::Arc, time::Duration};
 
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
@@ -81,44 +81,26 @@ pub struct FrameStream<S> {
 }
 
 /// Why no frame was received or sent.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum FrameError {
     /// The length field leaves no room for a document.
+    #[error("the frame's length field says {0}; it counts its own 4 bytes (RFC 5734)")]
     TooShort(u32),
     /// The length field exceeds the limit.
-    TooLong {
-        bytes: u32,
-        bytes_max: usize,
-    },
+    #[error("the frame's length field says {bytes}; at most {bytes_max} bytes are accepted")]
+    TooLong { bytes: u32, bytes_max: usize },
     /// No frame came, or it was not complete in time.
+    #[error("timed out waiting for a complete frame")]
     Idle,
     /// No memory became free for a long frame. It was skipped, and the next one can be read.
+    #[error("the server is too busy for a frame of this size; nothing was done, send it again")]
     OutOfMemory,
     /// The client did not read a document in time.
+    #[error("the client did not read the response in time")]
     Stalled,
+    #[error("the connection failed: {0}")]
     Io(io::Error),
 }
-
-impl fmt::Display for FrameError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            FrameError::TooShort(bytes) => {
-                write!(f, "the frame's length field says {bytes}; it counts its own 4 bytes (RFC 5734)")
-            }
-            FrameError::TooLong { bytes, bytes_max } => {
-                write!(f, "the frame's length field says {bytes}; at most {bytes_max} bytes are accepted")
-            }
-            FrameError::Idle => f.write_str("timed out waiting for a complete frame"),
-            FrameError::OutOfMemory => f.write_str(
-                "the server is too busy for a frame of this size; nothing was done, send it again",
-            ),
-            FrameError::Stalled => f.write_str("the client did not read the response in time"),
-            FrameError::Io(cause) => write!(f, "the connection failed: {cause}"),
-        }
-    }
-}
-
-impl std::error::Error for FrameError {}
 
 impl From<io::Error> for FrameError {
     fn from(cause: io::Error) -> FrameError {

@@ -1,7 +1,5 @@
 //! Parses the path of a request (RFC 9082 section 3.1).
 
-use std::fmt;
-
 use percent_encoding::percent_decode_str;
 use registry::{DomainName, types::domain_name::NameError, view};
 
@@ -49,33 +47,26 @@ pub enum QueryKind {
 }
 
 /// Why a path is not a valid query.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum RequestError {
+    #[error("The path is longer than {PATH_MAX} bytes.")]
     TooLong,
     /// This service has no such resource.
+    #[error("This service does not offer that resource.")]
     NotOffered,
     /// A kind of query that RFC 9082 defines and this service doesn't support.
+    #[error("This service does not support that kind of query.")]
     NotImplemented,
     /// A `%` without two hexadecimal digits, or the decoded text is not UTF-8.
+    #[error("The URL is not percent-encoded UTF-8.")]
     PercentEncoding,
+    #[error("The path has no valid domain name: {0}.")]
     Name(NameError),
+    #[error("A handle has 1 to {HANDLE_MAX} printable characters.")]
     Handle,
     /// What is wrong with the query string.
+    #[error("{0}")]
     Parameter(&'static str),
-}
-
-impl fmt::Display for RequestError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            RequestError::TooLong => write!(f, "The path is longer than {PATH_MAX} bytes."),
-            RequestError::NotOffered => f.write_str("This service does not offer that resource."),
-            RequestError::NotImplemented => f.write_str("This service does not support that kind of query."),
-            RequestError::PercentEncoding => f.write_str("The URL is not percent-encoded UTF-8."),
-            RequestError::Parameter(reason) => f.write_str(reason),
-            RequestError::Name(error) => write!(f, "The path has no valid domain name: {error}."),
-            RequestError::Handle => write!(f, "A handle has 1 to {HANDLE_MAX} printable characters."),
-        }
-    }
 }
 
 impl Query {

@@ -1,6 +1,6 @@
 //! The operator's settings for the service.
 
-use std::{fmt, sync::Arc};
+use std::sync::Arc;
 
 use net::{Metrics, ResponseMetrics, Service};
 use registry::{DomainName, engine::tables::REGISTRAR, view::ViewCache};
@@ -43,27 +43,16 @@ pub struct RdapService {
 const REGISTRARS: usize = 1024;
 
 /// Why the settings are not valid. Each message names the setting.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RdapConfigError {
+    #[error(
+        "the RDAP base URL must begin with https:// or http:// and end with a slash, \
+         for example https://rdap.nic.example/"
+    )]
     BaseUrl,
+    #[error("the URL of the terms of service must begin with https:// or http://")]
     TermsUrl,
 }
-
-impl fmt::Display for RdapConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            RdapConfigError::BaseUrl => {
-                "the RDAP base URL must begin with https:// or http:// and end with a slash, \
-                 for example https://rdap.nic.example/"
-            }
-            RdapConfigError::TermsUrl => {
-                "the URL of the terms of service must begin with https:// or http://"
-            }
-        })
-    }
-}
-
-impl std::error::Error for RdapConfigError {}
 
 impl RdapService {
     /// `base_url` is what clients see before `domain/…`, even behind a proxy. It ends with a slash. `terms_url` leads

@@ -4,8 +4,6 @@
 //! send flags first (`-T dn,ace`, `-V Md5.5`, `-C UTF-8`), and some scripts send `=`. Both are ignored, because they
 //! ask for what this server does anyway.
 
-use std::fmt;
-
 use registry::{DomainName, types::domain_name::NameError, view};
 
 #[derive(Debug, PartialEq, Eq)]
@@ -19,31 +17,22 @@ pub(crate) enum Query {
 }
 
 /// Why a line is not a valid query.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum QueryError {
+    #[error("the query is empty; send a domain name")]
     Empty,
+    #[error("the query is not UTF-8")]
     NotUtf8,
+    #[error("the query contains a control character")]
     ControlCharacter,
     /// A flag that no known client sends.
+    #[error("unknown flag; send only a domain name")]
     Flag,
     /// Several words without a keyword in front.
+    #[error("send NAME, domain NAME, nameserver NAME or registrar NAME, one per line")]
     Form,
+    #[error("not a domain name: {0}")]
     Name(NameError),
-}
-
-impl fmt::Display for QueryError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            QueryError::Empty => f.write_str("the query is empty; send a domain name"),
-            QueryError::NotUtf8 => f.write_str("the query is not UTF-8"),
-            QueryError::ControlCharacter => f.write_str("the query contains a control character"),
-            QueryError::Flag => f.write_str("unknown flag; send only a domain name"),
-            QueryError::Form => {
-                f.write_str("send NAME, domain NAME, nameserver NAME or registrar NAME, one per line")
-            }
-            QueryError::Name(error) => write!(f, "not a domain name: {error}"),
-        }
-    }
 }
 
 impl Query {

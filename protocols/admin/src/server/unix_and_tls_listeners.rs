@@ -325,30 +325,15 @@ impl Authenticate<TcpStream, TlsStream<TcpStream>> for MutualTls {
 }
 
 /// Why the administration endpoint can't listen.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum SocketError {
+    #[error(
+        "admin cannot listen on {path}: a socket's path has at most {SOCKET_PATH_MAX} bytes and this has \
+         {bytes}; choose a shorter data_dir, or a relative one"
+    )]
     PathTooLong { path: PathBuf, bytes: usize },
+    #[error("admin cannot listen on {location}: another process already serves it")]
     InUse { location: String },
+    #[error("admin cannot listen on {location}: {cause}")]
     Io { location: String, cause: io::Error },
 }
-
-impl fmt::Display for SocketError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            SocketError::PathTooLong { path, bytes } => write!(
-                f,
-                "admin cannot listen on {}: a socket's path has at most {SOCKET_PATH_MAX} bytes and this has \
-                 {bytes}; choose a shorter data_dir, or a relative one",
-                path.display()
-            ),
-            SocketError::InUse { location: place } => {
-                write!(f, "admin cannot listen on {place}: another process already serves it")
-            }
-            SocketError::Io { location: place, cause } => {
-                write!(f, "admin cannot listen on {place}: {cause}")
-            }
-        }
-    }
-}
-
-impl std::error::Error for SocketError {}

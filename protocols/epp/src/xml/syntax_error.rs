@@ -1,6 +1,6 @@
 //! Errors in a frame: which check failed, what was wrong, and where.
 
-use std::{borrow::Cow, fmt};
+use std::borrow::Cow;
 
 use super::{Element, Ns};
 
@@ -17,7 +17,8 @@ pub enum ParseStage {
 }
 
 /// Why a frame was refused. The text never contains a password.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{reason}")]
 pub struct SyntaxError {
     pub stage: ParseStage,
     /// One sentence for the registrar's engineer.
@@ -83,11 +84,3 @@ impl SyntaxError {
 pub(super) fn clip(text: &str) -> &str {
     text.char_indices().nth(64).map_or(text, |(end, _)| &text[..end])
 }
-
-impl fmt::Display for SyntaxError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.reason)
-    }
-}
-
-impl std::error::Error for SyntaxError {}
