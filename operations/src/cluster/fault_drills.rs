@@ -4,42 +4,28 @@ use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, W
 use registry::cluster::drill_results::Drill;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{fmt, str::FromStr};
+use std::str::FromStr;
 
-const KINDS: [(DrillKind, &str); 7] = [
-    (DrillKind::KillLeader, "kill-leader"),
-    (DrillKind::Partition, "partition"),
-    (DrillKind::RollingRestart, "rolling-restart"),
-    (DrillKind::FullDisk, "full-disk"),
-    (DrillKind::ClockJump, "clock-jump"),
-    (DrillKind::Restore, "restore"),
-    (DrillKind::DamagedDisk, "damaged-disk"),
-];
-
-/// The fault that a drill causes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum DrillKind {
-    /// The leader's process is killed, and restarted a moment later.
-    #[default]
-    KillLeader,
-    /// The leader and the other nodes lose contact.
-    Partition,
-    /// Every node except the watching one is restarted, one after the other.
-    RollingRestart,
-    /// The leader's disk is full.
-    FullDisk,
-    /// The leader's clock jumps by an hour.
-    ClockJump,
-    /// The newest backup is restored on the side, and compared with its digest.
-    Restore,
-    /// A byte changes in a follower's state file, and the follower repairs itself.
-    DamagedDisk,
-}
-
-impl fmt::Display for DrillKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(KINDS.iter().find(|(kind, _)| kind == self).map_or("", |(_, name)| name))
+words::words! {
+    /// The fault that a drill causes.
+    #[derive(Default, Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum DrillKind {
+        /// The leader's process is killed, and restarted a moment later.
+        #[default]
+        KillLeader = "kill-leader",
+        /// The leader and the other nodes lose contact.
+        Partition = "partition",
+        /// Every node except the watching one is restarted, one after the other.
+        RollingRestart = "rolling-restart",
+        /// The leader's disk is full.
+        FullDisk = "full-disk",
+        /// The leader's clock jumps by an hour.
+        ClockJump = "clock-jump",
+        /// The newest backup is restored on the side, and compared with its digest.
+        Restore = "restore",
+        /// A byte changes in a follower's state file, and the follower repairs itself.
+        DamagedDisk = "damaged-disk",
     }
 }
 
@@ -47,9 +33,8 @@ impl FromStr for DrillKind {
     type Err = ParseFieldError;
 
     fn from_str(text: &str) -> Result<DrillKind, ParseFieldError> {
-        let names = || KINDS.map(|(_, name)| name).join(", ");
-        let known = KINDS.iter().find(|(_, name)| *name == text);
-        known.map(|(kind, _)| *kind).ok_or_else(|| ParseFieldError::DrillKind { known: names() })
+        let names = || DrillKind::ALL.map(DrillKind::as_str).join(", ");
+        DrillKind::parse(text).ok_or_else(|| ParseFieldError::DrillKind { known: names() })
     }
 }
 
