@@ -1,7 +1,7 @@
 //! Titles that say what a command will do, for reviews and for approvals that wait.
 
 use crate::{
-    pages::{billing::format_money, bulk_actions, roles},
+    pages::{billing::format_money, bulk_actions, registrars, roles},
     request_context::RequestContext,
 };
 use registry::{
@@ -9,7 +9,6 @@ use registry::{
     billing::{Money, Purchase},
     cases::{self, CaseAction, Measure, MeasureOrder},
     domain::{DomainUpdate, TransferOp},
-    registrar,
     registry_lock::LockAction,
     tld::NewPolicy,
     view::unicode_name,
@@ -22,12 +21,13 @@ pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<Strin
         Command::DomainMove(it) => return Some(transfer(ctx, &name, &it.to)),
         Command::ApiAccessSet(it) => {
             let id = if it.is_refused { "will-refuse-api" } else { "will-allow-api" };
-            return Some(ctx.t_args(id, &[("name", registrar_name(ctx, &it.registrar).into())]));
+            return Some(ctx.t_args(id, &[("name", registrars::name_of(ctx, &it.registrar).into())]));
         }
         Command::RegistrarUnfreeze(it) if it.password.is_some() => {
-            return Some(
-                ctx.t_args("will-unfreeze-and-replace", &[("name", registrar_name(ctx, &it.handle).into())]),
-            );
+            return Some(ctx.t_args(
+                "will-unfreeze-and-replace",
+                &[("name", registrars::name_of(ctx, &it.handle).into())],
+            ));
         }
         Command::BulkStart(it) => return Some(bulk_actions::review::title(ctx, &it.work)),
         Command::ManualEntry(it) => return Some(manual_entry(ctx, &it.registrar, it.money)),
@@ -94,7 +94,7 @@ pub fn by_name(ctx: &RequestContext, command_name: &str, object: &str) -> Option
     let name = match command_name.starts_with("registrar_")
         || matches!(command_name, "billing_set" | "book" | "payment" | "account_set")
     {
-        true => registrar_name(ctx, object),
+        true => registrars::name_of(ctx, object),
         false => unicode_name(bare.unwrap_or(object)).into_owned(),
     };
     ctx.texts.find(&id, &[("name", name.into())])
@@ -110,7 +110,7 @@ fn with_value(ctx: &RequestContext, command: &Command, name: &str) -> Option<Str
         Command::SetPremiumClass(it) => {
             ("will-move-to-class", it.class.clone().unwrap_or_else(|| ctx.t("price-standard")))
         }
-        Command::RegistrarMoveAll(it) => ("will-move-all-to", registrar_name(ctx, &it.to)),
+        Command::RegistrarMoveAll(it) => ("will-move-all-to", registrars::name_of(ctx, &it.to)),
         Command::PolicyApply(it) if !matches!(it.policy, NewPolicy::Set(_)) => {
             return by_name(ctx, "tld_create", name);
         }
@@ -141,19 +141,14 @@ fn update_id(update: &DomainUpdate) -> &'static str {
     if let [only] = changed[..] { only } else { "act-update-title" }
 }
 
-fn registrar_name(ctx: &RequestContext, handle: &str) -> String {
-    let found = registrar::by_handle(&ctx.view, handle).ok().flatten();
-    found.map_or_else(|| handle.to_owned(), |(_, found)| found.profile.name)
-}
-
 pub fn transfer(ctx: &RequestContext, name: &str, registrar: &str) -> String {
-    ctx.t_args("will-transfer", &[("name", name.into()), ("to", registrar_name(ctx, registrar).into())])
+    ctx.t_args("will-transfer", &[("name", name.into()), ("to", registrars::name_of(ctx, registrar).into())])
 }
 
 pub fn manual_entry(ctx: &RequestContext, registrar: &str, money: Money) -> String {
     let amount = format_money(money.currency, money.units.saturating_abs());
     let id = if money.units < 0 { "will-debit" } else { "will-credit" };
-    ctx.t_args(id, &[("amount", amount.into()), ("name", registrar_name(ctx, registrar).into())])
+    ctx.t_args(id, &[("amount", amount.into()), ("name", registrars::name_of(ctx, registrar).into())])
 }
 
 /// `all` has the domains of the case.

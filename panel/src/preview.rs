@@ -23,7 +23,7 @@ use registry::{
     Command, Freshness, MINUTE_MS, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
     audit::history::CommandPreview,
     auth::{self, required_permission},
-    engine::{event::BillableService, journal},
+    engine::journal,
     view,
 };
 use serde::{Deserialize, Serialize};
@@ -323,16 +323,6 @@ async fn retry_response(ctx: &RequestContext, view: View, mut ticket: Ticket, wa
     let review = Review::of_ticket(ctx, &view, &mut ticket)?;
     let page = preview_page(ctx, view, &ticket, &review).await?;
     Ok(PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Warn, warning)))))
-}
-
-pub fn service_name(what: BillableService) -> &'static str {
-    match what {
-        BillableService::Create => "create",
-        BillableService::Renew => "renew",
-        BillableService::AutoRenew => "auto-renew",
-        BillableService::Transfer => "transfer",
-        BillableService::Restore => "restore",
-    }
 }
 
 /// Whether a preview is so old that the user must see it again.

@@ -5,9 +5,9 @@ use crate::{
     components::Stat,
     i18n::{format_count, group_digits},
     page_error::PageError,
-    preview::service_name,
     request_context::RequestContext,
 };
+use operations::service_name;
 use registry::{
     RegistrarId,
     audit::history::CommandPreview,

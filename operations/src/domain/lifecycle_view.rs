@@ -164,7 +164,8 @@ fn preview_delete(
     })
 }
 
-fn service_name(service: BillableService) -> &'static str {
+/// The word for a service, in replies and in the keys of the panel's texts.
+pub fn service_name(service: BillableService) -> &'static str {
     match service {
         BillableService::Create => "create",
         BillableService::Renew => "renew",

@@ -7,9 +7,9 @@ use crate::{
     i18n::group_digits,
     page_error::PageError,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
 };
+use operations::service_name;
 use registry::{
     DomainName, Timestamp,
     billing::{Buyer, Currency, Discount, Price, PriceRow, PriceScope, Promotion, STANDARD},
@@ -141,10 +141,8 @@ fn promotions_table(ctx: &RequestContext, policy: &Policy, buyer: Option<&Buyer>
         let visible = promotion.whom.iter().filter(|whom| buyer.is_none_or(|buyer| applies_to(buyer, whom)));
         let name = visible.fold(name, |line, whom| line.and(scope_label(ctx, whom)));
         let years = [("years", i64::from(promotion.years).into())];
-        let services = promotion
-            .on
-            .iter()
-            .map(|on| ctx.t_args(&format!("service-{}", preview::service_name(*on)), &years));
+        let services =
+            promotion.on.iter().map(|on| ctx.t_args(&format!("service-{}", service_name(*on)), &years));
         let classes = promotion.classes.iter().filter(|class| ***class != *STANDARD).map(ToString::to_string);
         let scope = services.chain(classes).collect::<Vec<_>>().join(", ");
         vec![

@@ -1,6 +1,9 @@
 //! The sections and links of mails about cases and registry locks.
 
-use crate::template::{MailLanguage, TemplateArg, TemplateSection};
+use crate::{
+    compose::HOUR_AND_MINUTE,
+    template::{MailLanguage, TemplateArg, TemplateSection},
+};
 use registry::{
     Timestamp,
     cases::{CaseStep, MeasureKind},
@@ -12,9 +15,6 @@ use registry::{
     verification::{LinkPurpose, SignedLink},
 };
 use storage::{Read, StorageError, View};
-
-/// Where they are in `2027-03-01T12:00:00.000Z`.
-const HOUR_AND_MINUTE: std::ops::Range<usize> = 11..16;
 
 fn deadline(at: Timestamp, language: MailLanguage) -> [TemplateArg; 2] {
     [("date", language.day(&at.date()).into()), ("time", at.to_string()[HOUR_AND_MINUTE].into())]
