@@ -16,6 +16,9 @@ use std::{
     io,
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
+    sync::mpsc::{self, RecvTimeoutError},
+    thread,
+    time::Duration,
 };
 
 /// Marks a database as such a report. SQLite keeps it at byte 68 of the file.
@@ -25,6 +28,8 @@ const APPLICATION_ID: [u8; 4] = *b"NMGO";
 const SETTINGS: &str = "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA foreign_keys = OFF; PRAGMA cache_size = -65536;";
 /// After how many rows the progress is shown.
 const ROWS_PER_UPDATE: u64 = 10_000;
+/// A whole file that goes to the disk at once would delay each commit of a node on the same disk.
+const SYNC_INTERVAL: Duration = Duration::from_millis(20);
 
 #[derive(Debug, Args)]
 pub struct SqliteArgs {
@@ -103,6 +108,16 @@ async fn write(
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let draft = tempfile::Builder::new().prefix("incomplete-report-").tempfile_in(folder)?;
 
+    // SQLite writes an index within one call, so another thread syncs, until the sender is dropped.
+    let (writing, ended) = mpsc::channel::<()>();
+    let file = draft.as_file().try_clone()?;
+    let syncer = thread::spawn(move || {
+        while ended.recv_timeout(SYNC_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            file.sync_data()?;
+        }
+        file.sync_all()
+    });
+
     let db = Connection::open(draft.path())?;
     let id = i32::from_be_bytes(APPLICATION_ID);
     db.execute_batch(&format!("{SETTINGS} PRAGMA application_id = {id}; BEGIN;"))?;
@@ -118,7 +133,8 @@ async fn write(
     db.execute_batch("CREATE INDEX domains_by_name ON domains (name); COMMIT;")?;
     db.close().map_err(|(_, error)| error)?;
 
-    draft.as_file().sync_all()?;
+    drop(writing);
+    syncer.join().map_err(|_| io::Error::other("syncing it failed"))??;
     draft.persist(path).map_err(|failure| failure.error)?;
     Ok(counts)
 }

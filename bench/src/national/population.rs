@@ -1,6 +1,7 @@
 //! What the registry is built from, and so what each answer must be.
 
 use crate::load_subcommands::BenchResult;
+use escrow::SyncedFile;
 use std::{
     fs::File,
     io::{self, BufWriter, Write},
@@ -69,8 +70,8 @@ impl Population {
 
     /// Writes the files of an import. They also have one contact that no domain uses.
     pub fn write(self, folder: &Path) -> io::Result<()> {
-        let file = |name: &str, heading: &str| -> io::Result<BufWriter<File>> {
-            let mut file = BufWriter::new(File::create(folder.join(name))?);
+        let file = |name: &str, heading: &str| -> io::Result<BufWriter<SyncedFile>> {
+            let mut file = BufWriter::new(SyncedFile::from(File::create(folder.join(name))?));
             writeln!(file, "{heading}")?;
             Ok(file)
         };

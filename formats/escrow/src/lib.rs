@@ -23,6 +23,7 @@ mod read_any_format;
 mod read_notices_and_counts;
 mod record_error;
 mod repository_ids;
+mod synced_file;
 mod timestamp;
 mod write_any_format;
 
@@ -41,5 +42,6 @@ pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary}
 pub use read_notices_and_counts::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use record_error::RecordError;
 pub use repository_ids::is_repository_id;
+pub use synced_file::SyncedFile;
 pub use timestamp::RecordTime;
 pub use write_any_format::RecordWriter;

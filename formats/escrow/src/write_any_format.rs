@@ -1,7 +1,7 @@
 //! Writes the objects of a registry in any of the formats.
 
 use crate::{
-    DataFormat, DepositHeader, ObjectRecord, RecordKind,
+    DataFormat, DepositHeader, ObjectRecord, RecordKind, SyncedFile,
     deposit::{CsvDepositWriter, XmlDepositWriter},
     error::SourceError,
     plain_csv::PlainCsvWriter,
@@ -95,7 +95,7 @@ impl RecordWriter {
     pub fn write_left_out(&self, lines: &[String]) -> Result<(), SourceError> {
         let Some(folder) = &self.folder else { return Ok(()) };
         let path = folder.join(LEFT_OUT_FILE);
-        let mut file = create(&path)?;
+        let mut file = create(&path)?.file;
         writeln!(file, "This export leaves out:\n\n{}", lines.join("\n"))
             .and_then(|()| file.sync_all())
             .map_err(SourceError::io(&path))
@@ -119,6 +119,7 @@ impl RecordWriter {
 }
 
 /// A new file that only its owner can read.
-pub(crate) fn create(path: &Path) -> Result<File, SourceError> {
-    OpenOptions::new().write(true).create_new(true).mode(0o600).open(path).map_err(SourceError::io(path))
+pub(crate) fn create(path: &Path) -> Result<SyncedFile, SourceError> {
+    let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
+    file.map(SyncedFile::from).map_err(SourceError::io(path))
 }

@@ -1,7 +1,7 @@
 //! The `.ryde` format (Specification 2 of ICANN's registry agreement, part A.4): `NAME.xml` in `NAME.tar`, in one
 //! OpenPGP message, which is split into parts. Each part has a detached signature `NAME.sig`.
 
-use escrow::{DepositArchive, DepositName, SourceError};
+use escrow::{DepositArchive, DepositName, SourceError, SyncedFile};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use ring::digest::{Context, SHA256};
 use std::{
@@ -119,7 +119,7 @@ struct PartWriter<'a> {
     folder: &'a Path,
     name: &'a DepositName,
     paths: Vec<PathBuf>,
-    file: Option<BufWriter<File>>,
+    file: Option<BufWriter<SyncedFile>>,
     /// How many bytes still fit into the open part.
     room: u64,
 }
@@ -137,7 +137,7 @@ impl Write for PartWriter<'_> {
             let part = u32::try_from(self.paths.len() + 1).unwrap_or(u32::MAX);
             let path = self.folder.join(format!("{}.ryde", self.name.with_part(part)));
             (self.file, self.room) =
-                (Some(BufWriter::new(File::create_new(&path)?)), self.packing.part_bytes);
+                (Some(BufWriter::new(File::create_new(&path)?.into())), self.packing.part_bytes);
             self.paths.push(path);
         }
         let fitting = &bytes[..bytes.len().min(usize::try_from(self.room).unwrap_or(usize::MAX))];

@@ -7,13 +7,12 @@ use super::{
 };
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
-    RecordKind, RecordMeta, RecordTime, RegistrarRecord, TransferRecord, error::SourceError,
+    RecordKind, RecordMeta, RecordTime, RegistrarRecord, SyncedFile, TransferRecord, error::SourceError,
     input_file::InputFile, write_any_format::create,
 };
 use csv::Writer;
 use std::{
     collections::BTreeMap,
-    fs::File,
     io::BufWriter,
     path::{Path, PathBuf},
 };
@@ -200,7 +199,7 @@ fn tables(header: &DepositHeader) -> Vec<Table> {
 pub(crate) struct CsvDepositWriter {
     folder: PathBuf,
     header: DepositHeader,
-    files: BTreeMap<&'static str, Writer<BufWriter<File>>>,
+    files: BTreeMap<&'static str, Writer<BufWriter<SyncedFile>>>,
 }
 
 impl CsvDepositWriter {
@@ -244,8 +243,8 @@ impl CsvDepositWriter {
         for (name, file) in self.files {
             let path = self.folder.join(format!("{name}.csv"));
             let out = file.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
-            let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
-            file.sync_all().map_err(SourceError::io(&path))?;
+            let synced = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
+            synced.file.sync_all().map_err(SourceError::io(&path))?;
         }
 
         // The XML comes last, because it contains the checksums of the finished CSV files.

@@ -3,13 +3,12 @@
 use super::{columns::columns, file_name};
 use crate::{
     AddressRecord, ContactRecord, DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, ObjectRecord,
-    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, error::SourceError,
+    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, SyncedFile, error::SourceError,
     write_any_format::create,
 };
 use spreadsheet::{CsvCell, CsvWriter};
 use std::{
     collections::BTreeMap,
-    fs::File,
     io::BufWriter,
     path::{Path, PathBuf},
 };
@@ -17,7 +16,7 @@ use std::{
 /// One open file for each kind.
 pub(crate) struct PlainCsvWriter {
     folder: PathBuf,
-    files: BTreeMap<RecordKind, CsvWriter<BufWriter<File>>>,
+    files: BTreeMap<RecordKind, CsvWriter<BufWriter<SyncedFile>>>,
 }
 
 pub(crate) type Row = BTreeMap<&'static str, String>;
@@ -49,8 +48,8 @@ impl PlainCsvWriter {
         for (kind, writer) in self.files {
             let path = self.folder.join(file_name(kind));
             let out = writer.finish().map_err(SourceError::io(&path))?;
-            let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
-            file.sync_all().map_err(SourceError::io(&path))?;
+            let synced = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
+            synced.file.sync_all().map_err(SourceError::io(&path))?;
         }
         Ok(())
     }
