@@ -131,6 +131,7 @@ pub fn renewals(site: &mut Site) -> BenchResult {
     for handle in population.handles() {
         site.admin(&format!("billing account {handle} EUR --limit {}.00", population.names * PRICE))?;
     }
+    let mut before = String::new();
     loop {
         let status = site.json("cluster status")?;
         let now = status["members"][0]["state_time"].as_str().ok_or("the node has no time")?;
@@ -138,7 +139,11 @@ pub fn renewals(site: &mut Site) -> BenchResult {
             break;
         }
         eprintln!("  {now}");
-        site.admin("clock advance 1mo")?;
+        ensure_equal("the clock has moved", now != before, true)?;
+        now.clone_into(&mut before);
+
+        // Millions of renewals can outlast the request. The node goes on with them.
+        site.try_admin("clock advance 1mo")?;
     }
 
     wait_for_count("ledger entries", population.names - SMALL_NAMES, || {
