@@ -143,6 +143,7 @@ catalog! {
     Workflow "privacy/request" => ShowDataSubject -> Vec<SubjectRecord>, [ContactReveal];
     Stream "privacy/request-stream" => StreamDataSubject -> String, [ContactReveal];
     Mutation "privacy/erase" => EraseDataSubject -> Receipt, [ContactWrite];
+    Stream "privacy/erase-stream" => StreamErasure -> String, [ContactWrite];
     Workflow "privacy/registrant" => ShowRegistrantHistory -> Vec<HoldingView>, [ContactReveal];
 
     Query "money/accounts" => ListAccounts -> Vec<AccountView>, [AccountRead];

@@ -12,7 +12,7 @@ use admin::CallError;
 use clap::Subcommand;
 use operations::{
     EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
-    StreamDataSubject, SubjectRecord, UpdateSettings,
+    StreamDataSubject, StreamErasure, SubjectRecord, UpdateSettings,
 };
 use serde_json::json;
 
@@ -72,7 +72,10 @@ impl PrivacyCommand {
                 let records = call_with_progress(&client, &streamed, &subject).await?;
                 let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count();
                 let receipt = match erase && erasable > 0 {
-                    true => Some(client.call(&EraseDataSubject { subject }).await?),
+                    true => {
+                        let streamed = StreamErasure { subject: subject.clone() };
+                        Some(call_with_progress(&client, &streamed, &EraseDataSubject { subject }).await?)
+                    }
                     false => None,
                 };
 

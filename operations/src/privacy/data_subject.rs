@@ -54,6 +54,14 @@ pub struct EraseDataSubject {
     pub subject: ShowDataSubject,
 }
 
+/// Like `privacy/erase`, for more contacts than a request can read. It answers like `privacy/request-stream`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct StreamErasure {
+    /// The person, and the reason. The sponsors of deleted contacts read the reason.
+    pub subject: ShowDataSubject,
+}
+
 /// Something that the registry holds about the person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SubjectRecord {
@@ -112,7 +120,23 @@ impl Stream for StreamDataSubject {
 
 impl Mutation for EraseDataSubject {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let mut erase = self.subject.find(context, false, RowCounter::default()).await?.erase;
+        self.subject.erasure(context, RowCounter::default()).await
+    }
+}
+
+impl Stream for StreamErasure {
+    async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
+        let context = context.clone();
+        Ok(stream_progress(|counter| async move {
+            let erasure = self.subject.erasure(&context, counter).await?;
+            context.submit(erasure).await.map(|submitted| submitted.receipt())
+        }))
+    }
+}
+
+impl ShowDataSubject {
+    async fn erasure(self, context: &Context, counter: RowCounter) -> Result<Prepared, ApiError> {
+        let mut erase = self.find(context, false, counter).await?.erase;
         if erase.contacts.is_empty() && erase.versions.is_empty() {
             return Err(ApiError::bad_request(
                 "nothing_to_erase",
@@ -121,6 +145,6 @@ impl Mutation for EraseDataSubject {
         }
         erase.handles.sort_unstable();
         erase.handles.dedup();
-        Ok(Prepared::with_reason(Command::SubjectErase(Box::new(erase)), self.subject.reason))
+        Ok(Prepared::with_reason(Command::SubjectErase(Box::new(erase)), self.reason))
     }
 }

@@ -98,7 +98,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "person/add" => vec![json!({"role": "auditor"})],
         "person/invite" => vec![json!({"name": "nina", "role": "auditor"})],
         "privacy/request" => vec![json!({"contacts": ["ada-1"], "reason": "test"})],
-        "privacy/erase" | "privacy/request-stream" => {
+        "privacy/erase" | "privacy/erase-stream" | "privacy/request-stream" => {
             vec![json!({"subject": {"contacts": ["ada-1"], "reason": "test"}})]
         }
         "privacy/registrant" => {
