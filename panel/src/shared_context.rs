@@ -56,6 +56,8 @@ pub struct PanelMemory {
     pub(crate) index_refresh: Arc<tokio::sync::Mutex<()>>,
     pub(crate) roids: Arc<tokio::sync::Mutex<registry::view::roid_search::RoidIndex>>,
     pub(crate) case_references: std::sync::Mutex<crate::pages::search_hits::CaseReferences>,
+    pub(crate) subject_searches: crate::pages::privacy::Searches<Vec<operations::SubjectRecord>>,
+    pub(crate) erasure_searches: crate::pages::privacy::Searches<operations::Prepared>,
     /// The SHA-256 of the key in login links. `None`: there are no such links.
     pub(crate) login_key_hash: Option<[u8; 32]>,
     /// Empty outside the demonstration. See [`PanelMemory::expecting`].

@@ -8,6 +8,7 @@ privacy-emails-hint = Aktuelle und frühere, durch Kommas getrennt.
 privacy-contacts = Kontakt-IDs
 privacy-contacts-hint = Optional. Für Kontakte mit einer anderen Adresse.
 privacy-find = Daten suchen
+privacy-searching = Die Registry ist groß, und die Suche läuft noch. Fahren Sie fort, um auf das Ergebnis zu warten.
 privacy-nothing = Die Registry speichert keine Daten mit diesen Adressen oder IDs.
 privacy-found = Gefundene Datensätze: { $n }. Löschbar: { $erasable }.
 privacy-download = CSV herunterladen

@@ -10,6 +10,7 @@ privacy-emails-hint = Current and former ones, separated by commas.
 privacy-contacts = Contact IDs
 privacy-contacts-hint = Optional. For contacts with another address.
 privacy-find = Find data
+privacy-searching = The registry is large, and the search is still running. Continue to wait for its result.
 privacy-nothing = The registry holds no data with these addresses or IDs.
 privacy-found = Records found: { $n }. Can be erased: { $erasable }.
 privacy-download = Download CSV

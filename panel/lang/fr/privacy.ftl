@@ -8,6 +8,7 @@ privacy-emails-hint = Actuelles et anciennes, séparées par des virgules.
 privacy-contacts = Identifiants de contact
 privacy-contacts-hint = Facultatif. Pour les contacts ayant une autre adresse.
 privacy-find = Rechercher les données
+privacy-searching = Le registre est volumineux et la recherche est toujours en cours. Continuez pour attendre son résultat.
 privacy-nothing = Le registre ne détient aucune donnée avec ces adresses ou identifiants.
 privacy-found = Enregistrements trouvés : { $n }. Effaçables : { $erasable }.
 privacy-download = Télécharger le CSV

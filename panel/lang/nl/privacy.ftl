@@ -8,6 +8,7 @@ privacy-emails-hint = Huidige en vroegere, gescheiden door komma’s.
 privacy-contacts = Contact-ID’s
 privacy-contacts-hint = Optioneel. Voor contacten met een ander adres.
 privacy-find = Gegevens zoeken
+privacy-searching = De registry is groot en de zoekopdracht loopt nog. Ga door om op het resultaat te wachten.
 privacy-nothing = De registry bewaart geen gegevens met deze adressen of ID’s.
 privacy-found = Gevonden records: { $n }. Te wissen: { $erasable }.
 privacy-download = CSV downloaden

@@ -12,10 +12,23 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{
-    ApiError, DateTime, EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory,
-    SubjectRecord, UpdateSettings, Workflow,
+    ApiError, DateTime, EraseDataSubject, HoldingView, Mutation, PersonalField, ShowDataSubject,
+    ShowRegistrantHistory, SubjectRecord, UpdateSettings, Workflow,
 };
 use registry::{auth::Permission, retention::RetentionSettings};
+use std::{
+    collections::HashMap,
+    sync::{Mutex, PoisonError},
+    time::Duration,
+};
+use tokio::{task::JoinHandle, time::timeout};
+
+/// How long a request waits for a search, which reads every contact. Proxies and browsers would not wait for minutes.
+const SEARCH_WAIT: Duration = Duration::from_secs(20);
+
+type Search<T> = JoinHandle<Result<T, ApiError>>;
+/// Each user's search that has outlasted its request.
+pub type Searches<T> = Mutex<HashMap<String, (ShowDataSubject, Search<T>)>>;
 
 form! {
     struct SubjectForm {
@@ -127,6 +140,36 @@ fn record_card(ctx: &RequestContext, at: usize, record: &SubjectRecord) -> Card 
     Card::new(format!("record-{at}"), title).section(Section::Properties(all))
 }
 
+fn carried(ctx: &RequestContext, fields: &[Field]) -> Vec<Field> {
+    fields.iter().map(|field| Field::hidden(field.name, edit_form::sent(&ctx.form, field))).collect()
+}
+
+/// Starts a search, or continues the user's last one. `None`: it goes on in the background.
+async fn wait_for<T>(
+    searches: &Searches<T>,
+    user: &str,
+    continues: bool,
+    subject: ShowDataSubject,
+    start: impl FnOnce(ShowDataSubject) -> Search<T>,
+) -> Result<Option<Result<T, ApiError>>, PageError> {
+    let lock = || searches.lock().unwrap_or_else(PoisonError::into_inner);
+    let last = lock().remove(user).filter(|(last, _)| continues && *last == subject);
+    let mut search = last.map_or_else(|| start(subject.clone()), |(_, search)| search);
+    let Ok(ended) = timeout(SEARCH_WAIT, &mut search).await else {
+        lock().insert(user.to_owned(), (subject, search));
+        return Ok(None);
+    };
+    ended.map(Some).map_err(|error| PageError::Internal(error.to_string()))
+}
+
+fn searching_page(ctx: &RequestContext, path: &str) -> Page {
+    let fields = carried(ctx, &[SubjectForm::fields(ctx), DownloadForm::fields(ctx)].concat());
+    let form = Form::new(format!("{path}?continue=1"), fields, ctx.t("continue"));
+    Page::new("privacy", ctx.t("privacy-request"))
+        .block(Alert::new(Severity::Info, ctx.t("privacy-searching")))
+        .block(Card::untitled().section(form))
+}
+
 fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
     let mut page =
         Page::new("privacy", ctx.t("privacy-request")).breadcrumb("/privacy", ctx.t("menu-privacy"));
@@ -139,8 +182,7 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
         ctx.t_args("privacy-found", &[("n", (records.len() as u64).into()), ("erasable", erasable.into())]),
     );
 
-    let carry = |field: Field| Field::hidden(field.name, edit_form::sent(&ctx.form, &field));
-    let hidden: Vec<Field> = SubjectForm::fields(ctx).into_iter().map(carry).collect();
+    let hidden = carried(ctx, &SubjectForm::fields(ctx));
     let fields = [hidden.clone(), DownloadForm::fields(ctx)].concat();
     let download = Form::new("/privacy/request", fields, ctx.t("privacy-download"));
     let mut actions = Card::untitled().section(download.hint(ctx.t("privacy-download-hint")));
@@ -155,10 +197,15 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
 
 pub async fn request(ctx: RequestContext) -> PageResult {
     require_step_up(&ctx, "/privacy?form=request")?;
+    let context = ctx.operation_context()?;
+    let start = |subject: ShowDataSubject| tokio::spawn(async move { subject.execute(&context).await });
+    let searches = &ctx.panel.memory.subject_searches;
+    let user = &ctx.current_user()?.user.name;
     let subject = subject(&ctx)?;
-    let records = match subject.execute(&ctx.operation_context()?).await {
-        Ok(records) => records,
-        Err(error) => return form_error(&ctx, error),
+    let records = match wait_for(searches, user, ctx.query.has("continue"), subject, start).await? {
+        Some(Ok(records)) => records,
+        Some(Err(error)) => return form_error(&ctx, error),
+        None => return Ok(searching_page(&ctx, "/privacy/request").into()),
     };
     if DownloadForm::parse(&ctx)?.format != "csv" {
         return Ok(report_page(&ctx, &records).into());
@@ -174,8 +221,15 @@ pub async fn request(ctx: RequestContext) -> PageResult {
 
 pub async fn erase(ctx: RequestContext) -> PageResult {
     let dialog = Dialog::new(ctx.t("privacy-erase"), ctx.t("privacy-erase"), "/privacy").destructive(true);
-    let erase = EraseDataSubject { subject: subject(&ctx)? };
-    preview::propose(&ctx, erase, dialog, Some(start_page(&ctx)?)).await
+    let context = ctx.operation_context()?;
+    let start = |subject| tokio::spawn(async move { EraseDataSubject { subject }.prepare(&context).await });
+    let searches = &ctx.panel.memory.erasure_searches;
+    let user = &ctx.current_user()?.user.name;
+    let subject = subject(&ctx)?;
+    let Some(prepared) = wait_for(searches, user, ctx.query.has("continue"), subject, start).await? else {
+        return Ok(searching_page(&ctx, "/privacy/erase").into());
+    };
+    preview::show(&ctx, prepared, dialog, Some(start_page(&ctx)?)).await
 }
 
 fn holding_card(ctx: &RequestContext, at: usize, holding: &HoldingView) -> Card {
@@ -240,4 +294,28 @@ pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
     let done = if page.is_some() { "/privacy" } else { "/" };
     let dialog = Dialog::new(ctx.t("privacy-change-retention"), ctx.t("save"), done);
     preview::propose(&ctx, with_reason(&ctx, update), dialog, page).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_long_search_is_continued_only_by_its_user_and_for_its_subject() {
+        let searches = Searches::<u8>::default();
+        let ask = async |user: &str, continues: bool, email: &str, result: u8| {
+            let subject = ShowDataSubject { emails: vec![email.into()], ..ShowDataSubject::default() };
+            let work = async move {
+                tokio::time::sleep(SEARCH_WAIT * 3 / 2).await;
+                Ok(result)
+            };
+            let found = wait_for(&searches, user, continues, subject, |_| tokio::spawn(work)).await;
+            found.ok().flatten().and_then(Result::ok)
+        };
+        assert_eq!(ask("ada", false, "a@example.com", 1).await, None);
+        assert_eq!(ask("bob", true, "a@example.com", 2).await, None);
+        assert_eq!(ask("ada", true, "b@example.com", 3).await, None);
+        assert_eq!(ask("ada", false, "b@example.com", 4).await, None);
+        assert_eq!(ask("ada", true, "b@example.com", 5).await, Some(4));
+    }
 }

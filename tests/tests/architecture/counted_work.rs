@@ -18,7 +18,7 @@ const HANDLERS: [&str; 5] = [
 const ESCAPES: [&str; 5] = ["block_in_place", "spawn", "spawn_blocking", "spawn_local", "uncounted"];
 
 /// File, word, and why a registrar gains nothing from it.
-const EXCEPTIONS: [(&str, &str, &str); 13] = [
+const EXCEPTIONS: [(&str, &str, &str); 14] = [
     ("operations/src/doctor/value_check.rs", "spawn_blocking", "one scan at a time, for staff"),
     ("operations/src/migration/export_stream.rs", "spawn_blocking", "for staff"),
     ("operations/src/progress_stream.rs", "spawn", "for staff"),
@@ -26,6 +26,7 @@ const EXCEPTIONS: [(&str, &str, &str); 13] = [
     ("panel/src/auth/user_link.rs", "spawn", "it submits one command, after a throttle"),
     ("panel/src/pages/cases/attachments.rs", "spawn", "for staff"),
     ("panel/src/pages/doctor.rs", "spawn", "one run at a time, for staff"),
+    ("panel/src/pages/privacy.rs", "spawn", "for staff"),
     ("panel/src/search_indexes.rs", "spawn", "one update at a time, for everybody"),
     ("panel/src/search_indexes.rs", "uncounted", "one update at a time, for everybody"),
     ("panel/src/server.rs", "spawn", "it only submits the renewal of a session"),
