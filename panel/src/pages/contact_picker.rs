@@ -80,7 +80,8 @@ async fn search(
         return Ok(Vec::new());
     }
 
-    let by_name = if has_index { contacts::find_own(ctx, text, SUGGESTED_MAX).await? } else { Vec::new() };
+    let by_name =
+        if has_index { contacts::find_own(ctx, text, None, SUGGESTED_MAX).await?.0 } else { Vec::new() };
     let max = if text.is_empty() {
         let first = paged_lists::contact_matches(&ctx.view, sponsor, "", "").take(EXAMINED_MAX);
         first.filter(|is_own| !matches!(is_own, Ok(false))).take(SUGGESTED_MAX).count()

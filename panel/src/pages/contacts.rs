@@ -76,8 +76,11 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     // Matches by personal data don't follow the cursor, so they would repeat on later pages.
     let searches_people = from.is_none() && sees_personal_data(&ctx);
     let is_pending = searches_people && crate::search_indexes::are_people_pending(&ctx, &text).await;
+    let mut more_people = None;
     if searches_people && !is_pending {
-        let by_data = find_own(&ctx, &text, ROWS).await?.into_iter().map(|(contact, _)| contact);
+        let (by_data, next) = find_own(&ctx, &text, None, ROWS).await?;
+        more_people = next.map(|next| Alert::new(Severity::Info, more_line(&ctx, &text, next)));
+        let by_data = by_data.into_iter().map(|(contact, _)| contact);
         let more: Vec<Contact> = by_data.filter(|contact| !found.items.contains(contact)).collect();
         found.items.extend(more);
     }
@@ -129,21 +132,32 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if crate::routes::can_open(&ctx, "/contacts/new") {
         page = page.button(Button::new("/contacts/new", ctx.t("new-contact")).icon("plus").primary());
     }
-    Ok(page.block(list).into())
+    Ok(more_people.into_iter().fold(page.block(list), |page, alert| page.block(alert)).into())
 }
 
-/// The contacts of the user's own registrar with this name or e-mail address.
+/// Says that a search for people has stopped early, and leads on.
+pub fn more_line(ctx: &RequestContext, text: &str, next: impl std::fmt::Display) -> Line {
+    let to = format!("/search?as=list&q={}&from={next}", percent_encode(text));
+    Line::from(ctx.t("search-people-more")).and(Inline::link(to, ctx.t("continue")))
+}
+
+type OwnContacts = Vec<(Contact, ContactData)>;
+
+/// The contacts of the user's own registrar with this name or e-mail address, and where the search goes on.
 pub async fn find_own(
     ctx: &RequestContext,
     text: &str,
+    from: Option<ContactId>,
     max: usize,
-) -> Result<Vec<(Contact, ContactData)>, PageError> {
+) -> Result<(OwnContacts, Option<ContactId>), PageError> {
     if !sees_personal_data(ctx) || text.is_empty() {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), None));
     }
-    match find_contacts(&ctx.operation_context()?, ctx.view.clone(), text, ctx.registrar(), None, max).await {
-        Ok(found) => Ok(found.contacts.into_iter().map(|(_, contact, data)| (contact, data)).collect()),
-        Err(error) if error.kind == operations::ApiErrorKind::BadRequest => Ok(Vec::new()),
+    match find_contacts(&ctx.operation_context()?, ctx.view.clone(), text, ctx.registrar(), from, max).await {
+        Ok(found) => {
+            Ok((found.contacts.into_iter().map(|(_, contact, data)| (contact, data)).collect(), found.next))
+        }
+        Err(error) if error.kind == operations::ApiErrorKind::BadRequest => Ok((Vec::new(), None)),
         Err(error) => Err(error.into()),
     }
 }

@@ -28,8 +28,8 @@ use registry::{
     },
 };
 
-const LISTED: Limits = Limits { hits: 10, has_all_references: true };
-const SUGGESTED: Limits = Limits { hits: 3, has_all_references: false };
+const LISTED: Limits = Limits { hits: 10, has_all_references: true, has_older: false };
+const SUGGESTED: Limits = Limits { hits: 3, has_all_references: false, has_older: false };
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let typed = ctx.query.get("q");
@@ -50,7 +50,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::Redirect(to));
     }
 
-    let groups = ctx.blocking(move |ctx| search_hits::find(ctx, &owned, LISTED)).await?;
+    let limits = Limits { has_older: ctx.query.has("older"), ..LISTED };
+    let (groups, skips_older) = ctx.blocking(move |ctx| search_hits::find(ctx, &owned, limits)).await?;
     let only = match groups.as_slice() {
         [] => exact,
         [group] if group.hits.len() == 1 && !wants_list => Some(group.hits[0].href.clone()),
@@ -111,6 +112,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             Card::new(format!("hits-{at}"), group.title)
                 .section(Section::Paragraphs(group.hits.into_iter().map(line).collect())),
         );
+    }
+    if skips_older {
+        let link = Inline::link(search_hits::list_url(typed) + "&older=1", ctx.t("search-older"));
+        page = page.block(Alert::new(Severity::Info, Line::from(ctx.t("search-older-skipped")).and(link)));
     }
     Ok(page.into())
 }
@@ -236,7 +241,7 @@ struct Suggestions {
 
 /// Suggestions name no people, because each search for them is audited.
 fn suggest(ctx: &RequestContext, text: &str) -> Result<String, PageError> {
-    let mut groups = search_hits::find(ctx, text, SUGGESTED)?;
+    let (mut groups, _) = search_hits::find(ctx, text, SUGGESTED)?;
     if let Some(href) = find_exact(ctx, text)?
         && groups.iter().flat_map(|group| &group.hits).all(|hit| hit.href != href)
     {
@@ -251,6 +256,6 @@ fn suggest(ctx: &RequestContext, text: &str) -> Result<String, PageError> {
     }
     let count: usize = groups.iter().map(|group| group.hits.len()).sum();
     let count = ctx.t_args("search-suggestions", &[("n", count.into())]);
-    let all_url = format!("/search?as=list&q={}", percent_encode(ctx.query.get("q")));
+    let all_url = search_hits::list_url(ctx.query.get("q"));
     Ok(Suggestions { texts: ctx.texts, groups, count, all_url }.to_string())
 }

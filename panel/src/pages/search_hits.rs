@@ -7,13 +7,14 @@ use super::{
 };
 use crate::{
     components::Line, navigation, page_error::PageError, request_context::RequestContext, routes::can_open,
+    server::percent_encode,
 };
 use registry::{
     auth::approval,
     billing, cases, registrar, tld,
     view::{self, DomainFilter, paged_lists},
 };
-use std::{collections::BTreeSet, net::IpAddr, sync::PoisonError};
+use std::{cell::Cell, collections::BTreeSet, net::IpAddr, sync::PoisonError};
 
 /// Approvals among which the search looks, newest first.
 const APPROVALS_SCANNED: usize = 500;
@@ -48,6 +49,8 @@ pub struct Limits {
     pub hits: usize,
     /// Whether the references of all older cases, invoices and payments are searched too.
     pub has_all_references: bool,
+    /// Whether all older cases and approvals are read, which the user has to ask for.
+    pub has_older: bool,
 }
 
 /// The references of cases in lower case. Cases are large, and their references never change, so each is read once.
@@ -62,13 +65,15 @@ struct Search<'c> {
     text: &'c str,
     lowercase: String,
     limits: Limits,
+    skips_older: Cell<bool>,
 }
 
 type Hits = Result<Vec<Hit>, PageError>;
 type Finder<'c> = fn(&Search<'c>) -> Hits;
 
-pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<Vec<HitGroup>, PageError> {
-    let search = Search { ctx, text, lowercase: text.to_lowercase(), limits };
+/// Also returns whether older cases or approvals were left out.
+pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<(Vec<HitGroup>, bool), PageError> {
+    let search = Search { ctx, text, lowercase: text.to_lowercase(), limits, skips_older: Cell::new(false) };
     let kinds: [(&str, &'static str, Finder<'_>); 10] = [
         ("registrars", "users", Search::registrars),
         ("domains", "globe", Search::domains),
@@ -92,7 +97,12 @@ pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<Vec<HitG
     let hits = pages.take(limits.hits).map(|(path, label)| Hit::new(path, label)).collect();
     groups.push(HitGroup { title: ctx.t("search-pages"), icon: "arrow", hits });
     groups.retain(|group| !group.hits.is_empty());
-    Ok(groups)
+    Ok((groups, search.skips_older.get()))
+}
+
+/// The page with all hits, which opens none of them at once.
+pub fn list_url(text: &str) -> String {
+    format!("/search?as=list&q={}", percent_encode(text))
 }
 
 impl Search<'_> {
@@ -190,17 +200,19 @@ impl Search<'_> {
             ]
             .contains(&self.lowercase)
         });
+        let max = if self.limits.has_older { usize::MAX } else { CASES_SCANNED };
         let mut candidates: BTreeSet<u64> = match ctx.registrar() {
-            Some(own) => {
-                cases::of_registrar(&ctx.view, own, None).take(CASES_SCANNED).collect::<Result<_, _>>()?
-            }
-            None => cases::newest_first(&ctx.view).take(CASES_SCANNED).collect::<Result<_, _>>()?,
+            Some(own) => cases::of_registrar(&ctx.view, own, None).take(max).collect::<Result<_, _>>()?,
+            None => cases::newest_first(&ctx.view).take(max).collect::<Result<_, _>>()?,
         };
+        if candidates.len() == max {
+            self.skips_older.set(true);
+        }
         if ctx.is_staff() && self.limits.has_all_references {
             candidates.extend(self.cases_by_reference()?);
         }
         if let Ok(name) = view::parse_name(self.text) {
-            for number in cases::of_domain(&ctx.view, &name).take(CASES_SCANNED) {
+            for number in cases::of_domain(&ctx.view, &name).take(max) {
                 candidates.insert(number?);
             }
         }
@@ -292,13 +304,25 @@ impl Search<'_> {
     }
 
     fn approvals(&self) -> Hits {
-        let all = approval::newest(&self.ctx.view, None, APPROVALS_SCANNED)?;
-        let found =
-            all.iter().filter(|(number, it)| self.is_in(&it.object) || number.to_string() == self.text);
-        Ok(found
-            .take(self.limits.hits)
-            .map(|(number, it)| Hit::new(format!("/approvals/{number}"), approvals::title(self.ctx, it)))
-            .collect())
+        let mut hits = Vec::new();
+        let mut before = None;
+        loop {
+            let batch = approval::newest(&self.ctx.view, before, APPROVALS_SCANNED)?;
+            let found =
+                batch.iter().filter(|(number, it)| self.is_in(&it.object) || number.to_string() == self.text);
+            for (number, it) in found.take(self.limits.hits - hits.len()) {
+                hits.push(Hit::new(format!("/approvals/{number}"), approvals::title(self.ctx, it)));
+            }
+
+            before = batch.get(APPROVALS_SCANNED - 1).map(|(number, _)| *number);
+            if before.is_none() || hits.len() == self.limits.hits {
+                return Ok(hits);
+            }
+            if !self.limits.has_older {
+                self.skips_older.set(true);
+                return Ok(hits);
+            }
+        }
     }
 
     fn drafts(&self) -> Hits {

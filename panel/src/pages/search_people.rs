@@ -20,17 +20,20 @@ const DOMAINS_SHOWN: usize = 5;
 pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, PageError> {
     let card = Card::new("people", ctx.t("menu-contacts"));
     let mut found = Vec::<(String, Line)>::new();
-    let mut is_partial = false;
+    let from = ctx.query.non_empty("from");
+    let mut more = None;
     if !ctx.is_staff() {
-        for (contact, data) in contacts::find_own(ctx, text, ContactSearch::FOUND_MAX).await? {
+        let from = from.and_then(|text| text.parse().ok());
+        let (own, next) = contacts::find_own(ctx, text, from, ContactSearch::FOUND_MAX).await?;
+        for (contact, data) in own {
             found.push((
                 contact.handle,
                 Line::from(contacts::display_name(&data)).and(Inline::Muted(data.email)),
             ));
         }
-        is_partial = found.len() == ContactSearch::FOUND_MAX;
+        more = next.map(|next| contacts::more_line(ctx, text, next));
     } else if ctx.has_permission(Permission::ContactReveal) {
-        let search = SearchContacts { text: text.to_owned(), reason: String::new(), from: None };
+        let search = SearchContacts { text: text.to_owned(), reason: String::new(), from };
         match search.execute(&ctx.operation_context()?).await {
             Ok(result) => {
                 found.extend(
@@ -39,7 +42,10 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
                         .into_iter()
                         .map(|one| (one.handle, registrar_link(ctx, &one.sponsor).into())),
                 );
-                is_partial = result.partial;
+                more = match result.next {
+                    Some(next) => Some(contacts::more_line(ctx, text, next)),
+                    None => result.partial.then(|| Line::from(ctx.t("search-people-more"))),
+                };
             }
             Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::LevelNeeded { .. })) => {}
             Err(error) if error.kind == ApiErrorKind::BadRequest => {}
@@ -52,7 +58,7 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
     }
 
     if found.is_empty() {
-        return Ok(None);
+        return Ok(more.map(|line| card.section(line)));
     }
 
     let columns = vec![
@@ -70,10 +76,7 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
         ]);
     }
 
-    let notes = [
-        is_partial.then(|| ctx.t("search-people-more")),
-        ctx.is_staff().then(|| ctx.t("search-people-audited")),
-    ];
+    let notes = [more, ctx.is_staff().then(|| Line::from(ctx.t("search-people-audited")))];
     Ok(Some(notes.into_iter().flatten().fold(card.section(table), Card::footer)))
 }
 

@@ -96,7 +96,7 @@ async fn an_old_case_is_found_by_its_reference() {
     for number in 1..=1002 {
         let open = registry::cases::DomainCaseOpen {
             category: registry::cases::Category::Spam,
-            names: vec!["alpha-name.test".into()],
+            names: vec![if number == 1 { "beta-name.test" } else { "alpha-name.test" }.into()],
             reference: format!("K/{number}/26"),
             received: None,
             due: None,
@@ -111,4 +111,25 @@ async fn an_old_case_is_found_by_its_reference() {
         }
     }
     assert_eq!(harness.get("auditor", "/search?q=k/2/26").await.location, "/cases/2");
+
+    let newest = harness.get("auditor", "/search?as=list&q=beta-na").await;
+    assert!(newest.text.contains("older=1") && !newest.text.contains("Case 1:"), "{}", newest.text);
+    let all = harness.get("auditor", "/search?as=list&q=beta-na&older=1").await;
+    assert!(all.text.contains("Case 1:") && !all.text.contains("Search them too"), "{}", all.text);
+}
+
+#[tokio::test]
+async fn a_search_for_people_goes_on_after_its_limit() {
+    let harness = Harness::new();
+    for number in 0..=contact::ContactSearch::FOUND_MAX {
+        harness.add_contact(&format!("many{number}"), "alpha");
+    }
+    let last = format!("many{}-owner", contact::ContactSearch::FOUND_MAX);
+    let (id, _) = contact::by_handle(&harness.backend.store().view(), &last).unwrap().unwrap();
+    for user in ["support", "alpha-owner"] {
+        let first = harness.get(user, "/search?as=list&q=person+many").await.text;
+        assert!(first.contains(&format!("from={id}\"")) && !first.contains(&last), "{first}");
+        let rest = harness.get(user, &format!("/search?as=list&q=person+many&from={id}")).await.text;
+        assert!(rest.contains(&last) && !rest.contains("many0-owner"), "{rest}");
+    }
 }
