@@ -5,11 +5,15 @@ use crate::{
     harness::{Harness, TestResponse, add_user, assert_has},
 };
 use registry::{
-    Actor, Command, DomainName, auth,
-    auth::{Role, approval, approval::ApprovalRequest},
-    billing,
-    billing::{Currency, Discount, ManualEntry, ManualEntryBatch, Money, SellerSet, TokenCreate, TokenTerms},
-    disclosure, domain, registrar,
+    Actor, Command,
+    auth::{
+        self, Role,
+        approval::{self, ApprovalRequest},
+    },
+    billing::{
+        self, Currency, Discount, ManualEntry, ManualEntryBatch, Money, SellerSet, TokenCreate, TokenTerms,
+    },
+    disclosure,
     verification::{CaseDecide, CaseDecision},
 };
 
@@ -31,7 +35,7 @@ async fn overruling_a_registrar_needs_approval() {
     let user_name = "administrator";
     let alone = submit_and_confirm(&harness, user_name, "/registrars/beta/suspend", &[]).await;
     assert!(alone.location.starts_with("/registrars/"), "nobody else could approve it");
-    harness.run_ok(&Actor::operator("test"), add_user("second", Role::Administrator, None));
+    harness.operate(add_user("second", Role::Administrator, None));
     let fields = [
         ("name", "Delta"),
         ("handle", "delta"),
@@ -67,13 +71,13 @@ async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
     let can_approve = |role: &Role| role.permissions().contains(&auth::Permission::RulesDraft);
     for role in Role::ALL.into_iter().filter(can_approve).filter(|role| *role != Role::Administrator) {
         let colleague = auth::UserRemove { name: crate::harness::user_with_role(role, None) };
-        harness.run_ok(&Actor::operator("test"), Command::UserRemove(colleague));
+        harness.operate(Command::UserRemove(colleague));
     }
     let fields = [("name", "Kelp"), ("handle", "kelp2"), ("password", "Kq7.tR2_xW5+zD8")];
     submit_and_confirm(&harness, user_name, "/registrars/new", &fields).await;
     let policy = registry::tld::Policy::default();
     let create = registry::tld::TldCreate { name: "exmaple".into(), roid_suffix: "X".into(), policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.operate(Command::TldCreate(Box::new(create)));
     for (list, name) in [("/registrars", "kelp2"), ("/zones", "exmaple")] {
         let link = format!("href=\"{list}/{name}\"");
         assert_has(&harness.get(user_name, list).await, &[&link]);
@@ -90,11 +94,8 @@ async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
 async fn bulk_action_is_approved_with_one_decision() {
     let harness = Harness::new();
     let names: Vec<String> = (0..101).map(|n| format!("spam-{n}.example")).collect();
-    names
-        .iter()
-        .for_each(|name| harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha")));
-    let first =
-        || domain::by_name(&harness.backend.store().view(), &DomainName::parse(&names[0]).unwrap()).unwrap();
+    names.iter().for_each(|name| harness.operate(Harness::create_domain(name, "alpha")));
+    let first = || harness.find_domain(&names[0]);
     let bulk = async |act, n: usize| {
         submit_and_confirm(&harness, "support", "/bulk", &[("names", &names[..n].join(" ")), ("act", act)])
             .await
@@ -126,9 +127,7 @@ async fn approver_sees_effects_beyond_object_fields() {
     let book =
         ManualEntry { registrar: "beta".into(), money: Money { units: 777_700, currency }, corrects: None };
     let mut seller =
-        storage::Read::get(&harness.backend.store().view(), &registry::engine::tables::SELLER, &0)
-            .unwrap()
-            .unwrap();
+        storage::Read::get(&harness.view(), &registry::engine::tables::SELLER, &0).unwrap().unwrap();
     seller.approval_threshold.0.push((currency, 999_900));
     let terms = TokenTerms { discount: Some(Discount::Percent(85)), ..TokenTerms::default() };
     let token = TokenCreate {
@@ -148,7 +147,7 @@ async fn approver_sees_effects_beyond_object_fields() {
     ] {
         let request = Command::ApprovalRequest(ApprovalRequest { command: Box::new(command) });
         harness.run_ok(&Actor::operator("test").with_reason("agreed"), request);
-        let number = approval::newest(&harness.backend.store().view(), None, 1).unwrap()[0].0;
+        let number = approval::newest(&harness.view(), None, 1).unwrap()[0].0;
         assert_has(&harness.get("administrator", &format!("/approvals/{number}")).await, &[expected]);
     }
 }
@@ -156,7 +155,7 @@ async fn approver_sees_effects_beyond_object_fields() {
 #[tokio::test]
 async fn requester_account_is_opened_and_closed() {
     let harness = Harness::new();
-    let account = || disclosure::find_account(&harness.backend.store().view(), "police").unwrap().unwrap();
+    let account = || disclosure::find_account(&harness.view(), "police").unwrap().unwrap();
     let fields = [
         ("name", "police"),
         ("kind", "authority"),
@@ -184,8 +183,7 @@ async fn requester_account_is_opened_and_closed() {
 #[tokio::test]
 async fn attestations_are_accepted_and_revoked() {
     let harness = Harness::new();
-    let attests =
-        || registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap().1.attests;
+    let attests = || harness.registrar("alpha").1.attests;
     for (word, expected) in [("trust", true), ("decline", false), ("trust", true)] {
         submit_and_confirm(&harness, "administrator", &format!("/registrars/alpha/{word}"), &[]).await;
         assert_eq!(attests(), expected);
@@ -211,7 +209,7 @@ async fn status_tolerance_is_turned_on_and_off() {
             &[if is_on { "Turn tolerance on" } else { "Turn tolerance off" }],
         );
         submit_and_confirm(&harness, "administrator", &action, &[]).await;
-        let (_, alpha) = registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap();
+        let (_, alpha) = harness.registrar("alpha");
         assert_eq!(alpha.status_tolerance, is_on);
         assert_has(&harness.get("alpha-owner", "/registrars/alpha?tab=access").await, &[text]);
     }
@@ -221,9 +219,7 @@ async fn status_tolerance_is_turned_on_and_off() {
 async fn bulk_holds_count_towards_the_daily_limit() {
     let harness = Harness::new();
     let names: Vec<String> = (0..101).map(|n| format!("spam-{n}.example")).collect();
-    names
-        .iter()
-        .for_each(|name| harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha")));
+    names.iter().for_each(|name| harness.operate(Harness::create_domain(name, "alpha")));
     let hold = async |names: &[String]| {
         submit_and_confirm(&harness, "support", "/bulk", &[("names", &names.join(" ")), ("act", "hold")])
             .await

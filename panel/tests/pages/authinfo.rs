@@ -2,27 +2,20 @@
 
 use crate::{bulk_drafts_and_exports::confirm, harness::Harness};
 use registry::{
-    Actor, Command, DomainName, domain, tld,
-    tld::{Policy, PolicySet},
-    types::{authinfo, authinfo::MinStrength},
+    tld::Policy,
+    types::authinfo::{self, MinStrength},
 };
 
 const USER: &str = "alpha-engineer";
 const PATH: &str = "/domains/alpha-dns.example/code";
 
 fn require(harness: &Harness, authinfo_bits: MinStrength) {
-    let old = tld::by_name(&harness.backend.store().view(), &DomainName::parse("example").unwrap())
-        .unwrap()
-        .unwrap();
-    let policy = Policy { authinfo_bits, ..old.policy };
-    let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: None };
-    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    harness.change_policy("example", |old| Policy { authinfo_bits, ..old });
 }
 
 async fn set(harness: &Harness, code: &str) {
     confirm(harness, USER, &harness.post(USER, PATH, &[("code", code)]).await).await;
-    let name = DomainName::parse("alpha-dns.example").unwrap();
-    let stored = domain::by_name(&harness.backend.store().view(), &name).unwrap().unwrap().authinfo;
+    let stored = harness.domain("alpha-dns.example").authinfo;
     assert!(authinfo::matches(&harness.keys, stored.as_ref(), code).unwrap(), "{code}");
 }
 

@@ -5,10 +5,10 @@ use crate::{
     two_users::price,
 };
 use registry::{
-    Actor, Command,
+    Command,
     billing::{Currency, Money, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
     engine::tables::SELLER,
-    tld::{DataModel, Policy, TldCreate},
+    tld::{DataModel, Policy},
 };
 use storage::Read;
 
@@ -49,19 +49,15 @@ async fn lists_show_only_own_items() {
 #[tokio::test]
 async fn a_registrar_finds_its_advance_invoices() {
     let harness = Harness::new();
-    let operator = Actor::operator("test");
-    let seller = harness.backend.store().view().get(&SELLER, &0).unwrap().unwrap();
+    let seller = harness.view().get(&SELLER, &0).unwrap().unwrap();
     let seller = Seller { vat_at: VatAt::Payment, ..seller };
-    harness.run_ok(&operator, Command::SellerSet(Box::new(SellerSet { seller })));
+    harness.operate(Command::SellerSet(Box::new(SellerSet { seller })));
     let money = Money::parse("2000.00 EUR").unwrap();
-    harness.run_ok(
-        &operator,
-        Command::RecordPayment(RecordPayment {
-            registrar: "alpha".into(),
-            money,
-            reference: "bank-1".into(),
-        }),
-    );
+    harness.operate(Command::RecordPayment(RecordPayment {
+        registrar: "alpha".into(),
+        money,
+        reference: "bank-1".into(),
+    }));
     for (user_name, expected) in [("alpha-owner", true), ("beta-owner", false)] {
         assert_eq!(
             harness.get(user_name, "/invoices").await.text.contains("/invoices/2026-000003"),
@@ -91,8 +87,7 @@ async fn domain_page_shows_charges_and_refund() {
         price: vec![price("standard", 1050)],
         ..Policy::default()
     };
-    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", policy);
     let preview = harness.post("alpha-owner", "/domains/new", &[("pick", "salt.shop"), ("years", "2")]).await;
     assert!(preview.text.contains("21.00"), "{}", preview.text);
     let done = harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&preview, "ticket"))]).await;
@@ -124,7 +119,7 @@ async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
     let money = Money::parse("1.00 EUR").unwrap();
     for n in 0..PAYMENTS {
         let pay = RecordPayment { registrar: "alpha".into(), money, reference: format!("bank-{n}") };
-        harness.run_ok(&Actor::operator("test"), Command::RecordPayment(pay));
+        harness.operate(Command::RecordPayment(pay));
     }
     let statement = harness.get("alpha-accountant", "/account?as=csv").await;
     assert_eq!(statement.text.matches(",bank-").count(), PAYMENTS);
@@ -144,8 +139,7 @@ async fn registrar_never_sees_prices_of_another() {
     );
     let mut policy = file.policy;
     policy.promotion[0].whom = vec![PriceScope::Registrar("beta".into())];
-    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", policy);
     for path in ["/prices", "/zones/shop"] {
         for (user_name, expected) in [("alpha-owner", false), ("beta-owner", true), ("auditor", true)] {
             let page = harness.get(user_name, path).await;

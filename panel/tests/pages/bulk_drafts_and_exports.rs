@@ -1,11 +1,10 @@
 //! Workflows with several steps: bulk actions, policy drafts, roles, exports.
 
-use crate::harness::{Harness, TestResponse, hidden_field};
-use registry::{Actor, Command, DomainName, domain, tld};
+use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field};
+use registry::{Actor, Command, domain};
 
 fn exists(harness: &Harness, name: &str) -> bool {
-    let name = DomainName::parse(name).unwrap();
-    domain::by_name(&harness.backend.store().view(), &name).unwrap().is_some()
+    harness.find_domain(name).is_some()
 }
 
 /// Confirms a preview.
@@ -101,9 +100,7 @@ async fn price_is_drafted_previewed_and_approved() {
     let to = sent.location.split('?').next().unwrap().to_owned();
     let preview = harness.post("finance", &to, &[("say", "grant")]).await;
     assert_eq!(confirm(&harness, "finance", &preview).await.status, 303);
-    let zone = tld::by_name(&harness.backend.store().view(), &DomainName::parse("example").unwrap())
-        .unwrap()
-        .unwrap();
+    let zone = harness.tld("example");
     assert_eq!(zone.policy.price.len(), 1);
     assert!(harness.get(user_name, &saved.location).await.text.contains("have been applied"));
     // the same prices once more are no change
@@ -151,8 +148,7 @@ async fn a_role_changes_what_its_users_see() {
 async fn an_export_has_every_row_and_is_journalled() {
     let harness = Harness::new();
     for n in 0..1200 {
-        harness
-            .run_ok(&Actor::operator("test"), Harness::create_domain(&format!("row-{n}.example"), "alpha"));
+        harness.operate(Harness::create_domain(&format!("row-{n}.example"), "alpha"));
     }
     let table = harness.get("alpha-owner", "/domains?q=&as=csv").await;
     assert_eq!(table.text.lines().count(), 1 + 1200 + 3, "a head and all names");
@@ -195,14 +191,12 @@ async fn bulk_renewal_on_a_lagging_node_never_deletes() {
     let harness = Harness::new();
     let user_name = "alpha-engineer";
     harness.fall_behind();
-    harness.run_ok(&Actor::operator("test"), Harness::create_domain("young.example", "alpha"));
+    harness.operate(Harness::create_domain("young.example", "alpha"));
     let preview = harness
         .post(user_name, "/bulk", &[("names", "young.example nowhere.example"), ("act", "renew")])
         .await;
     confirm(&harness, user_name, &preview).await;
-    let young =
-        domain::by_name(&harness.backend.store().view(), &DomainName::parse("young.example").unwrap());
-    assert_eq!(young.unwrap().unwrap().expiry.date(), "2028-01-01");
+    assert_eq!(harness.domain("young.example").expiry.date(), "2028-01-01");
     assert!(preview.text.contains("isn’t registered"), "{}", preview.text);
 }
 
@@ -222,7 +216,7 @@ async fn suspended_domain_is_not_shown_as_delegated() {
     assert!(confirm(&harness, "abuse", &preview).await.location.starts_with("/approvals/1"));
     assert!(is_in().await);
     let grant = registry::auth::approval::ApprovalGrant::new(1);
-    harness.run_ok(&Actor::operator("test"), Command::ApprovalGrant(grant));
+    harness.operate(Command::ApprovalGrant(grant));
     assert!(!is_in().await);
 }
 
@@ -238,11 +232,8 @@ async fn cluster_page_shows_elections() {
 async fn cluster_page_shows_stopped_jobs() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/cluster").await;
-    assert!(
-        page.text.contains("add name servers") && !page.text.contains("restore-hold resume"),
-        "{}",
-        page.text
-    );
+    assert_has(&page, &["add name servers"]);
+    assert_lacks(&page, &["restore-hold resume"]);
     harness.run_ok(
         &registry::Actor::System,
         registry::Command::RestoreHold(registry::cluster::restore_hold::RestoreHold { is_on: true }),

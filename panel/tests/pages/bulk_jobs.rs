@@ -5,12 +5,10 @@ use crate::{
     harness::{Harness, TestResponse, add_user, assert_has, hidden_field},
 };
 use registry::{
-    Actor, Command, DomainName,
+    Actor, Command,
     audit::history::ObjectKind,
     auth::{Role, STEP_UP_MS},
     bulk::{BulkAction, BulkField, BulkItem, BulkPosition, BulkRunner, BulkStep, LeftReason},
-    contact,
-    domain::{self, Domain},
     host,
 };
 
@@ -24,7 +22,7 @@ const KEPT: &str = "ns.kept.example.net";
 /// Its domains are past their grace periods, and have the same two name servers.
 async fn harness() -> Harness {
     let harness = Harness::with_old_domains(&NAMES);
-    harness.run_ok(&Actor::operator("test"), add_user("second", Role::Administrator, None));
+    harness.operate(add_user("second", Role::Administrator, None));
     harness.log_in("second", 10);
     set_servers(&harness, &NAMES.join(" "), &format!("{OLD} {KEPT}")).await;
     harness.advance(1000);
@@ -39,13 +37,9 @@ async fn set_servers(harness: &Harness, names: &str, servers: &str) {
     submit(harness, USER, "/bulk", &[("names", names), ("act", "servers"), ("servers", servers)]).await;
 }
 
-fn find(harness: &Harness, name: &str) -> Domain {
-    domain::by_name(&harness.backend.store().view(), &DomainName::parse(name).unwrap()).unwrap().unwrap()
-}
-
 fn servers(harness: &Harness, name: &str) -> Vec<String> {
-    let view = harness.backend.store().view();
-    let hosts = find(harness, name).hosts;
+    let view = harness.view();
+    let hosts = harness.domain(name).hosts;
     let mut names: Vec<_> =
         hosts.iter().map(|id| host::load_linked(&view, *id).unwrap().name.to_string()).collect();
     names.sort();
@@ -54,9 +48,8 @@ fn servers(harness: &Harness, name: &str) -> Vec<String> {
 
 /// Does the work of the leader's job.
 fn run_job(harness: &Harness, number: u64) {
-    let view = || harness.backend.store().view();
-    let mut runner = BulkRunner::new(&view(), number).unwrap();
-    while let Some(step) = runner.next_step(&view(), &harness.keys, || [4; 12]).unwrap() {
+    let mut runner = BulkRunner::new(&harness.view(), number).unwrap();
+    while let Some(step) = runner.next_step(&harness.view(), &harness.keys, || [4; 12]).unwrap() {
         harness.run_ok(&Actor::System, Command::BulkStep(Box::new(step)));
     }
 }
@@ -158,10 +151,10 @@ async fn replacing_a_contact_says_what_a_new_registrant_causes() {
     confirm(&harness, USER, &review).await;
     run_job(&harness, 1);
 
-    let (id, _) = contact::by_handle(&harness.backend.store().view(), &new).unwrap().unwrap();
-    let changed = find(&harness, "alpha-name.test");
+    let (id, _) = harness.contact(&new);
+    let changed = harness.domain("alpha-name.test");
     assert!(changed.registrant == Some(id) && changed.contacts.iter().all(|(_, contact)| *contact == id));
-    assert_ne!(find(&harness, "alpha-asked.secure").registrant, Some(id));
+    assert_ne!(harness.domain("alpha-asked.secure").registrant, Some(id));
 
     // A session alone doesn't change a whole portfolio.
     harness.advance(STEP_UP_MS);
@@ -172,7 +165,7 @@ async fn replacing_a_contact_says_what_a_new_registrant_causes() {
 #[tokio::test]
 async fn deletions_are_restored_in_bulk_by_staff_or_undone_by_their_registrar() {
     let harness = harness().await;
-    let is_deleted = |name: &str| find(&harness, name).stage.is_deleted();
+    let is_deleted = |name: &str| harness.domain(name).stage.is_deleted();
     let deleted = submit(&harness, USER, "/bulk", &[("names", &NAMES.join(" ")), ("act", "delete")]).await;
     let number = deleted.text.split_once("/undo?bulk=").unwrap().1.split('"').next().unwrap();
     let undo_url = format!("/undo?bulk={number}");

@@ -4,7 +4,6 @@ use crate::{
     bulk_drafts_and_exports::confirm,
     harness::{Harness, TestResponse, assert_has, hidden_field},
 };
-use registry::{DomainName, domain};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -28,8 +27,7 @@ async fn paste(harness: &Harness, list: &str) -> TestResponse {
 }
 
 fn is_pending(harness: &Harness, name: &str) -> bool {
-    let found = domain::by_name(&harness.backend.store().view(), &DomainName::parse(name).unwrap());
-    found.unwrap().unwrap().pending_transfer().is_some()
+    harness.domain(name).pending_transfer().is_some()
 }
 
 #[tokio::test]

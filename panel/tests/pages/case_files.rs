@@ -34,7 +34,7 @@ async fn a_file_is_encrypted_only_downloaded_by_staff_and_erased_by_two() {
     let done = upload(&harness, "abuse", "/cases/1/files", "Verfügung <1>.html", &content).await;
     assert_eq!(done.status, 303, "{}", done.text);
 
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let stored: Vec<u8> =
         view.range(&SEALED_VALUE, ..).flat_map(|row| codec::encode(&row.unwrap().1)).collect();
     assert!(stored.len() > content.len() && !String::from_utf8_lossy(&stored).contains("Evidence"));
@@ -82,5 +82,5 @@ async fn a_file_that_is_refused_leaves_nothing() {
     }
     assert_eq!(upload(&harness, "", "/abuse", "a.pdf", "x").await.status, 400);
     assert_eq!(upload(&harness, "alpha-owner", "/cases/1/files", "a.pdf", "x").await.status, 403);
-    assert_eq!(cases::by_number(&harness.backend.store().view(), 1).unwrap().unwrap().attachments, []);
+    assert_eq!(cases::by_number(&harness.view(), 1).unwrap().unwrap().attachments, []);
 }

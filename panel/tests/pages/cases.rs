@@ -45,7 +45,7 @@ async fn the_form_refuses_bad_input_and_floods() {
         assert_eq!(report(&harness, &[]).await.status, 200);
     }
     assert_eq!(report(&harness, &[("urls", "beta-name.test")]).await.status, 429);
-    assert_eq!(cases::newest(&harness.backend.store().view()).unwrap(), 10);
+    assert_eq!(cases::newest(&harness.view()).unwrap(), 10);
 }
 
 #[tokio::test]
@@ -99,7 +99,7 @@ async fn a_lock_contact_confirms_with_the_link_of_one_request() {
     let (alpha, path) =
         (user_with_role(Role::Owner, Some("alpha")), "/domains/alpha-name.test/registry-lock");
     let name = DomainName::parse("alpha-name.test").unwrap();
-    let lock = || registry_lock::by_name(&harness.backend.store().view(), &name).unwrap().unwrap();
+    let lock = || registry_lock::by_name(&harness.view(), &name).unwrap().unwrap();
     let link = || {
         let value = registry_lock::link_value(&name, lock().request.unwrap().number);
         format!(
@@ -161,7 +161,7 @@ async fn reports_are_merged_and_closed_in_bulk() {
             && !page.contains("Registrant notified"),
         "{page}"
     );
-    assert_eq!(cases::queued(&harness.backend.store().view(), cases::CaseQueue::Staff).count(), 0);
+    assert_eq!(cases::queued(&harness.view(), cases::CaseQueue::Staff).count(), 0);
 }
 
 #[tokio::test]

@@ -5,10 +5,7 @@ use crate::{
     harness::{Harness, user_with_role},
 };
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
-use registry::{
-    auth::{Permission, Role},
-    registrar,
-};
+use registry::auth::{Permission, Role};
 
 fn params(name: &str, is_ca: IsCa) -> CertificateParams {
     let mut params = CertificateParams::new(Vec::new()).unwrap();
@@ -34,7 +31,7 @@ async fn the_clients_certificate_is_pinned_and_not_its_issuers() {
 
     let preview = harness.post(&user_name, "/access", &[("certificate", &(ca + &client.pem()))]).await;
     confirm(&harness, &user_name, &preview).await;
-    let (_, alpha) = registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap();
+    let (_, alpha) = harness.registrar("alpha");
     let pinned: Vec<_> = alpha.certificates.iter().map(|certificate| certificate.fingerprint).collect();
     assert_eq!(pinned, [net::Fingerprint::of(client.der()).0]);
 }

@@ -3,7 +3,7 @@
 use crate::harness::Harness;
 use registry::{
     Actor, Command, DomainName, domain,
-    tld::{self, CdsPolicy, Policy, PolicySet},
+    tld::{CdsPolicy, Policy},
     zone::{self, CheckedDomain, DelegationReport, FindingKind},
 };
 
@@ -12,7 +12,6 @@ const DOMAIN: &str = "alpha-dns.example";
 #[tokio::test]
 async fn a_registrar_sees_and_checks_only_its_own_delegations() {
     let harness = Harness::new();
-    let view = || harness.backend.store().view();
     let name = |text| DomainName::parse(text).unwrap();
     let server = "ns.lame.invalid";
     let host = registry::host::HostCreate {
@@ -27,7 +26,7 @@ async fn a_registrar_sees_and_checks_only_its_own_delegations() {
     };
     let update = domain::DomainUpdate { name: DOMAIN.into(), add, ..Default::default() };
     harness.run_ok(&Actor::System, Command::DomainUpdate(Box::new(update)));
-    let stored = domain::by_name(&view(), &name(DOMAIN)).unwrap().unwrap();
+    let stored = harness.domain(DOMAIN);
     let findings = FindingKind::ALL.iter().map(|kind| kind.about("<b>ns</b>")).collect();
     let domains = vec![CheckedDomain { name: name(DOMAIN), row: stored.row, findings }];
     harness.run_ok(
@@ -48,13 +47,10 @@ async fn a_registrar_sees_and_checks_only_its_own_delegations() {
     let foreign = harness.post("beta-owner", "/delegations", &[("name", DOMAIN)]).await.text;
     assert!(!own.contains("Domain not found") && foreign.contains("Domain not found"), "{foreign}");
 
-    let old = tld::by_name(&view(), &name("example")).unwrap().unwrap();
-    let policy = Policy { cds: CdsPolicy::Update, ..old.policy };
-    let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: None };
-    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    harness.change_policy("example", |old| Policy { cds: CdsPolicy::Update, ..old });
     for (value, next) in [("true", "false"), ("false", "true")] {
         harness.post("alpha-owner", "/delegations/automation", &[("opt_out", value)]).await;
-        assert_eq!(zone::has_opted_out(&view(), stored.sponsor).unwrap().to_string(), value);
+        assert_eq!(zone::has_opted_out(&harness.view(), stored.sponsor).unwrap().to_string(), value);
         assert_eq!(
             crate::harness::hidden_field(&harness.get("alpha-owner", "/delegations").await, "opt_out"),
             next
@@ -66,19 +62,15 @@ async fn a_registrar_sees_and_checks_only_its_own_delegations() {
 async fn an_operator_starts_one_scan_at_a_time() {
     const SCAN: &str = "/delegations/scan";
     let harness = Harness::with_resolver();
-    let view = || harness.backend.store().view();
     let has_button = async |user: &str| harness.get(user, "/delegations").await.text.contains(SCAN);
     assert!(!has_button("operator").await, "no TLD is scanned");
 
-    let old = tld::by_name(&view(), &DomainName::parse("example").unwrap()).unwrap().unwrap();
-    let policy = Policy { delegation_checks: true, ..old.policy };
-    let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: None };
-    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    harness.change_policy("example", |old| Policy { delegation_checks: true, ..old });
     for user in ["alpha-owner", "support"] {
         assert!(!has_button(user).await, "{user}");
         assert_eq!(harness.post(user, SCAN, &[]).await.status, 403, "{user}");
     }
-    assert_eq!(zone::scan_progress(&view()).unwrap(), None);
+    assert_eq!(zone::scan_progress(&harness.view()).unwrap(), None);
 
     assert!(has_button("operator").await);
     let started = harness.post("operator", SCAN, &[]).await;

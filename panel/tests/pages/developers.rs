@@ -12,7 +12,7 @@ const OWNER: &str = "alpha-owner";
 
 fn harness() -> Harness {
     let harness = Harness::new();
-    let old = repository_settings::load(&harness.backend.store().view()).unwrap().settings;
+    let old = repository_settings::load(&harness.view()).unwrap().settings;
     let settings = RepositorySettings { registrar_api: true, ..old };
     harness.run_ok(&Actor::System, Command::SettingsSet(Box::new(SettingsSet { settings })));
     harness
@@ -36,8 +36,7 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
 
     let fields = [("name", "<b>shop"), ("scopes", "domain.read"), ("days", "7")];
     let secret = secret(&harness.post(engineer, new, &fields).await, "nmg_");
-    let authenticate =
-        || api_token::authenticate(&harness.backend.store().view(), &secret, harness.peer, harness.now());
+    let authenticate = || api_token::authenticate(&harness.view(), &secret, harness.peer, harness.now());
     let caller = authenticate().unwrap();
     assert!(caller.has_scope(Permission::DomainRead) && !caller.has_scope(Permission::DomainWrite));
 
@@ -65,7 +64,7 @@ async fn a_failed_delivery_is_seen_and_sent_again() {
     assert_has(&harness.post(OWNER, new, &[("url", "http://hooks.example/")]).await, &["Enter a public URL"]);
     let first =
         secret(&harness.post(OWNER, new, &[("url", "https://hooks.example/in?key=Marker")]).await, "whsec_");
-    let stored = || webhook::all(&harness.backend.store().view()).unwrap()[0].clone();
+    let stored = || webhook::all(&harness.view()).unwrap()[0].clone();
     let path = format!("{new}/{}", webhook::id_text(stored().id));
     assert_eq!(stored().url, "https://hooks.example/");
     assert_ne!(secret(&harness.post(OWNER, &path, &[("form", "rotate")]).await, "whsec_"), first);

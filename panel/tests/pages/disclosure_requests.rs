@@ -1,14 +1,12 @@
 //! A disclosure request, from the form to the response: two users decide, and only what they granted is shown.
 
-use crate::harness::{Harness, REPOSITORY, TestResponse, hidden_field};
+use crate::harness::{Harness, REPOSITORY, TestResponse, assert_has, assert_lacks, hidden_field};
 use registry::{
-    Actor, Command, DisclosureId, DomainName, auth,
+    Actor, Command, DisclosureId, auth,
     crypto::seal::{Keys, SECRET_LEN},
-    disclosure,
-    disclosure::{DisclosureApplication, DisclosureRequest, RequesterOpen},
+    disclosure::{self, DisclosureApplication, DisclosureRequest, RequesterOpen},
     engine::tables::DISCLOSURE,
-    tld,
-    tld::{LegalBasis, NotifyWhen, Policy, PolicySet, RequesterKind},
+    tld::{LegalBasis, NotifyWhen, Policy, RequesterKind},
     verification::{Claim, LinkPurpose, SignedLink},
 };
 use std::collections::BTreeMap;
@@ -31,8 +29,6 @@ pub fn setup() -> Harness {
 
 fn setup_with(tell: NotifyWhen) -> Harness {
     let harness = Harness::new();
-    let zone =
-        tld::by_name(&harness.backend.store().view(), &DomainName::parse("test").unwrap()).unwrap().unwrap();
     let row = |user_name, ground: &str, fields: &[Claim], users| LegalBasis {
         who: user_name,
         ground: ground.into(),
@@ -44,10 +40,8 @@ fn setup_with(tell: NotifyWhen) -> Harness {
         row(RequesterKind::Anyone, "rights", &[Claim::Name, Claim::Address], 2),
         row(RequesterKind::Authority, "crime", &Claim::ALL, 0),
     ];
-    let policy = Policy { disclosure, ..zone.policy };
-    let set = PolicySet { tld: "test".into(), revision: zone.row, policy, checked_at: None };
     harness.advance(1000);
-    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    harness.change_policy("test", |old| Policy { disclosure, ..old });
     harness
 }
 
@@ -67,7 +61,7 @@ pub async fn send_request(harness: &Harness, more: &[(&str, &str)]) -> TestRespo
 }
 
 fn newest(harness: &Harness) -> (DisclosureId, DisclosureRequest) {
-    harness.backend.store().view().range_rev(&DISCLOSURE, ..).next().unwrap().unwrap()
+    harness.view().range_rev(&DISCLOSURE, ..).next().unwrap().unwrap()
 }
 
 /// The link that a mail has.
@@ -148,11 +142,8 @@ async fn request_goes_from_form_to_disclosure() {
     assert_eq!(decide(&harness, "administrator", "approve", &[]).await.status, 303);
 
     let answer = harness.get("", &link).await;
-    assert!(
-        answer.text.contains("trademark is registered") && !answer.text.contains(NAME),
-        "{}",
-        answer.text
-    );
+    assert_has(&answer, &["trademark is registered"]);
+    assert_lacks(&answer, &[NAME]);
     let wrong = harness.post("", &link, &[("code", "AAAA-AAAA-AAAA")]).await;
     assert!(wrong.status == 422 && !wrong.text.contains(NAME), "{}", wrong.text);
     let data = harness.post("", &link, &[("code", &code.to_lowercase())]).await;
@@ -189,11 +180,8 @@ async fn registrant_can_object_before_the_decision() {
     let page =
         format!("/holder/{}", SignedLink::sign(&keys(), LinkPurpose::Objection, number.0, EMAIL).unwrap());
     let form = harness.get("", &page).await;
-    assert!(
-        form.text.contains("infringement of your rights") && !form.text.contains("Rita"),
-        "{}",
-        form.text
-    );
+    assert_has(&form, &["infringement of your rights"]);
+    assert_lacks(&form, &["Rita"]);
     let body = [("request", &*number.to_string()), ("text", "I sell no shoes")];
     let thanks = harness.post("", &page, &body).await;
     assert!(thanks.text.contains("Thank you"), "{}", thanks.text);

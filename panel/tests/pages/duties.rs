@@ -67,7 +67,7 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
     );
     assert_eq!(harness.post("read-only", &path, &[("reason", "asked for")]).await.status, 403);
     confirm(&harness, "operator", &harness.post("operator", &path, &[("reason", "asked for")]).await).await;
-    assert_eq!(id.load(&harness.backend.store().view()).unwrap().unwrap().revision, 1);
+    assert_eq!(id.load(&harness.view()).unwrap().unwrap().revision, 1);
 }
 
 #[tokio::test]
@@ -99,7 +99,7 @@ async fn monthly_reports_wait_for_finance_once_the_month_is_over() {
 async fn a_launch_without_its_list_is_in_the_inbox_and_among_the_duties() {
     let harness = Harness::new();
     assert!(!harness.get("operator", "/duties").await.text.contains("Clearinghouse"));
-    let from = registry::view::state_time(&harness.backend.store().view()).plus_days(1);
+    let from = registry::view::state_time(&harness.view()).plus_days(1);
     let claims = LaunchPhase {
         phase: "claims".into(),
         from,

@@ -4,20 +4,17 @@ use crate::harness::{Harness, KEY, PROVIDER_SECRET as SECRET, REPOSITORY, provid
 use registry::{
     Actor, Command, DomainName,
     audit::daily_usage_counts,
-    contact,
-    contact::{ContactCreate, ContactData, PreparedContact},
+    contact::{self, ContactCreate, ContactData, PreparedContact},
     crypto::seal::Keys,
     domain::DomainCreate,
-    tld,
-    tld::{TldCreate, repository_settings},
-    verification,
-    verification::{Claim, LinkPurpose, joined_link},
+    tld::{self, repository_settings},
+    verification::{self, Claim, LinkPurpose, joined_link},
 };
 use std::collections::BTreeMap;
 
 /// A link that the registry sent to some registrants with this address.
 fn link(harness: &Harness, purpose: LinkPurpose, registrants: &[&str], address: &str) -> String {
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let number = |handle: &&str| contact::by_handle(&view, handle).unwrap().unwrap().0;
     let keys = Keys::new(&BTreeMap::from([(1, KEY)]));
     format!(
@@ -33,7 +30,7 @@ fn link(harness: &Harness, purpose: LinkPurpose, registrants: &[&str], address: 
 }
 
 fn is_confirmed(harness: &Harness, handle: &str) -> bool {
-    let (_, contact) = contact::by_handle(&harness.backend.store().view(), handle).unwrap().unwrap();
+    let (_, contact) = harness.contact(handle);
     contact.verification.verified().has(Claim::Email)
 }
 
@@ -102,7 +99,7 @@ async fn provider_result_counts_once_for_the_current_revision() {
     let harness = Harness::new();
     harness.require_verification(&[Claim::Name, Claim::Phone]);
     let verified = || {
-        let view = harness.backend.store().view();
+        let view = harness.view();
         let (id, contact) = contact::by_handle(&view, "alpha-owner").unwrap().unwrap();
         let mut cases = verification::cases_of(&view, id).unwrap();
         cases.retain(|(zone, _)| zone.as_str() == "test");
@@ -150,14 +147,12 @@ async fn log_link_cannot_confirm_an_address() {
 #[tokio::test]
 async fn several_registrants_and_tlds_reach_the_provider() {
     let harness = Harness::new();
-    let operator = Actor::operator("test");
     harness.require_verification(&[Claim::Name]);
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let keys = Keys::new(&BTreeMap::from([(1, KEY)]));
     let mut policy = tld::by_name(&view, &DomainName::parse("test").unwrap()).unwrap().unwrap().policy;
     policy.contacts.clear();
-    let other = TldCreate { name: "other".into(), roid_suffix: "OTHER".into(), policy };
-    harness.run_ok(&operator, Command::TldCreate(Box::new(other)));
+    harness.create_tld("other", policy);
     let (id, owner) = contact::by_handle(&view, "alpha-owner").unwrap().unwrap();
     let data: ContactData = contact::open(&keys, REPOSITORY, &owner.handle, &owner.sealed).unwrap();
     let twin =
@@ -173,9 +168,9 @@ async fn several_registrants_and_tlds_reach_the_provider() {
             registrant: Some(handle.into()),
             ..*name.clone()
         };
-        harness.run_ok(&operator, Command::DomainCreate(Box::new(create)));
+        harness.operate(Command::DomainCreate(Box::new(create)));
     }
-    let view = harness.backend.store().view();
+    let view = harness.view();
     assert!(verification::cases_of(&view, id).unwrap().len() > 1);
     assert_eq!(provider().build_request(&view, id, &data, "en").unwrap().unwrap().claims, ["name"]);
     let link = link(&harness, LinkPurpose::Address, &both, "person@alpha.test");
@@ -189,7 +184,7 @@ async fn published_stats_hide_small_numbers() {
     let harness = Harness::new();
     harness.require_verification(&[Claim::Name]);
     harness.advance(366 * 86_400_000);
-    let count = daily_usage_counts::count(&harness.backend.store().view()).unwrap().unwrap();
+    let count = daily_usage_counts::count(&harness.view()).unwrap().unwrap();
     harness.run_ok(&Actor::System, Command::UsageCount(Box::new(count)));
     let page = harness.get("", "/policy/test").await.text;
     let json = harness.get("", "/policy/test?as=json").await.text;

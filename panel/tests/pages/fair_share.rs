@@ -7,7 +7,7 @@ use tokio::sync::oneshot;
 #[tokio::test]
 async fn a_registrars_pages_wait_for_its_own_thread_and_delay_nobody_else() {
     let harness = Harness::new();
-    let (id, _) = registry::registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap();
+    let (id, _) = harness.registrar("alpha");
     let alpha = harness.services.scheduler.register(Some(id.0));
 
     // The list of domains has blocking work of its own, and the form has none.

@@ -8,19 +8,14 @@ use registry::{
     Actor, Command, DAY_MS,
     auth::{Role, UserRemove, approval::ApprovalGrant},
     billing::{self, Currency},
-    registrar::{self, Registrar},
-    tld::TldCreate,
+    registrar,
 };
 
 const STAFF: &str = "administrator";
 
-fn alpha(harness: &Harness) -> Registrar {
-    registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap().1
-}
-
 /// Alpha's, in cents.
 fn balance(harness: &Harness) -> i64 {
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let (id, _) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
     billing::account(&view, id, Currency::parse("EUR").unwrap()).unwrap().unwrap().balance
 }
@@ -36,10 +31,9 @@ fn with_shop() -> Harness {
         price = [{ currency = "EUR", create = "12.00", renew = "12.00", transfer = "12.00", restore = "40.00" }]"#,
     );
     assert!(read.diagnostics.is_empty(), "{:?}", read.diagnostics);
-    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: read.policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", read.policy);
     for name in ["sale-a.shop", "sale-b.shop", "other.shop"] {
-        harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha"));
+        harness.operate(Harness::create_domain(name, "alpha"));
     }
     harness
 }
@@ -50,19 +44,19 @@ async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
     harness.advance(340 * DAY_MS);
     // The old sessions have ended. A session's token follows from its user's name.
     for (name, role, employer) in [("olga", Role::Owner, Some("alpha")), ("ada", Role::Administrator, None)] {
-        harness.run_ok(&Actor::operator("test"), add_user(name, role, employer));
+        harness.operate(add_user(name, role, employer));
         harness.log_in(name, 1);
     }
     let remove = UserRemove { name: STAFF.into() };
-    harness.run_ok(&Actor::operator("test"), Command::UserRemove(remove));
-    let old = alpha(&harness).password;
+    harness.operate(Command::UserRemove(remove));
+    let old = harness.registrar("alpha").1.password;
 
     assert_has(&harness.get("olga", "/access").await, &["/registrars/alpha/freeze"]);
     let review = harness.get("olga", "/registrars/alpha/freeze").await;
     assert_has(&review, &["also for you", "sale-a.shop"]);
     assert!(!review.text.contains("alpha-dns.example"), "it renews automatically");
     assert_eq!(confirm(&harness, "olga", &review).await.status, 303);
-    assert!(alpha(&harness).is_frozen());
+    assert!(harness.registrar("alpha").1.is_frozen());
     assert_has(&harness.get("ada", "/").await, &["Resolve the freeze of"]);
     assert_has(
         &harness.get("ada", "/registrars/alpha").await,
@@ -72,7 +66,7 @@ async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
     let review =
         harness.post("ada", "/registrars/alpha/unfreeze", &[("replace", "yes"), ("reason", "safe")]).await;
     assert_has(&confirm(&harness, "ada", &review).await, &["EPP password"]);
-    let lifted = alpha(&harness);
+    let lifted = harness.registrar("alpha").1;
     assert!(lifted.suspended.is_none() && lifted.password != old);
     assert_eq!(harness.get("olga", "/").await.status, 303, "the owner is signed out");
 }

@@ -10,22 +10,25 @@ use operations::{BackupStatus, BackupView, DateTime, ElectionRecord, JobView, Se
 use panel::{PanelContext, PanelMemory};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
-    auth::{self, Role, SessionBegin, UserAdd},
+    Actor, Backend, Command, ContactId, DomainName, Freshness, Outcome, RegistrarId, Standalone, SvTrid,
+    SvTridGenerator, Timestamp, Unavailable,
+    auth::{self, Role, SessionBegin, User, UserAdd},
     billing::{
         AccountSet, Currency, ExchangeRates, ManualEntry, Money, Seller, SellerSet, VatAt, prepare_month_end,
     },
-    contact::{ContactCreate, ContactData, ContactRole, PostalInfo, PostalInfoType, PreparedContact},
+    contact::{
+        Contact, ContactCreate, ContactData, ContactRole, PostalInfo, PostalInfoType, PreparedContact,
+    },
     crypto::{
         password_hash,
         seal::{Keys, SECRET_LEN},
     },
-    domain::{DomainCreate, NameServers, SecDns},
+    domain::{Domain, DomainCreate, NameServers, SecDns},
     engine::feature_level::{self, LevelRaise},
     host::HostCreate,
-    registrar::{PostalAddress, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
+    registrar::{PostalAddress, Registrar, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
     tld::{
-        self, Amounts, DataModel, PendingState, Policy, PolicySet, TldCreate, VerificationLevel,
+        self, Amounts, DataModel, PendingState, Policy, PolicySet, Tld, TldCreate, VerificationLevel,
         repository_settings::{self, RepositoryCreate},
     },
     types::{
@@ -220,7 +223,7 @@ impl Harness {
         harness.create_repository(options.is_sandbox);
         if options.is_empty {
             harness.advance(MONTH_MS);
-            harness.run_ok(&Actor::operator("test"), add_user("administrator", Role::Administrator, None));
+            harness.operate(add_user("administrator", Role::Administrator, None));
             harness.log_in("administrator", 10);
         } else {
             harness.bootstrap(options.old_domains);
@@ -230,7 +233,7 @@ impl Harness {
 
     /// From now on the node's own view stays as it is.
     pub fn fall_behind(&self) {
-        self.stale.get_or_init(|| self.backend.store().view());
+        self.stale.get_or_init(|| self.view());
     }
 
     /// After so many commands, the panel's commands are still executed, but it doesn't learn their outcomes.
@@ -254,27 +257,71 @@ impl Harness {
         assert!(matches!(outcome, Outcome::Done(_)), "{what}: {outcome:?}");
     }
 
+    /// Runs a command that must succeed, as the operator `test`.
+    pub fn operate(&self, command: Command) {
+        self.run_ok(&Actor::operator("test"), command);
+    }
+
+    /// Its ROID suffix is its name in upper case.
+    pub fn create_tld(&self, name: &str, policy: Policy) {
+        let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
+        self.operate(Command::TldCreate(Box::new(create)));
+    }
+
+    pub fn change_policy(&self, name: &str, change: impl FnOnce(Policy) -> Policy) {
+        let old = self.tld(name);
+        let set =
+            PolicySet { tld: name.into(), revision: old.row, policy: change(old.policy), checked_at: None };
+        self.operate(Command::PolicySet(Box::new(set)));
+    }
+
+    pub fn view(&self) -> View {
+        self.backend.store().view()
+    }
+
+    pub fn tld(&self, name: &str) -> Tld {
+        tld::by_name(&self.view(), &DomainName::parse(name).unwrap()).unwrap().expect(name)
+    }
+
+    pub fn find_domain(&self, name: &str) -> Option<Domain> {
+        registry::domain::by_name(&self.view(), &DomainName::parse(name).unwrap()).unwrap()
+    }
+
+    pub fn domain(&self, name: &str) -> Domain {
+        self.find_domain(name).expect(name)
+    }
+
+    pub fn contact(&self, handle: &str) -> (ContactId, Contact) {
+        registry::contact::by_handle(&self.view(), handle).unwrap().expect(handle)
+    }
+
+    pub fn registrar(&self, handle: &str) -> (RegistrarId, Registrar) {
+        registry::registrar::by_handle(&self.view(), handle).unwrap().expect(handle)
+    }
+
+    pub fn user(&self, name: &str) -> User {
+        auth::user_by_name(&self.view(), name).unwrap().expect(name)
+    }
+
     fn create_repository(&self, is_sandbox: bool) {
-        let operator = Actor::operator("test");
         let repository = RepositoryCreate {
             name: REPOSITORY.into(),
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
         };
-        self.run_ok(&operator, Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
+        self.operate(Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
         if is_sandbox {
             let counterparty_password =
                 password_hash::seal(&self.keys, REPOSITORY, "sandbox", [1; 16], [2; 12], "unknown").unwrap();
             let create = registry::sandbox::SandboxCreate { repository, counterparty_password };
-            self.run_ok(&operator, Command::SandboxCreate(Box::new(create)));
+            self.operate(Command::SandboxCreate(Box::new(create)));
         } else {
-            self.run_ok(&operator, Command::RepositoryCreate(repository));
+            self.operate(Command::RepositoryCreate(repository));
         }
     }
 
     fn bootstrap(&self, old_domains: &[&str]) {
-        let operator = Actor::operator("test");
         let level = VerificationLevel {
             level: "low".into(),
             from: 0,
@@ -285,9 +332,7 @@ impl Harness {
             [("test", DataModel::Maximum), ("example", DataModel::Minimum), ("secure", DataModel::Maximum)];
         for (name, data) in zones {
             let verify = if name == "secure" { vec![level.clone()] } else { Vec::new() };
-            let policy = Policy { data, verify, ..Policy::default() };
-            let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
-            self.run_ok(&operator, Command::TldCreate(Box::new(create)));
+            self.create_tld(name, Policy { data, verify, ..Policy::default() });
         }
         let seller = Seller {
             name: "Registry of .test".into(),
@@ -302,18 +347,17 @@ impl Harness {
             bank_accounts: Vec::new(),
             currency: None,
         };
-        self.run_ok(&operator, Command::SellerSet(Box::new(SellerSet { seller })));
+        self.operate(Command::SellerSet(Box::new(SellerSet { seller })));
         for handle in ["alpha", "beta"] {
             self.add_registrar(handle);
         }
         for name in old_domains {
-            self.run_ok(&operator, Harness::create_domain(name, "alpha"));
+            self.operate(Harness::create_domain(name, "alpha"));
         }
         self.advance(MONTH_MS);
         let month = Month::of(Timestamp(START.0 - MONTH_MS));
-        for closing in prepare_month_end(&self.backend.store().view(), month, &ExchangeRates::new()).unwrap()
-        {
-            self.run_ok(&operator, Command::MonthClose(Box::new(closing)));
+        for closing in prepare_month_end(&self.view(), month, &ExchangeRates::new()).unwrap() {
+            self.operate(Command::MonthClose(Box::new(closing)));
         }
         for handle in ["alpha", "beta"] {
             self.add_objects(handle);
@@ -321,7 +365,7 @@ impl Harness {
         for (number, role) in (10..).zip(Role::ALL) {
             for registrar in employers(role) {
                 let name = user_with_role(role, registrar);
-                self.run_ok(&operator, add_user(&name, role, registrar));
+                self.operate(add_user(&name, role, registrar));
                 self.log_in(&name, number);
             }
         }
@@ -329,7 +373,7 @@ impl Harness {
 
     /// `code` must be greater than at the user's last login.
     pub fn log_in(&self, name: &str, code: u64) {
-        let user = auth::user_by_name(&self.backend.store().view(), name).unwrap().unwrap();
+        let user = self.user(name);
         let begin = SessionBegin { user: name.into(), token: auth::token(&secret(name)), code };
         self.run_ok(&user.actor(""), Command::SessionBegin(begin));
     }
@@ -366,53 +410,36 @@ impl Harness {
     /// Returns its ID. Its name and address have `mark` in them.
     pub fn add_contact(&self, mark: &str, sponsor: &str) -> String {
         let contact = format!("{mark}-owner");
-        let repository = repository_settings::load(&self.backend.store().view()).unwrap();
+        let repository = repository_settings::load(&self.view()).unwrap();
         let data =
             PreparedContact::new(&self.keys, &repository, &contact, [3; 12], &contact_data(mark)).unwrap();
         let mut create = ContactCreate::new(contact.clone(), data, empty_authinfo());
         create.sponsor = Some(sponsor.to_owned());
-        self.run_ok(&Actor::operator("test"), Command::ContactCreate(Box::new(create)));
+        self.operate(Command::ContactCreate(Box::new(create)));
         contact
     }
 
     /// A domain in each TLD, a host and a contact, all named after the registrar.
     fn add_objects(&self, handle: &str) {
-        let operator = Actor::operator("test");
         let sponsor = || Some(handle.to_owned());
         let contact = self.add_contact(handle, handle);
-        self.run_ok(&operator, domain(&format!("{handle}-name.test"), handle, Some(contact.clone())));
-        self.run_ok(&operator, domain(&format!("{handle}-asked.secure"), handle, Some(contact)));
-        self.run_ok(&operator, Harness::create_domain(&format!("{handle}-dns.example"), handle));
+        self.operate(domain(&format!("{handle}-name.test"), handle, Some(contact.clone())));
+        self.operate(domain(&format!("{handle}-asked.secure"), handle, Some(contact)));
+        self.operate(Harness::create_domain(&format!("{handle}-dns.example"), handle));
         let host = HostCreate {
             name: format!("ns1.{handle}-dns.example"),
             addresses: vec![[192, 0, 2, 7].into()],
             sponsor: sponsor(),
         };
-        self.run_ok(&operator, Command::HostCreate(Box::new(host)));
+        self.operate(Command::HostCreate(Box::new(host)));
     }
 
     /// From now on each new registrant in `test` has to prove these claims; alpha's contact gets a domain there.
     pub fn require_verification(&self, want: &[Claim]) {
-        let operator = Actor::operator("test");
-        let zone = registry::DomainName::parse("test").unwrap();
-        let old = tld::by_name(&self.backend.store().view(), &zone).unwrap().unwrap();
         let want = want.iter().copied().collect();
         let level = VerificationLevel { level: "high".into(), from: 0, want, names: PendingState::In };
-        let policy = Policy { verify: vec![level], ..old.policy };
-        let set = PolicySet { tld: "test".into(), revision: old.row, policy, checked_at: None };
-        self.run_ok(&operator, Command::PolicySet(Box::new(set)));
-        let create = DomainCreate {
-            name: "alpha-asked.test".into(),
-            period: None,
-            name_servers: NameServers::default(),
-            contacts: vec![(ContactRole::Admin, "alpha-owner".into())],
-            registrant: Some("alpha-owner".into()),
-            authinfo: empty_authinfo(),
-            secdns: SecDns::default(),
-            sponsor: Some("alpha".into()),
-            options: Default::default(),
-        };
-        self.run_ok(&operator, Command::DomainCreate(Box::new(create)));
+        self.change_policy("test", |old| Policy { verify: vec![level], ..old });
+        self.operate(domain("alpha-asked.test", "alpha", Some("alpha-owner".into())));
     }
 
     /// Registers a name without contacts for a registrar.
@@ -468,7 +495,7 @@ impl Harness {
     /// The last log index, which every change advances.
     pub fn index(&self) -> u64 {
         use storage::Read;
-        self.backend.store().view().header().index
+        self.view().header().index
     }
 
     pub fn now(&self) -> Timestamp {
@@ -574,5 +601,12 @@ pub fn hidden_field(page: &TestResponse, name: &str) -> String {
 pub fn assert_has(page: &TestResponse, texts: &[&str]) {
     for text in texts {
         assert!(page.text.contains(text), "no {text} in {}", page.text);
+    }
+}
+
+#[track_caller]
+pub fn assert_lacks(page: &TestResponse, texts: &[&str]) {
+    for text in texts {
+        assert!(!page.text.contains(text), "{text} in {}", page.text);
     }
 }

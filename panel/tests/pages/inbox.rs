@@ -10,12 +10,12 @@ use registry::{
     Actor, Command, DAY_MS,
     auth::{self, Role, approval::ApprovalRequest},
     billing::{AccountSet, ManualEntry, Money},
-    contact::{self, ContactTransfer, ContactUpdate},
+    contact::{ContactTransfer, ContactUpdate},
     domain::{DomainDelete, DomainRestore, DomainTransfer, DomainUpdate, RestoreOp, TransferOp},
     engine::{defect, feature_level},
     registrar::{AcceptedCertificate, RegistrarUpdate},
     reports,
-    tld::{Policy, TldCreate},
+    tld::Policy,
     types::authinfo::{AuthProof, NewAuthInfo},
     verification::{Claim, Claims, VerificationReview, Verifier},
 };
@@ -30,7 +30,7 @@ fn items(page: &TestResponse) -> Vec<(String, String)> {
 }
 
 fn actor(harness: &Harness, name: &str) -> Actor {
-    auth::user_by_name(&harness.backend.store().view(), name).unwrap().unwrap().actor("agreed")
+    harness.user(name).actor("agreed")
 }
 
 async fn report(harness: &Harness, name: &str) {
@@ -237,7 +237,7 @@ async fn many_tasks_are_one_item_and_the_menu_counts_them() {
 #[tokio::test]
 async fn the_figures_cover_twelve_months_of_the_own_tenant() {
     let harness = Harness::new();
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let tld = reports::load_tld(&view, "test").unwrap().1.id;
     let month = registry::types::time::Month::of(harness.now()).previous();
     let year_before = (0..11).fold(month, |month, _| month.previous());
@@ -271,11 +271,11 @@ async fn there_is_no_renewal_rate_while_nothing_was_due() {
     harness.run_ok(&Actor::operator("test").with_reason("agreed"), Command::DomainDelete(delete));
     payments::advance_days(&harness, 60);
     harness.run_ok(&Actor::System, Command::Tick { limit: 500 });
-    for count in reports::next_counts(&harness.backend.store().view()).unwrap().0 {
+    for count in reports::next_counts(&harness.view()).unwrap().0 {
         harness.run_ok(&Actor::System, Command::FiguresCount(Box::new(count)));
     }
 
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let tld = reports::load_tld(&view, "example").unwrap().1.id;
     let month = registry::types::time::Month::of(harness.now()).previous();
     assert_eq!(
@@ -283,7 +283,7 @@ async fn there_is_no_renewal_rate_while_nothing_was_due() {
         1
     );
     let end = auth::SessionEnd { user: "auditor".into(), token: None };
-    harness.run_ok(&Actor::operator("test"), Command::SessionEnd(end));
+    harness.operate(Command::SessionEnd(end));
     harness.log_in("auditor", 1000);
     let page = harness.get("auditor", "/").await.text;
     let rate = page.split_once("data-stat=\"renewal-rate\"").unwrap().1.split_once("<dd>").unwrap().1;
@@ -301,7 +301,7 @@ async fn task(harness: &Harness, user: &str, kind: &str) -> Option<String> {
 async fn the_operator_learns_which_object_has_a_defect() {
     let harness = Harness::new();
     assert_eq!(task(&harness, "operator", "defect").await, None);
-    defect::report(&harness.backend.store().view(), defect::TASK, &"shop.example", &"its host is missing");
+    defect::report(&harness.view(), defect::TASK, &"shop.example", &"its host is missing");
 
     assert_eq!(task(&harness, "operator", "defect").await.as_deref(), Some("/readiness"));
     assert_has(&harness.get("operator", "/").await, &["shop.example", "task: its host is missing"]);
@@ -336,7 +336,7 @@ async fn the_sponsor_answers_a_contacts_transfer() {
 
         confirm(&harness, "alpha-engineer", &harness.get("alpha-engineer", &action).await).await;
         assert_eq!(task(&harness, "alpha-engineer", "contact-transfer").await, None);
-        let (_, found) = contact::by_handle(&harness.backend.store().view(), &handle).unwrap().unwrap();
+        let (_, found) = harness.contact(&handle);
         assert_eq!(Some(found.sponsor), actor(&harness, sponsor).registrar());
     }
 }
@@ -376,7 +376,7 @@ async fn the_last_certificate_is_a_task_until_it_has_a_successor() {
     let mut update = RegistrarUpdate { handle: "alpha".into(), ..RegistrarUpdate::default() };
     update.access.add_certificate =
         Some(AcceptedCertificate { fingerprint: [1; 32], until: Some(harness.now().plus_days(30)) });
-    harness.run_ok(&Actor::operator("test"), Command::RegistrarUpdate(update.into()));
+    harness.operate(Command::RegistrarUpdate(update.into()));
     assert_eq!(task(&harness, "alpha-owner", "certificate").await, None);
 
     harness.advance(1000);
@@ -396,8 +396,7 @@ async fn funds_are_a_task_while_they_are_low() {
     harness.run_ok(&operator, Command::AccountSet(set));
 
     let alpha = actor(&harness, "alpha-owner").registrar().unwrap();
-    let account =
-        registry::billing::account(&harness.backend.store().view(), alpha, currency).unwrap().unwrap();
+    let account = registry::billing::account(&harness.view(), alpha, currency).unwrap().unwrap();
     for (units, is_low) in [(800_001 - account.available(), false), (-1, true), (1, false)] {
         let entry =
             ManualEntry { registrar: "alpha".into(), money: Money { units, currency }, corrects: None };
@@ -413,8 +412,7 @@ async fn a_registry_with_prices_is_asked_for_its_bank_account() {
     assert_eq!(task(&harness, "finance", "seller").await, None);
     let price = crate::two_users::price("standard", 1000);
     let policy = Policy { currencies: vec![price.currency], price: vec![price], ..Policy::default() };
-    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", policy);
     assert_eq!(task(&harness, "support", "seller").await, None);
 
     let path = task(&harness, "finance", "seller").await.unwrap();

@@ -11,7 +11,6 @@ use registry::{
     delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
     launch::{self, ApplicationStatus, ClaimsNotice},
     registrar::RegistrarUpdate,
-    tld::TldCreate,
     tmch::{
         self, ListContent, ListEntry, TmchList,
         lordn::{LordnCreate, LordnKind, LordnQueue, LordnRecord, LordnStep},
@@ -34,8 +33,7 @@ fn launched(phase: &str, kind: &str) -> Harness {
         harness.now().plus_ms(PHASE_MS)
     ));
     assert_eq!(file.diagnostics, []);
-    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: file.policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", file.policy);
     harness
 }
 
@@ -101,8 +99,7 @@ async fn registrars_apply_and_staff_decide() {
     confirm(&harness, STAFF, &review).await;
     assert_shows(&upload(&results).await, 422, &["no winner left"]);
 
-    let statuses: Vec<_> =
-        launch::all(&harness.backend.store().view(), 0).map(|it| it.unwrap().status).collect();
+    let statuses: Vec<_> = launch::all(&harness.view(), 0).map(|it| it.unwrap().status).collect();
     let won = ApplicationStatus::Allocated;
     let lost = ApplicationStatus::Rejected;
     assert_eq!(statuses, [lost, won, won, lost, lost]);
@@ -132,14 +129,14 @@ async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
     let register = |name: &str, servers: Vec<String>| {
         let Command::DomainCreate(mut create) = Harness::create_domain(name, "alpha") else { unreachable!() };
         create.name_servers = registry::domain::NameServers::Objects(servers);
-        harness.run_ok(&Actor::operator("test"), Command::DomainCreate(create));
+        harness.operate(Command::DomainCreate(create));
     };
     register("a.shop", vec!["ns1.alpha-dns.example".into()]);
     register("b.shop", Vec::new());
     harness.advance(10 * registry::DAY_MS);
     harness.run_ok(&Actor::System, Command::Tick { limit: 100 });
     let end = registry::auth::SessionEnd { user: ALPHA.into(), token: None };
-    harness.run_ok(&Actor::operator("test"), Command::SessionEnd(end));
+    harness.operate(Command::SessionEnd(end));
     harness.log_in(ALPHA, 1000);
     register("new.shop", vec!["ns1.alpha-dns.example".into()]);
 
@@ -174,10 +171,10 @@ async fn a_listed_label_needs_its_notice_and_a_sunrise_needs_epp() {
     let dnl = ListContent { list: TmchList::Dnl, created: now, next_update: None, entries };
     let accredit =
         RegistrarUpdate { handle: "alpha".into(), iana_id: Some(Some(9001)), ..RegistrarUpdate::default() };
-    let mut commands = tmch::load_commands(&harness.backend.store().view(), &dnl).unwrap();
+    let mut commands = tmch::load_commands(&harness.view(), &dnl).unwrap();
     commands.push(Command::RegistrarUpdate(Box::new(accredit)));
     for command in commands {
-        harness.run_ok(&Actor::operator("test"), command);
+        harness.operate(command);
     }
 
     assert_shows(&harness.get(ALPHA, "/domains/new?names=famous.shop").await, 200, &["Trademark claim"]);
@@ -224,7 +221,7 @@ fn reject_line(harness: &Harness, code: u16) {
 
     let queue = LordnQueue { tld, kind: LordnKind::Claims };
     harness.run_ok(&Actor::System, Command::LordnCreate(LordnCreate { queue: queue.clone() }));
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let created = queue.newest_file(&view).unwrap().unwrap().created;
     let codes = [(queue.lines(&view).unwrap().remove(0).line.roid, code)].into();
     let step = LordnStep::Close { is_accepted: false, receipt: "log".into(), codes };

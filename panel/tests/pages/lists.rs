@@ -5,10 +5,7 @@ use crate::{
     harness::{Harness, TestResponse, assert_has, hidden_field},
     payments,
 };
-use registry::{
-    Actor, Command, DomainName,
-    domain::{self, DomainRenew},
-};
+use registry::{Actor, Command, domain::DomainRenew};
 
 const USER: &str = "alpha-owner";
 
@@ -23,18 +20,13 @@ fn with_domains(count: usize) -> Harness {
         if number < 100 {
             harness.advance(1000);
         }
-        harness.run_ok(&Actor::operator("test"), Harness::create_domain(&name(number), "alpha"));
+        harness.operate(Harness::create_domain(&name(number), "alpha"));
     }
     harness
 }
 
-fn expiry(harness: &Harness, name: &str) -> String {
-    let name = DomainName::parse(name).unwrap();
-    domain::by_name(&harness.backend.store().view(), &name).unwrap().unwrap().expiry.date()
-}
-
 fn renew(harness: &Harness, name: String) {
-    let renew = DomainRenew { from: expiry(harness, &name), name, period: None };
+    let renew = DomainRenew { from: harness.domain(&name).expiry.date(), name, period: None };
     harness.run_ok(&Actor::operator("test").with_reason("requested"), Command::DomainRenew(renew));
 }
 
@@ -153,12 +145,12 @@ async fn an_interrupted_renewal_continues_and_renews_each_domain_once() {
 
     harness.lose_responses_after(40);
     assert_has(&confirm(&harness, USER, &review).await, &["40 of 2,500 domains completed"]);
-    assert_eq!([50, 100].map(|n| expiry(&harness, &name(n))), ["2028-01-01", "2027-01-01"]);
+    assert_eq!([50, 100].map(|n| harness.domain(&name(n)).expiry.date()), ["2028-01-01", "2027-01-01"]);
     harness.lose_responses_after(i64::MAX);
     for _ in 0..2 {
         assert_has(&confirm(&harness, USER, &review).await, &["2,500 of 2,500 domains completed"]);
     }
-    assert!((0..2500).all(|n| expiry(&harness, &name(n)) == "2028-01-01"));
+    assert!((0..2500).all(|n| harness.domain(&name(n)).expiry.date() == "2028-01-01"));
 }
 
 #[test]

@@ -3,8 +3,8 @@
 use crate::harness::{Harness, REPOSITORY, TestResponse, hidden_field};
 use futures_util::future::join_all;
 use registry::{
-    Actor, Command, Timestamp, auth,
-    auth::{TotpSecret, UserSecrets},
+    Command, Timestamp,
+    auth::{self, TotpSecret, UserSecrets},
     crypto::seal::{Keys, SECRET_LEN},
 };
 use std::{collections::BTreeMap, time::UNIX_EPOCH};
@@ -21,7 +21,7 @@ pub fn with_password(harness: &Harness, name: &str) {
     let password = auth::seal_password(&keys, REPOSITORY, name, [1; 16], [2; 12], PASSWORD).unwrap();
     let codes = auth::seal_totp_secret(&keys, REPOSITORY, name, [3; 12], &TotpSecret::new([9; 20])).unwrap();
     let secrets = UserSecrets { name: name.into(), password: Some(password), totp_secret: Some(codes) };
-    harness.run_ok(&Actor::operator("test"), Command::UserSecrets(Box::new(secrets)));
+    harness.operate(Command::UserSecrets(Box::new(secrets)));
 }
 
 #[tokio::test]
@@ -139,7 +139,7 @@ async fn login_never_redirects_to_another_site() {
 async fn staff_need_step_up_for_bulk_actions() {
     let harness = Harness::new();
     with_password(&harness, "abuse");
-    let abuse = auth::user_by_name(&harness.backend.store().view(), "abuse").unwrap().unwrap();
+    let abuse = harness.user("abuse");
     let begin =
         auth::SessionBegin { user: "abuse".into(), token: auth::token(&auth::token(b"abuse")), code: 99 };
     harness.run_ok(&abuse.actor(""), Command::SessionBegin(begin));

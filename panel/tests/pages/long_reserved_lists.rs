@@ -2,13 +2,9 @@
 
 use crate::harness::Harness;
 use registry::{
-    Actor, Command, DomainName,
-    auth::{
-        approval,
-        approval::{ApprovalGrant, ApprovalRequest},
-    },
-    tld,
-    tld::{ListEntry, ListStage, ListUpload, NewPolicy, PolicyApply, PolicySet, ReservationType},
+    Actor, Command,
+    auth::approval::{self, ApprovalGrant, ApprovalRequest},
+    tld::{self, ListEntry, ListStage, ListUpload, NewPolicy, PolicyApply, PolicySet, ReservationType},
 };
 use storage::Read;
 
@@ -16,10 +12,13 @@ use storage::Read;
 async fn a_long_change_shows_its_first_names_and_a_count() {
     let harness = Harness::new();
     let author = Actor::operator("test");
-    let view = || harness.backend.store().view();
-    let zone = tld::by_name(&view(), &DomainName::parse("test").unwrap()).unwrap().unwrap();
-    let upload =
-        ListUpload { tld: "test".into(), basis: view().header().index, digest: [1; 32], labels: 2000 };
+    let zone = harness.tld("test");
+    let upload = ListUpload {
+        tld: "test".into(),
+        basis: harness.view().header().index,
+        digest: [1; 32],
+        labels: 2000,
+    };
     for offset in [0, 1000] {
         let token = ListEntry { kind: Some(ReservationType::Token), ..ListEntry::default() };
         let marks = (offset..offset + 1000).map(|n| (format!("a-{n:04}"), token.clone())).collect();
@@ -28,7 +27,7 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
             Command::ListStage(Box::new(ListStage { upload: upload.clone(), offset, labels: marks })),
         );
     }
-    let staged = tld::list_change(&view(), "test").unwrap().map(|(number, _)| number);
+    let staged = tld::list_change(&harness.view(), "test").unwrap().map(|(number, _)| number);
     let set = PolicySet { tld: "test".into(), revision: zone.row, policy: zone.policy, checked_at: None };
     let apply = PolicyApply { policy: NewPolicy::Set(Box::new(set)), labels: Vec::new(), staged };
     harness.run_ok(
@@ -37,7 +36,7 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
             command: Box::new(Command::PolicyApply(Box::new(apply))),
         }),
     );
-    let number = approval::newest(&view(), None, 1).unwrap()[0].0;
+    let number = approval::newest(&harness.view(), None, 1).unwrap()[0].0;
 
     let page = harness.get("administrator", &format!("/approvals/{number}")).await.text.replace(',', "");
     for (text, is_shown) in [("2000 names", true), ("a-0499", true), ("a-0500", false), (">1500<", true)] {

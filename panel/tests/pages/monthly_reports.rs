@@ -12,7 +12,7 @@ async fn staff_see_a_months_figures_and_enter_those_of_dns() {
     let harness = Harness::new();
     advance_days(&harness, 32);
     harness.run_ok(&Actor::System, Command::Tick { limit: 500 });
-    for count in reports::next_counts(&harness.backend.store().view()).unwrap().0 {
+    for count in reports::next_counts(&harness.view()).unwrap().0 {
         harness.run_ok(&Actor::System, Command::FiguresCount(Box::new(count)));
     }
     let path = "/reports/example/2026-01";

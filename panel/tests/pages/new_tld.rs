@@ -3,13 +3,13 @@
 use crate::{
     bulk_drafts_and_exports::confirm,
     cases,
-    harness::{Harness, add_user, assert_has, hidden_field},
+    harness::{Harness, add_user, assert_has, assert_lacks, hidden_field},
 };
 use registry::{
     Actor, Command,
     auth::{Role, UserRemove},
     registrar::AcceptedCertificate,
-    tld::{AdmittedRegistrars, Policy, TldCreate},
+    tld::{AdmittedRegistrars, Policy},
 };
 
 const STAFF: &str = "administrator";
@@ -58,8 +58,7 @@ async fn an_empty_registry_leads_to_its_first_domain() {
 async fn opening_without_prices_takes_an_acknowledgement_and_an_approval() {
     let harness = Harness::new();
     let policy = Policy { registrars: AdmittedRegistrars::These(Vec::new()), ..Policy::default() };
-    let create = TldCreate { name: "live".into(), roid_suffix: "LIVE".into(), policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("live", policy);
 
     let review = harness.post(STAFF, "/zones/live/open", &[("registrars", "alpha"), REASON]).await;
     assert_has(&review, &["open and free"]);
@@ -97,9 +96,6 @@ async fn the_launch_form_adds_moves_and_removes_phases() {
     assert_has(&harness.get(STAFF, &draft).await, &["1 Mar 2026 to 9 Mar 2026"]);
     send(&[("draft", number), sunrise[0], sunrise[1]]).await;
     let review = harness.get(STAFF, &draft).await;
-    assert!(
-        review.text.contains("1 Feb 2026 to 4 Mar 2026") && !review.text.contains("Landrush"),
-        "{}",
-        review.text
-    );
+    assert_has(&review, &["1 Feb 2026 to 4 Mar 2026"]);
+    assert_lacks(&review, &["Landrush"]);
 }

@@ -27,7 +27,7 @@ async fn assert_shows(harness: &Harness, user: &str, path: &str, text: &str, is_
 #[tokio::test]
 async fn a_maintenance_has_a_banner_from_a_week_before_until_its_end() {
     let harness = Harness::new();
-    let stored = || notices::maintenance_for(&harness.backend.store().view(), None).unwrap();
+    let stored = || notices::maintenance_for(&harness.view(), None).unwrap();
     let mut fields = [
         ("start", "2026-01-09T06:00"),
         ("end", "2026-01-09T05:00"),

@@ -2,7 +2,7 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has},
+    harness::{Harness, assert_has, assert_lacks},
 };
 use registry::{
     Actor, Command, DAY_MS,
@@ -10,16 +10,15 @@ use registry::{
     contact::ContactDelete,
     domain::{DomainAddRem, DomainDelete, DomainUpdate, NameServers},
     host::HostUpdate,
-    registrar,
 };
 
 fn alpha(harness: &Harness) -> Actor {
-    Actor::Registrar(registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap().0)
+    Actor::Registrar(harness.registrar("alpha").0)
 }
 
 /// Registers a domain of alpha on its host.
 fn delegate(harness: &Harness, name: &str) {
-    harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha"));
+    harness.operate(Harness::create_domain(name, "alpha"));
     let hosts = NameServers::Objects(vec!["ns1.alpha-dns.example".into()]);
     let add = DomainAddRem { hosts, ..DomainAddRem::default() };
     let update = DomainUpdate { name: name.into(), add, ..DomainUpdate::default() };
@@ -47,11 +46,8 @@ async fn a_mass_change_is_in_the_inbox_of_staff_and_of_its_registrar() {
     for user_name in ["administrator", "alpha-owner"] {
         assert_has(&harness.get(user_name, "/").await, &[task, "/journal?registrar=alpha"]);
         let page = harness.get(user_name, &link).await;
-        assert!(
-            page.text.contains("ns1.alpha-dns.example") && !page.text.contains("name49.example"),
-            "{}",
-            page.text
-        );
+        assert_has(&page, &["ns1.alpha-dns.example"]);
+        assert_lacks(&page, &["name49.example"]);
     }
     assert!(!harness.get("beta-owner", "/").await.text.contains(task));
     assert!(!harness.get("beta-owner", &link).await.text.contains("ns1.alpha-dns.example"));

@@ -27,7 +27,7 @@ async fn upload(harness: &Harness, user_name: &str, file: &str) -> TestResponse 
 /// Moves the clock, which ends the sessions, and signs finance in again.
 pub fn advance_days(harness: &Harness, days: i64) {
     harness.advance(days * 86_400_000);
-    let user = auth::user_by_name(&harness.backend.store().view(), "finance").unwrap().unwrap();
+    let user = harness.user("finance");
     let token = auth::token(&auth::token(b"finance"));
     let begin = SessionBegin { user: "finance".into(), token, code: 1000 };
     harness.run_ok(&user.actor(""), Command::SessionBegin(begin));
@@ -35,7 +35,7 @@ pub fn advance_days(harness: &Harness, days: i64) {
 
 /// What alpha and beta owe, in cents.
 fn open(harness: &Harness) -> Vec<i64> {
-    billing::receivables(&harness.backend.store().view()).unwrap().iter().map(|one| one.open()).collect()
+    billing::receivables(&harness.view()).unwrap().iter().map(|one| one.open()).collect()
 }
 
 #[tokio::test]
@@ -135,11 +135,7 @@ async fn a_pending_payment_waits_and_is_posted_once_whatever_staff_do() {
         import(&harness, &file(day, "Completed")).await;
         import(&harness, &file(1, "Processing")).await;
         assert_eq!(open(&harness), [139_375, 149_375], "{day} {action}");
-        assert_eq!(
-            billing::unassigned_count(&harness.backend.store().view()).unwrap(),
-            waiting,
-            "{day} {action}"
-        );
+        assert_eq!(billing::unassigned_count(&harness.view()).unwrap(), waiting, "{day} {action}");
     }
 }
 
@@ -176,7 +172,7 @@ async fn a_corrected_file_posts_the_payments_that_wait_for_it() {
             import(&harness, &sound).await;
             assert_eq!(open(&harness), [99_375, 148_675], "{faulty}");
         }
-        assert_eq!(billing::unassigned_count(&harness.backend.store().view()).unwrap(), 0);
+        assert_eq!(billing::unassigned_count(&harness.view()).unwrap(), 0);
     }
 
     // A file that doesn't say that a payment was returned is no correction.
@@ -198,7 +194,7 @@ async fn row_numbers_identify_no_payment() {
     import(&harness, &file("R1,2026-01-01,2026-000001,1")).await;
     import(&harness, &file("R1,2026-01-01,2026-000002,1\nR2,2026-01-01,2026-000001,1")).await;
     assert_eq!(open(&harness), [139_275, 139_375]);
-    assert_eq!(billing::unassigned_count(&harness.backend.store().view()).unwrap(), 2);
+    assert_eq!(billing::unassigned_count(&harness.view()).unwrap(), 2);
 }
 
 #[tokio::test]
@@ -251,7 +247,7 @@ async fn the_sellers_bank_account_reaches_the_invoice_page() {
     assert_has(&review, &["NL91 ABNA 0417 1643 00"]);
     let done = confirm(&harness, "finance", &review).await;
     // nobody redirects payments alone
-    let accounts = || view::seller(&harness.backend.store().view()).unwrap().unwrap().bank_accounts;
+    let accounts = || view::seller(&harness.view()).unwrap().unwrap().bank_accounts;
     assert_eq!(accounts(), [], "{}", done.text);
     let review = harness.post("administrator", &done.location, &[("say", "grant")]).await;
     confirm(&harness, "administrator", &review).await;
@@ -335,9 +331,7 @@ price = [
   { currency = "EUR", from = 2026-01-02T00:00:00Z, create = "10.11" },
 ]"#,
     );
-    let create =
-        registry::tld::TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: file.policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", file.policy);
     assert_has(&harness.get("finance", "/prices").await, &["12.34", "10.11"]);
     advance_days(&harness, 2);
     let page = harness.get("finance", "/prices").await.text;

@@ -40,7 +40,7 @@ async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
 async fn erasure_needs_approval_and_spares_contacts_in_use() {
     let harness = Harness::new();
     let unused = harness.add_contact("former", "alpha");
-    let exists = |id: &str| contact::by_handle(&harness.backend.store().view(), id).unwrap().is_some();
+    let exists = |id: &str| contact::by_handle(&harness.view(), id).unwrap().is_some();
     let fields = [("emails", "person@former.test person@alpha.test"), ("reason", "ticket 6")];
     assert!(harness.post("support", "/privacy/request", &fields).await.text.contains("/privacy/erase"));
     let sent = confirm(&harness, "support", &harness.post("support", "/privacy/erase", &fields).await).await;
@@ -52,8 +52,7 @@ async fn erasure_needs_approval_and_spares_contacts_in_use() {
 #[tokio::test]
 async fn retention_periods_are_checked_and_need_approval() {
     let harness = Harness::new();
-    let days =
-        || RetentionSettings::load(&harness.backend.store().view()).unwrap().by_name().map(|(_, days)| days);
+    let days = || RetentionSettings::load(&harness.view()).unwrap().by_name().map(|(_, days)| days);
     let send = async |former| {
         let unused = [("unused_contact_days", "365"), ("unused_host_days", "90")];
         let fields = [unused, [("former_contact_days", former), ("reason", "new policy")]].concat();

@@ -1,12 +1,6 @@
 //! A change is previewed, confirmed, and executed once.
 
 use crate::harness::{Harness, hidden_field};
-use registry::{DomainName, domain};
-
-fn expiry(harness: &Harness, name: &str) -> String {
-    let name = DomainName::parse(name).unwrap();
-    domain::by_name(&harness.backend.store().view(), &name).unwrap().unwrap().expiry.date()
-}
 
 #[tokio::test]
 async fn repeated_confirmation_renews_once() {
@@ -16,13 +10,13 @@ async fn repeated_confirmation_renews_once() {
         .post(user_name, "/domains/alpha-name.test/renew", &[("years", "2"), ("from", "2027-01-01")])
         .await;
     assert_eq!(preview.status, 200, "{}", preview.text);
-    assert_eq!(expiry(&harness, "alpha-name.test"), "2027-01-01", "a plan changes nothing");
+    assert_eq!(harness.domain("alpha-name.test").expiry.date(), "2027-01-01", "a plan changes nothing");
     let ticket = hidden_field(&preview, "ticket");
     for wait in [0, 1000, 200_000, 600_000] {
         harness.advance(wait);
         let done = harness.post(user_name, "/apply", &[("ticket", &ticket)]).await;
         assert!(done.status == 303 && done.location.starts_with("/domains/alpha-name.test"), "{}", done.text);
-        assert_eq!(expiry(&harness, "alpha-name.test"), "2029-01-01");
+        assert_eq!(harness.domain("alpha-name.test").expiry.date(), "2029-01-01");
     }
 }
 

@@ -2,27 +2,22 @@
 
 use crate::harness::{Harness, REPOSITORY, contact_data};
 use registry::{
-    Actor, Command, DomainName, HOUR_MS, MINUTE_MS,
+    Actor, Command, HOUR_MS, MINUTE_MS,
     contact::{self, ContactUpdate, UpdatedContactData},
     mail::registrant_link::RegistrantLink,
-    tld::{self, Policy, PolicySet, repository_settings},
+    tld::{Policy, repository_settings},
     verification::{LinkPurpose, SignedLink},
 };
 
 const NAME: &str = "Person of alpha";
 
 pub fn turn_on(harness: &Harness) {
-    let old =
-        tld::by_name(&harness.backend.store().view(), &DomainName::parse("test").unwrap()).unwrap().unwrap();
-    let policy = Policy { registrant_page: true, ..old.policy };
-    let set = PolicySet { tld: "test".into(), revision: old.row, policy, checked_at: None };
-    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    harness.change_policy("test", |old| Policy { registrant_page: true, ..old });
 }
 
 /// A link as it would be mailed to alpha's registrant now.
 pub fn link(harness: &Harness) -> String {
-    let (id, found) =
-        contact::find_effective(&harness.backend.store().view(), "alpha-owner").unwrap().unwrap();
+    let (id, found) = contact::find_effective(&harness.view(), "alpha-owner").unwrap().unwrap();
     let until = harness.now().plus_ms(HOUR_MS);
     format!(
         "/registrant/{}",
@@ -79,7 +74,7 @@ async fn a_link_shows_one_contact_for_an_hour() {
     assert_refused(&harness, &path.replace("/registrant/", "/holder/")).await;
 
     // A link to the log of disclosures never expires, so it must show nothing more.
-    let (id, _) = contact::find_effective(&harness.backend.store().view(), "alpha-owner").unwrap().unwrap();
+    let (id, _) = contact::find_effective(&harness.view(), "alpha-owner").unwrap().unwrap();
     let old = SignedLink::sign(&harness.keys, LinkPurpose::Log, id.0, "person@alpha.test").unwrap();
     let log = harness.get("", &format!("/holder/{old}")).await;
     assert!(
@@ -97,7 +92,7 @@ async fn a_new_address_ends_a_link_even_on_a_node_that_is_behind() {
     let path = link(&harness);
     harness.fall_behind();
 
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let (_, known) = contact::find_effective(&view, "alpha-owner").unwrap().unwrap();
     let old = contact::open(&harness.keys, REPOSITORY, &known.handle, &known.sealed).unwrap();
     let repository = repository_settings::load(&view).unwrap();

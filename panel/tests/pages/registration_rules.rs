@@ -1,17 +1,19 @@
 //! A registration in a TLD that has IDN tables, needs an identity number, and approves each name.
 
-use crate::{bulk_drafts_and_exports::confirm, harness::Harness};
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has, assert_lacks},
+};
 use registry::{
-    Actor, Command, DomainName, domain,
+    Command,
     idn::{IdnSource, IdnTableAdd, IdnTableRef},
-    tld::{self, IdentityPolicy, Policy, PolicySet},
+    tld::{IdentityPolicy, Policy},
 };
 
 const USER: &str = "alpha-engineer";
 const NAME: &str = "xn--bckerei-5wa.test";
 
 pub fn restrict(harness: &Harness) {
-    let operator = Actor::operator("test");
     let file = "de.txt";
     let source = "a-z ä";
     let add = IdnTableAdd {
@@ -19,17 +21,13 @@ pub fn restrict(harness: &Harness) {
         source: IdnSource(source.into()),
         table: lgr::compile(file, source).unwrap(),
     };
-    harness.run_ok(&operator, Command::IdnTableAdd(Box::new(add)));
-    let old =
-        tld::by_name(&harness.backend.store().view(), &DomainName::parse("test").unwrap()).unwrap().unwrap();
-    let policy = Policy {
+    harness.operate(Command::IdnTableAdd(Box::new(add)));
+    harness.change_policy("test", |old| Policy {
         idn: vec![IdnTableRef::new(file, source)],
         registrant_identity: IdentityPolicy { personal: None, business: Some("[0-9]{8}".to_owned().into()) },
         pending_create_days: 10,
-        ..old.policy
-    };
-    let set = PolicySet { tld: "test".into(), revision: old.row, policy, checked_at: None };
-    harness.run_ok(&operator, Command::PolicySet(Box::new(set)));
+        ..old
+    });
 }
 
 pub fn form(number: &str) -> [(&str, &str); 8] {
@@ -51,18 +49,11 @@ async fn a_registrar_applies_and_staff_approve() {
     assert!(!harness.get("administrator", "/domains").await.text.contains("href=\"/pending-creates\""));
     restrict(&harness);
     let refused = harness.post(USER, "/domains/new", &form("123")).await;
-    assert!(
-        refused.text.contains("[0-9]{8}") && !refused.text.contains("name=\"ticket\""),
-        "{}",
-        refused.text
-    );
+    assert_has(&refused, &["[0-9]{8}"]);
+    assert_lacks(&refused, &["name=\"ticket\""]);
     let review = harness.post(USER, "/domains/new", &form("12345678")).await;
     confirm(&harness, USER, &review).await;
-    let is_pending = || {
-        let found =
-            domain::by_name(&harness.backend.store().view(), &DomainName::parse(NAME).unwrap()).unwrap();
-        found.unwrap().pending_create().is_some()
-    };
+    let is_pending = || harness.domain(NAME).pending_create().is_some();
     assert!(is_pending());
 
     let approve = format!("/pending-creates/{NAME}/approve");

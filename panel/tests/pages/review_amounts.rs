@@ -13,7 +13,7 @@ use registry::{
     billing::{self, Currency},
     domain::{self, Domain},
     registrar,
-    tld::{SetPremiumClass, TldCreate},
+    tld::SetPremiumClass,
 };
 use std::collections::BTreeMap;
 use storage::Read;
@@ -48,19 +48,17 @@ fn create_tld(harness: &Harness, seed: u64, random: &mut Rng) {
     );
     let read = operations::read_policy(&file);
     assert!(read.diagnostics.is_empty(), "{:?}", read.diagnostics);
-    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: read.policy };
-    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    harness.create_tld("shop", read.policy);
     let premium = SetPremiumClass { tld: "shop".into(), label: "n0".into(), class: Some("gold".into()) };
-    harness.run_ok(&Actor::operator("test"), Command::SetPremiumClass(premium));
+    harness.operate(Command::SetPremiumClass(premium));
 }
 
 /// Sessions end when the clock jumps, so each period has its own users: `alpha-N`, `beta-N` and `staff-N`.
 fn sign_in(harness: &Harness, period: usize) {
     for (name, role) in [("alpha", Role::Owner), ("beta", Role::Owner), ("staff", Role::Support)] {
         let user = format!("{name}-{period}");
-        harness
-            .run_ok(&Actor::operator("test"), add_user(&user, role, (role == Role::Owner).then_some(name)));
-        let actor = auth::user_by_name(&harness.backend.store().view(), &user).unwrap().unwrap().actor("");
+        harness.operate(add_user(&user, role, (role == Role::Owner).then_some(name)));
+        let actor = harness.user(&user).actor("");
         let token = auth::token(&auth::token(user.as_bytes()));
         harness.run_ok(&actor, Command::SessionBegin(SessionBegin { user, token, code: 1 }));
     }
@@ -68,7 +66,7 @@ fn sign_in(harness: &Harness, period: usize) {
 
 /// What staff do to a registrar's domains waits for a second user.
 fn approve_pending(harness: &Harness) {
-    let view = harness.backend.store().view();
+    let view = harness.view();
     for (number, _) in approval::pending(&view, Timestamp(view.header().state_time)).unwrap() {
         harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(number)));
     }
@@ -76,7 +74,7 @@ fn approve_pending(harness: &Harness) {
 
 /// The balance and the reserved funds that somebody sees, in cents.
 fn funds(harness: &Harness, viewer: &str) -> (i64, i64) {
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let visible = REGISTRARS.into_iter().filter(|handle| viewer == "staff" || viewer == *handle);
     visible.fold((0, 0), |(balance, held), handle| {
         let (id, _) = registrar::by_handle(&view, handle).unwrap().unwrap();
@@ -95,7 +93,7 @@ fn figure(review: &TestResponse, key: &str) -> i64 {
 }
 
 fn find(harness: &Harness, name: &str) -> Option<(Domain, &'static str, &'static str)> {
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let domain = domain::find_effective(&view, &DomainName::parse(name).unwrap()).unwrap()?;
     let is_alpha = registrar::handle_of(&view, domain.sponsor).unwrap() == "alpha";
     Some(if is_alpha { (domain, "alpha", "beta") } else { (domain, "beta", "alpha") })

@@ -6,7 +6,7 @@ use crate::{
     payments,
 };
 use registry::{
-    Actor, DomainName, contact, domain, host,
+    DomainName, contact, domain, host,
     types::roid,
     view::roid_search::{self, RoidIndex, RoidObject},
 };
@@ -31,7 +31,7 @@ async fn numbers_references_and_roids_open_their_object_for_those_who_may_see_it
         "date;amount;currency;payer;description;transaction id\n01.01.2026;3,00;EUR;Bank;interest;TX9081\n",
     )
     .await;
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let name = |text| DomainName::parse(text).unwrap();
     let domain = format!("D{}-TEST", domain::by_name(&view, &name("alpha-name.test")).unwrap().unwrap().id);
     let (id, found) = contact::find_effective(&view, "alpha-owner").unwrap().unwrap();
@@ -73,12 +73,12 @@ fn the_journal_and_the_index_find_every_domain_by_its_roid() {
     for count in [20, 40, 40, 40, 10, 160] {
         for n in names.len()..names.len() + count {
             let name = format!("name{n}.example");
-            harness.run_ok(&Actor::operator("test"), Harness::create_domain(&name, "alpha"));
+            harness.operate(Harness::create_domain(&name, "alpha"));
             (0..n % 2).for_each(|_| harness.advance(1));
             names.push(DomainName::parse(&name).unwrap());
         }
 
-        let view = harness.backend.store().view();
+        let view = harness.view();
         for name in &names {
             let id = domain::by_name(&view, name).unwrap().unwrap().id;
             for (suffix, expected) in [("EXAMPLE", Some(RoidObject::Domain(name.clone()))), ("TEST", None)] {
@@ -105,7 +105,7 @@ async fn an_old_case_is_found_by_its_reference() {
             measure: None,
             notify: Default::default(),
         };
-        harness.run_ok(&Actor::operator("test"), registry::Command::DomainCaseOpen(Box::new(open)));
+        harness.operate(registry::Command::DomainCaseOpen(Box::new(open)));
         if number == 1 {
             assert_eq!(harness.get("auditor", "/search?q=k/1/26").await.location, "/cases/1");
         }

@@ -5,9 +5,9 @@ use crate::{
     harness::{Harness, add_user, assert_has},
 };
 use registry::{
-    Actor, Command,
+    Command,
     auth::{
-        self, Role, UserRemove,
+        Role, UserRemove,
         api_token::{self, ApiTokenCreate},
     },
 };
@@ -17,8 +17,8 @@ const STAFF: &str = "administrator";
 /// The administrator `leaver` has made alpha's token `storefront`, as approval 1.
 async fn with_token() -> Harness {
     let harness = Harness::new();
-    harness.run_ok(&Actor::operator("test"), add_user("leaver", Role::Administrator, None));
-    let leaver = auth::user_by_name(&harness.backend.store().view(), "leaver").unwrap().unwrap().actor("");
+    harness.operate(add_user("leaver", Role::Administrator, None));
+    let leaver = harness.user("leaver").actor("");
     let create =
         ApiTokenCreate { registrar: "alpha".into(), name: "storefront".into(), ..Default::default() };
     harness.run_ok(&leaver, operations::approval_request(Command::ApiTokenCreate(Box::new(create))));
@@ -27,7 +27,7 @@ async fn with_token() -> Harness {
 }
 
 fn tokens(harness: &Harness) -> Vec<api_token::ApiToken> {
-    api_token::created_by(&harness.backend.store().view(), "leaver", harness.now()).unwrap()
+    api_token::created_by(&harness.view(), "leaver", harness.now()).unwrap()
 }
 
 #[tokio::test]
@@ -60,7 +60,7 @@ async fn a_token_that_outlives_its_makers_access_is_a_task() {
     let path = format!("/registrars/alpha/tokens/{}/revoke", tokens(&harness)[0].id);
     assert!(!harness.get(STAFF, "/").await.text.contains(&path));
 
-    harness.run_ok(&Actor::operator("test"), Command::UserRemove(UserRemove { name: "leaver".into() }));
+    harness.operate(Command::UserRemove(UserRemove { name: "leaver".into() }));
     assert_has(&harness.get(STAFF, "/").await, &["Revoke the API token", &path]);
     assert_has(&harness.get(STAFF, "/orphaned-tokens").await, &["storefront", "leaver"]);
 

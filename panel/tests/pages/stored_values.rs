@@ -6,7 +6,7 @@ use crate::{
 };
 use operations::{DepositScope, DepositServices, DoctorFinding, FindingStatus};
 use registry::{
-    Actor, Command, DomainName,
+    Command, DomainName,
     contact::{self, ContactCreate, ContactData, Phone, PreparedContact},
     tld::repository_settings,
 };
@@ -20,7 +20,7 @@ fn add_old_contact(harness: &Harness) -> ContactData {
     data.fax = Some(Phone { number: "+999.12345678901234".into(), extension: None });
     let sealed = PreparedContact::new(
         &harness.keys,
-        &repository_settings::load(&harness.backend.store().view()).unwrap(),
+        &repository_settings::load(&harness.view()).unwrap(),
         "old",
         [4; 12],
         &data,
@@ -29,7 +29,7 @@ fn add_old_contact(harness: &Harness) -> ContactData {
         sponsor: Some("alpha".into()),
         ..ContactCreate::new("old".into(), sealed.unwrap(), empty_authinfo())
     };
-    harness.run_ok(&Actor::operator("test"), Command::ContactCreate(Box::new(create)));
+    harness.operate(Command::ContactCreate(Box::new(create)));
     data
 }
 
@@ -54,7 +54,6 @@ async fn doctor_names_the_list_until_the_values_are_gone() {
 #[tokio::test]
 async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
     let harness = Harness::new();
-    let view = || harness.backend.store().view();
     let mut data = add_old_contact(&harness);
 
     let refused =
@@ -67,18 +66,18 @@ async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
     )
     .await;
     data.postal[0].city = "Paris".into();
-    let (_, stored) = contact::by_handle(&view(), "old").unwrap().unwrap();
+    let (_, stored) = harness.contact("old");
     assert_eq!(contact::open(&harness.keys, REPOSITORY, "old", &stored.sealed).unwrap(), data);
 
-    let list = operations::invalid_values(&view(), &harness.keys, REPOSITORY).unwrap();
+    let list = operations::invalid_values(&harness.view(), &harness.keys, REPOSITORY).unwrap();
     assert!(list.total == 4 && list.values.iter().all(|value| value.name == "old"), "{list:?}");
 
     // A deposit has only the contacts that its TLD uses.
-    harness.run_ok(&Actor::operator("test"), domain("old.test", "alpha", Some("old".into())));
+    harness.operate(domain("old.test", "alpha", Some("old".into())));
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("deposit-{}.xml", process::id()));
     let tld = DomainName::parse("test").unwrap();
     let header = operations::deposit_header(
-        &view(),
+        &harness.view(),
         &tld,
         "1".into(),
         0,
@@ -87,7 +86,7 @@ async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
     )
     .unwrap();
     operations::write_deposit(
-        &view(),
+        &harness.view(),
         &header,
         DepositScope::Full,
         &harness.keys,

@@ -3,7 +3,7 @@
 use crate::harness::Harness;
 use panel::i18n::CATALOG;
 use registry::{
-    Actor, Command, registrar,
+    Actor, Command,
     sandbox::{SAMPLE_KINDS, SandboxPoll},
 };
 use std::{collections::BTreeSet, fs, path::Path};
@@ -93,7 +93,7 @@ async fn page_in(harness: &Harness, language: &str, path: &str) -> String {
 #[tokio::test]
 async fn every_kind_of_poll_message_is_translated_with_its_values() {
     let harness = Harness::sandbox();
-    let alpha = registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap().0;
+    let alpha = harness.registrar("alpha").0;
     harness.run_ok(&Actor::Registrar(alpha), Command::SandboxPoll(SandboxPoll { kind: None }));
     let sentences = async |language: &str| -> Vec<String> {
         let page = page_in(&harness, language, "/messages?rows=100").await;

@@ -6,7 +6,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal,
-    auth::{self, Role, approval},
+    auth::{Role, approval},
     billing::{
         Currency, Discount, ManualEntry, ManualEntryBatch, Money, Price, PriceRow, PriceScope, PurchaseTerms,
         TokenCreate, TokenHash, TokenTerms,
@@ -20,7 +20,7 @@ use registry::{
     import::ImportBegin,
     registrar::RegistrarMoveAll,
     tld::{
-        self, DataModel, LabelBatch, ListEntry, NewPolicy, Policy, PolicyApply, PolicySet, ReservationType,
+        DataModel, LabelBatch, ListEntry, NewPolicy, Policy, PolicyApply, PolicySet, ReservationType,
         SetPremiumClass, TldCreate,
     },
 };
@@ -31,17 +31,13 @@ const VALUES_IN_TITLE: [&str; 3] = ["destination_set", "destination_remove", "re
 
 fn harness() -> Harness {
     let harness = Harness::with_old_domains(&["old.example"]);
-    harness.run_ok(&Actor::operator("test"), add_user("second", Role::Administrator, None));
+    harness.operate(add_user("second", Role::Administrator, None));
     harness.log_in("second", 10);
     harness
 }
 
 fn pending(harness: &Harness) -> Vec<u64> {
-    approval::pending(&harness.backend.store().view(), harness.now())
-        .unwrap()
-        .into_iter()
-        .map(|(number, _)| number)
-        .collect()
+    approval::pending(&harness.view(), harness.now()).unwrap().into_iter().map(|(number, _)| number).collect()
 }
 
 /// A page that has no error, and has this text.
@@ -68,7 +64,7 @@ async fn approve(harness: &Harness, earlier: &[u64]) -> Result<(), String> {
     let path = format!("/approvals/{number}");
     let pending = expect(harness.get("second", &path).await, "value=\"grant\"")?.text;
     complete(harness, "second", &path, &[("say", "grant")]).await?;
-    let found = approval::by_number(&harness.backend.store().view(), number).unwrap();
+    let found = approval::by_number(&harness.view(), number).unwrap();
 
     // The audit log's label says that something has happened, so it is no title for a request.
     let name = found.command_name.as_str();
@@ -88,10 +84,7 @@ async fn approve(harness: &Harness, earlier: &[u64]) -> Result<(), String> {
 /// Requests a command as the CLI does.
 async fn request_and_approve(harness: &Harness, command: Command) {
     let name = command.name();
-    let author = auth::user_by_name(&harness.backend.store().view(), "administrator")
-        .unwrap()
-        .unwrap()
-        .actor("agreed");
+    let author = harness.user("administrator").actor("agreed");
     assert_eq!(harness.run(&author, command.clone()), Outcome::Refused(Refusal::ApprovalRequired), "{name}");
     harness.run_ok(&author, operations::approval_request(command.clone()));
     assert_eq!(approve(harness, &[]).await, Ok(()), "{name}");
@@ -141,10 +134,7 @@ async fn requests_without_a_form_are_approved_in_the_panel() {
         credentials: registry::contact::seal_reference(&harness.keys, "main", "test", [1; 12], "unused")
             .unwrap(),
     };
-    harness.run_ok(
-        &Actor::operator("test"),
-        Command::NodeAllocate(NodeAllocate { role: NodeRole::Edge, at_least: 9 }),
-    );
+    harness.operate(Command::NodeAllocate(NodeAllocate { role: NodeRole::Edge, at_least: 9 }));
 
     for command in [
         Command::HostCreate(Box::new(host)),
@@ -169,9 +159,7 @@ async fn requests_without_a_form_are_approved_in_the_panel() {
 async fn prices_lists_tokens_and_keys_are_approved_in_the_panel() {
     let harness = harness();
     let operator = Actor::operator("test");
-    let shop = || {
-        tld::by_name(&harness.backend.store().view(), &DomainName::parse("shop").unwrap()).unwrap().unwrap()
-    };
+    let shop = || harness.tld("shop");
     let prices = vec![price("standard", 1000), price("gold", 5000)];
     let policy = Policy {
         currencies: vec![prices[0].currency],

@@ -25,8 +25,7 @@ async fn prices_of_one_class_are_not_copied_to_another() {
         "shown",
     );
     save(&[("draft", &draft), ("class", "gold"), ("shown", &shown), ("create", "600.00")], "11.00").await;
-    let keys =
-        format!("{:?}", tld::draft(&harness.backend.store().view(), draft.parse().unwrap()).unwrap().keys);
+    let keys = format!("{:?}", tld::draft(&harness.view(), draft.parse().unwrap()).unwrap().keys);
     assert_eq!(["11.00", "600.00"].map(|price| keys.matches(price).count()), [4, 1], "{keys}");
 }
 
@@ -44,7 +43,7 @@ async fn an_empty_count_of_disputes_stays() {
             .await;
         confirm(&harness, "administrator", &review).await;
     }
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let disputes = reports::staff_figures(&view, reports::load_tld(&view, "test").unwrap().1.id, month)
         .unwrap()
         .disputes;

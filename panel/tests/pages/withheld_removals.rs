@@ -5,17 +5,16 @@ use crate::{
     harness::{Harness, assert_has},
 };
 use registry::{
-    Actor, Command, DomainName,
+    Actor, Command,
     domain::{DomainUpdate, NameServers},
-    registrar,
-    tld::{self, DnsPolicy, Policy, PolicySet, ZoneNameServer},
+    tld::{DnsPolicy, Policy, ZoneNameServer},
     zone::ZoneFollower,
 };
 
 fn publish(harness: &Harness) {
     let mut follower = ZoneFollower::default();
     loop {
-        let step = follower.step(&harness.backend.store().view()).unwrap();
+        let step = follower.step(&harness.view()).unwrap();
         if step.publish.is_empty() && !step.more {
             return;
         }
@@ -28,17 +27,14 @@ fn publish(harness: &Harness) {
 #[tokio::test]
 async fn the_inbox_names_the_source_and_leads_to_the_approval() {
     let harness = Harness::new();
-    let view = harness.backend.store().view();
-    let alpha = Actor::Registrar(registrar::by_handle(&view, "alpha").unwrap().unwrap().0);
-    let old = tld::by_name(&view, &DomainName::parse("example").unwrap()).unwrap().unwrap();
+    let alpha = Actor::Registrar(harness.registrar("alpha").0);
     let servers = vec![ZoneNameServer::try_from("ns.x.invalid".to_owned()).unwrap()];
-    let policy = Policy { dns: DnsPolicy { servers, ..DnsPolicy::default() }, ..old.policy };
-    let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: None };
-    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    harness
+        .change_policy("example", |old| Policy { dns: DnsPolicy { servers, ..DnsPolicy::default() }, ..old });
 
     let update = |n: usize| DomainUpdate { name: format!("n{n}.example"), ..DomainUpdate::default() };
     for n in 0..11 {
-        harness.run_ok(&Actor::operator("test"), Harness::create_domain(&format!("n{n}.example"), "alpha"));
+        harness.operate(Harness::create_domain(&format!("n{n}.example"), "alpha"));
         let mut delegate = update(n);
         delegate.add.hosts = NameServers::Objects(vec!["ns1.alpha-dns.example".into()]);
         harness.run_ok(&alpha, Command::DomainUpdate(Box::new(delegate)));

@@ -2,13 +2,9 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse},
+    harness::{Harness, TestResponse, assert_has, assert_lacks},
 };
-use registry::{
-    DomainName, contact,
-    domain::{self, Domain},
-    host, tld, view,
-};
+use registry::{contact, host, tld, view};
 
 const USER: &str = "alpha-engineer";
 const CODE: &str = "h7Kq2mZp9RtW4xYc8VbN3jLd6FgS";
@@ -20,13 +16,9 @@ const PERSON: [(&str, &str); 5] = [
     ("country", "is"),
 ];
 
-fn find(harness: &Harness, name: &str) -> Option<Domain> {
-    domain::by_name(&harness.backend.store().view(), &DomainName::parse(name).unwrap()).unwrap()
-}
-
 fn name_servers(harness: &Harness, name: &str) -> Vec<String> {
-    let view = harness.backend.store().view();
-    let hosts = find(harness, name).unwrap().hosts;
+    let view = harness.view();
+    let hosts = harness.domain(name).hosts;
     let mut names: Vec<String> =
         hosts.iter().map(|id| host::load_linked(&view, *id).unwrap().name.to_string()).collect();
     names.sort();
@@ -65,7 +57,7 @@ async fn one_form_creates_the_contact_the_hosts_and_the_domain() {
         harness.get(USER, &done.location).await.text.contains("bakery.test is registered until 1 Jan 2027")
     );
     assert_eq!(name_servers(&harness, "bakery.test"), ["ns.hosting.example.net", "ns1.bakery.test"]);
-    assert!(find(&harness, "bakery.test").unwrap().registrant.is_some());
+    assert!(harness.domain("bakery.test").registrant.is_some());
 }
 
 #[tokio::test]
@@ -112,7 +104,7 @@ async fn staff_register_a_name_create_a_tld_and_change_access() {
     let refused = harness.post("support", "/domains/new", &fields("ns.gov.example.net")).await;
     assert!(refused.status == 422 && refused.text.contains("existing name servers"), "{}", refused.text);
     complete(&harness, "support", "/domains/new", &fields("ns1.beta-dns.example")).await;
-    assert!(find(&harness, "ministry.test").is_none(), "a second user must approve it");
+    assert!(harness.find_domain("ministry.test").is_none(), "a second user must approve it");
     complete(&harness, "administrator", "/approvals/1", &[("say", "grant")]).await;
     assert_eq!(harness.get("beta-owner", "/domains/ministry.test").await.status, 200);
     for (path, fields) in [
@@ -143,11 +135,8 @@ async fn both_registrars_end_a_transfer_on_pages_that_exist() {
     let list = harness.get(USER, &done.location).await;
     assert!(list.status == 200 && list.text.contains("alpha-name.test was transferred."), "{}", list.text);
     let registrant = harness.get("beta-owner", "/contacts/alpha-owner").await;
-    assert!(
-        registrant.text.contains("Person of alpha") && !registrant.text.contains("alpha-asked"),
-        "{}",
-        registrant.text
-    );
+    assert_has(&registrant, &["Person of alpha"]);
+    assert_lacks(&registrant, &["alpha-asked"]);
     for user in [USER, "beta-owner", "support"] {
         assert!(harness.get(user, "/transfers?list=past").await.text.contains("alpha-name.test"), "{user}");
     }
@@ -164,12 +153,12 @@ async fn changes_name_servers_and_contacts_in_bulk() {
         assert_eq!(name_servers(&harness, "alpha-dns.example"), servers);
     }
     assert!(name_servers(&harness, "beta-name.test").is_empty());
-    let before = find(&harness, "alpha-name.test").unwrap();
+    let before = harness.domain("alpha-name.test");
     complete(&harness, USER, "/contacts/new", &[&[("handle", "new-tech")], &PERSON[..]].concat()).await;
     complete(&harness, USER, "/bulk", &[names, ("act", "contacts"), ("tech", "new-tech"), ("owner", "")])
         .await;
-    let (id, _) = contact::by_handle(&harness.backend.store().view(), "new-tech").unwrap().unwrap();
-    let after = find(&harness, "alpha-name.test").unwrap();
+    let (id, _) = harness.contact("new-tech");
+    let after = harness.domain("alpha-name.test");
     assert_eq!((after.registrant, after.contacts.len()), (before.registrant, before.contacts.len() + 1));
     assert!(after.contacts.contains(&(contact::ContactRole::Tech, id)));
 }
@@ -200,7 +189,7 @@ async fn support_finds_people_with_a_permission_and_an_audit_entry() {
         }
     }
     assert!(!finds("support", "sigrun other", "bakery.test").await);
-    let view = harness.backend.store().view();
+    let view = harness.view();
     let rows: Vec<_> = view::journal_after(&view, start)
         .map(Result::unwrap)
         .filter(|row| &*row.command == "contact_search")
@@ -258,7 +247,7 @@ async fn the_policy_form_has_proper_fields() {
     ];
     let saved = harness.post("administrator", "/zones/test/rules", &fields).await;
     assert_eq!(saved.status, 303, "{}", saved.text);
-    let (_, draft) = tld::drafts(&harness.backend.store().view()).unwrap().remove(0);
+    let (_, draft) = tld::drafts(&harness.view()).unwrap().remove(0);
     let value = |key: &str| draft.keys.iter().find(|own| own.key == key).map(|own| own.value.as_str());
     assert_eq!((value("contacts"), value("create_years")), (Some("[\"tech\"]"), Some("[2, 5]")));
     assert!(
