@@ -90,6 +90,22 @@ impl Session {
         self.0.command(content).map(convert)
     }
 
+    /// Sends a command that must get this result code.
+    #[track_caller]
+    pub fn expect(&mut self, content: &str, code: u16) -> TestEppResponse {
+        let response = self.command(content).expect("a response");
+        assert_eq!(response.code, code, "{content}: {}", response.xml);
+        response
+    }
+
+    /// Like [`Session::create`], but it must succeed.
+    #[track_caller]
+    pub fn register(&mut self, name: &str) -> TestEppResponse {
+        let response = self.create(name).expect("a response");
+        assert_eq!(response.code, 1000, "{name}: {}", response.xml);
+        response
+    }
+
     /// Creates a domain without contacts and name servers.
     ///
     /// # Errors

@@ -1,12 +1,12 @@
 //! A mock of ICANN's reporting interface. It was written from the descriptions of other clients, not from ICANN's server.
 
+use crate::http_mock::{Request, accept, bind};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use std::{
     collections::VecDeque,
-    io::{self, BufRead, BufReader, Read, Write},
-    net::{SocketAddr, TcpListener, TcpStream},
+    io::{self, BufReader, Write},
+    net::{SocketAddr, TcpStream},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
-    thread,
 };
 
 /// It runs until the test's process ends.
@@ -30,16 +30,10 @@ impl IcannApiMock {
     /// # Panics
     /// No port is free.
     pub fn start() -> IcannApiMock {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-        let mock =
-            IcannApiMock { address: listener.local_addr().expect("an address"), state: Arc::default() };
+        let (listener, address) = bind();
+        let mock = IcannApiMock { address, state: Arc::default() };
         let server = mock.clone();
-        thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let server = server.clone();
-                thread::spawn(move || server.serve(&stream));
-            }
-        });
+        accept(listener, move |stream| server.serve(stream));
         mock
     }
 
@@ -69,22 +63,12 @@ impl IcannApiMock {
         self.state().connections += 1;
         let mut reader = BufReader::new(stream);
         loop {
-            let head: Vec<String> =
-                reader.by_ref().lines().map_while(Result::ok).take_while(|it| !it.is_empty()).collect();
-            let Some(path) = head.first().and_then(|line| line.strip_prefix("PUT ")?.split(' ').next())
-            else {
+            let request = Request::read(&mut reader)?;
+            if request.method != "PUT" {
                 return Ok(());
-            };
-            let header = |name: &str| {
-                let found = head
-                    .iter()
-                    .filter_map(|line| line.split_once(": "))
-                    .find(|it| it.0.eq_ignore_ascii_case(name));
-                found.map_or("", |(_, value)| value)
-            };
-            let mut body = String::new();
-            reader.by_ref().take(header("content-length").parse().unwrap_or(0)).read_to_string(&mut body)?;
-            let (status, code) = self.answer(path, (header("authorization"), header("content-type")), body);
+            }
+            let headers = (request.header("authorization"), request.header("content-type"));
+            let (status, code) = self.answer(&request.path, headers, request.body.clone());
             let xml = format!(
                 "<response xmlns=\"urn:ietf:params:xml:ns:iirdea-1.0\"><result code=\"{code}\">\n<msg>Result {code} of \
                  the mock</msg></result></response>"

@@ -9,6 +9,7 @@ pub mod escrow_agent;
 pub mod example_cluster;
 pub mod fault_proxy;
 pub mod full_disk_tmpfs;
+pub mod http_mock;
 pub mod icann_api_mock;
 mod job_overdue_alert;
 pub mod mail_server;
@@ -17,6 +18,7 @@ pub mod permit;
 pub mod process;
 mod set_tld_policy;
 pub mod test_cluster;
+pub mod text;
 pub mod wait;
 #[allow(clippy::unwrap_used, reason = "only tests use it")]
 pub mod write_load;

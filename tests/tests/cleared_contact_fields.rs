@@ -12,8 +12,7 @@ fn send(session: &mut Session, command_name: &str, object: &str, inside: &str) -
     let command = format!(
         "<{command_name}><{command_name} xmlns='urn:ietf:params:xml:ns:{object}-1.0'>{inside}</{command_name}></{command_name}>"
     );
-    let response = session.command(&command).unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
+    let response = session.expect(&command, 1000);
     response.xml
 }
 

@@ -4,6 +4,7 @@
 use registry::Timestamp;
 use std::time::{SystemTime, UNIX_EPOCH};
 use tests::{
+    admin_cli::admin_args,
     api_client::ApiClient,
     test_cluster::{TestCluster, faketime, http},
 };
@@ -49,8 +50,7 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     registry.wait_until("another leader", || registry.metric(right, "namingo_raft_is_leader") > 0.0);
     let mut session = registry.session(right, "alpha");
     let before = now();
-    let created = session.create("dated.example").unwrap();
-    assert_eq!(created.code, 1000, "{}", created.xml);
+    let created = session.register("dated.example");
     let dated = created.text("crDate").unwrap();
     assert!(
         before.as_str() <= dated && dated <= now().as_str(),
@@ -77,13 +77,13 @@ fn clock_accept_fails_while_the_clock_is_behind_the_state() {
         return;
     };
     let mut registry = TestCluster::start(1, 0);
-    let (accepted, output) = registry.admin(1, &["clock", "accept"]);
-    assert!(accepted, "with nothing to accept: {output}");
+    // There is nothing to accept.
+    admin_args(&registry, &["clock", "accept"]);
 
     assert!(registry.stop());
     registry.spawn_with(1, &ahead.each_ref().map(|(name, value)| (*name, value.as_str())));
     registry.wait_ready();
-    assert_eq!(registry.session(1, "alpha").create("early.example").unwrap().code, 1000);
+    registry.session(1, "alpha").register("early.example");
     registry.kill(1);
 
     registry.spawn_node(1);

@@ -20,8 +20,7 @@ fn rounds() -> usize {
 fn domain_created_at_one_node_is_visible_at_all() {
     let registry = TestCluster::start(3, 1);
     let mut session = registry.session(2, "alpha");
-    let created = session.create("walks.example").unwrap();
-    assert_eq!(created.code, 1000, "{}", created.xml);
+    session.register("walks.example");
     let acknowledged = Instant::now();
     for node in registry.nodes() {
         while !whois(registry.at(node, 7043), "walks.example")
@@ -60,7 +59,7 @@ fn every_read_sees_every_earlier_create_whatever_the_node() {
 #[test]
 fn restart_keeps_data_and_refuses_other_topology() {
     let mut registry = TestCluster::start(1, 0);
-    assert_eq!(registry.session(1, "beta").create("kept.example").unwrap().code, 1000);
+    registry.session(1, "beta").register("kept.example");
     assert!(registry.stop(), "a clean stop ends with success; log:\n{}", registry.log());
     let log = registry.log();
     let (_, end) = log.split_once("stopping").expect("nodes say that they stop");
@@ -106,7 +105,7 @@ fn leadership_moves_on_request_and_writes_go_on() {
         let old = registry.leader();
         let output = admin_args(&registry, &["cluster", "transfer-leader"]);
         assert_ne!(registry.leader(), old, "{output}");
-        assert_eq!(session.create(&format!("moved-{round}.example")).unwrap().code, 1000);
+        session.register(&format!("moved-{round}.example"));
     }
 }
 
@@ -114,7 +113,7 @@ fn leadership_moves_on_request_and_writes_go_on() {
 fn a_node_opens_its_listeners_only_when_it_has_caught_up() {
     let mut registry = TestCluster::start(3, 0);
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create("before.example").unwrap().code, 1000);
+    session.register("before.example");
     registry.kill_all();
     // A single node can't know what the others have acknowledged since.
     registry.spawn_node(1);

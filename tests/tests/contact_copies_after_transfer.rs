@@ -6,11 +6,6 @@ use tests::{epp_session::Session, test_cluster::TestCluster};
 /// Ten random letters and digits.
 const AUTHINFO: &str = "<authInfo><pw>h7Kq2mZp9R</pw></authInfo>";
 
-fn send(session: &mut Session, command: &str, code: u16) {
-    let response = session.command(command).unwrap();
-    assert_eq!(response.code, code, "{command}: {}", response.xml);
-}
-
 fn transfer(op: &str, name: &str) -> String {
     let authinfo = if op == "request" { AUTHINFO } else { "" };
     command_xml::transfer(op, "domain", &format!("<name>{name}</name>{authinfo}"))
@@ -20,14 +15,17 @@ fn transfer(op: &str, name: &str) -> String {
 fn create(alpha: &mut Session, name: &str) {
     let contacts = "<registrant>demo-holder</registrant><contact type=\"admin\">demo-admin</contact>\
                     <contact type=\"tech\">demo-tech</contact>";
-    send(alpha, &object("create", "domain", &format!("<name>{name}</name>{contacts}{AUTHINFO}")), 1000);
+    alpha.expect(&object("create", "domain", &format!("<name>{name}</name>{contacts}{AUTHINFO}")), 1000);
 }
 
 /// Does what a shop module does: updates the contact that info names.
 fn edit_registrant(beta: &mut Session, name: &str) {
     let domain = beta.info(name).unwrap();
     let id = format!("<id>{}</id>", domain.text("registrant").unwrap());
-    send(beta, &object("update", "contact", &format!("{id}<chg><email>new@example.com</email></chg>")), 1000);
+    beta.expect(
+        &object("update", "contact", &format!("{id}<chg><email>new@example.com</email></chg>")),
+        1000,
+    );
     let contact = beta.command(&object("info", "contact", &id)).unwrap();
     let shown = ["clID", "name", "email"].map(|element| contact.text(element));
     assert_eq!(shown, ["beta", "Robin Holder", "new@example.com"].map(Some), "{name}");
@@ -43,14 +41,14 @@ fn the_registrant_can_be_edited_however_the_transfer_completes() {
     let unanswered: Vec<String> = (0..40).map(|n| format!("unanswered-{n}.test")).collect();
     for name in unanswered.iter().map(String::as_str).chain(["approved.test"]) {
         create(&mut alpha, name);
-        send(&mut beta, &transfer("request", name), 1001);
+        beta.expect(&transfer("request", name), 1001);
     }
-    send(&mut alpha, &transfer("approve", "approved.test"), 1000);
+    alpha.expect(&transfer("approve", "approved.test"), 1000);
     edit_registrant(&mut beta, "approved.test");
 
     registry.set_policy("test", &[("transfer_pending_days", "0")]);
     create(&mut alpha, "immediate.test");
-    send(&mut beta, &transfer("request", "immediate.test"), 1000);
+    beta.expect(&transfer("request", "immediate.test"), 1000);
     edit_registrant(&mut beta, "immediate.test");
 
     // The leader dies while it approves and copies, or just after.

@@ -62,8 +62,7 @@ fn a_node_killed_again_and_again_never_repeats_an_identifier() {
     for boot in 0..cycles().max(4) {
         let mut session = registry.session(1, "alpha");
         for n in 0..5 {
-            let response = session.create(&format!("boot{boot}n{n}.example")).unwrap();
-            assert_eq!(response.code, 1000, "{}", response.xml);
+            let response = session.register(&format!("boot{boot}n{n}.example"));
             let svtrid = response.text("svTRID").unwrap().to_owned();
             assert!(seen.insert(svtrid.clone()), "{svtrid} came twice");
         }

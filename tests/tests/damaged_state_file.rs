@@ -55,7 +55,7 @@ fn assert_taken(session: &mut Session) {
 #[test]
 fn a_wrong_bit_neither_frees_a_name_nor_sells_it_twice() {
     let mut registry = TestCluster::start(3, 0);
-    assert_eq!(registry.session(2, "alpha").create(NAME).unwrap().code, 1000);
+    registry.session(2, "alpha").register(NAME);
     assert_taken(&mut registry.session(2, "beta"));
     assert!(registry.stop());
     misspell_quartz(&registry, 2);
@@ -89,7 +89,7 @@ fn a_wrong_bit_neither_frees_a_name_nor_sells_it_twice() {
 #[test]
 fn the_scrub_repeats_and_finds_damage_that_no_read_meets() {
     let mut registry = TestCluster::start(1, 0);
-    assert_eq!(registry.session(1, "alpha").create(NAME).unwrap().code, 1000);
+    registry.session(1, "alpha").register(NAME);
     assert!(registry.stop());
     registry.speedup = "state-scrub=20000";
     registry.start_node(1);
@@ -122,7 +122,7 @@ fn a_digest_that_misses_its_rows_stops_only_a_node_that_differs() {
         registry.wait_until("the scrub has passed", || registry.metric(node, SCRUBBED) > 0.0);
         assert!(registry.count(node, DIGEST_DEFECT) > 0.0);
     }
-    assert_eq!(registry.session(2, "alpha").create(NAME).unwrap().code, 1000);
+    registry.session(2, "alpha").register(NAME);
     assert_eq!(registry.equal_members(1).0, 3);
 
     registry.terminate_node(2);

@@ -5,7 +5,10 @@ use operations::DataStatus;
 use registry::{DomainName, engine::tables};
 use std::sync::Arc;
 use storage::{DirDisk, RawKey, Read, Store, StoreOptions};
-use tests::test_cluster::{TestCluster, whois};
+use tests::{
+    admin_cli::admin,
+    test_cluster::{TestCluster, whois},
+};
 
 const FINDINGS: &str = "namingo_data_check_findings";
 const LOST: &str = "ns.lost.invalid";
@@ -21,11 +24,6 @@ pub fn assert_sound(registry: &TestCluster) {
     let (succeeded, status) = data(registry, 1, "check");
     assert_eq!(status.findings, []);
     assert!(succeeded && status.last.is_some_and(|last| last.rows > 0), "{status:?}");
-}
-
-fn run(registry: &TestCluster, line: &str) {
-    let (succeeded, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
-    assert!(succeeded, "{line}: {output}");
 }
 
 /// Does to a stopped node what defects would: removes a host's row, and from the digest a key that never existed.
@@ -44,8 +42,8 @@ fn plant_faults(registry: &TestCluster, node: u64) {
 #[test]
 fn a_link_to_nothing_is_found_and_repaired_on_all_nodes() {
     let mut registry = TestCluster::start(3, 0);
-    run(&registry, &format!("host create {LOST} --registrar alpha --reason test"));
-    run(&registry, &format!("domain create shop.example --registrar alpha --ns {LOST}"));
+    admin(&registry, &format!("host create {LOST} --registrar alpha --reason test"));
+    admin(&registry, &format!("domain create shop.example --registrar alpha --ns {LOST}"));
     assert_sound(&registry);
     assert_eq!(registry.equal_members(1).0, 3);
     assert!(registry.stop());

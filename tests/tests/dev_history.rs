@@ -8,16 +8,10 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 use tests::{
+    admin_cli::admin_json,
     name_servers::are_installed,
     test_cluster::{TestCluster, whois},
 };
-
-fn json(cluster: &TestCluster, line: &str) -> Value {
-    let arguments: Vec<_> = line.split(' ').chain(["--json"]).collect();
-    let (succeeded, output) = cluster.admin(1, &arguments);
-    assert!(succeeded, "{line}: {output}");
-    serde_json::from_str(&output).unwrap()
-}
 
 /// The distinct values of a field in a list.
 fn values(list: &Value, field: &str) -> BTreeSet<String> {
@@ -34,11 +28,11 @@ fn age_ms(cluster: &TestCluster, name: &str) -> i64 {
 
 fn assert_history_then_present(cluster: &TestCluster) {
     assert!(age_ms(cluster, "northwind.demo") > 365 * DAY_MS);
-    assert_eq!(cluster.session(1, "alpha").create("today.example").unwrap().code, 1000);
+    cluster.session(1, "alpha").register("today.example");
     for name in ["example.test", "today.example"] {
         assert!((0..600_000).contains(&age_ms(cluster, name)), "{name}");
     }
-    let invoices = json(cluster, "billing invoices");
+    let invoices = admin_json(cluster, "billing invoices");
     assert!(values(&invoices, "month").len() >= 4 && values(&invoices, "registrar").len() == 5, "{invoices}");
 }
 
@@ -47,12 +41,12 @@ fn assert_no_alarm_in_the_ordinary_year(cluster: &TestCluster) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as i64;
     let until = Timestamp(now - 3 * DAY_MS);
     let kinds = "name_servers,glue,host_name,statuses,delete";
-    let found = json(cluster, &format!("journal --kind {kinds} --rows 1000"));
+    let found = admin_json(cluster, &format!("journal --kind {kinds} --rows 1000"));
     let rows = found["rows"].as_array().unwrap();
     assert!(rows.len() >= 20 && found["next"].is_null(), "{} rows", rows.len());
     assert!(rows.iter().all(|row| row["mass_change_since"].is_null()), "{found}");
 
-    let then = json(cluster, &format!("domain show northwind.demo --as-of {until}"));
+    let then = admin_json(cluster, &format!("domain show northwind.demo --as-of {until}"));
     assert!(values(&then["fields"], "field").contains("expiry"), "{then}");
 }
 
@@ -61,15 +55,15 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     let cluster = TestCluster::demo(1);
     assert_history_then_present(&cluster);
     assert_no_alarm_in_the_ordinary_year(&cluster);
-    json(&cluster, "billing reconcile");
+    admin_json(&cluster, "billing reconcile");
     for command in ["domain_renew", "domain_transfer", "domain_delete", "bank_import"] {
-        let rows = &json(&cluster, &format!("journal --verb {command} --rows 20"))["rows"];
+        let rows = &admin_json(&cluster, &format!("journal --verb {command} --rows 20"))["rows"];
         assert_eq!(rows.as_array().unwrap().len(), 20, "{command}");
     }
     let (_, policy) = cluster.admin(1, &["tld", "export", "town"]);
     assert!(policy.contains("transfer_contacts = \"copy\""), "the defaults of a new TLD:\n{policy}");
     cluster.wait_until("published zone", || {
-        let zones = json(&cluster, "zone status");
+        let zones = admin_json(&cluster, "zone status");
         zones.as_array().unwrap().iter().any(|zone| zone["delegations"].as_u64() > Some(1500))
     });
     let list = format!("backup list --config {}", cluster.data_dir.join("cluster.toml").display());
@@ -84,7 +78,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
 
     // as docs/how-to/escrow.md says
     let deposit = cluster.data_dir.join("deposit").display().to_string();
-    json(&cluster, &format!("export {deposit} --format deposit --tld test --reason test"));
+    admin_json(&cluster, &format!("export {deposit} --format deposit --tld test --reason test"));
     let (_, report) = cluster.admin(1, &["rst", "run", "--deposit", &deposit, "--tld", "test"]);
     let failed: Vec<_> = report.lines().filter_map(|line| Some(line.split_once(" FAILED: ")?.0)).collect();
     assert_eq!(failed, ["rde-07", "rde-08", "rde-09", "rde-10", "rde-13"], "{report}");
@@ -123,7 +117,7 @@ fn existing_directory_gets_no_history() {
     let mut cluster = TestCluster::start(1, 0);
     cluster.stop();
     cluster.restart_as_demo();
-    let tlds = values(&json(&cluster, "tld list"), "name");
+    let tlds = values(&admin_json(&cluster, "tld list"), "name");
     assert_eq!(Vec::from_iter(tlds), ["example", "test"]);
     cluster.wait_logged("Ctrl-C");
     assert!(!cluster.log().contains("northwind"), "{}", cluster.log());

@@ -18,13 +18,12 @@ const DNS: &str = "{ servers = [\"ns1.nic.example 127.0.0.1\", \"ns.elsewhere.in
 
 /// Registers a name that uses a server of the demonstration.
 fn create(session: &mut Session, name: &str) {
-    let response = session.command(&format!(
+    let command = format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
          <domain:ns><domain:hostObj>ns1.demo-dns.example</domain:hostObj></domain:ns>\
          <domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>"
-    ));
-    let response = response.unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
+    );
+    session.expect(&command, 1000);
 }
 
 /// Waits until a server refers to the name's servers, and knows their addresses.

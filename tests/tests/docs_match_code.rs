@@ -63,25 +63,15 @@ fn every_table_is_described_and_no_other() {
     assert_eq!(described, there, "the tables of docs/reference/tables.md, in the order of their numbers");
 }
 
-/// Collects the source files below a folder.
-fn sources(folder: &Path, found: &mut Vec<(String, String)>) {
-    for entry in fs::read_dir(folder).expect("a readable folder") {
-        let path = entry.expect("an entry").path();
-        if path.is_dir() {
-            sources(&path, found);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            found.push((path.display().to_string(), fs::read_to_string(&path).expect("text")));
-        }
-    }
-}
-
 #[test]
 fn every_deviation_is_listed() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
-    let mut all = Vec::new();
-    for folder in ["lib", "protocols", "registry"] {
-        sources(&root.join(folder), &mut all);
-    }
+    let all: Vec<(String, String)> = ["lib", "protocols", "registry"]
+        .iter()
+        .flat_map(|folder| test_support::files_below(&root.join(folder)))
+        .filter(|path| path.extension().is_some_and(|extension| extension == "rs"))
+        .map(|path| (path.display().to_string(), fs::read_to_string(&path).expect("text")))
+        .collect();
     let page = read("docs/reference/epp.md");
     let rows = |path: &str| page.lines().filter(|line| line.starts_with(&format!("| `{path}` |"))).count();
     let mut marked = 0;

@@ -16,6 +16,7 @@ use std::{
 use tests::{
     admin_cli::{admin, admin_json},
     test_cluster::TestCluster,
+    text::{assert_has, assert_lacks},
 };
 
 /// A sealed record begins with its epoch, its nonce and its length.
@@ -116,10 +117,8 @@ fn after_erasure_no_key_opens_the_former_data() {
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "bob", "eve"]);
     assert!(admin(&registry, then).contains("not kept, or erased"));
     let journal = admin(&registry, "journal --rows 100");
-    assert!(
-        journal.contains("ticket-1") && journal.contains("court") && !journal.contains("person.example"),
-        "{journal}"
-    );
+    assert_has(&journal, &["ticket-1", "court"]);
+    assert_lacks(&journal, &["person.example"]);
 
     admin(&registry, "clock advance 31d");
     registry.wait_until("the unused host is deleted", || {

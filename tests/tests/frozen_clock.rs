@@ -25,8 +25,7 @@ fn advance(registry: &TestCluster, node: u64, by: &str) {
 
 /// Registers a name and returns its creation date.
 fn created(session: &mut Session, name: &str) -> String {
-    let response = session.create(name).unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
+    let response = session.register(name);
     response.text("crDate").unwrap().to_owned()
 }
 

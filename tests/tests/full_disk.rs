@@ -35,7 +35,7 @@ fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
     let Some(disk) = SmallDisk::mount(&registry, 1) else { return };
     registry.start_node(1);
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create("before.example").unwrap().code, 1000);
+    session.register("before.example");
     disk.fill();
     let created = until_refused(&mut session, "full");
     registry.wait_until("a full disk", || readiness(&registry, 1).contains("the disk is full"));
@@ -49,7 +49,7 @@ fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
     assert_eq!(das(registry.at(1, 7044), &["before.example".into()]).unwrap(), ["registered"]);
     disk.free_space();
     registry.wait_until("readiness", || readiness(&registry, 1) == "ready\n");
-    assert_eq!(registry.session(1, "beta").create("after.example").unwrap().code, 1000);
+    registry.session(1, "beta").register("after.example");
     // Everything that was acknowledged still exists, even after a restart.
     for restarted in [false, true] {
         if restarted {
@@ -85,7 +85,7 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     let mut session = registry.session(1, "beta");
     for n in 0..50 {
         let name = format!("without{n}.example");
-        assert_eq!(session.create(&name).unwrap().code, 1000);
+        session.register(&name);
         created.push(name);
     }
     assert_eq!(das(registry.at(full, 7044), &["example.test".into()]).unwrap(), ["registered"]);

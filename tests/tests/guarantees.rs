@@ -24,7 +24,7 @@ fn a_hung_leader_causes_no_second_charge_and_no_stale_read() {
     assert_eq!(created.unwrap().code, 1000);
     assert!(!at_leader.is_free("resent.example").unwrap());
 
-    assert_eq!(at_leader.create("second.example").unwrap().code, 1000);
+    at_leader.register("second.example");
     assert_eq!(at_leader.create("unpaid.example").unwrap().code, 2104);
     assert!(at_follower.is_free("unpaid.example").unwrap());
     let (balances, report) = registry.admin(leader, &["billing", "reconcile"]);

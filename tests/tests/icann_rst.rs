@@ -105,8 +105,7 @@ fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
     let registry = TestCluster::start(3, 0);
     for (zone, option, changes) in PROFILES {
         let create = ["tld", "create", zone, option, "--roid-suffix", "ICANNRST"];
-        let (done, output) = registry.admin(1, &create);
-        assert!(done, "{output}");
+        admin_args(&registry, &create);
         registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
     }
     admin_args(&registry, &["registrar", "update", "beta", "--maximum-data", "true"]);

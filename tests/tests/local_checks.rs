@@ -37,7 +37,7 @@ fn a_standby_that_is_cut_off_or_paused_stops_checking_locally() {
     for number in 0..20 {
         let name = format!("own-{number}.example");
         assert!(at_standby.is_free(&name).unwrap());
-        assert_eq!(at_standby.create(&name).unwrap().code, 1000);
+        at_standby.register(&name);
         assert!(!at_standby.is_free(&name).unwrap());
     }
 
@@ -57,7 +57,7 @@ fn a_standby_that_is_cut_off_or_paused_stops_checking_locally() {
 
     // The standby sleeps through a create, and wakes without a leader.
     registry.pause(STANDBY);
-    assert_eq!(at_voter.create("missed.example").unwrap().code, 1000);
+    at_voter.register("missed.example");
     registry.pause(VOTER);
     sleep(MAX_AGE);
     registry.resume(STANDBY);

@@ -22,21 +22,19 @@ pub const POLICY: [(&str, &str); 3] = [
 pub fn create(registry: &TestCluster, node: u64, name: &str, email: &str) {
     let mut session = registry.session(node, "alpha");
     let contact = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
-    let response = session.command(&format!(
+    let command = format!(
         "<create><contact:create {contact}><contact:id>h-{name}</contact:id><contact:postalInfo type=\"loc\">\
          <contact:name>Win money at http://evil.example</contact:name><contact:addr><contact:street>1 Way</contact:street>\
          <contact:city>Ede</contact:city><contact:cc>US</contact:cc></contact:addr></contact:postalInfo>\
          <contact:email>{email}</contact:email><contact:authInfo><contact:pw/></contact:authInfo></contact:create></create>"
-    ));
-    let response = response.unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
-    let response = session.command(&format!(
+    );
+    session.expect(&command, 1000);
+    let command = format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}.test\
          </domain:name><domain:registrant>h-{name}</domain:registrant><domain:authInfo><domain:pw/></domain:authInfo>\
          </domain:create></create>"
-    ));
-    let response = response.unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
+    );
+    session.expect(&command, 1000);
 }
 
 /// Opens a page of the panel as a browser without scripts and cookies. Returns its status and text.
@@ -175,9 +173,7 @@ fn staff_and_the_registrar_get_a_link_to_mass_changes() {
     let mut session = registry.session(1, "alpha");
     let mut send = |verb: &str, kind: &str, content: &str| {
         let object = format!("{kind}:{verb} xmlns:{kind}=\"urn:ietf:params:xml:ns:{kind}-1.0\"");
-        let response =
-            session.command(&format!("<{verb}><{object}>{content}</{kind}:{verb}></{verb}>")).unwrap();
-        assert_eq!(response.code, 1000, "{}", response.xml);
+        session.expect(&format!("<{verb}><{object}>{content}</{kind}:{verb}></{verb}>"), 1000);
     };
     let host = "<host:name>ns.good.invalid</host:name>";
     send("create", "host", host);

@@ -83,7 +83,7 @@ fn generate_traffic(registry: &TestCluster) -> Vec<(String, String)> {
         assert_eq!(response.code, code, "{command_name}: {}", response.xml);
         answered.push((command_name.to_owned(), response.text("svTRID").expect("an svTRID").to_owned()));
     }
-    assert_eq!(session.command("<logout/>").unwrap().code, 1500);
+    session.expect("<logout/>", 1500);
     assert!(whois(registry.at(1, 7043), "hidden.test").unwrap().contains("Domain Name: hidden.test"));
     assert!(whois(registry.at(1, 7043), "zacharias@hidden.invalid").unwrap().len() > 10);
     assert_eq!(http(registry.at(1, 7080), "GET", "/domain/hidden.test").unwrap().0, 200);
@@ -175,7 +175,7 @@ fn counts_domains_per_tld() {
     let registry = TestCluster::start(1, 0);
     let mut session = registry.session(1, "alpha");
     for n in 0..3 {
-        assert_eq!(session.create(&format!("counted{n}.example")).unwrap().code, 1000);
+        session.register(&format!("counted{n}.example"));
     }
     let until = Instant::now() + Duration::from_secs(60);
     // example.test exists from the start.

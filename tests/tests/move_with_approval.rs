@@ -70,7 +70,7 @@ fn a_move_and_an_onboarding_go_on_after_their_approvals() {
         as_operator(&registry, &format!("user invitation {registrar}-owner"), "https://");
         let mut session = Session::open(registry.at(1, 7700));
         session.login(registrar, output.split("only now: ").nth(1).unwrap().lines().next().unwrap());
-        assert_eq!(session.create(&format!("{registrar}.xx")).unwrap().code, 1000);
+        session.register(&format!("{registrar}.xx"));
     }
 }
 

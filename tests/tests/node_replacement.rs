@@ -37,7 +37,7 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     let lost = 2;
     let mut session = registry.session(1, "alpha");
     for name in &names {
-        assert_eq!(session.create(name).unwrap().code, 1000, "{name}");
+        session.register(name);
     }
     registry.kill(lost);
     fs::remove_dir_all(registry.data_dir.join(format!("node-{lost}/main"))).unwrap();
@@ -78,8 +78,7 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     let third = if registry.leader() == 3 { 3 } else { 1 };
     registry.kill(third);
     let mut session = registry.session(4, "beta");
-    let created = session.create("carried-on.example").unwrap();
-    assert_eq!(created.code, 1000, "{}", created.xml);
+    session.register("carried-on.example");
     assert_eq!(session.info(&names[0]).unwrap().code, 1000);
 }
 
@@ -149,7 +148,7 @@ fn stolen_key_is_refused_after_rekey_or_removal() {
     fs::remove_dir_all(&renewed).unwrap();
     registry.start_node(edge);
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create("after-the-theft.example").unwrap().code, 1000);
+    session.register("after-the-theft.example");
     let name = ["after-the-theft.example".to_owned()];
     wait_within!(
         Duration::from_secs(30),

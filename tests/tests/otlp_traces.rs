@@ -5,15 +5,15 @@ use serde_json::Value;
 use std::{
     collections::{BTreeMap, BTreeSet},
     env,
-    io::{BufRead, BufReader, Read, Write},
-    net::{SocketAddr, TcpListener, TcpStream},
+    io::{self, BufReader, Write},
+    net::{SocketAddr, TcpStream},
     path::Path,
     process::{Command, Stdio},
     sync::{Arc, Mutex},
-    thread,
 };
 use tests::{
     epp_session::Session,
+    http_mock::{Request, accept, bind},
     process::Process,
     test_cluster::{PortRange, is_ready},
     wait_until,
@@ -27,16 +27,10 @@ struct Collector {
 
 impl Collector {
     fn open() -> Collector {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let at = listener.local_addr().unwrap();
+        let (listener, at) = bind();
         let received = Arc::new(Mutex::new(Vec::new()));
         let kept = received.clone();
-        thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let kept = kept.clone();
-                thread::spawn(move || take(&stream, &kept));
-            }
-        });
+        accept(listener, move |stream| take(stream, &kept));
         Collector { at, received }
     }
 
@@ -63,27 +57,13 @@ fn attribute(of: &Value, name: &str) -> Option<String> {
 }
 
 /// Takes requests of one connection until it ends.
-fn take(stream: &TcpStream, kept: &Mutex<Vec<Value>>) {
+fn take(mut stream: &TcpStream, kept: &Mutex<Vec<Value>>) -> io::Result<()> {
     let mut reader = BufReader::new(stream);
     loop {
-        let mut length = 0;
-        loop {
-            let mut line = String::new();
-            if reader.read_line(&mut line).unwrap_or(0) == 0 {
-                return;
-            }
-            if let Some(value) = line.to_ascii_lowercase().strip_prefix("content-length:") {
-                length = value.trim().parse().unwrap();
-            }
-            if line == "\r\n" {
-                break;
-            }
-        }
-        let mut body = vec![0; length];
-        reader.read_exact(&mut body).unwrap();
-        kept.lock().unwrap().push(serde_json::from_slice(&body).unwrap());
+        let request = Request::read(&mut reader)?;
+        kept.lock().unwrap().push(serde_json::from_str(&request.body).unwrap());
         let answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";
-        (&*stream).write_all(answer.as_bytes()).unwrap();
+        stream.write_all(answer.as_bytes())?;
     }
 }
 

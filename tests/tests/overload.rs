@@ -20,6 +20,7 @@ use std::{
     time::Duration,
 };
 use tests::{
+    admin_cli::admin_args,
     epp_session::Session,
     test_cluster::{TestCluster, connect, connect_from, das, http, whois},
 };
@@ -53,8 +54,7 @@ fn with_limits(sections: &[(&str, &str)]) -> TestCluster {
 /// Checks that another registrar and the public are served normally.
 fn assert_served(registry: &TestCluster, session: &mut Session, label: &str) {
     let name = format!("{label}.example");
-    let created = session.create(&name).unwrap();
-    assert_eq!(created.code, 1000, "{}", created.xml);
+    session.register(&name);
     assert_eq!(session.info(&name).unwrap().code, 1000);
     let reported = whois(registry.at(1, 7043), &name).unwrap();
     assert!(reported.contains(&format!("Domain Name: {name}")), "{reported}");
@@ -111,8 +111,7 @@ fn session_limit_gives_2502_and_others_are_served() {
     let mut beta = registry.session(1, "beta");
     assert_served(&registry, &mut beta, "before");
     let limit = ["registrar", "update", "alpha", "--max-sessions", &max.to_string()];
-    let (fine, output) = registry.admin(1, &limit);
-    assert!(fine, "{output}");
+    admin_args(&registry, &limit);
     let left = AtomicUsize::new(asked);
     let take = || left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_sub(1)).is_ok();
     let open = || {
@@ -140,8 +139,8 @@ fn session_limit_gives_2502_and_others_are_served() {
     // Existing sessions stay open, and when one ends, another can begin.
     let mut entered = entered;
     let (first, _) = entered.pop().unwrap();
-    assert_eq!(first.create("by-alpha.example").unwrap().code, 1000);
-    assert_eq!(first.command("<logout/>").unwrap().code, 1500);
+    first.register("by-alpha.example");
+    first.expect("<logout/>", 1500);
     registry.session(1, "alpha");
     assert_served(&registry, &mut registry.session(1, "gamma"), "after");
     assert_exist(&mut beta, &["before", "during", "after", "by-alpha"]);
@@ -390,8 +389,7 @@ fn many_sessions_create_in_parallel_without_failure() {
     for handle in &handles {
         let password = format!("{handle}-secret");
         let create = ["registrar", "create", handle, "--name", handle, "--password", &password];
-        let (fine, output) = registry.admin(1, &create);
-        assert!(fine, "{output}");
+        admin_args(&registry, &create);
     }
     let several = handles.iter().flat_map(|handle| vec![handle.as_str(); SESSIONS]);
     let all: Vec<&str> = vec!["alpha"; 20].into_iter().chain(several).collect();

@@ -44,7 +44,7 @@ fn certificate_rotates_without_outage_and_old_one_is_refused() {
     update(&registry, &["--add-certificate", &new.file]);
     let mut staying: Vec<Session> = (1..=3).map(|node| login(node, &new)).collect();
     for (n, session) in leaving.iter_mut().chain(&mut staying).enumerate() {
-        assert_eq!(session.create(&format!("both-{n}.example")).unwrap().code, 1000);
+        session.register(&format!("both-{n}.example"));
     }
     let print = net::Fingerprint::of(&old.certificate).to_string();
     update(&registry, &["--withdraw-certificate", &print]);
@@ -52,7 +52,7 @@ fn certificate_rotates_without_outage_and_old_one_is_refused() {
         assert!(session.receive().is_err(), "a session of the old certificate ends by itself");
     }
     for (n, session) in staying.iter_mut().enumerate() {
-        assert_eq!(session.create(&format!("new-{n}.example")).unwrap().code, 1000);
+        session.register(&format!("new-{n}.example"));
     }
     for node in 1..=3 {
         // The password is right.
@@ -89,8 +89,7 @@ fn an_earlier_login_opens_nothing_that_is_closed_now() {
     let other = client_certificate(&registry, "other");
     update(&registry, &["--add-certificate", &own.file]);
     let run = |arguments: &[&str]| {
-        let (done, output) = registry.admin(1, &[&["registrar"], arguments].concat());
-        assert!(done, "{arguments:?}: {output}");
+        admin_args(&registry, &[&["registrar"], arguments].concat());
     };
     let assert_everywhere = |certificate: &ClientCertificate, password: &str, code: u16| {
         for node in 1..=3 {

@@ -12,20 +12,15 @@ const SESSIONS: usize = 8;
 const GOOD: &str = "ns.good.invalid";
 const EVIL: &str = "ns.evil.invalid";
 
-fn send(session: &mut Session, command: &str) {
-    let response = session.command(command).unwrap();
-    assert_eq!(response.code, 1000, "{command}: {}", response.xml);
-}
-
 /// Sends one command for each domain, over all sessions at once.
 fn send_all(sessions: &mut [Session], count: usize, verb: &str, content: &str) {
     thread::scope(|scope| {
         for (first, session) in sessions.iter_mut().enumerate() {
             scope.spawn(move || {
                 for number in (first..count).step_by(SESSIONS) {
-                    send(
-                        session,
+                    session.expect(
                         &object(verb, "domain", &format!("<name>undo-{number}.example</name>{content}")),
+                        1000,
                     );
                 }
             });
@@ -49,7 +44,7 @@ fn an_undo_survives_a_killed_leader() {
     let mut registry = TestCluster::start(3, 0);
     let mut sessions: Vec<_> = (0..SESSIONS).map(|_| registry.session(registry.leader(), "alpha")).collect();
     for host in [GOOD, EVIL] {
-        send(&mut sessions[0], &object("create", "host", &format!("<name>{host}</name>")));
+        sessions[0].expect(&object("create", "host", &format!("<name>{host}</name>")), 1000);
     }
     let [good, evil] = [GOOD, EVIL].map(|host| format!("<ns><hostObj>{host}</hostObj></ns>"));
     send_all(&mut sessions, count, "create", &format!("{good}<authInfo><pw/></authInfo>"));

@@ -20,7 +20,7 @@ fn voter_restored_from_a_snapshot_stops_and_stays_stopped() {
     registry.wait_until("it leads", || {
         registry.admin(leader, &["cluster", "transfer-leader", &leader.to_string()]).0
     });
-    assert_eq!(registry.session(leader, "alpha").create("acknowledged.example").unwrap().code, 1000);
+    registry.session(leader, "alpha").register("acknowledged.example");
     registry.kill(restored);
     fs::remove_dir_all(&dir).unwrap();
     fs::rename(&snapshot, &dir).unwrap();

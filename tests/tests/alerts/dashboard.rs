@@ -29,7 +29,7 @@ fn queries() -> Vec<(String, String)> {
 fn generate_traffic(registry: &TestCluster, round: u32) {
     let name = format!("shown-{round}.example");
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create(&name).unwrap().code, 1000);
+    session.register(&name);
     assert_eq!(session.info(&name).unwrap().code, 1000);
     assert_eq!(session.create(&name).unwrap().code, 2302);
     whois(registry.at(2, 7043), &name).unwrap();

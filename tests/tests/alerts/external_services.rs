@@ -129,8 +129,7 @@ fn queue_undeliverable_mail(registry: &TestCluster) {
         </domain:name><domain:registrant>ada</domain:registrant><domain:authInfo><domain:pw/></domain:authInfo>\
         </domain:create></create>";
     for command in [contact, domain] {
-        let response = session.command(command).unwrap();
-        assert_eq!(response.code, 1000, "{}", response.xml);
+        session.expect(command, 1000);
     }
 }
 

@@ -53,7 +53,7 @@ fn clock_jump_on_the_leader_deletes_no_backup() {
     wait_for_whole_run(&registry, "backup-state");
     let mut session = registry.session(1, "alpha");
     for name in ["second", "third", "fourth"] {
-        assert_eq!(session.create(&format!("{name}.example")).unwrap().code, 1000);
+        session.register(&format!("{name}.example"));
         admin(&registry, 1, "backup create");
     }
     let before = manifests(&location);

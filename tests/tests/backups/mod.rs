@@ -11,18 +11,13 @@ mod s3;
 mod start_in_the_future;
 mod two_restores;
 
+use crate::dnssec::signed_registry::admin;
 use serde_json::Value;
 use std::{fs, process::Command};
 use tests::{
     process::printed,
     test_cluster::{TestCluster, program},
 };
-
-fn admin(registry: &TestCluster, node: u64, words: &str) -> String {
-    let (done, output) = registry.admin(node, &words.split(' ').collect::<Vec<_>>());
-    assert!(done, "{words}: {output}");
-    output
-}
 
 /// Stops a new registry, gives it a backup location, and exports its keys.
 fn configure(registry: &mut TestCluster, location: &str) {
@@ -85,8 +80,7 @@ impl Shell {
 
 /// Registers a domain. Returns an instant after that, with the digest of the state then.
 fn change(registry: &TestCluster, node: u64, name: &str) -> (String, Value) {
-    let response = registry.session(node, "alpha").create(&format!("{name}.example")).unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
+    registry.session(node, "alpha").register(&format!("{name}.example"));
     let digest = || {
         let (_, output) = registry.admin(node, &["cluster", "status", "--digest", "--json"]);
         serde_json::from_str::<Value>(&output).unwrap_or_else(|e| panic!("{e}: {output}"))["majority"].clone()

@@ -99,7 +99,7 @@ fn a_single_voter_serves_on_if_its_digest_misses_the_rows_again_after_a_rebuild(
     // The purge of the domain takes the missing key from the digest once more.
     let delete = "<delete><domain:delete xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\">\
                   <domain:name>quartz.example</domain:name></domain:delete></delete>";
-    assert_eq!(registry.session(1, "alpha").command(delete).unwrap().code, 1000);
+    registry.session(1, "alpha").expect(delete, 1000);
     registry.wait_until("backups work again, and the defect is reported", || {
         let (_, metrics) = http(registry.at(1, 7090), "GET", "/metrics").unwrap_or_default();
         registry.admin(1, &["backup", "create"]).0 && metrics.contains(DIGEST_DEFECT)

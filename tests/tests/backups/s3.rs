@@ -79,14 +79,14 @@ fn recovers_from_each_s3_fault() {
         ("stalled", ProxyMode::StallAfter("")),
     ] {
         proxy.set(mode);
-        assert_eq!(session.create(&format!("{name}.example")).unwrap().code, 1000);
+        session.register(&format!("{name}.example"));
         proxy.wait_hit();
         registry.wait_overdue(1, "backup-log");
         proxy.set(ProxyMode::Pass);
         registry.wait_not_overdue(1, "backup-log");
     }
     let (instant, digest) = change(&registry, 1, "last");
-    assert_eq!(session.create("later.example").unwrap().code, 1000);
+    session.register("later.example");
     shell.wait_archived(&registry, &instant);
     assert_eq!(shell.restore(LOCATION, &format!("--at {instant}"))["digest"], digest);
 

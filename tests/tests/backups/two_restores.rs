@@ -4,13 +4,14 @@ use super::{Shell, admin, change, configure};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
-    io::{self, BufRead, BufReader, Read, Write},
+    io::{self, BufReader, Write},
     net::{TcpListener, TcpStream},
     sync::mpsc,
     thread,
 };
 use tests::{
     api_client::ApiClient,
+    http_mock::Request,
     process::Process,
     test_cluster::{THIS_RELEASE, TestCluster, run_command},
 };
@@ -26,22 +27,10 @@ struct Witness {
     cursors: Vec<String>,
 }
 
-fn receive(stream: &TcpStream) -> io::Result<Value> {
-    let mut reader = BufReader::new(stream);
-    let mut length = 0;
-    for line in reader.by_ref().lines() {
-        let line = line?.to_ascii_lowercase();
-        if line.is_empty() {
-            break;
-        }
-        if let Some(value) = line.strip_prefix("content-length: ") {
-            length = value.parse().unwrap();
-        }
-    }
-    let mut body = vec![0; length];
-    reader.read_exact(&mut body)?;
-    reader.into_inner().write_all(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")?;
-    Ok(serde_json::from_slice(&body)?)
+fn receive(mut stream: &TcpStream) -> io::Result<Value> {
+    let request = Request::read(&mut BufReader::new(stream))?;
+    stream.write_all(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")?;
+    Ok(serde_json::from_str(&request.body)?)
 }
 
 impl Witness {
@@ -78,7 +67,7 @@ impl Witness {
         let names = [1, 2, 3].map(|number| format!("{prefix}-{number}.example"));
         let mut session = registry.session(1, "alpha");
         for name in &names {
-            assert_eq!(session.create(name).unwrap().code, 1000);
+            session.register(name);
             self.note(session.info(name).unwrap().text("roid").unwrap(), name);
         }
 

@@ -3,13 +3,15 @@
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
-    io::{self, BufRead, BufReader, Read, Write},
-    net::{TcpListener, TcpStream},
+    io::{self, BufReader, Write},
+    net::TcpStream,
     sync::{Arc, Mutex, MutexGuard},
-    thread,
     time::UNIX_EPOCH,
 };
-use tests::test_cluster::TestCluster;
+use tests::{
+    http_mock::{Request, accept, bind},
+    test_cluster::TestCluster,
+};
 
 /// Smaller than Stripe's, so that lists have several pages.
 const PAGE: usize = 2;
@@ -29,25 +31,19 @@ pub struct State {
 impl StripeMock {
     /// Starts a mock, and adds it to the file of a stopped registry. The job then runs about every second.
     pub fn configure(registry: &mut TestCluster) -> StripeMock {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let (listener, address) = bind();
         let key = registry.data_dir.join("stripe.key");
         std::fs::write(&key, "rk_live_mock\n").unwrap();
         let section = format!(
             "[stripe]\nkey_file = {key:?}\namount_max = ['500.00 EUR', '500.00 USD']\namount_min = ['10.00 EUR']\n\
-             url = 'http://{}'\n[repository]",
-            listener.local_addr().unwrap()
+             url = 'http://{address}'\n[repository]"
         );
         registry.configure("[repository]", &section);
         registry.speedup = "stripe=600";
 
         let mock = StripeMock::default();
         let server = mock.clone();
-        thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let server = server.clone();
-                thread::spawn(move || server.serve(&stream));
-            }
-        });
+        accept(listener, move |stream| server.serve(stream));
         mock
     }
 
@@ -81,23 +77,15 @@ impl StripeMock {
     }
 
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
-        let mut reader = BufReader::new(stream);
-        let head: Vec<String> =
-            reader.by_ref().lines().map_while(Result::ok).take_while(|it| !it.is_empty()).collect();
-        let header = |name: &str| head.iter().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
-        let Some(target) = head.first().and_then(|line| line.split(' ').nth(1)) else { return Ok(()) };
-        let mut body = String::new();
-        reader
-            .take(header("content-length").map_or(0, |it| it.parse().unwrap()))
-            .read_to_string(&mut body)?;
-
-        let (path, form) = target.split_once('?').unwrap_or((target, &body));
+        let request = Request::read(&mut BufReader::new(stream))?;
+        let (path, form) =
+            request.path.split_once('?').unwrap_or((request.path.as_str(), request.body.as_str()));
         let form: BTreeMap<String, String> = form_urlencoded::parse(form.as_bytes()).into_owned().collect();
         self.state()
             .requests
-            .push(json!({ "path": path, "form": form, "version": header("stripe-version") }));
+            .push(json!({ "path": path, "form": form, "version": request.header("stripe-version") }));
 
-        let is_authorized = header("authorization") == Some("Basic cmtfbGl2ZV9tb2NrOg==");
+        let is_authorized = request.header("authorization") == "Basic cmtfbGl2ZV9tb2NrOg==";
         let (status, answer) = match if is_authorized { self.answer(path, &form) } else { Err(401) } {
             Ok(answer) => (200, answer.to_string()),
             Err(status) => (status, json!({ "error": { "message": "refused by the mock" } }).to_string()),

@@ -110,5 +110,5 @@ fn broken_and_silent_feeds_only_raise_their_alerts() {
     }
     assert_eq!(registry.overdue_jobs(1).len(), 3);
     assert_eq!(admin(&registry, "--json case list --queue all").trim(), "[]");
-    assert_eq!(registry.session(1, "alpha").create("still-works.example").unwrap().code, 1000);
+    registry.session(1, "alpha").register("still-works.example");
 }

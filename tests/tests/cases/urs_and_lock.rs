@@ -8,6 +8,7 @@ use tests::{
     epp_transcript::{Document, schema_validation},
     mail_server::{LINK_BASE, MailServer},
     test_cluster::TestCluster,
+    text::{assert_has, assert_lacks},
 };
 
 const NS: &str = r#"xmlns:domain="urn:ietf:params:xml:ns:domain-1.0""#;
@@ -113,10 +114,8 @@ fn urs_and_registry_lock_over_epp() {
     with_ds(&["case", "measure", "2", "redirect", "--ns", "urs1.provider.invalid", "--ds"], 99);
     wait_in_zone(&registry, "test", "urs1.provider.invalid", true);
     let during = state(&mut alpha).concat();
-    assert!(
-        during.contains("keyTag>99") && !during.contains("4711") && !during.contains("clientHold"),
-        "{during}"
-    );
+    assert_has(&during, &["keyTag>99"]);
+    assert_lacks(&during, &["4711", "clientHold"]);
     admin(&registry, "case close 2 --outcome resolved");
     assert_eq!(state(&mut alpha), before);
     wait_in_zone(&registry, "test", "example.test", false);

@@ -37,8 +37,7 @@ fn register(session: &mut Session, mock: &ClearinghouseMock, hour: usize) -> [St
     let [sound, warned, bad] = ["sound", "warned", "bad"].map(|it| format!("{it}{hour}.{zone}"));
     mock.state().codes.extend([(warned.clone(), WARNINGS[hour]), (bad.clone(), ERRORS[hour % ERRORS.len()])]);
     for name in [&sound, &warned, &bad] {
-        let response = session.create(name).unwrap();
-        assert_eq!(response.code, 1000, "{}", response.xml);
+        session.register(name);
     }
     [sound, warned]
 }

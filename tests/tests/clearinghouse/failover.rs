@@ -53,8 +53,7 @@ fn apply(session: &mut Session, name: &str) -> String {
          <noticeID>{id}</noticeID><notAfter>{not_after}</notAfter><acceptedDate>2027-05-31T00:00:00Z</acceptedDate>\
          </notice></create></extension>"
     );
-    let response = session.command(&command).unwrap();
-    assert_eq!(response.code, 1001, "{}", response.xml);
+    let response = session.expect(&command, 1001);
     response.text("applicationID").unwrap().to_owned()
 }
 

@@ -4,11 +4,11 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use registry::{HOUR_MS, Timestamp};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    io::{self, BufRead, BufReader, Read, Write},
-    net::{SocketAddr, TcpListener, TcpStream},
+    io::{self, BufReader, Write},
+    net::{SocketAddr, TcpStream},
     sync::{Arc, Mutex, MutexGuard},
-    thread,
 };
+use tests::http_mock::{Request, accept, bind};
 
 pub const PASSWORD: &str = "mock-password";
 
@@ -68,15 +68,10 @@ impl Log {
 
 impl ClearinghouseMock {
     pub fn start() -> ClearinghouseMock {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let mock = ClearinghouseMock { address: listener.local_addr().unwrap(), state: Arc::default() };
+        let (listener, address) = bind();
+        let mock = ClearinghouseMock { address, state: Arc::default() };
         let server = mock.clone();
-        thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let server = server.clone();
-                thread::spawn(move || server.serve(&stream));
-            }
-        });
+        accept(listener, move |stream| server.serve(stream));
         mock
     }
 
@@ -86,14 +81,11 @@ impl ClearinghouseMock {
 
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
         let mut reader = BufReader::new(stream);
-        let head: Vec<String> =
-            reader.by_ref().lines().map_while(Result::ok).take_while(|it| !it.is_empty()).collect();
-        let header = |name: &str| head.iter().find_map(|line| line.strip_prefix(name)).unwrap_or_default();
-        let mut body = String::new();
-        reader.by_ref().take(header("content-length: ").parse().unwrap_or(0)).read_to_string(&mut body)?;
-        let path = header("").split(' ').nth(1).unwrap_or_default();
-        let is_post = header("").starts_with("POST ");
-        let is_known = header("authorization: Basic ") == BASE64_STANDARD.encode(format!("brand:{PASSWORD}"));
+        let request = Request::read(&mut reader)?;
+        let path = request.path.as_str();
+        let is_post = request.method == "POST";
+        let login = BASE64_STANDARD.encode(format!("brand:{PASSWORD}"));
+        let is_known = request.header("authorization") == format!("Basic {login}");
 
         let mut state = self.state();
         state.requests += 1;
@@ -102,8 +94,10 @@ impl ClearinghouseMock {
             // The CRL is on ICANN's server, which must not see the password.
             _ if is_known == (path == "/tmch.crl") => (401, Vec::new()),
             ["", "LORDN", "brand", phase] if is_post => {
-                let boundary = header("content-type: multipart/form-data; boundary=");
-                match form_file(&body, boundary).and_then(|file| state.receive(phase, file)) {
+                let boundary = request.header("content-type").strip_prefix("multipart/form-data; boundary=");
+                match form_file(&request.body, boundary.unwrap_or_default())
+                    .and_then(|file| state.receive(phase, file))
+                {
                     Some(id) => {
                         let server = state.log_server.unwrap_or(self.address);
                         location = format!("location: http://{server}{path}/{id:019}/result\r\n");

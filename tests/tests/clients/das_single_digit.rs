@@ -1,14 +1,16 @@
 //! DAS as clients of PHP Namingo use it: they send a name and read one digit until the connection closes.
 
 use std::io::{Read, Write};
-use tests::test_cluster::{TestCluster, connect};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::{TestCluster, connect},
+};
 
 #[test]
 fn das_answers_one_digit_and_closes_if_configured() {
     let mut registry = TestCluster::start(1, 0);
     for command in [["tld", "reserve", "example", "nic"], ["tld", "block", "example", "bad"]] {
-        let (done, output) = registry.admin(1, &command);
-        assert!(done, "{output}");
+        admin_args(&registry, &command);
     }
     assert!(registry.stop());
     registry.configure("[cluster]\n", "[cluster]\ndas_single_digit = true\n");

@@ -33,8 +33,7 @@ impl Shop<'_> {
             uris("objURI", &["domain-1.0", "contact-1.0", "host-1.0"]),
             uris("extURI", &["secDNS-1.1", "rgp-1.0"]),
         );
-        let response = session.command(&login).unwrap();
-        assert_eq!(response.code, 1000, "{}", response.xml);
+        session.expect(&login, 1000);
         session
     }
 

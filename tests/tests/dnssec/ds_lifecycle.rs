@@ -77,8 +77,7 @@ impl Scenario {
             child.name,
             extension.unwrap_or_default()
         );
-        let response = self.registry.session(1, "alpha").command(&command).unwrap();
-        assert_eq!(response.code, 1000, "{}", response.xml);
+        self.registry.session(1, "alpha").expect(&command, 1000);
     }
 
     fn update_all(&self, change: &str, secdns: Option<&str>) {

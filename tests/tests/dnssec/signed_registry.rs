@@ -74,11 +74,11 @@ pub fn create_domain(registry: &TestCluster, node: u64, name: &str, servers: &[&
         hosts += &format!("<domain:hostObj>{server}</domain:hostObj>");
     }
     let hosts = if hosts.is_empty() { hosts } else { format!("<domain:ns>{hosts}</domain:ns>") };
-    let response = session.command(&format!(
+    let command = format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>{hosts}\
          <domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>"
-    ));
-    assert_eq!(response.unwrap().code, 1000, "{name}");
+    );
+    session.expect(&command, 1000);
     for ds in ds {
         let (done, output) =
             registry.admin(node, &["domain", "update", name, "--add-ds", ds, "--reason", "test"]);

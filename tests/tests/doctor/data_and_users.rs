@@ -9,7 +9,11 @@ use crate::{
 use serde_json::Value;
 use std::fs;
 use tests::{
-    admin_cli::apply_policy, epp_session::Session, escrow_agent::EscrowAgent, test_cluster::TestCluster,
+    admin_cli::apply_policy,
+    epp_session::Session,
+    escrow_agent::EscrowAgent,
+    test_cluster::TestCluster,
+    text::{assert_has, assert_lacks},
 };
 
 const PRICES: &str = "[{ currency = \"DKK\", create = \"75.00\", renew = \"75.00\", transfer = \"75.00\", restore = \"75.00\" }]";
@@ -136,7 +140,7 @@ fn findings_about_growth_go_with_their_remedies() {
         let response = session.command("<poll op=\"req\"/>").unwrap();
         let Some((_, rest)) = response.xml.split_once("<msgQ ") else { break };
         let id = rest.split("id=\"").nth(1).unwrap().split('"').next().unwrap();
-        assert_eq!(session.command(&format!("<poll op=\"ack\" msgID=\"{id}\"/>")).unwrap().code, 1000);
+        session.expect(&format!("<poll op=\"ack\" msgID=\"{id}\"/>"), 1000);
     }
     expect(&registry, &["no retention:contacts", "no poll:alpha"]);
 }
@@ -180,10 +184,8 @@ fn accepted_findings_stay_listed_and_quiet_until_they_change() {
         admin(&registry, 1, &format!("doctor accept {} --reason only-a-trial", finding.id));
     }
     let text = admin(&registry, 1, "doctor");
-    assert!(
-        text.contains("accepted  backup\n") && text.contains("only-a-trial") && !text.contains("All checks"),
-        "{text}"
-    );
+    assert_has(&text, &["accepted  backup\n", "only-a-trial"]);
+    assert_lacks(&text, &["All checks"]);
     prometheus.iter().for_each(|prometheus| prometheus.wait_resolved("DoctorFindings"));
 
     // One finding goes and comes back, one changes, and one is reopened.

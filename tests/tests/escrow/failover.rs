@@ -29,10 +29,7 @@ fn after_a_failover_the_agent_has_one_complete_deposit() {
         run(&registry, other, "clock advance 1d", &[]);
         registry.wait_until("the leader is in the middle of the deposit", || agent.is_stalled());
         assert!(!delivered(&agent.files(), date).iter().any(|name| name.ends_with(".sig")));
-        assert_eq!(
-            registry.session(other, "alpha").create(&format!("after-{date}.example")).unwrap().code,
-            1000
-        );
+        registry.session(other, "alpha").register(&format!("after-{date}.example"));
         registry.kill(leader);
         let deposit = wait_for(&registry, other, "deposit example", "delivered");
         assert_eq!(deposit["watermark"], format!("{date}T00:00:00.000Z"), "the new leader kept midnight too");

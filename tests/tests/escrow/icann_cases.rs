@@ -90,7 +90,7 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
     fs::write(registry.data_dir.join("de.xml"), table).unwrap();
     registry.set_policy("minimum", &[("idn", "[\"de.xml\"]"), ("variants", "\"registrant\"")]);
     for label in ["xn--bcher-kva", "xn--strae-oqa", "strasse"] {
-        assert_eq!(registry.session(1, "alpha").create(&format!("{label}.minimum")).unwrap().code, 1000);
+        registry.session(1, "alpha").register(&format!("{label}.minimum"));
     }
     run(&registry, 1, "tld reserve minimum grün", &[]);
     let mut all = BTreeSet::new();

@@ -63,6 +63,6 @@ pub fn register_many(registry: &TestCluster, count: u64) {
     for number in 1..=count {
         let label = [0x9E37_79B9_7F4A_7C15u64, 0xC2B2_AE3D_27D4_EB4F]
             .map(|it| format!("{:x}", it.wrapping_mul(number)));
-        assert_eq!(session.create(&format!("{}.example", label.concat())).unwrap().code, 1000);
+        session.register(&format!("{}.example", label.concat()));
     }
 }

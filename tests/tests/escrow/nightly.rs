@@ -24,7 +24,7 @@ fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-06T23:59:59Z");
     let icann = IcannApiMock::start();
-    assert_eq!(registry.session(1, "alpha").create("expiring.example").unwrap().code, 1000);
+    registry.session(1, "alpha").register("expiring.example");
     advance(&registry, "364d23h");
     register_many(&registry, 40);
     set_account(&registry, &icann, "example", IcannApiMock::PASSWORD);
@@ -38,10 +38,10 @@ fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
 
     // the upload waits, so that later commands could get into the deposit
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create("before.example").unwrap().code, 1000);
+    session.register("before.example");
     agent.stall_when(|_| true);
     advance(&registry, "1h10s");
-    assert_eq!(session.create("after.example").unwrap().code, 1000);
+    session.register("after.example");
     registry.wait_until("the upload has begun", || agent.is_stalled());
     let spooled = files_below(&registry.data_dir.join("node-1/deposits"));
     assert!(

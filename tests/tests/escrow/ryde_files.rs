@@ -20,7 +20,7 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     }
     let mut session = old.session(1, "alpha");
     for name in ["one.moved", "two.moved"] {
-        assert_eq!(session.create(name).unwrap().code, 1000);
+        session.register(name);
     }
     set_destination(&old, &agent, "escrow moved --part-kib 1");
     let deposit = wait_for(&old, 1, "deposit moved", "delivered");

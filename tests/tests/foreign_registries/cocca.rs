@@ -1,6 +1,6 @@
 //! Imports an export of CoCCA. The files in `cocca/` are made up, in the layout that getnamingo/registry-migration-cocca reads.
 
-use super::{NOW, admin, assert_contains, assert_row};
+use super::{NOW, admin, assert_has, assert_row};
 use std::{fs, path::Path};
 use tempfile::TempDir;
 use tests::test_cluster::TestCluster;
@@ -17,7 +17,7 @@ fn imports_a_cocca_export() {
     let (_, dry_run) = registry.admin(1, &["import", "try", FILES, "--mend"]);
     let expected =
         ["CoCCA export", "the column Billing E-mail", "domain_status_excluded is serverHold", "new ROIDs"];
-    assert_contains(&dry_run, &expected);
+    assert_has(&dry_run, &expected);
     admin(&registry, &format!("import run {FILES} --mend --add-registrars --reason test"));
     admin(&registry, &format!("import compare {FILES} --mend --reason test"));
     let finished = admin(&registry, "import end 1 --reason test");
@@ -53,6 +53,6 @@ fn assert_data_loss_fails(registry: &TestCluster, folder: &Path) {
     let domains = "name,registrar_id,expiry_date,NameServer_1,key_tag\nsigned.moved,alpha,2028-01-01,,4711\n";
     fs::write(folder.join("Domains.csv"), domains).unwrap();
     let (_, output) = registry.admin(1, &["import", "try", folder.to_str().unwrap()]);
-    assert_contains(&output, &["values in the column \"key_tag\"", "Domains.csv:2"]);
+    assert_has(&output, &["values in the column \"key_tag\"", "Domains.csv:2"]);
     assert!(!output.contains("Everything can"), "{output}");
 }

@@ -5,16 +5,9 @@ mod mariadb_server;
 mod php;
 
 use std::{fs, path::Path};
-use tests::admin_cli::admin;
+use tests::{admin_cli::admin, text::assert_has};
 
 const NOW: &str = "2027-03-01T12:00:00Z";
-
-#[track_caller]
-fn assert_contains(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(text.contains(part), "{part:?} is missing in\n{text}");
-    }
-}
 
 /// Checks the row of an exported file that begins with this name.
 #[track_caller]
@@ -23,5 +16,5 @@ fn assert_row(file: &Path, name: &str, parts: &[&str]) {
     let Some(row) = text.lines().find(|row| row.starts_with(name)) else {
         panic!("{name} is missing in\n{text}")
     };
-    assert_contains(row, parts);
+    assert_has(row, parts);
 }

@@ -1,6 +1,6 @@
 //! Runs `packaging/from-php-namingo` against a real MariaDB, and imports what it writes.
 
-use super::{NOW, admin, assert_contains, assert_row, mariadb_server::MariaDb};
+use super::{NOW, admin, assert_has, assert_row, mariadb_server::MariaDb};
 use serde_json::{Value, json};
 use std::{env, fs, os::unix::fs::PermissionsExt, path::Path, process::Command};
 use tempfile::TempDir;
@@ -85,7 +85,7 @@ fn assert_report_lists_losses(report: &str) {
         ],
         "{report}"
     );
-    assert_contains(
+    assert_has(
         report,
         &["registry_lock, 3 rows: UNKNOWN", "before a transfer (hashed.moved)", "(plainreg: 0)"],
     );
@@ -113,9 +113,9 @@ fn registrars_keep_their_data_and_access_rules(registry: &TestCluster, files: &P
     assert_eq!(show("plainreg").unwrap()["rdap_url"], "https://rdap.plain.example/v1/");
 
     let public = whois(registry.at(1, 7043), "clear.moved").unwrap();
-    assert_contains(&public, &["Registrar Abuse Contact Phone: +371.5550001", "D2-RXX"]);
+    assert_has(&public, &["Registrar Abuse Contact Phone: +371.5550001", "D2-RXX"]);
     let (_, rdap) = http(registry.at(1, 7080), "GET", "/domain/clear.moved").unwrap();
-    assert_contains(&rdap, &["https://rdap.old.example/domain/clear.moved"]);
+    assert_has(&rdap, &["https://rdap.old.example/domain/clear.moved"]);
 }
 
 fn domains_keep_their_values(registry: &TestCluster, folder: &Path) {
@@ -159,8 +159,8 @@ fn domains_keep_their_values(registry: &TestCluster, folder: &Path) {
     assert_eq!(das(registry.at(1, 7044), &["army.moved".into()]).unwrap(), ["reserved"]);
     let policy = admin(registry, "tld export moved");
     let gold = policy.lines().find(|row| row.contains("\"gold-tier\"")).unwrap();
-    assert_contains(gold, &["create = { 1 = \"500.00\"", "2 = \"500.00\""]);
-    assert_contains(&policy, &["create = { 1 = \"8.00\"", "2 = \"15.00\"", "restore = \"45.00\""]);
+    assert_has(gold, &["create = { 1 = \"500.00\"", "2 = \"500.00\""]);
+    assert_has(&policy, &["create = { 1 = \"8.00\"", "2 = \"15.00\"", "restore = \"45.00\""]);
 }
 
 fn assert_authinfo_hash_authorizes_no_transfer(registry: &TestCluster, database: &MariaDb) {
@@ -189,23 +189,20 @@ fn keys_and_periods_follow_the_options(database: &MariaDb, folder: &Path) {
     let files = folder.join("keys");
     let (done, output) = export(database, &files, &["--keys", "--autoRenewPeriodDays=30"]);
     assert!(done, "{output}");
-    assert_contains(
+    assert_has(
         &output,
         &["DS records without a key; a TLD that takes keys refuses these domains (clear.moved)"],
     );
-    assert_contains(&read(files.join("moved.toml")), &["dnssec = \"key\"", "auto_renew_grace_days = 30"]);
+    assert_has(&read(files.join("moved.toml")), &["dnssec = \"key\"", "auto_renew_grace_days = 30"]);
     let key = "\"\",\"257 3 15 l02Woi0iS8Aa25FQkUd9RMzZHJpBoRQwAQEX1SxZJA4=\"";
-    assert_contains(
-        &read(files.join("domains.csv")),
-        &[key, "4711 13 2 ", "autoRenewPeriod until 2027-03-22T"],
-    );
+    assert_has(&read(files.join("domains.csv")), &[key, "4711 13 2 ", "autoRenewPeriod until 2027-03-22T"]);
 }
 
 fn other_databases_work_or_leave_no_files(database: &MariaDb, folder: &Path) {
     let fails = |options: &[&str], message: &str| {
         let (done, output) = export(database, &folder.join("failed"), options);
         assert!(!done && !folder.join("failed").exists(), "{output}");
-        assert_contains(&output, &[message]);
+        assert_has(&output, &[message]);
     };
     fails(&["--addPeriodDays=five"], "give a number of days");
     fails(&["--database=absent"], "Unknown database 'absent'");
@@ -220,9 +217,9 @@ fn other_databases_work_or_leave_no_files(database: &MariaDb, folder: &Path) {
     fails(&[], "Give the ROID suffix");
     let (done, output) = export(database, &folder.join("older"), &["XX"]);
     assert!(done, "{output}");
-    assert_contains(&read(folder.join("older/domains.csv")), &["\"D1-XX\""]);
+    assert_has(&read(folder.join("older/domains.csv")), &["\"D1-XX\""]);
     let commands = read(folder.join("older/registrars.sh"));
-    assert_contains(&commands, &[r#"--allow-from=''"'"'$(echo a)' -- 'plainreg'"#]);
+    assert_has(&commands, &[r#"--allow-from=''"'"'$(echo a)' -- 'plainreg'"#]);
     assert!(!commands.contains("--add-certificate"), "{commands}");
 
     // the last query fails, after the other files were written

@@ -8,7 +8,7 @@ use epp_client::command_xml::object;
 use std::{fs, path::PathBuf, process::Command};
 use tests::{
     admin_cli::{admin_args, apply_policy},
-    epp_session::{Session, TestEppResponse},
+    epp_session::TestEppResponse,
     epp_transcript::{Document, schema_validation},
     test_cluster::TestCluster,
 };
@@ -47,13 +47,6 @@ fn create(name: &str, content: &str, table: Option<&str>) -> String {
 
 fn delete(name: &str) -> String {
     object("delete", "domain", &format!("<name>{}</name>", ascii(name)))
-}
-
-#[track_caller]
-fn send(session: &mut Session, command: &str, code: u16) -> TestEppResponse {
-    let response = session.command(command).unwrap();
-    assert_eq!(response.code, code, "{command}: {}", response.xml);
-    response
 }
 
 fn assert_valid(responses: &[&TestEppResponse]) {

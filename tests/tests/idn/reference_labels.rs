@@ -1,6 +1,6 @@
 //! ICANN's test labels over EPP: one by one, and as the cases idn-01 and idn-02.
 
-use super::{apply, copy_tables, create, delete, send};
+use super::{apply, copy_tables, create, delete};
 use std::{collections::BTreeSet, fs};
 use tests::test_cluster::TestCluster;
 
@@ -23,21 +23,21 @@ fn every_label_has_the_disposition_of_icanns_engine() {
         let command = create(&name(&row[2]), "", tag);
         match (&row[1], &row[7]) {
             ("allocatable", "valid") => {
-                send(&mut alpha, &command, 1000);
-                send(&mut alpha, &delete(&name(&row[2])), 1000);
+                alpha.expect(&command, 1000);
+                alpha.expect(&delete(&name(&row[2])), 1000);
             }
             ("unallocatable", "invalid" | "undecodable") => {
                 let response = alpha.command(&command).unwrap();
                 assert!([2005, 2306].contains(&response.code), "{row:?}: {}", response.xml);
             }
             ("variant-allocatable", "allocatable") | ("variant-blocked", "blocked") => {
-                send(&mut alpha, &create(&name(&row[4]), "", tag), 1000);
+                alpha.expect(&create(&name(&row[4]), "", tag), 1000);
                 assert!(!beta.is_free(&name(&row[2])).unwrap(), "{row:?}");
                 assert!([2005, 2306].contains(&beta.command(&command).unwrap().code), "{row:?}");
                 let response = alpha.command(&command).unwrap();
                 assert_eq!(response.code == 1000, &row[7] == "allocatable", "{row:?}: {}", response.xml);
                 alpha.command(&delete(&name(&row[2]))).unwrap();
-                send(&mut alpha, &delete(&name(&row[4])), 1000);
+                alpha.expect(&delete(&name(&row[4])), 1000);
             }
             // written for later editions of the tables
             _ => skipped += 1,

@@ -1,6 +1,6 @@
 //! Identity numbers with identica-1.0, and registration by approval, over EPP.
 
-use super::{admin_args, apply, assert_valid, create, send};
+use super::{admin_args, apply, assert_valid, create};
 use epp_client::command_xml::object;
 use std::fs;
 use tests::{
@@ -26,9 +26,9 @@ fn contact(id: &str, country: &str) -> String {
 }
 
 fn next_message(session: &mut Session) -> TestEppResponse {
-    let message = send(session, "<poll op=\"req\"/>", 1301);
+    let message = session.expect("<poll op=\"req\"/>", 1301);
     let id = message.xml.split(" id=\"").nth(1).and_then(|rest| rest.split('"').next()).unwrap();
-    send(session, &format!("<poll op=\"ack\" msgID=\"{id}\"/>"), 1000);
+    session.expect(&format!("<poll op=\"ack\" msgID=\"{id}\"/>"), 1000);
     message
 }
 
@@ -41,21 +41,21 @@ fn a_registrant_needs_a_country_and_a_number() {
         "data = 'maximum'\nregistrant_countries = ['NL']\nregistrant_identity = { business = '\\d{8}' }",
     );
     let mut alpha = registry.session(1, "alpha");
-    send(&mut alpha, &(contact("abroad", "US") + &identica("create", NUMBER, "")), 1000);
-    send(&mut alpha, &(contact("no-digit", "NL") + &identica("create", "none", "")), 2005);
-    send(&mut alpha, &contact("firm", "NL"), 1000);
+    alpha.expect(&(contact("abroad", "US") + &identica("create", NUMBER, "")), 1000);
+    alpha.expect(&(contact("no-digit", "NL") + &identica("create", "none", "")), 2005);
+    alpha.expect(&contact("firm", "NL"), 1000);
     let register = |id: &str| create("firm.shop", &format!("<registrant>{id}</registrant>"), None);
     // as a client of PHP Namingo sends it
     let status = "<status>2</status><date>2025-07-02 10:34:00.000</date><details>checked</details>";
     let set = |number| object("update", "contact", "<id>firm</id>") + &identica("update", number, status);
-    send(&mut alpha, &register("abroad"), 2306);
-    let missing = send(&mut alpha, &register("firm"), 2003);
-    send(&mut alpha, &set("123"), 1000);
-    send(&mut alpha, &register("firm"), 2306);
-    send(&mut alpha, &set(NUMBER), 1000);
-    send(&mut alpha, &register("firm"), 1000);
-    let invalid = send(&mut alpha, &set("123"), 2306);
-    let info = send(&mut alpha, &object("info", "contact", "<id>firm</id>"), 1000);
+    alpha.expect(&register("abroad"), 2306);
+    let missing = alpha.expect(&register("firm"), 2003);
+    alpha.expect(&set("123"), 1000);
+    alpha.expect(&register("firm"), 2306);
+    alpha.expect(&set(NUMBER), 1000);
+    alpha.expect(&register("firm"), 1000);
+    let invalid = alpha.expect(&set("123"), 2306);
+    let info = alpha.expect(&object("info", "contact", "<id>firm</id>"), 1000);
     assert_eq!([info.text("nin"), info.text("email")], [Some(NUMBER), Some("info@bücher.example")]);
     assert_valid(&[&missing, &invalid, &info]);
     admin_args(
@@ -85,8 +85,7 @@ fn staff_approve_or_reject_and_the_deadline_ends_the_rest() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     apply(&registry, "gov", "pending_create_days = 10");
     let mut alpha = registry.session(1, "alpha");
-    let created =
-        ["tax.gov", "fake.gov", "late.gov"].map(|name| send(&mut alpha, &create(name, "", None), 1001));
+    let created = ["tax.gov", "fake.gov", "late.gov"].map(|name| alpha.expect(&create(name, "", None), 1001));
     assert_eq!(created[0].text("exDate"), None);
     assert!(alpha.info("tax.gov").unwrap().xml.contains("s=\"pendingCreate\""));
     assert!(http(registry.at(1, 7080), "GET", "/domain/tax.gov").unwrap().1.contains("pending create"));

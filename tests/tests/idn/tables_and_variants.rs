@@ -1,9 +1,12 @@
 //! Tables as policy, variants on three nodes, and a move to another registry.
 
-use super::{admin_args, apply, apply_policy, ascii, assert_valid, copy_tables, create, delete, send};
+use super::{admin_args, apply, apply_policy, ascii, assert_valid, copy_tables, create, delete};
 use epp_client::command_xml::object;
 use std::{fs, sync::Barrier, thread};
-use tests::test_cluster::{TestCluster, das, http};
+use tests::{
+    admin_cli::admin,
+    test_cluster::{TestCluster, das, http},
+};
 
 const DAS: u16 = 7044;
 const RDAP: u16 = 7080;
@@ -54,7 +57,7 @@ fn tables_decide_about_labels_and_their_variants() {
         ("xn--80a1agc.рф", None, 2306),
         ("пример.рф", None, 1000),
     ] {
-        send(&mut alpha, &create(name, "", table), code);
+        alpha.expect(&create(name, "", table), code);
     }
     assert!(!alpha.is_free("strasse.shop").unwrap());
     assert_eq!(
@@ -63,7 +66,7 @@ fn tables_decide_about_labels_and_their_variants() {
     );
     let info = alpha.info(&ascii("пример.рф")).unwrap();
     assert_eq!([info.text("table"), info.text("uname")], [Some("und-Cyrl"), Some("пример.рф")]);
-    assert_valid(&[&info, &send(&mut alpha, &create("bär.shop", "", Some("sv")), 2306)]);
+    assert_valid(&[&info, &alpha.expect(&create("bär.shop", "", Some("sv")), 2306)]);
     assert!(
         admin_args(&registry, &["domain", "show", "Пример.рф"]).contains("пример.рф (xn--e1afmkfd.xn--p1ai)")
     );
@@ -74,20 +77,7 @@ fn tables_decide_about_labels_and_their_variants() {
             "{command:?}"
         );
     }
-    admin_args(
-        &registry,
-        &[
-            "host",
-            "create",
-            "ns.müller.shop",
-            "--registrar",
-            "alpha",
-            "--address",
-            "192.0.2.1",
-            "--reason",
-            "test",
-        ],
-    );
+    admin(&registry, "host create ns.müller.shop --registrar alpha --address 192.0.2.1 --reason test");
     assert!(
         admin_args(&registry, &["host", "show", "ns.müller.shop"])
             .contains("ns.müller.shop (ns.xn--mller-kva.shop)")
@@ -103,13 +93,12 @@ fn tables_decide_about_labels_and_their_variants() {
     let plan = apply(&registry, "shop", "idn = [\"de.xml\", \"fr.xml\"]\nlabel_length = [3, 63]");
     assert!(plan.contains("! muller.shop, müller.shop (xn--mller-kva.shop)"), "{plan}");
     assert!(plan.contains("! sß.shop (xn--s-qfa.shop): it does not have 3 to 63 characters"), "{plan}");
-    send(&mut alpha, &create("xn--bxsutm-1ua.shop", "", Some("de")), 2306);
-    send(&mut alpha, &create("xn--bxsutm-1ua.shop", "", None), 1000);
+    alpha.expect(&create("xn--bxsutm-1ua.shop", "", Some("de")), 2306);
+    alpha.expect(&create("xn--bxsutm-1ua.shop", "", None), 1000);
     assert_eq!(alpha.info("xn--bxsutm-1ua.shop").unwrap().text("table"), Some("fr"));
     for name in ["müller.shop", "muller.shop"].map(ascii) {
         let expiry = alpha.info(&name).unwrap().text("exDate").unwrap()[..10].to_owned();
-        send(
-            &mut alpha,
+        alpha.expect(
             &object("renew", "domain", &format!("<name>{name}</name><curExpDate>{expiry}</curExpDate>")),
             1000,
         );
@@ -117,8 +106,8 @@ fn tables_decide_about_labels_and_their_variants() {
     // the exported file works without the tables beside it
     fs::remove_file(registry.data_dir.join("de.xml")).unwrap();
     registry.set_policy("shop", &[("idn_only", "true")]);
-    send(&mut alpha, &create("abc.shop", "", None), 2306);
-    send(&mut alpha, &create("bär.shop", "", None), 1000);
+    alpha.expect(&create("abc.shop", "", None), 2306);
+    alpha.expect(&create("bär.shop", "", None), 1000);
 }
 
 #[test]
@@ -143,8 +132,8 @@ fn bad_tables_are_refused_with_their_line() {
     write("sv.txt", "a-z 0-9 -\nå ä ö\n".as_bytes());
     apply(&registry, "shop", "idn = [\"sv.txt\"]");
     let mut alpha = registry.session(1, "alpha");
-    send(&mut alpha, &create("räksmörgås.shop", "", Some("sv")), 1000);
-    send(&mut alpha, &create("über.shop", "", None), 2306);
+    alpha.expect(&create("räksmörgås.shop", "", Some("sv")), 1000);
+    alpha.expect(&create("über.shop", "", None), 2306);
 }
 
 #[test]
@@ -155,8 +144,8 @@ fn tables_and_blocks_survive_a_move() {
         apply(&old, tld, "idn = [\"de.xml\", \"fr.xml\"]");
         admin_args(&old, &["tld", "reserve", tld, "fuß"]);
         let mut alpha = old.session(1, "alpha");
-        send(&mut alpha, &create(&format!("straße.{tld}"), "", None), 1000);
-        send(&mut alpha, &create(&format!("tür.{tld}"), "", Some("fr")), 1000);
+        alpha.expect(&create(&format!("straße.{tld}"), "", None), 1000);
+        alpha.expect(&create(&format!("tür.{tld}"), "", Some("fr")), 1000);
     }
     let new = TestCluster::start(1, 0);
     // one TLD gets its tables before its names, the other one afterwards
@@ -185,7 +174,7 @@ fn tables_and_blocks_survive_a_move() {
     for (name, table) in [("tür.before", "fr"), ("straße.before", "de"), ("straße.after", "de")] {
         assert_eq!(alpha.info(&ascii(name)).unwrap().text("table"), Some(table), "{name}");
     }
-    send(&mut alpha, &delete("straße.after"), 1000);
+    alpha.expect(&delete("straße.after"), 1000);
     assert!(alpha.is_free("strasse.after").unwrap());
 }
 
@@ -200,9 +189,9 @@ fn rdap_names_registered_variants_and_their_table() {
         serde_json::from_str::<serde_json::Value>(&get("/domain/stra%C3%9Fe.shop")).unwrap()["variants"]
             .take()
     };
-    send(&mut alpha, &create("straße.shop", "", None), 1000);
+    alpha.expect(&create("straße.shop", "", None), 1000);
     assert!(variants().is_null());
-    send(&mut alpha, &create("strasse.shop", "", None), 1000);
+    alpha.expect(&create("strasse.shop", "", None), 1000);
     let expected = serde_json::json!([{
         "relation": ["registered", "conjoined"], "idnTable": "de", "variantNames": [{ "ldhName": "strasse.shop" }],
     }]);

@@ -10,6 +10,7 @@ use tempfile::TempDir;
 use tests::{
     admin_cli::plan_number,
     test_cluster::{TestCluster, program},
+    text::assert_has,
 };
 
 const CONTACTS: &str = "id,registrar,roid,created,int_name,int_city,int_country,email\n";
@@ -98,11 +99,4 @@ fn noted(report: &Value, effect: &str, words: &str) -> Vec<String> {
         notes.filter(|note| note["effect"] == effect && note["what"].as_str().unwrap().contains(words));
     let names = fitting.flat_map(|note| note["names"].as_array().unwrap());
     names.map(|name| name.as_str().unwrap().to_owned()).collect()
-}
-
-#[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(text.contains(part), "no {part:?} in\n{text}");
-    }
 }

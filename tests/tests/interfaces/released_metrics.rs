@@ -44,8 +44,8 @@ fn start() -> TestCluster {
     admin(&["tld", "apply", file, "--plan", number, "--reason", "test"]);
     admin(&["zone", "provider", "add", "quay", "--server", &format!("127.0.0.1:{port}")]);
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create("golden.example").unwrap().code, 1000);
-    assert_eq!(session.command("<logout/>").unwrap().code, 1500);
+    session.register("golden.example");
+    session.expect("<logout/>", 1500);
     whois(registry.at(1, 7043), "golden.example").unwrap();
     das(registry.at(1, 7044), &["golden.example".into()]).unwrap();
     http(registry.at(1, 7080), "GET", "/domain/golden.example").unwrap();

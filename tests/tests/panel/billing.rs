@@ -27,7 +27,7 @@ pub fn after_a_month() -> TestCluster {
     admin("money pay alpha 250.00_EUR --reference bank-1");
     registry.set_policy("example", &PRICES);
     for name in ["salt.example", "pepper.example", "thyme.example"] {
-        assert_eq!(registry.session(1, "alpha").create(name).expect("an answer").code, 1000);
+        registry.session(1, "alpha").register(name);
         admin("clock advance 8d");
     }
     admin("money close 2027-03");

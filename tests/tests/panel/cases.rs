@@ -86,7 +86,7 @@ async fn forty_domains_go_on_hold_in_four_steps() {
              </domain:name><domain:ns><domain:hostObj>ns1.demo-dns.example</domain:hostObj></domain:ns>\
              <domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>"
         );
-        assert_eq!(session.command(&create).unwrap().code, 1000);
+        session.expect(&create, 1000);
         list += &format!("bad-{}.example;ns1.demo-dns.example\r\n", n + 1);
     }
     serve_zone(&registry, "example");

@@ -15,7 +15,7 @@ use std::{
     sync::LazyLock,
     time::{Duration, Instant},
 };
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const LANGUAGES: [&str; 4] = ["en", "de", "fr", "nl"];
 /// The registrar of the demonstration that has something on every page.
@@ -56,8 +56,7 @@ fn crawl(is_wanted: fn(Role) -> bool) {
         let user = format!("crawler-{role}");
         let mut arguments = vec!["user", "add", &user, "--role", role.as_str(), "--language", language];
         arguments.extend(if role.is_staff() { &[][..] } else { &["--registrar", REGISTRAR] });
-        let (is_done, output) = registry.admin(1, &arguments);
-        assert!(is_done, "{output}");
+        admin_args(&registry, &arguments);
         let samples = if matches!(role, Role::Administrator | Role::Owner) { 2 } else { 1 };
         let mut crawler = Crawler { client: &mut client, user, samples, ids: &ids, log: Log::default() };
         crawler.run();

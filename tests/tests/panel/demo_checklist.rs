@@ -1,7 +1,12 @@
 //! The demonstration's own findings are a checklist in the panel. Others show as usual, and `doctor` has them all.
 
 use crate::{doctor::expect, panel::http_client::Client};
-use tests::{test_cluster::TestCluster, wait_until};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::TestCluster,
+    text::{assert_has, assert_lacks},
+    wait_until,
+};
 
 const CALM: &str = "Readiness checks as expected in a demo";
 const TASK: &str = "data-task=\"finding\"";
@@ -16,25 +21,21 @@ fn only_findings_that_the_demo_does_not_expect_are_a_task() {
     wait_until!(client.get("/readiness").text.contains(CALM), "{}", registry.admin(1, &["doctor"]).1);
     let inbox = client.get("/").text;
     assert!(inbox.contains(CALM) && inbox.contains("/readiness#demo-checklist"), "{inbox}");
-    assert!(
-        inbox.contains("Send a reminder") && !inbox.contains(TASK) && !inbox.contains("Urgent"),
-        "{inbox}"
-    );
+    assert_has(&inbox, &["Send a reminder"]);
+    assert_lacks(&inbox, &[TASK, "Urgent"]);
 
     // `expect` also checks that these failures make the command fail.
     let own = ["failure serials:example", "failure account:alpha/EUR", "failure certificates:node-1/epp"];
     expect(&registry, &own);
 
     // Another problem of a zone that has expected findings.
-    let (is_frozen, output) = registry.admin(1, &["zone", "freeze", "town", "--reason", "test"]);
-    assert!(is_frozen, "{output}");
+    admin_args(&registry, &["zone", "freeze", "town", "--reason", "test"]);
     expect(&registry, &["warning serials:town: frozen"]);
     let inbox = client.get("/").text;
     assert!(inbox.contains(TASK) && inbox.contains("Zone publication") && !inbox.contains(CALM), "{inbox}");
 
     // An expected problem, but of a TLD that the user has added.
-    let (is_created, output) = registry.admin(1, &["tld", "create", "own"]);
-    assert!(is_created, "{output}");
+    admin_args(&registry, &["tld", "create", "own"]);
     let page = client.get("/readiness").text;
     let (problems, checklist) = page.split_once("id=\"demo-checklist\"").expect("a checklist");
     assert!(

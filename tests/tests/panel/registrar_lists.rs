@@ -5,7 +5,7 @@
 use crate::panel::{billing::PRICES, browser_driver::Browser};
 use panel::i18n::format_count;
 use std::{env, thread, time::Duration};
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const DOMAINS_PER_MESSAGE: usize = 15;
 const SESSIONS: usize = 4;
@@ -16,8 +16,7 @@ fn name(number: usize) -> String {
 
 fn fill(registry: &TestCluster, domains: usize) {
     let admin = |words: &[&str]| {
-        let (is_done, output) = registry.admin(1, words);
-        assert!(is_done, "{words:?}: {output}");
+        admin_args(registry, words);
     };
     thread::scope(|scope| {
         for first in 0..SESSIONS {

@@ -95,10 +95,10 @@ async fn carry_out_court_order(registry: &TestCluster, staff: &Browser, colleagu
 
 async fn move_from_a_registrar_that_is_gone(registry: &TestCluster, staff: &Browser, colleague: &Browser) {
     let mut session = registry.session(1, "alpha");
-    assert_eq!(session.create("orphan.example").unwrap().code, 1000);
+    session.register("orphan.example");
     let lock = "<update><domain:update xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>orphan.example\
                 </domain:name><domain:add><domain:status s=\"clientTransferProhibited\"/></domain:add></domain:update></update>";
-    assert_eq!(session.command(lock).unwrap().code, 1000);
+    session.expect(lock, 1000);
     admin(registry, "registrar suspend alpha --note insolvent");
 
     staff.open("/domains/orphan.example").await;
@@ -110,5 +110,5 @@ async fn move_from_a_registrar_that_is_gone(registry: &TestCluster, staff: &Brow
     colleague.approve("Transfer orphan.example to").await;
 
     let unlock = lock.replace("domain:add", "domain:rem");
-    assert_eq!(registry.session(1, "beta").command(&unlock).unwrap().code, 1000);
+    registry.session(1, "beta").expect(&unlock, 1000);
 }

@@ -37,41 +37,31 @@ fn ns_element(hoster: &str) -> String {
     format!("<domain:ns>{}</domain:ns>", hosts.concat())
 }
 
-#[track_caller]
-fn send(session: &mut Session, command: &str) {
-    let response = session.command(command).unwrap();
-    assert_eq!(response.code, 1000, "{}", response.xml);
-}
-
 fn create_hosts(session: &mut Session, hoster: &str) {
     for name in servers(hoster) {
         let host = "xmlns:host=\"urn:ietf:params:xml:ns:host-1.0\"";
-        send(
-            session,
+        session.expect(
             &format!("<create><host:create {host}><host:name>{name}</host:name></host:create></create>"),
+            1000,
         );
     }
 }
 
 fn create_domain(session: &mut Session, name: &str, hoster: &str) {
     let content = format!("{}<domain:authInfo><domain:pw/></domain:authInfo>", ns_element(hoster));
-    send(
-        session,
-        &format!(
-            "<create><domain:create {DOMAIN}><domain:name>{name}</domain:name>{content}</domain:create></create>"
-        ),
+    let command = format!(
+        "<create><domain:create {DOMAIN}><domain:name>{name}</domain:name>{content}</domain:create></create>"
     );
+    session.expect(&command, 1000);
 }
 
 fn redirect(session: &mut Session, name: &str, from: &str, to: &str) {
     let content =
         format!("<domain:add>{}</domain:add><domain:rem>{}</domain:rem>", ns_element(to), ns_element(from));
-    send(
-        session,
-        &format!(
-            "<update><domain:update {DOMAIN}><domain:name>{name}</domain:name>{content}</domain:update></update>"
-        ),
+    let command = format!(
+        "<update><domain:update {DOMAIN}><domain:name>{name}</domain:name>{content}</domain:update></update>"
     );
+    session.expect(&command, 1000);
 }
 
 /// Waits until the name server refers each domain to exactly its hoster's servers.

@@ -29,7 +29,7 @@ fn cluster(tlds: &[&str], services: &[(&str, u16)]) -> TestCluster {
     for tld in tlds {
         admin_args(&registry, &["tld", "create", tld, "--minimum-data", "--roid-suffix", "X"]);
         registry.set_policy(tld, &[("rdap_search", "\"everybody\"")]);
-        assert_eq!(registry.session(1, "alpha").create(&format!("shop.{tld}")).unwrap().code, 1000);
+        registry.session(1, "alpha").register(&format!("shop.{tld}"));
     }
     let ports = [&[("raft", 7001), ("admin", 7091), ("metrics", 7090)], services].concat();
     let mut options: Vec<String> =

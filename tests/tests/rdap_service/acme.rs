@@ -150,7 +150,7 @@ fn three_nodes_get_and_renew_certificates_for_one_name() {
         open_all().is_some_and(|all| all.iter().zip(&before).all(|(new, old)| new.certificate() != *old))
     });
     first.borrow_mut()[..3].iter_mut().for_each(Connection::assert_answers);
-    assert_eq!(session.create("still-here.example").unwrap().code, 1000);
+    session.register("still-here.example");
 
     super::admin_args(&registry, &["epp", "--as", "alpha", "check", "still-here.example"]);
 

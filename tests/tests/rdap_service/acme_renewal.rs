@@ -8,13 +8,13 @@ use rustls::{ServerConnection, StreamOwned};
 use serde_json::{Value, json};
 use std::{
     fs,
-    io::{self, BufRead, BufReader, Read, Write},
+    io::{self, BufReader, Read, Write},
     net::TcpListener,
     sync::{Arc, Mutex},
     thread,
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
-use tests::test_cluster::TestCluster;
+use tests::{http_mock::Request, test_cluster::TestCluster};
 
 /// The first certificate has the key identifier and the serial of the example in RFC 9773 section 4.1.
 const KEY_ID: &[u8] = b"\x69\x88\x5b\x6b\x87\x46\x40\x41\xe1\xb3\x7b\x84\x7b\xa0\xae\x2c\xde\x01\xc8\xd4";
@@ -140,16 +140,12 @@ fn decode(field: &Value) -> Vec<u8> {
 
 fn serve(stream: impl Read + Write, authority: &Mutex<Authority>) -> io::Result<()> {
     let mut reader = BufReader::new(stream);
-    let mut head = String::new();
-    while reader.read_line(&mut head)? > 2 {}
-    let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
-    let mut body = vec![0; length.unwrap_or(0)];
-    reader.read_exact(&mut body)?;
-    let signed: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let request = Request::read(&mut reader)?;
+    let signed: Value = serde_json::from_str(&request.body).unwrap_or_default();
     let payload: Value = serde_json::from_slice(&decode(&signed["payload"])).unwrap_or_default();
 
     let mut authority = authority.lock().unwrap();
-    let (status, body) = authority.answer(head.split(' ').nth(1).unwrap_or_default(), &payload);
+    let (status, body) = authority.answer(&request.path, &payload);
     let headers = format!("Replay-Nonce: bm9uY2U\r\nLocation: {}/order\r\nConnection: close", authority.url);
     let response = format!("HTTP/1.1 {status}\r\n{headers}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
     reader.get_mut().write_all(response.as_bytes())?;

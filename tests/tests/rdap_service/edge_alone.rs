@@ -3,7 +3,7 @@
 use super::{HTTPS, admin_args, base_url, curl, register_with_public_name};
 use serde_json::Value;
 use std::{collections::BTreeSet, fs, net::TcpListener};
-use tests::test_cluster::TestCluster;
+use tests::{test_cluster::TestCluster, text::assert_has};
 
 /// Bootstraps a voter and an edge with ICANN's repository ID for tests. The edge also listens on `[::1]`.
 fn registry() -> TestCluster {
@@ -109,9 +109,5 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
         head.head
     );
     let page = curl(&registry, &format!("{base}?q=https://www.shop.thin/cart"), &["-H", "Accept: text/html"]);
-    assert!(
-        page.body.contains("Registrar Alpha") && page.body.contains("ns2.demo-dns.example"),
-        "{}",
-        page.body
-    );
+    assert_has(&page.body, &["Registrar Alpha", "ns2.demo-dns.example"]);
 }

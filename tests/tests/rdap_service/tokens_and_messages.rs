@@ -4,6 +4,7 @@ use super::{admin_args, base_url, curl, open_account};
 use tests::{
     mail_server::{MailServer, header},
     test_cluster::TestCluster,
+    text::assert_has,
 };
 
 const DISCLOSURE: &str = r#"[{ who = "authority", ground = "crime", fields = ["name", "email"], people = 0, tell = "later" },
@@ -33,7 +34,7 @@ fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
     registry.set_policy("example", &[("rdap_search", "\"everybody\"")]);
     let mut session = registry.session(1, "alpha");
     for n in 0..60 {
-        assert_eq!(session.create(&format!("page{n:02}.example")).unwrap().code, 1000);
+        session.register(&format!("page{n:02}.example"));
     }
     registry
         .wait_until("the edge has the names", || status(format!("{edge}domain/page59.example"), &[]) == 200);
@@ -76,11 +77,7 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     assert!(!ask("").body.contains("Robin") && requests() == 0);
     for _ in 0..3 {
         let disclosed = ask("ground=crime&quiet=true&why=case+7");
-        assert!(
-            disclosed.body.contains("Robin Holder") && disclosed.body.contains("info@holder.example"),
-            "{}",
-            disclosed.body
-        );
+        assert_has(&disclosed.body, &["Robin Holder", "info@holder.example"]);
         assert!(!disclosed.body.contains("1 Example Street") && !disclosed.body.contains("Toni"));
         assert!(disclosed.head.contains("cache-control: no-store"));
         assert!(!curl(&registry, &url, &[]).body.contains("Robin"));

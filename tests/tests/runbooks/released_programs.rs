@@ -83,7 +83,7 @@ fn a_cluster_of_0_4_0_that_a_broken_link_has_stopped_serves_again() {
     let hold = "<update><domain:update xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\">\
                 <domain:name>shop.example</domain:name>\
                 <domain:add><domain:status s=\"clientHold\"/></domain:add></domain:update></update>";
-    assert_eq!(client.command(hold).unwrap().code, 1000);
+    client.expect(hold, 1000);
     let info = client.info("shop.example").unwrap();
     assert_eq!(info.text("exDate").and_then(Timestamp::parse), Some(expiry.plus_years(1)), "{}", info.xml);
     deployment.run(&format!("{ADMIN} data check && {ADMIN} cluster status --digest --recompute"));

@@ -69,7 +69,7 @@ fn samples_are_valid_and_bad_triggers_are_explained() {
         assert_has(&xml, "<msg>Sample: ");
         let queue = xml.split_once("<msgQ").unwrap().1;
         let id = queue.split(" id=\"").nth(1).unwrap().split('"').next().unwrap();
-        assert_eq!(session.command(&format!("<poll op=\"ack\" msgID=\"{id}\"/>")).unwrap().code, 1000);
+        session.expect(&format!("<poll op=\"ack\" msgID=\"{id}\"/>"), 1000);
 
         // We have no schema of Verisign's extension.
         if *kind == "balance_low" {
@@ -81,7 +81,7 @@ fn samples_are_valid_and_bad_triggers_are_explained() {
     schema_validation::assert_as_expected(&documents);
 
     // The page's frames: an ageing, and after a delete the restore.
-    assert_eq!(session.create("shop.example").unwrap().code, 1000);
+    session.register("shop.example");
     let frames = code_blocks("xml");
     assert_has(&session.exchange(&frames[0]).unwrap(), "code=\"1000\"");
     admin(&registry, "epp --as beta delete shop.example");

@@ -45,7 +45,7 @@ impl ContendedWrites {
         let shared = Arc::new(Shared::default());
         let mut session = registry.session(1, "alpha");
         for number in 0..FIRST_NAMES {
-            assert_eq!(session.create(&name(number)).unwrap().code, 1000);
+            session.register(&name(number));
             shared.owners.lock().unwrap().insert(number, "alpha");
         }
 

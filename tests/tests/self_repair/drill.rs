@@ -17,7 +17,7 @@ fn drill(registry: &TestCluster) -> (bool, String) {
 #[test]
 fn drill_damages_one_follower_and_only_if_that_is_safe() {
     let mut registry = TestCluster::start(3, 0);
-    assert_eq!(registry.session(3, "alpha").create("quartz.example").unwrap().code, 1000);
+    registry.session(3, "alpha").register("quartz.example");
     registry.terminate_node(3);
     registry.start_node(3);
     registry.wait_until("node 3 is scrubbed", || is_sound(&registry, 3));

@@ -12,7 +12,10 @@ use std::{
     time::{Duration, SystemTime},
 };
 use storage::STATE_FILE;
-use tests::test_cluster::{TestCluster, das, http};
+use tests::{
+    test_cluster::{TestCluster, das, http},
+    text::assert_has,
+};
 
 fn data_file(registry: &TestCluster, node: u64, name: &str) -> PathBuf {
     registry.data_dir.join(format!("node-{node}/main/{name}"))
@@ -47,7 +50,7 @@ fn wait_repaired(registry: &TestCluster, node: u64) {
 #[test]
 fn a_damaged_node_repairs_itself_once_a_day() {
     let mut registry = TestCluster::start(3, 1);
-    assert_eq!(registry.session(1, "alpha").create("quartz.example").unwrap().code, 1000);
+    registry.session(1, "alpha").register("quartz.example");
     let prometheus = Prometheus::watch(&registry);
 
     // The file of node 1 is damaged while it leads. It is also the first that the damaged edge asks.
@@ -91,17 +94,14 @@ fn a_damaged_node_repairs_itself_once_a_day() {
     damage_domains(&registry, 1);
     for _ in 0..2 {
         let message = registry.start_failing_node(1);
-        assert!(
-            message.contains("second damage within a day") && message.contains("replace-node 1"),
-            "{message}"
-        );
+        assert_has(&message, &["second damage within a day", "replace-node 1"]);
     }
 }
 
 #[test]
 fn a_voter_whose_peers_are_down_rebuilds_its_state() {
     let mut registry = TestCluster::start(3, 0);
-    assert_eq!(registry.session(1, "alpha").create("quartz.example").unwrap().code, 1000);
+    registry.session(1, "alpha").register("quartz.example");
     assert!(registry.stop());
     damage_domains(&registry, 1);
     registry.spawn_node(1);

@@ -50,10 +50,7 @@ fn follower_that_cannot_forward_is_not_ready_and_the_leader_hands_over() {
     registry.wait_logged("a majority of the voters can't reach this node");
     for node in [2, 3] {
         registry.wait_node(node);
-        assert_eq!(
-            registry.session(node, "alpha").create(&format!("via-{node}.example")).unwrap().code,
-            1000
-        );
+        registry.session(node, "alpha").register(&format!("via-{node}.example"));
     }
 
     firewall.set(ProxyMode::Pass);

@@ -6,7 +6,7 @@ use std::{
     fs,
     process::{Command, Stdio},
 };
-use tests::{epp_session::Session, test_cluster::TestCluster};
+use tests::{epp_session::Session, test_cluster::TestCluster, text::assert_has};
 
 #[test]
 fn every_command_reads_the_same_forms() {
@@ -72,10 +72,7 @@ fn info_has_the_valid_form_of_an_imported_contact() {
 
     let info = "<info><info xmlns=\"urn:ietf:params:xml:ns:contact-1.0\"><id>shown</id></info></info>";
     let response = registry.session(1, "alpha").command(info).unwrap().xml;
-    assert!(
-        response.contains("flag=\"1\"><contact:voice/><contact:email/></contact:disclose>"),
-        "{response}"
-    );
+    assert_has(&response, &["flag=\"1\"><contact:voice/><contact:email/></contact:disclose>"]);
 }
 
 fn imports_whole_ds_records(registry: &TestCluster) {
