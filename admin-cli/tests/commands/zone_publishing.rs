@@ -111,16 +111,8 @@ async fn purged_names_whose_removal_is_withheld_are_listed_and_explained() {
 #[tokio::test]
 async fn providers_are_added_and_removed_and_keys_shown_once() {
     let node = Node::start().await;
-    let add = [
-        "zone",
-        "provider",
-        "add",
-        "quay",
-        "--server",
-        "192.0.2.1:53",
-        "--behind-signer",
-        "[2001:db8::1]:53",
-    ];
+    let line = "zone provider add quay --server 192.0.2.1:53 --behind-signer [2001:db8::1]:53";
+    let add = Vec::from_iter(line.split(' '));
     let out = run_ok(&node, &add).await;
     let secret = out.lines().find_map(|line| line.strip_prefix("secret")).unwrap().trim();
     assert_eq!(secret.len(), 44, "32 octets in base64: {out}");

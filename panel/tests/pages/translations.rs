@@ -8,18 +8,6 @@ use registry::{
 };
 use std::{collections::BTreeSet, fs, path::Path};
 
-/// Sources and templates.
-fn sources(dir: &Path, all: &mut String) {
-    for entry in fs::read_dir(dir).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            sources(&path, all);
-        } else {
-            all.push_str(&fs::read_to_string(path).unwrap());
-        }
-    }
-}
-
 fn literals(source: &str) -> impl Iterator<Item = &str> {
     source.split('"').filter(|text| {
         let is_fit = |c: char| c.is_ascii_alphanumeric() || "-_{}.()".contains(c);
@@ -46,10 +34,9 @@ fn form_lines(source: &str) -> impl Iterator<Item = &str> {
 #[test]
 fn every_text_id_is_defined_and_used() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut source = String::new();
-    sources(&root.join("src"), &mut source);
-    sources(&root.join("templates"), &mut source);
-    sources(&root.join("../lib/translations/src"), &mut source);
+    let files =
+        ["src", "templates", "../lib/translations/src"].map(|dir| test_support::files_below(&root.join(dir)));
+    let source: String = files.iter().flatten().map(|path| fs::read_to_string(path).unwrap()).collect();
     let texts = CATALOG.source("en");
     let ids: Vec<&str> = texts
         .lines()

@@ -1,15 +1,12 @@
 //! A node with a wrong bit in its state file, and a backup that can't be restored.
 
-use super::{Shell, admin, change, configure};
+use super::{admin, change, start_archiving};
 use tests::test_cluster::TestCluster;
 
 #[test]
 fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
     let mut registry = TestCluster::start(1, 0);
-    configure(&mut registry, "backup");
-    registry.restart(1, 0);
-    let shell = Shell::new(&registry, Vec::new());
-    shell.wait_archived(&registry, "");
+    let shell = start_archiving(&mut registry, 1, "backup");
     let archived_change = |name: &str, next: &str| {
         let (instant, digest) = change(&registry, 1, name);
         change(&registry, 1, next);

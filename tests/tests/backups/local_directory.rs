@@ -1,6 +1,6 @@
 //! Backups in a directory, across leaders, versions and restores.
 
-use super::{Shell, admin, change, configure};
+use super::{Shell, admin, change, configure, start_archiving};
 use serde_json::Value;
 use std::{fs, path::Path};
 use tests::{process::Process, test_cluster::TestCluster};
@@ -8,10 +8,7 @@ use tests::{process::Process, test_cluster::TestCluster};
 #[test]
 fn restores_every_change_across_leader_changes() {
     let mut registry = TestCluster::start(3, 0);
-    configure(&mut registry, "backup");
-    registry.restart(3, 0);
-    let shell = Shell::new(&registry, Vec::new());
-    shell.wait_archived(&registry, "");
+    let shell = start_archiving(&mut registry, 3, "backup");
     let mut changes = vec![change(&registry, 1, "first")];
     admin(&registry, 1, "cluster transfer-leader");
     changes.push(change(&registry, 1, "second"));
@@ -83,10 +80,7 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
 fn restored_copy_writes_no_backup_until_released() {
     let mut registry = TestCluster::start(1, 0);
     let location = registry.data_dir.join("backup");
-    configure(&mut registry, location.to_str().unwrap());
-    registry.restart(1, 0);
-    let shell = Shell::new(&registry, Vec::new());
-    shell.wait_archived(&registry, "");
+    let shell = start_archiving(&mut registry, 1, location.to_str().unwrap());
     assert!(registry.stop());
     let original = shell.json("namingo-admin backup list");
 

@@ -1,6 +1,6 @@
 //! A backup directory that loses a file of the archived log, and one that is mounted late.
 
-use super::{Shell, change, configure};
+use super::{Shell, change, start_archiving};
 use crate::doctor::{apply_remedy, expect};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use std::fs;
@@ -12,10 +12,7 @@ const LOST: &str = "failure backup:node-1: has lost this cluster's earlier files
 
 fn start() -> (TestCluster, Shell) {
     let mut registry = TestCluster::start(1, 0);
-    configure(&mut registry, "backup");
-    registry.restart(1, 0);
-    let shell = Shell::new(&registry, Vec::new());
-    shell.wait_archived(&registry, "");
+    let shell = start_archiving(&mut registry, 1, "backup");
     (registry, shell)
 }
 

@@ -28,6 +28,15 @@ fn configure(registry: &mut TestCluster, location: &str) {
     fs::write(config, format!("{text}\n[backup]\nto = {location:?}\nlog_every_s = 1\n")).unwrap();
 }
 
+/// Restarts a new registry with a backup location, and waits until its archive is complete.
+fn start_archiving(registry: &mut TestCluster, voters: u64, location: &str) -> Shell {
+    configure(registry, location);
+    registry.restart(voters, 0);
+    let shell = Shell::new(registry, Vec::new());
+    shell.wait_archived(registry, "");
+    shell
+}
+
 /// A shell in the registry's directory.
 struct Shell {
     command: Box<dyn Fn() -> Command>,

@@ -1,6 +1,6 @@
 //! Restores in a row, as a registrar sees them: by EPP, by the list of events, and by a webhook.
 
-use super::{Shell, admin, change, configure};
+use super::{Shell, admin, change, start_archiving};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
@@ -109,10 +109,7 @@ pub(super) fn restore(registry: &TestCluster, shell: &Shell, dir: &str, options:
 fn no_identifier_has_two_meanings_after_restores_in_a_row() {
     let mut registry = TestCluster::start(1, 0);
     let location = registry.data_dir.join("backup");
-    configure(&mut registry, location.to_str().unwrap());
-    registry.restart(1, 0);
-    let shell = Shell::new(&registry, Vec::new());
-    shell.wait_archived(&registry, "");
+    let shell = start_archiving(&mut registry, 1, location.to_str().unwrap());
 
     let mut witness = Witness::new(&registry);
     let created = admin(&registry, 1, "registrar api-token create alpha --name leaked");
