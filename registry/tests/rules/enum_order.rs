@@ -2,7 +2,7 @@
 //! logs and files contain that byte. New variants must be added at the end.
 
 use crate::{
-    billing_scenarios::seller, compatibility, disclosure, fixture::*, import, key_rotation::*, node_ids::*,
+    billing_scenarios::seller, disclosure, fixture::*, import, key_rotation::*, node_ids::*,
     refusals::registrant_verification, users_and_sessions::*, zone_publication,
 };
 use registry::{
@@ -59,23 +59,27 @@ use registry::{
     zone::{ProviderRemove, ZoneCheckFailure, ZoneDecision, ZonePublish},
 };
 use std::collections::BTreeMap;
-use storage::codec::{encode, encode_record};
 
-/// One value of each variant, in order. The match makes the list complete: a new variant doesn't compile until it is
-/// listed here.
+/// One value of each variant, in order: `Variant = value`, or only `Variant` if it has no fields. The match makes the
+/// list complete: a new variant doesn't compile until it is listed here.
 macro_rules! pinned {
-    ($test:ident $kind:ident { $($variant:ident = $value:expr,)* }) => {
+    (@value $kind:ident $variant:ident) => { $kind::$variant };
+    (@value $kind:ident $variant:ident $value:expr) => { $value };
+    ($test:ident $kind:ident { $($variant:ident $(= $value:expr)?),* $(,)? }) => {
         #[test]
         fn $test() {
+            use storage::codec::{encode, encode_record};
+
             fn name(value: &$kind) -> &'static str {
                 match value { $($kind::$variant { .. } => stringify!($variant),)* }
             }
-            for (place, value) in [$($value),*].iter().enumerate() {
+            let names = [$((pinned!(@value $kind $variant $($value)?), stringify!($variant))),*];
+            for (place, (value, stated)) in names.iter().enumerate() {
                 assert_eq!(usize::from(encode(value)[0]), place, "{}", name(value));
+                assert_eq!(name(value), *stated);
             }
-            let names = [$(($value, stringify!($variant))),*];
-            assert!(names.iter().all(|(value, stated)| name(value) == *stated));
-            compatibility::assert_formats(stringify!($kind), &names.map(|(value, name)| (name, encode_record(&value))));
+            let records = names.map(|(value, name)| (name, encode_record(&value)));
+            crate::compatibility::assert_formats(stringify!($kind), &records);
         }
     };
 }
@@ -169,9 +173,9 @@ fn host_info() -> Box<HostInfo> {
 }
 
 pinned! { commands Command {
-    Heartbeat = Command::Heartbeat,
+    Heartbeat,
     Tick = Command::Tick { limit: 1 },
-    Checkpoint = Command::Checkpoint,
+    Checkpoint,
     RepositoryCreate = create_repository("main", "NAMINGO"),
     RegistrarCreate = create_registrar(registrar("alpha")),
     RegistrarPassword = Command::RegistrarPassword(Box::new(RegistrarPassword {
@@ -368,8 +372,8 @@ pinned! { commands Command {
 } }
 
 pinned! { number_series NumberSeries {
-    Cases = NumberSeries::Cases,
-    Notices = NumberSeries::Notices,
+    Cases,
+    Notices,
     Invoices = NumberSeries::Invoices { year: 2027 },
     CreditNotes = NumberSeries::CreditNotes { year: 2027 },
 } }
@@ -379,31 +383,18 @@ pinned! { onboarded_registrars OnboardedRegistrar {
     Imported = OnboardedRegistrar::Imported(registry::registrar::RegistrarPassword { handle: "delta".into(), password: crate::fixture::password("delta") }),
 } }
 
-pinned! { requesters RequesterKind {
-    Authority = RequesterKind::Authority,
-    Csirt = RequesterKind::Csirt,
-    Dispute = RequesterKind::Dispute,
-    Anyone = RequesterKind::Anyone,
-} }
+pinned! { requesters RequesterKind { Authority, Csirt, Dispute, Anyone } }
 
-pinned! { tells NotifyWhen { Before = NotifyWhen::Before, After = NotifyWhen::After, Later = NotifyWhen::Later, } }
+pinned! { tells NotifyWhen { Before, After, Later } }
 
-pinned! { request_states DisclosureState {
-    Unconfirmed = DisclosureState::Unconfirmed,
-    Open = DisclosureState::Open,
-    Proposed = DisclosureState::Proposed,
-    Granted = DisclosureState::Granted,
-    Refused = DisclosureState::Refused,
-    Public = DisclosureState::Public,
-    NotHeld = DisclosureState::NotHeld,
-} }
+pinned! { request_states DisclosureState { Unconfirmed, Open, Proposed, Granted, Refused, Public, NotHeld } }
 
-pinned! { mail_orders MailQueueAction { Retry = MailQueueAction::Retry, Drop = MailQueueAction::Drop, } }
+pinned! { mail_orders MailQueueAction { Retry, Drop } }
 
 pinned! { mail_fates DeliveryResult {
-    Sent = DeliveryResult::Sent,
-    Outdated = DeliveryResult::Outdated,
-    NoMailbox = DeliveryResult::NoMailbox,
+    Sent,
+    Outdated,
+    NoMailbox,
     Refused = DeliveryResult::Refused { error: "".into() },
 } }
 
@@ -423,15 +414,15 @@ fn provider_review() -> verification::VerificationReview {
 }
 
 pinned! { decisions ZoneDecision {
-    Freeze = ZoneDecision::Freeze,
-    Unfreeze = ZoneDecision::Unfreeze,
-    Approve = ZoneDecision::Approve,
-    Discard = ZoneDecision::Discard,
+    Freeze,
+    Unfreeze,
+    Approve,
+    Discard,
     RaiseSerial = ZoneDecision::RaiseSerial(0),
 } }
 
 pinned! { concerns ZoneCheckFailure {
-    NoServers = ZoneCheckFailure::NoServers,
+    NoServers,
     NoAddress = ZoneCheckFailure::NoAddress { server: DomainName::lowest() },
     Contradiction = ZoneCheckFailure::Contradiction { server: DomainName::lowest() },
     Shrinks = ZoneCheckFailure::Shrinks { from: 2, to: 1, percent: 1 },
@@ -440,30 +431,26 @@ pinned! { concerns ZoneCheckFailure {
 } }
 
 pinned! { stages EpochStage {
-    Proposed = EpochStage::Proposed,
+    Proposed,
     Active = EpochStage::Active { since: T },
     Retiring = EpochStage::Retiring { since: T, at: T },
     Retired = EpochStage::Retired { at: T },
 } }
 
-pinned! { node_roles NodeRole {
-    Voter = NodeRole::Voter,
-    Standby = NodeRole::Standby,
-    Edge = NodeRole::Edge,
-} }
+pinned! { node_roles NodeRole { Voter, Standby, Edge } }
 
-pinned! { node_states NodeState { Allocated = NodeState::Allocated, Removed = NodeState::Removed, } }
+pinned! { node_states NodeState { Allocated, Removed } }
 
 pinned! { outcomes Outcome {
     Done = Outcome::Done(Reply::Ok),
     Refused = Outcome::Refused(Refusal::PeriodUnit { months: 1 }),
-    Internal = Outcome::Internal,
-    Expired = Outcome::Expired,
-    Superseded = Outcome::Superseded,
+    Internal,
+    Expired,
+    Superseded,
 } }
 
 pinned! { replies Reply {
-    Ok = Reply::Ok,
+    Ok,
     DomainCreated = Reply::DomainCreated { name: String::new(), created: T, expiry: T, weak_authinfo: None },
     HostCreated = Reply::HostCreated { name: String::new(), created: T },
     ContactCreated = Reply::ContactCreated { handle: String::new(), created: T, weak_authinfo: None },
@@ -484,7 +471,7 @@ pinned! { replies Reply {
     Billed = Reply::Billed { reply: Box::new(Reply::Ok), fees: Box::new(FeeData { currency: euro().currency, lines: Vec::new(), account: None }) },
     TokenCreated = Reply::TokenCreated { id: 1 },
     Invoiced = Reply::Invoiced { numbers: Vec::new() },
-    ContactUpdatePending = Reply::ContactUpdatePending,
+    ContactUpdatePending,
     ImportBegun = Reply::ImportBegun { number: 1 },
     ImportBatch = Reply::ImportBatch { refused: Vec::new(), next: 1 },
     Disclosure = Reply::Disclosure { number: DisclosureId(1), state: DisclosureState::Open, due: None },
@@ -551,17 +538,17 @@ pinned! { poll_message PollMessage {
 } }
 
 pinned! { operations OperatorAction {
-    Update = OperatorAction::Update,
-    Renew = OperatorAction::Renew,
+    Update,
+    Renew,
     Delete = OperatorAction::Delete { gone: false },
     Restore = OperatorAction::Restore { report: false },
-    Create = OperatorAction::Create,
+    Create,
 } }
 
-pinned! { restore_ops RestoreOp { Request = RestoreOp::Request, Report = RestoreOp::Report, } }
+pinned! { restore_ops RestoreOp { Request, Report } }
 
 pinned! { lives Life {
-    Active = Life::Active,
+    Active,
     OnHold = Life::OnHold { until: T },
     Redemption = Life::Redemption { until: T, deleted_by: DeletedBy::Scheduler },
     PendingRestore = Life::PendingRestore { until: T, deleted_by: DeletedBy::Scheduler },
@@ -571,75 +558,44 @@ pinned! { lives Life {
 
 pinned! { beginnings DeletedBy {
     Sponsor = DeletedBy::Sponsor { cltrid: None, svtrid: svtrid(1) },
-    Operator = DeletedBy::Operator,
-    Scheduler = DeletedBy::Scheduler,
+    Operator,
+    Scheduler,
 } }
 
 pinned! { evidence_items AuthProof {
-    Missing = AuthProof::Missing,
-    Wrong = AuthProof::Wrong,
+    Missing,
+    Wrong,
     Matches = AuthProof::Matches(strong().stored.unwrap()),
 } }
 
-pinned! { services BillableService {
-    Create = BillableService::Create,
-    Renew = BillableService::Renew,
-    AutoRenew = BillableService::AutoRenew,
-    Transfer = BillableService::Transfer,
-    Restore = BillableService::Restore,
-} }
+pinned! { services BillableService { Create, Renew, AutoRenew, Transfer, Restore } }
 
 pinned! { strengths AuthInfoStrength {
-    Empty = AuthInfoStrength::Empty,
-    Weak = AuthInfoStrength::Weak,
-    Rfc9154 = AuthInfoStrength::Rfc9154,
+    Empty,
+    Weak,
+    Rfc9154,
     Estimated = AuthInfoStrength::Estimated { bits: 1, passes_legacy: false },
 } }
 
 pinned! { statuses Status {
-    ClientDeleteProhibited = Status::ClientDeleteProhibited,
-    ClientHold = Status::ClientHold,
-    ClientRenewProhibited = Status::ClientRenewProhibited,
-    ClientTransferProhibited = Status::ClientTransferProhibited,
-    ClientUpdateProhibited = Status::ClientUpdateProhibited,
-    ServerDeleteProhibited = Status::ServerDeleteProhibited,
-    ServerHold = Status::ServerHold,
-    ServerRenewProhibited = Status::ServerRenewProhibited,
-    ServerTransferProhibited = Status::ServerTransferProhibited,
-    ServerUpdateProhibited = Status::ServerUpdateProhibited,
+    ClientDeleteProhibited, ClientHold, ClientRenewProhibited, ClientTransferProhibited,
+    ClientUpdateProhibited, ServerDeleteProhibited, ServerHold, ServerRenewProhibited,
+    ServerTransferProhibited, ServerUpdateProhibited,
 } }
 
-pinned! { data_models DataModel {
-    Minimum = DataModel::Minimum,
-    Maximum = DataModel::Maximum,
-    Registrar = DataModel::Registrar,
-} }
+pinned! { data_models DataModel { Minimum, Maximum, Registrar } }
 
-pinned! { host_models HostModel { Objects = HostModel::Objects, Attributes = HostModel::Attributes, } }
+pinned! { host_models HostModel { Objects, Attributes } }
 
-pinned! { dnssec_forms DnssecInterface { Ds = DnssecInterface::Ds, Key = DnssecInterface::Key, } }
+pinned! { dnssec_forms DnssecInterface { Ds, Key } }
 
-pinned! { mark_kinds ReservationType {
-    Reserved = ReservationType::Reserved,
-    Blocked = ReservationType::Blocked,
-    Token = ReservationType::Token,
-} }
+pinned! { mark_kinds ReservationType { Reserved, Blocked, Token } }
 
 pinned! { subjects CommandField {
-    Object = CommandField::Object,
-    Registrant = CommandField::Registrant,
-    Contact = CommandField::Contact,
-    NameServer = CommandField::NameServer,
-    Status = CommandField::Status,
-    Ds = CommandField::Ds,
-    Address = CommandField::Address,
-    AuthInfo = CommandField::AuthInfo,
-    Report = CommandField::Report,
-    HostAttribute = CommandField::HostAttribute,
-    Key = CommandField::Key,
+    Object, Registrant, Contact, NameServer, Status, Ds, Address, AuthInfo, Report, HostAttribute, Key,
 } }
 
-pinned! { units PeriodUnit { Year = PeriodUnit::Year, Month = PeriodUnit::Month, } }
+pinned! { units PeriodUnit { Year, Month } }
 
 pinned! { name_server_forms NameServers {
     Objects = NameServers::Objects(Vec::new()),

@@ -1,6 +1,6 @@
 //! The enums about billing.
 
-use crate::{compatibility, fixture::*};
+use crate::fixture::*;
 use registry::{
     Command, RegistrarId,
     billing::{
@@ -13,53 +13,37 @@ use registry::{
     types::authinfo::AuthProof,
     types::time::Month,
 };
-use storage::codec::{encode, encode_record};
 
-pinned! { columns PricedCommand {
-    Create = PricedCommand::Create,
-    Renew = PricedCommand::Renew,
-    Transfer = PricedCommand::Transfer,
-    Restore = PricedCommand::Restore,
-} }
+pinned! { columns PricedCommand { Create, Renew, Transfer, Restore } }
 
-pinned! { times_of_tax VatAt { Invoice = VatAt::Invoice, Payment = VatAt::Payment, } }
+pinned! { times_of_tax VatAt { Invoice, Payment } }
 
-pinned! { taxes TaxTreatment { Standard = TaxTreatment::Standard, ReverseCharge = TaxTreatment::ReverseCharge, Outside = TaxTreatment::Outside, } }
+pinned! { taxes TaxTreatment { Standard, ReverseCharge, Outside } }
 
 pinned! { kinds_of_entries LedgerEntryKind {
-    Create = LedgerEntryKind::Create,
-    Renew = LedgerEntryKind::Renew,
-    AutoRenew = LedgerEntryKind::AutoRenew,
-    Transfer = LedgerEntryKind::Transfer,
-    Restore = LedgerEntryKind::Restore,
-    EarlyAccess = LedgerEntryKind::EarlyAccess,
-    AddGrace = LedgerEntryKind::AddGrace,
-    Payment = LedgerEntryKind::Payment,
-    Manual = LedgerEntryKind::Manual,
-    Vat = LedgerEntryKind::Vat,
-    RegistryLock = LedgerEntryKind::RegistryLock,
+    Create, Renew, AutoRenew, Transfer, Restore, EarlyAccess, AddGrace, Payment, Manual, Vat, RegistryLock,
 } }
 
 pinned! { priced_by PricedBy {
-    Nothing = PricedBy::Nothing,
+    Nothing,
     List = PricedBy::List(0),
     Promotion = PricedBy::Promotion("".into()),
-    Token = PricedBy::Token,
-    Waiver = PricedBy::Waiver,
-    Auction = PricedBy::Auction,
+    Token,
+    Waiver,
+    Auction,
 } }
 
-pinned! { prices Price { Year = Price::Year(0), Periods = Price::Periods(Vec::new()), Standard = Price::Standard, } }
+pinned! { prices Price { Year = Price::Year(0), Periods = Price::Periods(Vec::new()), Standard, } }
 
 pinned! { buyers PriceScope {
-    Everybody = PriceScope::Everybody,
+    Everybody,
     Group = PriceScope::Group("".into()),
     Registrar = PriceScope::Registrar("".into()),
 } }
 
 pinned! { discounts Discount { Percent = Discount::Percent(0), Price = Discount::Price(Vec::new()), } }
 
-pinned! { warnings BalanceAlert { None = BalanceAlert::None, Low = BalanceAlert::Low, Empty = BalanceAlert::Empty, } }
+pinned! { warnings BalanceAlert { None, Low, Empty } }
 
 pinned! { purchases Purchase {
     Create = Purchase::Create(Box::new(domain("a.example"))),
@@ -69,71 +53,45 @@ pinned! { purchases Purchase {
     Update = Purchase::Update(Box::default()),
 } }
 
-pinned! { admitted AdmittedRegistrars { All = AdmittedRegistrars::All, These = AdmittedRegistrars::These(Vec::new()), } }
+pinned! { admitted AdmittedRegistrars { All, These = AdmittedRegistrars::These(Vec::new()), } }
 
 pinned! { figures Figure {
-    Domains = Figure::Domains,
-    NameServers = Figure::NameServers,
+    Domains,
+    NameServers,
     Adds = Figure::Adds(1),
     Renews = Figure::Renews(1),
-    TransfersGained = Figure::TransfersGained,
-    TransfersGainingRejected = Figure::TransfersGainingRejected,
-    TransfersLost = Figure::TransfersLost,
-    TransfersLosingRejected = Figure::TransfersLosingRejected,
-    DisputesWon = Figure::DisputesWon,
-    DisputesLost = Figure::DisputesLost,
-    DisputesUndecided = Figure::DisputesUndecided,
-    DeletedInGrace = Figure::DeletedInGrace,
-    DeletedAfterGrace = Figure::DeletedAfterGrace,
-    Restored = Figure::Restored,
-    RestoredWithoutReport = Figure::RestoredWithoutReport,
-    ExemptionRequests = Figure::ExemptionRequests,
-    ExemptionsGranted = Figure::ExemptionsGranted,
-    ExemptedDomains = Figure::ExemptedDomains,
-    AttemptedAdds = Figure::AttemptedAdds,
-    Registrars = Figure::Registrars,
-    DeletedBeforeExpiry = Figure::DeletedBeforeExpiry,
+    TransfersGained,
+    TransfersGainingRejected,
+    TransfersLost,
+    TransfersLosingRejected,
+    DisputesWon,
+    DisputesLost,
+    DisputesUndecided,
+    DeletedInGrace,
+    DeletedAfterGrace,
+    Restored,
+    RestoredWithoutReport,
+    ExemptionRequests,
+    ExemptionsGranted,
+    ExemptedDomains,
+    AttemptedAdds,
+    Registrars,
+    DeletedBeforeExpiry,
 } }
 
 pinned! { counters Counter {
-    Whois = Counter::Whois,
-    WebWhois = Counter::WebWhois,
-    Rdap = Counter::Rdap,
-    DomainCheck = Counter::DomainCheck,
-    DomainCreate = Counter::DomainCreate,
-    DomainDelete = Counter::DomainDelete,
-    DomainInfo = Counter::DomainInfo,
-    DomainRenew = Counter::DomainRenew,
-    RestoreReport = Counter::RestoreReport,
-    RestoreRequest = Counter::RestoreRequest,
-    DomainTransferApprove = Counter::DomainTransferApprove,
-    DomainTransferCancel = Counter::DomainTransferCancel,
-    DomainTransferQuery = Counter::DomainTransferQuery,
-    DomainTransferReject = Counter::DomainTransferReject,
-    DomainTransferRequest = Counter::DomainTransferRequest,
-    DomainUpdate = Counter::DomainUpdate,
-    HostCheck = Counter::HostCheck,
-    HostCreate = Counter::HostCreate,
-    HostDelete = Counter::HostDelete,
-    HostInfo = Counter::HostInfo,
-    HostUpdate = Counter::HostUpdate,
-    ContactCheck = Counter::ContactCheck,
-    ContactCreate = Counter::ContactCreate,
-    ContactDelete = Counter::ContactDelete,
-    ContactInfo = Counter::ContactInfo,
-    ContactTransferApprove = Counter::ContactTransferApprove,
-    ContactTransferCancel = Counter::ContactTransferCancel,
-    ContactTransferQuery = Counter::ContactTransferQuery,
-    ContactTransferReject = Counter::ContactTransferReject,
-    ContactTransferRequest = Counter::ContactTransferRequest,
-    ContactUpdate = Counter::ContactUpdate,
+    Whois, WebWhois, Rdap, DomainCheck, DomainCreate, DomainDelete, DomainInfo, DomainRenew, RestoreReport,
+    RestoreRequest, DomainTransferApprove, DomainTransferCancel, DomainTransferQuery, DomainTransferReject,
+    DomainTransferRequest, DomainUpdate, HostCheck, HostCreate, HostDelete, HostInfo, HostUpdate,
+    ContactCheck, ContactCreate, ContactDelete, ContactInfo, ContactTransferApprove, ContactTransferCancel,
+    ContactTransferQuery, ContactTransferReject, ContactTransferRequest, ContactUpdate,
 } }
 
 pinned! { bank_states BankState {
-    Unassigned = BankState::Unassigned,
+    Unassigned,
     PossibleDuplicate = BankState::PossibleDuplicate(None),
     Posted = BankState::Posted(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
-    Ignored = BankState::Ignored,
+    Ignored,
     Unbalanced = BankState::Unbalanced(crate::payments::imbalance(1), None),
 } }
 

@@ -1,6 +1,5 @@
 //! The enums of bulk jobs.
 
-use super::{compatibility, encode, encode_record};
 use registry::{
     Command,
     bulk::{BulkAction, BulkChange, BulkField, BulkWork, LeftReason, Portfolio},

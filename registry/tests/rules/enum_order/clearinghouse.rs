@@ -1,6 +1,5 @@
 //! The enums about the Trademark Clearinghouse.
 
-use crate::compatibility;
 use registry::{
     Timestamp,
     tmch::{
@@ -8,28 +7,20 @@ use registry::{
         lordn::{LineCorrection, LordnKind, LordnProof, LordnState, LordnStep},
     },
 };
-use storage::codec::{encode, encode_record};
 
-pinned! { lists TmchList {
-    Dnl = TmchList::Dnl,
-    Smdrl = TmchList::Smdrl,
-    Crl = TmchList::Crl,
-} }
+pinned! { lists TmchList { Dnl, Smdrl, Crl } }
 
-pinned! { kinds LordnKind {
-    Sunrise = LordnKind::Sunrise,
-    Claims = LordnKind::Claims,
-} }
+pinned! { kinds LordnKind { Sunrise, Claims } }
 
 pinned! { errors TmchError {
-    CrlUrl = TmchError::CrlUrl,
-    KeyTooLarge = TmchError::KeyTooLarge,
+    CrlUrl,
+    KeyTooLarge,
     OlderList = TmchError::OlderList { newest: Timestamp(0) },
-    Changed = TmchError::Changed,
-    NoAccount = TmchError::NoAccount,
-    AwaitsLog = TmchError::AwaitsLog,
-    NothingToReport = TmchError::NothingToReport,
-    Proof = TmchError::Proof,
+    Changed,
+    NoAccount,
+    AwaitsLog,
+    NothingToReport,
+    Proof,
 } }
 
 pinned! { list_steps ListStep {
@@ -41,15 +32,15 @@ pinned! { list_steps ListStep {
 pinned! { proofs LordnProof {
     SignedMark = LordnProof::SignedMark { smd_id: String::new() },
     Notice = LordnProof::Notice { id: String::new(), accepted: Timestamp(0) },
-    RecentDnlInsertion = LordnProof::RecentDnlInsertion,
+    RecentDnlInsertion,
 } }
 
 pinned! { states LordnState {
-    Created = LordnState::Created,
+    Created,
     Uploaded = LordnState::Uploaded { transaction: String::new() },
-    Accepted = LordnState::Accepted,
-    Rejected = LordnState::Rejected,
-    Replaced = LordnState::Replaced,
+    Accepted,
+    Rejected,
+    Replaced,
 } }
 
 pinned! { steps LordnStep {
@@ -61,5 +52,5 @@ pinned! { steps LordnStep {
 pinned! { corrections LineCorrection {
     Change = LineCorrection::Change { roid: String::new(), iana_id: None, proof: None },
     Discard = LineCorrection::Discard { roid: String::new() },
-    ReleaseAll = LineCorrection::ReleaseAll,
+    ReleaseAll,
 } }

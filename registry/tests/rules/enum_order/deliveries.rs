@@ -1,31 +1,17 @@
 //! The enums about deposits and reports.
 
-use crate::compatibility;
 use registry::{
     Timestamp,
     delivery::{ApiEndpoint, Channel, DeliveryKind, DeliveryState, DeliveryStep, Endpoint},
 };
-use storage::codec::{encode, encode_record};
 
-pinned! { channels Channel { Escrow = Channel::Escrow, Brda = Channel::Brda, IcannApi = Channel::IcannApi, Tmdb = Channel::Tmdb, } }
+pinned! { channels Channel { Escrow, Brda, IcannApi, Tmdb } }
 
 pinned! { endpoints Endpoint { Sftp = Endpoint::Sftp(Box::default()), Api = Endpoint::Api(ApiEndpoint::default()), } }
 
-pinned! { kinds DeliveryKind {
-    Deposit = DeliveryKind::Deposit,
-    Brda = DeliveryKind::Brda,
-    DepositReport = DeliveryKind::DepositReport,
-    TransactionsReport = DeliveryKind::TransactionsReport,
-    ActivityReport = DeliveryKind::ActivityReport,
-} }
+pinned! { kinds DeliveryKind { Deposit, Brda, DepositReport, TransactionsReport, ActivityReport } }
 
-pinned! { states DeliveryState {
-    Queued = DeliveryState::Queued,
-    Uploading = DeliveryState::Uploading,
-    Staged = DeliveryState::Staged,
-    Delivered = DeliveryState::Delivered,
-    Rejected = DeliveryState::Rejected,
-} }
+pinned! { states DeliveryState { Queued, Uploading, Staged, Delivered, Rejected } }
 
 pinned! { steps DeliveryStep {
     Start = DeliveryStep::Start { revision: 0, watermark: Timestamp(0) },

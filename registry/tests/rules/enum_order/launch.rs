@@ -1,6 +1,6 @@
 //! The enums about launches.
 
-use crate::{compatibility, fixture::*};
+use crate::fixture::*;
 use registry::{
     launch::{
         ApplicationMessage, ApplicationStatus, Decision as ApplicationDecision, LaunchObject, MarkError,
@@ -8,7 +8,6 @@ use registry::{
     },
     poll::message::PollMessage,
 };
-use storage::codec::{encode, encode_record};
 
 pub fn message() -> PollMessage {
     PollMessage::Application(Box::new(ApplicationMessage {
@@ -25,47 +24,33 @@ pub fn message() -> PollMessage {
 }
 
 pinned! { phase_kinds PhaseKind {
-    StartDateSunrise = PhaseKind::StartDateSunrise,
-    EndDateSunrise = PhaseKind::EndDateSunrise,
-    Landrush = PhaseKind::Landrush,
-    FirstCome = PhaseKind::FirstCome,
-    Token = PhaseKind::Token,
-    Closed = PhaseKind::Closed,
-    Claims = PhaseKind::Claims,
+    StartDateSunrise, EndDateSunrise, Landrush, FirstCome, Token, Closed, Claims,
 } }
 
-pinned! { objects LaunchObject {
-    Application = LaunchObject::Application,
-    Registration = LaunchObject::Registration,
-} }
+pinned! { objects LaunchObject { Application, Registration } }
 
-pinned! { statuses ApplicationStatus {
-    Validated = ApplicationStatus::Validated,
-    PendingAllocation = ApplicationStatus::PendingAllocation,
-    Allocated = ApplicationStatus::Allocated,
-    Rejected = ApplicationStatus::Rejected,
-} }
+pinned! { statuses ApplicationStatus { Validated, PendingAllocation, Allocated, Rejected } }
 
 pinned! { decisions ApplicationDecision {
     Allocate = ApplicationDecision::Allocate { price: None },
-    Reject = ApplicationDecision::Reject,
+    Reject,
 } }
 
 pinned! { mark_errors MarkError {
-    UntrustedCa = MarkError::UntrustedCa,
+    UntrustedCa,
     CertificateNotYetValid = MarkError::CertificateNotYetValid(START),
     CertificateExpired = MarkError::CertificateExpired(START),
-    CertificateRevoked = MarkError::CertificateRevoked,
+    CertificateRevoked,
     NotYetValid = MarkError::NotYetValid(START),
     Expired = MarkError::Expired(START),
-    Revoked = MarkError::Revoked,
-    LabelMismatch = MarkError::LabelMismatch,
+    Revoked,
+    LabelMismatch,
 } }
 
 pinned! { notice_errors ClaimsNoticeError {
-    UnknownValidator = ClaimsNoticeError::UnknownValidator,
-    Checksum = ClaimsNoticeError::Checksum,
+    UnknownValidator,
+    Checksum,
     Expired = ClaimsNoticeError::Expired(START),
-    AcceptedInFuture = ClaimsNoticeError::AcceptedInFuture,
+    AcceptedInFuture,
     AcceptedTooEarly = ClaimsNoticeError::AcceptedTooEarly { hours: 1 },
 } }

@@ -1,6 +1,5 @@
 //! The enums about IDN tables, rules for names, and zones.
 
-use crate::compatibility;
 use registry::{
     contact::IdentityKind,
     idn::{CharSet, IdnaError, Matcher, TableError, VariantTrigger},
@@ -8,13 +7,12 @@ use registry::{
     tld::{CdsPolicy, ParentDs, PatternStatus, SearchAccess, VariantPolicy},
     zone::{CdsState, DnssecNotice, FindingKind, TsigAlgorithm},
 };
-use storage::codec::{encode, encode_record};
 
 pinned! { matchers Matcher {
-    Start = Matcher::Start,
-    End = Matcher::End,
-    Anchor = Matcher::Anchor,
-    Any = Matcher::Any,
+    Start,
+    End,
+    Anchor,
+    Any,
     Char = Matcher::Char('a'),
     Class = Matcher::Class(CharSet::default()),
     Sequence = Matcher::Sequence(vec![Matcher::Any]),
@@ -24,19 +22,15 @@ pinned! { matchers Matcher {
 
 pinned! { idna_errors IdnaError {
     Disallowed = IdnaError::Disallowed('a'),
-    NotNormalized = IdnaError::NotNormalized,
-    Hyphen = IdnaError::Hyphen,
-    LeadingMark = IdnaError::LeadingMark,
+    NotNormalized,
+    Hyphen,
+    LeadingMark,
     Context = IdnaError::Context('a'),
-    Bidi = IdnaError::Bidi,
-    OtherULabel = IdnaError::OtherULabel,
+    Bidi,
+    OtherULabel,
 } }
 
-pinned! { variant_triggers VariantTrigger {
-    Any = VariantTrigger::Any,
-    All = VariantTrigger::All,
-    Only = VariantTrigger::Only,
-} }
+pinned! { variant_triggers VariantTrigger { Any, All, Only } }
 
 pinned! { table_errors TableError {
     NotListed = TableError::NotListed('a'),
@@ -45,101 +39,42 @@ pinned! { table_errors TableError {
     Disposition = TableError::Disposition(String::new()),
 } }
 
-pinned! { variant_policies VariantPolicy {
-    Blocked = VariantPolicy::Blocked,
-    Registrant = VariantPolicy::Registrant,
-} }
+pinned! { variant_policies VariantPolicy { Blocked, Registrant } }
 
-pinned! { pattern_statuses PatternStatus {
-    Reserved = PatternStatus::Reserved,
-    Blocked = PatternStatus::Blocked,
-} }
+pinned! { pattern_statuses PatternStatus { Reserved, Blocked } }
 
-pinned! { identity_kinds IdentityKind {
-    Personal = IdentityKind::Personal,
-    Business = IdentityKind::Business,
-} }
+pinned! { identity_kinds IdentityKind { Personal, Business } }
 
-pinned! { search_access SearchAccess {
-    Nobody = SearchAccess::Nobody,
-    Everybody = SearchAccess::Everybody,
-    Token = SearchAccess::Token,
-} }
+pinned! { search_access SearchAccess { Nobody, Everybody, Token } }
 
-pinned! { cds_policies CdsPolicy {
-    Off = CdsPolicy::Off,
-    Update = CdsPolicy::Update,
-    Bootstrap = CdsPolicy::Bootstrap,
-} }
+pinned! { cds_policies CdsPolicy { Off, Update, Bootstrap } }
 
-pinned! { parent_ds ParentDs {
-    Manual = ParentDs::Manual,
-    Cds = ParentDs::Cds,
-} }
+pinned! { parent_ds ParentDs { Manual, Cds } }
 
-pinned! { tsig_algorithms TsigAlgorithm {
-    Sha256 = TsigAlgorithm::Sha256,
-    Sha384 = TsigAlgorithm::Sha384,
-    Sha512 = TsigAlgorithm::Sha512,
-} }
+pinned! { tsig_algorithms TsigAlgorithm { Sha256, Sha384, Sha512 } }
 
-pinned! { import_steps ImportStep {
-    DryRun = ImportStep::DryRun,
-    Import = ImportStep::Import,
-    Compare = ImportStep::Compare,
-    CompareZone = ImportStep::CompareZone,
-    Serial = ImportStep::Serial,
-    Keys = ImportStep::Keys,
-    CheckServers = ImportStep::CheckServers,
-} }
+pinned! { import_steps ImportStep { DryRun, Import, Compare, CompareZone, Serial, Keys, CheckServers } }
 
 pinned! { step_results StepResult {
-    Passed = StepResult::Passed,
+    Passed,
     Skipped = StepResult::Skipped(String::new()),
-    Failed = StepResult::Failed,
+    Failed,
 } }
 
 pinned! { import_blockers ImportBlocker {
-    Interrupted = ImportBlocker::Interrupted,
+    Interrupted,
     StepMissing = ImportBlocker::StepMissing(ImportStep::DryRun),
-    NotReplaceable = ImportBlocker::NotReplaceable,
-    Untracked = ImportBlocker::Untracked,
+    NotReplaceable,
+    Untracked,
 } }
 
-pinned! { cds_states CdsState {
-    Active = CdsState::Active,
-    Suspended = CdsState::Suspended,
-} }
+pinned! { cds_states CdsState { Active, Suspended } }
 
-pinned! { dnssec_notices DnssecNotice {
-    Automated = DnssecNotice::Automated,
-    Changed = DnssecNotice::Changed,
-    Removed = DnssecNotice::Removed,
-    Problem = DnssecNotice::Problem,
-} }
+pinned! { dnssec_notices DnssecNotice { Automated, Changed, Removed, Problem } }
 
 pinned! { finding_kinds FindingKind {
-    NoAddress = FindingKind::NoAddress,
-    NoResponse = FindingKind::NoResponse,
-    Lame = FindingKind::Lame,
-    TooFewServers = FindingKind::TooFewServers,
-    DsMatchesNoKey = FindingKind::DsMatchesNoKey,
-    SignatureInvalid = FindingKind::SignatureInvalid,
-    CdsLocked = FindingKind::CdsLocked,
-    CdsReplayed = FindingKind::CdsReplayed,
-    CdsInconsistent = FindingKind::CdsInconsistent,
-    CdsMismatch = FindingKind::CdsMismatch,
-    CdsUnsigned = FindingKind::CdsUnsigned,
-    CdsBreaksChain = FindingKind::CdsBreaksChain,
-    CdsUnacceptable = FindingKind::CdsUnacceptable,
-    CdsNoExternalServer = FindingKind::CdsNoExternalServer,
-    CdsSignalMissing = FindingKind::CdsSignalMissing,
-    CdsSignalInsecure = FindingKind::CdsSignalInsecure,
-    CdsOverridden = FindingKind::CdsOverridden,
-    CdsSuspended = FindingKind::CdsSuspended,
-    CdsSerialUnchanged = FindingKind::CdsSerialUnchanged,
-    CdsUnknownAlgorithm = FindingKind::CdsUnknownAlgorithm,
-    CdsUnknownDigest = FindingKind::CdsUnknownDigest,
-    CdsNoIpv6 = FindingKind::CdsNoIpv6,
-    CdsQueryFailed = FindingKind::CdsQueryFailed,
+    NoAddress, NoResponse, Lame, TooFewServers, DsMatchesNoKey, SignatureInvalid, CdsLocked, CdsReplayed,
+    CdsInconsistent, CdsMismatch, CdsUnsigned, CdsBreaksChain, CdsUnacceptable, CdsNoExternalServer,
+    CdsSignalMissing, CdsSignalInsecure, CdsOverridden, CdsSuspended, CdsSerialUnchanged, CdsUnknownAlgorithm,
+    CdsUnknownDigest, CdsNoIpv6, CdsQueryFailed,
 } }

@@ -1,7 +1,7 @@
 //! The enums about sign-in, and about whom a mail or an alert is for.
 
 use super::T;
-use crate::{compatibility, fixture::password, sign_in::passkey};
+use crate::{fixture::password, sign_in::passkey};
 use registry::{
     ContactId, DisclosureId, DomainName, RegistrarId,
     auth::sign_in::{CredentialEdit, LinkAction, RecoveryCode, SecondFactor, UserLinkKind, UserMail},
@@ -9,18 +9,13 @@ use registry::{
     engine::event::StaffAlert,
     mail::{MailNoticeKind, MailRecipient},
 };
-use storage::codec::{encode, encode_record};
 
-pinned! { link_kinds UserLinkKind {
-    Invitation = UserLinkKind::Invitation,
-    PasswordReset = UserLinkKind::PasswordReset,
-    EmailConfirmation = UserLinkKind::EmailConfirmation,
-} }
+pinned! { link_kinds UserLinkKind { Invitation, PasswordReset, EmailConfirmation } }
 
 pinned! { link_actions LinkAction {
     AcceptInvitation = LinkAction::AcceptInvitation { password: password("a"), totp_secret: password("b"), recovery_codes: Vec::new(), was_mailed: true },
     ResetPassword = LinkAction::ResetPassword(password("a")),
-    ConfirmEmail = LinkAction::ConfirmEmail,
+    ConfirmEmail,
 } }
 
 pinned! { second_factors SecondFactor {
@@ -38,9 +33,9 @@ pinned! { credential_edits CredentialEdit {
 
 pinned! { user_mails UserMail {
     Link = UserMail::Link(1),
-    CredentialsChanged = UserMail::CredentialsChanged,
-    EmailChangeRequested = UserMail::EmailChangeRequested,
-    RecoveryCodeUsed = UserMail::RecoveryCodeUsed,
+    CredentialsChanged,
+    EmailChangeRequested,
+    RecoveryCodeUsed,
     Inbox = UserMail::Inbox { day: 1 },
     Approval = UserMail::Approval { number: 1 },
 } }
@@ -69,19 +64,19 @@ pinned! { staff_alerts StaffAlert {
 } }
 
 pinned! { mail_notices MailNoticeKind {
-    VerificationRequest = MailNoticeKind::VerificationRequest,
+    VerificationRequest,
     Reminder = MailNoticeKind::Reminder { out: false },
-    Suspended = MailNoticeKind::Suspended,
-    NewAddress = MailNoticeKind::NewAddress,
-    OldAddress = MailNoticeKind::OldAddress,
+    Suspended,
+    NewAddress,
+    OldAddress,
     Objection = MailNoticeKind::Objection { request: DisclosureId(1) },
     Disclosed = MailNoticeKind::Disclosed { request: DisclosureId(1) },
     Confirm = MailNoticeKind::Confirm { request: DisclosureId(1) },
     Decision = MailNoticeKind::Decision { request: DisclosureId(1) },
-    Unverified = MailNoticeKind::Unverified,
-    Transfer = MailNoticeKind::Transfer,
-    Balance = MailNoticeKind::Balance,
-    Prices = MailNoticeKind::Prices,
+    Unverified,
+    Transfer,
+    Balance,
+    Prices,
     Message = MailNoticeKind::Message { number: 1 },
     Invoice = MailNoticeKind::Invoice { number: registry::billing::InvoiceNumber { is_credit: false, year: 2027, nth: 1 } },
     User = MailNoticeKind::User(registry::auth::sign_in::UserMail::CredentialsChanged),
@@ -91,7 +86,7 @@ pinned! { mail_notices MailNoticeKind {
     Dnssec = MailNoticeKind::Dnssec(registry::zone::DnssecNotice::Automated),
     CaseUpdate = MailNoticeKind::CaseUpdate { case: 1, step: registry::cases::CaseStep::Opened },
     InvoiceReminder = MailNoticeKind::InvoiceReminder { number: registry::billing::InvoiceNumber { is_credit: false, year: 2027, nth: 1 } },
-    RegistrantLink = MailNoticeKind::RegistrantLink,
+    RegistrantLink,
     LossWarning = MailNoticeKind::LossWarning { is_deleted: true },
     Freeze = MailNoticeKind::Freeze { is_lifted: true },
     MassChange = MailNoticeKind::MassChange { since: T },
