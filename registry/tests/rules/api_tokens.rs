@@ -10,7 +10,7 @@ use registry::{
     audit::history::field_text,
     auth::{Permission, Role, STEP_UP_MS, SessionTouch, UserUpdate, api_token::*},
     engine::tables::{API_REFUSED, API_TOKEN, API_TOKEN_HASH, JOURNAL},
-    registrar::{AccessChange, RegistrarDelete, RegistrarUpdate},
+    registrar::{AccessChange, RegistrarDelete},
 };
 use storage::Read;
 
@@ -49,14 +49,14 @@ fn caller(fixture: &Fixture, secret: &str) -> Result<ApiCaller, RuleError> {
 }
 
 pub fn new_actor(fixture: &Fixture, name: &str, scopes: &[&str]) -> Actor {
-    fixture.done(&operator(), issue(token(name, scopes)));
+    fixture.operate(issue(token(name, scopes)));
     caller(fixture, name).unwrap().actor()
 }
 
 /// Eve, an engineer of alpha, has just signed in.
 fn with_eve() -> Fixture {
     let fixture = Fixture::new();
-    fixture.done(&operator(), add("eve", Role::Engineer));
+    fixture.operate(add("eve", Role::Engineer));
     fixture.done(&registrar_user("eve"), begin("eve", 1, 1));
     fixture
 }
@@ -90,10 +90,10 @@ pub fn refusals() -> Vec<Case> {
     ];
 
     for number in 1..TOKENS_MAX {
-        fixture.done(&operator(), issue(token(&number.to_string(), &[])));
+        fixture.operate(issue(token(&number.to_string(), &[])));
     }
     cases.push((refused(token("more", &[])), Refusal::TooManyApiTokens { max: 50 }));
-    fixture.done(&operator(), set_refused(true));
+    fixture.operate(set_refused(true));
     cases.push((refused(token("more", &[])), Refusal::ApiRefused));
     cases
 }
@@ -112,7 +112,7 @@ fn the_journal_names_a_token_after_it_is_revoked() {
     fixture.done(&Actor::System, used(caller(&fixture, "shop").unwrap().token.id));
     assert_eq!(caller(&fixture, "shop").unwrap().token.last_used, Some(START));
     fixture.done(&shop, create(domain("a.example")));
-    fixture.done(&operator(), revoke("shop"));
+    fixture.operate(revoke("shop"));
 
     let view = fixture.view();
     let (_, row) = view.range_rev(&JOURNAL, ..).nth(1).unwrap().unwrap();
@@ -136,7 +136,7 @@ fn what_ends_access_stops_requests_and_commands_on_their_way() {
         fixture.advance(365 * DAY - 1);
         fixture.done(&shop, create(domain("a.example")));
         match command {
-            Some(command) => drop(fixture.done(&operator(), command)),
+            Some(command) => drop(fixture.operate(command)),
             None => fixture.advance(1),
         }
         assert_eq!(refusal_of(caller(&fixture, "shop")), expected);
@@ -150,10 +150,7 @@ fn the_address_list_applies() {
     new_actor(&fixture, "shop", &[]);
     let allow = |network: &str| {
         let access = AccessChange { allow_from: vec![network.parse().unwrap()], ..Default::default() };
-        fixture.done(
-            &operator(),
-            update_registrar(RegistrarUpdate { handle: "alpha".into(), access, ..Default::default() }),
-        );
+        fixture.operate(edit_registrar("alpha", |it| it.access = access));
     };
     allow("198.51.100.0/24");
     assert_eq!(
@@ -188,7 +185,7 @@ fn only_a_user_with_a_fresh_second_factor_creates_a_token_of_their_registrar() {
 fn a_token_never_has_more_than_its_creator() {
     let fixture = with_eve();
     let until = START.plus_days(7);
-    fixture.done(&operator(), update("eve", UserUpdate { until: Some(Some(until)), ..Default::default() }));
+    fixture.operate(update("eve", UserUpdate { until: Some(Some(until)), ..Default::default() }));
     fixture.done(&registrar_user("eve"), begin("eve", 2, 2));
     fixture
         .done(&registrar_user("eve"), issue(ApiTokenCreate { session: Some([2; 32]), ..token("shop", &[]) }));
@@ -196,11 +193,11 @@ fn a_token_never_has_more_than_its_creator() {
 
     let has = |scope| caller(&fixture, "shop").unwrap().has_scope(scope);
     for (role, may_write) in [(Role::Owner, true), (Role::Reader, false)] {
-        fixture.done(&operator(), update("eve", UserUpdate { role: Some(role), ..Default::default() }));
+        fixture.operate(update("eve", UserUpdate { role: Some(role), ..Default::default() }));
         assert_eq!((has(Permission::DomainWrite), has(Permission::AccountRead)), (may_write, false));
     }
 
-    fixture.done(&operator(), remove_user("eve"));
+    fixture.operate(remove_user("eve"));
     assert!(has(Permission::DomainRead));
     assert_eq!(created_by(&fixture.view(), "eve", START).unwrap()[0].name, "shop");
 }
@@ -209,8 +206,8 @@ fn a_token_never_has_more_than_its_creator() {
 fn a_deleted_registrar_leaves_no_tokens_or_webhooks() {
     let fixture = Fixture::new();
     fixture.done(&new_actor(&fixture, "shop", &[]), crate::webhooks::add(1));
-    fixture.done(&operator(), set_refused(true));
-    fixture.done(&operator(), Command::RegistrarDelete(RegistrarDelete { handle: "alpha".into() }));
+    fixture.operate(set_refused(true));
+    fixture.operate(Command::RegistrarDelete(RegistrarDelete { handle: "alpha".into() }));
 
     let view = fixture.view();
     assert_eq!(view.range(&API_TOKEN, ..).count() + view.range(&API_TOKEN_HASH, ..).count(), 0);

@@ -5,11 +5,9 @@ use registry::{
     Command, Refusal,
     audit::record_list_export::ListExport,
     contact::ContactSearch,
-    engine::tables::JOURNAL,
     import::ExportBegin,
     retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
 };
-use storage::Read;
 
 #[test]
 fn reading_personal_data_is_for_staff_and_leaves_a_journal_row() {
@@ -33,11 +31,11 @@ fn reading_personal_data_is_for_staff_and_leaves_a_journal_row() {
 fn an_export_leaves_a_journal_row_with_its_filter() {
     let fixture = Fixture::new();
     let export = ListExport { list: "domains".into(), filter: "zone:test".into() };
-    fixture.done(&operator(), Command::ListExport(export));
+    fixture.operate(Command::ListExport(export));
     assert_eq!(last_row(&fixture), "list_export domains zone:test");
 }
 
 fn last_row(fixture: &Fixture) -> String {
-    let row = fixture.view().range_rev(&JOURNAL, ..).next().unwrap().unwrap().1;
+    let row = fixture.last_row();
     format!("{} {}", row.command, row.object)
 }

@@ -1,13 +1,11 @@
 //! The strength that an authInfo needs, and what happens to a weaker one.
 
-use crate::{fixture::*, refusals::domain_lifecycle};
+use crate::fixture::*;
 use registry::{
-    Command, DomainName, Outcome, Refusal, Reply, contact,
-    contact::{ContactCreate, ContactUpdate},
-    domain,
-    domain::{DomainCreate, DomainUpdate},
+    Command, Outcome, Refusal, Reply, contact,
+    contact::ContactCreate,
+    domain::DomainCreate,
     engine::feature_level,
-    tld,
     tld::{DataModel, Policy, TldCreate},
     types::authinfo::{AuthInfoStrength, MinStrength, NewAuthInfo},
 };
@@ -27,16 +25,12 @@ fn bits(text: &str) -> u8 {
 }
 
 fn require(fixture: &Fixture, tld: &str, authinfo_bits: MinStrength, icann: bool) {
-    let old = tld::by_name(&fixture.view(), &DomainName::parse(tld).unwrap()).unwrap().unwrap().policy;
-    fixture.done(&operator(), set_policy(fixture, tld, Policy { authinfo_bits, icann, ..old }));
+    let old = fixture.stored_tld(tld).policy;
+    fixture.operate(set_policy(fixture, tld, Policy { authinfo_bits, icann, ..old }));
 }
 
 fn set(name: &str, text: &str) -> Command {
-    domain_lifecycle::update(DomainUpdate {
-        name: name.into(),
-        authinfo: Some(code(text)),
-        ..DomainUpdate::default()
-    })
+    edit_domain(name, |it| it.authinfo = Some(code(text)))
 }
 
 fn register(name: &str, text: &str) -> Command {
@@ -44,7 +38,7 @@ fn register(name: &str, text: &str) -> Command {
 }
 
 fn has_code(fixture: &Fixture, name: &str) -> bool {
-    domain::by_name(&fixture.view(), &DomainName::parse(name).unwrap()).unwrap().unwrap().authinfo.is_some()
+    fixture.stored_domain(name).authinfo.is_some()
 }
 
 fn dropped(reply: Reply) -> Option<MinStrength> {
@@ -158,19 +152,13 @@ fn contacts_follow_the_strictest_tld_that_takes_contacts() {
     require(&fixture, "test", MinStrength::DEFAULT, false);
     assert_eq!(dropped(fixture.done(&ALPHA, new("c-1"))), None);
     let policy = Policy { icann: true, data: DataModel::Registrar, ..Policy::for_new_tld(3) };
-    fixture
-        .done(&operator(), create_tld(TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy }));
+    fixture.operate(create_tld(TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy }));
     let needed = MinStrength::RFC_9154;
     assert_eq!(dropped(fixture.done(&ALPHA, new("c-2"))), Some(needed));
     let stored = |handle| contact::by_handle(&fixture.view(), handle).unwrap().unwrap().1.authinfo.is_some();
     assert_eq!(["c-1", "c-2"].map(stored), [true, false]);
-    let update = ContactUpdate {
-        handle: "c-2".into(),
-        authinfo: Some(code(FROM_BILLING_SYSTEM)),
-        ..Default::default()
-    };
     assert_eq!(
-        fixture.refused(&ALPHA, Command::ContactUpdate(Box::new(update))),
+        fixture.refused(&ALPHA, edit_contact("c-2", |it| it.authinfo = Some(code(FROM_BILLING_SYSTEM)))),
         Refusal::AuthInfoWeak { needed }
     );
 }
@@ -179,13 +167,10 @@ fn contacts_follow_the_strictest_tld_that_takes_contacts() {
 fn a_contact_that_outlasts_its_tlds_takes_no_weak_code() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create_contact(contact("c-1")));
-    fixture.done(
-        &operator(),
-        set_policy(&fixture, "test", new_tld("test", DataModel::Minimum, &[], "TEST").policy),
-    );
-    let update = ContactUpdate { handle: "c-1".into(), authinfo: Some(code("abc")), ..Default::default() };
+    fixture.operate(set_policy(&fixture, "test", new_tld("test", DataModel::Minimum, &[], "TEST").policy));
+    let update = edit_contact("c-1", |it| it.authinfo = Some(code("abc")));
     let weak = Refusal::AuthInfoWeak { needed: MinStrength::LEGACY };
-    assert_eq!(fixture.refused(&ALPHA, Command::ContactUpdate(Box::new(update))), weak);
+    assert_eq!(fixture.refused(&ALPHA, update), weak);
 }
 
 #[test]

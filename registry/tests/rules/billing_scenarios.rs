@@ -5,11 +5,7 @@ use crate::{
     fixture::*,
     scenario_runner::billing::{FILE, money, run_scenario},
 };
-use registry::{
-    Command, RegistrarId,
-    billing::{AccountSet, RecordPayment},
-    engine::event::EventKey,
-};
+use registry::{RegistrarId, engine::event::EventKey};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use toml::Table;
 
@@ -34,11 +30,9 @@ fn billing_scenarios_pass() {
 fn accounts_lead_to_their_entries() {
     let fixture = Fixture::new();
     let euro = money("10.00 EUR");
-    let open = AccountSet { registrar: "alpha".into(), currency: euro.currency, limit: None, warn: None };
-    fixture.done(&operator(), Command::AccountSet(open));
+    fixture.operate(set_account("alpha", euro.currency, None));
     for n in 1..=3 {
-        let pay = RecordPayment { registrar: "alpha".into(), money: euro, reference: format!("bank-{n}") };
-        fixture.done(&operator(), Command::RecordPayment(pay));
+        fixture.operate(record_payment("alpha", euro, &format!("bank-{n}")));
     }
     let view = fixture.view();
     let all: Vec<_> = registry::billing::entries(&view, RegistrarId(3), euro.currency, None)

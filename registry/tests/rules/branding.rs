@@ -19,7 +19,7 @@ fn staff_set_a_branding_with_a_readable_color() {
     assert_eq!(fixture.refused(&ALPHA, set(branding("#0b6b4f"))), Refusal::NotOperator);
     assert!(matches!(fixture.run(&operator(), set(branding("#ffff00"))), Outcome::Refused(_)));
     for wanted in [branding("#0b6b4f"), Branding::default()] {
-        fixture.done(&operator(), set(wanted.clone()));
+        fixture.operate(set(wanted.clone()));
         assert_eq!(Branding::load(&fixture.view()).unwrap(), wanted);
     }
 }

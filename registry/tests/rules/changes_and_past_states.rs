@@ -2,7 +2,7 @@
 
 use crate::{
     fixture::*,
-    mass_changes::{rename_host, swap_servers},
+    mass_changes::swap_servers,
     refusals::domain_lifecycle::{delete, renew, restore, statuses},
     retention::{named, settings},
     users_and_sessions::{add, grant, locked, registrar_user, request, staff, unlock},
@@ -16,7 +16,7 @@ use registry::{
     },
     auth::Role,
     contact::{self, ContactDelete},
-    domain::{DomainCreate, RestoreOp},
+    domain::RestoreOp,
     engine::{
         record_with_history::{FieldTexts, PreviousValues, RecordWithHistory},
         tables::JOURNAL,
@@ -30,7 +30,7 @@ const HOSTS: [&str; 3] = ["ns.one.invalid", "ns.two.invalid", "ns.three.invalid"
 const CONTACTS: [&str; 3] = ["ada-1", "ada-2", "ada-3"];
 
 fn create_on(name: &str, host: &str) -> Command {
-    create(DomainCreate { name_servers: name_servers(&[host]), ..domain(name) })
+    create_delegated(name, &[host])
 }
 
 /// The present or last names of the selected objects. Pages are as short as they can be.
@@ -50,7 +50,7 @@ fn selected(fixture: &Fixture, selection: &ChangeSelection) -> Vec<String> {
 #[test]
 fn changes_are_selected_across_the_ways_in() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), add("eve", Role::Engineer));
+    fixture.operate(add("eve", Role::Engineer));
     fixture.done(&ALPHA, create_host(HOSTS[0], &[]));
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&BETA, create(domain("b.example")));
@@ -140,7 +140,7 @@ fn past_contact_data_is_only_what_is_kept() {
     };
     fixture.done(&ALPHA, create_contact(contact_of("ada-1", &named("Al"))));
     next_day(&ALPHA, update_contact(&fixture, "ada-1", &named("Bo")));
-    fixture.done(&operator(), settings(0, 10));
+    fixture.operate(settings(0, 10));
     next_day(&ALPHA, update_contact(&fixture, "ada-1", &named("Cy")));
     next_day(&ALPHA, Command::ContactDelete(ContactDelete { handle: "ada-1".into() }));
     next_day(&BETA, create_contact(contact_of("ada-1", &named("Di"))));

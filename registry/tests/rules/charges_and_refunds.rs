@@ -9,13 +9,12 @@ use crate::{
 use registry::{
     Command, DomainName, Refusal, RegistrarId,
     billing::{
-        AccountSet, Decimal, Discount, FeeLimit, Money, PurchaseTerms, Reconciliation, RecordPayment,
-        TokenCreate, TokenHash, TokenTerms, account,
+        Decimal, Discount, FeeLimit, Money, PurchaseTerms, Reconciliation, TokenCreate, TokenHash,
+        TokenTerms, account,
     },
     domain::{DomainCreate, TransferOp, check::availability_with},
-    engine::feature_level::LevelRaise,
     tld,
-    tld::{PolicySet, ReservationType, SetPremiumClass},
+    tld::{PolicySet, ReservationType},
     types::authinfo::AuthProof,
     view::ViewCache,
 };
@@ -39,12 +38,9 @@ pub fn sell(fixture: &Fixture, policy: &str) -> Command {
 /// Opens an account with 100.00 in it.
 pub fn open(fixture: &Fixture, registrar: &str, code: &str) {
     let money = Money::parse(&format!("100.00 {code}")).unwrap();
-    let registrar = registrar.to_owned();
-    let currency = money.currency;
-    let account = AccountSet { registrar: registrar.clone(), currency, limit: None, warn: None };
-    fixture.done(&operator(), Command::AccountSet(account));
+    fixture.operate(set_account(registrar, money.currency, None));
     let reference = format!("begin {registrar} {code}");
-    fixture.done(&operator(), Command::RecordPayment(RecordPayment { registrar, money, reference }));
+    fixture.operate(record_payment(registrar, money, &reference));
 }
 
 pub fn token(terms: TokenTerms) -> Command {
@@ -60,20 +56,16 @@ pub fn token(terms: TokenTerms) -> Command {
 #[test]
 fn check_validates_its_allocation_token() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
-    fixture.done(&operator(), reserve_label("bank", ReservationType::Token));
-    let class = Some("gold".into());
-    fixture.done(
-        &operator(),
-        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
-    );
+    fixture.operate(reserve_label("bank", ReservationType::Token));
+    fixture.operate(set_premium_class("ruby", "gold"));
     let terms = TokenTerms {
         labels: vec!["bank".into(), "ruby".into()],
         discount: Some(Discount::Percent(10)),
         ..TokenTerms::default()
     };
-    fixture.done(&operator(), token(terms));
+    fixture.operate(token(terms));
     let view = fixture.view();
     let check = |name: &str, token: &str, asks_fees: bool| {
         let token = Some(TokenHash::new(token));
@@ -92,8 +84,8 @@ fn check_validates_its_allocation_token() {
 fn a_transfer_that_began_without_a_price_ends_without_one() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
-    fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.done(&BETA, request_transfer("a.example"));
+    fixture.operate(sell(&fixture, PRICES));
     // beta has no account; this must not affect alpha
     fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
     let view = fixture.view();
@@ -105,7 +97,7 @@ fn a_transfer_that_began_without_a_price_ends_without_one() {
 #[test]
 fn reply_reports_a_refund_in_the_currency_paid() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "USD");
     fixture.done(&ALPHA, create(domain("a.example")));
     // from now on, alpha pays in euro
@@ -126,12 +118,8 @@ fn no_amount_and_no_discount_is_out_of_bounds() {
         other => panic!("{other:?}"),
     };
     for units in [i64::MIN, -Money::MAX - 1, Money::MAX + 1, i64::MAX] {
-        let registrar = "alpha".into();
         let money = Money { units, currency };
-        assert_eq!(
-            field(Command::RecordPayment(RecordPayment { registrar, money, reference: "bank-1".into() })),
-            "amount"
-        );
+        assert_eq!(field(record_payment("alpha", money, "bank-1")), "amount");
     }
     for discount in [Discount::Percent(101), Discount::Price(vec![(currency, -1)])] {
         let terms = TokenTerms { discount: Some(discount), ..TokenTerms::default() };
@@ -143,7 +131,7 @@ fn no_amount_and_no_discount_is_out_of_bounds() {
 fn early_access_is_never_free() {
     let fixture = Fixture::new();
     let early = "early_access = { from = 2026-01-01T00:00:00Z, hours = 24, EUR = [\"500.00\"] }";
-    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{early}")));
+    fixture.operate(sell(&fixture, &format!("{PRICES}{early}")));
     open(&fixture, "alpha", "USD");
     let currency = Money::parse("1.00 USD").unwrap().currency;
     let not_sold = Refusal::NotForSale { class: "standard".into(), years: 1, currency };
@@ -158,12 +146,8 @@ fn early_access_is_never_free() {
 #[test]
 fn a_class_keeps_a_price_while_a_name_is_in_it() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
-    let class = Some("gold".into());
-    fixture.done(
-        &operator(),
-        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
-    );
+    fixture.operate(sell(&fixture, PRICES));
+    fixture.operate(set_premium_class("ruby", "gold"));
     let without: String =
         PRICES.lines().filter(|line| !line.contains("gold")).map(|line| format!("{line}\n")).collect();
     let drop_gold = || {
@@ -181,7 +165,7 @@ fn a_class_keeps_a_price_while_a_name_is_in_it() {
     open(&fixture, "alpha", "EUR");
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let ruby = DomainCreate { sponsor: Some("alpha".into()), ..domain("ruby.example") };
-    fixture.done(&operator(), create(ruby).with_terms(waiver));
+    fixture.operate(create(ruby).with_terms(waiver));
     let reason = "must keep the class gold: ruby.example is in it".into();
     let kept = Refusal::TldInvalid { field: "price".into(), reason };
     // registered after the names were checked
@@ -211,7 +195,7 @@ fn auto_renewal_always_has_a_price() {
         let refusal = fixture.refused(&operator(), sell(rows));
         assert!(matches!(&refusal, Refusal::TldInvalid { field, .. } if field == "price"), "{refusal:?}");
     }
-    fixture.done(&operator(), sell([row(until, usual), row(next, usual)]));
+    fixture.operate(sell([row(until, usual), row(next, usual)]));
 }
 
 #[test]
@@ -219,7 +203,7 @@ fn failed_transfer_uses_no_promotion() {
     let fixture = Fixture::new();
     let promotion = "promotion = [{ name = \"move\", from = 2026-01-01T00:00:00Z, until = 2027-01-01T00:00:00Z, \
                      on = [\"transfer\"], price = { EUR = \"4.00\" }, limit = 1 }]";
-    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{promotion}")));
+    fixture.operate(sell(&fixture, &format!("{PRICES}{promotion}")));
     ["alpha", "beta"].iter().for_each(|registrar| open(&fixture, registrar, "EUR"));
     for name in ["a.example", "b.example"] {
         fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain(name) }));
@@ -228,11 +212,11 @@ fn failed_transfer_uses_no_promotion() {
     let held = || account(&fixture.view(), RegistrarId(4), euro).unwrap().unwrap().held;
     for (op, by) in [(TransferOp::Reject, &ALPHA), (TransferOp::Cancel, &BETA), (TransferOp::Approve, &ALPHA)]
     {
-        fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
+        fixture.done(&BETA, request_transfer("a.example"));
         assert_eq!(held(), 400, "before {op:?}");
         fixture.done(by, transfer("a.example", op, AuthProof::Missing, None));
     }
-    fixture.done(&BETA, transfer("b.example", TransferOp::Request, valid_proof(), None));
+    fixture.done(&BETA, request_transfer("b.example"));
     assert_eq!(held(), 950);
 }
 
@@ -247,11 +231,11 @@ fn fee_terms_do_not_bypass_a_lock() {
 #[test]
 fn a_transfer_without_a_year_spends_no_token() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}transfer_years = 0")));
+    fixture.operate(sell(&fixture, &format!("{PRICES}transfer_years = 0")));
     ["alpha", "beta"].iter().for_each(|registrar| open(&fixture, registrar, "EUR"));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let discount = Some(Discount::Percent(10));
-    fixture.done(&operator(), token(TokenTerms { discount, is_for_transfer: true, ..TokenTerms::default() }));
+    fixture.operate(token(TokenTerms { discount, is_for_transfer: true, ..TokenTerms::default() }));
     let request = |period| {
         let terms = PurchaseTerms { token: Some(TokenHash::new("open")), ..PurchaseTerms::default() };
         transfer("a.example", TransferOp::Request, valid_proof(), period).with_terms(terms)
@@ -263,31 +247,27 @@ fn a_transfer_without_a_year_spends_no_token() {
 #[test]
 fn a_currency_stays_while_a_registrar_has_no_other_one() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "USD");
     let without = PRICES.replace("[\"EUR\", \"USD\"]", "[\"EUR\"]");
     let reason = "must keep USD: alpha has no account in another one".into();
     let kept = Refusal::TldInvalid { field: "currencies".into(), reason };
     assert_eq!(fixture.refused(&operator(), sell(&fixture, &without)), kept);
     open(&fixture, "alpha", "EUR");
-    fixture.done(&operator(), sell(&fixture, &without));
+    fixture.operate(sell(&fixture, &without));
 }
 
 #[test]
 fn nobody_gets_a_name_whose_renewals_it_could_not_pay() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}transfer_years = 0")));
+    fixture.operate(sell(&fixture, &format!("{PRICES}transfer_years = 0")));
     open(&fixture, "alpha", "EUR");
     open(&fixture, "beta", "USD");
-    let class = Some("gold".into());
-    fixture.done(
-        &operator(),
-        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
-    );
+    fixture.operate(set_premium_class("ruby", "gold"));
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let ruby = DomainCreate { sponsor: Some("alpha".into()), authinfo: strong(), ..domain("ruby.example") };
-    fixture.done(&operator(), create(ruby).with_terms(waiver));
-    let request = || transfer("ruby.example", TransferOp::Request, valid_proof(), None);
+    fixture.operate(create(ruby).with_terms(waiver));
+    let request = || request_transfer("ruby.example");
     let currency = Money::parse("1.00 USD").unwrap().currency;
     let not_sold = Refusal::NotForSale { class: "gold".into(), years: 1, currency };
     assert_eq!(fixture.refused(&BETA, request()), not_sold);
@@ -298,14 +278,10 @@ fn nobody_gets_a_name_whose_renewals_it_could_not_pay() {
 #[test]
 fn a_check_predicts_a_create_that_is_not_sold() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, &format!("registrars = [\"alpha\", \"beta\"]{PRICES}")));
+    fixture.operate(sell(&fixture, &format!("registrars = [\"alpha\", \"beta\"]{PRICES}")));
     open(&fixture, "alpha", "USD");
     open(&fixture, "gamma", "EUR");
-    let class = Some("gold".into());
-    fixture.done(
-        &operator(),
-        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
-    );
+    fixture.operate(set_premium_class("ruby", "gold"));
     let cases = [
         (ALPHA, "ruby.example", "not_for_sale"),
         (BETA, "a.example", "no_account"),
@@ -325,17 +301,14 @@ fn a_check_predicts_a_create_that_is_not_sold() {
 fn a_premium_name_that_costs_nothing_needs_no_fee_after_the_upgrade() {
     let fixture = Fixture::at_level(2);
     let free = r#"{ currency = "EUR", class = "gift", create = "0.00", renew = "standard", transfer = "standard", restore = "standard" },"#;
-    fixture.done(&operator(), sell(&fixture, &PRICES.replace("price = [", &format!("price = [{free}"))));
+    fixture.operate(sell(&fixture, &PRICES.replace("price = [", &format!("price = [{free}"))));
     open(&fixture, "alpha", "EUR");
     for (label, class) in [("ruby", "gold"), ("opal", "gift")] {
-        let tld = "example".into();
-        let label = label.into();
-        let class = Some(class.into());
-        fixture.done(&operator(), Command::SetPremiumClass(SetPremiumClass { tld, label, class }));
+        fixture.operate(set_premium_class(label, class));
     }
     let labels = vec!["ruby".into()];
     let discount = Some(Discount::Percent(100));
-    fixture.done(&operator(), token(TokenTerms { labels, discount, ..TokenTerms::default() }));
+    fixture.operate(token(TokenTerms { labels, discount, ..TokenTerms::default() }));
     let cases = [("ruby.example", Some(TokenHash::new("open"))), ("opal.example", None)];
     let check = |name, token| {
         availability_with(&fixture.view(), &ViewCache::default(), &ALPHA, name, token, false).unwrap()
@@ -346,7 +319,7 @@ fn a_premium_name_that_costs_nothing_needs_no_fee_after_the_upgrade() {
         assert_eq!(check(name, token).map(|refusal| refusal.reason()), Some("fee_required"));
         assert_eq!(fixture.refused(&ALPHA, buy(name, token)).reason(), "fee_required");
     }
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 3 }));
+    fixture.operate(raise_level(3));
     for (name, token) in cases {
         assert_eq!(check(name, token), None);
         fixture.done(&ALPHA, buy(name, token));

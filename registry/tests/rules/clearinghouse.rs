@@ -59,7 +59,7 @@ fn loading(view: &View, list: TmchList, created: Timestamp, keys: std::ops::Rang
 
 fn run_all(fixture: &Fixture, commands: Vec<Command>) {
     for command in commands {
-        fixture.done(&operator(), command);
+        fixture.operate(command);
     }
 }
 
@@ -211,7 +211,7 @@ fn a_list_is_loaded_as_its_difference_and_survives_an_interruption() {
 
     let first = commands(START, 0..1500);
     assert_eq!(first.len(), 3);
-    fixture.done(&operator(), first[0].clone());
+    fixture.operate(first[0].clone());
     assert_eq!(has("m0"), None, "half a list is no list");
 
     let later = START.plus_ms(1);
@@ -233,13 +233,13 @@ fn a_list_is_loaded_as_its_difference_and_survives_an_interruption() {
 #[test]
 fn another_ca_needs_its_own_crl() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), trust(1));
+    fixture.operate(trust(1));
     run_all(&fixture, loading(&fixture.view(), TmchList::Crl, START, 0..0));
-    fixture.done(&operator(), trust(1));
+    fixture.operate(trust(1));
     assert!(!tmch::is_certificate_revoked(&fixture.view(), &[1]).unwrap());
 
     let verified_before = loading(&fixture.view(), TmchList::Crl, START, 0..0).remove(0);
-    fixture.done(&operator(), trust(2));
+    fixture.operate(trust(2));
     assert_eq!(fixture.refused(&operator(), verified_before), invalid(TmchError::Changed));
     assert!(tmch::is_certificate_revoked(&fixture.view(), &[1]).is_err());
 }

@@ -10,7 +10,7 @@ use registry::{
         idempotency_key::IdempotencyKey,
         tables::{HOST_NAME, IDEMPOTENCY_KEY},
     },
-    host::{self, HostUpdate},
+    host,
 };
 use storage::Read;
 
@@ -92,18 +92,10 @@ fn delete_as_it_is(fixture: &Fixture) -> Command {
 
 #[test]
 fn a_renamed_name_server_or_a_new_subordinate_host_outdates_a_revision() {
-    let rename = HostUpdate {
-        name: "old.example.net".into(),
-        new_name: Some("new.example.net".into()),
-        ..Default::default()
-    };
-    for change in [Command::HostUpdate(Box::new(rename)), create_host("ns.a.example", &[])] {
+    for change in [rename_host("old.example.net", "new.example.net"), create_host("ns.a.example", &[])] {
         let fixture = Fixture::new();
         fixture.done(&ALPHA, create_host("old.example.net", &[]));
-        fixture.done(
-            &ALPHA,
-            create(DomainCreate { name_servers: name_servers(&["old.example.net"]), ..domain("a.example") }),
-        );
+        fixture.done(&ALPHA, create_delegated("a.example", &["old.example.net"]));
 
         let delete = delete_as_it_is(&fixture);
         fixture.done(&ALPHA, change);
@@ -127,8 +119,7 @@ fn glue_creates_hosts_with_their_domain_after_the_upgrade() {
 
 #[test]
 fn an_overdue_task_outdates_a_revision() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let delete = || delete_as_it_is(&fixture);
     fixture.advance(366 * DAY);
     assert_eq!(fixture.run(&ALPHA, delete()), Outcome::Superseded);

@@ -5,10 +5,7 @@ use registry::{
     Actor, Command, DomainName, Outcome, Refusal, contact,
     contact::{Contact, ContactData, ContactRole, ContactUpdate},
     domain,
-    domain::{
-        Domain, DomainAddRem, DomainCreate, DomainMove, DomainUpdate, TransferOp,
-        copy_contacts_after_transfer,
-    },
+    domain::{Domain, DomainAddRem, DomainCreate, DomainUpdate, TransferOp, copy_contacts_after_transfer},
     engine::feature_level,
     tld,
     tld::{Policy, TldCreate, TransferContacts},
@@ -26,7 +23,7 @@ fn name() -> DomainName {
 
 fn set(fixture: &Fixture, transfer_contacts: TransferContacts) {
     let old = tld::by_name(&fixture.view(), &name().parent().unwrap()).unwrap().unwrap().policy;
-    fixture.done(&operator(), set_policy(fixture, "test", Policy { transfer_contacts, ..old }));
+    fixture.operate(set_policy(fixture, "test", Policy { transfer_contacts, ..old }));
 }
 
 /// beta asks for alpha's `a.test`, whose registrant is also its billing contact.
@@ -36,10 +33,7 @@ fn requested(transfer_contacts: TransferContacts) -> Fixture {
     let mut new = DomainCreate { authinfo: strong(), ..thick("a.test") };
     new.contacts.push((ContactRole::Billing, "reg-1".into()));
     fixture.done(&ALPHA, create(new));
-    fixture.done(
-        &BETA,
-        domain_lifecycle::transfer("a.test", TransferOp::Request, domain_lifecycle::valid_proof(), None),
-    );
+    fixture.done(&BETA, request_transfer("a.test"));
     fixture
 }
 
@@ -88,7 +82,7 @@ fn each_contact_is_copied_once_without_what_belongs_to_the_losing_registrar() {
     // none of these makes the leader start again
     let address = find(&fixture, "reg-1").hashes.get(Claim::Email);
     fixture.done(&Actor::System, Command::MailBounced(MailBounced { handle: "reg-1".into(), address }));
-    fixture.done(&operator(), lock("serverDeleteProhibited"));
+    fixture.operate(lock("serverDeleteProhibited"));
     fixture.done(&ALPHA, lock("clientUpdateProhibited"));
     fixture.done(&Actor::System, command.clone());
     assert_eq!(handles(&fixture), ["reg-1-copy", "adm-1-copy", "tec-1-copy", "reg-1-copy"]);
@@ -151,12 +145,12 @@ fn nothing_is_copied_if_the_sponsor_ends_up_with_the_contacts() {
     answer(&fixture, TransferOp::Reject);
     assert_eq!(next_copy(&fixture.view()), None);
     for to in ["beta", "alpha"] {
-        fixture.done(&operator(), Command::DomainMove(DomainMove { name: "a.test".into(), to: to.into() }));
+        fixture.operate(move_domain("a.test", to));
         assert_eq!(next_copy(&fixture.view()).is_some(), to == "beta");
     }
     // a bulk move takes the contacts along
     for _ in 0..10 {
-        fixture.done(&operator(), move_all("alpha", "gamma"));
+        fixture.operate(move_all("alpha", "gamma"));
         assert_eq!(next_copy(&fixture.view()), None);
     }
     assert_eq!([stored(&fixture).sponsor, find(&fixture, "reg-1").sponsor].map(Some), [GAMMA.registrar(); 2]);

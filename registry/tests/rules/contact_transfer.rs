@@ -3,7 +3,7 @@
 use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, Outcome, Refusal, Reply, Timestamp, contact,
-    contact::{ContactCreate, ContactDelete, ContactTransfer, ContactUpdate, info, transfer},
+    contact::{ContactCreate, ContactDelete, ContactTransfer, info, transfer},
     domain::{TransferOp, TransferStatus},
     engine::tables::JOURNAL,
     poll::queue,
@@ -34,9 +34,7 @@ fn status(reply: Reply) -> (TransferStatus, Timestamp) {
 }
 
 fn statuses(add: &str) -> Command {
-    let handle = "sh-1".into();
-    let add = vec![add.into()];
-    Command::ContactUpdate(Box::new(ContactUpdate { handle, add, ..ContactUpdate::default() }))
+    edit_contact("sh-1", |it| it.add = vec![add.into()])
 }
 
 fn sponsor(fixture: &Fixture) -> Actor {
@@ -101,9 +99,9 @@ fn transfers_are_refused_as_those_of_domains() {
     assert_eq!(refused(&ALPHA, statuses("clientTransferProhibited")), conflict);
 
     // the operator's lock ends the transfer, and prevents new requests
-    fixture.done(&operator(), statuses("serverTransferProhibited"));
+    fixture.operate(statuses("serverTransferProhibited"));
     assert_eq!(refused(&BETA, request(valid_proof())), prohibited("serverTransferProhibited"));
-    fixture.done(&operator(), delete());
+    fixture.operate(delete());
 }
 
 #[test]
@@ -118,8 +116,7 @@ fn the_sponsor_of_a_domain_reads_its_contacts() {
         fixture.done(&BETA, create(domain(&format!("b{n}.example"))));
     }
     assert!(look(&ALPHA) && !look(&BETA));
-    let to_beta = registry::domain::DomainMove { name: "a17.test".into(), to: "beta".into() };
-    fixture.done(&operator(), Command::DomainMove(to_beta));
+    fixture.operate(move_domain("a17.test", "beta"));
     assert!(look(&BETA) && !look(&GAMMA));
 }
 
@@ -137,10 +134,7 @@ fn update_runs_only_overdue_tasks_that_affect_it() {
     assert_eq!(fixture.run(&ALPHA, update), Outcome::Done(Reply::Ok));
     assert_eq!(rows() - before, 1, "the update alone, and no renewal");
     // one domain was moved by the operator, and its purge is overdue: only this task must run first
-    fixture.done(
-        &operator(),
-        Command::DomainMove(registry::domain::DomainMove { name: "n5.test".into(), to: "beta".into() }),
-    );
+    fixture.operate(move_domain("n5.test", "beta"));
     let others = Refusal::LinkedByOthers { object: "reg-1".into() };
     assert_eq!(fixture.refused(&ALPHA, update_contact(&fixture, "reg-1", &contact_data())), others);
     fixture.done(&BETA, domain_lifecycle::delete("n5.test"));
@@ -168,10 +162,7 @@ fn a_transfer_awaits_its_sponsors_answer_from_level_4() {
         assert_eq!([awaited(&ALPHA), awaited(&BETA)], [listed, 0]);
 
         if level == 3 {
-            fixture.done(
-                &operator(),
-                Command::LevelRaise(registry::engine::feature_level::LevelRaise { to: 4 }),
-            );
+            fixture.operate(raise_level(4));
         }
         fixture.done(&BETA, transfer(TransferOp::Cancel, AuthProof::Missing));
         assert_eq!(awaited(&ALPHA), 0);

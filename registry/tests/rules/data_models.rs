@@ -2,7 +2,7 @@
 
 use crate::fixture::*;
 use registry::{
-    Actor, Command, Refusal, domain,
+    Actor, Command, Refusal,
     domain::{
         DomainAddRem, DomainCreate, DomainTransfer, DomainUpdate, SecDns, SecDnsUpdate, TransferOp, info,
     },
@@ -55,7 +55,7 @@ fn a_domain_has_its_own_name_servers_and_keys() {
         ..DomainUpdate::default()
     };
     fixture.done(&ALPHA, update(replace.clone()));
-    let now = domain::by_name(&fixture.view(), &name("a.shop")).unwrap().unwrap();
+    let now = fixture.stored_domain("a.shop");
     assert_eq!(now.attributes[1].addresses, ["208.77.190.197".parse::<std::net::IpAddr>().unwrap()]);
     assert!(now.ds.is_empty() && now.keys.is_empty());
     assert!(matches!(fixture.refused(&ALPHA, update(replace)), Refusal::NotPresent { .. }));
@@ -80,7 +80,7 @@ fn each_registrar_has_its_own_data_model() {
     let transfer = |by: &Actor, op| {
         let transfer = DomainTransfer { name: "b.shop".into(), op, period: None, proof };
         fixture.done(by, Command::DomainTransfer(transfer));
-        domain::by_name(&fixture.view(), &name("b.shop")).unwrap().unwrap()
+        fixture.stored_domain("b.shop")
     };
     assert!(transfer(&ALPHA, TransferOp::Request).registrant.is_some());
     assert_eq!(transfer(&BETA, TransferOp::Approve).registrant, None);
@@ -118,8 +118,8 @@ fn tld_changes_its_data_model_unless_a_domain_conflicts() {
     // without names, every change is possible; keys can always be shown as DS records
     let fixture = Fixture::other_data_models();
     fixture.done(&ALPHA, create(DomainCreate { secdns: signed(), ..domain("a.shop") }));
-    let old = tld::by_name(&fixture.view(), &name("shop")).unwrap().unwrap().policy;
-    fixture.done(&operator(), set_policy(&fixture, "shop", Policy { dnssec: DnssecInterface::Ds, ..old }));
+    let old = fixture.stored_tld("shop").policy;
+    fixture.operate(set_policy(&fixture, "shop", Policy { dnssec: DnssecInterface::Ds, ..old }));
     let found = shown(&fixture, "a.shop", info::HostsFilter::All).domain;
     assert_eq!((found.ds.len(), found.keys.len()), (1, 0));
 }

@@ -9,18 +9,18 @@ use crate::{
     charges_and_refunds::open,
     compatibility::{each_released_success, variants_in},
     fixture::*,
-    refusals::domain_lifecycle::{statuses, update},
+    refusals::domain_lifecycle::statuses,
     users_and_sessions::{new_user, remove_user, set_approval, staff},
 };
 use registry::{
     Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,
     audit::history::{ChangeKind, ObjectDiff, ObjectKind, PreviewDraft},
     auth::{self, Role, UserAdd},
-    billing::{AccountKey, AccountSet, Money, RecordPayment, Seller, SellerSet},
-    contact::{ContactData, ContactUpdate},
-    domain::{DomainAddRem, DomainUpdate},
+    billing::{AccountKey, Money, Seller},
+    contact::ContactData,
+    domain::DomainAddRem,
     engine::{
-        feature_level::{self, LevelRaise, NEWEST},
+        feature_level::{self, NEWEST},
         locks::{Lock, Locks},
         tables::{
             ACCOUNT, API_TOKEN_HASH, NODE, PROVIDER, REGISTRAR, REQUESTER, SELLER, TOKEN, USER, USER_SIGN_IN,
@@ -136,12 +136,12 @@ fn guarded(view: &View, at: Timestamp) -> Option<PreviewDraft> {
         |name| Command::UserAdd(Box::new(UserAdd { password: None, ..new_user(name, Role::Administrator) }));
     let mut steps = Vec::new();
     if feature_level::current(view).unwrap() < NEWEST {
-        steps.push(Command::LevelRaise(LevelRaise { to: NEWEST }));
+        steps.push(raise_level(NEWEST));
     }
     steps.extend([add(ADMINISTRATOR), add(COLLEAGUE), set_approval(Some(true), Some(true))]);
     if let Some(old) = view.get(&SELLER, &0).unwrap().filter(|old| !old.approval_threshold.0.is_empty()) {
         let seller = Seller { approval_threshold: Default::default(), ..old };
-        steps.push(Command::SellerSet(Box::new(SellerSet { seller })));
+        steps.push(set_seller(seller));
     }
 
     let mut draft = PreviewDraft::new(view, at);
@@ -278,9 +278,7 @@ fn lock(object: &ObjectDiff, words: &[&str]) -> Command {
             let add = HostAddRem { statuses: add, ..HostAddRem::default() };
             Command::HostUpdate(Box::new(HostUpdate { name, add, ..HostUpdate::default() }))
         }
-        ObjectKind::Contact => {
-            Command::ContactUpdate(Box::new(ContactUpdate { handle: name, add, ..ContactUpdate::default() }))
-        }
+        ObjectKind::Contact => edit_contact(&name, |it| it.add = add),
         _ => statuses(&name, words, &[]),
     }
 }
@@ -297,7 +295,7 @@ fn one_of_two_administrators_does_no_harm_alone() {
 
 fn add_name_server() -> Command {
     let add = DomainAddRem { hosts: name_servers(&["ns.dns.invalid"]), ..DomainAddRem::default() };
-    update(DomainUpdate { name: "a.test".into(), add, ..DomainUpdate::default() })
+    edit_domain("a.test", |it| it.add = add)
 }
 
 fn with_objects() -> Fixture {
@@ -312,15 +310,14 @@ fn with_objects() -> Fixture {
 fn each_harm_is_noticed_once_the_colleague_is_gone() {
     let fixture = with_objects();
     let money = Money::parse("1.00 EUR").unwrap();
-    let payment = RecordPayment { registrar: "alpha".into(), money, reference: "R1".into() };
-    let limit =
-        AccountSet { registrar: "alpha".into(), currency: money.currency, limit: Some(1), warn: None };
+    let payment = record_payment("alpha", money, "R1");
+    let limit = set_account("alpha", money.currency, Some(1));
     let data = ContactData { email: "eve@example.com".into(), ..contact_data() };
 
     for (command, harm) in [
         (issue(token("shop", &[])), Harm::Credential),
-        (Command::RecordPayment(payment), Harm::Money),
-        (Command::AccountSet(limit), Harm::Money),
+        (payment, Harm::Money),
+        (limit, Harm::Money),
         (update_contact(&fixture, "adm-1", &data), Harm::Registrant),
         (add_name_server(), Harm::Delegation),
     ] {

@@ -15,13 +15,13 @@ use registry::{
     billing::{
         AccountOwner, ExchangeRates, LedgerAccount, MissingInvoiceData, blocked_invoices, prepare_month_end,
     },
-    domain::{self, Domain, DomainCreate, DomainDecide, info},
+    domain::{DomainDecide, info},
     engine::{
         apply::early_refusal,
         conditional::Revision,
         defect,
         event::EventKey,
-        feature_level::{LevelRaise, NEWEST},
+        feature_level::NEWEST,
         scheduler::TICK_MAX,
         tables::{ACCOUNT, DOMAIN_HOST, POLL, REGISTRAR},
     },
@@ -45,10 +45,6 @@ pub fn tamper(fixture: &Fixture, change: impl FnOnce(&mut Tx)) {
     tx.commit(header.index, header.meta);
 }
 
-fn stored(fixture: &Fixture, text: &str) -> Domain {
-    domain::by_name(&fixture.view(), &name(text)).unwrap().unwrap()
-}
-
 fn reported(fixture: &Fixture) -> Vec<(&'static str, String)> {
     defect::recent(&fixture.view()).into_iter().map(|found| (found.action, found.object)).collect()
 }
@@ -57,25 +53,20 @@ fn reported(fixture: &Fixture) -> Vec<(&'static str, String)> {
 /// Returns the words of the import's refusals.
 fn import_below_pending_create(fixture: &Fixture) -> Vec<&'static str> {
     fixture.done(&ALPHA, create_host(EXTERNAL, &[]));
-    fixture.done(
-        &ALPHA,
-        create(DomainCreate { name_servers: name_servers(&[EXTERNAL]), ..domain("other.example") }),
-    );
+    fixture.done(&ALPHA, create_delegated("other.example", &[EXTERNAL]));
     let policy = Policy { pending_create_days: 5, dns: dns("example"), ..Policy::default() };
-    fixture.done(&operator(), set_policy(fixture, "example", policy));
+    fixture.operate(set_policy(fixture, "example", policy));
     fixture.done(&ALPHA, create(domain("hoster.example")));
 
     let begin = ImportBegin { tlds: vec!["example".into()], source: [7; 32], new_tld: None, progress: None };
-    fixture.done(&operator(), Command::ImportBegin(begin));
+    fixture.operate(Command::ImportBegin(begin));
     let shop = ImportedDomain {
         name_servers: name_servers(&[HOST_BELOW, EXTERNAL]),
         ..imported_domain("shop.example")
     };
     let items = vec![imported_host(HOST_BELOW, &["208.77.190.196"]), domain_of(shop)];
-    let Reply::ImportBatch { refused, .. } = fixture.done(&operator(), batch(0, items)) else {
-        panic!("no batch")
-    };
-    fixture.done(&operator(), end(1));
+    let Reply::ImportBatch { refused, .. } = fixture.operate(batch(0, items)) else { panic!("no batch") };
+    fixture.operate(end(1));
     refused.iter().map(|(_, refusal)| refusal.reason()).collect()
 }
 
@@ -96,14 +87,14 @@ fn with_broken_link() -> Fixture {
 fn upgraded_with_host_below_pending_create() -> Fixture {
     let fixture = Fixture::at_level(4);
     assert!(import_below_pending_create(&fixture).is_empty());
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: NEWEST }));
+    fixture.operate(raise_level(NEWEST));
     fixture
 }
 
 #[test]
 fn a_broken_link_fails_only_the_commands_and_tasks_of_its_domain() {
     let fixture = with_broken_link();
-    let before = stored(&fixture, "shop.example");
+    let before = fixture.stored_domain("shop.example");
     let renewal = renew("shop.example", &before.expiry.date(), 1);
     let early = early_refusal(&fixture.view(), &ALPHA, &renewal, fixture.now());
     assert!(early.is_err_and(|error| error.is_defect()), "it would stop the nodes of earlier releases");
@@ -112,8 +103,8 @@ fn a_broken_link_fails_only_the_commands_and_tasks_of_its_domain() {
 
     fixture.set(START.plus_years(1).plus_ms(DAY));
     assert!(!fixture.tick(TICK_MAX).1);
-    assert_eq!(stored(&fixture, "other.example").expiry, START.plus_years(2));
-    assert_eq!(stored(&fixture, "shop.example"), before);
+    assert_eq!(fixture.stored_domain("other.example").expiry, START.plus_years(2));
+    assert_eq!(fixture.stored_domain("shop.example"), before);
     verify_digest(&fixture.view()).unwrap();
 
     // A node that has just started knows the postponed task too.
@@ -141,8 +132,8 @@ fn the_zone_and_queries_show_a_domain_without_its_missing_name_server() {
     assert_eq!(shown.hosts, [name(EXTERNAL)]);
 
     // From level 5, the API's entity tag covers the name servers.
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: NEWEST }));
-    let row = stored(&fixture, "shop.example").row;
+    fixture.operate(raise_level(NEWEST));
+    let row = fixture.stored_domain("shop.example").row;
     let revision = Revision::new(&fixture.view(), ObjectKind::Domain, "shop.example", row).unwrap();
     assert!(revision.related.is_some());
 
@@ -228,7 +219,7 @@ fn each_end_of_a_pending_create_unlinks_its_hosts() {
         let view = fixture.view();
         assert_eq!(host::by_name(&view, &name(HOST_BELOW)).unwrap(), None);
         let (external, _) = host::by_name(&view, &name(EXTERNAL)).unwrap().unwrap();
-        assert_eq!(stored(&fixture, "shop.example").hosts, [external]);
+        assert_eq!(fixture.stored_domain("shop.example").hosts, [external]);
         let messages = queue::oldest(&view, RegistrarId(3), 10).unwrap();
         assert!(messages.iter().any(|(_, it)| matches!(it.content, PollMessage::NameServerLost { .. })));
     }
@@ -246,5 +237,5 @@ fn a_task_without_progress_holds_up_neither_later_tasks_nor_the_users_of_its_hos
     fixture.advance(6 * DAY);
     assert!(!fixture.tick(TICK_MAX).1);
     assert_eq!(reported(&fixture), [(defect::TASK, "hoster.example".to_owned())]);
-    fixture.done(&ALPHA, renew("shop.example", &stored(&fixture, "shop.example").expiry.date(), 1));
+    fixture.done(&ALPHA, renew("shop.example", &fixture.stored_domain("shop.example").expiry.date(), 1));
 }

@@ -11,7 +11,7 @@ use registry::{
     domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, SecDns},
     engine::feature_level,
     poll::queue,
-    tld::{self, CdsPolicy, DataModel, DnsPolicy, ParentDs, Percent, Policy, ServerCount},
+    tld::{CdsPolicy, DataModel, DnsPolicy, ParentDs, Percent, Policy, ServerCount},
     view::{self, DasLookup, DasStatus, ViewCache},
     zone::{
         self, CdsApply, CdsOptOut, CdsRequest, CdsVerdict, CheckedDomain, DelegationReport, FindingKind,
@@ -47,12 +47,12 @@ fn registry_with(policy: Policy) -> Fixture {
     }
     let secdns = SecDns { ds: vec![ds(1)], ..SecDns::default() };
     fixture.done(&ALPHA, create(DomainCreate { secdns, ..delegated("a.example", 1) }));
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture
 }
 
 fn stored(fixture: &Fixture) -> registry::domain::Domain {
-    registry::domain::by_name(&fixture.view(), &name("a.example")).unwrap().unwrap()
+    fixture.stored_domain("a.example")
 }
 
 fn update(add: DomainAddRem, rem: DomainAddRem) -> Command {
@@ -176,18 +176,18 @@ fn an_inner_zone_gets_its_ds_from_its_cds_unless_the_outer_policy_has_one() {
     let mut follower = ZoneFollower::default();
     let mut inner = served(new_tld("co.example", DataModel::Minimum, &[], "CO"));
     inner.policy.parent_ds = ParentDs::Cds;
-    fixture.done(&operator(), create_tld(inner));
+    fixture.operate(create_tld(inner));
     let mut in_parent = || {
         publish(&fixture, &mut follower);
         published(&fixture.view(), &name("example"))[&name("co.example")].ds.clone()
     };
     assert_eq!(in_parent(), []);
-    let row = tld::by_name(&fixture.view(), &name("co.example")).unwrap().unwrap().row;
+    let row = fixture.stored_tld("co.example").row;
     fixture.done(&Actor::System, cds("co.example", row, &[7], 100));
     assert_eq!(in_parent(), [ds(7)]);
-    fixture.done(&operator(), set_policy(&fixture, "example", with_records(&[&format!("co DS {}", ds(8))])));
+    fixture.operate(set_policy(&fixture, "example", with_records(&[&format!("co DS {}", ds(8))])));
     assert_eq!(in_parent(), [ds(8)]);
-    fixture.done(&operator(), set_policy(&fixture, "example", with_records(&[])));
+    fixture.operate(set_policy(&fixture, "example", with_records(&[])));
     assert_eq!(in_parent(), [ds(7)]);
 }
 
@@ -222,7 +222,7 @@ fn cds_changes_ds_records_and_tells_the_sponsor() {
     assert_eq!(fixture.refused(&BETA, opt_out(true)), Refusal::NotOperator);
     fixture.done(&ALPHA, opt_out(true));
     assert_eq!(verdict(&[3], 300), CdsVerdict::Ignore);
-    fixture.done(&operator(), opt_out(false));
+    fixture.operate(opt_out(false));
     assert!(matches!(run(&[], 300), Outcome::Done(_)));
     assert_eq!(stored(&fixture).ds, []);
     assert_eq!(verdict(&[4], 400), CdsVerdict::Ignore, "the policy does not allow a first DS record");
@@ -258,7 +258,7 @@ fn findings_last_until_the_delegation_changes() {
 #[test]
 fn key_names_are_unique_and_a_providers_zones_exist() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), provider("quay", Some(secret("quay"))));
+    fixture.operate(provider("quay", Some(secret("quay"))));
     let add = |key: &str, zone: &str| {
         Command::ProviderSet(ProviderSet {
             name: "pier".into(),
@@ -271,8 +271,8 @@ fn key_names_are_unique_and_a_providers_zones_exist() {
     for (key, zone) in [("quay", "test"), ("a\"b", "test"), ("xfr.pier.example", "other")] {
         assert_eq!(fixture.refused(&operator(), add(key, zone)).reason(), "provider_invalid", "{key}");
     }
-    fixture.done(&operator(), add("xfr.pier.example", "test"));
-    fixture.done(&operator(), provider("pier", None));
+    fixture.operate(add("xfr.pier.example", "test"));
+    fixture.operate(provider("pier", None));
     assert_eq!(zone::providers(&fixture.view()).unwrap()[0].1.zones, [name("test")]);
 }
 

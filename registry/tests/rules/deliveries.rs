@@ -86,7 +86,7 @@ fn deliver(fixture: &Fixture, id: &DeliveryId, watermark: Timestamp) {
 fn with(channels: &[Channel]) -> Fixture {
     let fixture = Fixture::new();
     for channel in channels {
-        fixture.done(&operator(), set(*channel));
+        fixture.operate(set(*channel));
     }
     fixture
 }
@@ -151,7 +151,7 @@ fn a_resend_raises_the_revision_of_the_deposit_and_its_report() {
     deliver(&fixture, &deposit, START);
     assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), []);
     // an account that comes later in the day still gets the day's report
-    fixture.done(&operator(), set(Channel::IcannApi));
+    fixture.operate(set(Channel::IcannApi));
     assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), std::slice::from_ref(&report));
     fixture.done(&Actor::System, step(&report, 0, done()));
     assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), []);
@@ -213,7 +213,7 @@ fn the_state_of_midnight_ends_before_the_first_later_entry_and_has_the_work_due_
     };
     let entries = [entry(-2), entry(-1), entry(0), entry(1)];
     assert_eq!(delivery::midnight_in(&fixture.view(), &entries).unwrap(), None);
-    fixture.done(&operator(), set(Channel::Escrow));
+    fixture.operate(set(Channel::Escrow));
     assert_eq!(delivery::midnight_in(&fixture.view(), &entries).unwrap(), Some((2, midnight)));
 
     fixture.set(START.plus_ms(DAY - SECOND));
@@ -230,8 +230,8 @@ fn the_state_of_midnight_ends_before_the_first_later_entry_and_has_the_work_due_
 fn removing_a_destination_erases_its_credentials() {
     let fixture = Fixture::new();
     let secrets = || fixture.view().range(&registry::engine::tables::SEALED_VALUE, ..).count();
-    fixture.done(&operator(), set(Channel::Escrow));
+    fixture.operate(set(Channel::Escrow));
     assert_eq!(secrets(), 1);
-    fixture.done(&operator(), remove(Channel::Escrow));
+    fixture.operate(remove(Channel::Escrow));
     assert_eq!(secrets(), 0);
 }

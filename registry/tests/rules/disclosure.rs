@@ -17,7 +17,6 @@ use registry::{
         DisclosureReveal, DisclosureState,
     },
     engine::tables::DISCLOSURE,
-    tld,
     tld::{DataModel, LegalBasis, NotifyWhen, Policy, RequesterKind, TldCreate},
     verification::{Claim, Claims},
 };
@@ -163,15 +162,15 @@ fn with_disclosure_staff() -> Fixture {
         people: users,
         tell: NotifyWhen::After,
     };
-    let old = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
+    let old = fixture.stored_tld("test").policy;
     let disclosure = vec![
         row(RequesterKind::Authority, "crime", Claims::ALL, 1),
         row(RequesterKind::Anyone, "rights", NAME.union(Claims::only(Claim::Address)), 2),
     ];
-    fixture.done(&operator(), set_policy(&fixture, "test", Policy { disclosure, ..old }));
+    fixture.operate(set_policy(&fixture, "test", Policy { disclosure, ..old }));
     fixture.done(&ALPHA, create(thick("shop.test")));
     fixture.done(&operator().with_reason("called back"), account("police", RequesterKind::Authority));
-    ["maria", "jonas"].iter().for_each(|who| drop(fixture.done(&operator(), add(who, Role::DisclosureDesk))));
+    ["maria", "jonas"].iter().for_each(|who| drop(fixture.operate(add(who, Role::DisclosureDesk))));
     fixture
 }
 
@@ -181,10 +180,10 @@ fn proposal_that_nobody_could_approve_is_refused() {
     fixture.done(&Actor::System, submit("rita", "shop.test", "rights", Claims::ALL));
     let (number, _) = newest(&fixture, "shop.test");
     fixture.done(&Actor::System, Command::DisclosureConfirm(DisclosureConfirm { number }));
-    fixture.done(&operator(), crate::users_and_sessions::remove_user("jonas"));
+    fixture.operate(crate::users_and_sessions::remove_user("jonas"));
     let propose = || decision(&fixture, "shop.test", NAME, false);
     assert_eq!(fixture.refused(&staff_user("maria"), propose()), Refusal::TwoUsersRequired);
-    fixture.done(&operator(), add("ada", Role::Administrator));
+    fixture.operate(add("ada", Role::Administrator));
     fixture.done(&staff_user("maria"), propose());
 }
 
@@ -299,7 +298,7 @@ pub fn refusals() -> Vec<(Refusal, Refusal)> {
     let sixth = fixture.refused(&Actor::System, submit("rita", "shop.test", "rights", NAME));
     cases.push((sixth, Refusal::TooManyRequests { max: 5 }));
     let hears = served(new_tld("hears", DataModel::Maximum, &[], "HEARS"));
-    fixture.done(&operator(), create_tld(hears));
+    fixture.operate(create_tld(hears));
     let registrant = Some("reg-1".into());
     fixture.done(&ALPHA, create(registry::domain::DomainCreate { registrant, ..domain("shop.hears") }));
     fixture.done(&Actor::System, submit("omar", "shop.hears", "rights", NAME));

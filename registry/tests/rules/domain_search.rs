@@ -177,15 +177,12 @@ fn host_attributes_are_found() {
 fn a_pending_transfer_is_listed_although_its_name_expires_first() {
     let fixture = Fixture::new();
     let policy = registry::tld::Policy { authinfo_days: 0, ..Default::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     fixture.advance(363 * DAY);
     let readers = [None, ALPHA.registrar(), BETA.registrar(), Some(RegistrarId(99))];
     let listed = || readers.map(|reader| view::paged_lists::transfers(&fixture.view(), reader).count());
-    fixture.done(
-        &BETA,
-        domain_lifecycle::transfer("a.example", TransferOp::Request, domain_lifecycle::valid_proof(), None),
-    );
+    fixture.done(&BETA, request_transfer("a.example"));
     assert_eq!(listed(), [1, 1, 1, 0]);
     fixture
         .done(&ALPHA, domain_lifecycle::transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
@@ -196,7 +193,7 @@ fn a_pending_transfer_is_listed_although_its_name_expires_first() {
 fn the_order_by_expiry_has_each_active_domain_once_even_during_a_transfer() {
     let fixture = populated();
     let policy = registry::tld::Policy { authinfo_days: 0, ..Default::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     fixture.advance(100 * DAY);
     let proof = domain_lifecycle::valid_proof();

@@ -1,6 +1,6 @@
 //! Tests how many results of failover drills are kept.
 
-use crate::{fixture::operator, users_and_sessions::locked};
+use crate::users_and_sessions::locked;
 use registry::{
     Command,
     cluster::drill_results::{self, Drill, DrillRecord},
@@ -14,8 +14,8 @@ fn the_last_hundred_drills_are_kept() {
             let drill = Drill { is_running, ..Drill::default() };
             Command::DrillRecord(Box::new(DrillRecord { began: registry::Timestamp(began), drill }))
         };
-        fixture.done(&operator(), keep(true));
-        fixture.done(&operator(), keep(false));
+        fixture.operate(keep(true));
+        fixture.operate(keep(false));
     }
     let all = drill_results::newest(&fixture.view(), 1000).unwrap();
     assert_eq!((all.len(), all[0].0.0, all[99].0.0), (100, 104, 5));

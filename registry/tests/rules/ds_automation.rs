@@ -10,16 +10,16 @@ use registry::{
     Actor, Command, MINUTE_MS, RegistrarId,
     cases::{CaseAction, CaseOutcome, Category, Measure},
     contact::ContactData,
-    domain::{DomainCreate, DomainDelete, DomainUpdate, SecDns, SecDnsUpdate},
+    domain::{DomainCreate, DomainDelete, SecDns, SecDnsUpdate},
     engine::{
-        feature_level::{self, LevelRaise},
+        feature_level,
         tables::{CDS_RETRY, CDS_STATE, CONTACT, DOMAIN},
     },
     mail::outbox::{self, DeliveryResult, MailDone, OutboxItem},
     poll::queue,
     registry_lock::NewLockChange,
     restriction::{self, StaffMeasure},
-    tld::{self, CdsPolicy, Policy},
+    tld::{CdsPolicy, Policy},
     zone::{
         self, CdsOptOut, CdsState, CdsVerdict, CheckedDomain, DelegationReport, Finding, FindingKind,
         ScanTarget,
@@ -48,8 +48,8 @@ fn automated(level: u8, tags: &[u16]) -> Fixture {
     fixture.done(&ALPHA, create_host("ns.x.invalid", &[]));
     let name_servers = name_servers(&["ns.x.invalid"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, secdns: secdns(tags), ..thick(NAME) }));
-    let old = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
-    fixture.done(&operator(), set_policy(&fixture, "test", Policy { cds: CdsPolicy::Bootstrap, ..old }));
+    let old = fixture.stored_tld("test").policy;
+    fixture.operate(set_policy(&fixture, "test", Policy { cds: CdsPolicy::Bootstrap, ..old }));
     fixture
 }
 
@@ -72,11 +72,7 @@ fn request(fixture: &Fixture, tags: &[u16], inception: u32) -> &'static str {
 }
 
 fn update(secdns: SecDnsUpdate) -> Command {
-    Command::DomainUpdate(Box::new(DomainUpdate {
-        name: NAME.into(),
-        secdns: Some(secdns),
-        ..Default::default()
-    }))
+    edit_domain(NAME, |it| it.secdns = Some(secdns))
 }
 
 fn set_manually(fixture: &Fixture, tags: &[u16]) {
@@ -114,7 +110,7 @@ fn mails_of_the_day(fixture: &Fixture) -> Vec<String> {
         }
         let done =
             MailDone { mail: due.key, result: DeliveryResult::Sent, tries: None, provider_responded: None };
-        fixture.done(&operator(), Command::MailDone(done));
+        fixture.operate(Command::MailDone(done));
     }
     fixture.advance(DAY);
     notices
@@ -387,6 +383,6 @@ fn new_findings_and_notices_wait_for_the_upgrade() {
     assert_eq!(mails_of_the_day(&fixture), NOBODY);
     let view = fixture.view();
     assert_eq!(view.range(&CDS_STATE, ..).count() + view.range(&CDS_RETRY, ..).count(), 0);
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 4 }));
+    fixture.operate(raise_level(4));
     assert_eq!(request(&fixture, &[3], 200), "cds_suspended");
 }

@@ -73,12 +73,13 @@ macro_rules! pinned {
             fn name(value: &$kind) -> &'static str {
                 match value { $($kind::$variant { .. } => stringify!($variant),)* }
             }
-            let names = [$((pinned!(@value $kind $variant $($value)?), stringify!($variant))),*];
-            for (place, (value, stated)) in names.iter().enumerate() {
+            let values = || [$((pinned!(@value $kind $variant $($value)?), stringify!($variant))),*];
+            for (place, (value, stated)) in values().iter().enumerate() {
                 assert_eq!(usize::from(encode(value)[0]), place, "{}", name(value));
                 assert_eq!(name(value), *stated);
             }
-            let records = names.map(|(value, name)| (name, encode_record(&value)));
+            // Documents take their IDs from a counter, and the released hashes are those of a second list.
+            let records = values().map(|(value, name)| (name, encode_record(&value)));
             crate::compatibility::assert_formats(stringify!($kind), &records);
         }
     };
@@ -244,7 +245,7 @@ pinned! { commands Command {
     SellerSet = Command::SellerSet(Box::new(SellerSet { seller: seller() })),
     MonthClose = Command::MonthClose(Box::new(MonthClose { registrar: RegistrarId(1), currency: euro().currency, month: Month::default(), items: InvoiceItems::new(), credits: BTreeMap::new(), advances: BTreeMap::new(), rate: None })),
     PolicyApply = Command::PolicyApply(Box::new(PolicyApply { policy: new_policy(), labels: Vec::new(), staged: None })),
-    LevelRaise = raise(2),
+    LevelRaise = raise_level(2),
     SettingsSet = Command::SettingsSet(Box::new(SettingsSet { settings: RepositorySettings::default() })),
     RegistrantResponse = Command::RegistrantResponse(RegistrantResponse { handle: String::new(), address: ValueHash::default(), answer: LinkResponse::Confirm }),
     VerificationReview = registrant_verification::review("reg-1", Claims::NONE, Claims::NONE),

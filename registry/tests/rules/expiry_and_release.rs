@@ -11,15 +11,14 @@ use crate::{
 use registry::{
     Actor, Command, HOUR_MS, Refusal, RegistrarId, Timestamp,
     domain::{
-        DomainCreate, DomainExempt, DomainMove, DomainStage, ExemptionError, RestoreOp, TransferOp,
-        find_effective, is_exempt,
+        DomainCreate, DomainExempt, DomainStage, ExemptionError, RestoreOp, TransferOp, find_effective,
+        is_exempt,
     },
-    engine::{event::Event, tables::JOURNAL},
+    engine::event::Event,
     mail::{MailNoticeKind, registrant_link::RegistrantLinkRequest},
-    tld::{self, AtExpiry, DropHour, Policy, ReservationType, Tld},
+    tld::{AtExpiry, DropHour, Policy, ReservationType},
     view,
 };
-use storage::Read;
 
 pub fn exempt(name: &str, is_exempt: bool) -> Command {
     Command::DomainExempt(DomainExempt { name: name.into(), is_exempt })
@@ -33,10 +32,6 @@ fn staff() -> Actor {
     operator().with_reason("ours")
 }
 
-fn stored_tld(fixture: &Fixture, tld: &str) -> Tld {
-    tld::by_name(&fixture.view(), &name(tld)).unwrap().unwrap()
-}
-
 fn holding(policy: Policy) -> Policy {
     Policy { at_expiry: AtExpiry::Hold, auto_renew_grace_days: 0, expired_hold_days: 10, ..policy }
 }
@@ -47,7 +42,7 @@ fn run_until(fixture: &Fixture, at: Timestamp) {
 }
 
 fn drop_list(fixture: &Fixture) -> Vec<(String, Timestamp, bool)> {
-    let list = view::drop_list(&fixture.view(), &name("example"), &stored_tld(fixture, "example")).unwrap();
+    let list = view::drop_list(&fixture.view(), &name("example"), &fixture.stored_tld("example")).unwrap();
     list.into_iter().map(|it| (it.name.to_string(), it.release, it.is_restorable)).collect()
 }
 
@@ -73,7 +68,7 @@ fn a_listed_name_is_free_at_its_release_time_and_not_before() {
             drop_hour,
             ..Policy::default()
         };
-        fixture.done(&operator(), set_policy(&fixture, "example", policy));
+        fixture.operate(set_policy(&fixture, "example", policy));
         fixture.done(&ALPHA, create(domain("a.example")));
         fixture.advance(10 * DAY + 14 * HOUR_MS + late_ms);
         fixture.done(&ALPHA, delete("a.example"));
@@ -115,7 +110,7 @@ fn the_list_has_only_names_of_its_tld_that_will_be_free() {
         fixture.done(&ALPHA, delete(name));
     }
     fixture.done(&ALPHA, restore("restored.example", RestoreOp::Request));
-    fixture.done(&operator(), reserve_label("reserved", ReservationType::Reserved));
+    fixture.operate(reserve_label("reserved", ReservationType::Reserved));
 
     let listed: Vec<_> = drop_list(&fixture).into_iter().map(|(name, ..)| name).collect();
     assert_eq!(listed, ["z.example", "a.example"]);
@@ -126,14 +121,13 @@ fn an_exempt_domain_renews_for_free_until_the_exemption_ends() {
     let prices = r#"currencies = ["EUR"]
         price = [{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#;
     for holds in [false, true] {
-        let fixture = Fixture::new();
-        fixture.done(&ALPHA, create(domain("nic.example")));
+        let fixture = Fixture::new().with_domain("nic.example");
         open(&fixture, "alpha", "EUR");
         fixture.done(&staff(), sell(&fixture, prices));
         if holds {
             fixture.done(
                 &staff(),
-                set_policy(&fixture, "example", holding(stored_tld(&fixture, "example").policy)),
+                set_policy(&fixture, "example", holding(fixture.stored_tld("example").policy)),
             );
         }
         let balance = || {
@@ -164,9 +158,9 @@ fn an_exemption_ends_with_a_transfer_or_a_purge_but_not_with_a_move() {
         fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain(name) }));
         fixture.done(&staff(), exempt(name, true));
     }
-    fixture.done(&staff(), Command::DomainMove(DomainMove { name: names[0].into(), to: "beta".into() }));
+    fixture.done(&staff(), move_domain(names[0], "beta"));
     for name in &names[1..3] {
-        fixture.done(&BETA, transfer(name, TransferOp::Request, valid_proof(), None));
+        fixture.done(&BETA, request_transfer(name));
     }
     fixture.done(&staff(), transfer(names[1], TransferOp::Approve, valid_proof(), None));
     fixture.done(&ALPHA, delete(names[3]));
@@ -179,8 +173,7 @@ fn an_exemption_ends_with_a_transfer_or_a_purge_but_not_with_a_move() {
 }
 
 pub fn refusals() -> Vec<Case> {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let refused = |is_exempt| fixture.refused(&staff(), exempt("a.example", is_exempt));
     let invalid = |error| Refusal::ExemptionInvalid { name: "a.example".into(), error };
 
@@ -207,8 +200,7 @@ fn invalid_exemptions_are_refused() {
 
 /// The notices of each mail, with their deadlines.
 fn mails(fixture: &Fixture) -> Vec<Vec<(MailNoticeKind, Timestamp)>> {
-    let view = fixture.view();
-    let events = view.range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events);
+    let events = fixture.events().into_iter();
     let mails = events.filter_map(|event| if let Event::Mail(mail) = event { Some(mail) } else { None });
     mails
         .map(|mail| mail.notices.iter().map(|notice| (notice.kind, notice.until.unwrap())).collect())
@@ -217,12 +209,9 @@ fn mails(fixture: &Fixture) -> Vec<Vec<(MailNoticeKind, Timestamp)>> {
 
 fn with_registrant(is_on: bool) -> Fixture {
     let fixture = Fixture::new().with_contacts();
-    let policy = Policy {
-        loss_warnings: is_on,
-        registrant_page: is_on,
-        ..holding(stored_tld(&fixture, "test").policy)
-    };
-    fixture.done(&operator(), set_policy(&fixture, "test", policy));
+    let policy =
+        Policy { loss_warnings: is_on, registrant_page: is_on, ..holding(fixture.stored_tld("test").policy) };
+    fixture.operate(set_policy(&fixture, "test", policy));
     fixture.done(&ALPHA, create(thick("a.test")));
     fixture
 }

@@ -7,7 +7,7 @@
 use crate::{determinism::assert_consistent, fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, DomainName, Outcome, RegistrarId, Reply, Request, StampedRequest, Timestamp, domain,
-    domain::{Domain, DomainAddRem, DomainCreate, DomainStage, DomainUpdate, RestoreOp, TransferOp},
+    domain::{Domain, DomainAddRem, DomainCreate, DomainStage, RestoreOp, TransferOp},
     engine::{
         apply::{CommittedEntry, apply_batch},
         tables::*,
@@ -222,16 +222,8 @@ fn sponsor_command(what: usize, name: &str, domain: &Domain) -> Command {
         42..45 => domain_lifecycle::transfer(name, TransferOp::Reject, AuthProof::Missing, None),
         45..55 => domain_lifecycle::statuses(name, &["clientHold"], &[]),
         55..60 => domain_lifecycle::statuses(name, &[], &["clientHold"]),
-        60..65 => domain_lifecycle::update(DomainUpdate {
-            name: name.into(),
-            add: host(),
-            ..DomainUpdate::default()
-        }),
-        65..70 => domain_lifecycle::update(DomainUpdate {
-            name: name.into(),
-            rem: host(),
-            ..DomainUpdate::default()
-        }),
+        60..65 => edit_domain(name, |it| it.add = host()),
+        65..70 => edit_domain(name, |it| it.rem = host()),
         70..75 => create_host(&ns, &["208.77.190.196"]),
         75..78 => Command::HostDelete(HostDelete { name: ns }),
         78..85 if matches!(domain.stage, DomainStage::Active) => domain_lifecycle::delete(name),
@@ -242,7 +234,7 @@ fn sponsor_command(what: usize, name: &str, domain: &Domain) -> Command {
         // a transfer unsets the authInfo
         _ => {
             let authinfo = Some(strong());
-            domain_lifecycle::update(DomainUpdate { name: name.into(), authinfo, ..DomainUpdate::default() })
+            edit_domain(name, |it| it.authinfo = authinfo)
         }
     }
 }

@@ -9,28 +9,33 @@ pub mod compatibility_recorder;
 use compatibility_recorder::Recorder;
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Request, RuleError, StampedRequest,
-    Standalone, SvTrid, Timestamp, contact,
+    Standalone, SvTrid, Timestamp,
+    billing::{AccountSet, Currency, Money, RecordPayment, Seller, SellerSet},
+    contact,
     contact::{
         ContactCreate, ContactData, ContactRole, ContactUpdate, Phone, PostalInfo, PostalInfoType,
         PreparedContact, UpdatedContactData,
     },
     crypto::seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext, Sealed},
-    domain::{DomainCreate, NameServers, Period, PeriodUnit, SecDns},
-    engine::{apply, feature_level, feature_level::LevelRaise, tables},
-    host::HostCreate,
+    domain::{
+        Domain, DomainCreate, DomainMove, DomainTransfer, DomainUpdate, NameServers, Period, PeriodUnit,
+        SecDns, TransferOp,
+    },
+    engine::{apply, event::Event, feature_level, feature_level::LevelRaise, journal::JournalRow, tables},
+    host::{HostCreate, HostUpdate},
     poll::queue::PollAck,
     registrar::{
-        RegistrarCreate, RegistrarMoveAll, RegistrarProfile, RegistrarResume, RegistrarSuspend,
-        RegistrarUpdate, SESSIONS_DEFAULT,
+        RegistrarCreate, RegistrarMoveAll, RegistrarPassword, RegistrarProfile, RegistrarResume,
+        RegistrarSuspend, RegistrarUpdate, SESSIONS_DEFAULT,
     },
     tld,
     tld::{
-        DataModel, DnssecInterface, HostModel, Policy, PolicySet, ReservationType, ReserveLabel, TldCreate,
-        UnreserveLabel,
+        DataModel, DnssecInterface, HostModel, Policy, PolicySet, ReservationType, ReserveLabel,
+        SetPremiumClass, Tld, TldCreate, UnreserveLabel,
         repository_settings::{Repository, RepositoryCreate, RepositorySettings},
     },
     types::{
-        authinfo::NewAuthInfo,
+        authinfo::{AuthProof, NewAuthInfo},
         ds_and_dnskey::{DnsKey, Ds},
     },
     verification::RegistrantKind,
@@ -54,8 +59,8 @@ pub const ALPHA: Actor = Actor::Registrar(RegistrarId(3));
 pub const BETA: Actor = Actor::Registrar(RegistrarId(4));
 pub const GAMMA: Actor = Actor::Registrar(RegistrarId(5));
 
-pub fn name(text: &str) -> registry::DomainName {
-    registry::DomainName::parse(text).unwrap()
+pub fn name(text: &str) -> DomainName {
+    DomainName::parse(text).unwrap()
 }
 
 pub fn operator() -> Actor {
@@ -97,7 +102,7 @@ impl Fixture {
             fixture.done(&by, command);
         }
         if level > feature_level::FIRST {
-            fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: level }));
+            fixture.operate(raise_level(level));
         }
         fixture
     }
@@ -112,19 +117,17 @@ impl Fixture {
             dnssec: DnssecInterface::Key,
             ..Policy::default()
         };
-        fixture.done(&operator(), create_repository("main", "NAMINGO"));
+        fixture.operate(create_repository("main", "NAMINGO"));
         for (name, suffix) in [("shop", "SHOP"), ("empty", "EMPTY")] {
             let policy = policy.clone();
-            fixture.done(
-                &operator(),
-                create_tld(TldCreate { policy, ..new_tld(name, DataModel::Minimum, &[], suffix) }),
-            );
+            fixture
+                .operate(create_tld(TldCreate { policy, ..new_tld(name, DataModel::Minimum, &[], suffix) }));
         }
         for handle in ["alpha", "beta", "gamma"] {
-            fixture.done(&operator(), create_registrar(registrar(handle)));
+            fixture.operate(create_registrar(registrar(handle)));
         }
         let thick = RegistrarUpdate { maximum_data: Some(true), ..Default::default() };
-        fixture.done(&operator(), update_registrar(RegistrarUpdate { handle: "beta".into(), ..thick }));
+        fixture.operate(update_registrar(RegistrarUpdate { handle: "beta".into(), ..thick }));
         fixture
     }
 
@@ -218,6 +221,31 @@ impl Fixture {
         }
     }
 
+    /// Runs a command of the operator, which must succeed.
+    pub fn operate(&self, command: Command) -> Reply {
+        self.done(&operator(), command)
+    }
+
+    pub fn stored_domain(&self, domain: &str) -> Domain {
+        registry::domain::by_name(&self.view(), &name(domain)).unwrap().expect("a domain")
+    }
+
+    pub fn stored_tld(&self, zone: &str) -> Tld {
+        tld::by_name(&self.view(), &name(zone)).unwrap().expect("a zone")
+    }
+
+    /// The newest row of the journal.
+    pub fn last_row(&self) -> JournalRow {
+        let view = self.view();
+        view.range_rev(&tables::JOURNAL, ..).next().unwrap().unwrap().1
+    }
+
+    /// The events of the whole journal, oldest first.
+    pub fn events(&self) -> Vec<Event> {
+        let view = self.view();
+        view.range(&tables::JOURNAL, ..).flat_map(|row| row.unwrap().1.events).collect()
+    }
+
     pub fn heartbeat(&self) {
         self.done(&Actor::System, Command::Heartbeat);
     }
@@ -227,6 +255,12 @@ impl Fixture {
         for handle in ["reg-1", "adm-1", "tec-1"] {
             self.done(&ALPHA, create_contact(contact(handle)));
         }
+        self
+    }
+
+    /// Adds a domain of alpha without contacts.
+    pub fn with_domain(self, name: &str) -> Fixture {
+        self.done(&ALPHA, create(domain(name)));
         self
     }
 }
@@ -259,7 +293,7 @@ pub fn open(disk: &SimDisk) -> Store {
 pub fn bootstrap_commands() -> Vec<(Actor, Command)> {
     let mut commands = vec![
         create_repository("main", "NAMINGO"),
-        Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
+        raise_level(feature_level::NEWEST),
         create_tld(new_tld("test", DataModel::Maximum, &[ContactRole::Admin, ContactRole::Tech], "TEST")),
         create_tld(new_tld("example", DataModel::Minimum, &[], "EXAMPLE")),
     ];
@@ -274,6 +308,10 @@ pub fn create_repository(name: &str, roid_suffix: &str) -> Command {
         documentation_addresses: false,
         still_clock: false,
     })
+}
+
+pub fn raise_level(to: u8) -> Command {
+    Command::LevelRaise(LevelRaise { to })
 }
 
 pub fn new_tld(name: &str, data: DataModel, required: &[ContactRole], suffix: &str) -> TldCreate {
@@ -310,6 +348,29 @@ pub fn update_registrar(update: RegistrarUpdate) -> Command {
     Command::RegistrarUpdate(Box::new(update))
 }
 
+/// An update that changes only what `edit` sets.
+pub fn edit_registrar(handle: &str, edit: impl FnOnce(&mut RegistrarUpdate)) -> Command {
+    let mut update = RegistrarUpdate { handle: handle.into(), ..RegistrarUpdate::default() };
+    edit(&mut update);
+    update_registrar(update)
+}
+
+pub fn set_epp_password(handle: &str, new: &str) -> Command {
+    Command::RegistrarPassword(Box::new(RegistrarPassword { handle: handle.into(), password: password(new) }))
+}
+
+pub fn set_account(registrar: &str, currency: Currency, limit: Option<i64>) -> Command {
+    Command::AccountSet(AccountSet { registrar: registrar.into(), currency, limit, warn: None })
+}
+
+pub fn record_payment(registrar: &str, money: Money, reference: &str) -> Command {
+    Command::RecordPayment(RecordPayment { registrar: registrar.into(), money, reference: reference.into() })
+}
+
+pub fn set_seller(seller: Seller) -> Command {
+    Command::SellerSet(Box::new(SellerSet { seller }))
+}
+
 pub fn move_all(from: &str, to: &str) -> Command {
     Command::RegistrarMoveAll(RegistrarMoveAll { from: from.into(), to: to.into() })
 }
@@ -340,9 +401,8 @@ pub fn report() -> Sealed {
 
 /// A new policy for a TLD, based on the present one.
 pub fn set_policy(fixture: &Fixture, zone: &str, policy: Policy) -> Command {
-    let name = DomainName::parse(zone).expect("a zone's name");
-    let old = tld::by_name(&fixture.view(), &name).expect("storage in memory does not fail").expect("a zone");
-    Command::PolicySet(Box::new(PolicySet { tld: zone.into(), revision: old.row, policy, checked_at: None }))
+    let revision = fixture.stored_tld(zone).row;
+    Command::PolicySet(Box::new(PolicySet { tld: zone.into(), revision, policy, checked_at: None }))
 }
 
 /// A domain without contacts, name servers and DS records, for one year.
@@ -373,6 +433,32 @@ pub fn create(domain: DomainCreate) -> Command {
     Command::DomainCreate(Box::new(domain))
 }
 
+pub fn create_delegated(name: &str, hosts: &[&str]) -> Command {
+    create(DomainCreate { name_servers: name_servers(hosts), ..domain(name) })
+}
+
+/// An update that changes only what `edit` sets.
+pub fn edit_domain(name: &str, edit: impl FnOnce(&mut DomainUpdate)) -> Command {
+    let mut update = DomainUpdate { name: name.into(), ..DomainUpdate::default() };
+    edit(&mut update);
+    Command::DomainUpdate(Box::new(update))
+}
+
+/// A request with the authInfo of [`strong`].
+pub fn request_transfer(name: &str) -> Command {
+    let proof = AuthProof::Matches(strong().stored.unwrap());
+    Command::DomainTransfer(DomainTransfer {
+        name: name.into(),
+        op: TransferOp::Request,
+        period: None,
+        proof,
+    })
+}
+
+pub fn move_domain(name: &str, to: &str) -> Command {
+    Command::DomainMove(DomainMove { name: name.into(), to: to.into() })
+}
+
 pub fn years(number: u16) -> Option<Period> {
     Some(Period { number, unit: PeriodUnit::Year })
 }
@@ -400,6 +486,11 @@ pub fn ds(key_tag: u16) -> Ds {
 pub fn create_host(name: &str, addresses: &[&str]) -> Command {
     let addresses = addresses.iter().map(|a| a.parse().expect("an address")).collect();
     Command::HostCreate(Box::new(HostCreate { name: name.into(), addresses, sponsor: None }))
+}
+
+pub fn rename_host(name: &str, to: &str) -> Command {
+    let update = HostUpdate { name: name.into(), new_name: Some(to.into()), ..HostUpdate::default() };
+    Command::HostUpdate(Box::new(update))
 }
 
 pub fn contact_data() -> ContactData {
@@ -450,6 +541,13 @@ pub fn create_contact(contact: ContactCreate) -> Command {
     Command::ContactCreate(Box::new(contact))
 }
 
+/// An update that changes only what `edit` sets.
+pub fn edit_contact(handle: &str, edit: impl FnOnce(&mut ContactUpdate)) -> Command {
+    let mut update = ContactUpdate { handle: handle.into(), ..ContactUpdate::default() };
+    edit(&mut update);
+    Command::ContactUpdate(Box::new(update))
+}
+
 /// An update that replaces the contact's data by `data`.
 pub fn update_contact(fixture: &Fixture, handle: &str, data: &ContactData) -> Command {
     let known = contact::find_effective(&fixture.view(), handle).expect("storage in memory does not fail");
@@ -459,11 +557,7 @@ pub fn update_contact(fixture: &Fixture, handle: &str, data: &ContactData) -> Co
         let new = UpdatedContactData::new(&keys(), &repository(), &known, &old, data.clone(), true, draw);
         new.expect("there is a key")
     });
-    Command::ContactUpdate(Box::new(ContactUpdate {
-        handle: handle.into(),
-        data,
-        ..ContactUpdate::default()
-    }))
+    edit_contact(handle, |it| it.data = data)
 }
 
 pub fn reserve_label(label: &str, kind: ReservationType) -> Command {
@@ -477,6 +571,11 @@ pub fn reserve_label(label: &str, kind: ReservationType) -> Command {
 
 pub fn release_label(label: &str, kind: ReservationType) -> Command {
     Command::UnreserveLabel(UnreserveLabel { tld: "example".into(), label: label.into(), kind })
+}
+
+pub fn set_premium_class(label: &str, class: &str) -> Command {
+    let class = Some(class.into());
+    Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: label.into(), class })
 }
 
 pub fn ack(message: u64) -> Command {

@@ -4,8 +4,6 @@ use crate::{
     billing_scenarios::seller,
     charges_and_refunds::{self, PRICES, sell},
     fixture::*,
-    node_ids::raise,
-    price_notice_and_approval::class,
     refusals::{
         domain_lifecycle::statuses,
         registrant_verification::{decide, review, verifying},
@@ -15,7 +13,7 @@ use crate::{
 use registry::{
     Command, DomainName, Refusal,
     auth::{Role, approval::DOMAINS_PER_DAY},
-    billing::{ManualEntry, ManualEntryBatch, Money, PurchaseTerms, SellerSet},
+    billing::{ManualEntry, ManualEntryBatch, Money, PurchaseTerms},
     contact::{ContactData, ContactDelete},
     domain::{self, DomainCreate},
     engine::{scheduler::TICK_MAX, tables::LABEL_ENTRY},
@@ -31,7 +29,7 @@ const EMAIL: Claims = Claims::only(Claim::Email);
 
 pub fn with_staff(fixture: Fixture) -> Fixture {
     for name in ["ada", "bob"] {
-        fixture.done(&operator(), add(name, Role::Administrator));
+        fixture.operate(add(name, Role::Administrator));
     }
     fixture
 }
@@ -49,10 +47,10 @@ pub fn approve(fixture: &Fixture, command: Command) {
 }
 
 pub fn selling(fixture: Fixture) -> Fixture {
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     charges_and_refunds::open(&fixture, "alpha", "EUR");
     // the approval threshold is 50.00 EUR
-    fixture.done(&operator(), Command::SellerSet(Box::new(SellerSet { seller: seller() })));
+    fixture.operate(set_seller(seller()));
     with_staff(fixture)
 }
 
@@ -63,7 +61,7 @@ fn rule_changes() -> Vec<Command> {
         release_label("a", ReservationType::Blocked),
         reserve_label("a", ReservationType::Reserved),
         release_label("a", ReservationType::Reserved),
-        class("ruby", "gold"),
+        set_premium_class("ruby", "gold"),
         Command::SettingsSet(Box::new(SettingsSet { settings })),
         create_tld(new_tld("shop", DataModel::Minimum, &[], "SHOP")),
     ]
@@ -128,7 +126,7 @@ fn label_batch_is_one_approval_and_atomic() {
     }
     // somebody changes one of the labels while the release waits
     let stale = request_as_ada(&fixture, label_batch(&["a", "b"], None));
-    fixture.done(&operator(), label_batch(&["b"], Some("another order")));
+    fixture.operate(label_batch(&["b"], Some("another order")));
     assert_eq!(fixture.refused(&staff("bob"), grant(stale)).reason(), "approval_invalid");
     approve(&fixture, label_batch(&["a", "b"], None));
     assert_eq!(count(), 1);
@@ -249,9 +247,9 @@ fn spelling_of_the_tld_does_not_hide_the_domains_of_a_case() {
 #[test]
 fn sole_administrator_never_waits() {
     let fixture = selling(with_unverified_domain());
-    fixture.done(&operator(), remove_user("bob"));
+    fixture.operate(remove_user("bob"));
     // a colleague without the permissions is no approver
-    fixture.done(&operator(), add("eve", Role::Auditor));
+    fixture.operate(add("eve", Role::Auditor));
     let others =
         [post("500.00 EUR"), post("0.01 EUR"), open_case("a.test"), review("reg-1", Claims::NONE, EMAIL)];
     for command in rule_changes().into_iter().chain(others) {
@@ -265,7 +263,7 @@ fn stricter_rules_wait_for_the_upgrade() {
     for command in rule_changes().into_iter().chain([post("50.00 EUR"), post("50.00 EUR")]) {
         fixture.done(&staff("ada"), command);
     }
-    fixture.done(&operator(), raise(3));
+    fixture.operate(raise_level(3));
     assert_waits(&fixture, reserve_label("a", ReservationType::Blocked));
     fixture.done(&staff("ada"), post("50.00 EUR"));
     assert_waits(&fixture, post("0.01 EUR"));

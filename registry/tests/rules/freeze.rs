@@ -14,13 +14,13 @@ use registry::{
     auth::{self, Role, api_token},
     contact::{self, ContactCreate, ContactTransfer},
     domain::{self, DomainCreate, TransferOp, TransferStatus},
-    engine::{event::Event, tables::JOURNAL},
+    engine::event::Event,
     mail::MailNoticeKind,
-    registrar::{self, RegistrarFreeze, RegistrarUnfreeze, RegistrarUpdate},
+    registrar::{self, RegistrarFreeze, RegistrarUnfreeze},
     tld::{AtExpiry, Policy},
     view,
 };
-use storage::{Read, View};
+use storage::View;
 
 pub fn freeze(handle: &str) -> Command {
     Command::RegistrarFreeze(RegistrarFreeze { handle: handle.into(), note: String::new() })
@@ -61,9 +61,9 @@ pub fn refusals() -> Vec<Case> {
         (fixture.refused(&ALPHA, freeze("alpha")), Refusal::NotOperator),
     ];
 
-    fixture.done(&operator(), freeze("alpha"));
+    fixture.operate(freeze("alpha"));
     // Another note doesn't make it a plain suspension.
-    fixture.done(&operator(), suspend("alpha", "called them"));
+    fixture.operate(suspend("alpha", "called them"));
     let frozen = || Refusal::Frozen { registrar: "alpha".into() };
     cases.extend(requests().map(|command| (fixture.refused(&BETA, command), frozen())));
     cases.extend([
@@ -91,7 +91,7 @@ fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
         for command in requests() {
             fixture.done(&BETA, command);
         }
-        fixture.done(&operator(), stop);
+        fixture.operate(stop);
         let (_, next) = domain::name_state(&fixture.view(), &name("a.example")).unwrap().next.unwrap();
         assert_eq!(next == domain::NextEvent::TransferApproved, expected.is_approval());
         fixture.advance(6 * DAY);
@@ -108,8 +108,7 @@ fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
 }
 
 fn mails(fixture: &Fixture) -> Vec<MailNoticeKind> {
-    let view = fixture.view();
-    let events: Vec<Event> = view.range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events).collect();
+    let events = fixture.events();
     let kinds = events.iter().filter_map(|event| match event {
         Event::Mail(mail) => Some(mail.notices[0].kind),
         _ => None,
@@ -121,16 +120,12 @@ fn mails(fixture: &Fixture) -> Vec<MailNoticeKind> {
 fn one_user_freezes_and_two_lift_it() {
     for (by, replaces) in [(staff("ada"), false), (registrar_user("olga"), true)] {
         let fixture = Fixture::new();
-        let email = Some(Some("ops@alpha.example".into()));
-        fixture.done(
-            &operator(),
-            update_registrar(RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() }),
-        );
+        fixture.operate(edit_registrar("alpha", |it| it.email = Some(Some("ops@alpha.example".into()))));
         let administrator = Role::Administrator;
         for (name, role) in
             [("ada", administrator), ("bob", administrator), ("olga", Role::Owner), ("eve", Role::Engineer)]
         {
-            fixture.done(&operator(), add(name, role));
+            fixture.operate(add(name, role));
         }
         fixture.done(&registrar_user("eve"), begin("eve", 1, 1));
         let token = new_actor(&fixture, "shop", &[]);
@@ -164,7 +159,7 @@ fn one_user_freezes_and_two_lift_it() {
 fn only_domains_that_nothing_renews_in_time_are_listed() {
     let fixture = Fixture::new().with_contacts();
     let policy = Policy { at_expiry: AtExpiry::Hold, auto_renew_grace_days: 0, ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.done(&ALPHA, create(domain("soon.example")));
     fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain("later.example") }));
     fixture.done(&ALPHA, create(thick("renewed.test")));

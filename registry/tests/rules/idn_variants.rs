@@ -4,7 +4,7 @@ use crate::{
     fixture::*,
     refusals::{
         Case,
-        domain_lifecycle::{delete, renew, statuses, transfer, update, valid_proof},
+        domain_lifecycle::{delete, renew, statuses, transfer, update},
     },
 };
 use registry::{
@@ -15,7 +15,7 @@ use registry::{
         self, Action, Entry, IdnChoice, IdnSource, IdnTable, IdnTableAdd, IdnTableRef, IdnaError,
         IdnaProperties, TableError, Variant, VariantTrigger,
     },
-    tld::{self, Policy, ReservationType, Tld, TransferContacts, VariantPolicy},
+    tld::{self, Policy, ReservationType, TransferContacts, VariantPolicy},
     types::authinfo::AuthProof,
     view::{self, DasLookup, DasStatus, ViewCache},
 };
@@ -59,18 +59,14 @@ pub fn upload_table(tag: &str) -> (IdnTableRef, Command) {
 
 /// Uploads the tables `de` or `fr`, and changes a TLD's policy to have them.
 pub fn set_tables(fixture: &Fixture, zone: &str, tags: &[&str], change: impl FnOnce(&mut Policy)) {
-    let mut policy = Policy { idn: Vec::new(), ..stored_tld(fixture, zone).policy };
+    let mut policy = Policy { idn: Vec::new(), ..fixture.stored_tld(zone).policy };
     for tag in tags {
         let (reference, add) = upload_table(tag);
         policy.idn.push(reference);
-        fixture.done(&operator(), add);
+        fixture.operate(add);
     }
     change(&mut policy);
-    fixture.done(&operator(), set_policy(fixture, zone, policy));
-}
-
-pub fn stored_tld(fixture: &Fixture, zone: &str) -> Tld {
-    tld::by_name(&fixture.view(), &name(zone)).unwrap().unwrap()
+    fixture.operate(set_policy(fixture, zone, policy));
 }
 
 fn name(text: &str) -> DomainName {
@@ -116,7 +112,7 @@ pub fn availability(fixture: &Fixture, text: &str) -> DasStatus {
 }
 
 fn table_of(fixture: &Fixture, text: &str) -> Option<String> {
-    let table = idn::table_of(&fixture.view(), &stored_tld(fixture, "example"), name(text).label()).unwrap();
+    let table = idn::table_of(&fixture.view(), &fixture.stored_tld("example"), name(text).label()).unwrap();
     table.map(|table| table.tag().to_owned())
 }
 
@@ -201,15 +197,15 @@ fn a_name_blocks_its_variants_until_it_is_purged() {
 #[test]
 fn lists_apply_to_variants_whether_they_came_before_or_after_the_table() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), reserve_label(name("fuß.example").label(), ReservationType::Blocked));
+    fixture.operate(reserve_label(name("fuß.example").label(), ReservationType::Blocked));
     set_tables(&fixture, "example", &["de"], |_| ());
     let gruss = name("gruß.example");
-    fixture.done(&operator(), reserve_label(gruss.label(), ReservationType::Reserved));
-    fixture.done(&operator(), reserve_label("strasse", ReservationType::Reserved));
+    fixture.operate(reserve_label(gruss.label(), ReservationType::Reserved));
+    fixture.operate(reserve_label("strasse", ReservationType::Reserved));
     let statuses =
         ["fuss.example", "gruss.example", "straße.example"].map(|text| availability(&fixture, text));
     assert_eq!(statuses, [DasStatus::Blocked, DasStatus::Reserved, DasStatus::Reserved]);
-    fixture.done(&operator(), release_label(gruss.label(), ReservationType::Reserved));
+    fixture.operate(release_label(gruss.label(), ReservationType::Reserved));
     assert_eq!(availability(&fixture, "gruss.example"), DasStatus::Free);
 }
 
@@ -230,7 +226,7 @@ fn with_variant_set() -> (Fixture, [String; 2]) {
 #[test]
 fn only_the_registrant_gets_an_allocatable_variant() {
     let (fixture, [original, variant]) = with_variant_set();
-    let tld = stored_tld(&fixture, "test");
+    let tld = fixture.stored_tld("test");
     assert_eq!(idn::original_name(&fixture.view(), &tld, &name(&variant)).unwrap(), Some(name(&original)));
     assert_eq!(idn::original_name(&fixture.view(), &tld, &name(&original)).unwrap(), None);
     fixture.done(&ALPHA, delete(&variant));
@@ -255,13 +251,7 @@ fn only_the_registrant_gets_an_allocatable_variant() {
 #[test]
 fn variants_keep_one_registrant() {
     let (fixture, [original, variant]) = with_variant_set();
-    let change = || {
-        update(DomainUpdate {
-            name: original.clone(),
-            registrant: Some("reg-2".into()),
-            ..DomainUpdate::default()
-        })
-    };
+    let change = || edit_domain(&original, |it| it.registrant = Some("reg-2".into()));
     let before = stored(&fixture, &variant).unwrap().registrant;
     fixture.done(&ALPHA, statuses(&variant, &["clientUpdateProhibited"], &[]));
     let locked = Refusal::StatusProhibits { name: variant.clone(), status: "clientUpdateProhibited".into() };
@@ -276,15 +266,14 @@ fn variants_keep_one_registrant() {
 fn variants_are_transferred_together() {
     for is_answered in [true, false] {
         let (fixture, [original, variant]) = with_variant_set();
-        let request = |name: &str| transfer(name, TransferOp::Request, valid_proof(), None);
         fixture.done(&ALPHA, statuses(&variant, &["clientTransferProhibited"], &[]));
         let locked =
             Refusal::StatusProhibits { name: variant.clone(), status: "clientTransferProhibited".into() };
-        assert_eq!(fixture.refused(&BETA, request(&original)), locked);
+        assert_eq!(fixture.refused(&BETA, request_transfer(&original)), locked);
         fixture.done(&ALPHA, statuses(&variant, &[], &["clientTransferProhibited"]));
-        fixture.done(&BETA, request(&original));
+        fixture.done(&BETA, request_transfer(&original));
         assert_eq!(
-            fixture.refused(&GAMMA, request(&variant)),
+            fixture.refused(&GAMMA, request_transfer(&variant)),
             Refusal::PendingTransfer { name: original.clone() }
         );
         let expiry = stored(&fixture, &variant).unwrap().expiry;
@@ -319,13 +308,13 @@ fn names_stay_when_tables_make_them_collide_or_go_away() {
     set_tables(&fixture, "example", &["fr"], |_| ());
     assert_eq!(availability(&fixture, "mass.example"), DasStatus::Free);
     assert_eq!(availability(&fixture, "maß.example"), DasStatus::Registered);
-    let published = idn::published_tables(&fixture.view(), &stored_tld(&fixture, "example")).unwrap();
+    let published = idn::published_tables(&fixture.view(), &fixture.stored_tld("example")).unwrap();
     assert_eq!(Vec::from_iter(published.iter().map(IdnTableRef::tag)), ["fr", "de"]);
     for (by, text) in [(ALPHA, "müller.example"), (BETA, "muller.example"), (ALPHA, "maß.example")] {
         fixture.done(&by, renew(&ascii(text), "2027-01-01", 1));
     }
     // they never had one owner, so they don't follow each other
-    fixture.done(&GAMMA, transfer("muller.example", TransferOp::Request, valid_proof(), None));
+    fixture.done(&GAMMA, request_transfer("muller.example"));
     fixture.done(&BETA, transfer("muller.example", TransferOp::Approve, AuthProof::Missing, None));
     assert_eq!(Some(stored(&fixture, "müller.example").unwrap().sponsor), ALPHA.registrar());
 }
@@ -339,7 +328,7 @@ fn a_large_tld_keeps_its_old_tables_until_all_names_are_indexed() {
         fixture.done(&ALPHA, register(&format!("süß{n}.example")));
     }
     set_tables(&fixture, "example", &["de", "fr"], |_| ());
-    let is_reindexing = || idn::is_reindexing(&fixture.view(), stored_tld(&fixture, "example").id).unwrap();
+    let is_reindexing = || idn::is_reindexing(&fixture.view(), fixture.stored_tld("example").id).unwrap();
     assert!(is_reindexing());
     let statuses =
         || ["süss7.example", "suss7.example", "ça.example"].map(|text| availability(&fixture, text));
@@ -376,9 +365,9 @@ fn a_new_registrant_clears_the_authinfo_of_the_domain_and_its_variants() {
         (false, "reg-2", None, [true, true]),
     ] {
         let (fixture, names) = with_variant_set();
-        let policy = tld::Policy { authinfo_reset, ..stored_tld(&fixture, "test").policy };
+        let policy = tld::Policy { authinfo_reset, ..fixture.stored_tld("test").policy };
         if authinfo_reset {
-            fixture.done(&operator(), set_policy(&fixture, "test", policy));
+            fixture.operate(set_policy(&fixture, "test", policy));
         }
         let change = DomainUpdate {
             name: names[0].clone(),

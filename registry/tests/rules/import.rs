@@ -9,7 +9,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, CommandField, DomainId, DomainName, Refusal, RegistrarId, Reply, Timestamp,
-    billing::{AccountSet, Money},
+    billing::Money,
     domain,
     domain::{DomainStage, DomainTransfer, SecDns, TransferOp, TransferStatus},
     engine::{
@@ -129,7 +129,7 @@ pub fn end_all(fixture: &Fixture) {
     while let Some((_, zone)) =
         tld::all(&fixture.view()).unwrap().into_iter().find(|(_, zone)| zone.import.is_some())
     {
-        fixture.done(&operator(), towards_end(&fixture.view(), zone.import.unwrap()));
+        fixture.operate(towards_end(&fixture.view(), zone.import.unwrap()));
     }
 }
 
@@ -163,7 +163,7 @@ pub fn random(object: usize, view: &View) -> Command {
 
 /// Imports a batch and returns the refused items.
 fn import_batch(fixture: &Fixture, number: u32, items: Vec<ImportItem>) -> Vec<(u16, Refusal)> {
-    match fixture.done(&operator(), batch(number, items)) {
+    match fixture.operate(batch(number, items)) {
         Reply::ImportBatch { refused, next } => {
             assert_eq!(next, number + 1);
             refused
@@ -172,13 +172,9 @@ fn import_batch(fixture: &Fixture, number: u32, items: Vec<ImportItem>) -> Vec<(
     }
 }
 
-fn stored(fixture: &Fixture, name: &str) -> domain::Domain {
-    domain::by_name(&fixture.view(), &DomainName::parse(name).unwrap()).unwrap().expect("a domain")
-}
-
 fn open(zones: &[&str]) -> Fixture {
     let fixture = Fixture::new();
-    assert_eq!(fixture.done(&operator(), begin(zones)), Reply::ImportBegun { number: 1 });
+    assert_eq!(fixture.operate(begin(zones)), Reply::ImportBegun { number: 1 });
     fixture
 }
 
@@ -236,14 +232,14 @@ fn import_preserves_all_data() {
     assert_consistent(&fixture.view());
 
     let view = fixture.view();
-    let a = stored(&fixture, "a.test");
+    let a = fixture.stored_domain("a.test");
     assert_eq!((a.sponsor, a.creator, a.updater), (RegistrarId(3), RegistrarId(4), Some(RegistrarId(5))));
     assert_eq!((a.created, a.expiry), (START.minus_years(3), START.plus_ms(180 * DAY)));
     assert!(a.statuses.has(Status::ClientHold) && a.statuses.has(Status::ServerRenewProhibited));
     assert_eq!((a.hosts.len(), a.ds.len(), a.stage), (1, 1, DomainStage::Active));
     assert!(a.authinfo.is_some());
     let zone = tld::by_name(&view, &DomainName::parse("test").unwrap()).unwrap().unwrap();
-    assert_eq!(roid::domain(&stored(&fixture, "a.test"), &zone), "D77_x-OLD");
+    assert_eq!(roid::domain(&fixture.stored_domain("a.test"), &zone), "D77_x-OLD");
     let (_, foreign) =
         host::by_name(&view, &DomainName::parse("ns.elsewhere.invalid").unwrap()).unwrap().unwrap();
     assert!(foreign.addresses.is_empty(), "nobody needs the address of a host outside");
@@ -290,7 +286,7 @@ fn creates_are_refused_during_an_import() {
     assert_eq!(das(&fixture.view(), "late.example").unwrap(), DasStatus::Reserved);
     assert_eq!(import_batch(&fixture, 0, vec![domain_of(imported_domain("late.example"))]), []);
     assert_eq!(das(&fixture.view(), "late.example").unwrap(), DasStatus::Registered);
-    fixture.done(&operator(), end(1));
+    fixture.operate(end(1));
     fixture.done(&ALPHA, create(domain("new.example")));
     assert_eq!(fixture.refused(&BETA, create(domain("late.example"))).reason(), "exists");
 }
@@ -299,9 +295,9 @@ fn creates_are_refused_during_an_import() {
 fn new_objects_never_reuse_an_imported_roid() {
     let fixture = open(&["example"]);
     assert_eq!(import_batch(&fixture, 0, vec![domain_of(imported_domain("old.example"))]), []);
-    fixture.done(&operator(), end(1));
+    fixture.operate(end(1));
     fixture.done(&ALPHA, create(domain("new.example")));
-    assert!(stored(&fixture, "new.example").id > DomainId(900));
+    assert!(fixture.stored_domain("new.example").id > DomainId(900));
 }
 
 #[test]
@@ -310,7 +306,7 @@ fn batches_are_applied_once_and_in_order() {
     let first = || vec![domain_of(imported_domain("a.example"))];
     assert_eq!(import_batch(&fixture, 0, first()), []);
     let before = fixture.view().header().digest;
-    let again = fixture.done(&operator(), batch(0, first()));
+    let again = fixture.operate(batch(0, first()));
     assert_eq!(again, Reply::ImportBatch { refused: Vec::new(), next: 1 });
     assert_eq!(import::by_number(&fixture.view(), 1).unwrap().counts.domains, 1);
     assert_ne!(before, 0);
@@ -342,7 +338,7 @@ fn refused_items_are_listed_and_the_rest_is_imported() {
         (5, "superordinate_missing"),
     ];
     assert_eq!(reasons, expected);
-    assert!(stored(&fixture, "g.example").contacts.is_empty());
+    assert!(fixture.stored_domain("g.example").contacts.is_empty());
     assert_consistent(&fixture.view());
 }
 
@@ -355,8 +351,8 @@ fn lifecycle_continues_after_import() {
         auto_renew_grace_days: 0,
         ..Policy::default()
     };
-    fixture.done(&operator(), set_policy(&fixture, "example", hold));
-    fixture.done(&operator(), begin(&["example"]));
+    fixture.operate(set_policy(&fixture, "example", hold));
+    fixture.operate(begin(&["example"]));
     let until = Some(START.plus_ms(2 * DAY));
     let expired = START.plus_ms(-10 * DAY);
     let pending = ImportedTransfer {
@@ -389,10 +385,13 @@ fn lifecycle_continues_after_import() {
         }),
     ];
     assert_eq!(import_batch(&fixture, 0, items), []);
-    assert_eq!(stored(&fixture, "x.example").stage, DomainStage::OnHold { until: expired.plus_ms(30 * DAY) });
-    let grace = stored(&fixture, "n.example").graces.remove(0);
+    assert_eq!(
+        fixture.stored_domain("x.example").stage,
+        DomainStage::OnHold { until: expired.plus_ms(30 * DAY) }
+    );
+    let grace = fixture.stored_domain("n.example").graces.remove(0);
     assert_eq!((grace.years, grace.until), (2, START.plus_ms(4 * DAY)));
-    fixture.done(&operator(), end(1));
+    fixture.operate(end(1));
 
     fixture.done(&ALPHA, life_delete("n.example"));
     let gone = DomainName::parse("n.example").unwrap();
@@ -404,21 +403,20 @@ fn lifecycle_continues_after_import() {
         proof: AuthProof::Missing,
     };
     fixture.done(&ALPHA, Command::DomainTransfer(approve));
-    assert_eq!(stored(&fixture, "t.example").sponsor, RegistrarId(4));
+    assert_eq!(fixture.stored_domain("t.example").sponsor, RegistrarId(4));
     fixture.advance(3 * DAY);
     fixture.tick(100);
-    assert!(matches!(stored(&fixture, "r.example").stage, DomainStage::PendingDelete { .. }));
+    assert!(matches!(fixture.stored_domain("r.example").stage, DomainStage::PendingDelete { .. }));
     assert_consistent(&fixture.view());
 }
 
 #[test]
 fn imported_domain_needs_a_renewable_class() {
     let fixture = open(&["example"]);
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     // gold has no price in this currency
     let currency = Money::parse("1.00 USD").unwrap().currency;
-    let account = AccountSet { registrar: "beta".into(), currency, limit: Some(0), warn: None };
-    fixture.done(&operator(), Command::AccountSet(account));
+    fixture.operate(set_account("beta", currency, Some(0)));
     let premium = |name: &str, class: &str| {
         let name = name.into();
         let class = Some(class.into());
@@ -446,8 +444,8 @@ fn imported_domain_needs_a_renewable_class() {
     let refused: Vec<_> =
         import_batch(&fixture, 0, items).iter().map(|(n, reason)| (*n, reason.reason())).collect();
     assert_eq!(refused, [2, 3, 4].map(|n| (n, "import_invalid")));
-    assert_eq!(stored(&fixture, "a.example").class.as_deref(), Some("gold"));
-    assert_eq!(stored(&fixture, "b.example").class, None);
+    assert_eq!(fixture.stored_domain("a.example").class.as_deref(), Some("gold"));
+    assert_eq!(fixture.stored_domain("b.example").class, None);
 }
 
 fn life_delete(name: &str) -> Command {
@@ -457,25 +455,25 @@ fn life_delete(name: &str) -> Command {
 #[test]
 fn zone_is_not_published_during_an_import() {
     let (fixture, _) = crate::zone_publication::start(1);
-    fixture.done(&operator(), begin(&["example"]));
-    fixture.done(&operator(), batch(0, vec![domain_of(imported_domain("a.example"))]));
+    fixture.operate(begin(&["example"]));
+    fixture.operate(batch(0, vec![domain_of(imported_domain("a.example"))]));
     let mut zone_follower = ZoneFollower::default();
     assert!(zone_follower.step(&fixture.view()).unwrap().publish.is_empty());
-    fixture.done(&operator(), end(1));
+    fixture.operate(end(1));
     let _ = zone_follower.step(&fixture.view()).unwrap();
 }
 
 #[test]
 fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_after_the_upgrade() {
     let stages = |fixture: Fixture| {
-        fixture.done(&operator(), begin(&["example"]));
+        fixture.operate(begin(&["example"]));
         let unknown = ImportedDomain { is_deleted: true, ..imported_domain("a.example") };
         let endless = ImportedDomain {
             rgp: vec![ImportedRgpStatus::Redemption { until: None }],
             ..imported_domain("b.example")
         };
         assert_eq!(import_batch(&fixture, 0, vec![domain_of(unknown), domain_of(endless)]), []);
-        ["a.example", "b.example"].map(|name| stored(&fixture, name).stage)
+        ["a.example", "b.example"].map(|name| fixture.stored_domain(name).stage)
     };
     let begun = || domain::DeletedBy::Scheduler;
     let whole = DomainStage::Redemption { until: START.plus_ms(30 * DAY), deleted_by: begun() };
@@ -495,33 +493,29 @@ fn new_tld_adopts_its_subordinate_hosts() {
     for name in names {
         fixture.done(&ALPHA, create_host(name, &[]));
     }
-    let user = domain::DomainCreate { name_servers: name_servers(&names), ..domain("user.example") };
-    fixture.done(&BETA, create(user));
-    let links = stored(&fixture, "user.example").hosts;
+    fixture.done(&BETA, create_delegated("user.example", &names));
+    let links = fixture.stored_domain("user.example").hosts;
     let new_tld = Some(Box::new(new_tld("shop", tld::DataModel::Minimum, &[], "SHOP")));
-    fixture.done(
-        &operator(),
-        Command::ImportBegin(ImportBegin {
-            tlds: vec!["shop".into()],
-            source: [0; 32],
-            new_tld,
-            progress: None,
-        }),
-    );
+    fixture.operate(Command::ImportBegin(ImportBegin {
+        tlds: vec!["shop".into()],
+        source: [0; 32],
+        new_tld,
+        progress: None,
+    }));
     assert_eq!(fixture.refused(&ALPHA, create(domain("a.shop"))).reason(), "moving_in");
 
-    fixture.done(&operator(), begin(&["shop"]));
+    fixture.operate(begin(&["shop"]));
     let items = vec![domain_of(imported_domain("a.shop")), imported_host("ns1.a.shop", &["208.77.190.196"])];
     let part = Command::ImportBatch(Box::new(ImportBatch { import: 2, batch: 0, items, epoch: None }));
-    assert_eq!(fixture.done(&operator(), part), Reply::ImportBatch { refused: Vec::new(), next: 1 });
-    fixture.done(&operator(), end(2));
+    assert_eq!(fixture.operate(part), Reply::ImportBatch { refused: Vec::new(), next: 1 });
+    fixture.operate(end(2));
 
     let found = names.map(|name| {
         let (_, host) = host::by_name(&fixture.view(), &DomainName::parse(name).unwrap()).unwrap().unwrap();
         (host.superordinate.map(|domain| domain.to_string()), host.addresses.len())
     });
     assert_eq!(found, [(Some("a.shop".into()), 1), (Some("a.shop".into()), 0), (None, 0)]);
-    assert_eq!(stored(&fixture, "user.example").hosts, links);
+    assert_eq!(fixture.stored_domain("user.example").hosts, links);
     assert_eq!(das(&fixture.view(), "nobody.shop").unwrap(), DasStatus::Reserved);
     assert_eq!(das(&fixture.view(), "free.shop").unwrap(), DasStatus::Free);
 }
@@ -529,7 +523,7 @@ fn new_tld_adopts_its_subordinate_hosts() {
 #[test]
 fn a_premium_name_that_the_files_reserve_is_reserved() {
     let fixture = open(&["example"]);
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     let name = "a.example".into();
     let class = Some("gold".into());
     let premium = ImportItem::Label(Box::new(ImportedLabel {
@@ -589,7 +583,7 @@ pub fn refusals() -> Vec<Case> {
         bad(provenance("D1")),
         invalid("roid", "\"D1\" is not of the form NAME-SUFFIX, with a suffix of 1 to 8 characters"),
     );
-    fixture.done(&operator(), end(1));
+    fixture.operate(end(1));
     cases.push((
         fixture.refused(&operator(), batch(2, Vec::new())),
         state("1 ended on 2026-01-01T00:00:00.000Z: begin a new one"),

@@ -55,7 +55,7 @@ fn fill(fixture: &Fixture, tld: &str) {
             ..imported_domain(&format!("m{n}.{tld}"))
         })
     };
-    fixture.done(&operator(), batch(0, (0..=BATCH_MAX).map(item).collect()));
+    fixture.operate(batch(0, (0..=BATCH_MAX).map(item).collect()));
 }
 
 fn zone_of(fixture: &Fixture, name: &str) -> Option<PublishedZone> {
@@ -80,9 +80,9 @@ fn versions(fixture: &Fixture, name: &str) -> Vec<PublishedZone> {
 
 pub fn refusals() -> Vec<Case> {
     let fixture = Fixture::new();
-    fixture.done(&operator(), begin_tracked(&["example", "test"], false));
-    fixture.done(&operator(), pass(1, ImportStep::DryRun));
-    fixture.done(&operator(), batch(0, Vec::new()));
+    fixture.operate(begin_tracked(&["example", "test"], false));
+    fixture.operate(pass(1, ImportStep::DryRun));
+    fixture.operate(batch(0, Vec::new()));
     let skip = |reason: &str| mark(ImportStep::Import, StepResult::Skipped(reason.into()));
     let cases = [
         (end(1), blocked(ImportBlocker::Interrupted)),
@@ -97,26 +97,26 @@ pub fn refusals() -> Vec<Case> {
 #[test]
 fn a_move_opens_only_after_all_steps() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), begin_tracked(&["example"], true));
+    fixture.operate(begin_tracked(&["example"], true));
     assert_eq!(
         fixture.refused(&operator(), begin_tracked(&["example"], false)),
         blocked(ImportBlocker::NotReplaceable)
     );
     for step in ImportStep::ALL {
         assert_eq!(fixture.refused(&operator(), end(1)), blocked(ImportBlocker::StepMissing(step)));
-        fixture.done(&operator(), pass(1, step));
+        fixture.operate(pass(1, step));
         assert!(matches!(
             fixture.refused(&ALPHA, create(domain("a.example"))),
             Refusal::ImportInProgress { .. }
         ));
     }
 
-    fixture.done(&operator(), mark(ImportStep::Keys, StepResult::Failed));
+    fixture.operate(mark(ImportStep::Keys, StepResult::Failed));
     for step in [ImportStep::Keys, ImportStep::CheckServers] {
         assert_eq!(fixture.refused(&operator(), end(1)), blocked(ImportBlocker::StepMissing(step)));
-        fixture.done(&operator(), mark(step, StepResult::Skipped("unsigned".into())));
+        fixture.operate(mark(step, StepResult::Skipped("unsigned".into())));
     }
-    fixture.done(&operator(), end(1));
+    fixture.operate(end(1));
     fixture.done(&ALPHA, create(domain("a.example")));
 }
 
@@ -125,14 +125,14 @@ fn a_published_zone_gets_an_import_under_one_serial() {
     for is_move in [false, true] {
         let (fixture, mut follower) = zone_publication::start(0);
         let before = zone_of(&fixture, "example").unwrap();
-        fixture.done(&operator(), begin_tracked(&["example"], is_move));
+        fixture.operate(begin_tracked(&["example"], is_move));
         fill(&fixture, "example");
-        fixture.done(&operator(), pass(1, ImportStep::DryRun));
-        fixture.done(&operator(), pass(1, ImportStep::Import));
+        fixture.operate(pass(1, ImportStep::DryRun));
+        fixture.operate(pass(1, ImportStep::Import));
         publish(&fixture, &mut follower);
         assert_eq!(zone_of(&fixture, "example").unwrap(), before);
 
-        fixture.done(&operator(), if is_move { pass(1, ImportStep::Compare) } else { end(1) });
+        fixture.operate(if is_move { pass(1, ImportStep::Compare) } else { end(1) });
         let seen = versions(&fixture, "example");
         let summary = Vec::from_iter(
             seen.iter().map(|zone| (zone.delegations, zone.is_partial, zone.serial == before.serial)),
@@ -149,13 +149,13 @@ fn a_published_zone_gets_an_import_under_one_serial() {
 fn a_new_zone_waits_for_the_zone_inside_it() {
     let (fixture, _) = zone_publication::start(0);
     for (name, suffix) in [("xx", "XX"), ("com.xx", "COMXX")] {
-        fixture.done(&operator(), create_tld(served(new_tld(name, DataModel::Minimum, &[], suffix))));
+        fixture.operate(create_tld(served(new_tld(name, DataModel::Minimum, &[], suffix))));
     }
-    fixture.done(&operator(), begin_tracked(&["xx", "com.xx"], true));
+    fixture.operate(begin_tracked(&["xx", "com.xx"], true));
     fill(&fixture, "com.xx");
     for step in [ImportStep::DryRun, ImportStep::Import, ImportStep::Compare] {
         assert_eq!(versions(&fixture, "xx"), []);
-        fixture.done(&operator(), pass(1, step));
+        fixture.operate(pass(1, step));
     }
     assert_eq!(versions(&fixture, "xx")[0].delegations, 1);
 }

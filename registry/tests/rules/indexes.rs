@@ -13,18 +13,18 @@ use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, Reply,
     billing::month_report,
     contact::{ContactData, ContactRole},
-    domain::{self, DomainCreate, DomainMove},
+    domain::{self, DomainCreate},
     engine::{
         apply::apply_batch,
-        feature_level::{self, LevelRaise, NEWEST},
+        feature_level::{self, NEWEST},
         scheduler::TICK_MAX,
         tables::{ALL, CONTACT, COUNTED_OBJECT, DOMAIN, HOST, INDEX_BUILD, JOURNAL, LINK_COUNT},
     },
-    host::{HostDelete, HostUpdate},
+    host::HostDelete,
     indexes::{self, IndexBuild},
     integrity::{self, Report},
     poll::queue,
-    tld::{self, DnssecInterface, HostModel, PendingState, Policy, VerificationLevel},
+    tld::{DnssecInterface, HostModel, PendingState, Policy, VerificationLevel},
     types::time::Month,
     verification::{self, Claim},
     view::{self, paged_lists},
@@ -42,10 +42,6 @@ const EXTERNAL: &str = "ns1.hoster.invalid";
 
 pub fn build(rows: u16) -> Command {
     Command::IndexBuild(IndexBuild { rows })
-}
-
-fn raise(to: u8) -> Command {
-    Command::LevelRaise(LevelRaise { to })
 }
 
 /// Does what the leader does.
@@ -88,7 +84,7 @@ fn add_hoster(fixture: &Fixture, names: u16) {
 }
 
 fn policy(fixture: &Fixture) -> Policy {
-    tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy
+    fixture.stored_tld("test").policy
 }
 
 /// Changes the policy of `test`. All names were checked before the first command.
@@ -102,12 +98,7 @@ fn require_email(fixture: &Fixture) {
     let want = [Claim::Email].into();
     let level = VerificationLevel { level: "all".into(), from: 0, want, names: PendingState::In };
     let new = Policy { verify: vec![level], ..policy(fixture) };
-    fixture.done(&operator(), set_policy(fixture, "test", new));
-}
-
-fn rename(host: &str, to: &str) -> Command {
-    let update = HostUpdate { name: host.into(), new_name: Some(to.into()), ..HostUpdate::default() };
-    Command::HostUpdate(Box::new(update))
+    fixture.operate(set_policy(fixture, "test", new));
 }
 
 /// Whether a command of beta's leaves a poll message for alpha.
@@ -118,7 +109,7 @@ fn is_alpha_told(fixture: &Fixture, command: Command) -> bool {
 }
 
 fn move_to_gamma(fixture: &Fixture, name: &str) {
-    fixture.done(&operator(), Command::DomainMove(DomainMove { name: name.into(), to: "gamma".into() }));
+    fixture.operate(move_domain(name, "gamma"));
 }
 
 /// Registers a name for `b-tech`, which verifies nothing. Returns whether it is suspended after the deadline.
@@ -156,12 +147,12 @@ fn rules_stop_at_their_limits_until_the_indexes_are_complete() {
     // Old logs replay with these answers. They stay while the build runs.
     assert_eq!(fixture.run(&BETA, add_fax()), by_others("b-tech"));
     assert!(!is_suspended_later(&fixture, "yankee.test"));
-    fixture.done(&operator(), raise(NEWEST));
+    fixture.operate(raise_level(NEWEST));
     fixture.done(&Actor::System, build(IndexBuild::ROWS_MAX));
     let progress = indexes::progress(&fixture.view()).unwrap().unwrap();
     assert_eq!((progress.table(), progress.rows), (Some(DOMAIN.meta()), 1000));
-    assert_eq!(fixture.run(&BETA, rename(EXTERNAL, "ns2.hoster.invalid")), by_others(EXTERNAL));
-    assert!(!is_alpha_told(&fixture, rename(SUBORDINATE, "ns2.hoster.test")));
+    assert_eq!(fixture.run(&BETA, rename_host(EXTERNAL, "ns2.hoster.invalid")), by_others(EXTERNAL));
+    assert!(!is_alpha_told(&fixture, rename_host(SUBORDINATE, "ns2.hoster.test")));
     assert_eq!(delete_host(), linked(100));
     assert_eq!(require_keys(), Outcome::Superseded);
 
@@ -172,15 +163,18 @@ fn rules_stop_at_their_limits_until_the_indexes_are_complete() {
 
     assert_eq!(delete_host(), linked(NAMES));
     fixture.done(&BETA, add_fax());
-    fixture.done(&BETA, rename(EXTERNAL, "ns2.hoster.invalid"));
-    assert!(is_alpha_told(&fixture, rename("ns2.hoster.test", "ns3.hoster.test")));
+    fixture.done(&BETA, rename_host(EXTERNAL, "ns2.hoster.invalid"));
+    assert!(is_alpha_told(&fixture, rename_host("ns2.hoster.test", "ns3.hoster.test")));
     assert!(is_suspended_later(&fixture, "zulu.test"));
     assert_eq!(require_keys(), Outcome::Done(Reply::Ok));
     let outcome = change_policy(&fixture, Policy { hosts: HostModel::Attributes, ..policy(&fixture) });
     assert!(matches!(outcome, Outcome::Refused(Refusal::TldInvalid { .. })), "{outcome:?}");
 
     move_to_gamma(&fixture, "name-10049.test");
-    assert_eq!(fixture.run(&BETA, rename("ns2.hoster.invalid", EXTERNAL)), by_others("ns2.hoster.invalid"));
+    assert_eq!(
+        fixture.run(&BETA, rename_host("ns2.hoster.invalid", EXTERNAL)),
+        by_others("ns2.hoster.invalid")
+    );
     assert_eq!(check(&fixture.view()).findings, []);
 }
 
@@ -196,8 +190,8 @@ fn deleting_a_registrar_and_listing_its_objects_reads_no_others() {
     for table in [DOMAIN.meta(), CONTACT.meta(), HOST.meta()] {
         damage(&fixture, table, Some(vec![0xFF]));
     }
-    fixture.done(&operator(), create_registrar(registrar("delta")));
-    fixture.done(&operator(), delete_registrar("delta"));
+    fixture.operate(create_registrar(registrar("delta")));
+    fixture.operate(delete_registrar("delta"));
 }
 
 /// What a registrar's lists and sums show.
@@ -253,14 +247,14 @@ fn counts_of_links_follow_transfers_and_are_rebuilt_by_a_repair() {
     assert_eq!((cases(BETA_ID), cases(GAMMA_ID)), (vec![1000], vec![1000]));
     assert_same_as_scans(&fixture);
 
-    let mut replies = std::iter::repeat_with(|| fixture.done(&operator(), move_all("beta", "gamma")));
+    let mut replies = std::iter::repeat_with(|| fixture.operate(move_all("beta", "gamma")));
     let last = replies.find(|reply| matches!(reply, Reply::RegistrarMoved { more: false, .. }));
     assert_eq!(last, Some(Reply::RegistrarMoved { domains: 999, contacts: 2, hosts: 1, more: false }));
     assert_eq!((cases(BETA_ID), cases(GAMMA_ID)), (vec![], vec![1000]));
     assert_eq!(check(&fixture.view()).findings, []);
 
     damage(&fixture, LINK_COUNT.meta(), None);
-    fixture.done(&operator(), Command::DataRepair(Box::new(check(&fixture.view()).repair)));
+    fixture.operate(Command::DataRepair(Box::new(check(&fixture.view()).repair)));
     assert!(!indexes::has_objects(&fixture.view()).unwrap());
     finish_build(&fixture);
     assert_eq!(cases(GAMMA_ID), [1000]);
@@ -270,7 +264,7 @@ fn counts_of_links_follow_transfers_and_are_rebuilt_by_a_repair() {
 #[test]
 fn an_account_has_sums_by_month() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.advance(40 * DAY);
@@ -333,7 +327,7 @@ fn each_write_during_the_build_counts_once() {
             fixture.set(entry.at.max(fixture.now()));
             let is_too_new = feature_level::refusal_for(&fixture.view(), &entry.request).unwrap().is_some();
             match entry.request.command {
-                Command::LevelRaise(_) => drop(fixture.run(&operator(), raise(4))),
+                Command::LevelRaise(_) => drop(fixture.run(&operator(), raise_level(4))),
                 // A publication has a position in its own journal.
                 Command::ZonePublish(_) => {}
                 _ if is_too_new => {}
@@ -344,7 +338,7 @@ fn each_write_during_the_build_counts_once() {
                 if seed.is_multiple_of(2) {
                     count_all_objects(fixture.backend.store());
                 }
-                fixture.done(&operator(), raise(NEWEST));
+                fixture.operate(raise_level(NEWEST));
             } else if position > upgrade {
                 fixture.done(&Actor::System, build(*rng.choose(&[1, 1, 2, 5])));
                 assert_eq!(check(&fixture.view()).findings, [], "seed {seed}, entry {position}");

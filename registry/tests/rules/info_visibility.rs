@@ -176,11 +176,10 @@ fn everybody_sees_the_same_domain_and_its_name_servers() {
 
 #[test]
 fn das_gives_everybody_the_same_status() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("taken.example")));
-    fixture.done(&operator(), reserve_label("held", registry::tld::ReservationType::Reserved));
-    fixture.done(&operator(), reserve_label("bad", registry::tld::ReservationType::Blocked));
-    fixture.done(&operator(), reserve_label("taken", registry::tld::ReservationType::Blocked));
+    let fixture = Fixture::new().with_domain("taken.example");
+    fixture.operate(reserve_label("held", registry::tld::ReservationType::Reserved));
+    fixture.operate(reserve_label("bad", registry::tld::ReservationType::Blocked));
+    fixture.operate(reserve_label("taken", registry::tld::ReservationType::Blocked));
     let word = |text: &str| view::das(&fixture.view(), text).unwrap();
     assert_eq!(word("FREE.example"), DasStatus::Free);
     assert_eq!(word("taken.example"), DasStatus::Registered);
@@ -198,11 +197,11 @@ fn registrars_are_found_by_iana_id_clid_and_name() {
     let fixture = Fixture::new();
     let mut digits = registrar("9999");
     digits.profile = RegistrarProfile { name: "Digits".into(), ..RegistrarProfile::default() };
-    fixture.done(&operator(), create_registrar(digits));
+    fixture.operate(create_registrar(digits));
     let mut listed = registrar("listed");
     listed.profile =
         RegistrarProfile { name: "Büro Größe".into(), iana_id: Some(9999), ..RegistrarProfile::default() };
-    fixture.done(&operator(), create_registrar(listed));
+    fixture.operate(create_registrar(listed));
     let all = |text: &str| -> Vec<String> {
         view::registrars(&fixture.view(), text).unwrap().into_iter().map(|r| r.handle).collect()
     };
@@ -217,6 +216,6 @@ fn registrars_are_found_by_iana_id_clid_and_name() {
     assert_eq!(handles, ["9999", "alpha"]);
     let mut twin = registrar("twin");
     twin.profile.name = "ALPHA names Ltd.".into();
-    fixture.done(&operator(), create_registrar(twin));
+    fixture.operate(create_registrar(twin));
     assert_eq!(all("Alpha Names ltd."), ["alpha", "twin"]);
 }

@@ -59,8 +59,8 @@ pub fn both() -> Keys {
 
 pub fn make_current(fixture: &Fixture, epoch: u32) {
     let byte = u8::try_from(epoch).unwrap();
-    fixture.done(&operator(), propose(epoch, byte));
-    fixture.done(&operator(), activate(epoch, byte));
+    fixture.operate(propose(epoch, byte));
+    fixture.operate(activate(epoch, byte));
 }
 
 fn secret(keys: &Keys, given: &str) -> NewAuthInfo {
@@ -73,9 +73,9 @@ fn the_newest_active_epoch_is_current_and_a_proposal_is_not() {
     let current = |fixture: &Fixture| keys::current(&fixture.view()).unwrap();
     assert_eq!((current(&fixture), keys::next(&fixture.view()).unwrap()), (None, 1));
     make_current(&fixture, 1);
-    fixture.done(&operator(), propose(2, 2));
+    fixture.operate(propose(2, 2));
     assert_eq!((current(&fixture), keys::next(&fixture.view()).unwrap()), (Some(1), 2));
-    fixture.done(&operator(), activate(2, 2));
+    fixture.operate(activate(2, 2));
     assert_eq!((current(&fixture), keys::next(&fixture.view()).unwrap()), (Some(2), 3));
     let all = keys::all(&fixture.view()).unwrap();
     assert_eq!(
@@ -88,16 +88,16 @@ fn the_newest_active_epoch_is_current_and_a_proposal_is_not() {
 #[test]
 fn first_epoch_is_accepted_while_it_is_registered() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), propose(1, 1));
+    fixture.operate(propose(1, 1));
     let fixture = fixture.with_contacts();
     assert!(contact::by_handle(&fixture.view(), "reg-1").unwrap().is_some());
-    fixture.done(&operator(), activate(1, 1));
+    fixture.operate(activate(1, 1));
 }
 
 #[test]
 fn resealed_records_open_with_the_new_key_alone_and_changed_ones_are_left() {
     let fixture = Fixture::new().with_contacts();
-    fixture.done(&operator(), zone_publication::provider("quay", Some(zone_publication::secret("quay"))));
+    fixture.operate(zone_publication::provider("quay", Some(zone_publication::secret("quay"))));
     make_current(&fixture, 1);
     make_current(&fixture, 2);
     let (id, old) = contact::by_handle(&fixture.view(), "reg-1").unwrap().unwrap();
@@ -151,7 +151,7 @@ fn resealing_for_an_epoch_that_is_not_current_is_superseded() {
     make_current(&fixture, 1);
     make_current(&fixture, 2);
     assert_eq!(fixture.run(&operator(), reseal(1, Vec::new())), Outcome::Superseded);
-    fixture.done(&operator(), reseal(2, Vec::new()));
+    fixture.operate(reseal(2, Vec::new()));
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn ended_epoch_unsets_authinfo_and_accepts_no_data() {
     make_current(&fixture, 2);
     fixture.done(&ALPHA, with("late.example", secret(&old, "2fooBAR-2fooBAR-2fooBAR")));
     fixture.done(&ALPHA, with("new.example", secret(&new, "2fooBAR-2fooBAR-2fooBAR")));
-    fixture.done(&operator(), retire(1, START.plus_ms(DAY)));
+    fixture.operate(retire(1, START.plus_ms(DAY)));
     fixture.done(&ALPHA, with("later.example", secret(&old, "2fooBAR-2fooBAR-2fooBAR")));
     fixture.advance(DAY);
     fixture.heartbeat();

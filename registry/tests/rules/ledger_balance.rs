@@ -13,16 +13,15 @@ use registry::{
     Actor, Command, DomainName, Outcome, RegistrarId, StampedRequest,
     billing::{
         AccountSet, Currency, Decimal, Discount, ExchangeRates, FeeLimit, LedgerEntryKind, ManualEntry,
-        ManualEntryBatch, Money, PurchaseTerms, Reconciliation, RecordPayment, Seller, SellerSet,
-        TokenCreate, TokenHash, TokenTerms, VatAt, entries, month_report, next_to_close, prepare_month_end,
+        ManualEntryBatch, Money, PurchaseTerms, Reconciliation, Seller, TokenCreate, TokenHash, TokenTerms,
+        VatAt, entries, month_report, next_to_close, prepare_month_end,
     },
     domain,
-    domain::{DomainCreate, DomainMove, DomainSetClass, RestoreOp, TransferOp},
+    domain::{DomainCreate, DomainSetClass, RestoreOp, TransferOp},
     engine::{
         apply::{CommittedEntry, apply_batch},
         journal,
     },
-    registrar::RegistrarUpdate,
     tld::SetPremiumClass,
     types::authinfo::AuthProof,
 };
@@ -92,11 +91,7 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         }
         16 => (sponsor, domain_lifecycle::transfer(&name, TransferOp::Approve, AuthProof::Missing, None)),
         17 => (other, domain_lifecycle::transfer(&name, TransferOp::Cancel, AuthProof::Missing, None)),
-        18 | 19 => {
-            let pay =
-                RecordPayment { registrar: handle, money: euro(10_000), reference: format!("bank-{nth}") };
-            (operator(), Command::RecordPayment(pay))
-        }
+        18 | 19 => (operator(), record_payment(&handle, euro(10_000), &format!("bank-{nth}"))),
         20 => {
             let grace = known.and_then(|domain| domain.graces.first().cloned());
             let of = grace.map(|grace| grace.charge);
@@ -113,16 +108,12 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
             (operator(), Command::SetPremiumClass(SetPremiumClass { tld, label, class }))
         }
         23..26 => (Actor::System, Command::Tick { limit: 500 }),
-        26 => {
-            let pay =
-                RecordPayment { registrar: handle, money: euro(-5000), reference: format!("back-{nth}") };
-            (operator(), Command::RecordPayment(pay))
-        }
+        26 => (operator(), record_payment(&handle, euro(-5000), &format!("back-{nth}"))),
         27 if known.as_ref().is_some_and(|domain| domain.class.is_some()) && handle == "alpha" => (
             operator().with_reason("agreed"),
             Command::DomainSetClass(DomainSetClass { name, class: "standard".into() }),
         ),
-        27 => (operator().with_reason("sold"), Command::DomainMove(DomainMove { name, to: handle })),
+        27 => (operator().with_reason("sold"), move_domain(&name, &handle)),
         28 => {
             let entry = |units| ManualEntry { registrar: handle.clone(), money: euro(units), corrects: None };
             (
@@ -132,7 +123,7 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         }
         29 => {
             let vat_at = if rng.below(2) == 0 { VatAt::Invoice } else { VatAt::Payment };
-            (operator(), Command::SellerSet(Box::new(SellerSet { seller: Seller { vat_at, ..seller() } })))
+            (operator(), set_seller(Seller { vat_at, ..seller() }))
         }
         30 => (operator(), token(rng)),
         31 | 32 => {
@@ -206,11 +197,11 @@ fn first() -> Vec<(Actor, Command)> {
         let registrar = handle.to_owned();
         Command::AccountSet(AccountSet { registrar, currency, limit: Some(5000), warn: Some(Some(2000)) })
     };
-    let seller = Command::SellerSet(Box::new(SellerSet { seller: seller() }));
+    let seller = set_seller(seller());
     let [euro, dollar] = ["EUR", "USD"].map(|code| Currency::parse(code).unwrap());
     let buyers = ["alpha", "beta"].map(|handle| {
         let address = Some(Some(crate::billing_scenarios::seller().address));
-        update_registrar(RegistrarUpdate { handle: handle.into(), address, ..Default::default() })
+        edit_registrar(handle, |it| it.address = address)
     });
     let accounts = [open("alpha", euro), open("beta", euro), open("beta", dollar), seller];
     buyers.into_iter().chain(accounts).map(|command| (operator(), command)).collect()

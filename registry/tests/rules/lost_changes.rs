@@ -17,7 +17,7 @@ use registry::{
     cluster::lost_changes::{self, LostChange},
     contact,
     engine::tables::FORMER_CONTACT,
-    registrar::{self, AcceptedCertificate, AccessChange, RegistrarPassword, RegistrarUpdate},
+    registrar::{self, AcceptedCertificate, AccessChange},
     retention::data_subject::SubjectErase,
 };
 use storage::Read;
@@ -85,7 +85,7 @@ fn certificate(byte: u8) -> AcceptedCertificate {
 }
 
 fn access(access: AccessChange) -> Command {
-    update_registrar(RegistrarUpdate { handle: "alpha".into(), access, ..Default::default() })
+    edit_registrar("alpha", |it| it.access = access)
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
             add("eve", Role::Auditor),
             access(AccessChange { add_certificate: Some(certificate(1)), ..Default::default() }),
         ] {
-            fixture.done(&operator(), command);
+            fixture.operate(command);
         }
         fixture.done(&staff("ada"), begin("ada", 1, 1));
         for name in ["held.example", "released.example"] {
@@ -118,10 +118,7 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
         access(AccessChange { add_certificate: Some(certificate(2)), ..Default::default() }),
         access(AccessChange { withdraw_certificate: Some([1; 32]), ..Default::default() }),
         access(AccessChange { allow_from: vec!["192.0.2.0/24".parse().unwrap()], ..Default::default() }),
-        Command::RegistrarPassword(Box::new(RegistrarPassword {
-            handle: "gamma".into(),
-            password: password("gamma"),
-        })),
+        set_epp_password("gamma", "gamma"),
         suspend("beta", ""),
         suspend("gamma", ""),
         resume("gamma"),
@@ -158,7 +155,7 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
 fn an_earlier_end_of_a_certificate_is_repeated() {
     let accept =
         |certificate| access(AccessChange { add_certificate: Some(certificate), ..Default::default() });
-    let mut restore = Restore::after(|fixture| drop(fixture.done(&operator(), accept(certificate(1)))));
+    let mut restore = Restore::after(|fixture| drop(fixture.operate(accept(certificate(1)))));
     let until = restore.lost.now().plus_days(7);
     let ending = AcceptedCertificate { until: Some(until), ..certificate(1) };
     restore.lose_all([accept(ending)]);
@@ -173,7 +170,7 @@ fn an_earlier_end_of_a_certificate_is_repeated() {
 fn an_approved_password_is_listed() {
     let mut restore = Restore::after(|fixture| {
         for name in ["ada", "bob"] {
-            fixture.done(&operator(), add(name, Role::Administrator));
+            fixture.operate(add(name, Role::Administrator));
         }
     });
     let number = request_as_ada(&restore.lost, new_password("bob"));
@@ -195,9 +192,9 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
         fixture.done(&ALPHA, update_contact(fixture, handle, &named("Somebody else")));
     };
     let mut restore = Restore::after(|fixture| {
-        fixture.done(&operator(), settings(0, 100));
+        fixture.operate(settings(0, 100));
         for name in ["ada", "bob"] {
-            fixture.done(&operator(), add(name, Role::Administrator));
+            fixture.operate(add(name, Role::Administrator));
         }
         fixture.done(&ALPHA, create(thick("a.test")));
         fixture.done(&ALPHA, create_contact(contact("idle")));
@@ -221,8 +218,7 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
 
 #[test]
 fn an_approval_setting_that_was_turned_on_is_repeated() {
-    let mut restore =
-        Restore::after(|fixture| drop(fixture.done(&operator(), set_approval(None, Some(true)))));
+    let mut restore = Restore::after(|fixture| drop(fixture.operate(set_approval(None, Some(true)))));
     restore.lose_all([set_approval(Some(true), Some(false))]);
     assert_eq!(restore.repeat(), ["repeated revocation: approval settings registrar_access=on"]);
 }

@@ -29,7 +29,7 @@ fn with_mails(number: usize) -> Fixture {
         ..Policy::default()
     };
     let set = set_policy(&fixture, "test", policy);
-    fixture.done(&operator(), set);
+    fixture.operate(set);
     for n in 0..number {
         let handle = format!("holder-{n}");
         let data = ContactData { email: format!("holder-{n}@example.com"), ..contact_data() };
@@ -95,7 +95,7 @@ fn refused_mail_is_deferred_and_given_up_after_five_days() {
     };
     assert_eq!((due().0.len(), due().1), (0, 1));
     fixture.advance(1);
-    fixture.done(&operator(), Command::MailQueueAction(MailQueueAction::Retry));
+    fixture.operate(Command::MailQueueAction(MailQueueAction::Retry));
     assert_eq!(due().0.len(), 1, "an order makes it due");
     fixture.done(&Actor::System, done(first, refused(), Some(1)));
     assert_eq!(due().0.len(), 0, "once");
@@ -127,7 +127,7 @@ fn server_outage_holds_the_cursor_and_queued_mail_can_be_dropped() {
     fixture.done(&Actor::System, trouble(Some("log-in: 535")));
     let queue = outbox::queue(&fixture.view(), fixture.now()).unwrap();
     assert_eq!((queue.new, queue.server_error), (2, Some((since, "log-in: 535".into()))));
-    fixture.done(&operator(), Command::MailQueueAction(MailQueueAction::Drop));
+    fixture.operate(Command::MailQueueAction(MailQueueAction::Drop));
     assert_eq!(next(&fixture), None);
     assert_eq!(fixture.run(&Actor::System, trouble(None)), Outcome::Superseded);
 }

@@ -7,11 +7,9 @@ use crate::{
 use registry::{
     Actor, Command, MINUTE_MS,
     audit::{mass_changes, selection::ChangeSelection},
-    domain::{DomainAddRem, DomainCreate, DomainUpdate},
+    domain::{DomainAddRem, DomainUpdate},
     engine::{event::Event, tables::JOURNAL},
-    host::HostUpdate,
     mail::MailNoticeKind,
-    registrar::RegistrarUpdate,
 };
 use storage::Read;
 
@@ -24,15 +22,13 @@ fn label(n: u32) -> String {
 
 /// Gives alpha so many domains on one host, a day ago.
 fn with_names(fixture: Fixture, names: u32) -> Fixture {
-    let email = Some(Some("desk@alpha.example".into()));
-    let profile = RegistrarUpdate { handle: "alpha".into(), email, ..RegistrarUpdate::default() };
-    fixture.done(&operator(), update_registrar(profile));
+    let profile = edit_registrar("alpha", |it| it.email = Some(Some("desk@alpha.example".into())));
+    fixture.operate(profile);
     for host in [GOOD, EVIL] {
         fixture.done(&ALPHA, create_host(host, &[]));
     }
     for n in 0..names {
-        fixture
-            .done(&ALPHA, create(DomainCreate { name_servers: name_servers(&[GOOD]), ..domain(&label(n)) }));
+        fixture.done(&ALPHA, create_delegated(&label(n), &[GOOD]));
     }
     fixture.advance(DAY);
     fixture
@@ -42,11 +38,6 @@ pub fn swap_servers(name: &str, old: &[&str], new: &[&str]) -> Command {
     let [rem, add] =
         [old, new].map(|hosts| DomainAddRem { hosts: name_servers(hosts), ..DomainAddRem::default() });
     update(DomainUpdate { name: name.into(), add, rem, ..DomainUpdate::default() })
-}
-
-pub fn rename_host(name: &str, new: &str) -> Command {
-    let update = HostUpdate { name: name.into(), new_name: Some(new.into()), ..HostUpdate::default() };
-    Command::HostUpdate(Box::new(update))
 }
 
 fn redirect(n: u32) -> Command {

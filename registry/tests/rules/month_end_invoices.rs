@@ -10,15 +10,15 @@ use crate::{
 use registry::{
     Command, RegistrarId, Reply, Timestamp,
     billing::{
-        AccountSet, Currency, ExchangeRates, Invoice, InvoiceFinder, InvoiceNumber, LedgerEntryKind,
-        ManualEntry, ManualEntryBatch, MissingInvoiceData, Money, MonthReport, PostedEntry, Reconciliation,
-        RecordPayment, Seller, SellerSet, TaxTreatment, VatAt, account, blocked_invoices, entries, invoice,
-        month_report, next_to_close, prepare_month_end,
+        Currency, ExchangeRates, Invoice, InvoiceFinder, InvoiceNumber, LedgerEntryKind, ManualEntry,
+        ManualEntryBatch, MissingInvoiceData, Money, MonthReport, PostedEntry, Reconciliation, Seller,
+        TaxTreatment, VatAt, account, blocked_invoices, entries, invoice, month_report, next_to_close,
+        prepare_month_end,
     },
     cluster::skipped_numbers::NumberSeries,
     domain::DomainCreate,
-    engine::{event::EventKey, feature_level::LevelRaise},
-    registrar::{PostalAddress, RegistrarSetBilling, RegistrarUpdate},
+    engine::event::EventKey,
+    registrar::{PostalAddress, RegistrarSetBilling},
     types::time::Month,
 };
 
@@ -37,14 +37,12 @@ fn start(seller: Seller) -> Fixture {
 
 fn start_in(fixture: Fixture, seller: Seller) -> Fixture {
     let address = Some(Some(seller.address.clone()));
-    fixture.done(&operator(), Command::SellerSet(Box::new(SellerSet { seller })));
+    fixture.operate(set_seller(seller));
     for handle in ["alpha", "beta"] {
-        let handle = handle.into();
         let address = address.clone();
-        fixture
-            .done(&operator(), update_registrar(RegistrarUpdate { handle, address, ..Default::default() }));
+        fixture.operate(edit_registrar(handle, |it| it.address = address));
     }
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     fixture
 }
 
@@ -99,8 +97,7 @@ fn tax_is_due_with_the_payment_and_only_once() {
     reconciled(&fixture, "2026-01");
 
     // the bank takes the payment back: what is left of the advance gets a credit note
-    let back = RecordPayment { registrar: "alpha".into(), money: euro("-100.00"), reference: "back".into() };
-    fixture.done(&operator(), Command::RecordPayment(back));
+    fixture.operate(record_payment("alpha", euro("-100.00"), "back"));
     let credit =
         invoice(&fixture.view(), InvoiceNumber { is_credit: true, year: 2026, nth: 1 }).unwrap().unwrap();
     assert_eq!(
@@ -109,14 +106,7 @@ fn tax_is_due_with_the_payment_and_only_once() {
     );
     // a payment that only covers the debt is no advance
     assert_eq!(balance(&fixture, currency), "-29.04");
-    fixture.done(
-        &operator(),
-        Command::RecordPayment(RecordPayment {
-            registrar: "alpha".into(),
-            money: euro("29.04"),
-            reference: "again".into(),
-        }),
-    );
+    fixture.operate(record_payment("alpha", euro("29.04"), "again"));
     assert_eq!(balance(&fixture, currency), "0.00");
     reconciled(&fixture, "2026-02");
 }
@@ -126,7 +116,7 @@ fn skipped_invoice_numbers_are_not_reported_as_missing() {
     let fixture = start(Seller { vat_at: VatAt::Payment, ..seller() });
     // The payment gets the first invoice.
     open(&fixture, "alpha", "EUR");
-    fixture.done(&operator(), skip(NumberSeries::Invoices { year: 2026 }, 40));
+    fixture.operate(skip(NumberSeries::Invoices { year: 2026 }, 40));
     ["a.example", "b.example"].iter().for_each(|name| drop(fixture.done(&ALPHA, create(domain(name)))));
     fixture.advance(40 * DAY);
 
@@ -158,8 +148,7 @@ fn a_month_closes_by_itself_on_its_day() {
 fn what_the_balance_did_not_cover_is_to_be_paid() {
     let fixture = start(seller());
     let currency = euro("1.00").currency;
-    let limit = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
-    fixture.done(&operator(), Command::AccountSet(limit));
+    fixture.operate(set_account("alpha", currency, Some(100_000)));
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.advance(31 * DAY);
     // the next month's purchases are not on this invoice
@@ -230,8 +219,7 @@ fn a_credit_note_refunds_the_tax_of_its_invoice() {
         let fixture = start(seller.clone());
         let move_to = |country: &str| {
             let address = Some(Some(PostalAddress { country: country.into(), ..seller.address.clone() }));
-            let update = RegistrarUpdate { handle: "alpha".into(), address, ..Default::default() };
-            fixture.run(&operator(), update_registrar(update));
+            fixture.run(&operator(), edit_registrar("alpha", |it| it.address = address));
         };
         move_to(before);
         open(&fixture, "alpha", "USD");
@@ -242,7 +230,7 @@ fn a_credit_note_refunds_the_tax_of_its_invoice() {
         fixture.done(&ALPHA, delete("a.example"));
         move_to(after);
         let seller = Seller { rates: vec![(Timestamp(0), 2500)], ..seller };
-        fixture.done(&operator(), Command::SellerSet(Box::new(SellerSet { seller })));
+        fixture.operate(set_seller(seller));
         fixture.advance(30 * DAY);
         let credit = close(&fixture, "2026-02", &ExchangeRates::from([(dollar, 500_000)])).remove(0);
         assert_eq!((credit.corrects, credit.tax_amount()), (Some(old.number), tax));
@@ -259,8 +247,7 @@ fn a_credit_note_refunds_the_tax_of_its_invoice() {
 pub fn on_credit(fixture: Fixture, seller: Seller) -> Fixture {
     let fixture = start_in(fixture, seller);
     let currency = euro("1.00").currency;
-    let set = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
-    fixture.done(&operator(), Command::AccountSet(set));
+    fixture.operate(set_account("alpha", currency, Some(100_000)));
     fixture
 }
 
@@ -270,13 +257,12 @@ fn newest_entry(fixture: &Fixture) -> PostedEntry {
 
 /// Registers a name for alpha. Returns its last entry.
 pub fn buy(fixture: &Fixture, name: &str) -> PostedEntry {
-    fixture.done(&operator(), create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
+    fixture.operate(create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
     newest_entry(fixture)
 }
 
 pub fn pay(fixture: &Fixture, amount: &str) {
-    let pay = RecordPayment { registrar: "alpha".into(), money: euro(amount), reference: amount.into() };
-    fixture.done(&operator(), Command::RecordPayment(pay));
+    fixture.operate(record_payment("alpha", euro(amount), amount));
 }
 
 /// The manual entry, or the word of its refusal.
@@ -348,11 +334,10 @@ fn a_vat_number_has_the_form_of_its_country() {
     ] {
         let fixture = on_credit(Fixture::new(), seller());
         let address = Some(Some(PostalAddress { country: country.into(), ..seller().address }));
-        let update = RegistrarUpdate { handle: "alpha".into(), address, ..Default::default() };
-        fixture.run(&operator(), update_registrar(update));
+        fixture.run(&operator(), edit_registrar("alpha", |it| it.address = address));
         let set =
             RegistrarSetBilling { handle: "alpha".into(), vat_id: Some(Some(number.into())), group: None };
-        fixture.done(&operator(), Command::RegistrarSetBilling(set));
+        fixture.operate(Command::RegistrarSetBilling(set));
         assert_eq!(taxed(&fixture), expected, "{number} in {country}");
     }
 }
@@ -390,11 +375,11 @@ fn fees_without_a_service_are_refunded_by_hand() {
     let fixture = on_credit(Fixture::at_level(1), seller());
     let fees = r#"agp_free = 0
         early_access = { from = 2026-01-01T00:00:00Z, hours = 24, EUR = ["30.00"], USD = ["30.00"] }"#;
-    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{fees}")));
+    fixture.operate(sell(&fixture, &format!("{PRICES}{fees}")));
     let early = buy(&fixture, "a.example");
     fixture.done(&ALPHA, delete("a.example"));
     assert_eq!(adjust(&fixture, "10.00", Some(early.key)).err(), Some("money_invalid"));
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
+    fixture.operate(raise_level(2));
     adjust(&fixture, "10.00", Some(early.key)).unwrap();
     let january = end_month(&fixture).remove(0);
     assert_eq!((january.net(), january.items.len()), (2000, 1));
@@ -414,7 +399,7 @@ fn wrong_refund_is_reversed_once() {
     let charge = buy(&fixture, "a.example").entry.charge;
     let mistake = Some(adjust(&fixture, "5.00", charge).unwrap().key);
     assert_eq!(adjust(&fixture, "-5.00", mistake).err(), Some("money_invalid"));
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
+    fixture.operate(raise_level(2));
     assert_eq!(adjust(&fixture, "-4.00", mistake).err(), Some("money_invalid"));
     let second = adjust(&fixture, "-5.00", mistake).unwrap();
     assert_eq!(second.entry.reverses(), mistake);
@@ -485,11 +470,10 @@ fn the_sales_list_has_the_vat_number_of_each_document() {
     let fixture = on_credit(Fixture::new(), seller());
     let settle_in = |number: &str| {
         let address = Some(Some(PostalAddress { country: number[..2].into(), ..seller().address }));
-        let update = RegistrarUpdate { handle: "alpha".into(), address, ..Default::default() };
-        fixture.done(&operator(), update_registrar(update));
+        fixture.operate(edit_registrar("alpha", |it| it.address = address));
         let set =
             RegistrarSetBilling { handle: "alpha".into(), vat_id: Some(Some(number.into())), group: None };
-        fixture.done(&operator(), Command::RegistrarSetBilling(set));
+        fixture.operate(Command::RegistrarSetBilling(set));
     };
     settle_in("DE123456789");
     let charge = buy(&fixture, "a.example").entry.charge;
@@ -535,7 +519,7 @@ fn the_largest_amounts_get_the_right_tax() {
 fn a_seller_has_only_texts_that_an_invoice_can_show() {
     let address = PostalAddress { city: " ".into(), ..seller().address };
     for seller in [Seller { name: "Reg\u{1}istry".into(), ..seller() }, Seller { address, ..seller() }] {
-        let set = Command::SellerSet(Box::new(SellerSet { seller }));
+        let set = set_seller(seller);
         assert_eq!(Fixture::new().refused(&operator(), set).reason(), "money_invalid");
     }
 }

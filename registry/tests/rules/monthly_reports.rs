@@ -5,11 +5,11 @@ use crate::{
     deliveries,
     fixture::*,
     month_end_invoices::{euro, month},
-    refusals::domain_lifecycle::{delete, transfer, valid_proof},
+    refusals::domain_lifecycle::{delete, transfer},
 };
 use registry::{
     Actor, Command, DomainName, QueryCounters, RegistrarId, Timestamp,
-    billing::{AccountSet, Reconciliation, account},
+    billing::{Reconciliation, account},
     delivery::{self, Channel, DeliveryKind},
     domain::{DomainCreate, TransferOp},
     registrar::RegistrarUpdate,
@@ -82,10 +82,7 @@ fn a_registration_counts_when_its_grace_period_ends() {
     let fixture = Fixture::new();
     register(&fixture, "2026-03-29", 2);
     // the grace period that has begun keeps its end
-    fixture.done(
-        &operator(),
-        set_policy(&fixture, "example", Policy { add_grace_days: 1, ..tld(&fixture).policy }),
-    );
+    fixture.operate(set_policy(&fixture, "example", Policy { add_grace_days: 1, ..tld(&fixture).policy }));
     go_to(&fixture, "2026-05-01");
     assert_eq!(cells(&fixture, "2026-03"), [HELD]);
     assert_eq!(cells(&fixture, "2026-04"), [HELD, "alpha net-adds-2-yr 1"]);
@@ -141,7 +138,7 @@ fn a_transfer_is_lost_at_once_and_gained_after_its_grace_period() {
     let fixture = Fixture::new();
     register(&fixture, "2026-03-20", 1);
     go_to(&fixture, "2026-03-30");
-    fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
+    fixture.done(&BETA, request_transfer("a.example"));
     fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
     go_to(&fixture, "2026-05-01");
     assert_eq!(
@@ -206,7 +203,7 @@ fn a_report_says_what_it_waits_for() {
         activity(&fixture, "2026-01").missing,
         [MissingReportData::MonthEnd, MissingReportData::DnsFigures]
     );
-    fixture.done(&operator(), deliveries::set(Channel::IcannApi));
+    fixture.operate(deliveries::set(Channel::IcannApi));
     let send = || {
         let tld = "example".into();
         let transactions = Some(transactions(&fixture, "2026-01").csv());
@@ -223,13 +220,10 @@ fn a_report_says_what_it_waits_for() {
     let name = Some("Alpha, \"A\" Ltd.".into());
     let iana_id = Some(Some(9999));
     let update = RegistrarUpdate { handle: "alpha".into(), name, iana_id, ..Default::default() };
-    fixture.done(&operator(), update_registrar(update));
+    fixture.operate(update_registrar(update));
     let counts = DisputeCounts { won: 2, lost: 1, undecided: 0 };
-    fixture.done(
-        &operator(),
-        enter("2026-01", StaffFiguresChange::Disputes { registrar: "alpha".into(), counts }),
-    );
-    fixture.done(&operator(), send());
+    fixture.operate(enter("2026-01", StaffFiguresChange::Disputes { registrar: "alpha".into(), counts }));
+    fixture.operate(send());
     let name = DomainName::parse("example").unwrap();
     let queued =
         delivery::get(&fixture.view(), &name, DeliveryKind::TransactionsReport, START).unwrap().unwrap();
@@ -249,7 +243,7 @@ fn a_report_says_what_it_waits_for() {
         fixture.refused(&operator(), wrong);
     }
     for (provider, responded) in [("one", 1), ("two", 90), ("one", 99)] {
-        fixture.done(&operator(), enter("2026-01", dns(provider, responded)));
+        fixture.operate(enter("2026-01", dns(provider, responded)));
     }
     let ready = activity(&fixture, "2026-01");
     let columns = ["operational-registrars", "dns-udp-queries-received", "dns-udp-queries-responded"];
@@ -261,9 +255,8 @@ fn a_report_says_what_it_waits_for() {
 fn an_exemption_refunds_and_is_reported() {
     let fixture = Fixture::new();
     let currency = euro("1.00").currency;
-    fixture.done(&operator(), sell(&fixture, PRICES));
-    let set = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
-    fixture.done(&operator(), Command::AccountSet(set));
+    fixture.operate(sell(&fixture, PRICES));
+    fixture.operate(set_account("alpha", currency, Some(100_000)));
     for number in 0..60 {
         let name = format!("typo-{number}.example");
         fixture.done(&ALPHA, create(domain(&name)));
@@ -305,12 +298,12 @@ fn the_columns_are_those_of_icann() {
 fn a_name_that_waits_for_approval_does_not_count() {
     let fixture = Fixture::new();
     let policy = Policy { pending_create_days: 10, ..tld(&fixture).policy };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     register(&fixture, "2026-01-29", 1);
     fixture.done(&ALPHA, create(domain("never.example")));
     fixture.advance(4 * DAY);
     let approve = registry::domain::DomainDecide { name: "a.example".into(), approve: true };
-    fixture.done(&operator(), Command::DomainDecide(approve));
+    fixture.operate(Command::DomainDecide(approve));
     go_to(&fixture, "2026-03-01");
     assert_eq!(cells(&fixture, "2026-01"), [""; 0]);
     assert_eq!(cells(&fixture, "2026-02"), [HELD, "alpha net-adds-1-yr 1"]);

@@ -4,7 +4,7 @@
 use crate::{
     fixture::*,
     monthly_reports::{cells, count, transactions},
-    refusals::domain_lifecycle::{delete, renew, restore, transfer, update, valid_proof},
+    refusals::domain_lifecycle::{delete, renew, restore, transfer, update},
 };
 use proptest::{
     prelude::*,
@@ -13,7 +13,7 @@ use proptest::{
 };
 use registry::{
     Command, DomainName, Outcome, Timestamp,
-    domain::{self, DomainAddRem, DomainCreate, DomainMove, DomainUpdate, RestoreOp, TransferOp},
+    domain::{self, DomainAddRem, DomainCreate, DomainUpdate, RestoreOp, TransferOp},
     types::{authinfo::AuthProof, time::Month},
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -178,13 +178,13 @@ fn command(fixture: &Fixture, name: &str, action: Action, other: usize) -> Comma
         }
         Action::Delete => delete(name),
         Action::Restore(op) => restore(name, op),
-        Action::Transfer(TransferOp::Request) => transfer(name, TransferOp::Request, valid_proof(), None),
+        Action::Transfer(TransferOp::Request) => request_transfer(name),
         Action::Transfer(op) => transfer(name, op, AuthProof::Missing, None),
         Action::Update(host) => {
             let add = DomainAddRem { hosts: name_servers(&[HOSTS[host]]), ..DomainAddRem::default() };
             update(DomainUpdate { name: name.into(), add, authinfo: Some(strong()), ..Default::default() })
         }
-        Action::Move => Command::DomainMove(DomainMove { name: name.into(), to: REGISTRARS[other].into() }),
+        Action::Move => move_domain(name, REGISTRARS[other]),
     }
 }
 

@@ -98,7 +98,7 @@ proptest! {
     #[test]
     fn longest_tld_decides(zones in vec(vec("[ab]", 1..4), 1..5), name in vec("[abc]", 1..6)) {
         let fixture = Fixture::empty();
-        fixture.done(&operator(), create_repository("main", "NAMINGO"));
+        fixture.operate(create_repository("main", "NAMINGO"));
         let mut taken: Vec<String> = Vec::new();
         for labels in zones {
             let zone_name = labels.join(".");
@@ -138,8 +138,8 @@ proptest! {
 fn tld_inside_a_tld() {
     let fixture = Fixture::new().with_contacts();
     fixture.done(&ALPHA, create(thick("shop.test")));
-    fixture.done(&operator(), create_tld(new_tld("co.test", DataModel::Minimum, &[], "CO")));
-    fixture.done(&operator(), create_tld(new_tld("deep.co.test", DataModel::Minimum, &[], "DEEP")));
+    fixture.operate(create_tld(new_tld("co.test", DataModel::Minimum, &[], "CO")));
+    fixture.operate(create_tld(new_tld("deep.co.test", DataModel::Minimum, &[], "DEEP")));
     for text in ["a.co.test", "a.deep.co.test"] {
         fixture.done(&ALPHA, create(domain(text)));
         fixture.done(&ALPHA, create_host(&format!("ns1.{text}"), &["208.77.190.196"]));
@@ -157,10 +157,10 @@ fn tld_inside_a_tld() {
 #[test]
 fn parent_tld_does_not_claim_names_of_inner_tlds() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), create_tld(new_tld("co.shop", DataModel::Minimum, &[], "CO")));
+    fixture.operate(create_tld(new_tld("co.shop", DataModel::Minimum, &[], "CO")));
     fixture.done(&ALPHA, create(domain("a.co.shop")));
     fixture.done(&ALPHA, create_host("ns1.a.co.shop", &["208.77.190.196"]));
-    fixture.done(&operator(), create_tld(new_tld("shop", DataModel::Minimum, &[], "SHOP")));
+    fixture.operate(create_tld(new_tld("shop", DataModel::Minimum, &[], "SHOP")));
     fixture.done(&BETA, create(domain("b.shop")));
     let location = tld::locate(&fixture.view(), &DomainName::parse("ns1.a.co.shop").unwrap()).unwrap();
     assert_eq!(location.superordinate_domain().unwrap().as_str(), "a.co.shop");

@@ -8,7 +8,7 @@ use registry::{
         node,
         node::{Node, NodeAllocate, NodeCertify, NodeRemove, NodeRole, NodeState},
     },
-    engine::{feature_level, feature_level::LevelRaise},
+    engine::feature_level,
 };
 use std::collections::BTreeSet;
 
@@ -24,12 +24,8 @@ pub fn certify(id: u64, byte: u8) -> Command {
     Command::NodeCertify(NodeCertify { id, role: NodeRole::Edge, certificate: [byte; 32] })
 }
 
-pub fn raise(to: u8) -> Command {
-    Command::LevelRaise(LevelRaise { to })
-}
-
 fn allocated(fixture: &Fixture, role: NodeRole, at_least: u64) -> u64 {
-    match fixture.done(&operator(), allocate(role, at_least)) {
+    match fixture.operate(allocate(role, at_least)) {
         Reply::NodeAllocated { id } => id,
         other => panic!("{other:?}"),
     }
@@ -40,7 +36,7 @@ fn a_number_is_one_more_than_all_before_and_keeps_its_role() {
     let fixture = Fixture::new();
     assert_eq!(allocated(&fixture, NodeRole::Edge, 3), 4);
     assert_eq!(allocated(&fixture, NodeRole::Voter, 3), 5);
-    fixture.done(&operator(), remove(5));
+    fixture.operate(remove(5));
     assert_eq!(allocated(&fixture, NodeRole::Standby, 3), 6);
     assert_eq!(allocated(&fixture, NodeRole::Standby, 9), 10);
     let at = |id| node::find(&fixture.view(), id).unwrap();
@@ -53,7 +49,7 @@ fn a_number_is_one_more_than_all_before_and_keeps_its_role() {
 fn removed_initial_node_gets_a_row() {
     let fixture = Fixture::new();
     assert!(!node::is_removed(&fixture.view(), 2).unwrap());
-    fixture.done(&operator(), remove(2));
+    fixture.operate(remove(2));
     assert!(node::is_removed(&fixture.view(), 2).unwrap());
     assert!(!node::is_removed(&fixture.view(), 1).unwrap());
 }
@@ -66,12 +62,12 @@ fn only_the_newest_certificate_of_a_node_is_valid() {
     // an initial node, and a node whose role is already known
     for node in [2, id] {
         for byte in [7, 8] {
-            fixture.done(&operator(), certify(node, byte));
+            fixture.operate(certify(node, byte));
             assert_eq!(known(node).and_then(|node| node.certificate), Some([byte; 32]));
         }
     }
     assert_eq!(known(id).map(|node| node.role), Some(NodeRole::Standby));
-    fixture.done(&operator(), remove(id));
+    fixture.operate(remove(id));
     for nobody in [id, 0] {
         assert_eq!(fixture.refused(&operator(), certify(nobody, 9)).reason(), "node_invalid");
     }
@@ -83,11 +79,11 @@ fn the_feature_level_only_rises() {
     let fixture = Fixture::empty();
     assert_eq!(feature_level::current(&fixture.view()).unwrap(), feature_level::FIRST);
     for to in [2, 4] {
-        fixture.done(&operator(), raise(to));
+        fixture.operate(raise_level(to));
         assert_eq!(feature_level::current(&fixture.view()).unwrap(), to);
     }
     for to in [0, 3, 4] {
-        assert_eq!(fixture.refused(&operator(), raise(to)), Refusal::LevelNotHigher { level: 4, to });
+        assert_eq!(fixture.refused(&operator(), raise_level(to)), Refusal::LevelNotHigher { level: 4, to });
     }
 }
 
@@ -103,7 +99,7 @@ proptest! {
             let id = allocated(&fixture, NodeRole::Voter, at_least);
             prop_assert!(id > at_least && seen.insert(id), "{} again", id);
             if gone {
-                fixture.done(&operator(), remove(id));
+                fixture.operate(remove(id));
             }
         }
     }

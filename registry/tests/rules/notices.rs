@@ -54,7 +54,7 @@ pub fn send(text: &str, registrars: &[&str]) -> Command {
 }
 
 fn schedule(fixture: &Fixture, plan: MaintenancePlan) -> u64 {
-    let Reply::Announced { id } = fixture.done(&operator(), set(None, plan)) else { panic!("another reply") };
+    let Reply::Announced { id } = fixture.operate(set(None, plan)) else { panic!("another reply") };
     id
 }
 
@@ -74,7 +74,7 @@ fn the_reminder_and_the_end_follow_the_latest_plan() {
     let fixture = Fixture::new();
     let id = schedule(&fixture, hour_from(START.plus_days(2)));
     fixture.advance(30 * HOUR_MS);
-    fixture.done(&operator(), set(Some(id), hour_from(START.plus_days(4))));
+    fixture.operate(set(Some(id), hour_from(START.plus_days(4))));
     fixture.advance(100 * DAY);
     fixture.tick(100);
     assert_eq!(messages(&fixture, &ALPHA), ["create 0", "courtesy 24", "update 30", "courtesy 72", "end 97"]);
@@ -86,7 +86,7 @@ fn a_maintenance_under_way_has_no_reminder_and_can_end_early() {
     let fixture = Fixture::new();
     let id = schedule(&fixture, MaintenancePlan::new(START.plus_ms(-HOUR_MS), START.plus_days(1)));
     fixture.advance(2 * HOUR_MS);
-    fixture.done(&operator(), set(Some(id), hour_from(START)));
+    fixture.operate(set(Some(id), hour_from(START)));
     assert_eq!(
         fixture.refused(&operator(), cancel(id)),
         Refusal::AnnouncementInvalid { error: NoticeError::Ended }
@@ -98,7 +98,7 @@ fn a_maintenance_under_way_has_no_reminder_and_can_end_early() {
 fn a_cancelled_maintenance_has_no_reminder_and_no_end() {
     let fixture = Fixture::new();
     let id = schedule(&fixture, hour_from(START.plus_days(2)));
-    fixture.done(&operator(), cancel(id));
+    fixture.operate(cancel(id));
     fixture.advance(3 * DAY);
     fixture.tick(100);
     assert_eq!(messages(&fixture, &ALPHA), ["create 0", "delete 0"]);
@@ -108,7 +108,7 @@ fn a_cancelled_maintenance_has_no_reminder_and_no_end() {
 fn a_registrar_learns_only_of_the_tlds_that_admit_it() {
     let fixture = Fixture::new();
     let policy = Policy { registrars: AdmittedRegistrars::These(vec!["alpha".into()]), ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     let of = |tlds: &[&str]| MaintenancePlan {
         tlds: tlds.iter().copied().map(name).collect(),
         ..hour_from(START)
@@ -117,8 +117,8 @@ fn a_registrar_learns_only_of_the_tlds_that_admit_it() {
     let id = schedule(&fixture, of(&["example"]));
     let listed = |by: Actor| notices::maintenance_for(&fixture.view(), by.registrar()).unwrap().len();
     assert_eq!([ALPHA, BETA].map(listed), [1, 0]);
-    fixture.done(&operator(), set(Some(id), of(&["example", "test"])));
-    fixture.done(&operator(), set(Some(id), of(&["example"])));
+    fixture.operate(set(Some(id), of(&["example", "test"])));
+    fixture.operate(set(Some(id), of(&["example"])));
     assert_eq!(messages(&fixture, &ALPHA), ["create 0 example", "update 0 example test", "update 0 example"]);
     assert_eq!(messages(&fixture, &BETA), ["create 0 test", "delete 0 test"]);
 }
@@ -126,8 +126,8 @@ fn a_registrar_learns_only_of_the_tlds_that_admit_it() {
 #[test]
 fn a_notice_reaches_each_recipient_once() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), send("To all", &[]));
-    fixture.done(&operator(), send("To one", &["alpha", "ALPHA"]));
+    fixture.operate(send("To all", &[]));
+    fixture.operate(send("To one", &["alpha", "ALPHA"]));
     assert!(matches!(
         fixture.refused(&operator(), send("To none", &["alpha", "omega"])),
         Refusal::NotFound { .. }
@@ -141,7 +141,7 @@ fn a_notice_reaches_each_recipient_once() {
 fn both_lists_have_a_limit() {
     let fixture = Fixture::new();
     for _ in 0..=notices::NOTICES_KEPT {
-        fixture.done(&operator(), send("Again", &["alpha"]));
+        fixture.operate(send("Again", &["alpha"]));
     }
     assert_eq!(notices::sent(&fixture.view(), None).unwrap().last().unwrap().0, 2);
 

@@ -11,9 +11,8 @@ use registry::{
         history,
         history::{ChangeKind, HistoryEntry, ObjectKind, PAGE_MAX, history},
     },
-    domain::{DomainAddRem, DomainMove, DomainUpdate},
-    host::{HostDelete, HostUpdate},
-    registrar::{RegistrarPassword, RegistrarUpdate},
+    domain::DomainAddRem,
+    host::HostDelete,
     tld,
     tld::{PolicySet, Tld},
     types::authinfo::NewAuthInfo,
@@ -34,12 +33,6 @@ fn lines(fixture: &Fixture, kind: ObjectKind, name: &str) -> Vec<String> {
     all(fixture, kind, name).iter().map(line).collect()
 }
 
-fn update(name: &str, change: impl FnOnce(&mut DomainUpdate)) -> Command {
-    let mut update = DomainUpdate { name: name.into(), ..DomainUpdate::default() };
-    change(&mut update);
-    Command::DomainUpdate(Box::new(update))
-}
-
 fn servers(hosts: &[&str]) -> DomainAddRem {
     DomainAddRem { hosts: name_servers(hosts), ..DomainAddRem::default() }
 }
@@ -50,16 +43,14 @@ fn secret(text: &str) -> NewAuthInfo {
 
 #[test]
 fn domain_history_shows_actor_changes_and_reason() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.advance(DAY);
     fixture.done(&ALPHA, renew("A.example", "2027-01-01", 2));
-    fixture.done(&ALPHA, update("a.example", |u| u.authinfo = Some(secret("2fooBAR"))));
+    fixture.done(&ALPHA, edit_domain("a.example", |u| u.authinfo = Some(secret("2fooBAR"))));
     fixture.refused(&BETA, create(domain("a.example")));
     let lawyer = Actor::operator("eve").with_reason("court order 7");
-    fixture.done(&lawyer, update("a.example", |u| u.add.statuses.push("serverHold".into())));
-    fixture
-        .done(&operator(), Command::DomainMove(DomainMove { name: "a.example".into(), to: "beta".into() }));
+    fixture.done(&lawyer, edit_domain("a.example", |u| u.add.statuses.push("serverHold".into())));
+    fixture.operate(move_domain("a.example", "beta"));
     let at = "2026-01-02T00:00:00.000Z";
     assert_eq!(
         lines(&fixture, ObjectKind::Domain, "A.EXAMPLE"),
@@ -102,13 +93,12 @@ fn history_includes_earlier_registrations() {
 
 #[test]
 fn hosts_that_are_gone_still_have_a_name_and_a_history() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196"]));
     fixture.done(&ALPHA, create_host("ns2.a.example", &["208.77.190.197"]));
     fixture.done(&BETA, create(domain("b.example")));
-    fixture.done(&BETA, update("b.example", |u| u.add = servers(&["ns1.a.example", "ns2.a.example"])));
-    fixture.done(&BETA, update("b.example", |u| u.rem = servers(&["ns2.a.example"])));
+    fixture.done(&BETA, edit_domain("b.example", |u| u.add = servers(&["ns1.a.example", "ns2.a.example"])));
+    fixture.done(&BETA, edit_domain("b.example", |u| u.rem = servers(&["ns2.a.example"])));
     fixture.done(&ALPHA, Command::HostDelete(HostDelete { name: "ns2.a.example".into() }));
     assert_eq!(
         lines(&fixture, ObjectKind::Domain, "b.example")[..2],
@@ -128,15 +118,11 @@ fn hosts_that_are_gone_still_have_a_name_and_a_history() {
 
 #[test]
 fn a_host_that_was_renamed_keeps_its_history_and_that_of_the_name() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196"]));
     fixture.done(&ALPHA, create_host("ns2.a.example", &["208.77.190.197"]));
     fixture.done(&ALPHA, Command::HostDelete(HostDelete { name: "ns2.a.example".into() }));
-    let name = "ns1.a.example".into();
-    let new_name = Some("ns2.a.example".into());
-    let rename = HostUpdate { name, new_name, ..HostUpdate::default() };
-    fixture.done(&ALPHA, Command::HostUpdate(Box::new(rename)));
+    fixture.done(&ALPHA, rename_host("ns1.a.example", "ns2.a.example"));
     let whole = all(&fixture, ObjectKind::Host, "ns2.a.example");
     let commands: Vec<_> =
         whole.iter().map(|entry| (entry.command.as_str(), entry.object.as_str())).collect();
@@ -159,8 +145,7 @@ fn a_host_that_was_renamed_keeps_its_history_and_that_of_the_name() {
 
 #[test]
 fn history_includes_scheduled_tasks() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.set(START.plus_years(1).plus_ms(DAY));
     fixture.tick(500);
     let renewed = &all(&fixture, ObjectKind::Domain, "a.example")[0];
@@ -171,31 +156,23 @@ fn history_includes_scheduled_tasks() {
 #[test]
 fn history_shows_no_secrets_or_personal_data() {
     let fixture = Fixture::new().with_contacts();
-    let new = RegistrarPassword { handle: "alpha".into(), password: password("other") };
-    fixture.done(&operator(), Command::RegistrarPassword(Box::new(new)));
+    fixture.operate(set_epp_password("alpha", "other"));
     for epoch in [1, 2] {
-        fixture.done(&operator(), propose(epoch, 1));
-        fixture.done(&operator(), activate(epoch, 1));
+        fixture.operate(propose(epoch, 1));
+        fixture.operate(activate(epoch, 1));
     }
     let with = registry::contact::ContactCreate { authinfo: secret("2fooBAR"), ..contact("Ada-1") };
     fixture.done(&ALPHA, create_contact(with));
     let (id, _) = registry::contact::by_handle(&fixture.view(), "ada-1").unwrap().unwrap();
-    fixture.done(&operator(), retire(1, START.plus_ms(DAY)));
+    fixture.operate(retire(1, START.plus_ms(DAY)));
     fixture.advance(DAY);
     fixture.done(&Actor::System, unset_authinfo(1, &[], &[id]));
     assert_eq!(
         lines(&fixture, ObjectKind::Contact, "ada-1"),
         ["authinfo_unset by system: authInfo changed", "contact_create by alpha: sponsor none -> alpha"]
     );
-    fixture.done(
-        &operator(),
-        update_registrar(RegistrarUpdate {
-            handle: "alpha".into(),
-            url: Some(Some("https://alpha.example".into())),
-            ..RegistrarUpdate::default()
-        }),
-    );
-    fixture.done(&operator(), suspend("alpha", "unpaid"));
+    fixture.operate(edit_registrar("alpha", |it| it.url = Some(Some("https://alpha.example".into()))));
+    fixture.operate(suspend("alpha", "unpaid"));
     assert_eq!(
         lines(&fixture, ObjectKind::Registrar, "Alpha")[..3],
         [
@@ -215,7 +192,7 @@ fn tld_policy_can_be_read_at_any_instant() {
     fixture.advance(DAY);
     let policy = tld::Policy { redemption_days: 7, ..old.clone() };
     let set = PolicySet { tld: "example".into(), revision: row, policy: policy.clone(), checked_at: None };
-    fixture.done(&operator(), Command::PolicySet(Box::new(set)));
+    fixture.operate(Command::PolicySet(Box::new(set)));
     let changed = &lines(&fixture, ObjectKind::Tld, "example")[0];
     assert_eq!(changed, "policy_set by operator (test): redemption_days 30 -> 7");
     let at = |ms| {
@@ -227,8 +204,7 @@ fn tld_policy_can_be_read_at_any_instant() {
 
 #[test]
 fn pages_are_complete_while_the_object_changes() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.done(&ALPHA, delete("a.example"));
     fixture.done(&BETA, create(domain("a.example")));
     for n in 1..8 {
@@ -242,7 +218,8 @@ fn pages_are_complete_while_the_object_changes() {
         let page = history(&fixture.view(), ObjectKind::Domain, "a.example", from.as_deref(), 3).unwrap();
         assert!(page.entries.len() <= 3);
         entries.extend(page.entries);
-        fixture.done(&BETA, update("a.example", |u| u.authinfo = Some(secret(&entries.len().to_string()))));
+        fixture
+            .done(&BETA, edit_domain("a.example", |u| u.authinfo = Some(secret(&entries.len().to_string()))));
         from = page.next;
         if from.is_none() {
             break;
@@ -253,8 +230,7 @@ fn pages_are_complete_while_the_object_changes() {
 
 #[test]
 fn unknown_name_and_invalid_cursor_are_refused() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let ask = |kind, name, from| refusal_of(history(&fixture.view(), kind, name, from, 10));
     assert!(matches!(ask(ObjectKind::Domain, "b.example", None), Refusal::NotFound { .. }));
     assert!(matches!(ask(ObjectKind::Host, "a.example", None), Refusal::NotFound { .. }));
@@ -273,8 +249,8 @@ fn preview_matches_the_later_history() {
     let steps = [
         (ALPHA, create(domain("a.example"))),
         (ALPHA, renew("a.example", "2027-01-01", 2)),
-        (ALPHA, update("a.example", |u| u.add.statuses.push("clientHold".into()))),
-        (operator(), Command::DomainMove(DomainMove { name: "a.example".into(), to: "beta".into() })),
+        (ALPHA, edit_domain("a.example", |u| u.add.statuses.push("clientHold".into()))),
+        (operator(), move_domain("a.example", "beta")),
         (BETA, delete("a.example")),
     ];
     for (by, command) in steps {

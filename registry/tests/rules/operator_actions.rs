@@ -3,12 +3,12 @@
 use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, CommandField, DomainName, Outcome, Refusal, RegistrarId, Reply, contact,
-    contact::{ContactDelete, ContactReveal, ContactUpdate},
+    contact::{ContactDelete, ContactReveal},
     domain,
-    domain::{DomainCreate, TransferOp},
-    engine::tables::{BULK_MOVE, JOURNAL},
+    domain::DomainCreate,
+    engine::tables::BULK_MOVE,
     host,
-    host::{HostDelete, HostUpdate},
+    host::HostDelete,
     poll::queue,
 };
 use storage::Read;
@@ -40,23 +40,11 @@ fn sponsor_is_notified_of_every_operator_action() {
             addresses: vec!["208.77.190.196".parse().unwrap()],
             sponsor: sponsor(),
         })),
-        Command::HostUpdate(Box::new(HostUpdate {
-            name: "ns1.a.example".into(),
-            new_name: Some("ns2.a.example".into()),
-            ..HostUpdate::default()
-        })),
+        rename_host("ns1.a.example", "ns2.a.example"),
         Command::HostDelete(HostDelete { name: "ns2.a.example".into() }),
         create_contact(contact::ContactCreate { sponsor: sponsor(), ..contact("sh8013") }),
-        Command::ContactUpdate(Box::new(ContactUpdate {
-            handle: "sh8013".into(),
-            add: status(),
-            ..ContactUpdate::default()
-        })),
-        Command::ContactUpdate(Box::new(ContactUpdate {
-            handle: "sh8013".into(),
-            rem: status(),
-            ..ContactUpdate::default()
-        })),
+        edit_contact("sh8013", |it| it.add = status()),
+        edit_contact("sh8013", |it| it.rem = status()),
         Command::ContactDelete(ContactDelete { handle: "SH8013".into() }),
     ];
     for command in commands {
@@ -84,8 +72,7 @@ fn sponsor_is_notified_of_every_operator_action() {
 
 #[test]
 fn the_number_of_a_dispute_is_read_from_the_reason() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     for (reason, case) in [
         ("URS 4711: suspended", Some(("urs", "4711"))),
         ("UDRP D2027-0012", Some(("udrp", "D2027-0012"))),
@@ -111,7 +98,7 @@ fn revealing_a_contact_needs_a_reason_and_is_journalled() {
     let missing = Refusal::NotFound { about: CommandField::Object, object: "nobody".into() };
     assert_eq!(fixture.refused(&operator_with_reason("police"), look("nobody")), missing);
     fixture.done(&operator_with_reason("police"), look("reg-1"));
-    let (_, row) = fixture.view().range_rev(&JOURNAL, ..).next().unwrap().unwrap();
+    let row = fixture.last_row();
     assert_eq!(
         (&*row.command, &*row.object, row.by),
         ("contact_look", "reg-1", operator_with_reason("police"))
@@ -143,10 +130,7 @@ fn bulk_transfer_runs_in_resumable_batches() {
         fixture.done(&ALPHA, create(domain(&format!("n{n}.example"))));
     }
     fixture.done(&BETA, create(domain("beta.example")));
-    fixture.done(
-        &GAMMA,
-        domain_lifecycle::transfer("a.test", TransferOp::Request, domain_lifecycle::valid_proof(), None),
-    );
+    fixture.done(&GAMMA, request_transfer("a.test"));
     messages(&fixture, &ALPHA);
 
     // another operator can continue a move; the first command only records it

@@ -12,18 +12,16 @@ use crate::{
 use registry::{
     Command, Refusal, RegistrarId, Timestamp,
     billing::{
-        AccountSet, BankAccept, BankAccount, BankAssign, BankBooking, BankCsvFormat, BankImport, BankState,
+        BankAccept, BankAccount, BankAssign, BankBooking, BankCsvFormat, BankImport, BankState,
         ExchangeRates, Imbalance, Invoice, InvoiceNumber, NewBankTransaction, PaymentReference,
-        Reconciliation, Seller, SellerSet, account, bank_csv_formats, bank_transaction, match_payment,
-        open_amount, prepare_month_end, receivables, totals, unassigned_count,
+        Reconciliation, Seller, account, bank_csv_formats, bank_transaction, match_payment, open_amount,
+        prepare_month_end, receivables, totals, unassigned_count,
     },
     crypto::{
         keys::{Reseal, ResealedValue},
         sealed_values,
     },
-    engine::feature_level::LevelRaise,
     mail::outbox::{self, MailKey},
-    registrar::RegistrarUpdate,
 };
 
 /// Alpha has the invoices of January and February, of 14.52 EUR each. It is 2 March.
@@ -80,7 +78,7 @@ fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
 }
 
 fn import(fixture: &Fixture, lines: &[(&str, &str, &str)]) {
-    fixture.done(&operator(), statement(fixture, lines));
+    fixture.operate(statement(fixture, lines));
 }
 
 fn assign(transaction: u64, registrar: Option<&str>, invoices: &[InvoiceNumber]) -> Command {
@@ -120,13 +118,9 @@ pub fn refusals() -> Vec<crate::refusals::Case> {
         (refused(&overdue), Refusal::RegistrarEmailMissing { registrar: "alpha".into() }),
     ];
 
-    let email = Some(Some("billing@alpha.example".into()));
-    fixture.done(
-        &operator(),
-        update_registrar(RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() }),
-    );
+    fixture.operate(edit_registrar("alpha", |it| it.email = Some(Some("billing@alpha.example".into()))));
     for _ in 0..2 {
-        fixture.done(&operator(), remind(overdue.number));
+        fixture.operate(remind(overdue.number));
         fixture.advance(DAY - 1);
         all.push((refused(&overdue), Refusal::AlreadyReminded { number: overdue.number.to_string() }));
         fixture.advance(1);
@@ -201,7 +195,7 @@ fn a_recent_manual_payment_is_a_possible_duplicate_even_from_before_the_upgrade(
         fixture.set(Timestamp::parse(day).unwrap());
         pay(&fixture, amount);
     }
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 3 }));
+    fixture.operate(raise_level(3));
     fixture.set(Timestamp::parse("2026-03-02").unwrap());
     pay(&fixture, "3.00");
     import(&fixture, &[("B1", "1.00", "a"), ("B2", "2.00", "b"), ("B3", "3.00", "c")]);
@@ -222,13 +216,13 @@ fn accepting_a_statement_posts_only_its_own_clear_payments() {
     ];
     for (file, lines) in [(1, &first[..]), (2, &[("C1", "9.00", &*january)][..])] {
         let unbalanced = changed(statement(&fixture, lines), |new| new.imbalance = Some(imbalance(file)));
-        fixture.done(&operator(), unbalanced);
+        fixture.operate(unbalanced);
     }
     assert_eq!((balance(&fixture), unassigned_count(&fixture.view()).unwrap()), (-2904, 5));
 
     pay(&fixture, "8.00");
     assert_eq!(fixture.refused(&ALPHA, accept(3)), Refusal::NotOperator);
-    fixture.done(&operator(), accept(3));
+    fixture.operate(accept(3));
     let state = |number| bank_transaction(&fixture.view(), number).unwrap().unwrap().state;
     assert!(matches!(
         [1, 2, 3, 4, 5].map(state),
@@ -251,12 +245,12 @@ fn accepting_a_statement_needs_approval_if_payments_do() {
     let text = PaymentReference::Account(RegistrarId(3)).electronic();
     for (file, reference, amount) in [(1, "B1", "600.00"), (2, "B2", "700.00")] {
         let balanced = statement(&fixture, &[(reference, amount, &text)]);
-        fixture.done(&operator(), changed(balanced, |new| new.imbalance = Some(imbalance(file))));
+        fixture.operate(changed(balanced, |new| new.imbalance = Some(imbalance(file))));
     }
 
     fixture.done(&staff("ada"), accept(1));
     assert_eq!(balance(&fixture), 60_000);
-    fixture.done(&operator(), set_approval(None, Some(true)));
+    fixture.operate(set_approval(None, Some(true)));
     approve(&fixture, accept(2));
     assert_eq!(balance(&fixture), 130_000);
 }
@@ -272,9 +266,9 @@ fn a_correction_replaces_a_waiting_transaction_from_its_feature_level_on() {
     };
     assert_eq!(fixture.refused(&operator(), correction("500.00")).reason(), "money_invalid");
 
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 5 }));
+    fixture.operate(raise_level(5));
     for _ in 0..2 {
-        fixture.done(&operator(), correction("500.00"));
+        fixture.operate(correction("500.00"));
         assert_eq!((balance(&fixture), unassigned_count(&fixture.view()).unwrap()), (50_000, 0));
     }
     assert_eq!(fixture.refused(&operator(), correction("600.00")).reason(), "money_invalid");
@@ -288,10 +282,10 @@ fn chosen_columns_are_remembered_until_they_are_forgotten() {
         let formats = [([7; 32], BankCsvFormat { date_order, ..BankCsvFormat::default() })].into();
         Command::BankImport(Box::new(BankImport { transactions: Vec::new(), formats }))
     };
-    fixture.done(&operator(), import(Some("dmy".into())));
+    fixture.operate(import(Some("dmy".into())));
     assert_eq!(fixture.refused(&operator(), import(Some("y".repeat(20_000)))).reason(), "money_invalid");
     assert_eq!(bank_csv_formats(&fixture.view()).unwrap()[&[7; 32]].date_order.as_deref(), Some("dmy"));
-    fixture.done(&operator(), import(None));
+    fixture.operate(import(None));
     assert!(bank_csv_formats(&fixture.view()).unwrap().is_empty());
 }
 
@@ -314,18 +308,17 @@ fn staff_assign_or_ignore_the_rest_and_the_payers_text_is_erased() {
         || keys.each_ref().map(|it| sealed_values::get(&fixture.view(), &it.sealed_key()).unwrap().is_some());
     assert_eq!(kept(), [true, true]);
     let currency = euro("1.00").currency;
-    let beta = AccountSet { registrar: "beta".into(), currency, limit: None, warn: None };
-    fixture.done(&operator(), Command::AccountSet(beta));
+    fixture.operate(set_account("beta", currency, None));
     assert_eq!(fixture.refused(&operator(), assign(1, Some("beta"), &[number])).reason(), "money_invalid");
-    fixture.done(&operator(), assign(1, Some("alpha"), &[number]));
-    fixture.done(&operator(), assign(2, None, &[]));
+    fixture.operate(assign(1, Some("alpha"), &[number]));
+    fixture.operate(assign(2, None, &[]));
     assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "paid 0.00"]);
     assert_eq!((kept(), unassigned_count(&fixture.view()).unwrap()), ([false, false], 0));
     for again in [Some("alpha"), None] {
         assert!(fixture.refused(&operator(), assign(1, again, &[])).to_string().contains("posted already"));
     }
     // ignoring was a mistake
-    fixture.done(&operator(), assign(2, Some("alpha"), &[]));
+    fixture.operate(assign(2, Some("alpha"), &[]));
     assert_eq!(balance(&fixture), -1152);
 }
 
@@ -341,7 +334,7 @@ fn resealing_does_not_bring_back_an_erased_text() {
         let sealed = sealed_values::seal(both().for_repository("main"), &key, [2; 12], b"text").unwrap();
         ResealedValue { key, old, sealed }
     });
-    fixture.done(&operator(), assign(2, None, &[]));
+    fixture.operate(assign(2, None, &[]));
     let reseal = Reseal { epoch: 2, values: values.to_vec(), ..Reseal::default() };
     fixture.done(&registry::Actor::System, Command::Reseal(Box::new(reseal)));
     let epochs = values.map(|it| sealed_values::get(&fixture.view(), &it.key).unwrap().map(|it| it.epoch));
@@ -355,12 +348,12 @@ fn a_bank_account_is_checked_and_a_new_one_needs_approval() {
         let account =
             BankAccount { currency: euro("1.00").currency, number: number.into(), bic: None, bank: None };
         let seller = Seller { bank_accounts: vec![account], payment_days, ..seller() };
-        Command::SellerSet(Box::new(SellerSet { seller }))
+        set_seller(seller)
     };
     for wrong in ["NL91ABNA0417164301", "NL91", "nl91abna0417164300", "12\n34", "é1é1é1"] {
         assert_eq!(fixture.refused(&operator(), set(wrong, 14)).reason(), "money_invalid", "{wrong}");
     }
-    fixture.done(&operator(), set("NL91ABNA0417164300", 14));
+    fixture.operate(set("NL91ABNA0417164300", 14));
     fixture.done(&staff("ada"), set("NL91ABNA0417164300", 30));
     assert_waits(&fixture, set("GB82WEST12345698765432", 30));
 }
@@ -369,7 +362,7 @@ fn a_bank_account_is_checked_and_a_new_one_needs_approval() {
 fn an_empty_month_never_waits() {
     // there is no seller, and alpha has no address
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     crate::charges_and_refunds::open(&fixture, "alpha", "EUR");
     buy(&fixture, "typo.example");
     fixture.done(&ALPHA, crate::refusals::domain_lifecycle::delete("typo.example"));
@@ -389,9 +382,8 @@ fn an_empty_month_never_waits() {
 fn an_invoice_is_mailed_after_the_upgrade() {
     for (fixture, is_mailed) in [(Fixture::new(), true), (Fixture::at_level(2), false)] {
         let fixture = on_credit(fixture, seller());
-        let email = Some(Some("billing@alpha.example".into()));
-        let update = RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() };
-        fixture.done(&operator(), update_registrar(update));
+        let update = edit_registrar("alpha", |it| it.email = Some(Some("billing@alpha.example".into())));
+        fixture.operate(update);
         buy(&fixture, "a.example");
         let number = end_month(&fixture)[0].number;
         let mail = outbox::next_in_journal(&fixture.view(), MailKey::default()).unwrap().ok();

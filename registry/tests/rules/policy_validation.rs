@@ -63,7 +63,7 @@ fn contradictions_and_breaches_are_named_by_their_key() {
 fn domain_without_contacts_blocks_requiring_them() {
     let fixture = Fixture::new();
     let set = |complete| {
-        let row = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().row;
+        let row = fixture.stored_tld("example").row;
         let policy = Policy { data: DataModel::Maximum, ..Policy::default() };
         Command::PolicySet(Box::new(PolicySet {
             tld: "example".into(),
@@ -87,7 +87,7 @@ fn domain_without_contacts_blocks_requiring_them() {
     let fixture = Fixture::new().with_contacts();
     let seen = fixture.view().header().index;
     fixture.done(&ALPHA, create(thick("full.test")));
-    let row = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().row;
+    let row = fixture.stored_tld("example").row;
     let set = PolicySet { tld: "example".into(), revision: row, policy: wanted, checked_at: Some(seen) };
-    fixture.done(&operator(), Command::PolicySet(Box::new(set)));
+    fixture.operate(Command::PolicySet(Box::new(set)));
 }

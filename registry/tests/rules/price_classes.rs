@@ -4,7 +4,7 @@ use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
     operator_actions::operator_with_reason,
-    price_notice_and_approval::{class, texts, with},
+    price_notice_and_approval::{texts, with},
     users_and_sessions::{add, grant, request, staff},
 };
 use registry::{
@@ -17,19 +17,16 @@ use registry::{
 
 /// A TLD in which the premium list has `ruby` as gold.
 fn selling(fixture: Fixture, prices: &str) -> Fixture {
-    fixture.done(&operator(), sell(&fixture, prices));
+    fixture.operate(sell(&fixture, prices));
     open(&fixture, "alpha", "EUR");
-    fixture.done(&operator(), class("ruby", "gold"));
+    fixture.operate(set_premium_class("ruby", "gold"));
     fixture
 }
 
 fn registered(prices: &str) -> Fixture {
     let fixture = selling(Fixture::new(), prices);
     let ruby = DomainCreate { sponsor: Some("alpha".into()), ..domain("ruby.example") };
-    fixture.done(
-        &operator(),
-        create(ruby).with_terms(PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() }),
-    );
+    fixture.operate(create(ruby).with_terms(PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() }));
     fixture
 }
 
@@ -63,7 +60,7 @@ fn moving_a_domain_to_a_cheaper_class_needs_approval() {
     for command in
         [add("ada", Role::Administrator), add("bob", Role::Administrator), add("fay", Role::Finance)]
     {
-        fixture.done(&operator(), command);
+        fixture.operate(command);
     }
     assert_eq!(fixture.refused(&ALPHA, move_to("standard")), Refusal::NotOperator);
     assert_eq!(fixture.refused(&operator(), move_to("standard")), Refusal::ReasonMissing);

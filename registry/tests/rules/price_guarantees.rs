@@ -5,13 +5,12 @@ use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
     operator_actions::operator_with_reason,
-    price_notice_and_approval::{class, texts, with},
+    price_notice_and_approval::{texts, with},
 };
 use registry::{
     Command, Refusal,
-    billing::{AccountSet, Currency, PurchaseTerms},
-    domain::{DomainCreate, DomainMove},
-    engine::feature_level::LevelRaise,
+    billing::{Currency, PurchaseTerms},
+    domain::DomainCreate,
     tld::TldCreate,
 };
 
@@ -31,7 +30,7 @@ fn assert_newly_refused(words: &str, prepare: impl Fn(&Fixture) -> Command) {
 
 fn assert_change_refused(old: &str, new: &str, words: &str) {
     assert_newly_refused(words, |fixture| {
-        fixture.done(&operator(), sell(fixture, old));
+        fixture.operate(sell(fixture, old));
         open(fixture, "alpha", "EUR");
         sell(fixture, new)
     });
@@ -78,26 +77,22 @@ fn only_a_new_class_can_begin_later() {
     let later = PRICES.replace("\"gold\",", &format!("\"gold\", from = {JUNE},"));
     assert_change_refused(PRICES, &later, "for renew in EUR, class gold, at 2026-01-01");
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, &later));
+    fixture.operate(sell(&fixture, &later));
 }
 
 #[test]
 fn a_name_that_does_not_renew_itself_keeps_a_currency_with_its_prices() {
     let prepare = |fixture: &Fixture| {
-        fixture
-            .done(&operator(), sell(fixture, &(PRICES.replace(r#""EUR", "USD""#, r#""USD", "EUR""#) + HOLD)));
+        fixture.operate(sell(fixture, &(PRICES.replace(r#""EUR", "USD""#, r#""USD", "EUR""#) + HOLD)));
         open(fixture, "alpha", "EUR");
-        fixture.done(&operator(), class("ruby", "gold"));
+        fixture.operate(set_premium_class("ruby", "gold"));
         let ruby = DomainCreate { sponsor: Some("alpha".into()), ..domain("ruby.example") };
-        fixture.done(
-            &operator(),
-            create(ruby).with_terms(PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() }),
-        );
+        fixture
+            .operate(create(ruby).with_terms(PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() }));
     };
     let currency = Currency::parse("USD").unwrap();
-    let account = AccountSet { registrar: "alpha".into(), currency, limit: None, warn: None };
-    let to_beta = DomainMove { name: "ruby.example".into(), to: "beta".into() };
-    for command in [Command::AccountSet(account), Command::DomainMove(to_beta)] {
+    let account = set_account("alpha", currency, None);
+    for command in [account, move_domain("ruby.example", "beta")] {
         assert_newly_refused("gold", |fixture| {
             prepare(fixture);
             command.clone()
@@ -110,11 +105,11 @@ fn the_contract_sets_the_least_notice() {
     let short = icann(NO_NOTICE) + PRICES;
     assert_policy_refused(&short, "at least 30 for create and 180 for renew");
     let fixture = Fixture::at_level(1);
-    fixture.done(&operator(), sell(&fixture, &short));
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
+    fixture.operate(sell(&fixture, &short));
+    fixture.operate(raise_level(2));
     let doubled = sell(&fixture, &icann(&PRICES.replace("9.50", "19.00")));
     assert!(matches!(fixture.refused(&operator_with_reason("board"), doubled), Refusal::PriceNotice { .. }));
-    fixture.done(&operator(), sell(&fixture, &icann(PRICES)));
+    fixture.operate(sell(&fixture, &icann(PRICES)));
 }
 
 #[test]
@@ -124,15 +119,15 @@ fn under_contract_a_price_ends_only_with_notice() {
     assert_change_refused(&until(JUNE), &icann(""), "keep at least one currency");
     let fixture = Fixture::new();
     for end in [JUNE, MARCH] {
-        fixture.done(&operator(), sell(&fixture, &until(end)));
+        fixture.operate(sell(&fixture, &until(end)));
     }
     // a class without names can go at once
     let fixture = Fixture::new();
     let tin = r#"{ currency = "EUR", class = "tin", create = "1.00", renew = "1.00", transfer = "1.00", restore = "1.00" }"#;
-    fixture.done(&operator(), sell(&fixture, &icann(&with(tin))));
+    fixture.operate(sell(&fixture, &icann(&with(tin))));
     let Command::PolicySet(mut set) = sell(&fixture, &icann(PRICES)) else { panic!("sell sets a policy") };
     set.checked_at = Some(0);
-    fixture.done(&operator(), Command::PolicySet(set));
+    fixture.operate(Command::PolicySet(set));
 }
 
 #[test]
@@ -142,10 +137,10 @@ fn under_contract_a_discount_of_renewals_is_short_and_for_all() {
         assert_policy_refused(wrong, "offer spring, a discount of renewals, to all");
     }
     let fixture = Fixture::at_level(1);
-    fixture.done(&operator(), sell(&fixture, &long));
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
+    fixture.operate(sell(&fixture, &long));
+    fixture.operate(raise_level(2));
     for right in [long, promotion(r#"on = ["renew"], until = "+180d""#), promotion(r#"until = "+999d""#)] {
-        fixture.done(&operator(), sell(&fixture, &right));
+        fixture.operate(sell(&fixture, &right));
     }
 }
 
@@ -154,13 +149,13 @@ fn lower_fee_threshold_needs_a_reason_and_is_notified() {
     let over = |sum: u16| format!("{PRICES}fee_over = {{ EUR = \"{sum}.00\" }}");
     assert_change_refused(&icann(&over(90)), &icann(&over(50)), "must not fall to 50.00 EUR");
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
     open(&fixture, "beta", "USD");
     let refusal = fixture.refused(&operator(), sell(&fixture, &over(50)));
     assert!(refusal.to_string().contains("must come with a reason"), "{refusal}");
     fixture.done(&operator_with_reason("board"), sell(&fixture, &over(50)));
-    fixture.done(&operator(), sell(&fixture, &over(90)));
+    fixture.operate(sell(&fixture, &over(90)));
     let message_text =
         "from now on, a command in example that costs more than 50.00 EUR must state its fee; reason: board";
     assert_eq!(texts(&fixture, &ALPHA), [message_text]);

@@ -4,21 +4,21 @@ use crate::{
     charges_and_refunds::{PRICES, open, sell, token},
     fixture::*,
     operator_actions::operator_with_reason,
-    refusals::domain_lifecycle::{transfer, valid_proof},
+    refusals::domain_lifecycle::transfer,
     users_and_sessions::{add, grant, request, staff},
 };
 use registry::{
     Actor, Command, Refusal, RegistrarId, Reply, Timestamp,
     auth::{Role, approval::newest},
     billing::{
-        AccountSet, Discount, ManualEntry, ManualEntryBatch, Money, PurchaseTerms, Seller, SellerSet,
-        TokenCreate, TokenHash, TokenTerms, account, pricing::fee_check as fees,
+        Discount, ManualEntry, ManualEntryBatch, Money, PurchaseTerms, Seller, TokenCreate, TokenHash,
+        TokenTerms, account, pricing::fee_check as fees,
     },
-    domain::{DomainCreate, DomainMove, TransferOp},
+    domain::{DomainCreate, TransferOp},
     engine::tables::TOKEN,
     poll::queue,
     registrar::RegistrarMoveAll,
-    tld::{Amounts, SetPremiumClass},
+    tld::Amounts,
     types::authinfo::AuthProof,
 };
 use storage::Read;
@@ -33,18 +33,10 @@ pub fn with(row: &str) -> String {
     PRICES.replace("price = [", &format!("price = [\n  {row},"))
 }
 
-pub fn class(label: &str, class: &str) -> Command {
-    Command::SetPremiumClass(SetPremiumClass {
-        tld: "example".into(),
-        label: label.into(),
-        class: Some(class.into()),
-    })
-}
-
 #[test]
 fn each_registrar_is_notified_of_its_price_changes() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     for (registrar, currency) in [("alpha", "EUR"), ("beta", "EUR"), ("gamma", "USD")] {
         open(&fixture, registrar, currency);
     }
@@ -57,7 +49,7 @@ fn each_registrar_is_notified_of_its_price_changes() {
     // only beta hears of its own price, and nobody of what stays
     let own = dearer
         .replace("price = [", "price = [\n  { currency = \"EUR\", registrar = \"beta\", renew = \"9.00\" },");
-    fixture.done(&operator(), sell(&fixture, &own));
+    fixture.operate(sell(&fixture, &own));
     assert_eq!(texts(&fixture, &ALPHA).len(), 1);
     assert!(
         texts(&fixture, &BETA)[1].contains("renew: 9.00 EUR in place of 9.50 EUR"),
@@ -72,7 +64,7 @@ fn a_rise_with_little_notice_needs_a_reason_and_is_refused_under_contract() {
     let soon = with(r#"{ currency = "EUR", from = 2026-01-05T00:00:00Z, renew = "10.20" }"#);
     for icann in [false, true] {
         let own = |text: &str| format!("icann = {icann}\n{text}");
-        fixture.done(&operator(), sell(&fixture, &own(PRICES)));
+        fixture.operate(sell(&fixture, &own(PRICES)));
         let refused = fixture.refused(&operator(), sell(&fixture, &own(&soon)));
         assert!(matches!(refused, Refusal::PriceNotice { .. }), "{refused:?}");
         let sooner = sell(&fixture, &own(&soon));
@@ -90,14 +82,14 @@ fn a_rise_with_little_notice_needs_a_reason_and_is_refused_under_contract() {
 #[test]
 fn a_name_moves_only_to_a_registrar_that_can_renew_it() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
     open(&fixture, "beta", "USD");
-    fixture.done(&operator(), class("ruby", "gold"));
+    fixture.operate(set_premium_class("ruby", "gold"));
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let ruby = DomainCreate { sponsor: Some("alpha".into()), ..domain("ruby.example") };
-    fixture.done(&operator(), create(ruby).with_terms(waiver));
-    let to_beta = || Command::DomainMove(DomainMove { name: "ruby.example".into(), to: "beta".into() });
+    fixture.operate(create(ruby).with_terms(waiver));
+    let to_beta = || move_domain("ruby.example", "beta");
     let currency = Money::parse("1.00 USD").unwrap().currency;
     let not_sold = Refusal::NotForSale { class: "gold".into(), years: 1, currency };
     assert_eq!(fixture.refused(&operator_with_reason("sold"), to_beta()), not_sold);
@@ -116,12 +108,12 @@ fn a_name_moves_only_to_a_registrar_that_can_renew_it() {
 #[test]
 fn no_order_of_currencies_leaves_a_name_without_a_price() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     ["EUR", "USD"].iter().for_each(|currency| open(&fixture, "alpha", currency));
-    fixture.done(&operator(), class("ruby", "gold"));
+    fixture.operate(set_premium_class("ruby", "gold"));
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let ruby = DomainCreate { sponsor: Some("alpha".into()), ..domain("ruby.example") };
-    fixture.done(&operator(), create(ruby).with_terms(waiver));
+    fixture.operate(create(ruby).with_terms(waiver));
     let turned = PRICES.replace("[\"EUR\", \"USD\"]", "[\"USD\", \"EUR\"]");
     let mut set = sell(&fixture, &turned);
     if let Command::PolicySet(set) = &mut set {
@@ -131,21 +123,20 @@ fn no_order_of_currencies_leaves_a_name_without_a_price() {
     assert!(refusal.to_string().contains("ruby.example"), "{refusal}");
     // the same happens if a registrar opens an account in another currency
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, &turned));
+    fixture.operate(sell(&fixture, &turned));
     open(&fixture, "alpha", "EUR");
     let currency = Money::parse("1.00 USD").unwrap().currency;
-    let account = AccountSet { registrar: "alpha".into(), currency, limit: None, warn: None };
-    let refusal = fixture.refused(&operator(), Command::AccountSet(account));
+    let refusal = fixture.refused(&operator(), set_account("alpha", currency, None));
     assert!(refusal.to_string().contains("the class gold has no price in it"), "{refusal}");
 }
 
 #[test]
 fn an_account_that_nobody_opened_gives_way_to_another() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let free = DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") };
-    fixture.done(&operator(), create(free).with_terms(waiver));
+    fixture.operate(create(free).with_terms(waiver));
     open(&fixture, "alpha", "USD");
     fixture.done(&ALPHA, create(domain("b.example")));
     let balance = |code: &str| {
@@ -158,18 +149,15 @@ fn an_account_that_nobody_opened_gives_way_to_another() {
 #[test]
 fn a_rejected_transfer_gives_its_token_back() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     ["alpha", "beta"].iter().for_each(|registrar| open(&fixture, registrar, "EUR"));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let discount = Some(Discount::Percent(10));
-    fixture.done(&operator(), token(TokenTerms { discount, is_for_transfer: true, ..TokenTerms::default() }));
+    fixture.operate(token(TokenTerms { discount, is_for_transfer: true, ..TokenTerms::default() }));
     let left = || fixture.view().get(&TOKEN, &TokenHash::new("open").0).unwrap().unwrap().uses_left;
     let terms = PurchaseTerms { token: Some(TokenHash::new("open")), ..PurchaseTerms::default() };
     for (op, by, after) in [(TransferOp::Reject, &ALPHA, 1), (TransferOp::Approve, &ALPHA, 0)] {
-        fixture.done(
-            &BETA,
-            transfer("a.example", TransferOp::Request, valid_proof(), None).with_terms(terms.clone()),
-        );
+        fixture.done(&BETA, request_transfer("a.example").with_terms(terms.clone()));
         assert_eq!(left(), 0);
         fixture.done(by, transfer("a.example", op, AuthProof::Missing, None));
         assert_eq!(left(), after, "after {op:?}");
@@ -185,14 +173,14 @@ fn the_name_of_a_promotion_is_used_once() {
              percent = {percent}, limit = {limit} }}]"
         )
     };
-    fixture.done(&operator(), sell(&fixture, &promotion(10, 1)));
+    fixture.operate(sell(&fixture, &promotion(10, 1)));
     open(&fixture, "alpha", "EUR");
     fixture.done(&ALPHA, create(domain("a.example")));
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     let refusal = fixture.refused(&operator(), sell(&fixture, &promotion(20, 9)));
     assert!(refusal.to_string().contains("there was another promotion spring"), "{refusal}");
     // the same one can come back, and goes on counting
-    fixture.done(&operator(), sell(&fixture, &promotion(10, 1)));
+    fixture.operate(sell(&fixture, &promotion(10, 1)));
     fixture.done(&ALPHA, create(domain("b.example")));
     let euro = Money::parse("1.00 EUR").unwrap().currency;
     assert_eq!(
@@ -204,9 +192,9 @@ fn the_name_of_a_promotion_is_used_once() {
 /// A TLD with prices, and two users who may change them.
 fn staffed() -> Fixture {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
-    ["ada", "bob"].iter().for_each(|name| drop(fixture.done(&operator(), add(name, Role::Administrator))));
+    ["ada", "bob"].iter().for_each(|name| drop(fixture.operate(add(name, Role::Administrator))));
     fixture
 }
 
@@ -231,11 +219,8 @@ fn large_credits_and_waivers_need_approval() {
     fixture.done(&staff("ada"), Command::TokenCreate(Box::new(little)));
 
     // many small entries are one large one, and a fee waiver is no way around
-    fixture.done(&operator(), class("ruby", "gold"));
-    fixture.done(
-        &operator(),
-        Command::SellerSet(Box::new(SellerSet { seller: crate::billing_scenarios::seller() })),
-    );
+    fixture.operate(set_premium_class("ruby", "gold"));
+    fixture.operate(set_seller(crate::billing_scenarios::seller()));
     let entry = |units| ManualEntry {
         registrar: "alpha".into(),
         money: Money { units, currency: euro },
@@ -274,7 +259,7 @@ fn bulk_transfer_needs_approval() {
 #[test]
 fn price_comparison_is_bounded() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     let row = |n: i64| {
         let from = Timestamp(START.0 + n * 60_000).to_string().replace(".000", "");
         format!("{{ currency = \"EUR\", from = {from}, renew = \"{}.00\" }}", 1 + n % 9)
@@ -288,9 +273,7 @@ fn price_comparison_is_bounded() {
 fn set_approval_threshold(amounts: &[&str]) -> Command {
     let amounts = amounts.iter().map(|text| Money::parse(text).unwrap());
     let alone = Amounts(amounts.map(|money| (money.currency, money.units)).collect());
-    Command::SellerSet(Box::new(SellerSet {
-        seller: Seller { approval_threshold: alone, ..crate::billing_scenarios::seller() },
-    }))
+    set_seller(Seller { approval_threshold: alone, ..crate::billing_scenarios::seller() })
 }
 
 #[test]
@@ -313,7 +296,7 @@ fn raising_the_approval_threshold_needs_approval() {
 #[test]
 fn a_token_is_compared_with_the_prices_of_its_labels() {
     let fixture = staffed();
-    fixture.done(&operator(), class("ruby", "gold"));
+    fixture.operate(set_premium_class("ruby", "gold"));
     let ruby_for = |text: &str| {
         let Money { units, currency } = Money::parse(text).unwrap();
         let discount = Some(Discount::Price(vec![(currency, units)]));
@@ -329,12 +312,13 @@ fn before_the_upgrade_a_fee_waiver_is_worth_the_full_price() {
     let only_dollars = PRICES.replace(r#""EUR", class"#, r#""USD", class"#);
     for (prices, name) in [(format!("{PRICES}{early}"), "a.example"), (only_dollars, "ruby.example")] {
         let fixture = Fixture::at_level(2);
-        fixture.done(&operator(), sell(&fixture, &prices));
+        fixture.operate(sell(&fixture, &prices));
         open(&fixture, "alpha", "USD");
         let [ada, bob] = ["ada", "bob"].map(|name| add(name, Role::Administrator));
-        for command in [class("ruby", "gold"), set_approval_threshold(&["50.00 EUR", "50.00 USD"]), ada, bob]
+        for command in
+            [set_premium_class("ruby", "gold"), set_approval_threshold(&["50.00 EUR", "50.00 USD"]), ada, bob]
         {
-            fixture.done(&operator(), command);
+            fixture.operate(command);
         }
         let terms = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
         let free = create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }).with_terms(terms);
@@ -365,12 +349,12 @@ fn no_phase_and_no_other_row_hides_a_rise() {
         (with(&format!("{hidden}, {twin}")), with(&format!("{twin}, {hidden}"))),
     ] {
         let fixture = Fixture::new();
-        fixture.done(&operator(), sell(&fixture, &old));
+        fixture.operate(sell(&fixture, &old));
         let refusal = fixture.refused(&operator(), sell(&fixture, &new));
         assert!(matches!(refusal, Refusal::PriceNotice { .. }), "{new}: {refusal}");
     }
     let fixture = staffed();
-    fixture.done(&operator(), sell(&fixture, &format!("{dear}{late}")));
+    fixture.operate(sell(&fixture, &format!("{dear}{late}")));
     assert!(texts(&fixture, &ALPHA)[0].contains("renew: 99.00 EUR in place of 9.50 EUR from 2026-12-01"));
 }
 
@@ -379,12 +363,9 @@ fn a_check_has_the_fees_of_the_opening_day_and_uses_a_token_for_its_command_only
     let fixture = Fixture::new();
     let launch = r#"phases = [{ phase = "sunrise", from = 2026-01-01T00:00:00Z, until = 2026-02-01T00:00:00Z }]
         early_access = { from = 2026-02-01T00:00:00Z, hours = 24, EUR = ["500.00"] }"#;
-    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{launch}")));
+    fixture.operate(sell(&fixture, &format!("{PRICES}{launch}")));
     open(&fixture, "alpha", "EUR");
-    fixture.done(
-        &operator(),
-        token(TokenTerms { discount: Some(Discount::Percent(50)), ..TokenTerms::default() }),
-    );
+    fixture.operate(token(TokenTerms { discount: Some(Discount::Percent(50)), ..TokenTerms::default() }));
     let asker =
         fees::FeeClient { registrar: RegistrarId(3), currency: None, token: Some(TokenHash::new("open")) };
     let queries = [fees::FeeCommand::Create, fees::FeeCommand::Transfer].map(|command| fees::FeeQuery {
@@ -400,10 +381,10 @@ fn a_check_has_the_fees_of_the_opening_day_and_uses_a_token_for_its_command_only
 #[test]
 fn fee_waiver_never_waits_without_a_permitted_approver() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
     for command in [add("ada", Role::Administrator), add("fay", Role::Finance)] {
-        fixture.done(&operator(), command);
+        fixture.operate(command);
     }
     let name = DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") };
     fixture.done(
@@ -415,14 +396,14 @@ fn fee_waiver_never_waits_without_a_permitted_approver() {
 #[test]
 fn an_approval_does_not_undo_a_later_change_of_the_seller() {
     let fixture = staffed();
-    fixture.done(&operator(), set_approval_threshold(&[]));
+    fixture.operate(set_approval_threshold(&[]));
     fixture.done(&staff("ada"), request(set_approval_threshold(&["50.00 EUR"])));
     let seller = Seller {
         rates: vec![(START, 2200)],
         approval_threshold: Amounts::default(),
         ..crate::billing_scenarios::seller()
     };
-    fixture.done(&staff("bob"), Command::SellerSet(Box::new(SellerSet { seller })));
+    fixture.done(&staff("bob"), set_seller(seller));
     assert!(fixture.refused(&staff("bob"), grant(1)).to_string().contains("has changed since"));
 }
 
@@ -435,16 +416,16 @@ fn priced_token(price: &str) -> TokenTerms {
 fn a_token_is_compared_with_the_prices_of_its_whole_life() {
     let fixture = staffed();
     let later = r#"{ currency = "EUR", from = 2026-06-01T00:00:00Z, create = "900.00" }"#;
-    fixture.done(&operator(), sell(&fixture, &with(later)));
+    fixture.operate(sell(&fixture, &with(later)));
     assert_eq!(fixture.refused(&staff("ada"), token(priced_token("6.00 EUR"))), Refusal::ApprovalRequired);
     let until = Timestamp::parse("2026-06-01");
     fixture.done(&staff("ada"), token(TokenTerms { until, ..priced_token("6.00 EUR") }));
     // a price that was replaced doesn't count
     let fixture = staffed();
-    fixture.done(
-        &operator(),
-        sell(&fixture, &with(r#"{ currency = "EUR", from = 2026-01-01T00:00:00Z, create = "4.00" }"#)),
-    );
+    fixture.operate(sell(
+        &fixture,
+        &with(r#"{ currency = "EUR", from = 2026-01-01T00:00:00Z, create = "4.00" }"#),
+    ));
     fixture.done(&staff("ada"), token(priced_token("3.90 EUR")));
 }
 
@@ -468,10 +449,10 @@ fn a_token_never_costs_its_user_anything() {
     let buy = create(domain("a.example"))
         .with_terms(PurchaseTerms { token: Some(TokenHash::new("open")), ..PurchaseTerms::default() });
     let fixture = staffed();
-    fixture.done(&operator(), token(priced_token("5.00 USD")));
+    fixture.operate(token(priced_token("5.00 USD")));
     assert_eq!(fixture.refused(&ALPHA, buy.clone()), Refusal::TokenWrong);
     let fixture = staffed();
-    fixture.done(&operator(), token(priced_token("50.00 EUR")));
+    fixture.operate(token(priced_token("50.00 EUR")));
     assert_eq!(fixture.done(&ALPHA, buy).split_fees().1.unwrap().lines[0].units, 1200);
 }
 
@@ -479,10 +460,10 @@ fn a_token_never_costs_its_user_anything() {
 fn a_check_has_the_prices_of_a_phase_named_open_while_it_lasts() {
     let fixture = Fixture::new();
     let phase = r#"phases = [{ phase = "open", from = 2026-01-01T00:00:00Z, until = 2026-01-02T00:00:00Z }]"#;
-    fixture.done(
-        &operator(),
-        sell(&fixture, &(with(r#"{ currency = "EUR", phase = "open", create = "80.00" }"#) + phase)),
-    );
+    fixture.operate(sell(
+        &fixture,
+        &(with(r#"{ currency = "EUR", phase = "open", create = "80.00" }"#) + phase),
+    ));
     open(&fixture, "alpha", "EUR");
     let asker = fees::FeeClient { registrar: RegistrarId(3), currency: None, token: None };
     let queries = [None, Some("open".into())].map(|phase| fees::FeeQuery {

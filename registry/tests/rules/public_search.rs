@@ -4,7 +4,7 @@ use crate::fixture::*;
 use registry::{
     contact::{ContactData, Disclose, DiscloseItem, PostalInfoType},
     domain::DomainCreate,
-    tld::{self, Policy, SearchAccess},
+    tld::{Policy, SearchAccess},
     verification::{Claim, RegistrantKind},
     view::{
         self, NameServerFilter, PAGE_SIZE, Pattern, SearchPosition, SearchQuery, SearchResult, ViewCache,
@@ -12,9 +12,9 @@ use registry::{
 };
 
 fn change_policy(fixture: &Fixture, tld: &str, change: impl FnOnce(&mut Policy)) {
-    let mut policy = tld::by_name(&fixture.view(), &name(tld)).unwrap().unwrap().policy;
+    let mut policy = fixture.stored_tld(tld).policy;
     change(&mut policy);
-    fixture.done(&operator(), set_policy(fixture, tld, policy));
+    fixture.operate(set_policy(fixture, tld, policy));
 }
 
 /// The names or handles on all pages.
@@ -67,7 +67,7 @@ fn pages_list_each_domain_once() {
     let names: Vec<String> = (0..170).map(|n| format!("d{n:03}.example")).collect();
     for (n, name) in names.iter().enumerate() {
         let own = [&hosts[..1], &hosts[1..], &hosts[..]][n % 3];
-        fixture.done(&ALPHA, create(DomainCreate { name_servers: name_servers(own), ..domain(name) }));
+        fixture.done(&ALPHA, create_delegated(name, own));
     }
     assert_eq!(found(&fixture, &SearchQuery::Domains(pattern("*.example")), false), names);
     assert_eq!(found(&fixture, &SearchQuery::Domains(pattern("d1*")), false), names[100..]);

@@ -11,7 +11,7 @@ use registry::{
         registrant_message::{self, Message},
     },
     retention::{self, SweepCursor},
-    tld::{self, Policy, repository_settings},
+    tld::{Policy, repository_settings},
 };
 use storage::Read;
 
@@ -24,9 +24,9 @@ pub fn message(domain: &str, text: &str) -> Command {
 
 fn with_form(contact_form: bool) -> Fixture {
     let fixture = Fixture::new().with_contacts();
-    let policy = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
+    let policy = fixture.stored_tld("test").policy;
     if contact_form {
-        fixture.done(&operator(), set_policy(&fixture, "test", Policy { contact_form, ..policy }));
+        fixture.operate(set_policy(&fixture, "test", Policy { contact_form, ..policy }));
     }
     fixture.done(&ALPHA, create(thick("shop.test")));
     fixture
@@ -47,7 +47,7 @@ fn deliver(fixture: &Fixture) -> Vec<Vec<String>> {
         mails.push(mail.notices.iter().map(|notice| text(notice.kind)).collect());
         let done =
             MailDone { mail: due.key, result: DeliveryResult::Sent, tries: None, provider_responded: None };
-        fixture.done(&operator(), Command::MailDone(done));
+        fixture.operate(Command::MailDone(done));
     }
 }
 
@@ -85,6 +85,6 @@ fn a_message_that_is_never_sent_is_erased_after_two_weeks() {
     fixture.advance(14 * DAY);
     fixture.tick(100);
     fixture.done(&Actor::System, message("shop.test", "new"));
-    fixture.done(&operator(), Command::RetentionSweep(Box::new(sweep())));
+    fixture.operate(Command::RetentionSweep(Box::new(sweep())));
     assert_eq!(fixture.view().range(&SEALED_VALUE, ..).count(), 1);
 }

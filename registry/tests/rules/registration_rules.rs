@@ -3,17 +3,17 @@
 use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
-    idn_variants::{ascii, availability, register, set_tables, stored, stored_tld},
+    idn_variants::{ascii, availability, register, set_tables, stored},
     refusals::{
         Case,
-        domain_lifecycle::{delete, renew, transfer, update, valid_proof},
+        domain_lifecycle::{delete, renew},
     },
 };
 use registry::{
     Actor, Command, Outcome, Refusal, Reply,
     billing::{self, Currency, Reconciliation},
     contact::{ContactData, IdentityCheck, IdentityKind, IdentityNumber},
-    domain::{self, DomainCreate, DomainDecide, DomainMove, DomainUpdate, TransferOp},
+    domain::{self, DomainCreate, DomainDecide},
     engine::feature_level,
     poll::queue,
     tld::{Policy, VariantPolicy},
@@ -26,7 +26,7 @@ fn with_keys(policy: Policy, keys: &str) -> Policy {
 }
 
 fn change_policy(fixture: &Fixture, zone: &str, keys: &str) -> Command {
-    set_policy(fixture, zone, with_keys(stored_tld(fixture, zone).policy, keys))
+    set_policy(fixture, zone, with_keys(fixture.stored_tld(zone).policy, keys))
 }
 
 #[test]
@@ -51,19 +51,20 @@ fn length_and_patterns_decide_about_labels() {
         assert_eq!(availability(&fixture, &format!("{label}.example")), expected, "{label}");
     }
     for name in ["y.example", "nl.example"] {
-        fixture.done(&operator(), create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
+        fixture.operate(create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
     }
 }
 
 #[test]
 fn a_pattern_sets_the_price_class() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
-    fixture.done(
-        &operator(),
-        change_policy(&fixture, "example", r#"patterns = [{ match = ".*gold.*", class = "gold" }]"#),
-    );
+    fixture.operate(change_policy(
+        &fixture,
+        "example",
+        r#"patterns = [{ match = ".*gold.*", class = "gold" }]"#,
+    ));
     let refusal = fixture.refused(&ALPHA, register("marigolds.example"));
     assert!(matches!(&refusal, Refusal::FeeRequired { total, .. } if total.units == 50_000), "{refusal}");
 }
@@ -119,7 +120,7 @@ fn with_registrant_rules() -> Fixture {
     let fixture = Fixture::new().with_contacts();
     fixture.done(&ALPHA, create(thick("old.test")));
     let keys = "registrant_countries = ['BE', 'NL']\nregistrant_identity = { business = '[0-9]{8}' }";
-    fixture.done(&operator(), change_policy(&fixture, "test", keys));
+    fixture.operate(change_policy(&fixture, "test", keys));
     for (handle, data) in [
         ("good", person("NL", Some((IdentityKind::Business, "12345678")))),
         ("abroad", person("US", Some((IdentityKind::Business, "12345678")))),
@@ -137,18 +138,13 @@ fn register_for(registrant: &str) -> Command {
 
 pub fn refusals() -> Vec<Case> {
     let fixture = with_registrant_rules();
-    fixture.done(&operator(), change_policy(&fixture, "example", "label_length = [3, 63]"));
+    fixture.operate(change_policy(&fixture, "example", "label_length = [3, 63]"));
     let no = |command| fixture.refused(&ALPHA, checked(&fixture, command));
     let missing = |handle: &str| Refusal::IdentityMissing { handle: handle.into(), kinds: "business".into() };
     let invalid = |handle: &str| Refusal::IdentityInvalid {
         handle: handle.into(),
         kind: IdentityKind::Business,
         pattern: "[0-9]{8}".into(),
-    };
-    let change = DomainUpdate {
-        name: "old.test".into(),
-        registrant: Some("longer".into()),
-        ..DomainUpdate::default()
     };
     vec![
         (no(register("ab.example")), Refusal::LabelLength { name: "ab.example".into(), min: 3, max: 63 }),
@@ -159,7 +155,7 @@ pub fn refusals() -> Vec<Case> {
         (no(register_for("reg-1")), missing("reg-1")),
         (no(register_for("private")), missing("private")),
         (no(register_for("longer")), invalid("longer")),
-        (no(update(change)), invalid("longer")),
+        (no(edit_domain("old.test", |it| it.registrant = Some("longer".into()))), invalid("longer")),
         (
             fixture.refused(&operator(), decide("old.test", true)),
             Refusal::NotPendingCreate { name: "old.test".into() },
@@ -217,8 +213,8 @@ fn decide(name: &str, approve: bool) -> Command {
 /// Alpha has asked for `tax.example` for two years at 21.50 EUR, and has 100.00 EUR.
 fn with_pending_create() -> Fixture {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, PRICES));
-    fixture.done(&operator(), change_policy(&fixture, "example", "pending_create_days = 10"));
+    fixture.operate(sell(&fixture, PRICES));
+    fixture.operate(change_policy(&fixture, "example", "pending_create_days = 10"));
     open(&fixture, "alpha", "EUR");
     open(&fixture, "beta", "EUR");
     fixture.done(&ALPHA, create_host("ns.elsewhere.invalid", &[]));
@@ -254,13 +250,11 @@ fn a_pending_create_holds_the_name_and_nothing_else_works() {
     assert_eq!(availability(&fixture, "tax.example"), DasStatus::Registered);
     assert!(stored(&fixture, "tax.example").unwrap().delegation().is_none());
     let pending = Refusal::StatusProhibits { name: "tax.example".into(), status: "pendingCreate".into() };
-    let change =
-        DomainUpdate { name: "tax.example".into(), authinfo: Some(strong()), ..DomainUpdate::default() };
     for (by, command) in [
         (ALPHA, renew("tax.example", "2028-01-01", 1)),
-        (ALPHA, update(change)),
+        (ALPHA, edit_domain("tax.example", |it| it.authinfo = Some(strong()))),
         (ALPHA, create_host("ns.tax.example", &["208.77.190.196"])),
-        (BETA, transfer("tax.example", TransferOp::Request, valid_proof(), None)),
+        (BETA, request_transfer("tax.example")),
     ] {
         assert_eq!(fixture.refused(&by, command), pending);
     }
@@ -274,8 +268,8 @@ fn a_pending_create_holds_the_name_and_nothing_else_works() {
 fn an_approval_begins_the_term_at_the_reserved_price() {
     let fixture = with_pending_create();
     fixture.advance(8 * DAY);
-    fixture.done(&operator(), sell(&fixture, &PRICES.replace("12.00", "11.00")));
-    fixture.done(&operator(), decide("tax.example", true));
+    fixture.operate(sell(&fixture, &PRICES.replace("12.00", "11.00")));
+    fixture.operate(decide("tax.example", true));
     let approved = stored(&fixture, "tax.example").unwrap();
     assert_eq!((approved.created, approved.expiry), (fixture.now(), fixture.now().plus_years(2)));
     assert!(approved.delegation().is_some() && domain::pending_creates(&fixture.view()).next().is_none());
@@ -329,9 +323,9 @@ fn random_histories_keep_variants_with_one_owner() {
             let (by, command) = match rng.index(12) {
                 0..4 => (by, register(name)),
                 4..7 => (operator().with_reason("test"), decide(name, rng.index(5) > 0)),
-                7 => (by, transfer(name, TransferOp::Request, valid_proof(), None)),
+                7 => (by, request_transfer(name)),
                 8 => (sponsor, delete(name)),
-                9 => (operator(), Command::DomainMove(DomainMove { name: name.clone(), to: "beta".into() })),
+                9 => (operator(), move_domain(name, "beta")),
                 10 => (
                     operator(),
                     change_policy(

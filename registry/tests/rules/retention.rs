@@ -8,10 +8,7 @@ use registry::{
     engine::{event::Event, tables::*},
     host,
     retention::{self, RetentionSettings, SweepCursor, registrant_history::holdings},
-    tld::{
-        self,
-        repository_settings::{RepositorySettings, SettingsSet},
-    },
+    tld::repository_settings::{RepositorySettings, SettingsSet},
 };
 use storage::Read;
 
@@ -70,7 +67,7 @@ fn nothing_is_deleted_or_kept_until_the_operator_says_so() {
 #[test]
 fn only_what_nothing_uses_is_deleted_and_its_sponsor_is_notified() {
     let fixture = Fixture::new().with_contacts();
-    fixture.done(&operator(), settings(30, 0));
+    fixture.operate(settings(30, 0));
     for host in ["used", "idle", "zone", "brief"] {
         fixture.done(&ALPHA, create_host(&format!("{host}.example.net"), &[]));
     }
@@ -79,19 +76,15 @@ fn only_what_nothing_uses_is_deleted_and_its_sponsor_is_notified() {
     for handle in idle.iter().map(String::as_str).chain(["locked"]) {
         fixture.done(&ALPHA, create_contact(contact(handle)));
     }
-    let lock = ContactUpdate {
-        handle: "locked".into(),
-        add: vec!["clientDeleteProhibited".into()],
-        ..Default::default()
-    };
-    fixture.done(&ALPHA, Command::ContactUpdate(Box::new(lock)));
+    let lock = edit_contact("locked", |it| it.add = vec!["clientDeleteProhibited".into()]);
+    fixture.done(&ALPHA, lock);
     fixture.done(
         &ALPHA,
         create(DomainCreate { name_servers: name_servers(&["used.example.net"]), ..thick("a.test") }),
     );
-    let mut policy = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().policy;
+    let mut policy = fixture.stored_tld("example").policy;
     policy.dns.servers = vec!["zone.example.net".to_owned().try_into().unwrap()];
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
 
     sweep_after(&fixture, 0);
     sweep_after(&fixture, 29);
@@ -144,14 +137,12 @@ fn says_who_held_a_name_on_a_day_and_never_guesses() {
     fixture.done(&ALPHA, create(thick("a.test")));
     at_noon(3);
     fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Bo")));
-    fixture.done(&operator(), settings(0, 100));
+    fixture.operate(settings(0, 100));
     at_noon(5);
     fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Cy")));
     at_noon(7);
     fixture.done(&ALPHA, create_contact(contact_of("reg-2", &named("Di"))));
-    let update =
-        DomainUpdate { name: "a.test".into(), registrant: Some("reg-2".into()), ..Default::default() };
-    fixture.done(&ALPHA, Command::DomainUpdate(Box::new(update)));
+    fixture.done(&ALPHA, edit_domain("a.test", |it| it.registrant = Some("reg-2".into())));
     at_noon(9);
     fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "reg-1".into() }));
     fixture.done(&BETA, create_contact(contact_of("reg-1", &named("Stranger"))));
@@ -162,7 +153,7 @@ fn says_who_held_a_name_on_a_day_and_never_guesses() {
     sweep_after(&fixture, 97);
     assert_eq!(days(), ["", "?", "?", "?+?", "?", "?+Cy", "Cy", "Cy+Di", "Di"]);
     assert_eq!(fixture.view().range(&FORMER_CONTACT, ..).count(), 2);
-    fixture.done(&operator(), settings(0, 0));
+    fixture.operate(settings(0, 0));
     sweep_after(&fixture, 0);
     assert_eq!(
         fixture.view().range(&FORMER_CONTACT, ..).count()
@@ -174,7 +165,7 @@ fn says_who_held_a_name_on_a_day_and_never_guesses() {
 #[test]
 fn a_lock_keeps_former_versions_beyond_their_period() {
     let fixture = Fixture::new().with_contacts();
-    fixture.done(&operator(), settings(0, 10));
+    fixture.operate(settings(0, 10));
     fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Bo")));
     let change = |add, rem| {
         let update = ContactUpdate { handle: "reg-1".into(), add, rem, ..Default::default() };
@@ -196,7 +187,7 @@ fn a_lock_keeps_former_versions_beyond_their_period() {
 #[test]
 fn an_erasure_needs_a_reason_and_spares_what_is_in_use() {
     let fixture = Fixture::new().with_contacts();
-    fixture.done(&operator(), settings(0, 100));
+    fixture.operate(settings(0, 100));
     fixture.done(&ALPHA, create(thick("a.test")));
     fixture.done(&ALPHA, create_contact(contact("idle")));
     let erase = |handle: &str| {

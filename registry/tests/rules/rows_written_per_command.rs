@@ -149,8 +149,7 @@ fn a_contact_in_three_roles_is_one_row_and_ds_records_are_none() {
 
 #[test]
 fn hosts_and_contacts() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let (outside, _) = cost(&fixture, |fixture| {
         fixture.done(&ALPHA, create_host("ns1.a.invalid", &[]));
     });
@@ -215,9 +214,8 @@ fn domain_lifecycle() {
 
 #[test]
 fn a_refused_command_is_its_journal_row_alone() {
-    let fixture = Fixture::new().with_contacts();
-    fixture.done(&ALPHA, create(domain("a.example")));
-    fixture.done(&operator(), reserve_label("held", ReservationType::Reserved));
+    let fixture = Fixture::new().with_contacts().with_domain("a.example");
+    fixture.operate(reserve_label("held", ReservationType::Reserved));
     fixture.done(&BETA, create(domain("beta.example")));
     let refused = [
         create(domain("a.example")),
@@ -255,8 +253,7 @@ fn resent_and_expired_commands_and_passing_time_write_nothing() {
 
 #[test]
 fn overdue_tasks_are_outside_of_the_budget() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.advance(366 * DAY);
     let exists = Refusal::Exists { object: "a.example".into() };
     let (rows, written) = cost(&fixture, |fixture| {

@@ -5,16 +5,14 @@ use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, Reply, Timestamp,
     contact::ContactDelete,
     domain,
-    domain::{DomainAddRem, DomainCreate, DomainUpdate},
+    domain::{DomainAddRem, DomainCreate},
     engine::{
         journal::JournalRow,
         scheduler,
         scheduler::{ScheduledTask, TaskKind, TaskTarget},
         tables::{DOMAIN_HOST, DUE, JOURNAL},
     },
-    host::HostUpdate,
     poll::{message::PollMessage, queue},
-    tld,
     tld::{AtExpiry, Policy, PolicySet},
     view,
 };
@@ -29,7 +27,7 @@ fn due_row(at: Timestamp, text: &str) -> (i64, u8, TaskTarget) {
 }
 
 fn stored_expiry(fixture: &Fixture, text: &str) -> Timestamp {
-    domain::by_name(&fixture.view(), &name(text)).unwrap().unwrap().expiry
+    fixture.stored_domain(text).expiry
 }
 
 fn shown_expiry(fixture: &Fixture, text: &str) -> Timestamp {
@@ -49,8 +47,7 @@ fn last_rows(fixture: &Fixture) -> Vec<JournalRow> {
 
 #[test]
 fn renews_exactly_at_expiry() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let expiry = START.plus_years(1);
     fixture.set(expiry.plus_ms(-1));
     assert!(!scheduler::is_due(&fixture.view(), fixture.now()).unwrap());
@@ -204,8 +201,7 @@ fn after_ten_days_of_downtime_the_first_command_sees_each_name_renewed_before_an
 
 #[test]
 fn views_show_what_is_due_as_done_and_write_nothing() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.set(START.plus_years(2));
     // a view uses its state time, not a clock
     assert_eq!(shown_expiry(&fixture, "a.example"), START.plus_years(1));
@@ -246,8 +242,7 @@ fn sponsor_is_notified_of_each_renewal() {
 
 #[test]
 fn messages_may_be_acknowledged_out_of_order_and_new_ones_come_behind() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let renew = |n: u8| {
         fixture.set(START.plus_years(n));
         assert_eq!(fixture.tick(500), (1, false));
@@ -286,8 +281,7 @@ fn the_last_year_of_the_calendar_is_not_renewed_for_ever() {
 
 #[test]
 fn a_stray_due_row_does_not_stop_time() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let mut tx = fixture.backend.store().begin();
     tx.add(&DUE, &due_row(START, "ghost.example")).unwrap();
     tx.add(&DUE, &due_row(START, "a.example")).unwrap();
@@ -304,8 +298,7 @@ fn a_stray_due_row_does_not_stop_time() {
 fn a_name_is_free_for_the_first_who_asks_after_its_purge() {
     use registry::execute;
     use std::task::{Context, Poll, Waker};
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     fixture.advance(6 * DAY);
     fixture.done(&ALPHA, domain_lifecycle::delete("a.example"));
     fixture.advance(30 * DAY);
@@ -327,12 +320,11 @@ fn a_name_is_free_for_the_first_who_asks_after_its_purge() {
 /// Deadlines from before a policy change follow the old policy, even if their tasks run later.
 #[test]
 fn new_policy_applies_only_to_later_deadlines() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("early.example")));
+    let fixture = Fixture::new().with_domain("early.example");
     fixture.advance(DAY);
     fixture.done(&ALPHA, create(domain("late.example")));
     fixture.set(START.plus_years(1));
-    let revision = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().row;
+    let revision = fixture.stored_tld("example").row;
     let at_expiry = AtExpiry::Hold;
     let expired_hold_days = 30;
     let policy = Policy { at_expiry, expired_hold_days, auto_renew_grace_days: 0, ..Policy::default() };
@@ -341,7 +333,7 @@ fn new_policy_applies_only_to_later_deadlines() {
         let policy = policy.clone();
         Command::PolicySet(Box::new(PolicySet { tld: zone, revision, policy, checked_at: None }))
     };
-    fixture.done(&operator(), set(revision));
+    fixture.operate(set(revision));
     assert_eq!(stored_expiry(&fixture, "early.example"), START.plus_years(2));
     fixture.advance(DAY);
     fixture.tick(500);
@@ -358,7 +350,7 @@ fn without_renewals(fixture: &Fixture) {
         auto_renew_grace_days: 0,
         ..Policy::default()
     };
-    fixture.done(&operator(), set_policy(fixture, "example", hold));
+    fixture.operate(set_policy(fixture, "example", hold));
 }
 
 /// Each has a name server below another one, and all were registered in the same millisecond.
@@ -372,22 +364,12 @@ fn names_purged_in_one_instant_do_not_wait_for_each_other() {
         fixture.done(&ALPHA, create_host(&format!("ns.{text}"), &["208.77.190.196"]));
         if n > 0 {
             let add = DomainAddRem { hosts: name_servers(&["ns.a.example"]), ..DomainAddRem::default() };
-            fixture.done(
-                &ALPHA,
-                domain_lifecycle::update(DomainUpdate {
-                    name: (*text).into(),
-                    add,
-                    ..DomainUpdate::default()
-                }),
-            );
+            fixture.done(&ALPHA, edit_domain(text, |it| it.add = add));
         }
     }
     let add =
         DomainAddRem { hosts: name_servers(&["ns.b.example", "ns.c.example"]), ..DomainAddRem::default() };
-    fixture.done(
-        &ALPHA,
-        domain_lifecycle::update(DomainUpdate { name: "a.example".into(), add, ..DomainUpdate::default() }),
-    );
+    fixture.done(&ALPHA, edit_domain("a.example", |it| it.add = add));
     fixture.set(START.plus_years(1).plus_ms(65 * DAY));
     // whichever name is requested first
     fixture.run(&BETA, domain_lifecycle::renew("c.example", "", 1));
@@ -441,17 +423,12 @@ fn command_with_too_many_overdue_tasks_is_sent_again() {
 /// If the owner of a name server renames it, each other registrar whose domains use it gets one message.
 #[test]
 fn host_rename_notifies_registrars_that_use_it() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("host.example")));
+    let fixture = Fixture::new().with_domain("host.example");
     fixture.done(&ALPHA, create_host("ns1.host.example", &["208.77.190.196"]));
     for (by, own) in [(&ALPHA, "a.example"), (&BETA, "b.example"), (&BETA, "c.example")] {
-        let name_servers = name_servers(&["ns1.host.example"]);
-        fixture.done(by, create(DomainCreate { name_servers, ..domain(own) }));
+        fixture.done(by, create_delegated(own, &["ns1.host.example"]));
     }
-    let name = "ns1.host.example".into();
-    let new_name = Some("ns2.host.example".into());
-    let rename = HostUpdate { name, new_name, ..HostUpdate::default() };
-    fixture.done(&ALPHA, Command::HostUpdate(Box::new(rename)));
+    fixture.done(&ALPHA, rename_host("ns1.host.example", "ns2.host.example"));
     let waiting = [&ALPHA, &BETA].map(|by| queue::len(&fixture.view(), by.registrar().unwrap()).unwrap());
     assert_eq!(waiting, [0, 1]);
     let (_, message, _) = queue::first(&fixture.view(), RegistrarId(4)).unwrap().unwrap();

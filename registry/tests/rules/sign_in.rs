@@ -156,15 +156,15 @@ pub fn refusals() -> Vec<crate::refusals::Case> {
             mailbox,
         }))
     };
-    fixture.done(&operator(), Command::UserAdd(Box::new(new_user("first", Role::Support))));
+    fixture.operate(Command::UserAdd(Box::new(new_user("first", Role::Support))));
     let set = UserEmailSet { name: "first".into(), email: email("first", address), mailbox };
-    fixture.done(&operator(), Command::UserEmailSet(Box::new(set)));
-    fixture.done(&operator(), invite("second"));
+    fixture.operate(Command::UserEmailSet(Box::new(set)));
+    fixture.operate(invite("second"));
 
     let until = fixture.now().plus_days(1);
     let refused = fixture.refused(&operator(), invite("third"));
     fixture.set(until);
-    fixture.done(&operator(), invite("third"));
+    fixture.operate(invite("third"));
     vec![(refused, Refusal::MailboxLimit { until })]
 }
 
@@ -226,7 +226,7 @@ fn user(fixture: &Fixture) -> auth::User {
 /// Ada has accepted a mailed invitation, and has the session 1.
 fn with_ada(role: Role) -> Fixture {
     let fixture = Fixture::new();
-    fixture.done(&operator(), invite_new("ada", role));
+    fixture.operate(invite_new("ada", role));
     let serial = link(&fixture, "ada", UserLinkKind::Invitation).serial;
     fixture.done(&Actor::System, use_link("ada", serial, accept(true)));
     fixture.done(&user(&fixture).actor(""), begin("ada", 1, 100));
@@ -236,7 +236,7 @@ fn with_ada(role: Role) -> Fixture {
 #[test]
 fn a_link_works_once_for_one_purpose_until_it_expires() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), invite_new("ada", Role::Owner));
+    fixture.operate(invite_new("ada", Role::Owner));
     assert_eq!(user(&fixture).password, None, "nobody chooses the password of an invited user");
     let first = link(&fixture, "ada", UserLinkKind::Invitation);
     let opens =
@@ -263,7 +263,7 @@ fn a_link_works_once_for_one_purpose_until_it_expires() {
         Refusal::LinkInvalid
     );
 
-    fixture.done(&operator(), invite("ada", None, None));
+    fixture.operate(invite("ada", None, None));
     let second = link(&fixture, "ada", UserLinkKind::Invitation);
     fixture.done(&Actor::System, use_link("ada", second.serial, accept(true)));
     assert_eq!(confirmed(&fixture, "ada").unwrap(), "first@example.com");
@@ -277,7 +277,7 @@ fn a_link_works_once_for_one_purpose_until_it_expires() {
 #[test]
 fn a_link_that_was_passed_on_confirms_no_address() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), invite_new("ada", Role::Owner));
+    fixture.operate(invite_new("ada", Role::Owner));
     let serial = link(&fixture, "ada", UserLinkKind::Invitation).serial;
     fixture.done(&Actor::System, use_link("ada", serial, accept(false)));
     assert_eq!(confirmed(&fixture, "ada"), None);
@@ -314,7 +314,7 @@ fn a_reset_keeps_every_second_factor_and_ends_sessions() {
 fn the_address_of_a_colleague_needs_approval_and_confirmation() {
     let fixture = with_ada(Role::Support);
     for (name, role) in [("max", Role::Administrator), ("kim", Role::Administrator), ("olga", Role::Owner)] {
-        fixture.done(&operator(), add(name, role));
+        fixture.operate(add(name, role));
     }
     let change = || set_email("ada", "max@example.com");
     assert_eq!(fixture.refused(&staff("max"), change()), Refusal::ApprovalRequired);
@@ -329,7 +329,7 @@ fn the_address_of_a_colleague_needs_approval_and_confirmation() {
 
     // a registrar has no approvals, so its owner can't do it at all, not even with an invitation
     let fixture = with_ada(Role::Reader);
-    fixture.done(&operator(), add("olga", Role::Owner));
+    fixture.operate(add("olga", Role::Owner));
     for command in [change(), invite("ada", None, email("ada", "olga@example.com"))] {
         assert_eq!(fixture.refused(&registrar_user("olga"), command).reason(), "person_invalid");
     }
@@ -339,7 +339,7 @@ fn the_address_of_a_colleague_needs_approval_and_confirmation() {
 fn staff_need_approval_to_invite_a_user_again_who_has_a_second_factor() {
     let fixture = with_ada(Role::Owner);
     for name in ["max", "kim"] {
-        fixture.done(&operator(), add(name, Role::Administrator));
+        fixture.operate(add(name, Role::Administrator));
     }
     assert_eq!(fixture.refused(&staff("max"), invite("ada", None, None)), Refusal::ApprovalRequired);
     fixture.done(&staff("max"), request(invite("ada", None, None)));
@@ -378,11 +378,11 @@ fn recovery_codes_and_passkey_challenges_work_once() {
     assert_eq!(fixture.refused(&ada, remove), Refusal::SessionExpired, "it needs a recent second factor");
 
     let secrets = UserSecrets { name: "ada".into(), password: None, totp_secret: Some(password("new")) };
-    fixture.done(&operator(), Command::UserSecrets(Box::new(secrets)));
+    fixture.operate(Command::UserSecrets(Box::new(secrets)));
     for factor in [signed(1, 60), code("CODE-4")] {
         assert_eq!(fixture.refused(&ada, authenticate(4, factor)), Refusal::AuthenticationFailed);
     }
-    fixture.done(&operator(), remove_user("ada"));
+    fixture.operate(remove_user("ada"));
     assert_eq!(load(&fixture.view(), "ada").unwrap(), SignIn::default());
 }
 
@@ -405,7 +405,7 @@ fn onboarding_does_all_or_nothing() {
     fixture.refused(&operator(), onboard("delta", "not a name", 100));
     assert!(found().is_none());
 
-    fixture.done(&operator(), onboard("delta", "delta-owner", 100));
+    fixture.operate(onboard("delta", "delta-owner", 100));
     let account = billing::account(&fixture.view(), found().unwrap().0, Currency::parse("EUR").unwrap());
     assert_eq!(account.unwrap().unwrap().available(), 100);
     assert!(is_invited(&fixture.view(), "delta-owner").unwrap());
@@ -429,7 +429,7 @@ fn a_finding_stays_accepted_until_it_is_reopened() {
     fixture.done(&operator().with_reason("planned"), accept_finding(true));
     assert_eq!(accepted(), ["mail"]);
 
-    fixture.done(&operator(), accept_finding(false));
+    fixture.operate(accept_finding(false));
     assert!(accepted().is_empty());
     assert!(matches!(fixture.refused(&operator(), accept_finding(false)), Refusal::NotFound { .. }));
 }

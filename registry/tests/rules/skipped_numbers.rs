@@ -19,8 +19,8 @@ fn cases_go_on_after_a_gap_and_the_next_number_never_falls() {
         fixture.done(&Actor::System, feed("list", &[name]));
     };
     open("a.example");
-    fixture.done(&operator(), skip(NumberSeries::Cases, 500));
-    fixture.done(&operator(), skip(NumberSeries::Cases, 360_000_000_000));
+    fixture.operate(skip(NumberSeries::Cases, 500));
+    fixture.operate(skip(NumberSeries::Cases, 360_000_000_000));
     for next in [2, 500, 360_000_000_000, u64::MAX] {
         assert_eq!(fixture.refused(&operator(), skip(NumberSeries::Cases, next)), Refusal::NothingToDo);
     }
@@ -38,11 +38,11 @@ fn cases_go_on_after_a_gap_and_the_next_number_never_falls() {
 #[test]
 fn notices_before_a_gap_leave_the_list_in_their_turn() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), send("Before", &["alpha"]));
-    fixture.done(&operator(), skip(NumberSeries::Notices, 5000));
+    fixture.operate(send("Before", &["alpha"]));
+    fixture.operate(skip(NumberSeries::Notices, 5000));
     for id in 5000..5000 + NOTICES_KEPT {
         assert_eq!(notices::sent(&fixture.view(), None).unwrap().last().unwrap().0, 1);
-        assert_eq!(fixture.done(&operator(), send("After", &["alpha"])), Reply::Announced { id });
+        assert_eq!(fixture.operate(send("After", &["alpha"])), Reply::Announced { id });
     }
     assert_eq!(notices::sent(&fixture.view(), None).unwrap().last().unwrap().0, 5000);
 }

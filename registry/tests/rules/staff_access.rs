@@ -4,7 +4,6 @@ use crate::{
     api_tokens::{issue, revoke, token},
     fixture::*,
     four_eyes_approval::{approve, assert_waits, selling, with_staff},
-    node_ids::raise,
     random_bank_commands,
     users_and_sessions::{add, new_password, remove_user, set_approval, staff, update},
 };
@@ -15,12 +14,10 @@ use registry::{
         Role, UserUpdate, api_token,
         approval::{ApprovalSettings, settings},
     },
-    billing::{AccountSet, Currency, Money, RecordPayment, Seller, SellerSet},
+    billing::{Currency, Money, Seller},
     engine::feature_level::NEWEST,
     poll::{message::PollMessage, queue},
-    registrar::{
-        self, AcceptedCertificate, AccessChange, CredentialKind, RegistrarPassword, RegistrarUpdate,
-    },
+    registrar::{self, AcceptedCertificate, AccessChange, CredentialKind},
 };
 
 const ALPHA_ID: RegistrarId = RegistrarId(3);
@@ -28,13 +25,13 @@ const ALPHA_ID: RegistrarId = RegistrarId(3);
 /// With the administrators ada and bob, and alpha's engineer eve.
 fn guarded() -> Fixture {
     let fixture = with_staff(Fixture::new());
-    fixture.done(&operator(), add("eve", Role::Engineer));
+    fixture.operate(add("eve", Role::Engineer));
     fixture.done(&staff("ada"), set_approval(Some(true), None));
     fixture
 }
 
 fn access(access: AccessChange) -> Command {
-    update_registrar(RegistrarUpdate { handle: "alpha".into(), access, ..RegistrarUpdate::default() })
+    edit_registrar("alpha", |it| it.access = access)
 }
 
 fn certificate(byte: u8) -> Command {
@@ -48,12 +45,12 @@ fn set_role(name: &str, role: Role) -> Command {
 
 /// Each lets its author act as alpha, and has this kind of message.
 fn grants() -> Vec<(Command, CredentialKind)> {
-    let epp_password = RegistrarPassword { handle: "alpha".into(), password: password("other") };
+    let epp_password = set_epp_password("alpha", "other");
     let network =
         AccessChange { allow_from: vec!["192.0.2.0/24".parse().unwrap()], ..AccessChange::default() };
     vec![
         (issue(token("shop", &[])), CredentialKind::Token),
-        (Command::RegistrarPassword(Box::new(epp_password)), CredentialKind::Password),
+        (epp_password, CredentialKind::Password),
         (certificate(1), CredentialKind::Certificate),
         (
             access(AccessChange { no_certificate: true, ..AccessChange::default() }),
@@ -86,12 +83,12 @@ fn token_actor(fixture: &Fixture, secret: &str) -> Actor {
 #[test]
 fn a_new_registry_guards_access_and_an_upgraded_one_does_not() {
     let new = Fixture::empty();
-    new.done(&operator(), raise(NEWEST));
-    new.done(&operator(), create_repository("main", "NAMINGO"));
+    new.operate(raise_level(NEWEST));
+    new.operate(create_repository("main", "NAMINGO"));
     assert_eq!(settings(&new.view()).unwrap(), ApprovalSettings { registrar_access: true, payments: false });
 
     let upgraded = with_staff(Fixture::at_level(4));
-    upgraded.done(&operator(), raise(NEWEST));
+    upgraded.operate(raise_level(NEWEST));
     assert_eq!(settings(&upgraded.view()).unwrap(), ApprovalSettings::default());
     upgraded.done(&staff("ada"), issue(token("shop", &[])));
     assert_eq!(notices(&upgraded), [CredentialKind::Token], "the registrar is told without the setting, too");
@@ -117,7 +114,7 @@ fn acting_as_a_registrar_needs_approval_and_the_registrar_is_told() {
     assert_eq!(notices(&fixture), kinds);
 
     let by_root = guarded();
-    commands.into_iter().for_each(|command| drop(by_root.done(&operator(), command)));
+    commands.into_iter().for_each(|command| drop(by_root.operate(command)));
     assert!(notices(&by_root).is_empty());
 }
 
@@ -129,7 +126,7 @@ fn revoking_never_waits() {
     for command in
         [issue(token("shop", &[])), certificate(1), certificate(2), allow, add("olga", Role::Owner)]
     {
-        fixture.done(&operator(), command);
+        fixture.operate(command);
     }
 
     for command in [
@@ -149,12 +146,12 @@ fn revoking_never_waits() {
 fn histories_say_which_tokens_staff_made_before_and_after_the_upgrade() {
     let fixture = with_staff(Fixture::at_level(4));
     fixture.done(&staff("ada"), issue(token("old", &[])));
-    fixture.done(&operator(), raise(NEWEST));
+    fixture.operate(raise_level(NEWEST));
     fixture.done(&staff("ada"), issue(token("new", &[])));
-    fixture.done(&operator(), issue(token("root", &[])));
+    fixture.operate(issue(token("root", &[])));
 
     let actors = ["old", "new", "root"].map(|secret| token_actor(&fixture, secret));
-    fixture.done(&operator(), revoke("new"));
+    fixture.operate(revoke("new"));
     assert_eq!(
         actors.map(|by| field_text::actor(&fixture.view(), &by).unwrap().0),
         [
@@ -169,12 +166,11 @@ fn histories_say_which_tokens_staff_made_before_and_after_the_upgrade() {
 fn each_credential_names_its_maker() {
     let fixture = guarded();
     approve(&fixture, certificate(1));
-    fixture.done(&operator(), certificate(2));
+    fixture.operate(certificate(2));
     approve(&fixture, issue(token("shop", &[])));
-    fixture.done(&operator(), add("olga", Role::Owner));
+    fixture.operate(add("olga", Role::Owner));
     approve(&fixture, new_password("olga"));
-    let own = RegistrarPassword { handle: "alpha".into(), password: password("own") };
-    fixture.done(&ALPHA, Command::RegistrarPassword(Box::new(own)));
+    fixture.done(&ALPHA, set_epp_password("alpha", "own"));
 
     let view = fixture.view();
     let all = registrar::credentials(&view, ALPHA_ID, &registrar::by_id(&view, ALPHA_ID).unwrap().unwrap());
@@ -199,7 +195,7 @@ fn a_token_is_orphaned_when_its_maker_loses_access() {
         approve(&fixture, issue(token("shop", &[])));
         let orphaned = || api_token::orphaned(&fixture.view(), fixture.now()).unwrap().len();
         assert_eq!(orphaned(), 0);
-        fixture.done(&operator(), loss);
+        fixture.operate(loss);
         assert_eq!(orphaned(), 1);
         fixture.advance(366 * DAY);
         assert_eq!(orphaned(), 0);
@@ -208,12 +204,12 @@ fn a_token_is_orphaned_when_its_maker_loses_access() {
 
 fn pay(amount: &str) -> Command {
     let money = Money::parse(amount).unwrap();
-    Command::RecordPayment(RecordPayment { registrar: "alpha".into(), money, reference: amount.into() })
+    record_payment("alpha", money, amount)
 }
 
 fn set_limit(units: i64) -> Command {
     let currency = Currency::parse("EUR").unwrap();
-    Command::AccountSet(AccountSet { registrar: "alpha".into(), currency, limit: Some(units), warn: None })
+    set_account("alpha", currency, Some(units))
 }
 
 /// The approval threshold is 50.00 EUR.
@@ -235,8 +231,8 @@ fn payments_and_higher_limits_add_up_under_their_setting() {
 fn a_statement_and_its_assignment_need_approval_under_that_setting() {
     let fixture = selling(Fixture::new());
     let seller = Seller { approval_threshold: Default::default(), ..crate::billing_scenarios::seller() };
-    fixture.done(&operator(), Command::SellerSet(Box::new(SellerSet { seller })));
-    fixture.done(&operator(), set_approval(None, Some(true)));
+    fixture.operate(set_seller(seller));
+    fixture.operate(set_approval(None, Some(true)));
 
     // Its transaction names no registrar, so it posts nothing.
     let statement = random_bank_commands::random(1, 1, &fixture.view());

@@ -2,7 +2,7 @@
 
 use crate::fixture::*;
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Timestamp,
+    Actor, Command, Outcome, Refusal, RegistrarId, Timestamp,
     engine::tables::{LABEL_ENTRY, LIST_CHANGE, LIST_PART},
     tld,
     tld::{LabelLists, ListEntry, ListStage, ListUpload, NewPolicy, PolicyApply, ReservationType},
@@ -24,7 +24,7 @@ fn labels() -> Labels {
 }
 
 fn example(fixture: &Fixture) -> tld::Tld {
-    tld::by_name(&fixture.view(), &DomainName::parse("example").unwrap()).unwrap().unwrap()
+    fixture.stored_tld("example")
 }
 
 fn lists(fixture: &Fixture, at: Option<Timestamp>) -> LabelLists {
@@ -44,7 +44,7 @@ fn parts(fixture: &Fixture, label_changes: &Labels) -> Vec<Command> {
 
 fn run_all(fixture: &Fixture, commands: &[Command]) {
     for command in commands {
-        fixture.done(&operator(), command.clone());
+        fixture.operate(command.clone());
     }
 }
 
@@ -88,7 +88,7 @@ fn at_every_step_readers_see_what_one_command_would_have_done() {
     let fixture = populated();
     let reference = populated();
     let before = lists(&fixture, None);
-    reference.done(&operator(), apply(&reference, labels(), None));
+    reference.operate(apply(&reference, labels(), None));
     let all = |fixture: &Fixture, after: &str| -> Vec<_> {
         tld::label_entries(&fixture.view(), example(fixture).id, after.into())
             .unwrap()
@@ -101,7 +101,7 @@ fn at_every_step_readers_see_what_one_command_would_have_done() {
         (lists(&fixture, None), status(&fixture, "name-29.example")),
         (before.clone(), DasStatus::Free)
     );
-    fixture.done(&operator(), commit(&fixture));
+    fixture.operate(commit(&fixture));
     let committed = fixture.now();
     let mut ticks = 0;
     while leftovers(&fixture) > 0 {
@@ -131,14 +131,14 @@ fn at_every_step_readers_see_what_one_command_would_have_done() {
 fn commands_during_the_writing_come_after_the_change() {
     let fixture = populated();
     run_all(&fixture, &parts(&fixture, &labels()));
-    fixture.done(&operator(), commit(&fixture));
+    fixture.operate(commit(&fixture));
     let committed = fixture.now();
     fixture.advance(SECOND);
     run_all(
         &fixture,
         &[release_label("name-28", ReservationType::Blocked), reserve_label("old", ReservationType::Blocked)],
     );
-    fixture.done(&operator(), set_policy(&fixture, "example", example(&fixture).policy));
+    fixture.operate(set_policy(&fixture, "example", example(&fixture).policy));
     for command in [apply(&fixture, labels(), None), parts(&fixture, &labels()).remove(0)] {
         assert!(
             fixture
@@ -166,7 +166,7 @@ fn only_a_complete_and_current_change_is_committed() {
     // parts may be repeated
     run_all(&fixture, &all);
     assert_eq!(fixture.view().row_keys(&LIST_PART, ..).count(), 5);
-    fixture.done(&operator(), reserve_label("court-order", ReservationType::Blocked));
+    fixture.operate(reserve_label("court-order", ReservationType::Blocked));
     assert_eq!(fixture.run(&operator(), commit(&fixture)), Outcome::Superseded);
 
     // a new upload replaces the old one

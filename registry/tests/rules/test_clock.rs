@@ -36,11 +36,11 @@ fn only_the_operator_advances_it() {
     let later = START.plus_years(1).plus_ms(DAY);
     assert_eq!(fixture.refused(&ALPHA, advance(later)), Refusal::NotOperator);
     assert_eq!(time(&fixture), START);
-    fixture.done(&operator(), advance(later));
+    fixture.operate(advance(later));
     assert_eq!(time(&fixture), later);
     // nodes take their time from the state
     fixture.set(later);
-    fixture.done(&operator(), advance(START));
+    fixture.operate(advance(START));
     assert_eq!(time(&fixture), later, "there is no way back");
 }
 
@@ -60,7 +60,7 @@ fn real_clock_cannot_be_advanced_or_stopped() {
 fn overdue_tasks_take_effect_at_their_due_time() {
     let fixture = still();
     fixture.done(&ALPHA, create(domain("shop.example")));
-    fixture.done(&operator(), advance(START.plus_years(1).plus_ms(DAY)));
+    fixture.operate(advance(START.plus_years(1).plus_ms(DAY)));
     while fixture.tick(500).1 {}
     let name = registry::DomainName::parse("shop.example").unwrap();
     let shop = domain::by_name(&fixture.view(), &name).unwrap().expect("it is renewed");

@@ -42,29 +42,28 @@ fn last_change(fixture: &Fixture, kind: ObjectKind, name: &str) -> ChangeKind {
 #[test]
 fn empty_tld_is_deleted_with_its_lists_and_can_be_created_again() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), reserve_label("a", ReservationType::Blocked));
+    fixture.operate(reserve_label("a", ReservationType::Blocked));
     assert_eq!(fixture.refused(&ALPHA, delete_tld("example")), Refusal::NotOperator);
-    fixture.done(&operator(), delete_tld("EXAMPLE"));
+    fixture.operate(delete_tld("EXAMPLE"));
     assert_eq!(fixture.view().range(&LABEL_ENTRY, ..).count(), 0);
     assert_eq!(last_change(&fixture, ObjectKind::Tld, "example"), ChangeKind::Deleted);
     assert_eq!(fixture.refused(&ALPHA, create(domain("b.example"))).reason(), "not_served");
     assert_eq!(fixture.refused(&operator(), delete_tld("example")).reason(), "not_found");
 
-    fixture.done(&operator(), create_tld(new_tld("example", DataModel::Minimum, &[], "NEW")));
+    fixture.operate(create_tld(new_tld("example", DataModel::Minimum, &[], "NEW")));
     fixture.done(&ALPHA, create(domain("a.example")));
 }
 
 #[test]
 fn tld_in_use_is_not_deleted() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     assert_in_use(&fixture, delete_tld("example"), "the domain a.example is below it");
     // within the add grace period it is gone at once
     fixture.done(&ALPHA, delete("a.example"));
-    fixture.done(&operator(), create_tld(new_tld("co.example", DataModel::Minimum, &[], "CO")));
+    fixture.operate(create_tld(new_tld("co.example", DataModel::Minimum, &[], "CO")));
     assert_in_use(&fixture, delete_tld("example"), "the TLD co.example is below it");
-    fixture.done(&operator(), delete_tld("co.example"));
-    fixture.done(&operator(), delete_tld("example"));
+    fixture.operate(delete_tld("co.example"));
+    fixture.operate(delete_tld("example"));
 
     let (published, _) = zone_publication::start(1);
     published.done(&ALPHA, delete("n0.example"));
@@ -77,7 +76,7 @@ fn empty_zone_is_removed_with_its_tld_and_the_catalog_serial_rises() {
     fixture.done(&ALPHA, delete("n0.example"));
     zone_publication::publish(&fixture, &mut zone_follower);
     let (before, _) = zone::catalog(&fixture.view()).unwrap();
-    fixture.done(&operator(), delete_tld("example"));
+    fixture.operate(delete_tld("example"));
     zone_publication::publish(&fixture, &mut zone_follower);
     let view = fixture.view();
     assert_eq!((view.range(&ZONE_NODE, ..).count(), view.range(&ZONE_DIFFERENCE, ..).count()), (0, 0));
@@ -85,7 +84,7 @@ fn empty_zone_is_removed_with_its_tld_and_the_catalog_serial_rises() {
     assert!(removed > before && members.is_empty());
 
     let again = zone_publication::served(new_tld("example", DataModel::Minimum, &[], "NEW"));
-    fixture.done(&operator(), create_tld(again));
+    fixture.operate(create_tld(again));
     zone_publication::publish(&fixture, &mut zone_follower);
     let (added, members) = zone::catalog(&fixture.view()).unwrap();
     assert!(added > removed && members.len() == 1);
@@ -94,7 +93,7 @@ fn empty_zone_is_removed_with_its_tld_and_the_catalog_serial_rises() {
 #[test]
 fn ledger_entries_keep_a_tld_and_a_registrar() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), charges_and_refunds::sell(&fixture, charges_and_refunds::PRICES));
+    fixture.operate(charges_and_refunds::sell(&fixture, charges_and_refunds::PRICES));
     charges_and_refunds::open(&fixture, "alpha", "EUR");
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&ALPHA, delete("a.example"));
@@ -108,13 +107,13 @@ fn unused_registrar_is_deleted_and_its_clid_is_free() {
     let fixture = Fixture::new();
     let (id, _) = registrars::by_handle(&fixture.view(), "gamma").unwrap().unwrap();
     assert_eq!(fixture.refused(&GAMMA, delete_registrar("gamma")), Refusal::NotOperator);
-    fixture.done(&operator(), delete_registrar("GAMMA"));
+    fixture.operate(delete_registrar("GAMMA"));
     assert!(registrars::search(&fixture.view(), "gamma").unwrap().is_empty());
     assert_eq!(last_change(&fixture, ObjectKind::Registrar, "gamma"), ChangeKind::Deleted);
     // the journal still names it
     assert_eq!(registrars::handle_of(&fixture.view(), id).unwrap(), "gamma");
 
-    fixture.done(&operator(), create_registrar(registrar("gamma")));
+    fixture.operate(create_registrar(registrar("gamma")));
     assert_eq!(fixture.refused(&GAMMA, create(domain("a.example"))), Refusal::Suspended);
 }
 
@@ -122,7 +121,7 @@ fn unused_registrar_is_deleted_and_its_clid_is_free() {
 fn registrar_in_use_is_not_deleted() {
     let fixture = Fixture::new().with_contacts();
     assert_in_use(&fixture, delete_registrar("alpha"), "the contact adm-1 names it");
-    fixture.done(&operator(), add("olga", Role::Owner));
+    fixture.operate(add("olga", Role::Owner));
     assert_in_use(&fixture, delete_registrar("alpha"), "it has the user olga");
 
     fixture.done(&BETA, create_host("ns1.dns.icann", &[]));
@@ -133,7 +132,7 @@ fn registrar_in_use_is_not_deleted() {
     let name = registry::DomainName::parse("test").unwrap();
     let old = registry::tld::by_name(&fixture.view(), &name).unwrap().unwrap().policy;
     let admitted = AdmittedRegistrars::These(vec!["gamma".into()]);
-    fixture.done(&operator(), set_policy(&fixture, "test", Policy { registrars: admitted, ..old }));
+    fixture.operate(set_policy(&fixture, "test", Policy { registrars: admitted, ..old }));
     assert_in_use(&fixture, delete_registrar("gamma"), "the policy of test names it");
 }
 
@@ -142,7 +141,7 @@ fn deletion_needs_approval_and_the_upgrade() {
     let fixture = Fixture::new();
     let old = Fixture::at_level(2);
     for name in ["ada", "bob"] {
-        fixture.done(&operator(), add(name, Role::Administrator));
+        fixture.operate(add(name, Role::Administrator));
     }
     for command in [delete_tld("example"), delete_registrar("gamma")] {
         let refusal = feature_level::refusal_for(&old.view(), &old.request(&operator(), command.clone()));

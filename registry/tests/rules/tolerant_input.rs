@@ -2,37 +2,27 @@
 
 use crate::{
     fixture::*,
-    refusals::domain_lifecycle::{delete, statuses, transfer, update, valid_proof},
+    refusals::domain_lifecycle::{delete, statuses, transfer, valid_proof},
 };
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal,
+    Actor, Command, Outcome, Refusal,
     contact::ContactUpdate,
-    domain,
-    domain::{
-        Domain, DomainCreate, DomainRenew, DomainUpdate, Period, PeriodUnit, SecDns, SecDnsUpdate, TransferOp,
-    },
-    engine::{feature_level, feature_level::LevelRaise},
+    domain::{DomainCreate, DomainRenew, Period, PeriodUnit, SecDns, SecDnsUpdate, TransferOp},
+    engine::feature_level,
     host::{HostAddRem, HostUpdate},
-    registrar::RegistrarUpdate,
     tld::Policy,
 };
-
-fn stored(fixture: &Fixture, name: &str) -> Domain {
-    domain::by_name(&fixture.view(), &DomainName::parse(name).unwrap()).unwrap().unwrap()
-}
 
 fn months(number: u16) -> Option<Period> {
     Some(Period { number, unit: PeriodUnit::Month })
 }
 
 fn tolerance(is_on: bool) -> Command {
-    let handle = "alpha".into();
-    let status_tolerance = Some(is_on);
-    update_registrar(RegistrarUpdate { handle, status_tolerance, ..Default::default() })
+    edit_registrar("alpha", |it| it.status_tolerance = Some(is_on))
 }
 
 fn raise(fixture: &Fixture) {
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 3 }));
+    fixture.operate(raise_level(3));
 }
 
 #[test]
@@ -52,8 +42,8 @@ fn whole_years_as_months_wait_for_the_upgrade() {
     for (by, command) in commands {
         fixture.done(&by, command);
     }
-    let a = stored(&fixture, "a.example");
-    let b = stored(&fixture, "b.example");
+    let a = fixture.stored_domain("a.example");
+    let b = fixture.stored_domain("b.example");
     assert_eq!((a.expiry, b.expiry), (START.plus_years(3), START.plus_years(3)));
     assert_eq!(a.transfer.unwrap().years, 1);
 }
@@ -68,28 +58,27 @@ fn one_year_is_the_usual_period_of_a_transfer_that_adds_none() {
         transfer_pending_days: 0,
         ..Policy::default()
     };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let request = |period| transfer("a.example", TransferOp::Request, valid_proof(), period);
     assert_eq!(fixture.refused(&BETA, request(years(1))), Refusal::TransferPeriod { years: 1, max: 0 });
     raise(&fixture);
     assert_eq!(fixture.refused(&BETA, request(years(2))), Refusal::TransferPeriod { years: 2, max: 0 });
     fixture.done(&BETA, request(years(1)));
-    let found = stored(&fixture, "a.example");
+    let found = fixture.stored_domain("a.example");
     assert_eq!((Some(found.sponsor), found.expiry), (BETA.registrar(), START.plus_years(1)));
 }
 
 #[test]
 fn an_urgent_change_of_ds_records_waits_for_the_upgrade() {
-    let fixture = Fixture::at_level(2);
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::at_level(2).with_domain("a.example");
     let add = SecDns { ds: vec![ds(1)], ..SecDns::default() };
     let secdns = Some(SecDnsUpdate { urgent: true, add, ..SecDnsUpdate::default() });
-    let sign = update(DomainUpdate { name: "a.example".into(), secdns, ..DomainUpdate::default() });
+    let sign = edit_domain("a.example", |it| it.secdns = secdns);
     assert_eq!(fixture.refused(&ALPHA, sign.clone()), Refusal::UrgentUnsupported);
     raise(&fixture);
     fixture.done(&ALPHA, sign);
-    assert_eq!(stored(&fixture, "a.example").ds, [ds(1)]);
+    assert_eq!(fixture.stored_domain("a.example").ds, [ds(1)]);
 }
 
 #[test]
@@ -133,8 +122,7 @@ fn with_tolerance_a_registrar_repeats_its_own_statuses_and_nothing_else() {
     const UPDATE: &str = "clientUpdateProhibited";
     let changes: [Change; 3] = [|add, rem| statuses("a.example", add, rem), of_host, of_contact];
     for change in changes {
-        let fixture = Fixture::new().with_contacts();
-        fixture.done(&ALPHA, create(domain("a.example")));
+        let fixture = Fixture::new().with_contacts().with_domain("a.example");
         fixture.done(&ALPHA, create_host("ns.elsewhere.invalid", &[]));
         let by = |actor: &Actor, add: &[&str], rem: &[&str]| match fixture.run(actor, change(add, rem)) {
             Outcome::Done(_) => "done",
@@ -143,7 +131,7 @@ fn with_tolerance_a_registrar_repeats_its_own_statuses_and_nothing_else() {
         };
         let send = |add: &[&str], rem: &[&str]| by(&ALPHA, add, rem);
         assert_eq!(send(&[], &[DELETE]), "absent");
-        fixture.done(&operator(), tolerance(true));
+        fixture.operate(tolerance(true));
         assert_eq!(send(&[], &[]), "nothing_to_do");
         assert_eq!(send(&[], &["serverDeleteProhibited"]), "status_not_yours");
         assert_eq!(send(&[], &[DELETE]), "done");
@@ -157,7 +145,7 @@ fn with_tolerance_a_registrar_repeats_its_own_statuses_and_nothing_else() {
         assert_eq!(by(&operator(), &["serverUpdateProhibited"], &[]), "done");
         assert_eq!(send(&[DELETE], &[]), "status_prohibits");
         assert_eq!(by(&operator(), &[], &["serverUpdateProhibited"]), "done");
-        fixture.done(&operator(), tolerance(false));
+        fixture.operate(tolerance(false));
         assert_eq!(send(&[DELETE], &[UPDATE]), "present");
     }
 }
@@ -165,14 +153,14 @@ fn with_tolerance_a_registrar_repeats_its_own_statuses_and_nothing_else() {
 #[test]
 fn a_tolerated_repetition_changes_nothing() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), tolerance(true));
+    fixture.operate(tolerance(true));
     fixture.done(&ALPHA, create(domain("a.example")));
     let hold = || statuses("a.example", &["clientHold"], &[]);
     fixture.done(&ALPHA, hold());
-    let before = stored(&fixture, "a.example");
+    let before = fixture.stored_domain("a.example");
     fixture.advance(SECOND);
     fixture.done(&ALPHA, hold());
-    assert_eq!(stored(&fixture, "a.example"), before);
+    assert_eq!(fixture.stored_domain("a.example"), before);
     fixture.advance(10 * DAY);
     fixture.done(&ALPHA, delete("a.example"));
     assert_eq!(fixture.refused(&ALPHA, hold()).reason(), "status_prohibits");

@@ -4,7 +4,6 @@ use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Command, Outcome, RegistrarId,
     audit::{daily_usage_counts, daily_usage_counts::UsageCount},
-    domain::DomainMove,
     engine::tables::DOMAIN_SPONSOR,
 };
 use storage::Read;
@@ -26,8 +25,7 @@ fn totals_match_the_domains() {
     count(&fixture);
     fixture.done(&ALPHA, create(domain("b.example")));
     fixture.done(&BETA, create(domain("c.example")));
-    fixture
-        .done(&operator(), Command::DomainMove(DomainMove { name: "a.example".into(), to: "beta".into() }));
+    fixture.operate(move_domain("a.example", "beta"));
     // within its add grace period, a deleted name is free at once
     fixture.done(&ALPHA, domain_lifecycle::delete("b.example"));
     count(&fixture);
@@ -46,7 +44,7 @@ fn commands_count_for_the_registrar_and_for_all() {
     let today = daily_usage_counts::day_of(fixture.now());
     let usage = |commands| daily_usage_counts::Usage { commands, ..daily_usage_counts::Usage::default() };
     let days = [((3, today), usage(5)), ((4, today), usage(7))].into();
-    fixture.done(&operator(), Command::UsageCount(Box::new(UsageCount::of_days(None, days))));
+    fixture.operate(Command::UsageCount(Box::new(UsageCount::of_days(None, days))));
     let of = |registrar| daily_usage_counts::days(&fixture.view(), registrar, today, 1).unwrap()[0].commands;
     assert_eq!((of(Some(RegistrarId(3))), of(Some(RegistrarId(4))), of(None)), (5, 7, 12));
 }

@@ -13,9 +13,9 @@ use registry::{
     billing::PurchaseTerms,
     cluster::drill_results::{Drill, DrillRecord},
     domain,
-    domain::{DomainAddRem, DomainMove, DomainUpdate},
-    engine::{journal::JournalRow, tables::*},
-    registrar::{AcceptedCertificate, AccessChange, RegistrarUpdate},
+    domain::DomainAddRem,
+    engine::tables::*,
+    registrar::{AcceptedCertificate, AccessChange},
     tld,
     tld::{DraftDrop, DraftKey, DraftSave, Policy, PolicySet},
 };
@@ -103,10 +103,10 @@ pub fn unlock(name: &str) -> Command {
 pub fn locked() -> Fixture {
     let fixture = Fixture::new();
     for name in ["ada", "bob"] {
-        fixture.done(&operator(), add(name, Role::Administrator));
+        fixture.operate(add(name, Role::Administrator));
     }
     fixture.done(&ALPHA, create(domain("a.example")));
-    fixture.done(&operator(), domain_lifecycle::statuses("a.example", &["serverDeleteProhibited"], &[]));
+    fixture.operate(domain_lifecycle::statuses("a.example", &["serverDeleteProhibited"], &[]));
     fixture
 }
 
@@ -121,10 +121,6 @@ pub fn request_as_ada(fixture: &Fixture, command: Command) -> u64 {
     }
 }
 
-fn last(fixture: &Fixture) -> JournalRow {
-    fixture.view().range_rev(&JOURNAL, ..).next().unwrap().unwrap().1
-}
-
 fn is_locked(fixture: &Fixture) -> bool {
     let name = registry::DomainName::parse("a.example").unwrap();
     let domain = domain::by_name(&fixture.view(), &name).unwrap().unwrap();
@@ -134,8 +130,8 @@ fn is_locked(fixture: &Fixture) -> bool {
 #[test]
 fn role_decides_permissions() {
     let fixture = locked();
-    fixture.done(&operator(), add("eve", Role::ReadOnly));
-    fixture.done(&operator(), add("max", Role::Abuse));
+    fixture.operate(add("eve", Role::ReadOnly));
+    fixture.operate(add("max", Role::Abuse));
     let refused = |by: &str, command| fixture.refused(&staff(by), command).to_string();
     assert_eq!(
         refused("eve", suspend("alpha", "")),
@@ -150,7 +146,7 @@ fn role_decides_permissions() {
         .ends_with("domain.write")
     );
     fixture.done(&staff("max"), domain_lifecycle::statuses("a.example", &["serverHold"], &[]));
-    assert_eq!((last(&fixture).by, last(&fixture).approver), (staff("max"), None));
+    assert_eq!((fixture.last_row().by, fixture.last_row().approver), (staff("max"), None));
     assert_eq!(fixture.refused(&staff("bob"), suspend("alpha", "")), Refusal::ApprovalRequired);
     fixture.done(&staff("bob"), grant(request_as_ada(&fixture, suspend("alpha", ""))));
 }
@@ -158,20 +154,15 @@ fn role_decides_permissions() {
 #[test]
 fn users_of_a_registrar_act_for_it_and_for_nobody_else() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), add("olga", Role::Owner));
+    fixture.operate(add("olga", Role::Owner));
     fixture.done(&registrar_user("olga"), add("enno", Role::Engineer));
     fixture.done(&registrar_user("olga"), add("rita", Role::Reader));
     fixture.done(&registrar_user("enno"), create(domain("a.example")));
     let name = registry::DomainName::parse("a.example").unwrap();
     assert_eq!(domain::by_name(&fixture.view(), &name).unwrap().unwrap().sponsor, RegistrarId(3));
     let access = AccessChange { allow_from: vec!["192.0.2.0/24".parse().unwrap()], ..Default::default() };
-    let change = |handle: &str, access: &AccessChange| {
-        update_registrar(RegistrarUpdate {
-            handle: handle.into(),
-            access: access.clone(),
-            ..Default::default()
-        })
-    };
+    let change =
+        |handle: &str, access: &AccessChange| edit_registrar(handle, |it| it.access = access.clone());
     fixture.done(&registrar_user("enno"), change("alpha", &access));
     let not_operator = [change("beta", &access), suspend("alpha", ""), add("sam", Role::Auditor)];
     let reasons = not_operator.map(|command| fixture.refused(&registrar_user("olga"), command).reason());
@@ -179,7 +170,7 @@ fn users_of_a_registrar_act_for_it_and_for_nobody_else() {
     let of_beta = UserAdd { registrar: Some("beta".into()), ..new_user("bea", Role::Owner) };
     let missing = fixture.refused(&registrar_user("olga"), Command::UserAdd(Box::new(of_beta.clone())));
     assert_eq!(missing.reason(), "not_found");
-    fixture.done(&operator(), Command::UserAdd(Box::new(of_beta)));
+    fixture.operate(Command::UserAdd(Box::new(of_beta)));
     assert_eq!(fixture.refused(&registrar_user("olga"), remove_user("bea")).reason(), "person_unknown");
     assert_eq!(
         fixture.refused(&registrar_user("bea"), create(domain("b.example"))).reason(),
@@ -197,7 +188,7 @@ fn users_of_a_registrar_act_for_it_and_for_nobody_else() {
         (vec!["enno".into(), "olga".into(), "rita".into()], Vec::new())
     );
     // the users of a suspended registrar can't do anything either
-    fixture.done(&operator(), suspend("alpha", ""));
+    fixture.operate(suspend("alpha", ""));
     assert_eq!(fixture.refused(&registrar_user("enno"), create(domain("b.example"))), Refusal::Suspended);
 }
 
@@ -210,7 +201,7 @@ fn approved_command_is_executed_once() {
     fixture.advance(DAY);
     assert_eq!(approval::pending(&fixture.view(), fixture.now()).unwrap().len(), 1);
     assert_eq!(fixture.refused(&staff("ada"), grant(number)), Refusal::ApprovalRequired);
-    fixture.done(&operator(), add("eve", Role::ReadOnly));
+    fixture.operate(add("eve", Role::ReadOnly));
     assert_eq!(fixture.refused(&staff("eve"), grant(number)).reason(), "not_permitted");
     let command = fixture.request(&staff("bob"), grant(number));
     assert!(
@@ -218,7 +209,7 @@ fn approved_command_is_executed_once() {
             && matches!(fixture.send(&command), Outcome::Done(_))
     );
     assert!(!is_locked(&fixture));
-    let row = last(&fixture);
+    let row = fixture.last_row();
     assert_eq!(
         (&row.by, &row.approver, &*row.command),
         (&staff("ada"), &Some(staff("bob")), "domain_update")
@@ -235,12 +226,12 @@ fn approved_command_is_executed_once() {
 fn every_way_around_a_lock_needs_approval() {
     let fixture = locked();
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
-    let to_beta = || Command::DomainMove(DomainMove { name: "a.example".into(), to: "beta".into() });
+    let to_beta = || move_domain("a.example", "beta");
     for command in [unlock("a.example").with_terms(waiver.clone()), to_beta()] {
         assert_eq!(fixture.refused(&staff("ada"), command), Refusal::ApprovalRequired);
     }
     // the role for money doesn't include changing domains, even free of charge
-    fixture.done(&operator(), add("fay", Role::Finance));
+    fixture.operate(add("fay", Role::Finance));
     let refused = fixture.refused(&staff("fay"), unlock("a.example").with_terms(waiver)).to_string();
     assert!(refused.ends_with("domain.write"), "{refused}");
     let number = request_as_ada(&fixture, to_beta());
@@ -251,7 +242,7 @@ fn every_way_around_a_lock_needs_approval() {
 #[test]
 fn registrar_approvals_have_their_own_limit() {
     let fixture = locked();
-    fixture.done(&operator(), add("olga", Role::Owner));
+    fixture.operate(add("olga", Role::Owner));
     let hold = || request(domain_lifecycle::statuses("a.example", &["clientHold"], &[]));
     for _ in 0..20 {
         fixture.done(&registrar_user("olga"), hold());
@@ -284,7 +275,7 @@ fn approval_is_stale_when_its_objects_change() {
     );
     fixture.done(&staff("ada"), Command::ApprovalReject(ApprovalReject::new(numbers[1])));
     assert!(refused(&staff("bob"), numbers[1]).ends_with("decided on already"));
-    fixture.done(&operator(), remove_user("ada"));
+    fixture.operate(remove_user("ada"));
     assert_eq!(refused(&operator(), numbers[2]), "the user ada does not exist, or their access has ended");
     fixture.advance(approval::LIFETIME_MS);
     fixture.heartbeat();
@@ -302,7 +293,7 @@ fn adding_staff_needs_approval() {
         assert_eq!(fixture.refused(&staff("ada"), command), Refusal::ApprovalRequired);
     }
     // there is nobody else who could approve it
-    fixture.done(&operator(), remove_user("bob"));
+    fixture.operate(remove_user("bob"));
     fixture.done(&staff("ada"), unlock("a.example"));
     fixture.done(&staff("ada"), new_password("ada"));
 }
@@ -321,13 +312,13 @@ fn session_ends_when_its_user_loses_access() {
     end_of(Command::SessionEnd(SessionEnd { user: "bob".into(), token: None }), &staff("ada"), 2);
     let until = Some(Some(fixture.now().plus_ms(MINUTE)));
     fixture.done(&staff("bob"), begin("bob", 9, 3));
-    fixture.done(&operator(), update("bob", UserUpdate { until, ..UserUpdate::default() }));
+    fixture.operate(update("bob", UserUpdate { until, ..UserUpdate::default() }));
     assert!(session(9).is_some());
     fixture.advance(MINUTE);
     assert!(session(9).is_none());
     fixture.heartbeat();
     assert_eq!(fixture.refused(&staff("bob"), begin("bob", 8, 4)).reason(), "person_unknown");
-    fixture.done(&operator(), update("bob", UserUpdate { until: Some(None), ..UserUpdate::default() }));
+    fixture.operate(update("bob", UserUpdate { until: Some(None), ..UserUpdate::default() }));
     end_of(remove_user("bob"), &operator(), 5);
     assert_eq!(fixture.refused(&operator(), add("bob", Role::Auditor)).reason(), "person_invalid");
 }
@@ -377,8 +368,8 @@ fn certificates_and_unix_users_stand_for_one_user() {
     let whose = |byte: u8| {
         auth::user_by_certificate(&fixture.view(), &[byte; 32], fixture.now()).unwrap().map(|user| user.name)
     };
-    fixture.done(&operator(), update("ada", accept(1)));
-    fixture.done(&operator(), update("ada", accept(2)));
+    fixture.operate(update("ada", accept(1)));
+    fixture.operate(update("ada", accept(2)));
     for (name, byte) in [("ada", 3), ("bob", 1)] {
         assert_eq!(fixture.refused(&operator(), update(name, accept(byte))).reason(), "person_invalid");
     }
@@ -389,10 +380,10 @@ fn certificates_and_unix_users_stand_for_one_user() {
     assert_eq!((whose(1), whose(2)), (None, Some("ada".into())));
     assert_eq!(fixture.refused(&operator(), update("ada", accept(1))).reason(), "person_invalid", "for ever");
     let unix = UserUpdate { add_unix_user: Some("adal".into()), ..UserUpdate::default() };
-    fixture.done(&operator(), update("ada", unix));
+    fixture.operate(update("ada", unix));
     let found = auth::user_by_unix_user(&fixture.view(), "adal", fixture.now()).unwrap().unwrap();
     assert_eq!(found.name, "ada");
-    fixture.done(&operator(), remove_user("ada"));
+    fixture.operate(remove_user("ada"));
     assert!(
         auth::user_by_unix_user(&fixture.view(), "adal", fixture.now()).unwrap().is_none()
             && whose(2).is_none()
@@ -403,18 +394,18 @@ fn certificates_and_unix_users_stand_for_one_user() {
 fn number_of_users_is_limited() {
     let fixture = Fixture::new();
     for n in 0..USERS_MAX {
-        fixture.done(&operator(), add(&format!("p-{n}"), Role::Reader));
+        fixture.operate(add(&format!("p-{n}"), Role::Reader));
     }
     assert_eq!(fixture.refused(&operator(), add("more", Role::Reader)).reason(), "person_invalid");
-    fixture.done(&operator(), remove_user("p-7"));
-    fixture.done(&operator(), add("more", Role::Reader));
+    fixture.operate(remove_user("p-7"));
+    fixture.operate(add("more", Role::Reader));
 }
 
 #[test]
 fn administrator_changes_role_permissions() {
     let fixture = locked();
-    fixture.done(&operator(), add("eve", Role::Reader));
-    fixture.done(&operator(), add("max", Role::Support));
+    fixture.operate(add("eve", Role::Reader));
+    fixture.operate(add("max", Role::Support));
     let may = |what| {
         auth::user_by_name(&fixture.view(), "max")
             .unwrap()
@@ -441,17 +432,17 @@ fn administrator_changes_role_permissions() {
             "{name}"
         );
     }
-    fixture.done(&operator(), change("support", &["audit.read", "domain.read", "audit.read"], true));
+    fixture.operate(change("support", &["audit.read", "domain.read", "audit.read"], true));
     assert!(!may(Permission::DomainWrite) && may(Permission::AuditRead));
     let usual = RoleChange { name: "support".into(), is_staff: true, permissions: None };
-    fixture.done(&operator(), Command::RoleChange(Box::new(usual.clone())));
+    fixture.operate(Command::RoleChange(Box::new(usual.clone())));
     assert!(may(Permission::DomainWrite) && !may(Permission::AuditRead));
     assert_eq!(fixture.refused(&operator(), Command::RoleChange(Box::new(usual))), Refusal::NothingToDo);
     // a role of the registry's own
-    fixture.done(&operator(), change("night-shift", &["cluster.read"], true));
+    fixture.operate(change("night-shift", &["cluster.read"], true));
     let role = auth::role_by_name(&fixture.view(), "night-shift").unwrap().unwrap();
     assert!(role.is_staff());
-    fixture.done(&operator(), update("max", UserUpdate { role: Some(role), ..UserUpdate::default() }));
+    fixture.operate(update("max", UserUpdate { role: Some(role), ..UserUpdate::default() }));
     assert!(may(Permission::ClusterRead) && !may(Permission::DomainRead));
     assert!(fixture.refused(&staff("max"), suspend("alpha", "")).to_string().contains("night-shift"));
 }
@@ -535,11 +526,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         9 => request(domain_lifecycle::statuses("a.example", &["serverRenewProhibited"], &[])),
         10 => {
             let add = DomainAddRem { statuses: vec!["serverHold".into()], ..DomainAddRem::default() };
-            request(domain_lifecycle::update(DomainUpdate {
-                name: "b.example".into(),
-                add,
-                ..Default::default()
-            }))
+            request(edit_domain("b.example", |it| it.add = add))
         }
         11 => grant(waiting),
         13 => return (operator(), change_role(["support", "night", "reader"][object % 3], &[object])),

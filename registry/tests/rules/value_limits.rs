@@ -3,8 +3,7 @@
 use crate::fixture::*;
 use proptest::prelude::*;
 use registry::{
-    Command, Feature, Refusal,
-    engine::feature_level::LevelRaise,
+    Feature, Refusal,
     registrar::{RegistrarUpdate, by_handle},
     tld::DataModel,
     types::value_limits::{ValueField, ValueLimit},
@@ -17,11 +16,11 @@ fn only_new_values_are_checked_and_only_from_their_level() {
     let alpha = || RegistrarUpdate { handle: "alpha".into(), ..Default::default() };
     let set_url = |url: &str| update_registrar(RegistrarUpdate { url: Some(Some(url.into())), ..alpha() });
     let tld = |name: &str| create_tld(new_tld(name, DataModel::Minimum, &[], &format!("{name}_")));
-    fixture.done(&operator(), set_url("https://shop.example/100%"));
-    fixture.done(&operator(), tld("early"));
+    fixture.operate(set_url("https://shop.example/100%"));
+    fixture.operate(tld("early"));
 
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: level }));
-    fixture.done(&operator(), update_registrar(RegistrarUpdate { name: Some("Renamed".into()), ..alpha() }));
+    fixture.operate(raise_level(level));
+    fixture.operate(update_registrar(RegistrarUpdate { name: Some("Renamed".into()), ..alpha() }));
     assert_eq!(
         fixture.refused(&operator(), set_url("https://shop.example/99%")),
         Refusal::ValueInvalid { field: ValueField::Url, limit: ValueLimit::Url }

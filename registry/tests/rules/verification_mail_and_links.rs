@@ -15,14 +15,10 @@ use registry::{
     contact::ContactData,
     crypto::keys::ResealedContact,
     disclosure::DisclosureConfirm,
-    domain::{DomainCreate, DomainMove, DomainUpdate},
-    engine::{
-        event::{Event, StaffAlert},
-        tables::JOURNAL,
-    },
+    domain::DomainCreate,
+    engine::event::{Event, StaffAlert},
     mail::{Mail, MailNotice, MailNoticeKind, outbox},
     poll::message::PollMessage,
-    registrar::RegistrarUpdate,
     tld,
     tld::{DataModel, PendingState, Policy, VerificationLevel},
     verification,
@@ -31,7 +27,6 @@ use registry::{
         VerificationReview, yearly_statistics,
     },
 };
-use storage::Read;
 
 const VICTIM: &str = "victim@example.com";
 const EMAIL: Claims = Claims::only(Claim::Email);
@@ -43,10 +38,8 @@ fn requiring(claim: Claim) -> Fixture {
     let level =
         VerificationLevel { level: "all".into(), from: 0, want: [claim].into(), names: PendingState::In };
     let policy = crate::disclosure::served(new_tld("test", DataModel::Maximum, &[], "TEST")).policy;
-    fixture.done(&operator(), set_policy(&fixture, "test", Policy { verify: vec![level], ..policy }));
-    let handle = "alpha".into();
-    let attests = Some(true);
-    fixture.done(&operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }));
+    fixture.operate(set_policy(&fixture, "test", Policy { verify: vec![level], ..policy }));
+    fixture.operate(edit_registrar("alpha", |it| it.attests = Some(true)));
     fixture
 }
 
@@ -76,12 +69,9 @@ fn wait(fixture: &Fixture, ms: i64) {
     while fixture.tick(500).1 {}
 }
 
-fn events(fixture: &Fixture) -> Vec<Event> {
-    fixture.view().range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events).collect()
-}
-
 fn mails(fixture: &Fixture) -> Vec<Mail> {
-    events(fixture)
+    fixture
+        .events()
         .into_iter()
         .filter_map(|event| if let Event::Mail(mail) = event { Some(*mail) } else { None })
         .collect()
@@ -155,7 +145,7 @@ fn mail_flood_alerts_staff_and_keeps_the_objection_period() {
         }
         let alert = Event::StaffAlert(Box::new(StaffAlert::NoticesDropped { registrant: "eve52".into() }));
         assert!(
-            events(&fixture).into_iter().filter(|event| matches!(event, Event::StaffAlert(_))).eq([alert])
+            fixture.events().into_iter().filter(|event| matches!(event, Event::StaffAlert(_))).eq([alert])
         );
         let Command::DisclosureSubmit(mut ask) = disclosure::submit("rita", "eve0.test", "rights", NAME)
         else {
@@ -229,9 +219,9 @@ fn each_registrar_learns_only_of_its_own_names() {
     create_registrant(&fixture, "ada", VICTIM);
     register(&fixture, "ada", "second");
     register(&fixture, "ada", "third");
-    fixture.done(&staff(), Command::DomainMove(DomainMove { name: "third.test".into(), to: "beta".into() }));
+    fixture.done(&staff(), move_domain("third.test", "beta"));
     fixture.done(&staff(), decide("ada", CaseDecision::Hold));
-    let held = events(&fixture).into_iter().filter_map(|event| match event {
+    let held = fixture.events().into_iter().filter_map(|event| match event {
         Event::Notice {
             to,
             message: PollMessage::Registrant { event: RegistrantEvent::Held, name, state, .. },
@@ -246,13 +236,10 @@ fn a_registrar_gets_mail_within_the_limit() {
     let fixture = requiring(Claim::Email);
     let mut delta = registrar("delta");
     delta.profile.email = Some("desk@delta.example".into());
-    fixture.done(&operator(), create_registrar(delta));
+    fixture.operate(create_registrar(delta));
     for handle in ["ada", "ben", "cem", "dan"] {
         create_registrant(&fixture, handle, VICTIM);
-        fixture.done(
-            &staff(),
-            Command::DomainMove(DomainMove { name: format!("{handle}.test"), to: "delta".into() }),
-        );
+        fixture.done(&staff(), move_domain(&format!("{handle}.test"), "delta"));
         fixture.done(&staff(), decide(handle, CaseDecision::Hold));
     }
     let mail = ("desk@delta.example".to_owned(), vec![MailNoticeKind::Unverified]);
@@ -271,12 +258,11 @@ fn yearly_stats_appear_when_the_year_is_over() {
     for days in [3, 60] {
         wait(&fixture, days * DAY);
         fixture.done(&staff(), review("ada", EMAIL, Claims::NONE));
-        fixture.done(
-            &operator(),
-            Command::UsageCount(Box::new(daily_usage_counts::count(&fixture.view()).unwrap().unwrap())),
-        );
+        fixture.operate(Command::UsageCount(Box::new(
+            daily_usage_counts::count(&fixture.view()).unwrap().unwrap(),
+        )));
     }
-    let zone = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().id;
+    let zone = fixture.stored_tld("test").id;
     assert!(yearly_statistics::years(&fixture.view(), zone, fixture.now()).unwrap().is_empty());
     let year = &yearly_statistics::years(&fixture.view(), zone, fixture.now().plus_years(1)).unwrap()[&2026];
     let expected = [
@@ -296,7 +282,7 @@ fn yearly_stats_appear_when_the_year_is_over() {
 fn command_that_opens_a_case_can_be_approved() {
     let fixture = requiring(Claim::Email);
     for name in ["ada", "bob"] {
-        fixture.done(&operator(), users_and_sessions::add(name, Role::Administrator));
+        fixture.operate(users_and_sessions::add(name, Role::Administrator));
     }
     fixture.done(&ALPHA, create_contact(contact_of("eve", &with_email(VICTIM))));
     let name =
@@ -325,7 +311,7 @@ fn suspended_domain_returns_with_a_verified_registrant() {
     let [zone, name] = ["test", "a.test"].map(|text| DomainName::parse(text).unwrap());
     let policy = tld::by_name(&fixture.view(), &zone).unwrap().unwrap().policy;
     let policy = Policy { dns: zone_publication::dns("test"), dns_shrink_max: tld::Percent(100), ..policy };
-    fixture.done(&operator(), set_policy(&fixture, "test", policy));
+    fixture.operate(set_policy(&fixture, "test", policy));
     fixture.done(&ALPHA, create_host("ns.x.invalid", &[]));
     create_registrant(&fixture, "eve", "eve@example.com");
     create_registrant(&fixture, "ada", VICTIM);
@@ -343,19 +329,19 @@ fn suspended_domain_returns_with_a_verified_registrant() {
     assert!(is_published());
     wait(&fixture, 27 * DAY);
     assert!(!is_published());
-    let update = DomainUpdate { name: "a.test".into(), registrant: Some("ada".into()), ..Default::default() };
-    fixture.done(&ALPHA, Command::DomainUpdate(Box::new(update)));
+    fixture.done(&ALPHA, edit_domain("a.test", |it| it.registrant = Some("ada".into())));
     assert!(is_published());
 }
 
 #[test]
 fn after_a_downtime_the_earliest_renewal_asks_the_registrant() {
     let fixture = requiring(Claim::Email);
-    let policy = tld::by_name(&fixture.view(), &DomainName::parse("test").unwrap()).unwrap().unwrap().policy;
-    fixture.done(
-        &operator(),
-        set_policy(&fixture, "test", Policy { verify_on: [tld::VerifyOn::Renew].into(), ..policy }),
-    );
+    let policy = fixture.stored_tld("test").policy;
+    fixture.operate(set_policy(
+        &fixture,
+        "test",
+        Policy { verify_on: [tld::VerifyOn::Renew].into(), ..policy },
+    ));
     create_registrant(&fixture, "early", VICTIM);
     fixture.advance(DAY);
     register(&fixture, "early", "late");

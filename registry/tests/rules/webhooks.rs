@@ -9,12 +9,11 @@ use registry::{
     Actor, Command, Refusal, Reply, Timestamp,
     auth::api_token,
     crypto::document::Document,
-    domain::{DomainDelete, DomainRenew, DomainTransfer, DomainUpdate, TransferOp},
+    domain::{DomainDelete, DomainRenew, DomainTransfer, TransferOp},
     engine::{
         event::EventKey,
         tables::{INVOICE, JOURNAL, SEALED_VALUE},
     },
-    host::{HostAddRem, HostUpdate},
     types::authinfo::AuthProof,
     webhook::{event::RegistrarEvent, *},
 };
@@ -189,20 +188,12 @@ fn each_registrar_gets_the_events_of_its_own_objects() {
     );
 
     fixture.done(&ALPHA, create_host("ns1.example.net", &[]));
-    let new_name = Some("ns2.example.net".into());
-    let rename = HostUpdate {
-        name: "ns1.example.net".into(),
-        add: HostAddRem::default(),
-        rem: HostAddRem::default(),
-        new_name,
-    };
-    fixture.done(&ALPHA, Command::HostUpdate(rename.into()));
+    fixture.done(&ALPHA, rename_host("ns1.example.net", "ns2.example.net"));
     let staff = operator().with_reason("Robin Holder asked");
     fixture.done(&staff, domain_lifecycle::statuses("a.example", &["serverHold"], &[]));
 
     fixture.advance(70 * DAY);
-    let set_code = DomainUpdate { name: name(), authinfo: Some(strong()), ..Default::default() };
-    fixture.done(&ALPHA, Command::DomainUpdate(Box::new(set_code)));
+    fixture.done(&ALPHA, edit_domain(&name(), |it| it.authinfo = Some(strong())));
     fixture.done(&BETA, transfer(TransferOp::Request, AuthProof::Matches(strong().stored.unwrap())));
     fixture.done(&ALPHA, transfer(TransferOp::Approve, AuthProof::Missing));
     fixture.done(&BETA, Command::DomainDelete(DomainDelete { name: name(), cltrid: None }));
@@ -290,7 +281,7 @@ fn a_disabled_endpoint_keeps_its_place_until_it_is_retried() {
         [false, true, true]
     );
 
-    fixture.done(&operator(), skip());
+    fixture.operate(skip());
     assert_eq!(stored(&fixture).deliveries.len(), 1);
 }
 

@@ -201,7 +201,7 @@ fn start_with(fixture: Fixture, names: usize) -> (Fixture, ZoneFollower) {
         fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain(&format!("n{n}.example")) }));
     }
     let policy = Policy { dns: dns("example"), ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     let mut zone_follower = ZoneFollower::default();
     publish(&fixture, &mut zone_follower);
     (fixture, zone_follower)
@@ -233,7 +233,7 @@ fn a_serial_rises_with_each_change_and_with_nothing_else() {
     publish(&fixture, &mut zone_follower);
     assert_eq!(serial(&fixture), first + 60);
     // a secondary has a higher serial from before a restore
-    fixture.done(&operator(), decide("example", ZoneDecision::RaiseSerial(first + 500)));
+    fixture.operate(decide("example", ZoneDecision::RaiseSerial(first + 500)));
     assert_eq!(serial(&fixture), first + 501);
 }
 
@@ -270,11 +270,11 @@ fn host_rename_updates_its_delegations() {
 #[test]
 fn glue_of_host_attributes_is_published() {
     let fixture = Fixture::empty();
-    fixture.done(&operator(), create_repository("main", "NAMINGO"));
+    fixture.operate(create_repository("main", "NAMINGO"));
     let policy = Policy { hosts: HostModel::Attributes, dns: dns("shop"), ..Policy::default() };
     let zone = TldCreate { policy, ..new_tld("shop", tld::DataModel::Minimum, &[], "SHOP") };
-    fixture.done(&operator(), create_tld(zone));
-    let alpha = match fixture.done(&operator(), create_registrar(registrar("alpha"))) {
+    fixture.operate(create_tld(zone));
+    let alpha = match fixture.operate(create_registrar(registrar("alpha"))) {
         registry::Reply::RegistrarCreated { id } => Actor::Registrar(id),
         other => panic!("{other:?}"),
     };
@@ -318,10 +318,10 @@ fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
         (before.clone(), serial_before)
     );
     // the change still can't be published, and the next attempt stops for the same reason
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut zone_follower);
     assert!(check_failure(&fixture).is_some());
-    fixture.done(&operator(), decide("example", ZoneDecision::Approve));
+    fixture.operate(decide("example", ZoneDecision::Approve));
     publish(&fixture, &mut ZoneFollower::default());
     assert_eq!(
         (check_failure(&fixture), published(&fixture.view(), &name("example")).len()),
@@ -334,11 +334,8 @@ fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
     publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), Some(ZoneCheckFailure::Shrinks { from: 19, to: 8, percent: 1 }));
     // ten names may always be removed
-    fixture.done(
-        &ALPHA,
-        create(DomainCreate { name_servers: name_servers(&["ns.x.invalid"]), ..domain("new.example") }),
-    );
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.done(&ALPHA, create_delegated("new.example", &["ns.x.invalid"]));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), None);
 }
@@ -350,7 +347,7 @@ fn a_zone_never_loses_its_own_servers() {
         let servers =
             servers.iter().map(|text| ZoneNameServer::try_from((*text).to_owned()).unwrap()).collect();
         let policy = Policy { dns: DnsPolicy { servers, ..DnsPolicy::default() }, ..Policy::default() };
-        fixture.done(&operator(), set_policy(&fixture, "example", policy));
+        fixture.operate(set_policy(&fixture, "example", policy));
     };
     let cases: [(&[&str], ZoneCheckFailure); 2] = [
         (&[], ZoneCheckFailure::NoServers),
@@ -366,7 +363,7 @@ fn a_zone_never_loses_its_own_servers() {
         set(&["ns.x.invalid", "a.nic.example 208.77.188.1"]);
         assert_eq!(check_failure(&fixture), None, "the corrected policy lifts the hold");
         publish(&fixture, &mut zone_follower);
-        fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+        fixture.operate(decide("example", ZoneDecision::Discard));
         fixture.refused(&operator(), decide("example", ZoneDecision::Discard));
         assert_eq!(check_failure(&fixture), None);
     }
@@ -379,7 +376,7 @@ fn a_zone_never_loses_its_own_servers() {
         Some(ZoneCheckFailure::Contradiction { server: name("b.nic.example") })
     );
     set(&["ns.x.invalid", "b.nic.example"]);
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut zone_follower);
     let glue = &published(&fixture.view(), &name("example"))[&name("b.nic.example")].addresses;
     assert_eq!(*glue, ["208.77.188.3".parse::<IpAddr>().unwrap()]);
@@ -410,10 +407,7 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&ALPHA, create_host(server.as_str(), &["208.77.190.196"]));
     let add = DomainAddRem { hosts: name_servers(&[server.as_str()]), ..DomainAddRem::default() };
-    fixture.done(
-        &ALPHA,
-        domain_lifecycle::update(DomainUpdate { name: "a.example".into(), add, ..DomainUpdate::default() }),
-    );
+    fixture.done(&ALPHA, edit_domain("a.example", |it| it.add = add));
 
     // a delegation whose own server lost its address
     let (id, host) = host::by_name(&fixture.view(), &server).unwrap().unwrap();
@@ -423,7 +417,7 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
     let no_glue = ZoneCheckFailure::NoGlue { name: name("a.example"), server: server.clone() };
     is_stopped(&fixture, &mut zone_follower, no_glue);
     tamper(&fixture, &HOST, &id, &bare, &host);
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut zone_follower);
     assert_eq!(
         (check_failure(&fixture), published(&fixture.view(), &name("example"))[&server].addresses.len()),
@@ -437,11 +431,10 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
     let mut stray = node.clone();
     stray.records.ds.push(ds(1));
     tamper(&fixture, &ZONE_NODE, &key, &node, &stray);
-    let name_servers = name_servers(&[server.as_str()]);
-    fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain("b.example") }));
+    fixture.done(&ALPHA, create_delegated("b.example", &[server.as_str()]));
     is_stopped(&fixture, &mut zone_follower, ZoneCheckFailure::NoNameServers { name: server.clone() });
     tamper(&fixture, &ZONE_NODE, &key, &stray, &node);
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), None);
     assert_eq!(published(&fixture.view(), &name("example")), expected(&fixture.view(), &name("example")));
@@ -451,12 +444,11 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
 fn a_frozen_zone_waits_and_misses_nothing() {
     let (fixture, mut zone_follower) = start(2);
     let before = serial(&fixture);
-    fixture.done(&operator(), decide("example", ZoneDecision::Freeze));
-    let name_servers = name_servers(&["ns.x.invalid"]);
-    fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain("late.example") }));
+    fixture.operate(decide("example", ZoneDecision::Freeze));
+    fixture.done(&ALPHA, create_delegated("late.example", &["ns.x.invalid"]));
     publish(&fixture, &mut zone_follower);
     assert_eq!(serial(&fixture), before);
-    fixture.done(&operator(), decide("example", ZoneDecision::Unfreeze));
+    fixture.operate(decide("example", ZoneDecision::Unfreeze));
     // a new leader
     publish(&fixture, &mut ZoneFollower::default());
     assert!(published(&fixture.view(), &name("example")).contains_key(&name("late.example")));
@@ -466,13 +458,12 @@ fn a_frozen_zone_waits_and_misses_nothing() {
 fn restore_hold_stops_publication() {
     let (fixture, mut zone_follower) = start(2);
     let before = serial(&fixture);
-    fixture.done(&operator(), Command::RestoreHold(RestoreHold { is_on: true }));
-    let name_servers = name_servers(&["ns.x.invalid"]);
-    fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain("late.example") }));
+    fixture.operate(Command::RestoreHold(RestoreHold { is_on: true }));
+    fixture.done(&ALPHA, create_delegated("late.example", &["ns.x.invalid"]));
     publish(&fixture, &mut zone_follower);
     publish(&fixture, &mut ZoneFollower::default());
     assert_eq!(serial(&fixture), before);
-    fixture.done(&operator(), Command::RestoreHold(RestoreHold { is_on: false }));
+    fixture.operate(Command::RestoreHold(RestoreHold { is_on: false }));
     publish(&fixture, &mut zone_follower);
     assert!(published(&fixture.view(), &name("example")).contains_key(&name("late.example")));
 }
@@ -503,7 +494,7 @@ fn secondary_too_far_behind_gets_a_full_transfer() {
         dns: DnsPolicy { contact: Some("dns@nic.example".into()), ..dns("example") },
         ..Policy::default()
     };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     publish(&fixture, &mut zone_follower);
     assert_eq!(since(first + 5), ZoneTransferKind::Full);
 }
@@ -553,12 +544,12 @@ pub fn providers() -> Vec<Case> {
     );
     for n in 0..16 {
         let name = format!("p{n}");
-        fixture.done(&operator(), provider(&name, Some(secret(&name))));
+        fixture.operate(provider(&name, Some(secret(&name))));
     }
     assert_eq!(fixture.refused(&operator(), provider("p0", Some(secret("p0")))).reason(), "exists");
     let one_more = fixture.refused(&operator(), provider("p16", Some(secret("p16"))));
-    fixture.done(&operator(), provider("p1", None));
-    fixture.done(&operator(), remove("p0"));
+    fixture.operate(provider("p1", None));
+    fixture.operate(remove("p0"));
     vec![
         (bad, invalid("No", "a name is 1 to 32 lower-case letters, digits and hyphens")),
         (one_more, invalid("p16", "there are 16 providers already")),

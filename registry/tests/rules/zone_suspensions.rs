@@ -10,20 +10,20 @@ use crate::{
 };
 use registry::{
     domain::{DomainCreate, RestoreOp},
-    tld::{self, PendingState, Policy},
+    tld::{PendingState, Policy},
     verification::CaseDecision,
     zone::ZoneFollower,
 };
 
 fn policy(fixture: &Fixture) -> Policy {
-    tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy
+    fixture.stored_tld("test").policy
 }
 
 /// `a.test` and `b.test` are past their add grace period, suspended, and will be deleted in two days.
 fn suspended() -> Fixture {
     let fixture = verifying(PendingState::In);
     let policy = Policy { dns: dns("test"), verify_hold_days: 2, ..policy(&fixture) };
-    fixture.done(&operator(), set_policy(&fixture, "test", policy));
+    fixture.operate(set_policy(&fixture, "test", policy));
     fixture.done(&ALPHA, create_host("ns.x.invalid", &[]));
     for domain in ["a.test", "b.test"] {
         let name_servers = name_servers(&["ns.x.invalid"]);
@@ -47,7 +47,7 @@ fn domains_return_without_a_tick_when_their_tld_stops_verifying() {
     assert!(!is_published(&fixture, &mut follower));
 
     let policy = Policy { verify: Vec::new(), ..policy(&fixture) };
-    fixture.done(&operator(), set_policy(&fixture, "test", policy));
+    fixture.operate(set_policy(&fixture, "test", policy));
     assert!(is_published(&fixture, &mut follower));
 }
 

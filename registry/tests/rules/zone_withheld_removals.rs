@@ -29,7 +29,7 @@ fn dns_state(fixture: &Fixture, domain: &str) -> DnsState {
 }
 
 fn register(fixture: &Fixture, by: &Actor, text: &str) {
-    fixture.done(by, create(DomainCreate { name_servers: name_servers(&["ns.x.invalid"]), ..domain(text) }));
+    fixture.done(by, create_delegated(text, &["ns.x.invalid"]));
 }
 
 fn hold_by_staff(fixture: &Fixture, domain: &str) {
@@ -77,11 +77,11 @@ fn one_registrars_mass_deletion_stops_nobody_else() {
 
     // Neither a new hour nor another check lets them out.
     fixture.advance(DAY);
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut follower);
     assert_eq!(withheld(&fixture), [(OF_ALPHA, 31)]);
 
-    fixture.done(&operator(), decide("example", ZoneDecision::Approve));
+    fixture.operate(decide("example", ZoneDecision::Approve));
     assert!(!example(&fixture).is_held());
     publish(&fixture, &mut ZoneFollower::default());
     assert_eq!((withheld(&fixture), example(&fixture).delegations), (Vec::new(), 1));
@@ -100,7 +100,7 @@ fn a_restore_or_a_new_registration_ends_a_withheld_removal() {
     assert_eq!(dns_state(&fixture, "n0.example"), DnsState::Published);
 
     // The rest is within the allowance.
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
     publish(&fixture, &mut follower);
     assert_eq!((example(&fixture).is_held(), example(&fixture).delegations), (false, 26));
 }
@@ -125,11 +125,11 @@ fn staff_have_their_own_allowance() {
     assert_eq!(withheld(&fixture), [(RemovalSource::Staff, 1), (OF_ALPHA, 4)]);
 
     let policy = Policy { dns: dns("example"), dns_shrink_max: Percent(100), ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     publish(&fixture, &mut follower);
     assert_eq!((withheld(&fixture), example(&fixture).delegations), (Vec::new(), 35));
     // A script that corrects the cause and then discards still works.
-    fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+    fixture.operate(decide("example", ZoneDecision::Discard));
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn a_withheld_name_keeps_its_glue() {
     let fixture = Fixture::new();
     let policy = Policy { hosts: HostModel::Attributes, dns: dns("shop"), ..Policy::default() };
     let shop = TldCreate { policy, ..new_tld("shop", DataModel::Minimum, &[], "SHOP") };
-    fixture.done(&operator(), create_tld(shop));
+    fixture.operate(create_tld(shop));
     for n in 0..11 {
         let name_servers = host_attribute(&format!("ns1.n{n}.shop"), &["208.77.190.196"]);
         fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain(&format!("n{n}.shop")) }));
@@ -178,7 +178,7 @@ fn a_withheld_name_keeps_its_glue() {
     }
     assert_eq!(content(), before);
 
-    fixture.done(&operator(), decide("shop", ZoneDecision::Approve));
+    fixture.operate(decide("shop", ZoneDecision::Approve));
     assert_eq!(Vec::from_iter(content().into_keys()), [name("a.nic.shop")]);
 }
 
@@ -192,9 +192,9 @@ fn a_hold_comes_before_a_deadline_and_a_frozen_zone_keeps_the_name() {
         expired_hold_days: 30,
         ..Policy::default()
     };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.advance(360 * DAY);
-    fixture.done(&operator(), decide("example", ZoneDecision::Freeze));
+    fixture.operate(decide("example", ZoneDecision::Freeze));
     hold_by_staff(&fixture, "n0.example");
     publish(&fixture, &mut follower);
 

@@ -41,8 +41,8 @@ fn staff() -> Actor {
 /// Alpha's signed [`DOMAINS`] use [`NS0`], and a domain of beta uses [`GLUE_HOST`]. Alpha has 76.00 EUR.
 fn registry() -> Fixture {
     let fixture = Fixture::new().with_contacts();
-    fixture.done(&operator(), settings(0, 30));
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(settings(0, 30));
+    fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
     open(&fixture, "beta", "EUR");
     for host in [NS0, NS1, EVIL] {
@@ -54,10 +54,7 @@ fn registry() -> Fixture {
         fixture.done(&ALPHA, create(DomainCreate { name_servers: name_servers(&[NS0]), secdns, ..base }));
     }
     fixture.done(&ALPHA, create_host(GLUE_HOST, &[GLUE]));
-    fixture.done(
-        &BETA,
-        create(DomainCreate { name_servers: name_servers(&[GLUE_HOST]), ..domain("beta.example") }),
-    );
+    fixture.done(&BETA, create_delegated("beta.example", &[GLUE_HOST]));
     fixture.advance(70 * DAY);
     fixture.heartbeat();
     fixture
@@ -255,9 +252,7 @@ fn a_registrar_swaps_one_server_and_undoes_that() {
 #[test]
 fn one_contact_is_replaced_wherever_it_appears() {
     let fixture = registry();
-    let change =
-        DomainUpdate { name: "a.test".into(), registrant: Some("adm-1".into()), ..DomainUpdate::default() };
-    fixture.done(&ALPHA, update(change));
+    fixture.done(&ALPHA, edit_domain("a.test", |it| it.registrant = Some("adm-1".into())));
     let before = state(&fixture);
     let work = BulkWork::Contact { portfolio: portfolio(), old: "adm-1".into(), new: "tec-1".into() };
     assert_eq!(review(&fixture, &ALPHA, &order(&fixture, work.clone())).new_registrants, 1);
@@ -307,7 +302,7 @@ fn a_suspension_stops_the_registrars_job() {
     let before = state(&fixture);
     let work = BulkWork::NameServer { portfolio: portfolio(), remove: None, add: Some(name(EVIL)) };
     fixture.done(&ALPHA, start(order(&fixture, work)));
-    fixture.done(&operator(), suspend("alpha", ""));
+    fixture.operate(suspend("alpha", ""));
     assert!(
         finish(&fixture, 1).iter().map(|it| it.refusal.clone()).eq(DOMAINS.map(|_| Some(Refusal::Suspended)))
     );

@@ -18,12 +18,12 @@ use registry::{
     billing::Reconciliation,
     bulk::{BulkAction, BulkField},
     cases::{Category, Measure},
-    contact::{ContactData, ContactRole, ContactTransfer, ContactUpdate},
+    contact::{ContactData, ContactRole, ContactTransfer},
     domain::{SecDnsUpdate, TransferOp},
     engine::tables::JOURNAL,
     host::{HostAddRem, HostDelete, HostUpdate},
     poll::queue,
-    tld::{self, CdsPolicy, Policy},
+    tld::{CdsPolicy, Policy},
     types::authinfo::AuthProof,
     verification::Claim,
 };
@@ -36,15 +36,9 @@ fn undo(fixture: &Fixture) -> BulkStart {
     order(fixture, undo_of(ChangeSelection { since: Some(START.plus_ms(DAY)), ..ChangeSelection::default() }))
 }
 
-fn change(name: &str, edit: impl FnOnce(&mut DomainUpdate)) -> Command {
-    let mut change = DomainUpdate { name: name.into(), ..DomainUpdate::default() };
-    edit(&mut change);
-    update(change)
-}
-
 fn set_ds(name: &str, tag: u16) -> Command {
     let add = SecDns { ds: vec![ds(tag)], ..SecDns::default() };
-    change(name, |it| it.secdns = Some(SecDnsUpdate { rem_all: true, add, ..SecDnsUpdate::default() }))
+    edit_domain(name, |it| it.secdns = Some(SecDnsUpdate { rem_all: true, add, ..SecDnsUpdate::default() }))
 }
 
 fn change_host(name: &str, new_name: Option<&str>, rem: &[&str], add: &[&str]) -> Command {
@@ -72,24 +66,22 @@ fn one_approval_undoes_every_covered_field_during_a_freeze() {
     fixture.done(&BETA, create_host("ns.other.invalid", &[]));
     let before = state(&fixture);
     let contact_lock = vec!["clientUpdateProhibited".to_owned()];
-    let contact_lock =
-        ContactUpdate { handle: "adm-1".into(), add: contact_lock, ..ContactUpdate::default() };
     for command in DOMAINS.map(|name| swap(name, NS0, EVIL)).into_iter().chain([
         swap("a.test", EVIL, "ns.other.invalid"),
         set_ds("a.test", 666),
         delete_host(NS0),
         change_host(GLUE_HOST, Some("ns.away.invalid"), &[GLUE], &["clientUpdateProhibited"]),
-        change("b.test", |it| it.registrant = Some("tec-1".into())),
-        change("b.test", |it| it.add.contacts = vec![(ContactRole::Billing, "tec-1".into())]),
-        change("b.test", |it| it.authinfo = Some(strong())),
+        edit_domain("b.test", |it| it.registrant = Some("tec-1".into())),
+        edit_domain("b.test", |it| it.add.contacts = vec![(ContactRole::Billing, "tec-1".into())]),
+        edit_domain("b.test", |it| it.authinfo = Some(strong())),
         statuses("a.test", &["clientHold", "clientUpdateProhibited"], &[]),
         update_contact(&fixture, "reg-1", &named("Mallory Example")),
-        Command::ContactUpdate(Box::new(contact_lock)),
+        edit_contact("adm-1", |it| it.add = contact_lock),
         delete("b.example"),
     ]) {
         fixture.done(&ALPHA, command);
     }
-    fixture.done(&BETA, transfer("b.test", TransferOp::Request, valid_proof(), None));
+    fixture.done(&BETA, request_transfer("b.test"));
     fixture.done(&users_and_sessions::staff("ada"), freeze("alpha"));
     let messages = queue::len(&fixture.view(), ALPHA_ID).unwrap();
 
@@ -142,8 +134,8 @@ fn what_cannot_be_undone_is_listed() {
     fixture.done(&ALPHA, swap("a.example", NS0, EVIL));
     fixture.done(&ALPHA, extend(&fixture, "a.test"));
     fixture.done(&ALPHA, delete("a.test"));
-    fixture.done(&ALPHA, change("b.test", |it| it.authinfo = Some(strong())));
-    fixture.done(&BETA, transfer("b.test", TransferOp::Request, valid_proof(), None));
+    fixture.done(&ALPHA, edit_domain("b.test", |it| it.authinfo = Some(strong())));
+    fixture.done(&BETA, request_transfer("b.test"));
     fixture.done(&ALPHA, transfer("b.test", TransferOp::Approve, AuthProof::Missing, None));
     fixture.done(&ALPHA, create(thick("new.test")));
 
@@ -186,14 +178,13 @@ fn an_address_that_waits_for_its_confirmation_is_listed() {
 #[test]
 fn transfers_that_a_contacts_authinfo_opened_are_cancelled() {
     let fixture = registry();
-    let request = |name| fixture.done(&BETA, transfer(name, TransferOp::Request, valid_proof(), None));
-    fixture.done(&staff(), change("a.example", |it| it.authinfo = Some(strong())));
+    let request = |name| fixture.done(&BETA, request_transfer(name));
+    fixture.done(&staff(), edit_domain("a.example", |it| it.authinfo = Some(strong())));
     request("a.example");
     let before = state(&fixture);
 
     let handle = || "adm-1".to_owned();
-    let unlock = ContactUpdate { handle: handle(), authinfo: Some(strong()), ..ContactUpdate::default() };
-    fixture.done(&ALPHA, Command::ContactUpdate(Box::new(unlock)));
+    fixture.done(&ALPHA, edit_contact("adm-1", |it| it.authinfo = Some(strong())));
     request("a.test");
     let of_contact = ContactTransfer { handle: handle(), op: TransferOp::Request, proof: valid_proof() };
     fixture.done(&BETA, Command::ContactTransfer(of_contact));
@@ -253,10 +244,10 @@ fn server_statuses_and_cases_hold() {
 #[test]
 fn ds_records_that_the_thiefs_servers_brought_go_with_them() {
     let fixture = registry();
-    let old = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
-    fixture.done(&operator(), set_policy(&fixture, "test", Policy { cds: CdsPolicy::Bootstrap, ..old }));
+    let old = fixture.stored_tld("test").policy;
+    fixture.operate(set_policy(&fixture, "test", Policy { cds: CdsPolicy::Bootstrap, ..old }));
     fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
-    let row = registry::domain::by_name(&fixture.view(), &name("a.test")).unwrap().unwrap().row;
+    let row = fixture.stored_domain("a.test").row;
     fixture.done(&Actor::System, cds("a.test", row, &[666], 1));
     assert_eq!(delegation(&fixture, "a.test"), format!("[{EVIL:?}] [666]"));
 
@@ -315,10 +306,10 @@ fn random_change(fixture: &Fixture, rng: &mut Rng) -> (Command, bool) {
     let tech = vec![(ContactRole::Tech, handle.to_owned())];
     match rng.below(19) {
         0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), true),
-        3 => (change(domain, |it| it.add.hosts = name_servers(&[host])), true),
+        3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), true),
         4 => (set_ds(domain, *rng.choose(&[1, 2, 3])), true),
-        5 => (change(domain, |it| it.registrant = Some(handle.into())), true),
-        6 => (change(domain, |it| it.add.contacts = tech), true),
+        5 => (edit_domain(domain, |it| it.registrant = Some(handle.into())), true),
+        6 => (edit_domain(domain, |it| it.add.contacts = tech), true),
         7 => (update_contact(fixture, handle, &named(rng.choose::<&str>(&["Ada", "Bea", "Cy"]))), true),
         8 => (change_host(host, None, &[], &[EVIL_GLUE]), true),
         9 => (change_host(host, Some(&format!("x.{host}")), &[], &[]), false),
@@ -329,7 +320,7 @@ fn random_change(fixture: &Fixture, rng: &mut Rng) -> (Command, bool) {
         14 => (delete(domain), false),
         15 => (extend(fixture, domain), true),
         16 => (transfer(domain, TransferOp::Approve, AuthProof::Missing, None), false),
-        _ => (change(domain, |it| it.authinfo = Some(strong())), false),
+        _ => (edit_domain(domain, |it| it.authinfo = Some(strong())), false),
     }
 }
 

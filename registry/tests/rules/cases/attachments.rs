@@ -36,9 +36,8 @@ pub fn erase(number: u64, id: u64) -> Command {
 }
 
 fn with_case() -> Fixture {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
-    fixture.done(&operator(), open_case(new_case(Category::Spam, &["a.example"], None)));
+    let fixture = Fixture::new().with_domain("a.example");
+    fixture.operate(open_case(new_case(Category::Spam, &["a.example"], None)));
     fixture
 }
 
@@ -49,7 +48,7 @@ fn newest(fixture: &Fixture) -> Attachment {
 pub fn refusals() -> Vec<Case> {
     let fixture = with_case();
     for _ in 0..5 {
-        fixture.done(&operator(), begin(1, ATTACHMENT_BYTES_MAX));
+        fixture.operate(begin(1, ATTACHMENT_BYTES_MAX));
     }
     let refused = |command| fixture.refused(&operator(), command);
     vec![
@@ -64,7 +63,7 @@ pub fn refusals() -> Vec<Case> {
 #[test]
 fn parts_come_once_and_in_order() {
     let fixture = with_case();
-    fixture.done(&operator(), begin(1, PART_BYTES + 1));
+    fixture.operate(begin(1, PART_BYTES + 1));
     let id = newest(&fixture).id;
     for (index, is_taken, is_complete) in
         [(1, false, false), (0, true, false), (0, false, false), (1, true, true), (2, false, true)]
@@ -84,10 +83,10 @@ fn files_are_erased_on_request_or_a_year_after_the_case_is_closed() {
     let stored = || fixture.view().range(&SEALED_VALUE, ..).count();
     // the first upload is interrupted
     for bytes in [PART_BYTES + 1, 9, 9] {
-        fixture.done(&operator(), begin(1, bytes));
-        fixture.done(&operator(), append(1, newest(&fixture).id, 0, 9));
+        fixture.operate(begin(1, bytes));
+        fixture.operate(append(1, newest(&fixture).id, 0, 9));
     }
-    fixture.done(&operator(), close(1));
+    fixture.operate(close(1));
     pass(&fixture, 364 * DAY);
     assert_eq!(stored(), 6);
 

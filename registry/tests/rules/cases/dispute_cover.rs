@@ -1,7 +1,6 @@
 //! The lock of a dispute keeps the registrant and the name servers.
 
 use super::*;
-use crate::node_ids::raise;
 use registry::{contact::ContactData, domain::DomainCreate, engine::feature_level::NEWEST};
 
 /// `a.test` has a name server of alpha and one of beta, and case 1 has taken this measure.
@@ -12,7 +11,7 @@ fn restricted(fixture: Fixture, category: Category, measure: Measure) -> Fixture
     fixture.done(&BETA, create_host("ns.farm.example", &["208.77.190.196"]));
     let name_servers = name_servers(&["ns.own.invalid", "ns.farm.example"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, ..thick("a.test") }));
-    fixture.done(&operator(), open_case(new_case(category, &["a.test"], Some(measure))));
+    fixture.operate(open_case(new_case(category, &["a.test"], Some(measure))));
     fixture
 }
 
@@ -66,15 +65,14 @@ fn a_dispute_covers_a_host_behind_many_that_do_not() {
         assert!(registry::indexes::has_objects(&fixture.view()).unwrap());
         fixture.done(&ALPHA, create(domain("own.example")));
         fixture.done(&ALPHA, create_host(HOST, &["208.77.190.196"]));
-        let hosted =
-            |name: &str| create(DomainCreate { name_servers: name_servers(&[HOST]), ..domain(name) });
+        let hosted = |name: &str| create_delegated(name, &[HOST]);
 
         let others: Vec<String> = (0..101).map(|number| format!("beta-{number}.example")).collect();
         let others: Vec<&str> = others.iter().map(String::as_str).collect();
         others.iter().for_each(|name| drop(fixture.done(&BETA, hosted(name))));
-        fixture.done(&operator(), open_case(new_case(Category::CourtOrder, &others, Some(Measure::Lock))));
+        fixture.operate(open_case(new_case(Category::CourtOrder, &others, Some(Measure::Lock))));
         fixture.done(&ALPHA, hosted("zebra.example"));
-        fixture.done(&operator(), open_case(new_case(Category::Udrp, &["zebra.example"], Some(measure))));
+        fixture.operate(open_case(new_case(Category::Udrp, &["zebra.example"], Some(measure))));
 
         let rename = || rename_host(HOST, "ns2.own.example");
         assert!(matches!(fixture.refused(&ALPHA, rename()), Refusal::ObjectCovered { .. }));
@@ -100,6 +98,6 @@ fn an_earlier_dispute_gets_its_cover_with_the_upgrade() {
     change_all(&restricted(Fixture::at_level(4), Category::Urs, Measure::Lock), &ALPHA);
 
     let fixture = restricted(Fixture::at_level(4), Category::Urs, Measure::Lock);
-    fixture.done(&operator(), raise(NEWEST));
+    fixture.operate(raise_level(NEWEST));
     assert_covered(&fixture);
 }

@@ -5,11 +5,10 @@ use crate::refusals::domain_lifecycle::renew;
 use registry::{
     Timestamp,
     domain::DomainCreate,
-    engine::{event::Event, feature_level::NEWEST, tables::JOURNAL},
+    engine::{event::Event, feature_level::NEWEST},
     poll::message::PollMessage,
     tld::{AtExpiry, Policy},
 };
-use storage::Read;
 
 /// Its TLD renews expired domains.
 const RENEWED: &str = "a.test";
@@ -23,14 +22,14 @@ const SINKHOLE: &str = "sink.invalid";
 fn redirected(level: u8, new: DomainCreate, own: &[&str], redirects: &[&str]) -> Fixture {
     let fixture = Fixture::at_level(level).with_contacts();
     let policy = Policy { at_expiry: AtExpiry::Hold, auto_renew_grace_days: 0, ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.done(&BETA, create(domain("farm.example")));
     fixture.done(&BETA, create_host(HOST, &["208.77.190.196"]));
 
     let name = new.name.clone();
     fixture.done(&ALPHA, create(DomainCreate { name_servers: name_servers(own), period: years(2), ..new }));
     for server in redirects {
-        fixture.done(&operator(), open_case(new_case(Category::Urs, &[&name], Some(redirect(server)))));
+        fixture.operate(open_case(new_case(Category::Urs, &[&name], Some(redirect(server)))));
     }
     fixture
 }
@@ -44,8 +43,7 @@ fn return_from_downtime(fixture: &Fixture, name: &str) {
 
 /// The expiry date in each message about a lost name server.
 fn reported_expiries(fixture: &Fixture) -> Vec<Timestamp> {
-    let view = fixture.view();
-    let events = view.range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events);
+    let events = fixture.events().into_iter();
     events
         .filter_map(|event| match event {
             Event::Notice { message: PollMessage::NameServerLost { domain, .. }, .. } => Some(domain.expiry),
@@ -86,8 +84,8 @@ fn a_rollback_restores_no_host_whose_purge_is_overdue() {
     for (level, hosts) in [(3, 1), (4, 0), (NEWEST, 0)] {
         let fixture = redirected(level, thick(RENEWED), &[HOST], &[SINKHOLE]);
         fixture.advance(600 * DAY);
-        fixture.done(&operator(), close(1));
-        assert_eq!(stored(&fixture, RENEWED).hosts.len(), hosts, "level {level}");
+        fixture.operate(close(1));
+        assert_eq!(fixture.stored_domain(RENEWED).hosts.len(), hosts, "level {level}");
     }
 }
 

@@ -21,7 +21,7 @@ fn user() -> Actor {
 /// `a.test` has a name server of alpha, and one of beta.
 fn locked() -> Fixture {
     let fixture = Fixture::new().with_contacts();
-    fixture.done(&operator(), add("eve", Role::Owner));
+    fixture.operate(add("eve", Role::Owner));
     fixture.done(&ALPHA, create_host("ns.own.invalid", &[]));
     fixture.done(&BETA, create(domain("farm.example")));
     fixture.done(&BETA, create_host("ns.farm.example", &["208.77.190.196"]));
@@ -120,7 +120,7 @@ fn requests_end_when_declined_or_late_and_contacts_are_erased() {
 fn staff_confirm_only_somebody_else_s_request_and_with_approval() {
     let fixture = locked();
     for name in ["ada", "bob"] {
-        fixture.done(&operator(), add(name, Role::Support));
+        fixture.operate(add(name, Role::Support));
     }
     let confirm = || {
         let request = registry_lock::by_name(&fixture.view(), &name("a.test")).unwrap().unwrap().request;
@@ -141,8 +141,7 @@ fn staff_confirm_only_somebody_else_s_request_and_with_approval() {
 #[test]
 fn the_fee_is_charged_at_the_start_and_every_year() {
     let fixture = Fixture::new();
-    fixture
-        .done(&operator(), sell(&fixture, &format!("registry_lock_fee = {{ EUR = \"40.00\" }}\n{PRICES}")));
+    fixture.operate(sell(&fixture, &format!("registry_lock_fee = {{ EUR = \"40.00\" }}\n{PRICES}")));
     charges_and_refunds::open(&fixture, "alpha", "EUR");
     for name in ["a.example", "b.example"] {
         fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain(name) }));
@@ -153,7 +152,7 @@ fn the_fee_is_charged_at_the_start_and_every_year() {
         account.unwrap().unwrap().balance
     };
     let before = balance();
-    fixture.done(&operator(), request_lock("a.example", NewLockChange::Lock(people(1))));
+    fixture.operate(request_lock("a.example", NewLockChange::Lock(people(1))));
     assert_eq!(balance(), before);
     fixture.done(&Actor::System, respond(&fixture, "a.example", 0, true));
     assert_eq!(balance(), before - 4000);
@@ -167,7 +166,7 @@ fn the_fee_is_charged_at_the_start_and_every_year() {
 #[test]
 fn a_request_ends_with_a_transfer_and_their_number_is_limited() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), add("eve", Role::Owner));
+    fixture.operate(add("eve", Role::Owner));
     fixture.done(&ALPHA, create(domain("a.example")));
     let request = || request_lock("a.example", NewLockChange::Lock(people(1)));
     for _ in 0..100 {
@@ -177,8 +176,7 @@ fn a_request_ends_with_a_transfer_and_their_number_is_limited() {
     assert_eq!(fixture.refused(&user(), request()).reason(), "lock_state");
     fixture.advance(DAY);
     fixture.done(&user(), request());
-    let to_beta = registry::domain::DomainMove { name: "a.example".into(), to: "beta".into() };
-    fixture.done(&operator(), Command::DomainMove(to_beta));
+    fixture.operate(move_domain("a.example", "beta"));
     assert_eq!(
         fixture.refused(&Actor::System, respond(&fixture, "a.example", 0, true)),
         Refusal::LinkInvalid

@@ -13,15 +13,11 @@ use registry::{
     contact::ValueHash,
     crypto::document::{self, Person},
     domain::{DomainCreate, DomainStage, RestoreOp, SecDns},
-    engine::{
-        event::{Event, StaffAlert},
-        tables::JOURNAL,
-    },
+    engine::event::{Event, StaffAlert},
     host::HostDelete,
     types::time::Month,
     zone,
 };
-use storage::Read;
 
 const LOCK: [&str; 3] = ["serverDeleteProhibited", "serverTransferProhibited", "serverUpdateProhibited"];
 
@@ -30,11 +26,8 @@ fn state(fixture: &Fixture, number: u64) -> CaseState {
 }
 
 fn alerts(fixture: &Fixture) -> Vec<StaffAlert> {
-    let events = fixture.view().range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events).collect::<Vec<_>>();
-    events
-        .into_iter()
-        .filter_map(|event| if let Event::StaffAlert(it) = event { Some(*it) } else { None })
-        .collect()
+    let events = fixture.events().into_iter();
+    events.filter_map(|event| if let Event::StaffAlert(it) = event { Some(*it) } else { None }).collect()
 }
 
 fn with_domains() -> Fixture {
@@ -47,15 +40,15 @@ fn with_domains() -> Fixture {
 #[test]
 fn staff_lift_only_their_own_statuses() {
     let fixture = with_domains();
-    fixture.done(&operator(), statuses("a.example", &["serverHold"], &[]));
-    fixture.done(&operator(), open_case(new_case(Category::Phishing, &["a.example"], Some(Measure::Hold))));
+    fixture.operate(statuses("a.example", &["serverHold"], &[]));
+    fixture.operate(open_case(new_case(Category::Phishing, &["a.example"], Some(Measure::Hold))));
     assert_eq!(causes(&fixture, "a.example"), ["serverHold staff update", "serverHold case 1"]);
-    fixture.done(&operator(), statuses("a.example", &[], &["serverHold"]));
+    fixture.operate(statuses("a.example", &[], &["serverHold"]));
     assert_eq!(causes(&fixture, "a.example"), ["serverHold case 1"]);
 
     // what staff set during a case outlives it
-    fixture.done(&operator(), statuses("a.example", &["serverHold"], &[]));
-    fixture.done(&operator(), close(1));
+    fixture.operate(statuses("a.example", &["serverHold"], &[]));
+    fixture.operate(close(1));
     assert_eq!(causes(&fixture, "a.example"), ["serverHold staff update"]);
 }
 
@@ -63,10 +56,10 @@ fn staff_lift_only_their_own_statuses() {
 fn staff_lift_a_lock_of_which_they_set_only_a_part() {
     let fixture = with_domains();
     let unlock = || statuses("a.example", &[], &LOCK);
-    fixture.done(&operator(), statuses("a.example", &["serverHold", LOCK[1]], &[]));
+    fixture.operate(statuses("a.example", &["serverHold", LOCK[1]], &[]));
     let misspelt = statuses("a.example", &[], &[LOCK[1], "serverUpdateProhibitted"]);
     assert_eq!(fixture.refused(&operator(), misspelt).reason(), "absent");
-    fixture.done(&operator(), unlock());
+    fixture.operate(unlock());
     assert_eq!(causes(&fixture, "a.example"), ["serverHold staff update"]);
     assert_eq!(fixture.refused(&operator(), unlock()).reason(), "absent");
 }
@@ -80,7 +73,7 @@ fn unhold_names_a_cause_that_is_not_stored() {
         expired_hold_days: 30,
         ..Default::default()
     };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     pass(&fixture, 366 * DAY);
     let refusal = fixture.refused(&operator(), statuses("a.example", &[], &["serverHold"]));
     assert!(matches!(&refusal, Refusal::StatusHeld { causes, .. } if causes == "expiry"), "{refusal}");
@@ -94,10 +87,9 @@ fn replaced_name_servers_stay_linked_and_return() {
     let secdns = SecDns { ds: vec![ds(7)], ..SecDns::default() };
     fixture.done(&ALPHA, create(DomainCreate { name_servers, secdns, ..domain("a.example") }));
     fixture.done(&ALPHA, statuses("a.example", &["clientHold"], &[]));
-    let before = stored(&fixture, "a.example");
-    fixture
-        .done(&operator(), open_case(new_case(Category::Urs, &["a.example"], Some(redirect("urs.invalid")))));
-    let during = stored(&fixture, "a.example");
+    let before = fixture.stored_domain("a.example");
+    fixture.operate(open_case(new_case(Category::Urs, &["a.example"], Some(redirect("urs.invalid")))));
+    let during = fixture.stored_domain("a.example");
     assert!(during.delegation().is_some_and(|it| it.hosts != before.hosts && it.ds == [ds(99)]));
 
     let delete_host = Command::HostDelete(HostDelete { name: "ns.own.invalid".into() });
@@ -107,8 +99,8 @@ fn replaced_name_servers_stay_linked_and_return() {
     );
     // the registrar sponsors the provider's host, but can't take the domain back by renaming it
     assert_eq!(fixture.refused(&ALPHA, rename_host("urs.invalid", "mine.invalid")).code(), 2304);
-    fixture.done(&operator(), close(1));
-    assert_eq!(without_dates(stored(&fixture, "a.example")), without_dates(before));
+    fixture.operate(close(1));
+    assert_eq!(without_dates(fixture.stored_domain("a.example")), without_dates(before));
 }
 
 #[test]
@@ -119,26 +111,23 @@ fn a_saved_host_that_is_purged_does_not_return() {
         auto_renew_grace_days: 0,
         ..Default::default()
     };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.operate(set_policy(&fixture, "example", policy));
     fixture.done(&BETA, create(domain("farm.example")));
     fixture.done(&BETA, create_host("ns.farm.example", &["208.77.190.196"]));
     let name_servers = name_servers(&["ns.farm.example"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, period: years(3), ..domain("a.example") }));
-    fixture.done(
-        &operator(),
-        open_case(new_case(Category::Botnet, &["a.example"], Some(redirect("sink.invalid")))),
-    );
+    fixture.operate(open_case(new_case(Category::Botnet, &["a.example"], Some(redirect("sink.invalid")))));
     pass(&fixture, 420 * DAY);
     assert!(registry::domain::by_name(&fixture.view(), &name("farm.example")).unwrap().is_none());
-    fixture.done(&operator(), close(1));
-    assert!(stored(&fixture, "a.example").hosts.is_empty());
+    fixture.operate(close(1));
+    assert!(fixture.stored_domain("a.example").hosts.is_empty());
 }
 
 #[test]
 fn a_urs_lock_allows_the_delete_after_expiry_and_ends_with_the_purge() {
     let fixture = with_domains();
-    fixture.done(&operator(), open_case(new_case(Category::Urs, &["a.example"], Some(Measure::Lock))));
-    fixture.done(&operator(), open_case(new_case(Category::CourtOrder, &["b.example"], Some(Measure::Lock))));
+    fixture.operate(open_case(new_case(Category::Urs, &["a.example"], Some(Measure::Lock))));
+    fixture.operate(open_case(new_case(Category::CourtOrder, &["b.example"], Some(Measure::Lock))));
     assert_eq!(fixture.refused(&ALPHA, delete("a.example")).code(), 2304);
     pass(&fixture, 366 * DAY);
     assert_eq!(fixture.refused(&BETA, delete("b.example")).code(), 2304);
@@ -148,8 +137,8 @@ fn a_urs_lock_allows_the_delete_after_expiry_and_ends_with_the_purge() {
     // the next registration has nothing to do with the case
     fixture.done(&GAMMA, create(domain("a.example")));
     assert_eq!(fixture.refused(&operator(), measure(1, Measure::Hold)).reason(), "case_invalid");
-    fixture.done(&operator(), statuses("a.example", &LOCK, &[]));
-    fixture.done(&operator(), close(1));
+    fixture.operate(statuses("a.example", &LOCK, &[]));
+    fixture.operate(close(1));
     assert_eq!(causes(&fixture, "a.example"), LOCK.map(|status| format!("{status} staff update")));
 }
 
@@ -157,13 +146,13 @@ fn a_urs_lock_allows_the_delete_after_expiry_and_ends_with_the_purge() {
 fn transfer_and_delete_need_two_users_and_stay() {
     let fixture = with_domains();
     let transfer = || Measure::Transfer { registrar: Some("gamma".into()), registrant: None };
-    fixture.done(&operator(), add("ada", Role::Abuse));
+    fixture.operate(add("ada", Role::Abuse));
     fixture.done(&staff("ada"), open_case(new_case(Category::Udrp, &["a.example"], Some(Measure::Lock))));
     fixture.done(&staff("ada"), open_case(new_case(Category::Malware, &["b.example"], Some(Measure::Hold))));
     for by in [operator(), staff("ada")] {
         assert_eq!(fixture.refused(&by, measure(1, transfer())), Refusal::TwoUsersRequired);
     }
-    fixture.done(&operator(), add("bob", Role::Abuse));
+    fixture.operate(add("bob", Role::Abuse));
     fixture
         .done(&staff("ada"), open_case(new_case(Category::CourtOrder, &["a.example"], Some(Measure::Lock))));
     assert_eq!(fixture.refused(&staff("ada"), measure(1, transfer())).reason(), "status_held");
@@ -174,9 +163,9 @@ fn transfer_and_delete_need_two_users_and_stay() {
         fixture.done(&staff("bob"), grant(request_as_ada(&fixture, measure)));
         fixture.done(&staff("ada"), close(number));
     }
-    let moved = stored(&fixture, "a.example");
+    let moved = fixture.stored_domain("a.example");
     assert_eq!((Some(moved.sponsor), moved.statuses.is_empty()), (GAMMA.registrar(), true));
-    assert!(matches!(stored(&fixture, "b.example").stage, DomainStage::PendingDelete { .. }));
+    assert!(matches!(fixture.stored_domain("b.example").stage, DomainStage::PendingDelete { .. }));
     assert_eq!(fixture.refused(&BETA, restore("b.example", RestoreOp::Request)).code(), 2304);
 }
 
@@ -185,7 +174,7 @@ fn a_referral_returns_with_the_last_answer_or_at_its_deadline() {
     let fixture = with_domains();
     for _ in 0..2 {
         let refer = Some(Measure::Refer { hours: 48 });
-        fixture.done(&operator(), open_case(new_case(Category::Spam, &["a.example", "b.example"], refer)));
+        fixture.operate(open_case(new_case(Category::Spam, &["a.example", "b.example"], refer)));
     }
     assert_eq!(fixture.refused(&GAMMA, act(1, CaseAction::Answer)), cases::not_found(1));
     assert_eq!(fixture.refused(&ALPHA, close(1)), Refusal::NotOperator);
@@ -203,9 +192,9 @@ fn a_referral_returns_with_the_last_answer_or_at_its_deadline() {
 fn an_open_urs_order_alerts_after_12_and_24_hours() {
     let fixture = with_domains();
     for _ in 0..2 {
-        fixture.done(&operator(), open_case(new_case(Category::Urs, &["a.example"], None)));
+        fixture.operate(open_case(new_case(Category::Urs, &["a.example"], None)));
     }
-    fixture.done(&operator(), measure(2, Measure::Lock));
+    fixture.operate(measure(2, Measure::Lock));
     let alert = StaffAlert::CaseDeadline { case: 1, category: Category::Urs, due: START.plus_ms(DAY) };
     for (wait, count) in [(12 * HOUR - 1, 0), (1, 1), (12 * HOUR, 2), (9 * DAY, 2)] {
         pass(&fixture, wait);
@@ -222,14 +211,14 @@ fn an_order_waits_for_staff_until_each_domain_has_a_measure() {
             cases::MeasureOrder { measure: Measure::Lock, names: vec![name.into()], approves_shrink: false };
         act(1, CaseAction::Measure(order))
     };
-    fixture.done(&operator(), open_case(new_case(Category::Urs, &["a.example"], Some(Measure::Lock))));
+    fixture.operate(open_case(new_case(Category::Urs, &["a.example"], Some(Measure::Lock))));
     assert_eq!(waiting(), 0);
     fixture.done(&GAMMA, create(domain("added.example")));
     let names = vec!["b.example".into(), "added.example".into()];
-    fixture.done(&operator(), act(1, CaseAction::AddDomains { names }));
+    fixture.operate(act(1, CaseAction::AddDomains { names }));
     for name in ["b.example", "added.example"] {
         assert_eq!(waiting(), 1);
-        fixture.done(&operator(), lock(name));
+        fixture.operate(lock(name));
     }
     assert_eq!(waiting(), 0);
 }
@@ -239,7 +228,7 @@ fn an_order_cannot_lock_a_deleted_domain() {
     let fixture = with_domains();
     pass(&fixture, 30 * DAY);
     fixture.done(&ALPHA, delete("a.example"));
-    fixture.done(&operator(), open_case(new_case(Category::CourtOrder, &["a.example"], None)));
+    fixture.operate(open_case(new_case(Category::CourtOrder, &["a.example"], None)));
     assert!(fixture.refused(&operator(), measure(1, Measure::Lock)).to_string().contains("restore it first"));
 }
 
@@ -249,8 +238,8 @@ fn a_feed_reports_a_registration_once_and_holds_nothing() {
     fixture.done(&Actor::System, feed("one", &["a.example", "a.example", "free.example"]));
     fixture.done(&Actor::System, feed("two", &["a.example"]));
     assert_eq!(cases::by_number(&fixture.view(), 1).unwrap().unwrap().history.len(), 2);
-    assert!(stored(&fixture, "a.example").statuses.is_empty());
-    fixture.done(&operator(), close(1));
+    assert!(fixture.stored_domain("a.example").statuses.is_empty());
+    fixture.operate(close(1));
     fixture.done(&Actor::System, feed("one", &["a.example"]));
     assert_eq!(cases::newest(&fixture.view()).unwrap(), 1);
     fixture.done(&ALPHA, delete("a.example"));
@@ -277,7 +266,7 @@ fn public_reports_are_limited_and_their_reporters_erased() {
     }
     assert_eq!(fixture.refused(&Actor::System, report(None)), Refusal::TooManyRequests { max: 10 });
     let reporter = cases::by_number(&fixture.view(), 1).unwrap().unwrap().reporter.unwrap();
-    fixture.done(&operator(), close(1));
+    fixture.operate(close(1));
     fixture.done(&Actor::System, report(None));
     for (wait, is_kept) in [(364 * DAY, true), (DAY, false)] {
         pass(&fixture, wait);
@@ -298,7 +287,7 @@ fn many_holds_are_withheld_unless_they_are_approved() {
             ..new_case(Category::Botnet, &[], None)
         });
         for (user, role) in [("ada", Role::Abuse), ("bob", Role::Administrator)] {
-            fixture.done(&operator(), add(user, role));
+            fixture.operate(add(user, role));
         }
         // the abuse role doesn't operate zones
         if approves_shrink {
@@ -314,13 +303,13 @@ fn many_holds_are_withheld_unless_they_are_approved() {
 #[test]
 fn statistics_count_by_month_category_and_registrar() {
     let fixture = with_domains();
-    fixture.done(&operator(), open_case(new_case(Category::Phishing, &["a.example", "b.example"], None)));
+    fixture.operate(open_case(new_case(Category::Phishing, &["a.example", "b.example"], None)));
     pass(&fixture, 3 * HOUR);
     let hold = MeasureOrder { names: vec!["a.example".into()], ..order(Measure::Hold) };
-    fixture.done(&operator(), act(1, CaseAction::Measure(hold)));
-    fixture.done(&operator(), close(1));
+    fixture.operate(act(1, CaseAction::Measure(hold)));
+    fixture.operate(close(1));
     pass(&fixture, 35 * DAY);
-    fixture.done(&operator(), open_case(new_case(Category::Phishing, &["a.example"], None)));
+    fixture.operate(open_case(new_case(Category::Phishing, &["a.example"], None)));
     let month = Month::of(START);
     let all = statistics::by_month(&fixture.view(), &(month..=month), None).unwrap();
     let [alpha, beta] = [3, 4].map(|id| &all[&(month, Category::Phishing, RegistrarId(id))]);

@@ -4,10 +4,9 @@ use super::*;
 use registry::{
     cases::{self, CaseAudience, CaseOutcome, DomainCase, DomainCasesClose, DomainCasesMerge, Reporter},
     contact::ValueHash,
-    engine::{event::Event, tables::JOURNAL},
+    engine::event::Event,
     mail::{MailNoticeKind, MailRecipient},
 };
-use storage::Read;
 
 pub const BOTH: CaseAudience = CaseAudience { reporter: true, registrant: true };
 
@@ -48,8 +47,8 @@ fn case(fixture: &Fixture, number: u64) -> DomainCase {
 
 /// Runs a command, and returns for each mail its reader, the case and the domain.
 fn told(fixture: &Fixture, command: Command) -> Vec<String> {
-    fixture.done(&operator(), command);
-    let (_, row) = fixture.view().range_rev(&JOURNAL, ..).next().unwrap().unwrap();
+    fixture.operate(command);
+    let row = fixture.last_row();
     let mut all = Vec::new();
     for event in row.events {
         if let Event::Mail(mail) = event
@@ -74,10 +73,10 @@ pub fn refusals() -> Vec<Case> {
     for name in &names {
         fixture.done(&ALPHA, create(domain(name)));
     }
-    fixture.done(&operator(), open_case(new_case(Category::CourtOrder, &names[..1], None)));
-    fixture.done(&operator(), open_case(new_case(Category::Spam, &names[..1], Some(Measure::Hold))));
+    fixture.operate(open_case(new_case(Category::CourtOrder, &names[..1], None)));
+    fixture.operate(open_case(new_case(Category::Spam, &names[..1], Some(Measure::Hold))));
     for _ in 0..32 {
-        fixture.done(&operator(), open_case(new_case(Category::Spam, &names, None)));
+        fixture.operate(open_case(new_case(Category::Spam, &names, None)));
     }
 
     let refused = |command| fixture.refused(&operator(), command);
@@ -92,9 +91,9 @@ pub fn refusals() -> Vec<Case> {
 fn a_merge_keeps_domains_evidence_files_reporters_and_the_earliest_deadline() {
     let fixture = with_reports();
     let due = case(&fixture, 1).due;
-    fixture.done(&operator(), attachments::begin(1, 9));
+    fixture.operate(attachments::begin(1, 9));
     assert_eq!(told(&fixture, merge(&[1], 2)), [""; 0]);
-    fixture.done(&operator(), merge(&[2], 3));
+    fixture.operate(merge(&[2], 3));
 
     let merged = case(&fixture, 3);
     let documents = merged.history.iter().filter_map(|entry| entry.document).count();

@@ -99,20 +99,10 @@ pub fn respond(fixture: &Fixture, domain: &str, contact: usize, confirms: bool) 
     lock_act(domain, LockAction::Respond { request, contact, confirms })
 }
 
-fn rename_host(name: &str, to: &str) -> Command {
-    let update =
-        registry::host::HostUpdate { name: name.into(), new_name: Some(to.into()), ..Default::default() };
-    Command::HostUpdate(Box::new(update))
-}
-
 /// Lets time pass, and runs what falls due.
 fn pass(fixture: &Fixture, ms: i64) {
     fixture.advance(ms);
     while fixture.tick(500).1 {}
-}
-
-fn stored(fixture: &Fixture, domain: &str) -> registry::domain::Domain {
-    registry::domain::by_name(&fixture.view(), &name(domain)).unwrap().unwrap()
 }
 
 /// Without the time and the journal row of its last change.
@@ -125,14 +115,14 @@ fn causes(fixture: &Fixture, domain: &str) -> Vec<String> {
     let view = fixture.view();
     let name = name(domain);
     let policy = registry::tld::by_name(&view, &name.parent().unwrap()).unwrap().unwrap().policy;
-    let all = registry::restriction::causes(&view, &name, &stored(fixture, domain), &policy, fixture.now());
+    let all =
+        registry::restriction::causes(&view, &name, &fixture.stored_domain(domain), &policy, fixture.now());
     all.unwrap().iter().map(|(status, cause)| format!("{} {cause}", status.as_str())).collect()
 }
 
 pub fn refusals() -> Vec<Case> {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
-    fixture.done(&operator(), open_case(new_case(Category::Phishing, &["a.example"], Some(Measure::Hold))));
+    let fixture = Fixture::new().with_domain("a.example");
+    fixture.operate(open_case(new_case(Category::Phishing, &["a.example"], Some(Measure::Hold))));
     vec![
         (
             fixture.refused(&operator(), statuses("a.example", &[], &["serverHold"])),

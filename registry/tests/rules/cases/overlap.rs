@@ -15,7 +15,7 @@ use registry::{
     },
     registry_lock::NewLockChange,
     restriction::StaffMeasure,
-    tld::{self, PendingState, Policy},
+    tld::{PendingState, Policy},
     verification::{CaseDecision, CaseOpen},
     zone::ZoneFollower,
 };
@@ -49,8 +49,8 @@ impl World {
     /// The domain has glue and a DS record.
     fn new(client_hold: bool) -> World {
         let fixture = verifying(PendingState::In);
-        let old = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
-        fixture.done(&operator(), set_policy(&fixture, "test", Policy { dns: dns("test"), ..old }));
+        let old = fixture.stored_tld("test").policy;
+        fixture.operate(set_policy(&fixture, "test", Policy { dns: dns("test"), ..old }));
         let secdns = SecDns { ds: vec![ds(7)], ..SecDns::default() };
         fixture.done(&ALPHA, create(DomainCreate { secdns, ..thick(NAME) }));
         fixture.done(&staff(), decide("reg-1", CaseDecision::Withdraw));
@@ -148,7 +148,7 @@ impl World {
             causes(&self.fixture, NAME).iter().filter_map(|it| Some(it.split_once(' ')?.0.into())).collect();
         let expected = LOCK.into_iter().filter(|_| locks).chain(holds.then_some("serverHold"));
         assert_eq!(shown, expected.map(str::to_owned).collect::<BTreeSet<_>>());
-        assert_eq!(stored(&self.fixture, NAME).statuses.iter().any(|it| it.as_str() == LOCK[2]), locks);
+        assert_eq!(self.fixture.stored_domain(NAME).statuses.iter().any(|it| it.as_str() == LOCK[2]), locks);
 
         publish(&self.fixture, &mut self.follower);
         let zone = published(&self.fixture.view(), &name("test"));
@@ -167,8 +167,10 @@ impl World {
             + view.range(&STAFF_STATUSES, ..).count();
         let keys = view.keys(&RESTRICTION_COVER, ..).count() + view.keys(&DOMAIN_CASE_QUEUE, ..).count();
         // a domain keeps the number of a verification case that is over
-        let domain =
-            registry::domain::Domain { verification: None, ..without_dates(stored(&self.fixture, NAME)) };
+        let domain = registry::domain::Domain {
+            verification: None,
+            ..without_dates(self.fixture.stored_domain(NAME))
+        };
         (domain, published(&view, &name("test")), links, rows + keys)
     }
 }

@@ -4,7 +4,7 @@ use super::*;
 use registry::{
     contact::ContactUpdate,
     domain::{DomainDelete, DomainUpdate},
-    engine::{feature_level::LevelRaise, tables::STAFF_STATUSES},
+    engine::tables::STAFF_STATUSES,
     restriction::StaffMeasure::{self, Hold, Lock, Update},
 };
 use storage::Read;
@@ -50,7 +50,7 @@ fn an_unlock_leaves_a_court_order_and_the_other_way_round() {
 
         fixture.done(&staff(), preset(NAME, Lock, true));
         fixture.done(&staff(), statuses(NAME, &[], ORDER));
-        assert_eq!(stored(&fixture, NAME).statuses.iter().count(), 3);
+        assert_eq!(fixture.stored_domain(NAME).statuses.iter().count(), 3);
         assert_held(&fixture, statuses(NAME, &[], ORDER), "staff lock");
     }
 }
@@ -71,12 +71,12 @@ fn any_measure_lifts_a_status_from_before_the_upgrade() {
     fixture.done(&ALPHA, create(domain(NAME)));
     fixture.done(&staff(), statuses(NAME, &[ORDER[0], "serverHold", "serverRenewProhibited"], &[]));
     assert_eq!(fixture.view().range(&STAFF_STATUSES, ..).count(), 0);
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 4 }));
+    fixture.operate(raise_level(4));
     fixture.done(&staff(), preset(NAME, Lock, false));
     fixture.done(&staff(), statuses(NAME, &[], &["serverRenewProhibited"]));
     assert_eq!(causes(&fixture, NAME), ["serverHold staff"]);
     fixture.done(&staff(), preset(NAME, Hold, false));
-    assert!(stored(&fixture, NAME).statuses.is_empty());
+    assert!(fixture.stored_domain(NAME).statuses.is_empty());
 }
 
 #[test]

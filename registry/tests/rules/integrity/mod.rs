@@ -7,7 +7,7 @@ use crate::{
     defects::tamper,
     fixture::*,
     month_end_invoices::euro,
-    refusals::domain_lifecycle::{delete, update},
+    refusals::domain_lifecycle::delete,
     users_and_sessions::{add, grant, request, staff},
     zone_publication::{publish, published, start},
 };
@@ -15,7 +15,6 @@ use registry::{
     Command, DomainName, Outcome, Refusal, RegistrarId,
     auth::Role,
     billing::{AccountOwner, LedgerAccount},
-    domain::{self, Domain, DomainCreate, DomainUpdate},
     engine::{
         defect, feature_level,
         scheduler::TICK_MAX,
@@ -69,10 +68,6 @@ fn plan(fixture: &Fixture) -> Command {
     Command::DataRepair(Box::new(check(fixture).repair))
 }
 
-fn stored(fixture: &Fixture, text: &str) -> Domain {
-    domain::by_name(&fixture.view(), &name(text)).unwrap().unwrap()
-}
-
 #[test]
 fn no_two_checks_have_one_name() {
     let mut names = BTreeSet::new();
@@ -88,9 +83,8 @@ fn a_lost_host_is_unlinked_and_the_postponed_renewal_runs() {
     for host in hosts {
         fixture.done(&ALPHA, create_host(host, &[]));
     }
-    fixture
-        .done(&ALPHA, create(DomainCreate { name_servers: name_servers(&hosts), ..domain("shop.example") }));
-    let before = stored(&fixture, "shop.example");
+    fixture.done(&ALPHA, create_delegated("shop.example", &hosts));
+    let before = fixture.stored_domain("shop.example");
     let lost = fixture.view().get(&HOST_NAME, &name(hosts[0])).unwrap().unwrap();
     lose(&fixture, HOST.meta(), &lost);
     fixture.set(before.expiry.plus_ms(DAY / 2));
@@ -108,11 +102,11 @@ fn a_lost_host_is_unlinked_and_the_postponed_renewal_runs() {
         ]
     );
     assert!(!defect::recent(&fixture.view()).is_empty());
-    fixture.done(&operator(), plan(&fixture));
+    fixture.operate(plan(&fixture));
     assert_eq!(queue::len(&fixture.view(), ALPHA_ID).unwrap(), 1, "the sponsor hears of the change");
     fixture.tick(TICK_MAX);
 
-    let after = stored(&fixture, "shop.example");
+    let after = fixture.stored_domain("shop.example");
     assert!(after.hosts.len() == 1 && !after.hosts.contains(&lost));
     assert_eq!(after.expiry, before.expiry.plus_years(1));
     assert_eq!(check(&fixture).findings, []);
@@ -124,7 +118,7 @@ fn a_registrant_and_an_amount_are_only_reported() {
     let fixture = production().with_contacts();
     fixture.done(&ALPHA, create(thick("a.test")));
     open(&fixture, "alpha", "EUR");
-    let registrant = stored(&fixture, "a.test").registrant.unwrap();
+    let registrant = fixture.stored_domain("a.test").registrant.unwrap();
     lose(&fixture, CONTACT.meta(), &registrant);
     let key = AccountOwner::Registrar(ALPHA_ID).key(euro("1.00").currency);
     tamper(&fixture, |tx| {
@@ -132,16 +126,15 @@ fn a_registrant_and_an_amount_are_only_reported() {
         tx.replace(&ACCOUNT, &key, &old, &LedgerAccount { balance: old.balance + 1, ..old.clone() }).unwrap();
     });
 
-    fixture.done(&operator(), plan(&fixture));
+    fixture.operate(plan(&fixture));
     assert_eq!(fixture.view().get(&CONTACT_HANDLE, &"reg-1".to_owned()).unwrap(), None);
-    assert_eq!(stored(&fixture, "a.test").registrant, Some(registrant));
+    assert_eq!(fixture.stored_domain("a.test").registrant, Some(registrant));
     assert_eq!(found(&fixture), ["account.totals alpha in EUR", "domain.registrant a.test"]);
     assert_eq!(fixture.refused(&operator(), plan(&fixture)), Refusal::NothingToDo);
 
     // what the finding advises
-    let replace =
-        DomainUpdate { name: "a.test".into(), registrant: Some("adm-1".into()), ..Default::default() };
-    fixture.done(&operator().with_reason("asked the sponsor"), update(replace));
+    let replace = edit_domain("a.test", |it| it.registrant = Some("adm-1".into()));
+    fixture.done(&operator().with_reason("asked the sponsor"), replace);
     assert_eq!(found(&fixture), ["account.totals alpha in EUR"]);
 }
 
@@ -161,7 +154,7 @@ fn the_digest_is_corrected_once_and_only_after_the_cluster_has_accepted_its_offs
     fixture.backend.store().accept_digest_offset(offset).unwrap();
     let repair = plan(&fixture);
     fixture.done(&ALPHA, create(domain("b.example")));
-    fixture.done(&operator(), repair.clone());
+    fixture.operate(repair.clone());
     assert_eq!(fixture.run(&operator(), repair), Outcome::Superseded);
     assert_eq!(digest_offset(&fixture.view()).unwrap(), 0);
     assert_eq!(check(&fixture).findings, []);
@@ -187,7 +180,7 @@ fn more_findings_than_are_listed_are_repaired_in_steps() {
     assert_eq!(integrity::check_paced(&views, &mut |_| false).unwrap(), None);
     assert_eq!((report.repairable, report.findings.len() as u64), (600, LISTED_MAX));
 
-    fixture.done(&operator(), plan(&fixture));
+    fixture.operate(plan(&fixture));
     assert_eq!(
         RepairState::running_check(&fixture.view()).unwrap().as_deref(),
         Some("domain.domain_sponsor")
@@ -221,7 +214,7 @@ fn a_lost_delegation_is_published_again_and_a_waiting_one_is_no_finding() {
         found(&fixture),
         [format!("domain.delegation {}.example", key.1), "zone.delegations example".into()]
     );
-    fixture.done(&operator(), plan(&fixture));
+    fixture.operate(plan(&fixture));
     assert_ne!(published(&fixture.view(), &origin), whole);
     assert_eq!(check(&fixture).findings, []);
 
@@ -238,7 +231,7 @@ fn a_repair_needs_approval_and_the_upgrade() {
 
     let fixture = production();
     for user in ["ada", "bob"] {
-        fixture.done(&operator(), add(user, Role::Administrator));
+        fixture.operate(add(user, Role::Administrator));
     }
     fixture.done(&ALPHA, create(domain("a.example")));
     lose(&fixture, DOMAIN_SPONSOR.meta(), &(ALPHA_ID, name("a.example")));

@@ -22,10 +22,10 @@ use proptest::{
 use registry::{
     Actor, Command, ContactId, DomainName, Outcome, Reply, Request, StampedRequest, Timestamp,
     billing::{TokenCreate, TokenHash, TokenTerms},
-    domain::{self, DomainCreate},
+    domain,
     engine::{
         apply::{CommittedEntry, apply_batch},
-        feature_level::{LevelRaise, NEWEST},
+        feature_level::NEWEST,
         journal,
         scheduler::{TICK_MAX, TaskTarget},
         tables::{
@@ -344,7 +344,7 @@ impl Cluster {
         }
         let now = Timestamp(nodes[0].view().header().state_time);
         let mut cluster = Cluster { nodes, now, follower: ZoneFollower::default() };
-        cluster.run(&operator(), Command::LevelRaise(LevelRaise { to: NEWEST }));
+        cluster.run(&operator(), raise_level(NEWEST));
         cluster
     }
 
@@ -402,8 +402,7 @@ impl Cluster {
         let host = "ns.bystander.invalid";
         self.run(&operator(), create_tld(served(new_tld("bystander", DataModel::Minimum, &[], "BY"))));
         self.run(&sponsor, create_host(host, &[]));
-        let created = self
-            .run(&sponsor, create(DomainCreate { name_servers: name_servers(&[host]), ..domain(BYSTANDER) }));
+        let created = self.run(&sponsor, create_delegated(BYSTANDER, &[host]));
         self.settle();
         matches!(created, Outcome::Done(_)).then_some(sponsor)
     }

@@ -10,7 +10,7 @@ use registry::{
     contact::ContactDelete,
     crypto::document,
     domain::{DomainAddRem, info::HostsFilter},
-    host::{HostDelete, HostUpdate},
+    host::HostDelete,
     launch::{
         APPLICATIONS_MAX,
         ApplicationStatus::{Allocated, PendingAllocation, Rejected, Validated},
@@ -64,7 +64,7 @@ pub fn refusals() -> Vec<Case> {
             Refusal::NameAppliedFor { name: SHOP.into() },
         ),
     ]);
-    fixture.done(&operator(), allocate(SHOP, number, ""));
+    fixture.operate(allocate(SHOP, number, ""));
     cases.push((by_staff(""), Refusal::ApplicationDecided { number }));
     cases.push((fixture.refused(&BETA, withdraw(SHOP, number)), Refusal::ApplicationDecided { number }));
     cases
@@ -100,7 +100,7 @@ fn staff_decide_a_contested_sunrise_name() {
     go_to(&fixture, 70);
     assert_eq!(availability(&fixture, &wanted), DasStatus::Reserved);
     assert!(reported(&fixture).is_empty());
-    fixture.done(&operator(), allocate(&wanted, winner, ""));
+    fixture.operate(allocate(&wanted, winner, ""));
 
     let registered = stored(&fixture, &wanted).unwrap();
     assert_eq!((registered.created, registered.expiry), (day(70), day(70).plus_years(1)));
@@ -122,7 +122,7 @@ fn a_sole_application_is_allocated_at_its_reserved_price_however_late_the_task_r
     submit(&fixture, &ALPHA, launch_create(DomainCreate { period: years(2), ..domain(SHOP) }, application()));
     let too_dear = launch_create(DomainCreate { period: years(9), ..domain("big.example") }, application());
     assert_eq!(fixture.refused(&ALPHA, too_dear).reason(), "no_funds");
-    fixture.done(&operator(), set_phases(&fixture, &landrush(), &PRICES.replace("12.00", "11.00")));
+    fixture.operate(set_phases(&fixture, &landrush(), &PRICES.replace("12.00", "11.00")));
 
     fixture.set(day(12));
     assert_eq!(fixture.refused(&BETA, create(domain(SHOP))).reason(), "exists");
@@ -143,7 +143,7 @@ fn variants_contend_and_an_auction_price_is_not_refunded() {
     go_to(&fixture, 10);
     assert_eq!(availability(&fixture, "masse.example"), DasStatus::Reserved);
 
-    fixture.done(&operator(), allocate(&name("straße"), winner, "250.00 EUR"));
+    fixture.operate(allocate(&name("straße"), winner, "250.00 EUR"));
     assert_eq!(
         (status(&fixture, loser), availability(&fixture, "strasse.example")),
         (Rejected, DasStatus::Blocked)
@@ -185,12 +185,12 @@ fn applications_follow_an_extended_phase_and_hold_the_policy() {
         assert!(refusal.contains("applications"), "{refusal}");
     }
 
-    fixture.done(&operator(), set_phases(&fixture, &[row("landrush", "landrush", 0, 15)], ""));
+    fixture.operate(set_phases(&fixture, &[row("landrush", "landrush", 0, 15)], ""));
     go_to(&fixture, 14);
     assert_eq!(status(&fixture, id), Validated);
     go_to(&fixture, 15);
     assert_eq!(status(&fixture, id), Allocated);
-    fixture.done(&operator(), set_phases(&fixture, &[], ""));
+    fixture.operate(set_phases(&fixture, &[], ""));
 }
 
 #[test]
@@ -203,7 +203,7 @@ fn a_sole_application_with_an_obstacle_waits_for_staff() {
         let fixture = launched(&landrush(), keys);
         let id = apply_for(&fixture, &ALPHA, "shop");
         if let Some(kind) = reservation {
-            fixture.done(&operator(), reserve_label("shop", kind));
+            fixture.operate(reserve_label("shop", kind));
         }
         go_to(&fixture, 30);
         assert_eq!((status(&fixture, id), funds(&fixture, &ALPHA)), (PendingAllocation, (10_000, 1200)));
@@ -216,10 +216,11 @@ fn a_sole_application_with_an_obstacle_waits_for_staff() {
 fn contacts_and_hosts_stay_until_the_decision() {
     const HOST: &str = "ns.elsewhere.invalid";
     let fixture = Fixture::new().with_contacts();
-    fixture.done(
-        &operator(),
-        set_policy(&fixture, "test", with_phases(stored_tld(&fixture, "test").policy, &landrush(), "")),
-    );
+    fixture.operate(set_policy(
+        &fixture,
+        "test",
+        with_phases(fixture.stored_tld("test").policy, &landrush(), ""),
+    ));
     fixture.done(&BETA, create_host(HOST, &[]));
     let id = submit(&fixture, &ALPHA, launch_create(thick("shop.test"), application()));
     let add = DomainAddRem { hosts: name_servers(&[HOST]), ..DomainAddRem::default() };
@@ -230,10 +231,8 @@ fn contacts_and_hosts_stay_until_the_decision() {
         Refusal::RegistrantRequired
     ));
 
-    let rename =
-        HostUpdate { name: HOST.into(), new_name: Some("ns.other.invalid".into()), ..HostUpdate::default() };
     assert_eq!(
-        fixture.refused(&BETA, Command::HostUpdate(Box::new(rename))),
+        fixture.refused(&BETA, rename_host(HOST, "ns.other.invalid")),
         Refusal::LinkedByOthers { object: HOST.into() }
     );
     let deletes = [
@@ -263,10 +262,11 @@ fn contacts_and_hosts_stay_until_the_decision() {
 fn a_name_server_that_was_purged_meanwhile_is_left_out() {
     let fixture = launched(&[row("landrush", "landrush", 0, 900)], "").with_contacts();
     let expiring = "at_expiry = 'hold'\nauto_renew_grace_days = 0";
-    fixture.done(
-        &operator(),
-        set_policy(&fixture, "test", with_phases(stored_tld(&fixture, "test").policy, &[], expiring)),
-    );
+    fixture.operate(set_policy(
+        &fixture,
+        "test",
+        with_phases(fixture.stored_tld("test").policy, &[], expiring),
+    ));
     fixture.done(&ALPHA, create(thick("dns.test")));
     fixture.done(&ALPHA, create_host("ns.dns.test", &["208.77.190.196"]));
     fixture.done(&ALPHA, create_host("ns.elsewhere.invalid", &[]));
@@ -282,9 +282,6 @@ fn a_name_server_that_was_purged_meanwhile_is_left_out() {
 fn a_registrar_that_leaves_gets_its_reserved_money_back() {
     let fixture = launched(&landrush(), "");
     let id = apply_for(&fixture, &ALPHA, "shop");
-    while matches!(
-        fixture.done(&operator(), move_all("alpha", "beta")),
-        Reply::RegistrarMoved { more: true, .. }
-    ) {}
+    while matches!(fixture.operate(move_all("alpha", "beta")), Reply::RegistrarMoved { more: true, .. }) {}
     assert_eq!((status(&fixture, id), funds(&fixture, &ALPHA)), (Rejected, (10_000, 0)));
 }

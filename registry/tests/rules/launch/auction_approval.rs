@@ -8,7 +8,6 @@ use crate::{
     users_and_sessions::{set_approval, staff},
 };
 use registry::{
-    billing::SellerSet,
     launch::ApplicationStatus::{Allocated, PendingAllocation, Rejected},
     tld::ReservationType,
 };
@@ -16,7 +15,7 @@ use registry::{
 /// The applications of alpha and of beta for `a`, `b` and `c`, after the end of their phase.
 fn contested() -> (Fixture, [[u64; 2]; 3]) {
     let fixture = with_staff(launched(&landrush(), ""));
-    fixture.done(&operator(), Command::SellerSet(Box::new(SellerSet { seller: seller() })));
+    fixture.operate(set_seller(seller()));
     let ids = ["a", "b", "c"].map(|label| [ALPHA, BETA].map(|by| apply_for(&fixture, &by, label)));
     go_to(&fixture, 10);
     (fixture, ids)
@@ -26,7 +25,7 @@ fn contested() -> (Fixture, [[u64; 2]; 3]) {
 fn the_surplus_of_a_day_adds_up_under_the_setting() {
     let (fixture, [a, b, c]) = contested();
     fixture.done(&staff("ada"), allocate("a.example", a[0], "9000.00 EUR"));
-    fixture.done(&operator(), set_approval(Some(true), None));
+    fixture.operate(set_approval(Some(true), None));
 
     fixture.done(&staff("ada"), allocate("b.example", b[0], "62.00 EUR"));
     assert_waits(&fixture, allocate("c.example", c[0], "12.01 EUR"));
@@ -36,14 +35,14 @@ fn the_surplus_of_a_day_adds_up_under_the_setting() {
 #[test]
 fn one_approval_allocates_all_winners() {
     let (fixture, [a, b, c]) = contested();
-    fixture.done(&operator(), set_approval(Some(true), None));
+    fixture.operate(set_approval(Some(true), None));
     let twice = auction(&[("a.example", a[0], ""), ("a.example", a[1], "")]);
     assert_eq!(fixture.refused(&staff("ada"), twice).reason(), "exists");
     let too_low = auction(&[("a.example", a[0], ""), ("b.example", b[0], "11.00 EUR")]);
     assert_eq!(fixture.refused(&staff("ada"), too_low).reason(), "auction_price");
 
     // A name that was blocked meanwhile goes back to staff.
-    fixture.done(&operator(), reserve_label("c", ReservationType::Blocked));
+    fixture.operate(reserve_label("c", ReservationType::Blocked));
     let winners =
         [("a.example", a[0], "40.00 EUR"), ("b.example", b[1], "40.00 EUR"), ("c.example", c[0], "")];
     approve(&fixture, auction(&winners));

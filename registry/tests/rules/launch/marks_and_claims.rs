@@ -80,10 +80,11 @@ pub fn notice_refusals() -> Vec<Case> {
         ),
     ];
 
-    fixture.done(
-        &operator(),
-        set_phases(&fixture, &claims().map(|it| it.replace('}', ", acceptance_hours = 48 }")), ""),
-    );
+    fixture.operate(set_phases(
+        &fixture,
+        &claims().map(|it| it.replace('}', ", acceptance_hours = 48 }")),
+        "",
+    ));
     cases.push((refused(|it| it.accepted = day(-3)), invalid(NoticeError::AcceptedTooEarly { hours: 48 })));
     fixture.set(day(1).plus_ms(1));
     cases.push((refused(|_| {}), invalid(NoticeError::Expired(day(1)))));
@@ -168,7 +169,7 @@ fn a_label_needs_no_notice_on_its_first_day_or_after_claims() {
 fn without_its_list_a_phase_takes_no_create() {
     for (rows, launch) in [(claims(), LaunchCreate::default()), (sunrise(), with_mark(mark(1)))] {
         let fixture = Fixture::new();
-        fixture.done(&operator(), set_phases(&fixture, &rows, ""));
+        fixture.operate(set_phases(&fixture, &rows, ""));
         assert!(matches!(fixture.refused(&ALPHA, register(LISTED, launch)), Refusal::TmchListMissing { .. }));
     }
 }
@@ -179,7 +180,7 @@ fn a_pending_create_is_reported_when_it_is_approved() {
     fixture.done(&ALPHA, register(LISTED, with_notice(notice())));
     go_to(&fixture, 3);
     assert!(reported(&fixture).is_empty());
-    fixture.done(&operator(), Command::DomainDecide(DomainDecide { name: name(LISTED), approve: true }));
+    fixture.operate(Command::DomainDecide(DomainDecide { name: name(LISTED), approve: true }));
     assert_eq!(
         Vec::from_iter(reported(&fixture).iter().map(|it| (it.applied, it.registered))),
         [(Some(START), day(3))]

@@ -13,7 +13,7 @@ mod tld_state;
 use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
-    idn_variants::{ascii, stored_tld},
+    idn_variants::ascii,
     refusals::Case,
 };
 use registry::{
@@ -22,7 +22,7 @@ use registry::{
     crypto::document::Document,
     delivery::Channel,
     domain::{DomainCreate, DomainUpdate},
-    engine::feature_level::{self, LevelRaise},
+    engine::feature_level,
     launch::{
         self, ApplicationDecide, ApplicationDelete, ApplicationRef, ApplicationStatus, ApplicationUpdate,
         AuctionAllocate, ClaimsNotice, Decision, LaunchCreate, LaunchObject, PhaseName, SignedMark,
@@ -62,7 +62,7 @@ fn with_phases(policy: Policy, rows: &[String], keys: &str) -> Policy {
 }
 
 fn set_phases(fixture: &Fixture, rows: &[String], keys: &str) -> Command {
-    set_policy(fixture, "example", with_phases(stored_tld(fixture, "example").policy, rows, keys))
+    set_policy(fixture, "example", with_phases(fixture.stored_tld("example").policy, rows, keys))
 }
 
 /// `keys` has spaces between them.
@@ -71,7 +71,7 @@ fn load_list(fixture: &Fixture, list: TmchList, keys: &str, inserted: Timestamp)
     let entries = keys.split(' ').map(entry).collect();
     let content = ListContent { list, created: fixture.now(), next_update: None, entries };
     for command in tmch::load_commands(&fixture.view(), &content).unwrap() {
-        fixture.done(&operator(), command);
+        fixture.operate(command);
     }
 }
 
@@ -93,7 +93,7 @@ fn launched_at(level: u8, rows: &[String], keys: &str) -> Fixture {
         }
         fixture.done(&by, command);
     }
-    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.operate(sell(&fixture, PRICES));
     fixture.done(&operator().with_reason("launch"), set_phases(&fixture, rows, keys));
     for handle in ["alpha", "beta", "gamma"] {
         open(&fixture, handle, "EUR");
@@ -101,15 +101,15 @@ fn launched_at(level: u8, rows: &[String], keys: &str) -> Fixture {
 
     let trust =
         TmchTrustSet { authority: Some(Authority { der: vec![1], fingerprint: CA }), ..Default::default() };
-    fixture.done(&operator(), Command::TmchTrustSet(Box::new(trust)));
+    fixture.operate(Command::TmchTrustSet(Box::new(trust)));
     load_list(&fixture, TmchList::Crl, &tmch::serial_key(&[9]), day(-9));
     load_list(&fixture, TmchList::Smdrl, "9-9", day(-9));
     load_list(&fixture, TmchList::Dnl, LISTED, day(-9));
     fixture
 }
 
-fn raise_level(fixture: &Fixture) {
-    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
+fn raise_to_newest(fixture: &Fixture) {
+    fixture.operate(raise_level(feature_level::NEWEST));
 }
 
 /// A landrush of ten days.

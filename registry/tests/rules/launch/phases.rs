@@ -71,7 +71,7 @@ fn nobody_gets_a_name_ahead_of_its_phase() {
     for (number, expected) in (0..).zip(expected) {
         go_to(&fixture, number);
         let reserved = format!("nic{number}");
-        fixture.done(&operator(), reserve_label(&reserved, ReservationType::Reserved));
+        fixture.operate(reserve_label(&reserved, ReservationType::Reserved));
         let answers = [
             answer(&ALPHA, domain(&format!("a{number}.example"))),
             answer(
@@ -187,7 +187,7 @@ fn claims_overlap_another_phase_and_have_its_prices() {
     let custom = |name: &str| PhaseName { name: Some(name.into()), ..phase("custom") };
     assert!(launch::ensure_phase(&fixture.view(), "shop.example", &custom("founders")).is_ok());
     assert!(launch::ensure_phase(&fixture.view(), "shop.example", &custom("other")).is_err());
-    fixture.done(&operator(), token(TokenTerms { labels: vec!["shop".into()], ..TokenTerms::default() }));
+    fixture.operate(token(TokenTerms { labels: vec!["shop".into()], ..TokenTerms::default() }));
     let terms = PurchaseTerms { token: Some(TokenHash::new("open")), ..PurchaseTerms::default() };
     fixture.done(&BETA, register("shop", in_phase("claims")).with_terms(terms));
 }

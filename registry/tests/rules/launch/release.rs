@@ -54,7 +54,7 @@ fn apply_lists(fixture: &Fixture, labels: Vec<(String, tld::ListEntry)>, staged:
 fn a_name_that_the_lists_release_gets_its_90_days() {
     for way in ["command", "batch", "plan", "long plan"] {
         let fixture = with_list("");
-        fixture.done(&operator(), reserve_label("famous", Blocked));
+        fixture.operate(reserve_label("famous", Blocked));
         go_to(&fixture, 100);
 
         let labels = vec![("famous".to_owned(), tld::ListEntry::default())];
@@ -65,13 +65,12 @@ fn a_name_that_the_lists_release_gets_its_90_days() {
             _ => {
                 let basis = fixture.view().header().index;
                 let upload = ListUpload { tld: "example".into(), basis, digest: [1; 32], labels: 1 };
-                fixture
-                    .done(&operator(), Command::ListStage(Box::new(ListStage { upload, offset: 0, labels })));
+                fixture.operate(Command::ListStage(Box::new(ListStage { upload, offset: 0, labels })));
                 let (number, _) = tld::list_change(&fixture.view(), "example").unwrap().unwrap();
                 apply_lists(&fixture, Vec::new(), Some(number))
             }
         };
-        fixture.done(&operator(), release);
+        fixture.operate(release);
         assert_released(&fixture, "famous");
     }
 }
@@ -90,7 +89,7 @@ fn a_name_that_the_policy_releases_gets_its_90_days() {
     ] {
         let fixture = with_list(&before);
         go_to(&fixture, 100);
-        fixture.done(&operator(), set_phases(&fixture, &claims(), &after));
+        fixture.operate(set_phases(&fixture, &claims(), &after));
         assert_released(&fixture, "famous");
     }
 }
@@ -99,10 +98,10 @@ fn a_name_that_the_policy_releases_gets_its_90_days() {
 fn a_released_variant_gets_its_90_days_in_a_policy_without_phases() {
     let fixture = with_list("");
     set_tables(&fixture, "example", &["fr"], |_| {});
-    fixture.done(&operator(), reserve_label("xn--caf-dma", Reserved));
+    fixture.operate(reserve_label("xn--caf-dma", Reserved));
     go_to(&fixture, 100);
-    fixture.done(&operator(), set_phases(&fixture, &[], ""));
-    fixture.done(&operator(), release_label("xn--caf-dma", Reserved));
+    fixture.operate(set_phases(&fixture, &[], ""));
+    fixture.operate(release_label("xn--caf-dma", Reserved));
     assert_released(&fixture, "cafe");
 }
 
@@ -112,12 +111,12 @@ fn a_released_name_is_checked_registered_and_reported_as_in_claims() {
     let duties = || tmch::duties(&fixture.view(), fixture.now()).unwrap();
     let check = || launch::claim_key(&fixture.view(), &name("open"), Some(&phase("claims")));
     for label in ["famous", "cafe"] {
-        fixture.done(&operator(), reserve_label(label, Reserved));
+        fixture.operate(reserve_label(label, Reserved));
     }
     go_to(&fixture, 100);
     assert!(duties().is_empty() && check().is_err());
 
-    fixture.done(&operator(), release_label("famous", Reserved));
+    fixture.operate(release_label("famous", Reserved));
     assert_eq!(check().unwrap(), None);
     let open: Vec<_> =
         duties().iter().map(|it| (it.kind.as_str(), it.status.as_str(), it.is_at_risk)).collect();
@@ -126,7 +125,7 @@ fn a_released_name_is_checked_registered_and_reported_as_in_claims() {
 
     // Staff release a reserved name by registering it.
     assert_eq!(fixture.refused(&operator(), create(for_alpha("cafe"))).reason(), "notice_required");
-    fixture.done(&operator(), launch_create(for_alpha("cafe"), notice_for(&fixture, "cafe")));
+    fixture.operate(launch_create(for_alpha("cafe"), notice_for(&fixture, "cafe")));
     assert_eq!(reported(&fixture).len(), 2);
 }
 
@@ -134,9 +133,9 @@ fn a_released_name_is_checked_registered_and_reported_as_in_claims() {
 fn a_release_gets_no_claims_without_the_contract_or_before_its_level() {
     for (level, keys) in [(feature_level::NEWEST, ""), (4, ICANN)] {
         let fixture = launched_at(level, &claims(), keys);
-        fixture.done(&operator(), reserve_label(LISTED, Reserved));
+        fixture.operate(reserve_label(LISTED, Reserved));
         go_to(&fixture, 100);
-        fixture.done(&operator(), release_label(LISTED, Reserved));
+        fixture.operate(release_label(LISTED, Reserved));
         assert!(!needs_notice(&fixture, LISTED), "level {level}");
     }
 }

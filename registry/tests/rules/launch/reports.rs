@@ -3,7 +3,6 @@
 use super::*;
 use registry::{
     HOUR_MS, MINUTE_MS,
-    registrar::RegistrarUpdate,
     tld::DataModel,
     tmch::lordn::{
         self, LineCorrection, LordnCorrect, LordnCreate, LordnKind, LordnQueue, LordnRecord, LordnStep,
@@ -23,13 +22,10 @@ fn in_claims(level: u8) -> Fixture {
     let fixture = launched_at(level, &rows, "");
     let mut zone = new_tld(ZONE, DataModel::Minimum, &[], "CO");
     zone.policy = with_phases(zone.policy, &rows, "");
-    fixture.done(&operator(), create_tld(zone));
-    fixture.done(&operator(), account("example"));
+    fixture.operate(create_tld(zone));
+    fixture.operate(account("example"));
     let iana_id = Some(BETA_IANA_ID.parse().ok());
-    fixture.done(
-        &operator(),
-        update_registrar(RegistrarUpdate { handle: "beta".into(), iana_id, ..Default::default() }),
-    );
+    fixture.operate(edit_registrar("beta", |it| it.iana_id = iana_id));
 
     let labels = Vec::from_iter((0..10).flat_map(|n| [format!("a{n}"), format!("b{n}")]));
     load_list(&fixture, TmchList::Dnl, &labels.join(" "), day(-9));
@@ -138,7 +134,7 @@ fn the_zones_of_a_tld_share_its_files_and_its_account() {
 #[test]
 fn before_the_level_rises_zones_take_turns_and_each_log_closes_its_own_lines() {
     let fixture = in_claims(4);
-    fixture.done(&operator(), account(ZONE));
+    fixture.operate(account(ZONE));
     register_in(&fixture, &ALPHA, "a0", "example");
     register_in(&fixture, &BETA, "b0", "example");
     register_in(&fixture, &ALPHA, "a1", ZONE);
@@ -150,7 +146,7 @@ fn before_the_level_rises_zones_take_turns_and_each_log_closes_its_own_lines() {
     // A leader of the last release doesn't wait for other zones.
     fixture.advance(MINUTE_MS);
     fixture.done(&Actor::System, Command::LordnCreate(LordnCreate { queue: queue(ZONE) }));
-    raise_level(&fixture);
+    raise_to_newest(&fixture);
     answer(&fixture, "example", BETA_IANA_ID);
     let left = || tmch::unreported(&fixture.view(), &queue(ZONE).tld).unwrap().len();
     assert_eq!(left(), 1);

@@ -4,10 +4,8 @@ use super::*;
 use crate::idn_variants::{availability, set_tables, stored};
 use registry::{
     Refusal,
-    billing::AccountSet,
     domain::info::HostsFilter,
     launch::ApplicationStatus::{Allocated, PendingAllocation, Rejected, Validated},
-    registrar::RegistrarUpdate,
     tld::DataModel,
     view::{DasStatus, ViewCache},
 };
@@ -32,7 +30,7 @@ fn a_guessed_id_gets_the_same_answer_for_any_name() {
     assert_eq!(expected.code(), 2201);
     assert_eq!(info_refusal(&fixture, "nobody.example", id), expected, "a read needs no feature level");
 
-    raise_level(&fixture);
+    raise_to_newest(&fixture);
     for guess in ["secret.example", "nobody.example", "secret.test", "-.example"] {
         assert_eq!(info_refusal(&fixture, guess, id), expected);
         assert_eq!(fixture.refused(&BETA, withdraw(guess, id)), expected);
@@ -59,16 +57,11 @@ fn a_registrar_that_could_not_create_the_name_waits_for_staff() {
     let rows = [row("landrush", "landrush", 0, 10), row("claims", "claims", 0, 90)];
     let credit = |units| {
         let currency = Currency::parse("EUR").unwrap();
-        Command::AccountSet(AccountSet {
-            registrar: "alpha".into(),
-            currency,
-            limit: Some(units),
-            warn: None,
-        })
+        set_account("alpha", currency, Some(units))
     };
     for reason in ["suspended", "not_admitted", "iana_id_required", "no_funds"] {
         let fixture = launched(&rows, "");
-        fixture.done(&operator(), credit(10_000));
+        fixture.operate(credit(10_000));
         let request = DomainCreate { period: years(10), ..domain(&name("long")) };
         let other = submit(&fixture, &BETA, launch_create(request.clone(), application()));
         submit(
@@ -81,14 +74,10 @@ fn a_registrar_that_could_not_create_the_name_waits_for_staff() {
         let obstacle = match reason {
             "suspended" => suspend("alpha", "unpaid"),
             "not_admitted" => set_phases(&fixture, &rows, "registrars = ['beta']"),
-            "iana_id_required" => update_registrar(RegistrarUpdate {
-                handle: "alpha".into(),
-                iana_id: Some(None),
-                ..Default::default()
-            }),
+            "iana_id_required" => edit_registrar("alpha", |it| it.iana_id = Some(None)),
             _ => credit(0),
         };
-        fixture.done(&operator(), obstacle);
+        fixture.operate(obstacle);
         go_to(&fixture, 10);
         assert_eq!(
             [status(&fixture, id), status(&fixture, other)],
@@ -98,7 +87,7 @@ fn a_registrar_that_could_not_create_the_name_waits_for_staff() {
         let waiting = launch::by_id(&fixture.view(), id).unwrap().unwrap();
         assert_eq!(waiting.sponsor_obstacle(&fixture.view()).unwrap().unwrap().reason(), reason);
 
-        fixture.done(&operator(), allocate(&name(LISTED), id, ""));
+        fixture.operate(allocate(&name(LISTED), id, ""));
     }
 }
 
@@ -106,8 +95,8 @@ fn a_registrar_that_could_not_create_the_name_waits_for_staff() {
 fn a_registrant_that_is_no_longer_eligible_waits_for_staff() {
     let fixture = Fixture::new().with_contacts();
     let set = |keys: &str| {
-        let policy = with_phases(stored_tld(&fixture, "test").policy, &landrush(), keys);
-        fixture.done(&operator(), set_policy(&fixture, "test", policy));
+        let policy = with_phases(fixture.stored_tld("test").policy, &landrush(), keys);
+        fixture.operate(set_policy(&fixture, "test", policy));
     };
     set("");
     let id = submit(&fixture, &ALPHA, launch_create(thick("shop.test"), application()));
@@ -126,7 +115,7 @@ fn a_name_with_an_application_does_not_become_a_tld() {
     let id = apply_for(&fixture, &ALPHA, "co");
     assert_eq!(fixture.refused(&operator(), create_zone("co")), Refusal::NameAppliedFor { name: name("co") });
     fixture.done(&ALPHA, withdraw(&name("co"), id));
-    fixture.done(&operator(), create_zone("co"));
+    fixture.operate(create_zone("co"));
 }
 
 #[test]
@@ -134,12 +123,12 @@ fn an_application_whose_name_became_a_tld_can_still_end() {
     let fixture = launched_at(4, &landrush(), "");
     let ids = ["co", "org", "net"].map(|label| {
         let id = apply_for(&fixture, &ALPHA, label);
-        fixture.done(&operator(), create_zone(label));
+        fixture.operate(create_zone(label));
         id
     });
     let stuck = launch::by_id(&fixture.view(), ids[0]).unwrap().unwrap();
     assert!(stuck.sponsor_obstacle(&fixture.view()).unwrap().is_some());
-    raise_level(&fixture);
+    raise_to_newest(&fixture);
     go_to(&fixture, 10);
     assert_eq!(ids.map(|id| status(&fixture, id)), [PendingAllocation; 3]);
     assert_eq!(
@@ -149,10 +138,7 @@ fn an_application_whose_name_became_a_tld_can_still_end() {
 
     fixture.done(&operator().with_reason("it is a zone"), decide(&name("co"), ids[0], Decision::Reject));
     fixture.done(&ALPHA, withdraw(&name("org"), ids[1]));
-    while matches!(
-        fixture.done(&operator(), move_all("alpha", "beta")),
-        Reply::RegistrarMoved { more: true, .. }
-    ) {}
+    while matches!(fixture.operate(move_all("alpha", "beta")), Reply::RegistrarMoved { more: true, .. }) {}
     assert_eq!((status(&fixture, ids[2]), funds(&fixture, &ALPHA)), (Rejected, (10_000, 0)));
 }
 
@@ -163,7 +149,7 @@ fn two_phases_of_one_name_are_two_rounds() {
     for (end, decided) in [(10, 10), (15, 15), (5, 10)] {
         let fixture = launched(&rounds(10), "");
         let sole = apply_for(&fixture, &ALPHA, "shop");
-        fixture.done(&operator(), set_phases(&fixture, &rounds(end), ""));
+        fixture.operate(set_phases(&fixture, &rounds(end), ""));
 
         go_to(&fixture, decided - 1);
         assert_eq!(status(&fixture, sole), Validated, "{end}");
@@ -182,5 +168,5 @@ fn a_name_that_was_contested_in_the_first_round_is_not_in_the_second() {
     let ids = [ALPHA, BETA].map(|by| apply_for(&fixture, &by, "shop"));
     go_to(&fixture, 10);
     assert_eq!(fixture.refused(&GAMMA, register("shop", application())).reason(), "name_applied_for");
-    fixture.done(&operator(), allocate(&name("shop"), ids[0], ""));
+    fixture.operate(allocate(&name("shop"), ids[0], ""));
 }

@@ -9,7 +9,7 @@ use registry::{
 #[test]
 fn a_plain_create_succeeds_exactly_while_the_tld_is_open() {
     let fixture = launched(&[row("landrush", "landrush", 5, 10), row("limited", "token", 12, 14)], "");
-    let state = || stored_tld(&fixture, "example").state(&fixture.view(), fixture.now()).unwrap();
+    let state = || fixture.stored_tld("example").state(&fixture.view(), fixture.now()).unwrap();
     let creates = |label: &str| matches!(fixture.run(&ALPHA, create(domain(&name(label)))), Outcome::Done(_));
     for (today, reason, next) in [
         (1, TldReason::QuietPeriod, Some((day(5), TldReason::Landrush))),
@@ -23,9 +23,9 @@ fn a_plain_create_succeeds_exactly_while_the_tld_is_open() {
         assert_eq!(creates(&format!("day{today}")), reason.status() == TldStatus::Open, "day {today}");
     }
 
-    let open = stored_tld(&fixture, "example").policy;
+    let open = fixture.stored_tld("example").policy;
     let closed = Policy { registrars: AdmittedRegistrars::These(Vec::new()), ..open };
-    fixture.done(&operator(), set_policy(&fixture, "example", closed));
+    fixture.operate(set_policy(&fixture, "example", closed));
     assert_eq!(state().reason, TldReason::NoRegistrars);
     assert_eq!(state().steps_left, [SetupStep::NameServers, SetupStep::Open]);
     assert!(!creates("closed"));

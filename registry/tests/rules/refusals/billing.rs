@@ -5,12 +5,11 @@ use crate::fixture::*;
 use registry::{
     Command, CommandField, DomainName, Refusal, RegistrarId,
     billing::{
-        AccountSet, Currency, Decimal, ExchangeRates, FeeLimit, ManualEntry, Money, PurchaseTerms,
-        RecordPayment, SellerSet, TokenCreate, TokenHash, TokenRemove, TokenTerms, prepare_month_end,
+        Currency, Decimal, ExchangeRates, FeeLimit, ManualEntry, Money, PurchaseTerms, TokenCreate,
+        TokenHash, TokenRemove, TokenTerms, prepare_month_end,
         pricing::fee_check::{FeeClient, FeeCommand, FeeQuery, check_fees},
     },
     domain::{DomainCreate, DomainRenew},
-    tld,
     tld::Policy,
     types::time::Month,
 };
@@ -37,16 +36,11 @@ pub fn euro(text: &str) -> Money {
 /// The TLD `example` with prices, and 20.00 for alpha.
 fn priced() -> Fixture {
     let fixture = Fixture::new();
-    fixture.done(&operator(), set_policy(&fixture, "example", policy(POLICY)));
+    fixture.operate(set_policy(&fixture, "example", policy(POLICY)));
     let currency = euro("1.00").currency;
-    let open = AccountSet { registrar: "alpha".into(), currency, limit: None, warn: None };
-    fixture.done(&operator(), Command::AccountSet(open));
-    fixture.done(&operator(), pay("alpha", euro("20.00"), "bank-1"));
+    fixture.operate(set_account("alpha", currency, None));
+    fixture.operate(record_payment("alpha", euro("20.00"), "bank-1"));
     fixture
-}
-
-fn pay(registrar: &str, money: Money, reference: &str) -> Command {
-    Command::RecordPayment(RecordPayment { registrar: registrar.into(), money, reference: reference.into() })
 }
 
 fn offered(amount: &str, currency: Option<&str>) -> PurchaseTerms {
@@ -104,25 +98,23 @@ pub fn cases() -> Vec<Case> {
                 total: euro("31.00"),
             },
         ),
-        (fixture.refused(&ALPHA, pay("alpha", cost, "x")), Refusal::NotOperator),
-        (fixture.refused(&operator(), pay("beta", cost, "x")), missing("an account of beta in EUR")),
+        (fixture.refused(&ALPHA, record_payment("alpha", cost, "x")), Refusal::NotOperator),
         (
-            fixture.refused(&operator(), pay("alpha", cost, "bank-1")),
+            fixture.refused(&operator(), record_payment("beta", cost, "x")),
+            missing("an account of beta in EUR"),
+        ),
+        (
+            fixture.refused(&operator(), record_payment("alpha", cost, "bank-1")),
             Refusal::Exists { object: "the payment bank-1".into() },
         ),
-        (invalid(fixture.refused(&operator(), pay("alpha", cost, " "))), of("reference")),
+        (invalid(fixture.refused(&operator(), record_payment("alpha", cost, " "))), of("reference")),
         (invalid(fixture.refused(&operator(), token(0))), of("uses")),
         (
             fixture.refused(&operator(), Command::TokenRemove(TokenRemove { hash: TokenHash::new("none") })),
             missing("the token"),
         ),
     ];
-    let gold = Command::SetPremiumClass(tld::SetPremiumClass {
-        tld: "example".into(),
-        label: "ruby".into(),
-        class: Some("gold".into()),
-    });
-    fixture.done(&operator(), gold);
+    fixture.operate(set_premium_class("ruby", "gold"));
     let dear = Refusal::FeeRequired { name: "ruby.example".into(), total: euro("500.00") };
     cases.push((fixture.refused(&ALPHA, new("ruby.example")), dear));
     cases.extend(manual_entries(&fixture));
@@ -138,10 +130,7 @@ fn manual_entries(fixture: &Fixture) -> Vec<Case> {
     let of = registry::domain::by_name(&fixture.view(), &name).unwrap().unwrap().graces[0].charge;
     let book =
         |money| Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: Some(of) });
-    fixture.done(
-        &operator(),
-        Command::SellerSet(Box::new(SellerSet { seller: crate::billing_scenarios::seller() })),
-    );
+    fixture.operate(set_seller(crate::billing_scenarios::seller()));
     let because = operator().with_reason("case 311");
     fixture.done(&because, book(euro("2.00")));
     let month = "2026-01".to_owned();
@@ -175,7 +164,7 @@ fn rises(fixture: &Fixture, currency: Currency) -> Vec<Case> {
         first: START.plus_ms(30 * DAY),
     };
     let cases = vec![(fixture.refused(&operator(), soon), notice)];
-    fixture.done(&operator(), set("create = { 1 = \"11.00\" }", "2026-01-01T00:00:00Z"));
+    fixture.operate(set("create = { 1 = \"11.00\" }", "2026-01-01T00:00:00Z"));
     let two = create(DomainCreate { period: years(2), ..domain("a.example") });
     let not_sold = Refusal::NotForSale { class: "standard".into(), years: 2, currency };
     cases.into_iter().chain([(fixture.refused(&ALPHA, two), not_sold)]).collect()
@@ -204,7 +193,7 @@ fn operator_can_waive_a_fee_and_the_price_is_recorded() {
     let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let free =
         create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(waiver);
-    fixture.done(&operator(), free);
+    fixture.operate(free);
     let entry = registry::billing::entries(&fixture.view(), RegistrarId(3), euro("1.00").currency, None)
         .next()
         .unwrap()
@@ -220,7 +209,7 @@ fn operator_can_waive_a_fee_and_the_price_is_recorded() {
 fn a_token_is_removed_once() {
     let fixture = Fixture::new();
     let remove = Command::TokenRemove(TokenRemove { hash: TokenHash::new("open") });
-    fixture.done(&operator(), token(1));
-    fixture.done(&operator(), remove.clone());
+    fixture.operate(token(1));
+    fixture.operate(remove.clone());
     assert_eq!(fixture.refused(&operator(), remove).reason(), "not_found");
 }

@@ -19,10 +19,9 @@ fn names_are_refused() {
 }
 
 pub fn names() -> Vec<Case> {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("taken.example")));
-    fixture.done(&operator(), reserve_label("held", ReservationType::Reserved));
-    fixture.done(&operator(), reserve_label("bad", ReservationType::Blocked));
+    let fixture = Fixture::new().with_domain("taken.example");
+    fixture.operate(reserve_label("held", ReservationType::Reserved));
+    fixture.operate(reserve_label("bad", ReservationType::Blocked));
     let no = |name: &str| fixture.refused(&ALPHA, create(domain(name)));
     let syntax = |name: &str, error| Refusal::NameSyntax {
         about: CommandField::Object,
@@ -56,7 +55,7 @@ pub fn names() -> Vec<Case> {
         fixture.refused(&operator(), create(by_operator("bad.example"))),
         Refusal::Blocked { name: "bad.example".into() }
     );
-    fixture.done(&operator(), create(by_operator("held.example")));
+    fixture.operate(create(by_operator("held.example")));
     cases
 }
 
@@ -114,8 +113,7 @@ fn name_servers_and_dnssec_data_are_refused() {
 }
 
 pub fn delegation() -> Vec<Case> {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("glue.example")));
+    let fixture = Fixture::new().with_domain("glue.example");
     fixture.done(&ALPHA, create_host("ns1.glue.example", &[]));
     fixture.done(&BETA, create_host("ns1.elsewhere.invalid", &[]));
     let no = |c: DomainCreate| fixture.refused(&ALPHA, create(c));

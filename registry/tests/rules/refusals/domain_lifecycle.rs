@@ -6,8 +6,8 @@ use registry::{
     Actor, Command, CommandField, DomainName, Refusal,
     contact::{ContactCreate, ContactDelete},
     domain::{
-        DomainAddRem, DomainCreate, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer,
-        DomainUpdate, Period, PeriodUnit, RestoreOp, SecDns, SecDnsUpdate, TransferOp, transfer,
+        DomainAddRem, DomainCreate, DomainDelete, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
+        Period, PeriodUnit, RestoreOp, SecDns, SecDnsUpdate, TransferOp, transfer,
     },
     host::{HostAddRem, HostDelete, HostUpdate},
     tld::Policy,
@@ -59,8 +59,7 @@ fn renewals_deletes_and_restores_are_refused() {
 }
 
 pub fn cases() -> Vec<Case> {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let expiry = START.plus_years(1);
     let day = expiry.date();
     let too_late = |period| Refusal::ExpiryTooLate { period, max: 10 };
@@ -113,7 +112,7 @@ pub fn transfers() -> Vec<Case> {
     let none = Refusal::NotPendingTransfer { name: name() };
     let other = Refusal::NotParty { name: name() };
     let own = Refusal::AlreadySponsor { name: name() };
-    let to_alpha = Command::DomainMove(DomainMove { name: name(), to: "alpha".into() });
+    let to_alpha = move_domain(&name(), "alpha");
     let query =
         |by: &Actor, proof: AuthProof| refusal_of(transfer::query(&fixture.view(), by, "A.example", &proof));
     let mut cases = vec![
@@ -152,8 +151,7 @@ fn updates_are_refused() {
 }
 
 pub fn updates() -> Vec<Case> {
-    let fixture = Fixture::new().with_contacts();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_contacts().with_domain("a.example");
     fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196"]));
     let uses = name_servers(&["ns1.a.example"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers: uses.clone(), ..thick("a.test") }));
@@ -225,8 +223,7 @@ fn changes_of_hosts_and_contacts_are_refused() {
 }
 
 pub fn objects() -> Vec<Case> {
-    let fixture = Fixture::new().with_contacts();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_contacts().with_domain("a.example");
     fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196"]));
     fixture.done(&ALPHA, create_host("ns1.farm.invalid", &[]));
     let uses = name_servers(&["ns1.a.example", "ns1.farm.invalid"]);
@@ -266,7 +263,7 @@ pub fn objects() -> Vec<Case> {
     let delete = || Command::ContactDelete(ContactDelete { handle: "reg-1".into() });
     cases.push((fixture.refused(&ALPHA, delete()), Refusal::Linked { object: "reg-1".into(), domains: 1 }));
     fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &contact_data()));
-    fixture.done(&operator(), Command::DomainMove(DomainMove { name: "a.test".into(), to: "beta".into() }));
+    fixture.operate(move_domain("a.test", "beta"));
     let (about, object) = of(CommandField::Object, "reg-1");
     cases.extend([
         (
@@ -287,11 +284,11 @@ fn reasons_come_in_their_order() {
     assert_eq!(reasons(&BETA, &renewal), "not_found");
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     fixture.done(&ALPHA, statuses("a.example", &["clientRenewProhibited", "clientUpdateProhibited"], &[]));
-    fixture.done(&operator(), statuses("a.example", &["serverRenewProhibited"], &[]));
+    fixture.operate(statuses("a.example", &["serverRenewProhibited"], &[]));
     assert_eq!(reasons(&BETA, &renewal), "not_sponsor");
     assert_eq!(fixture.refused(&ALPHA, renewal()), prohibited("a.example", "serverRenewProhibited"));
     assert_eq!(fixture.refused(&operator(), renewal()), prohibited("a.example", "serverRenewProhibited"));
-    fixture.done(&operator(), statuses("a.example", &[], &["serverRenewProhibited"]));
+    fixture.operate(statuses("a.example", &[], &["serverRenewProhibited"]));
     assert_eq!(fixture.refused(&ALPHA, renewal()), prohibited("a.example", "clientRenewProhibited"));
     assert_eq!(reasons(&operator(), &renewal), "expiry_mismatch");
     // an update may remove the lock and make other changes at the same time
@@ -302,10 +299,11 @@ fn reasons_come_in_their_order() {
         statuses("a.example", &["clientHold"], &["clientRenewProhibited", "clientUpdateProhibited"]),
     );
     // the status is checked first, whatever authInfo the request has
-    fixture.done(
-        &operator(),
-        set_policy(&fixture, "example", Policy { lock_after_create_days: 60, ..Policy::default() }),
-    );
+    fixture.operate(set_policy(
+        &fixture,
+        "example",
+        Policy { lock_after_create_days: 60, ..Policy::default() },
+    ));
     let request = |proof| transfer("a.example", TransferOp::Request, proof, years(9));
     for proof in [AuthProof::Missing, AuthProof::Wrong, valid_proof()] {
         assert_eq!(
@@ -318,18 +316,17 @@ fn reasons_come_in_their_order() {
 /// 3.9: the operator may suspend what is already suspended. While a lock is set, the operator can change only statuses.
 #[test]
 fn the_operator_locks_what_is_locked_and_changes_nothing_behind_a_lock() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("a.example")));
+    let fixture = Fixture::new().with_domain("a.example");
     let lock = || statuses("a.example", &["serverHold", "serverUpdateProhibited"], &[]);
-    fixture.done(&operator(), lock());
-    fixture.done(&operator(), lock());
+    fixture.operate(lock());
+    fixture.operate(lock());
     let unset = DomainUpdate { name: "a.example".into(), authinfo: Some(unset()), ..DomainUpdate::default() };
     assert_eq!(
         fixture.refused(&operator(), update(unset.clone())),
         prohibited("a.example", "serverUpdateProhibited")
     );
-    fixture.done(&operator(), statuses("a.example", &[], &["serverUpdateProhibited"]));
-    fixture.done(&operator(), update(unset));
+    fixture.operate(statuses("a.example", &[], &["serverUpdateProhibited"]));
+    fixture.operate(update(unset));
     assert_eq!(
         fixture.refused(&operator(), statuses("a.example", &["clientHold"], &[])).reason(),
         "status_not_yours"
@@ -343,9 +340,9 @@ fn contact_of_the_losing_registrar_authorizes_no_transfer() {
     let fixture = Fixture::new().with_contacts();
     fixture.done(&ALPHA, create_contact(ContactCreate { authinfo: strong(), ..contact("own-1") }));
     fixture.done(&ALPHA, create(DomainCreate { registrant: Some("own-1".into()), ..thick("a.test") }));
-    fixture.done(&BETA, transfer("a.test", TransferOp::Request, valid_proof(), None));
+    fixture.done(&BETA, request_transfer("a.test"));
     fixture.done(&ALPHA, transfer("a.test", TransferOp::Approve, AuthProof::Missing, None));
-    let refused = fixture.refused(&ALPHA, transfer("a.test", TransferOp::Request, valid_proof(), None));
+    let refused = fixture.refused(&ALPHA, request_transfer("a.test"));
     assert_eq!(refused.reason(), "authinfo_wrong");
 }
 
@@ -356,8 +353,8 @@ fn a_transfer_shortens_no_registration() {
     fixture
         .done(&ALPHA, create(DomainCreate { period: years(10), authinfo: strong(), ..domain("a.example") }));
     let policy = Policy { create_years: (1, 5), max_years: 5, ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "example", policy));
-    fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
+    fixture.operate(set_policy(&fixture, "example", policy));
+    fixture.done(&BETA, request_transfer("a.example"));
     fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
     let found = registry::domain::find_effective(&fixture.view(), &DomainName::parse("a.example").unwrap())
         .unwrap()

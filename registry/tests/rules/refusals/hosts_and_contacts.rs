@@ -139,8 +139,8 @@ pub fn contacts() -> Vec<Case> {
     abroad.postal[0].country = "XX".into();
     abroad.email = "nobody".into();
     let minimal = Fixture::empty();
-    minimal.done(&operator(), create_repository("main", "NAMINGO"));
-    minimal.done(&operator(), create_tld(new_tld("example", DataModel::Minimum, &[], "EXAMPLE")));
+    minimal.operate(create_repository("main", "NAMINGO"));
+    minimal.operate(create_tld(new_tld("example", DataModel::Minimum, &[], "EXAMPLE")));
     vec![
         (minimal.refused(&ALPHA, create_contact(contact("sh8013"))), Refusal::ContactsUnsupported),
         (no("ab"), syntax("ab")),

@@ -16,8 +16,8 @@ fn missing(epoch: u32) -> Refusal {
 fn rotated() -> Fixture {
     let fixture = Fixture::new();
     for (epoch, byte) in [(1, 1), (2, 2)] {
-        fixture.done(&operator(), propose(epoch, byte));
-        fixture.done(&operator(), activate(epoch, byte));
+        fixture.operate(propose(epoch, byte));
+        fixture.operate(activate(epoch, byte));
     }
     fixture
 }
@@ -34,8 +34,8 @@ pub fn epochs() -> Vec<Case> {
         (fixture.refused(&operator(), propose(2, 2)), invalid(2, "the next epoch is 1")),
         (fixture.refused(&operator(), activate(1, 1)), missing(1)),
     ];
-    fixture.done(&operator(), propose(1, 1));
-    fixture.done(&operator(), propose(1, 9));
+    fixture.operate(propose(1, 1));
+    fixture.operate(propose(1, 9));
     cases.extend([
         (fixture.refused(&ALPHA, activate(1, 9)), Refusal::NotOperator),
         (
@@ -44,7 +44,7 @@ pub fn epochs() -> Vec<Case> {
         ),
         (fixture.refused(&operator(), retire(1, START.plus_ms(DAY))), invalid(1, "was never in use")),
     ]);
-    fixture.done(&operator(), activate(1, 9));
+    fixture.operate(activate(1, 9));
     cases.extend([
         (fixture.refused(&operator(), activate(1, 9)), invalid(1, "is no proposal any more")),
         (fixture.refused(&operator(), propose(1, 1)), invalid(1, "the next epoch is 2")),
@@ -70,8 +70,8 @@ pub fn retirement() -> Vec<Case> {
         (fixture.refused(&operator(), retire(1, START)), invalid(1, "can be retired at a time to come only")),
         (fixture.refused(&operator(), unset_authinfo(1, &[], &[])), invalid(1, early)),
     ];
-    fixture.done(&operator(), retire(1, end));
-    fixture.done(&operator(), retire(1, end.plus_ms(-SECOND)));
+    fixture.operate(retire(1, end));
+    fixture.operate(retire(1, end.plus_ms(-SECOND)));
     cases.extend([
         (fixture.refused(&operator(), unset_authinfo(1, &[], &[])), invalid(1, early)),
         (fixture.refused(&operator(), retired(1)), invalid(1, early)),
@@ -87,7 +87,7 @@ pub fn retirement() -> Vec<Case> {
         ),
         (fixture.refused(&ALPHA, retired(1)), Refusal::NotOperator),
     ]);
-    fixture.done(&operator(), retired(1));
+    fixture.operate(retired(1));
     cases.push((fixture.refused(&operator(), retire(1, later)), invalid(1, "is out of use already")));
     cases
 }

@@ -24,11 +24,11 @@ pub fn nodes() -> Vec<Case> {
         (fixture.refused(&ALPHA, allocate(NodeRole::Edge, 3)), Refusal::NotOperator),
         (fixture.refused(&operator(), allocate(NodeRole::Edge, ID_MAX)), invalid(ID_MAX + 1, beyond)),
         (fixture.refused(&ALPHA, remove(1)), Refusal::NotOperator),
-        (fixture.refused(&ALPHA, raise(2)), Refusal::NotOperator),
-        (fixture.refused(&operator(), raise(1)), Refusal::LevelNotHigher { level: NEWEST, to: 1 }),
+        (fixture.refused(&ALPHA, raise_level(2)), Refusal::NotOperator),
+        (fixture.refused(&operator(), raise_level(1)), Refusal::LevelNotHigher { level: NEWEST, to: 1 }),
         (fixture.refused(&operator(), remove(0)), invalid(0, "is not the number of a node")),
     ];
-    fixture.done(&operator(), remove(1));
+    fixture.operate(remove(1));
     cases.push((fixture.refused(&operator(), remove(1)), invalid(1, "is removed already")));
     cases
 }

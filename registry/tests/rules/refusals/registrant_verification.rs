@@ -4,9 +4,8 @@ use super::{Case, assert_cases};
 use crate::fixture::*;
 use registry::{
     Actor, Command, CommandField, Refusal,
-    contact::{self, ContactCreate, ContactUpdate, ValueHash},
+    contact::{self, ContactCreate, ValueHash},
     domain::{DomainDelete, DomainRestore, DomainUpdate, RestoreOp},
-    registrar::RegistrarUpdate,
     tld::{PendingState, Policy, VerificationLevel},
     verification::{
         CaseDecide, CaseDecision, CaseOpen, Claim, Claims, Evidence, LinkResponse, RegistrantResponse,
@@ -23,10 +22,8 @@ pub fn verifying(names: PendingState) -> Fixture {
     let contacts = [contact::ContactRole::Admin, contact::ContactRole::Tech].into();
     let data = registry::tld::DataModel::Maximum;
     let policy = Policy { data, contacts, verify: vec![level], needs_phone: true, ..Policy::default() };
-    fixture.done(&operator(), set_policy(&fixture, "test", policy));
-    let handle = "alpha".into();
-    let attests = Some(true);
-    fixture.done(&operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }));
+    fixture.operate(set_policy(&fixture, "test", policy));
+    fixture.operate(edit_registrar("alpha", |it| it.attests = Some(true)));
     fixture
 }
 
@@ -37,11 +34,7 @@ pub fn proof(claim: Claim, means: &str, fixture: &Fixture) -> Evidence {
 }
 
 pub fn attest(handle: &str, evidence_items: Vec<Evidence>) -> Command {
-    Command::ContactUpdate(Box::new(ContactUpdate {
-        handle: handle.into(),
-        proofs: evidence_items,
-        ..Default::default()
-    }))
+    edit_contact(handle, |it| it.proofs = evidence_items)
 }
 
 pub fn review(handle: &str, good: Claims, wrong: Claims) -> Command {

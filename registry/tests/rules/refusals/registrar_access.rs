@@ -5,7 +5,7 @@ use super::{Case, assert_cases};
 use crate::fixture::*;
 use registry::{
     Refusal,
-    registrar::{self, AcceptedCertificate, AccessChange, RegistrarCreate, RegistrarUpdate},
+    registrar::{self, AcceptedCertificate, AccessChange, RegistrarCreate},
 };
 
 /// A certificate that ends `seconds` after `START`; `None`: its end is unknown.
@@ -14,7 +14,7 @@ fn certificate(byte: u8, seconds: Option<i64>) -> AcceptedCertificate {
 }
 
 fn change(access: AccessChange) -> registry::Command {
-    update_registrar(RegistrarUpdate { handle: "alpha".into(), access, ..RegistrarUpdate::default() })
+    edit_registrar("alpha", |it| it.access = access)
 }
 
 fn add(byte: u8, seconds: Option<i64>) -> AccessChange {
@@ -32,8 +32,8 @@ fn networks(allow: &[&str], disallow: &[&str]) -> AccessChange {
 
 pub fn access() -> Vec<Case> {
     let fixture = Fixture::new();
-    fixture.done(&operator(), change(add(1, None)));
-    fixture.done(&operator(), change(networks(&["192.0.2.0/24"], &[])));
+    fixture.operate(change(add(1, None)));
+    fixture.operate(change(networks(&["192.0.2.0/24"], &[])));
     let invalid =
         |field: &str, reason: &str| Refusal::RegistrarInvalid { field: field.into(), reason: reason.into() };
     let of = |access| match fixture.refused(&operator(), change(access)) {
@@ -56,7 +56,7 @@ pub fn access() -> Vec<Case> {
     ];
     let ended = fixture.refused(&operator(), change(add(2, Some(0))));
     cases.push((ended, invalid("certificate", &format!("it ended on {START}"))));
-    fixture.done(&operator(), change(add(2, None)));
+    fixture.operate(change(add(2, None)));
     cases.push((of(add(3, None)), invalid("certificate", "2 are accepted at a time; withdraw one")));
     let many: Vec<String> = (0..=registrar::NETWORKS_MAX).map(|n| format!("198.51.100.{n}/32")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
@@ -76,15 +76,15 @@ fn a_certificate_is_replaced_without_a_gap() {
         let (_, alpha) = registrar::by_handle(&fixture.view(), "alpha").expect("sound").expect("it exists");
         alpha.certificates.iter().map(|c| c.fingerprint[0]).collect::<Vec<_>>()
     };
-    fixture.done(&operator(), change(add(1, Some(60))));
-    fixture.done(&operator(), change(add(2, None)));
+    fixture.operate(change(add(1, Some(60))));
+    fixture.operate(change(add(2, None)));
     assert_eq!(accepted(), [1, 2]);
-    fixture.done(&operator(), change(withdraw(1)));
+    fixture.operate(change(withdraw(1)));
     assert_eq!(accepted(), [2]);
     let at_once = AccessChange { withdraw_certificate: Some([2; 32]), ..add(3, None) };
-    fixture.done(&operator(), change(at_once));
+    fixture.operate(change(at_once));
     assert_eq!(accepted(), [3]);
-    fixture.done(&operator(), change(AccessChange { no_certificate: true, ..AccessChange::default() }));
+    fixture.operate(change(AccessChange { no_certificate: true, ..AccessChange::default() }));
     assert!(accepted().is_empty());
 }
 
@@ -93,7 +93,7 @@ fn a_new_registrar_has_its_networks_in_one_form() {
     let fixture = Fixture::new();
     let allow_from = ["2001:db8::1/48", "192.0.2.9/24", "::ffff:192.0.2.0/120"];
     let allow_from = allow_from.iter().map(|text| text.parse().expect("a network")).collect();
-    fixture.done(&operator(), create_registrar(RegistrarCreate { allow_from, ..registrar("delta") }));
+    fixture.operate(create_registrar(RegistrarCreate { allow_from, ..registrar("delta") }));
     let (_, delta) = registrar::by_handle(&fixture.view(), "delta").expect("sound").expect("it exists");
     let shown: Vec<String> = delta.allow_from.iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["192.0.2.0/24", "2001:db8::/48"]);

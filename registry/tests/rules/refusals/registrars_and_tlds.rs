@@ -8,8 +8,7 @@ use registry::{
     contact::ContactRole,
     registrar,
     registrar::{
-        AcceptedCertificate, AccessChange, RegistrarCreate, RegistrarPassword, RegistrarProfile,
-        RegistrarUpdate, SESSIONS_LIMIT,
+        AcceptedCertificate, AccessChange, RegistrarCreate, RegistrarProfile, RegistrarUpdate, SESSIONS_LIMIT,
     },
     tld,
     tld::{DataModel, ReservationType, ReserveLabel, UnreserveLabel},
@@ -43,19 +42,14 @@ pub fn registrars() -> Vec<Case> {
         other => other,
     };
     let invalid = |field: &str| Refusal::RegistrarInvalid { field: field.into(), reason: String::new() };
-    let set = |handle: &str| {
-        Command::RegistrarPassword(Box::new(RegistrarPassword {
-            handle: handle.into(),
-            password: password(handle),
-        }))
-    };
+    let set = |handle: &str| set_epp_password(handle, handle);
     let sessions = |max| {
         let new = RegistrarCreate { sessions_max: max, ..registrar("delta") };
         fixture.refused(&operator(), create_registrar(new))
     };
     let mut accredited = registrar("epsilon");
     accredited.profile.iana_id = Some(9999);
-    fixture.done(&operator(), create_registrar(accredited));
+    fixture.operate(create_registrar(accredited));
     vec![
         (fixture.refused(&ALPHA, create_registrar(registrar("delta"))), Refusal::NotOperator),
         (named("ab"), Refusal::HandleSyntax { handle: "ab".into() }),
@@ -96,7 +90,7 @@ fn a_change_of_a_registrar_is_refused_as_its_accreditation_is() {
     let fixture = Fixture::new();
     let mut accredited = registrar("epsilon");
     accredited.profile.iana_id = Some(9999);
-    fixture.done(&operator(), create_registrar(accredited));
+    fixture.operate(create_registrar(accredited));
     let update = |change: &dyn Fn(&mut RegistrarUpdate)| {
         let mut update = RegistrarUpdate { handle: "ALPHA".into(), ..RegistrarUpdate::default() };
         change(&mut update);
@@ -132,7 +126,7 @@ fn update_keeps_other_fields_and_reindexes_the_registrar() {
         sessions_max: Some(5),
         ..RegistrarUpdate::default()
     };
-    fixture.done(&operator(), update_registrar(update.clone()));
+    fixture.operate(update_registrar(update.clone()));
     let after = read();
     assert_eq!((after.updated, after.sessions_max), (Some(fixture.now()), 5));
     assert_eq!(after.certificates, [certificate]);
@@ -145,7 +139,7 @@ fn update_keeps_other_fields_and_reindexes_the_registrar() {
     assert_eq!((&after.profile, &after.password), (&profile, &before.password));
     assert_eq!([found("9995"), found("alpha AND sons"), found("alpha Names Ltd.")], [1, 1, 0]);
     fixture.advance(SECOND);
-    fixture.done(&operator(), update_registrar(update));
+    fixture.operate(update_registrar(update));
     assert_eq!(read(), after, "a change to what is there already");
     let back = RegistrarUpdate {
         handle: "alpha".into(),
@@ -156,7 +150,7 @@ fn update_keeps_other_fields_and_reindexes_the_registrar() {
         sessions_max: Some(before.sessions_max),
         ..RegistrarUpdate::default()
     };
-    fixture.done(&operator(), update_registrar(back));
+    fixture.operate(update_registrar(back));
     assert_eq!(registrar::Registrar { updated: None, row: before.row, ..read() }, before);
     assert_eq!([found("9995"), found("alpha Names Ltd.")], [0, 1]);
 }
@@ -191,12 +185,9 @@ pub fn suspension() -> Vec<Case> {
         ),
         (fixture.refused(&operator(), resume("Alpha")), Refusal::NotSuspended { registrar: "alpha".into() }),
     ];
-    fixture.done(&operator(), suspend("ALPHA", "unpaid"));
-    fixture.done(&operator(), suspend("alpha", "unpaid since May"));
-    let set = Command::RegistrarPassword(Box::new(RegistrarPassword {
-        handle: "alpha".into(),
-        password: password("alpha"),
-    }));
+    fixture.operate(suspend("ALPHA", "unpaid"));
+    fixture.operate(suspend("alpha", "unpaid since May"));
+    let set = set_epp_password("alpha", "alpha");
     let commands = [create(domain("a.example")), create_contact(contact("sh8013")), ack(1), set];
     cases.extend(commands.into_iter().map(|command| (fixture.refused(&ALPHA, command), Refusal::Suspended)));
     cases.push((fixture.refused(&ALPHA, resume("alpha")), Refusal::Suspended));
@@ -210,22 +201,19 @@ fn a_suspended_registrar_can_act_again_when_it_is_resumed() {
     let is_suspended = |fixture: &Fixture| {
         registrar::is_suspended(&fixture.view(), RegistrarId(3)).expect("storage is sound")
     };
-    fixture.done(&operator(), suspend("alpha", "unpaid"));
+    fixture.operate(suspend("alpha", "unpaid"));
     fixture.advance(SECOND);
-    fixture.done(&operator(), suspend("alpha", "unpaid since May"));
+    fixture.operate(suspend("alpha", "unpaid since May"));
     let (_, found) = registrar::by_handle(&fixture.view(), "alpha").expect("sound").expect("it exists");
     let held = found.suspended.expect("it is suspended");
     assert_eq!((held.since, held.note.as_str()), (START, "unpaid since May"));
     assert!(is_suspended(&fixture));
     fixture.done(&BETA, create(domain("b.example")));
-    fixture.done(
-        &operator(),
-        create(registry::domain::DomainCreate {
-            sponsor: Some("alpha".into()),
-            ..domain("by-the-operator.example")
-        }),
-    );
-    fixture.done(&operator(), resume("alpha"));
+    fixture.operate(create(registry::domain::DomainCreate {
+        sponsor: Some("alpha".into()),
+        ..domain("by-the-operator.example")
+    }));
+    fixture.operate(resume("alpha"));
     assert!(!is_suspended(&fixture));
     fixture.done(&ALPHA, create(domain("a.example")));
 }
@@ -239,7 +227,7 @@ pub fn tlds() -> Vec<Case> {
     let fixture = Fixture::new().with_contacts();
     fixture.done(&ALPHA, create(thick("co.test")));
     fixture.done(&ALPHA, create_host("ns1.shop.invalid", &[]));
-    fixture.done(&operator(), create_tld(new_tld("a.b.gap", DataModel::Minimum, &[], "GAP")));
+    fixture.operate(create_tld(new_tld("a.b.gap", DataModel::Minimum, &[], "GAP")));
     let new =
         |name: &str| fixture.refused(&operator(), create_tld(new_tld(name, DataModel::Minimum, &[], "NEW")));
     let invalid =
@@ -296,9 +284,8 @@ pub fn tlds() -> Vec<Case> {
 
 #[test]
 fn reservation_reports_a_registered_name_and_keeps_its_time() {
-    let fixture = Fixture::new();
-    fixture.done(&ALPHA, create(domain("taken.example")));
-    let reported = |label: &str, kind| fixture.done(&operator(), reserve_label(label, kind));
+    let fixture = Fixture::new().with_domain("taken.example");
+    let reported = |label: &str, kind| fixture.operate(reserve_label(label, kind));
     assert_eq!(reported("taken", ReservationType::Blocked), Reply::LabelReserved { registered: true });
     assert_eq!(reported("free", ReservationType::Reserved), Reply::LabelReserved { registered: false });
     fixture.advance(SECOND);
@@ -331,7 +318,7 @@ pub fn labels() -> Vec<Case> {
             Command::UnreserveLabel(UnreserveLabel { tld: tld.into(), label: label.into(), kind }),
         )
     };
-    fixture.done(&operator(), reserve_label("held", ReservationType::Reserved));
+    fixture.operate(reserve_label("held", ReservationType::Reserved));
     let held = || String::from("held.example");
     let label = |label: &str| Refusal::LabelSyntax { label: label.into() };
     vec![

@@ -44,7 +44,7 @@ pub fn cases() -> Vec<Case> {
     let reason = "nobody changes from a registrar to the registry, or back";
     cases.push((fixture.refused(&operator(), update("ada", to_registrar)), invalid("role", reason)));
 
-    fixture.done(&operator(), crate::users_and_sessions::add("max", Role::Abuse));
+    fixture.operate(crate::users_and_sessions::add("max", Role::Abuse));
     let [name, role, permission] = ["max", "abuse", "rules.draft"].map(str::to_owned);
     cases.push((fixture.refused(&staff("max"), mark_a()), Refusal::NotPermitted { name, role, permission }));
 

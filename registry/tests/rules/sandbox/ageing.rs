@@ -1,12 +1,9 @@
 //! Ages domains through their lifecycle.
 
 use super::{age, balance, find, kinds, sandbox, set_balance};
-use crate::{
-    fixture::*,
-    refusals::domain_lifecycle::{delete, transfer, valid_proof},
-};
+use crate::{fixture::*, refusals::domain_lifecycle::delete};
 use registry::{
-    domain::{DomainCreate, DomainStage, TransferOp},
+    domain::{DomainCreate, DomainStage},
     engine::tables::JOURNAL,
 };
 use storage::Read;
@@ -68,7 +65,7 @@ fn ageing_ends_when_another_registrar_gets_the_domain() {
     let fixture = sandbox("");
     fixture.done(&BETA, set_balance("100.00 EUR"));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
-    fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
+    fixture.done(&BETA, request_transfer("a.example"));
     assert_eq!(fixture.refused(&BETA, age("a.example", 5)).code(), 2201);
 
     fixture.done(&ALPHA, age("a.example", 3000));

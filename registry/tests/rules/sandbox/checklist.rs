@@ -23,17 +23,8 @@ fn passed(fixture: &Fixture, of: &Actor) -> Vec<&'static str> {
 }
 
 fn panel_user(fixture: &Fixture) -> Actor {
-    let add = UserAdd {
-        name: "owner".into(),
-        role: Role::Owner,
-        registrar: Some("alpha".into()),
-        until: None,
-        certificate: None,
-        language: "en".into(),
-        password: None,
-        totp_secret: None,
-    };
-    fixture.done(&operator(), Command::UserAdd(Box::new(add)));
+    let add = UserAdd { password: None, ..crate::users_and_sessions::new_user("owner", Role::Owner) };
+    fixture.operate(Command::UserAdd(Box::new(add)));
     Actor::User { registrar: ALPHA_ID, name: "owner".into() }
 }
 
@@ -42,12 +33,10 @@ fn token(fixture: &Fixture) -> Actor {
     let create = ApiTokenCreate {
         registrar: "alpha".into(),
         name: "test".into(),
-        scopes: Vec::new(),
-        expires: None,
         hash: api_token::hash(&secret),
         ..Default::default()
     };
-    fixture.done(&operator(), Command::ApiTokenCreate(Box::new(create)));
+    fixture.operate(Command::ApiTokenCreate(Box::new(create)));
     api_token::authenticate(&fixture.view(), &secret, [127, 0, 0, 1].into(), START).unwrap().actor()
 }
 
@@ -93,7 +82,7 @@ fn it_lists_only_what_the_tlds_allow() {
     );
     let closed =
         super::policy_of("data = \"maximum\"\ncontacts = [\"admin\", \"tech\"]\nregistrars = [\"beta\"]");
-    fixture.done(&operator(), set_policy(&fixture, "test", closed));
+    fixture.operate(set_policy(&fixture, "test", closed));
 
     let names: Vec<_> = checklist(&fixture.view(), ALPHA_ID).unwrap().iter().map(|item| item.name).collect();
     assert_eq!(

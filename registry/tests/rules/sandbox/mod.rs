@@ -12,7 +12,7 @@ use registry::{
     contact::ContactRole,
     delivery::Channel,
     domain::{Domain, by_name},
-    engine::feature_level::{self, LevelRaise},
+    engine::feature_level,
     poll::queue::{self, QueuedMessage},
     registrar::RegistrarDelete,
     sandbox::{
@@ -70,14 +70,14 @@ fn sandbox(policy_keys: &str) -> Fixture {
 
     // This order gives the registrars their usual numbers.
     for command in [
-        Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
+        raise_level(feature_level::NEWEST),
         create_sandbox(),
         create_tld(new_tld("test", DataModel::Maximum, &[ContactRole::Admin, ContactRole::Tech], "TEST")),
         create_registrar(registrar("alpha")),
         create_registrar(registrar("beta")),
         create_tld(TldCreate { name: "example".into(), roid_suffix: "EXAMPLE".into(), policy }),
     ] {
-        fixture.done(&operator(), command);
+        fixture.operate(command);
     }
     fixture.done(&ALPHA, set_balance("1000.00 EUR"));
     fixture
@@ -178,7 +178,7 @@ fn prices_rise_without_notice() {
         let fixture = sandbox(contract);
         let higher =
             format!("{contract}{}fee_over = {{ EUR = \"50.00\" }}", PRICES.replace("12.00", "20.00"));
-        fixture.done(&operator(), set_policy(&fixture, "example", policy_of(&higher)));
+        fixture.operate(set_policy(&fixture, "example", policy_of(&higher)));
         fixture.done(&ALPHA, create(domain("a.example")));
         assert_eq!(balance(&fixture, &ALPHA), 98_000);
     }

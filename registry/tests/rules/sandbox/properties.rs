@@ -6,18 +6,17 @@ use super::{
 use crate::{
     determinism,
     fixture::*,
-    refusals::domain_lifecycle::{delete, renew, restore, statuses, transfer, update},
+    refusals::domain_lifecycle::{delete, renew, restore, statuses, transfer},
 };
 use proptest::{collection::vec, prelude::*, sample::select, strategy::ValueTree, test_runner::TestRunner};
 use registry::{
-    Actor, Command, DomainName, HOUR_MS, Outcome, StampedRequest, Timestamp,
-    domain::{DomainCreate, DomainUpdate, RestoreOp, TransferOp},
+    Actor, Command, HOUR_MS, Outcome, StampedRequest, Timestamp,
+    domain::{DomainCreate, RestoreOp, TransferOp},
     engine::{
         apply::{CommittedEntry, apply_batch},
         tables::{ADD_GRACE_DELETED, JOURNAL},
     },
     sandbox::{AGE_DAYS_MAX, sample_kind},
-    tld,
     types::authinfo::AuthProof,
 };
 use std::collections::BTreeSet;
@@ -52,8 +51,7 @@ fn live(fixture: &Fixture, ms: i64) {
 /// Alpha's commands for an action. They may be refused.
 fn commands(fixture: &Fixture, name: &str, action: u8) -> Vec<Command> {
     let expiry = find(fixture, name).map_or(START, |found| found.expiry);
-    let unlock =
-        update(DomainUpdate { name: name.into(), authinfo: Some(strong()), ..DomainUpdate::default() });
+    let unlock = edit_domain(name, |it| it.authinfo = Some(strong()));
     match action {
         0 => vec![renew(name, &expiry.date(), 1)],
         1 => vec![delete(name)],
@@ -119,8 +117,7 @@ fn observe(fixture: &Fixture) -> Vec<String> {
     seen.extend(messages(fixture, &ALPHA).iter().map(|it| relative(&(&it.content, &it.by), it.at)));
 
     let Some(found) = find(fixture, NAME) else { return seen };
-    let policy =
-        tld::by_name(&fixture.view(), &DomainName::parse("example").unwrap()).unwrap().unwrap().policy;
+    let policy = fixture.stored_tld("example").policy;
     let graces: Vec<_> =
         found.open_graces(now).map(|it| (it.until, it.before, it.after, it.refundable)).collect();
     seen.push(relative(&(found.status_names(&policy, now, false), found.rgp_statuses(now), graces), now));

@@ -167,7 +167,7 @@ pub fn open(fixture: &Fixture, accounts: &Accounts) {
             password: Some(password(name)),
             totp_secret: None,
         };
-        fixture.done(&operator(), Command::UserAdd(Box::new(user)));
+        fixture.operate(Command::UserAdd(Box::new(user)));
     }
 }
 

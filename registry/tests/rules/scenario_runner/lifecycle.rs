@@ -403,7 +403,7 @@ pub fn begin(fixture: Fixture, scenario: &Scenario) -> LifecycleRunner<'_> {
     let zone = name(&scenario.profile);
     let policy = policy(&scenario.policy);
     let create = TldCreate { name: zone.to_string(), roid_suffix: "ZONE".into(), policy };
-    fixture.done(&operator(), create_tld(create));
+    fixture.operate(create_tld(create));
     OUTSIDE.iter().for_each(|host| drop(fixture.done(&GAMMA, create_host(host, &[]))));
     let unseen = (fixture.view().header().index + 1, 0);
     LifecycleRunner { fixture, id: &scenario.id, zone, unseen, mails: Vec::new() }

@@ -67,10 +67,10 @@ fn configure(fixture: &Fixture, keys: &Table) -> Accounts {
             other => panic!("the registry has no key {other}"),
         }
     }
-    fixture.done(&operator(), Command::SettingsSet(Box::new(SettingsSet { settings: rules })));
+    fixture.operate(Command::SettingsSet(Box::new(SettingsSet { settings: rules })));
     for handle in trusted {
         let update = RegistrarUpdate { handle, attests: Some(true), ..Default::default() };
-        fixture.done(&operator(), update_registrar(update));
+        fixture.operate(update_registrar(update));
     }
     disclosure::open(fixture, &accounts);
     accounts

@@ -90,7 +90,7 @@ fn texts(table: &Table, key: &str) -> Vec<String> {
 
 impl Runner<'_> {
     fn operate(&self, command: Command) {
-        self.fixture.done(&operator(), command);
+        self.fixture.operate(command);
     }
 
     fn prepare(&self, scenario: &Value, mut keys: Table) {
@@ -275,7 +275,7 @@ impl Runner<'_> {
         assert_eq!(step.number("code"), Some(1000), "code, {location}");
         let mut issued = Vec::new();
         for closing in all {
-            match self.fixture.done(&operator(), Command::MonthClose(Box::new(closing))) {
+            match self.fixture.operate(Command::MonthClose(Box::new(closing))) {
                 Reply::Invoiced { numbers } => issued.extend(numbers),
                 other => panic!("{other:?}"),
             }
