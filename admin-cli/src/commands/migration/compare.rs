@@ -163,6 +163,7 @@ impl Comparison {
             ExportItem::Object(object) => self.stored.add(&object),
         })
         .await?;
+        self.stored.sort()?;
 
         // The export of some TLDs lacks the contacts and hosts that only other TLDs use.
         let mut elsewhere = HashSet::new();
@@ -179,6 +180,7 @@ impl Comparison {
                 _ => Ok(()),
             })
             .await?;
+            self.stored.sort()?;
         }
 
         Ok(now)
@@ -336,7 +338,7 @@ impl Comparison {
         client: &Client,
         before_import: Option<u64>,
     ) -> Result<(), CliError> {
-        let mut left = self.stored.remaining();
+        let mut left = self.stored.remaining()?;
         left.retain(|(kind, name)| {
             matches!(kind, RecordKind::Domain | RecordKind::Contact) && !self.mismatches.has(*kind, name)
         });

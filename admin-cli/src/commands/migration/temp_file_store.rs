@@ -3,18 +3,22 @@
 use crate::output::output_and_error::CliError;
 use escrow::{ObjectRecord, RecordKind};
 use std::{
-    collections::HashMap,
     fs::{self, File, OpenOptions},
+    hash::{BuildHasher, RandomState},
     io::{self, BufWriter, Write},
     os::unix::fs::{FileExt, OpenOptionsExt},
     process,
 };
 
+/// The offset of an object that was taken.
+const TAKEN: u64 = u64::MAX;
+
 pub struct Spool {
     file: BufWriter<File>,
     end: u64,
-    /// Where each object begins, and its length.
-    offsets: HashMap<(RecordKind, String), (u64, usize)>,
+    hasher: RandomState,
+    /// The hash of each object's kind and name, and its offset. A map of names would take several times the memory.
+    offsets: Vec<(u64, u64)>,
 }
 
 impl Spool {
@@ -25,34 +29,65 @@ impl Spool {
         let file = OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(&path);
         let file = BufWriter::new(file.map_err(failed)?);
         fs::remove_file(&path).map_err(failed)?;
-        Ok(Spool { file, end: 0, offsets: HashMap::new() })
+        Ok(Spool { file, end: 0, hasher: RandomState::new(), offsets: Vec::new() })
     }
 
+    /// The object can be found only after [`Spool::sort`].
     pub fn add(&mut self, object: &ObjectRecord) -> Result<(), CliError> {
         let text = serde_json::to_vec(object).map_err(failed)?;
+        self.file.write_all(&text.len().to_ne_bytes()).map_err(failed)?;
         self.file.write_all(&text).map_err(failed)?;
-        self.offsets.insert((object.kind(), object.name()), (self.end, text.len()));
-        self.end += text.len() as u64;
+        self.offsets.push((self.hasher.hash_one((object.kind(), object.name().as_str())), self.end));
+        self.end += (size_of::<usize>() + text.len()) as u64;
         Ok(())
     }
 
+    pub fn sort(&mut self) -> Result<(), CliError> {
+        self.offsets.sort_unstable();
+        self.file.flush().map_err(failed)
+    }
+
+    /// The places in `offsets` of the objects with this name's hash that were not taken.
+    fn candidates(&self, kind: RecordKind, name: &str) -> Vec<usize> {
+        let hash = self.hasher.hash_one((kind, name));
+        let first = self.offsets.partition_point(|(other, _)| *other < hash);
+        let same = (first..self.offsets.len()).take_while(|&place| self.offsets[place].0 == hash);
+        same.filter(|&place| self.offsets[place].1 != TAKEN).collect()
+    }
+
+    /// Compares only hashes. A collision could add a mismatch, but hide none, since [`Spool::take`] compares names.
     pub fn has(&self, kind: RecordKind, name: &str) -> bool {
-        self.offsets.contains_key(&(kind, name.to_owned()))
+        !self.candidates(kind, name).is_empty()
     }
 
     pub fn take(&mut self, kind: RecordKind, name: &str) -> Result<Option<ObjectRecord>, CliError> {
-        let Some((at, length)) = self.offsets.remove(&(kind, name.to_owned())) else { return Ok(None) };
-        let mut text = vec![0; length];
-        self.file.flush().map_err(failed)?;
-        self.file.get_ref().read_exact_at(&mut text, at).map_err(failed)?;
-        serde_json::from_slice(&text).map(Some).map_err(failed)
+        for place in self.candidates(kind, name) {
+            let object = self.read(self.offsets[place].1)?;
+            if object.kind() == kind && object.name() == name {
+                self.offsets[place].1 = TAKEN;
+                return Ok(Some(object));
+            }
+        }
+        Ok(None)
+    }
+
+    fn read(&self, at: u64) -> Result<ObjectRecord, CliError> {
+        let mut length = [0_u8; size_of::<usize>()];
+        self.file.get_ref().read_exact_at(&mut length, at).map_err(failed)?;
+        let mut text = vec![0; usize::from_ne_bytes(length)];
+        self.file.get_ref().read_exact_at(&mut text, at + length.len() as u64).map_err(failed)?;
+        serde_json::from_slice(&text).map_err(failed)
     }
 
     /// The objects that nobody has taken, sorted.
-    pub fn remaining(&self) -> Vec<(RecordKind, String)> {
-        let mut left: Vec<_> = self.offsets.keys().cloned().collect();
+    pub fn remaining(&self) -> Result<Vec<(RecordKind, String)>, CliError> {
+        let mut left = Vec::new();
+        for (_, at) in self.offsets.iter().filter(|(_, at)| *at != TAKEN) {
+            let object = self.read(*at)?;
+            left.push((object.kind(), object.name()));
+        }
         left.sort();
-        left
+        Ok(left)
     }
 }
 
