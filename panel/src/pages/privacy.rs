@@ -18,17 +18,22 @@ use operations::{
 use registry::{auth::Permission, retention::RetentionSettings};
 use std::{
     collections::HashMap,
-    sync::{Mutex, PoisonError},
+    sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use tokio::{task::JoinHandle, time::timeout};
+use tokio::{
+    task::JoinHandle,
+    time::{Instant, sleep_until, timeout},
+};
 
 /// How long a request waits for a search, which reads every contact. Proxies and browsers would not wait for minutes.
 const SEARCH_WAIT: Duration = Duration::from_secs(20);
+/// How long a search waits for its user's next request. Its subject and its result are personal data.
+const SEARCH_KEPT: Duration = Duration::from_secs(15 * 60);
 
 type Search<T> = JoinHandle<Result<T, ApiError>>;
-/// Each user's search that has outlasted its request.
-pub type Searches<T> = Mutex<HashMap<String, (ShowDataSubject, Search<T>)>>;
+/// Each user's search that has outlasted its request, and until when it is kept.
+pub type Searches<T> = Arc<Mutex<HashMap<String, (ShowDataSubject, Search<T>, Instant)>>>;
 
 form! {
     struct SubjectForm {
@@ -145,7 +150,7 @@ fn carried(ctx: &RequestContext, fields: &[Field]) -> Vec<Field> {
 }
 
 /// Starts a search, or continues the user's last one. `None`: it goes on in the background.
-async fn wait_for<T>(
+async fn wait_for<T: Send + 'static>(
     searches: &Searches<T>,
     user: &str,
     continues: bool,
@@ -153,10 +158,16 @@ async fn wait_for<T>(
     start: impl FnOnce(ShowDataSubject) -> Search<T>,
 ) -> Result<Option<Result<T, ApiError>>, PageError> {
     let lock = || searches.lock().unwrap_or_else(PoisonError::into_inner);
-    let last = lock().remove(user).filter(|(last, _)| continues && *last == subject);
-    let mut search = last.map_or_else(|| start(subject.clone()), |(_, search)| search);
+    let last = lock().remove(user).filter(|(last, ..)| continues && *last == subject);
+    let mut search = last.map_or_else(|| start(subject.clone()), |(_, search, _)| search);
     let Ok(ended) = timeout(SEARCH_WAIT, &mut search).await else {
-        lock().insert(user.to_owned(), (subject, search));
+        let until = Instant::now() + SEARCH_KEPT;
+        lock().insert(user.to_owned(), (subject, search, until));
+        let searches = Arc::clone(searches);
+        tokio::spawn(async move {
+            sleep_until(until).await;
+            searches.lock().unwrap_or_else(PoisonError::into_inner).retain(|_, (.., kept)| *kept > until);
+        });
         return Ok(None);
     };
     ended.map(Some).map_err(|error| PageError::Internal(error.to_string()))
@@ -317,5 +328,9 @@ mod tests {
         assert_eq!(ask("ada", true, "b@example.com", 3).await, None);
         assert_eq!(ask("ada", false, "b@example.com", 4).await, None);
         assert_eq!(ask("ada", true, "b@example.com", 5).await, Some(4));
+
+        assert_eq!(searches.lock().unwrap().len(), 1);
+        tokio::time::sleep(SEARCH_KEPT).await;
+        assert!(searches.lock().unwrap().is_empty(), "the result that bob never fetched is dropped");
     }
 }
