@@ -132,4 +132,6 @@ async fn a_search_for_people_goes_on_after_its_limit() {
         let rest = harness.get(user, &format!("/search?as=list&q=person+many&from={id}")).await.text;
         assert!(rest.contains(&last) && !rest.contains("many0-owner"), "{rest}");
     }
+    let list = harness.get("alpha-owner", "/contacts?q=person+many").await.text;
+    assert!(list.contains(&format!("from={id}\"")), "{list}");
 }
