@@ -11,6 +11,7 @@ use crate::{
     latency_percentiles::{Percentiles, Samples},
     load_subcommands::BenchResult,
 };
+use ::tests::epp_session::Session;
 use population::Population;
 use serde_json::{Value, json};
 use site::Site;
@@ -22,12 +23,20 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
-use tests::epp_session::Session;
 
 /// How long the other registrar waits between two creates.
 const WRITE_INTERVAL: Duration = Duration::from_millis(40);
 /// For how long it sends an expired create again.
 const RESEND_LIMIT: Duration = Duration::from_secs(60);
+
+/// The goals at five million names: what a step may take at most, and where its figures have that.
+const GOALS: [(&str, f64, &str); 4] = [
+    ("MiB of the node", 4096.0, "/node_mib"),
+    ("MiB of a command", 1024.0, "/cli_mib"),
+    ("ms for 99 % of writes", 50.0, "/writes/p99_ms"),
+    ("ms for every write", 1000.0, "/writes/worst_ms"),
+];
+const PAGE_GOAL_MS: f64 = 100.0;
 
 type Job = fn(&mut Site) -> BenchResult;
 
@@ -172,6 +181,21 @@ fn print_table(steps: &Value) {
     for (page, times) in steps["pages"]["pages"].as_object().into_iter().flatten() {
         println!("{page:<50} p99 {:>7.1} ms", number(&times["p99_ms"]));
     }
+
+    let missed = missed_goals(steps);
+    println!("\nMissed goals: {}", if missed.is_empty() { "none".into() } else { missed.join("; ") });
+}
+
+/// Each goal that was missed, with the steps or pages that missed it.
+fn missed_goals(steps: &Value) -> Vec<String> {
+    let missed = |all: &Value, (what, max, pointer): (&str, f64, &str)| {
+        let all = all.as_object().into_iter().flatten();
+        let over = all.filter(|(_, figures)| figures.pointer(pointer).and_then(Value::as_f64) > Some(max));
+        let names: Vec<_> = over.map(|(name, _)| name.as_str()).collect();
+        (!names.is_empty()).then(|| format!("{max} {what} ({})", names.join(", ")))
+    };
+    let pages = missed(&steps["pages"]["pages"], ("ms for a page", PAGE_GOAL_MS, "/p99_ms"));
+    GOALS.into_iter().filter_map(|goal| missed(steps, goal)).chain(pages).collect()
 }
 
 #[allow(clippy::needless_pass_by_value, reason = "callers compare small values")]
@@ -180,5 +204,19 @@ fn ensure_equal<T: Debug + PartialEq>(what: &str, found: T, expected: T) -> Benc
         Ok(())
     } else {
         Err(format!("{what}: {found:?}, but expected {expected:?}").into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    #[test]
+    fn only_figures_above_a_goal_are_named() {
+        let steps = json!({
+            "import": {"node_mib": 4096, "cli_mib": 1025, "writes": {"p99_ms": 3.5, "worst_ms": 9.0}},
+            "pages": {"pages": {"/": {"p99_ms": 100.5}, "/hosts": {"p99_ms": 8.0}}},
+        });
+        assert_eq!(super::missed_goals(&steps), ["1024 MiB of a command (import)", "100 ms for a page (/)"]);
     }
 }
