@@ -8,8 +8,10 @@ use super::{
     columns::{KeyValues, table},
     output_and_error::{CliError, CommandOutput},
 };
+use admin::CallError;
 use clap::{Args, ValueEnum};
 use config::command_hint::quote;
+use operations::{ApiError, ApiErrorKind};
 use registry::view::both_forms;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -332,7 +334,9 @@ impl<'o> List<'o> {
     fn item(&self, id: &str) -> Result<CommandOutput, CliError> {
         let Some(found) = &self.found else {
             let key = self.heading.get(self.key).copied().unwrap_or_default();
-            return Err(CliError::Failed(format!("{id} is not found: `list` has them in its column {key}")));
+            let message = format!("{id} is not found: `list` has them in its column {key}");
+            let error = ApiError::new(ApiErrorKind::Refused, ApiError::NOT_FOUND, message);
+            return Err(CallError::Failed(error).into());
         };
         let mut fields = KeyValues::default();
         for row in &self.rows {

@@ -105,6 +105,7 @@ async fn guessed_commands_work_or_name_the_right_one() {
         ("price list --format csv", 0, "\nshop,1,EUR,standard,all,,,,12.00,9.50,9.50,60.00\n"),
         ("price show shop 1 --json", 0, r#""create": "12.00""#),
         ("price show shop 2", 1, "2 is not found"),
+        ("price show shop 2 --json", 1, r#""reason": "not_found""#),
         ("account show alpha EUR", 0, "-5.00 EUR"),
         ("billing statement alpha EUR --columns amount,reference", 0, "amount,reference\n-5.00,'=A1\n"),
         ("domain transfer shop.example --to beta", 2, "domain move NAME --to"),
