@@ -82,6 +82,14 @@ fn a_freeze_refuses_writes_and_requests_for_transfers() {
 }
 
 #[test]
+fn a_registrar_writes_again_after_its_freeze() {
+    let fixture = Fixture::new();
+    fixture.operate(freeze("alpha"));
+    fixture.operate(unfreeze("alpha", true));
+    fixture.done(&ALPHA, create(domain("a.example")));
+}
+
+#[test]
 fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
     for (stop, expected) in [
         (freeze("alpha"), TransferStatus::ServerCancelled),

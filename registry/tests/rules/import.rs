@@ -31,7 +31,7 @@ use registry::{
 };
 use storage::{Read, View};
 
-fn begin(zones: &[&str]) -> Command {
+pub fn begin(zones: &[&str]) -> Command {
     Command::ImportBegin(ImportBegin {
         tlds: zones.iter().map(ToString::to_string).collect(),
         source: [7; 32],

@@ -4,6 +4,7 @@ use crate::{
     charges_and_refunds::{PRICES, open, sell},
     defects::tamper,
     fixture::*,
+    import::{self, domain_of, imported_domain},
     integrity::seeded::random_log,
     month_end_invoices::euro,
     refusals::domain_lifecycle::delete,
@@ -21,6 +22,7 @@ use registry::{
         tables::{ALL, CONTACT, COUNTED_OBJECT, DOMAIN, HOST, INDEX_BUILD, JOURNAL, LINK_COUNT},
     },
     host::HostDelete,
+    import::ImportedDomain,
     indexes::{self, IndexBuild},
     integrity::{self, Report},
     poll::queue,
@@ -259,6 +261,26 @@ fn counts_of_links_follow_transfers_and_are_rebuilt_by_a_repair() {
     finish_build(&fixture);
     assert_eq!(cases(GAMMA_ID), [1000]);
     assert_eq!(check(&fixture.view()).findings, []);
+}
+
+/// An import keeps this history short enough for `tests/keep`.
+#[test]
+fn the_build_counts_the_links_of_a_registrant_with_many_names() {
+    let fixture = Fixture::at_level(4).with_contacts();
+    let item = |number: u16| {
+        let bare = imported_domain(&format!("n{number}.test"));
+        domain_of(ImportedDomain { registrant: Some("reg-1".into()), ..bare })
+    };
+    fixture.operate(import::begin(&["test"]));
+    fixture.operate(import::batch(0, (0..501).map(item).collect()));
+    fixture.operate(import::end(1));
+
+    fixture.operate(raise_level(NEWEST));
+    finish_build(&fixture);
+    let view = fixture.view();
+    let counts: Vec<u64> = view.range(&LINK_COUNT, ..).map(|row| row.unwrap().1).collect();
+    assert_eq!(counts, [501]);
+    assert_eq!(check(&view).findings, []);
 }
 
 #[test]

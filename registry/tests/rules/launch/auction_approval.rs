@@ -33,6 +33,15 @@ fn the_surplus_of_a_day_adds_up_under_the_setting() {
 }
 
 #[test]
+fn an_auction_without_a_surplus_needs_no_approval() {
+    let (fixture, [a, ..]) = contested();
+    fixture.operate(set_approval(Some(true), None));
+    fixture.done(&staff("ada"), auction(&[("a.example", a[1], "")]));
+    go_to(&fixture, 10);
+    assert_eq!(a.map(|id| status(&fixture, id)), [Rejected, Allocated]);
+}
+
+#[test]
 fn one_approval_allocates_all_winners() {
     let (fixture, [a, b, c]) = contested();
     fixture.operate(set_approval(Some(true), None));
