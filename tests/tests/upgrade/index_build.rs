@@ -1,4 +1,4 @@
-//! A registry of the last release gets its indexes while it serves.
+//! A registry of 0.4.0 gets its indexes while it serves.
 
 use super::released_data::{self, AUTH_INFO, DOMAIN};
 use crate::data_repair::assert_sound;
@@ -33,7 +33,7 @@ fn has_indexes(registry: &TestCluster, node: u64) -> bool {
 #[test]
 fn indexes_are_built_under_writes_transfers_and_a_killed_leader() {
     let _lock = released_data::lock();
-    let mut registry = released_data::last_release();
+    let mut registry = released_data::release("0.4.0");
     let leader = registry.leader();
     let survivor = leader % 3 + 1;
     let [mut alpha, mut beta] = ["alpha", "beta"].map(|registrar| registry.session(survivor, registrar));

@@ -60,6 +60,11 @@ pub fn last_release() -> TestCluster {
     start(archives().last().unwrap())
 }
 
+/// The same with those of an earlier one, for what the next feature level does to them.
+pub fn release(version: &str) -> TestCluster {
+    start(&folder().join(format!("{version}.tar.gz")))
+}
+
 /// Questions whose answers must stay. Everything that exists is in one of them. An archive has those of its release.
 const QUERIES: &str = "
     tld list
@@ -109,6 +114,14 @@ const QUERIES: &str = "
     registrar api-token list alpha
     case show 2
     zone delegation list --registrar beta
+    registrar show iota
+    registrar credentials alpha
+    approval settings
+    undo list
+    undo show 1
+    history host ns3.nic.example
+    host list
+    contact list --registrar alpha
 ";
 
 fn lines(text: &str) -> impl Iterator<Item = &str> {
@@ -231,6 +244,15 @@ const COMMANDS: &str = r#"
     tld reserve brand famous
     domain create famous.brand --registrar alpha
     doctor accept mail --reason planned
+    host create ns2.nic.example --registrar alpha --address 192.0.2.2 --reason ours
+    host update ns2.nic.example --rename ns3.nic.example --reason ours
+    host delete ns3.nic.example --reason ours
+    epp --as gamma create undone.example
+    undo start --registrar gamma --reason stolen --wait
+    registrar create iota --name Iota
+    registrar freeze iota --note stolen
+    restore-hold raise-number 2027-000124
+    approval settings --registrar-access true --payments true
     keys rotate
 "#;
 

@@ -1,4 +1,4 @@
-//! The leader seals the webhook URLs that the last release stored in clear.
+//! The leader seals the webhook URLs that 0.4.0 stored in clear.
 
 use super::released_data;
 use serde_json::{Value, json};
@@ -35,7 +35,7 @@ fn a_stored_webhook_url_is_sealed_and_still_called_whole() {
     });
 
     let _lock = released_data::lock();
-    let registry = released_data::last_release();
+    let registry = released_data::release("0.4.0");
     let api = ApiClient::new(&registry, 1, "alpha");
     let created = api.send("POST /webhooks", &json!({ "url": url, "event_types": ["domain.created"] }));
     assert_eq!(created.status, 201, "{created:?}");
