@@ -14,6 +14,9 @@ const CONSENSUS_MAX: usize = 2;
 const SPARE: usize = 1;
 /// How long tasks may take to end when the node stops.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
+/// When an idle thread for blocking work ends. Such threads take turns, so with Tokio's ten seconds a light load would keep
+/// all those of the largest burst, each with memory of its own.
+const KEEP_ALIVE: Duration = Duration::from_millis(100);
 
 /// For connections, queries and jobs.
 pub fn serve() -> Result<Runtime, FatalError> {
@@ -35,6 +38,11 @@ fn cores() -> usize {
 }
 
 fn runtime(name: &str, threads: usize) -> Result<Runtime, FatalError> {
-    let built = Builder::new_multi_thread().worker_threads(threads).thread_name(name).enable_all().build();
+    let built = Builder::new_multi_thread()
+        .worker_threads(threads)
+        .thread_name(name)
+        .thread_keep_alive(KEEP_ALIVE)
+        .enable_all()
+        .build();
     built.map_err(|e: io::Error| FatalError::with_context("threads can't be started", e))
 }
