@@ -304,6 +304,9 @@ fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
         };
         kept.push((bytes.clone(), digest));
     }
+    // A test may have corrected a digest that it had damaged itself. Without that damage, the correction is one.
+    storage::verify_digest(&store.view()).ok()?;
+
     for row in store.view().range(&tables::JOURNAL, ..) {
         let row = row.unwrap().1;
         seen.insert(row.command.to_string());
