@@ -104,7 +104,7 @@ fn successor(released: &Lines, found: &Lines, place: &str, old: &str) -> Option<
                 .iter()
                 .filter_map(|line| Some(line.strip_prefix(&success)?.split_once(" application/json ")?.1))
                 .collect();
-            let object = schemas.iter().find(|name| **name != "Receipt")?;
+            let object = schemas.iter().find(|name| **name != "Receipt" && !name.ends_with("Result"))?;
             schemas.contains(&"Receipt").then(|| format!("{object}Result"))
         }
         [member] if member.contains("Patch.") => {
