@@ -139,6 +139,8 @@ struct MonitorState {
     /// accepted.
     drift_ms: i64,
     accepted_ms: i64,
+    /// The next jump is a drill's, and needs a confirmation with any [`ClockTolerance`].
+    expects_drill: bool,
     reports: BTreeMap<u64, PeerReport>,
 }
 
@@ -230,15 +232,25 @@ impl ClockMonitor {
         known.gap_accepted |= matches!(known.latched, Some(ClockState::Gap { .. }));
         known.accepted_ms = known.drift_ms;
         known.latched = None;
+        known.expects_drill = false;
+    }
+
+    /// Treats jumps as [`ClockTolerance::Strict`] does, until the clock is accepted.
+    pub(crate) fn expect_drill(&self) {
+        self.lock().expects_drill = true;
     }
 
     /// Records how far the wall clock has moved against the monotonic clock.
     fn record_drift(&self, ms: i64) {
         let mut known = self.lock();
         known.drift_ms = ms;
+        if self.tolerance == ClockTolerance::Any && !known.expects_drill {
+            known.accepted_ms = ms;
+        }
+
         let by_ms = ms - known.accepted_ms;
         let is_logged = matches!(known.latched, Some(ClockState::Jumped { .. }));
-        if self.tolerance == ClockTolerance::Strict && by_ms.abs() > JUMP_MAX_MS && !is_logged {
+        if by_ms.abs() > JUMP_MAX_MS && !is_logged {
             tracing::error!(
                 by_ms,
                 "the wall clock jumped; this node does not lead until the operator confirms the clock"
@@ -517,5 +529,24 @@ mod tests {
         let any = ClockMonitor::new(ClockTolerance::Any);
         any.record_drift(1_000_000);
         assert!(any.may_stamp(Timestamp(2 * GAP_MAX_MS), 1, false), "`dev` after two months");
+    }
+
+    #[test]
+    fn a_drills_jump_blocks_proposals_with_any_tolerance() {
+        let clocks = ClockMonitor::new(ClockTolerance::Any);
+        let may_stamp = || clocks.may_stamp(Timestamp(1_000), 500, false);
+        clocks.record_drift(1_000_000);
+        clocks.expect_drill();
+        clocks.record_drift(1_000_000);
+        assert!(may_stamp(), "the machine slept before the drill");
+
+        clocks.record_drift(4_600_000);
+        assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 3_600_000 });
+        assert!(!may_stamp());
+
+        clocks.record_drift(1_000_000);
+        clocks.accept();
+        clocks.record_drift(9_000_000);
+        assert!(may_stamp(), "the machine slept after the drill");
     }
 }

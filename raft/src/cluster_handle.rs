@@ -301,6 +301,12 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         }
     }
 
+    /// Announces that a drill will shift this node's clock. The jump then stops its proposals even in development, until
+    /// [`Self::accept_own_clock`]. A command from the future would stop all writes until that time.
+    pub fn expect_clock_drill(&self) {
+        self.inner.eligibility.clocks.expect_drill();
+    }
+
     /// Reads this node's own clock again, and accepts it.
     pub fn accept_own_clock(&self) {
         self.inner.eligibility.clocks.accept_fresh(&self.inner.node);

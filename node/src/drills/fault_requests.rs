@@ -108,6 +108,7 @@ impl DrillRunner {
             DrillRequest::Cut { ms: length } => self.faults.partition(ms(length)),
             DrillRequest::FillDisk { ms: length } => self.cluster.store().space().simulate_full(ms(length)),
             DrillRequest::ShiftClock { by_ms, ms: length } => {
+                self.cluster.expect_clock_drill();
                 self.faults.shift_clock(Duration::from_millis(by_ms), ms(length));
                 let cluster = self.cluster.clone();
                 tokio::spawn(async move {
