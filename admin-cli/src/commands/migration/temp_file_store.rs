@@ -19,6 +19,7 @@ pub struct Spool {
     hasher: RandomState,
     /// The hash of each object's kind and name, and its offset. A map of names would take several times the memory.
     offsets: Vec<(u64, u64)>,
+    is_sorted: bool,
 }
 
 impl Spool {
@@ -29,7 +30,7 @@ impl Spool {
         let file = OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(&path);
         let file = BufWriter::new(file.map_err(failed)?);
         fs::remove_file(&path).map_err(failed)?;
-        Ok(Spool { file, end: 0, hasher: RandomState::new(), offsets: Vec::new() })
+        Ok(Spool { file, end: 0, hasher: RandomState::new(), offsets: Vec::new(), is_sorted: true })
     }
 
     /// The object can be found only after [`Spool::sort`].
@@ -39,29 +40,32 @@ impl Spool {
         self.file.write_all(&text).map_err(failed)?;
         self.offsets.push((self.hasher.hash_one((object.kind(), object.name().as_str())), self.end));
         self.end += (size_of::<usize>() + text.len()) as u64;
+        self.is_sorted = false;
         Ok(())
     }
 
     pub fn sort(&mut self) -> Result<(), CliError> {
         self.offsets.sort_unstable();
+        self.is_sorted = true;
         self.file.flush().map_err(failed)
     }
 
     /// The places in `offsets` of the objects with this name's hash that were not taken.
-    fn candidates(&self, kind: RecordKind, name: &str) -> Vec<usize> {
+    fn candidates(&self, kind: RecordKind, name: &str) -> impl Iterator<Item = usize> + use<'_> {
+        assert!(self.is_sorted, "the spool must be sorted after objects were added");
         let hash = self.hasher.hash_one((kind, name));
         let first = self.offsets.partition_point(|(other, _)| *other < hash);
-        let same = (first..self.offsets.len()).take_while(|&place| self.offsets[place].0 == hash);
-        same.filter(|&place| self.offsets[place].1 != TAKEN).collect()
+        let same = (first..self.offsets.len()).take_while(move |&place| self.offsets[place].0 == hash);
+        same.filter(|&place| self.offsets[place].1 != TAKEN)
     }
 
     /// Compares only hashes. A collision could add a mismatch, but hide none, since [`Spool::take`] compares names.
     pub fn has(&self, kind: RecordKind, name: &str) -> bool {
-        !self.candidates(kind, name).is_empty()
+        self.candidates(kind, name).next().is_some()
     }
 
     pub fn take(&mut self, kind: RecordKind, name: &str) -> Result<Option<ObjectRecord>, CliError> {
-        for place in self.candidates(kind, name) {
+        for place in Vec::from_iter(self.candidates(kind, name)) {
             let object = self.read(self.offsets[place].1)?;
             if object.kind() == kind && object.name() == name {
                 self.offsets[place].1 = TAKEN;
