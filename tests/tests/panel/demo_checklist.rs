@@ -16,6 +16,7 @@ fn only_findings_that_the_demo_does_not_expect_are_a_task() {
     let registry = TestCluster::demo(1);
     let mut client = Client::new(&registry);
     client.log_in("staff");
+    assert_lacks(&client.get("/").text, &["Readiness checks incomplete"]);
 
     // The first backup and the zones come a little after the start.
     wait_until!(client.get("/readiness").text.contains(CALM), "{}", registry.admin(1, &["doctor"]).1);
