@@ -1,4 +1,4 @@
-# Three voters and an edge on one machine. Untried with a container engine; tests/containers/play.py runs these commands in
+# Three voters and an edge on one machine. Untried with a container engine; tests/scripts/play_compose.py runs these commands in
 # plain namespaces.
 #
 #   cargo build --release && cd packaging/compose

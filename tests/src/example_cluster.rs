@@ -26,7 +26,7 @@ pub fn earlier_release(version: &str) -> PathBuf {
 pub fn is_built(version: &str) -> bool {
     let exists = earlier_release(version).join(THIS_RELEASE).is_file();
     if !exists {
-        println!("SKIPPED: {version} is not built; run tests/build-release {version}");
+        println!("SKIPPED: {version} is not built; run tests/scripts/build-old-version {version}");
     }
     exists
 }

@@ -1,4 +1,4 @@
-//! Runs the commands of `packaging/compose/compose.yaml` in plain namespaces. See `tests/containers/play.py`.
+//! Runs the commands of `packaging/compose/compose.yaml` in plain namespaces. See `tests/scripts/play_compose.py`.
 
 use std::process::Command;
 use tests::{example_cluster::this_release, name_servers::are_installed, permit::Permit, process::printed};
@@ -9,7 +9,7 @@ fn the_compose_file_starts_a_cluster_that_restarts_on_the_volumes_of_kubernetes(
         return;
     }
     let _permit = Permit::take();
-    let script = tests::package_dir().join("containers/play.py");
+    let script = tests::package_dir().join("scripts/play_compose.py");
     let played = Command::new(script).arg(this_release()).output().unwrap();
     println!("{}", printed(&played));
     assert!(played.status.success());

@@ -365,7 +365,7 @@ mod tests {
             file
         });
         let validated = Command::new(python)
-            .arg(tests.join("invoices/judge.py"))
+            .arg(tests.join("scripts/validate_invoices.py"))
             .args(files.collect::<Vec<_>>())
             .output();
         let validated = validated.unwrap();

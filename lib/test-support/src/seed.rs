@@ -8,7 +8,7 @@ pub fn seed() -> u64 {
     let seed = number("NAMINGO_SEED").or_else(|| number("PROPTEST_RNG_SEED"));
     let seed = seed.expect("PROPTEST_RNG_SEED is not set: run the test with cargo, inside the repository");
 
-    // By this line, `tests/soak` knows that the test depends on the seed.
+    // By this line, `tests/scripts/soak` knows that the test depends on the seed.
     println!("seeded with {seed}");
     seed
 }

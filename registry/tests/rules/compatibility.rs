@@ -2,7 +2,7 @@
 //! commands, write them back as they were, and come to the same states.
 //!
 //! If these tests fail, a format or a rule has changed without a new feature level: see "Change a format" in
-//! CONTRIBUTING.md. `tests/keep` writes the file of a new version. Never write that of a released version again.
+//! CONTRIBUTING.md. `tests/scripts/record-release` writes the file of a new version. Never write that of a released version again.
 
 #![allow(clippy::disallowed_methods, reason = "a test may use the environment and files")]
 
@@ -335,9 +335,9 @@ struct Candidate {
 
 /// Writes the file of this version from what the other tests left: as few histories as show everything.
 #[test]
-#[ignore = "run by tests/keep"]
+#[ignore = "run by tests/scripts/record-release"]
 fn keep() {
-    let from = PathBuf::from(std::env::var_os(KEEP).expect("run tests/keep"));
+    let from = PathBuf::from(std::env::var_os(KEEP).expect("run tests/scripts/record-release"));
     let mut kept = ReleaseData::default();
     let mut all = Vec::new();
     let mut files: Vec<_> = fs::read_dir(from).unwrap().map(|file| file.unwrap()).collect();

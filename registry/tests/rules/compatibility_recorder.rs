@@ -1,4 +1,4 @@
-//! Leaves the history of each test's registry in a folder, for `tests/keep`.
+//! Leaves the history of each test's registry in a folder, for `tests/scripts/record-release`.
 
 use registry::StampedRequest;
 use std::{
@@ -8,7 +8,7 @@ use std::{
 };
 use storage::{Read, Store, codec};
 
-/// `tests/keep` sets this to the folder.
+/// `tests/scripts/record-release` sets this to the folder.
 pub const KEEP: &str = "NAMINGO_KEEP";
 /// Longer histories are not kept.
 const ENTRIES_MAX: usize = 400;

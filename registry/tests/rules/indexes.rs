@@ -263,7 +263,7 @@ fn counts_of_links_follow_transfers_and_are_rebuilt_by_a_repair() {
     assert_eq!(check(&fixture.view()).findings, []);
 }
 
-/// An import keeps this history short enough for `tests/keep`.
+/// An import keeps this history short enough for `tests/scripts/record-release`.
 #[test]
 fn the_build_counts_the_links_of_a_registrant_with_many_names() {
     let fixture = Fixture::at_level(4).with_contacts();

@@ -1,4 +1,4 @@
-//! `tests/without` takes minutes and is run by hand. This checks quickly that what it quotes still exists.
+//! `tests/scripts/mutation-test` takes minutes and is run by hand. This checks quickly that what it quotes still exists.
 
 use super::{
     assert_none,
@@ -24,7 +24,7 @@ fn shell_words(mut text: &str, count: usize) -> Vec<&str> {
 
 #[test]
 fn quoted_code_and_test_names_exist() {
-    let script = fs::read_to_string(root().join("tests/without")).unwrap();
+    let script = fs::read_to_string(root().join("tests/scripts/mutation-test")).unwrap();
     let sources = rust();
     let mut checked = 0;
     let mut stale = Vec::new();
@@ -42,5 +42,5 @@ fn quoted_code_and_test_names_exist() {
         checked += 1;
     }
     assert!(checked > 40, "only {checked} mutations were checked");
-    assert_none(&stale, "update tests/without");
+    assert_none(&stale, "update tests/scripts/mutation-test");
 }

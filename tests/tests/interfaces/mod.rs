@@ -116,7 +116,7 @@ fn every_release_has_the_files_that_are_checked_and_no_other() {
 /// Records the version of `Cargo.toml`, or `NAMINGO_RELEASE`. The hand-written files begin as copies of the last
 /// release's. If they leave something out, this fails and names it: add it, and run this again.
 #[test]
-#[ignore = "writes the files of a release: see tests/keep"]
+#[ignore = "writes the files of a release: see tests/scripts/record-release"]
 fn record() {
     let release = std::env::var("NAMINGO_RELEASE").unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned());
     let last = root().join(releases().last().unwrap());
@@ -143,7 +143,7 @@ fn record() {
             .concat();
     assert!(
         lacking.is_empty(),
-        "add these to {}, and run the last line of tests/keep again:\n  {}",
+        "add these to {}, and run the last line of tests/scripts/record-release again:\n  {}",
         dir.display(),
         lacking.join("\n  ")
     );

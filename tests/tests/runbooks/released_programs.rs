@@ -1,4 +1,4 @@
-//! Runbooks that begin with the real programs of an earlier release. `tests/build-release` builds those.
+//! Runbooks that begin with the real programs of an earlier release. `tests/scripts/build-old-version` builds those.
 
 use super::{
     ADMIN,

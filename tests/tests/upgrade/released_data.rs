@@ -1,7 +1,7 @@
 //! Opens the files that each released version left: three voters and an edge with every kind of object. Later versions
 //! must start with them, and find what was written.
 //!
-//! `tests/keep` writes the files of a new version, right before its release. Never write those of a released version
+//! `tests/scripts/record-release` writes the files of a new version, right before its release. Never write those of a released version
 //! again.
 
 use serde_json::Value;
@@ -325,7 +325,7 @@ fn register(registry: &TestCluster) {
 
 /// Writes the files of this version.
 #[test]
-#[ignore = "run by tests/keep"]
+#[ignore = "run by tests/scripts/record-release"]
 fn keep() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(3, 1, START);
     let dir = tempfile::tempdir().unwrap();

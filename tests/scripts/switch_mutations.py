@@ -1,4 +1,4 @@
-"""Compiles the mutations of tests/without into one build, in which NAMINGO_WITHOUT=NUMBER turns one on.
+"""Compiles the mutations of tests/scripts/mutation-test into one build, in which NAMINGO_WITHOUT=NUMBER turns one on.
 
 Reads FILE, OLD and NEW of each mutation from standard input, each ended by a null byte. The function around OLD gets
 its body once for each of its mutations, and once unchanged.
@@ -24,7 +24,7 @@ def body_around(path: str, source: str, old: str) -> tuple[int, int]:
         start, end = function.span(2)
         if start <= at and at + len(old) <= end:
             return start, end
-    sys.exit(f"tests/without: no function of {path} has: {old}")
+    sys.exit(f"tests/scripts/mutation-test: no function of {path} has: {old}")
 
 
 def switched(path: str, mutations: list[tuple[int, str, str]]) -> str:

@@ -1,6 +1,6 @@
 """Judges invoices by the official schemas of UBL 2.1 and the official rules of EN 16931.
 
-Usage: judge.py FILE...    Prints one line for each broken rule, and exits with 1 if there is any.
+Usage: validate_invoices.py FILE...    Prints one line for each broken rule, and exits with 1 if there is any.
 
 Both come with the package factur-x; saxonche runs the rules.
 """
