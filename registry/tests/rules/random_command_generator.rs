@@ -18,6 +18,7 @@ use registry::{
     types::authinfo::AuthProof,
     zone::ZoneFollower,
 };
+use std::ops::Range;
 use storage::{Read, Store, View};
 
 /// A step in a random history.
@@ -64,7 +65,7 @@ pub fn event() -> impl Strategy<Value = Event> {
         1 => 300 * DAY..800 * DAY,
     ];
     prop_oneof![
-        12 => (0..15usize, 0..FIRST_DS_AUTOMATION + ds_automation::COMMAND_KINDS, 0..8usize).prop_map(|(actor, command, object)| Event::New { actor, command, object }),
+        12 => (0..15usize, 0..ALL_KINDS, 0..8usize).prop_map(|(actor, command, object)| Event::New { actor, command, object }),
         3 => (0..6usize).prop_map(|back| Event::Again { back }),
         3 => jump.prop_map(|ms| Event::Clock { ms }),
         2 => (0..4u16).prop_map(|limit| Event::Tick { limit }),
@@ -74,6 +75,23 @@ pub fn event() -> impl Strategy<Value = Event> {
         1 => Just(Event::Invoice),
         3 => Just(Event::Publish),
     ]
+}
+
+/// A history that favours the commands of one module. Most commands succeed only after several others of their
+/// module, which an even choice among all commands rarely brings together.
+pub fn history(length: Range<usize>) -> impl Strategy<Value = Vec<Event>> {
+    let events = proptest::collection::vec((event(), any::<bool>()), length);
+    (0..MODULE_BOUNDS.len() - 1, events).prop_map(|(module, events)| {
+        let first = MODULE_BOUNDS[module];
+        let count = MODULE_BOUNDS[module + 1] - first;
+        let favour = |(event, is_favoured)| match event {
+            Event::New { actor, command, object } if is_favoured => {
+                Event::New { actor, command: first + command % count, object }
+            }
+            other => other,
+        };
+        events.into_iter().map(favour).collect()
+    })
 }
 
 fn actor(number: usize) -> Actor {
@@ -104,6 +122,21 @@ const FIRST_CASE: usize = FIRST_NOTICE + crate::notices::COMMAND_KINDS;
 const FIRST_SIGN_IN: usize = FIRST_CASE + cases::random::COMMAND_KINDS;
 const FIRST_BANK: usize = FIRST_SIGN_IN + sign_in::COMMAND_KINDS;
 const FIRST_DS_AUTOMATION: usize = FIRST_BANK + random_bank_commands::COMMAND_KINDS;
+const ALL_KINDS: usize = FIRST_DS_AUTOMATION + ds_automation::COMMAND_KINDS;
+const MODULE_BOUNDS: [usize; 12] = [
+    0,
+    COMMAND_KINDS,
+    FIRST_VERIFICATION,
+    FIRST_LAUNCH,
+    FIRST_DISCLOSURE,
+    FIRST_WEBHOOK,
+    FIRST_NOTICE,
+    FIRST_CASE,
+    FIRST_SIGN_IN,
+    FIRST_BANK,
+    FIRST_DS_AUTOMATION,
+    ALL_KINDS,
+];
 
 /// A command that has a good chance of success on this state.
 fn command(number: usize, object: usize, view: &View) -> Command {
