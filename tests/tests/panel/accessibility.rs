@@ -1,5 +1,6 @@
-//! Checks every page with axe-core, on a large light screen and on a small dark one: contrast, names, order, landmarks.
-//! `NAMINGO_PICTURES=all` adds the other colours, and saves pictures in `target/pictures`.
+//! Checks every page with axe-core on a large light screen: contrast, names, order, landmarks. A page of each kind is
+//! checked on a small dark screen too; with `NAMINGO_AXE=all`, every page is. `NAMINGO_PICTURES=all` also adds the
+//! other colours, and saves pictures in `target/pictures`.
 
 use crate::panel::{billing, browser_driver::Browser};
 
@@ -111,6 +112,20 @@ const PAGES: [(&str, &[&str]); 2] = [
         ],
     ),
 ];
+/// The inbox, a list, an object, a history, a short and a long form, a wizard, charts, a statement, an invoice, an error.
+const ONE_OF_EACH_KIND: [&str; 11] = [
+    "/",
+    "/domains?status=inactive&sort=-expiry",
+    "/domains/example.test",
+    "/domains/example.test/history",
+    "/domains/example.test/hold",
+    "/zones/test/rules",
+    "/domains/new?names=salt",
+    "/cluster",
+    "/account",
+    "/invoices/2027-000001",
+    "/no-such-page",
+];
 const SIZES: [(&str, u32, bool); 2] = [("desktop", 1440, false), ("phone", 390, true)];
 
 #[tokio::test]
@@ -125,6 +140,9 @@ async fn every_page_passes_axe() {
     let pictures = target.join("pictures");
 
     let has_all = env::var_os("NAMINGO_PICTURES").is_some();
+    let repeats_every_page = has_all || env::var_os("NAMINGO_AXE").is_some();
+    assert!(ONE_OF_EACH_KIND.iter().all(|page| PAGES.iter().any(|(_, pages)| pages.contains(page))));
+
     let mut findings = Vec::new();
     for (user_name, pages) in PAGES {
         browser.log_in(user_name).await;
@@ -139,6 +157,9 @@ async fn every_page_passes_axe() {
                 let options = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
                 browser.devtools("Emulation.setEmulatedMedia", &options).await;
                 for page in pages {
+                    if is_phone && !repeats_every_page && !ONE_OF_EACH_KIND.contains(page) {
+                        continue;
+                    }
                     browser.open(page).await;
                     if has_all {
                         let name = page.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
