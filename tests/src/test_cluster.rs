@@ -35,7 +35,7 @@ pub fn program(name: &str) -> PathBuf {
     let exe = env::current_exe().expect("the test's own path");
     let found = exe.ancestors().skip(1).map(|dir| dir.join(name)).find(|path| path.is_file());
     found.unwrap_or_else(|| {
-        panic!("{name} is not built: run tests/run, or cargo build --profile test --workspace --bins --examples first")
+        panic!("{name} is not built: use tests/run --test system")
     })
 }
 

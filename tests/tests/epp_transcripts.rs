@@ -1,4 +1,4 @@
-//! Plays the transcripts in `tests/epp`. `UPDATE_GOLDEN=1 cargo nextest run -p tests transcripts::` rewrites them
+//! Plays the transcripts in `tests/epp`. `UPDATE_GOLDEN=1 tests/run --test system transcripts::` rewrites them
 //! instead of comparing. A changed transcript means that registrars see a change. Commit it only if you can say why it
 //! is right.
 

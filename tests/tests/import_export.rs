@@ -167,7 +167,7 @@ fn documented_commands_import_and_export_a_registry() {
         // the page's TLD is an example; a deposit of ours has ours
         workspace.run(&line.replace("--tld test", "--tld moved"));
     }
-    if let Some(schema) = test_support::shared("xsd/driver-rde.xsd") {
+    if let Some(schema) = test_support::escrow_schema() {
         let mut check = Command::new("xmllint");
         check.args(["--noout", "--nonet", "--schema"]).arg(schema).arg(workspace.path("deposit/deposit.xml"));
         let checked = check.output().unwrap();

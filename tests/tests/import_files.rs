@@ -88,7 +88,7 @@ const REFUSED: [(&str, &str); 6] = [
 
 #[test]
 fn files_are_imported_or_refused_with_the_cause() {
-    let Some(inputs) = test_support::shared("data/inputs/import") else { return };
+    let inputs = test_support::data("import");
     let registry = TestCluster::start_with_fixed_clock(1, "2026-12-26T00:00:00Z");
     for (files, expected) in REFUSED {
         let files = inputs.join(files);

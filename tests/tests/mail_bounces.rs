@@ -136,8 +136,8 @@ fn what_is_no_bounce_or_names_no_mail_is_an_error() {
 }
 
 #[test]
-fn parses_shared_examples() {
-    let Some(dir) = test_support::shared("data/inputs/mail") else { return };
+fn parses_example_files() {
+    let dir = test_support::data("mail");
     for (file, status) in [("no-such-domain.eml", "5.4.4"), ("failed-without-status.eml", "5.1.1")] {
         let message_id = format!("1.0.1.{}@registry.example", "0".repeat(32));
         let expected = BounceReport::NoMailbox { message_id, status: status.into() };

@@ -3,7 +3,6 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod alerts;
-mod architecture;
 mod background_jobs;
 mod backups;
 mod card_top_up;
@@ -70,6 +69,7 @@ mod registrar_access;
 mod runbooks;
 mod sandbox;
 mod scenarios_over_epp;
+mod schema_download;
 mod self_repair;
 mod signed_marks;
 mod sql_how_to;

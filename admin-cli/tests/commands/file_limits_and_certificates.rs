@@ -103,7 +103,7 @@ async fn the_clients_certificate_is_found_in_any_form() {
         assert!(output.status == 2 && output.err.contains(reason), "{}", output.err);
     }
 
-    let Some(samples) = test_support::shared("data/inputs/certificates") else { return };
+    let samples = test_support::data("certificates");
     let der = fs::read(samples.join("client.cer")).unwrap();
     let expected = net::Fingerprint::of(&der).to_string();
     assert_eq!(pinned(&node, &der).await, expected);

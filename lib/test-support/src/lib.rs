@@ -5,15 +5,17 @@ mod accept_any_certificate;
 mod files_below;
 mod forged_snapshot;
 mod golden;
-mod outside_data;
 mod rng;
+mod schemas;
 mod seed;
+mod test_files;
 
 #[cfg(feature = "tls")]
 pub use accept_any_certificate::AcceptAnyCertificate;
 pub use files_below::files_below;
 pub use forged_snapshot::forge_snapshot;
 pub use golden::{assert_golden, update_golden};
-pub use outside_data::{epp_schema, not_installed, shared, unpacked};
 pub use rng::Rng;
+pub use schemas::{csv_escrow_schema, epp_schema, escrow_schema, schema_path};
 pub use seed::{assert_reached, seed, seeds};
+pub use test_files::{data, not_installed, shared, unpacked};

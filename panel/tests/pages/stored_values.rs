@@ -99,10 +99,10 @@ async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
         deposit.contains(">75381 Paris Cede<") && deposit.contains(">c, d<") && !deposit.contains("+999"),
         "{deposit}"
     );
-    if let Some(schema) = test_support::epp_schema() {
+    if let Some(schema) = test_support::escrow_schema() {
         let checked = process::Command::new("xmllint")
             .args(["--noout", "--nonet", "--schema"])
-            .arg(schema.with_file_name("driver-rde.xsd"))
+            .arg(schema)
             .arg(&path)
             .output()
             .unwrap();

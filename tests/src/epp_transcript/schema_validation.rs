@@ -1,5 +1,5 @@
 //! Validates all frames against the schemas of the RFCs. Each run of xmllint checks many documents, because it starts
-//! slowly. The schemas are not part of the project. They are next to it, or in the directory `NAMINGO_XSD`.
+//! slowly.
 
 use std::{
     collections::BTreeMap,
@@ -29,8 +29,6 @@ const BATCH: usize = 1_000;
 /// Adds the schemas of private extensions to those of the RFCs.
 fn with_own(driver: &Path, dir: &TempDir) -> PathBuf {
     let text = fs::read_to_string(driver).expect("the driver can be read");
-    let folder = driver.parent().and_then(|folder| folder.canonicalize().ok()).expect("a folder");
-    let text = text.replace("schemaLocation=\"", &format!("schemaLocation=\"{}/", folder.display()));
     let own = format!(
         "<import namespace=\"urn:namingo:params:xml:ns:verify-0.1\" schemaLocation=\"{OWN}/verify-0.1.xsd\"/>\
          <import namespace=\"https://namingo.org/epp/identica-1.0\" schemaLocation=\"{OWN}/identica-1.0.xsd\"/>\

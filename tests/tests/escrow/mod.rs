@@ -45,7 +45,7 @@ pub fn wait_for(registry: &TestCluster, node: u64, duty: &str, status: &str) -> 
 
 /// Validates a file with the RFCs' schemas, and returns its text.
 pub fn valid_xml(path: &Path) -> String {
-    if let Some(schema) = test_support::shared("xsd/driver-rde.xsd") {
+    if let Some(schema) = test_support::escrow_schema() {
         let output = Command::new("xmllint")
             .args(["--noout", "--nonet", "--schema"])
             .arg(schema)

@@ -21,8 +21,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-const MARKER: &str =
-    "<!-- The rest is generated: UPDATE_GOLDEN=1 cargo nextest run -p tests reference:: -->\n";
+const MARKER: &str = "<!-- The rest is generated: UPDATE_GOLDEN=1 tests/run --test system reference:: -->\n";
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")

@@ -289,13 +289,13 @@ fn samples() -> Vec<ObjectRecord> {
 
 #[test]
 fn the_schemas_accept_what_is_written() {
-    let Some(schema) = test_support::shared("xsd/driver-csv.xsd") else { return };
+    let Some(schema) = test_support::csv_escrow_schema() else { return };
     for format in [DataFormat::XmlDeposit, DataFormat::CsvDeposit] {
         let folder = tempfile::tempdir().unwrap();
         write(folder.path(), format, &samples());
         let mut xmllint = Command::new("xmllint");
         xmllint.args(["--noout", "--nonet", "--schema"]).arg(&schema).arg(folder.path().join("deposit.xml"));
-        let Ok(checked) = xmllint.output() else { return test_support::not_installed("xmllint") };
+        let checked = xmllint.output().unwrap();
         assert!(checked.status.success(), "{}", String::from_utf8_lossy(&checked.stderr));
     }
 }

@@ -100,7 +100,7 @@ fn a_missing_host_and_a_wrong_count_are_named() {
 /// Each line of the sample is removed, repeated, swapped with the next, and given other values.
 #[test]
 fn the_schema_check_agrees_with_libxml2() {
-    let Some(schema) = test_support::shared("xsd/driver-rde.xsd") else { return };
+    let Some(schema) = test_support::escrow_schema() else { return };
     let folder = tempfile::tempdir().unwrap();
     let lines = VALID.lines().collect::<Vec<_>>();
     let mut variants = Vec::new();

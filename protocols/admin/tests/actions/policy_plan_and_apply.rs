@@ -270,11 +270,8 @@ async fn requiring_contacts_needs_every_domain_to_have_them() {
     assert_eq!(diagnostics_of(&node, &thick).await, [format!("{}: {}", found[0].line, found[0].message)]);
 }
 
-/// Applies the three policy files of the reference, without their tables for other programs.
 #[tokio::test]
 async fn example_files_create_tlds_with_prices_and_lists() {
-    let Some(path) = test_support::shared("reference/money.md") else { return };
-    let text = std::fs::read_to_string(path).unwrap();
     let node = Node::start().await;
     node.create_registrars(&["oskelund", "alpha", "beta"]).await;
     let reserved = "label,kind,note\nnic,operator,for the registry\nhate,blocked,\nbank,token,\n";
@@ -282,11 +279,8 @@ async fn example_files_create_tlds_with_prices_and_lists() {
     let all = ["gtld-premium.csv", "gtld-reserved.csv", "hold-reserved.csv", "swift-reserved.csv"];
     let content = |name: &str| if name.contains("premium") { premium } else { reserved };
     let lists: BTreeMap<_, _> = all.map(|name| (name.to_owned(), content(name).to_owned())).into();
-    let blocks: Vec<&str> = text.split("```toml\n").skip(1).filter_map(|b| b.split("```").next()).collect();
-    assert_eq!(blocks.len(), 3);
-    for block in blocks {
-        let lines = block.lines().filter(|line| !line.starts_with("idn"));
-        let file: String = lines.map(|line| format!("{line}\n")).collect();
+    for tld in ["gtld", "hold", "swift"] {
+        let file = std::fs::read_to_string(test_support::data(&format!("policies/{tld}.toml"))).unwrap();
         let plan = PlanPolicy { file: file.clone(), lists: lists.clone() };
         let plan = match node.client.call(&plan).await.unwrap() {
             PolicyPlanned::Plan(plan) => plan,

@@ -1,0 +1,1 @@
+//! Cargo demands a target. `Cargo.toml` says what this package is for.
