@@ -13,6 +13,25 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  lint:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container: rust:1.95-bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      - run: rustup component add clippy rustfmt
+      - uses: Swatinem/rust-cache@v2
+      - run: tests/run --lint
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-deny@0.19.0,mdbook@0.5.2
+      - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv shellcheck
+      - run: python3 -m venv tests/.venv && tests/.venv/bin/pip install --constraint tests/clients/requirements.txt mypy ruff
+      - run: tests/scripts/lint scripts site dependencies
+
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -24,10 +43,15 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          cache-on-failure: true
+      # tests/install would compile cargo-deny otherwise.
       - uses: taiki-e/install-action@v2
         with:
-          tool: cargo-deny,cargo-nextest,mdbook@0.5.2
-      - run: git config --global --add safe.directory "$PWD"
-      - run: rustup component add clippy rustfmt
-      # This clone has no ../shared, so the tests with outside data are skipped.
+          tool: cargo-deny@0.19.0,cargo-nextest
+      # This clone has no ../shared. tests/install downloads the schemas of EPP; tests of other outside data are skipped.
       - run: .ci/run
+        env:
+          NAMINGO_LINT: "0"

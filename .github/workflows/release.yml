@@ -23,6 +23,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: apt-get update && apt-get install --yes --no-install-recommends gcc-aarch64-linux-gnu libc6-dev-arm64-cross python3 qemu-user
       - run: rustup target add aarch64-unknown-linux-gnu
+      - run: tests/scripts/lint rustdoc
       - run: packaging/release --tag "$GITHUB_REF_NAME"
         env:
           DEBFULLNAME: ${{ vars.DEBFULLNAME }}
