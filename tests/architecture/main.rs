@@ -60,7 +60,7 @@ const WRAPPED_CRATES: [(&str, &[&str]); 7] = [
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
-const REGISTRY_USES: [&str; 19] = [
+const REGISTRY_USES: [&str; 20] = [
     "argon2",
     "crc32fast",
     "data-encoding",
@@ -73,6 +73,7 @@ const REGISTRY_USES: [&str; 19] = [
     "ipnet",
     "jiff",
     "jiff-core",
+    "percent-encoding",
     "regex-lite",
     "ring",
     "serde",

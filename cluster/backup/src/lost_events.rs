@@ -2,6 +2,7 @@
 //! webhooks got it, so it has no personal data and no authInfo.
 
 use crate::BackupError;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
     RegistrarId, registrar,
     webhook::event::{self, RegistrarEvent},
@@ -62,10 +63,6 @@ fn line(event: &RegistrarEvent) -> String {
 
 /// A clID stays one name in the directory, whatever characters it has.
 fn file_name(handle: &str) -> String {
-    let escape = |byte: u8| match byte {
-        b'-' | b'_' | b'0'..=b'9' | b'A'..=b'Z' | b'a'..=b'z' => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
-    };
-    let name: String = handle.bytes().map(escape).collect();
-    format!("{name}.jsonl")
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
+    format!("{}.jsonl", utf8_percent_encode(handle, ESCAPED))
 }

@@ -17,6 +17,7 @@ use crate::{
     mail::{Mail, MailNotice, MailNoticeKind, MailRecipient},
     registrar,
 };
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use storage::{Read, Record, StorageError, Tx};
@@ -213,9 +214,6 @@ pub fn recent(
 
 /// The page of the control panel with an alarm's changes, without the first slash.
 pub fn changes_path(handle: &str, since: Timestamp) -> String {
-    let encode = |byte: u8| match byte {
-        b'-' | b'.' | b'_' | b'0'..=b'9' | b'A'..=b'Z' | b'a'..=b'z' => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
-    };
-    format!("journal?registrar={}&since={since}", handle.bytes().map(encode).collect::<String>())
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
+    format!("journal?registrar={}&since={since}", utf8_percent_encode(handle, ESCAPED))
 }

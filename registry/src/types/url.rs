@@ -88,7 +88,7 @@ fn encode(part: &str, delimiters: &str) -> String {
         if is_allowed {
             encoded.push(c);
         } else {
-            encoded.extend(c.to_string().bytes().map(|byte| format!("%{byte:02X}")));
+            encoded.extend(c.to_string().bytes().map(percent_encoding::percent_encode_byte));
         }
     }
     encoded
