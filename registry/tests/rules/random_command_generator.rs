@@ -77,16 +77,14 @@ pub fn event() -> impl Strategy<Value = Event> {
     ]
 }
 
-/// A history that favours the commands of one module. Most commands succeed only after several others of their
-/// module, which an even choice among all commands rarely brings together.
+/// A history that favours a few neighbouring kinds of commands. Most commands succeed only after several related ones,
+/// which an even choice among all kinds rarely brings together.
 pub fn history(length: Range<usize>) -> impl Strategy<Value = Vec<Event>> {
     let events = proptest::collection::vec((event(), any::<bool>()), length);
-    (0..MODULE_BOUNDS.len() - 1, events).prop_map(|(module, events)| {
-        let first = MODULE_BOUNDS[module];
-        let count = MODULE_BOUNDS[module + 1] - first;
+    (0..ALL_KINDS, 2..12usize, events).prop_map(|(first, count, events)| {
         let favour = |(event, is_favoured)| match event {
             Event::New { actor, command, object } if is_favoured => {
-                Event::New { actor, command: first + command % count, object }
+                Event::New { actor, command: (first + command % count) % ALL_KINDS, object }
             }
             other => other,
         };
@@ -123,20 +121,6 @@ const FIRST_SIGN_IN: usize = FIRST_CASE + cases::random::COMMAND_KINDS;
 const FIRST_BANK: usize = FIRST_SIGN_IN + sign_in::COMMAND_KINDS;
 const FIRST_DS_AUTOMATION: usize = FIRST_BANK + random_bank_commands::COMMAND_KINDS;
 const ALL_KINDS: usize = FIRST_DS_AUTOMATION + ds_automation::COMMAND_KINDS;
-const MODULE_BOUNDS: [usize; 12] = [
-    0,
-    COMMAND_KINDS,
-    FIRST_VERIFICATION,
-    FIRST_LAUNCH,
-    FIRST_DISCLOSURE,
-    FIRST_WEBHOOK,
-    FIRST_NOTICE,
-    FIRST_CASE,
-    FIRST_SIGN_IN,
-    FIRST_BANK,
-    FIRST_DS_AUTOMATION,
-    ALL_KINDS,
-];
 
 /// A command that has a good chance of success on this state.
 fn command(number: usize, object: usize, view: &View) -> Command {
