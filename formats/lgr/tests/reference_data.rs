@@ -18,11 +18,8 @@ pub fn source(tag: &str) -> Option<String> {
 #[test]
 fn labels_have_the_dispositions_of_icanns_engine() {
     let Some(folder) = folder() else { return };
-    let rows: Vec<_> = csv::Reader::from_path(folder.join("labels.csv"))
-        .unwrap()
-        .into_records()
-        .map(Result::unwrap)
-        .collect();
+    let Some(labels) = test_support::shared("data/idn/labels.csv") else { return };
+    let rows: Vec<_> = csv::Reader::from_path(labels).unwrap().into_records().map(Result::unwrap).collect();
     let mut tables = BTreeMap::<&str, IdnTable>::new();
     for tag in rows.iter().map(|row| &row[0]).chain(["es", "sv"]) {
         let compile =

@@ -7,9 +7,10 @@ use tests::test_cluster::TestCluster;
 #[test]
 fn every_label_has_the_disposition_of_icanns_engine() {
     let registry = TestCluster::start(1, 0);
-    let Some(data) = copy_tables(&registry) else { return };
-    let rows: Vec<_> =
-        csv::Reader::from_path(data.join("labels.csv")).unwrap().into_records().map(Result::unwrap).collect();
+    let Some(labels) = copy_tables(&registry).and(test_support::shared("data/idn/labels.csv")) else {
+        return;
+    };
+    let rows: Vec<_> = csv::Reader::from_path(labels).unwrap().into_records().map(Result::unwrap).collect();
     let tld = |tag: &str| tag.to_lowercase();
     for tag in BTreeSet::from_iter(rows.iter().map(|row| &row[0])) {
         apply(&registry, &tld(tag), &format!("idn = [\"{tag}.xml\"]\nvariants = \"registrant\""));

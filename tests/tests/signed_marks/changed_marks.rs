@@ -47,7 +47,7 @@ fn accepted_by_xmlsec(documents: &[String], ca: &Path) -> Option<usize> {
 
 #[test]
 fn the_facts_of_each_test_mark_are_read() {
-    let Some(data) = test_support::shared("data/tmch") else { return };
+    let Some(data) = super::pilot_files() else { return };
     let ca = authority(&data.join("icann-tmch-pilot.crt"));
     for row in expected(&data) {
         let facts = signed_mark::verify(&smd_file(&data, &row.file), &ca).map(|mark| {
@@ -117,7 +117,7 @@ fn no_unsigned_bit_of_a_certificate_can_change() {
 
 #[test]
 fn wrapped_marks_are_refused_although_xmlsec_accepts_them() {
-    let Some(data) = test_support::shared("data/tmch") else { return };
+    let Some(data) = super::pilot_files() else { return };
     let ca = data.join("icann-tmch-pilot.crt");
     let documents = wrapped(&mark_xml(&data, ENGLISH));
     for document in &documents {
@@ -218,7 +218,7 @@ fn assert_changes_are_safe(marks: &[String], ca_file: &Path) {
 
 #[test]
 fn a_changed_test_mark_passes_only_with_its_signed_facts_and_if_xmlsec_agrees() {
-    let Some(data) = test_support::shared("data/tmch") else { return };
+    let Some(data) = super::pilot_files() else { return };
     let marks: Vec<String> = expected(&data).iter().map(|row| mark_xml(&data, &row.file)).collect();
     assert_changes_are_safe(&marks, &data.join("icann-tmch-pilot.crt"));
 }

@@ -4,7 +4,10 @@ mod changed_marks;
 mod over_epp;
 
 use base64::{Engine, engine::general_purpose::STANDARD};
-use std::{fs, path::Path};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 /// A row of `expected.csv`.
 #[derive(serde::Deserialize)]
@@ -16,6 +19,11 @@ struct Expected {
     labels: String,
     signature: String,
     expected: String,
+}
+
+/// The folder of the pilot files, if it has their expected results too.
+fn pilot_files() -> Option<PathBuf> {
+    Some(test_support::shared("data/tmch/expected.csv")?.with_file_name(""))
 }
 
 fn expected(data: &Path) -> Vec<Expected> {

@@ -24,7 +24,7 @@ struct Launch {
 
 #[test]
 fn icanns_test_files_and_cases_pass_in_sunrise_and_claims() {
-    let Some(data) = test_support::shared("data/tmch") else { return };
+    let Some(data) = super::pilot_files() else { return };
     let mut launch = Launch::start(data);
     launch.each_test_mark();
     launch.forms_of_a_mark();
