@@ -29,8 +29,10 @@ jobs:
         with:
           tool: cargo-deny@0.19.0,mdbook@0.5.2
       - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv shellcheck
-      - run: python3 -m venv tests/.venv && tests/.venv/bin/pip install --constraint tests/clients/requirements.txt mypy ruff
+      - run: python3 -m venv tests/.venv
+      - run: grep -oE '^(mypy|ruff)==[^ ]*' tests/clients/requirements.txt | xargs tests/.venv/bin/pip install
       - run: tests/scripts/lint scripts site dependencies
+      - uses: docker://rhysd/actionlint:1.7.12
 
   test:
     runs-on: ubuntu-24.04
