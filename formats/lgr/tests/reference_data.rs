@@ -17,7 +17,6 @@ pub fn source(tag: &str) -> Option<String> {
 
 #[test]
 fn labels_have_the_dispositions_of_icanns_engine() {
-    let Some(folder) = folder() else { return };
     let Some(labels) = test_support::shared("data/idn/labels.csv") else { return };
     let rows: Vec<_> = csv::Reader::from_path(labels).unwrap().into_records().map(Result::unwrap).collect();
     let mut tables = BTreeMap::<&str, IdnTable>::new();
