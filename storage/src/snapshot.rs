@@ -28,7 +28,7 @@ pub enum SnapshotError {
     /// The snapshot doesn't fit on the disk. Nothing was changed.
     #[error("the snapshot is refused: the disk has no space for it beside the state file")]
     DiskFull,
-    /// Another snapshot is being written. Only one is written at a time.
+    /// Another snapshot is being written. One is written to a peer at a time, and one to anywhere else.
     #[error("another snapshot has been written for {} s: try again when it is done", since.as_secs())]
     Busy { since: Duration },
     #[error("snapshot: {0}")]
@@ -46,7 +46,13 @@ pub(crate) struct SnapshotTracker {
 struct OpenSnapshots {
     next: u64,
     since: BTreeMap<u64, Duration>,
-    writing_since: Option<Duration>,
+    writing_since: BTreeMap<Destination, Duration>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Destination {
+    Backup,
+    Peer,
 }
 
 impl SnapshotTracker {
@@ -68,14 +74,14 @@ impl SnapshotTracker {
         first.map(|since| (self.clock)().saturating_sub(since))
     }
 
-    fn begin_writing(&self) -> Result<SnapshotPermit, SnapshotError> {
+    fn begin_writing(&self, destination: Destination) -> Result<SnapshotPermit, SnapshotError> {
         let now = (self.clock)();
         let mut a = lock(&self.open);
-        if let Some(since) = a.writing_since {
+        if let Some(&since) = a.writing_since.get(&destination) {
             return Err(SnapshotError::Busy { since: now.saturating_sub(since) });
         }
-        a.writing_since = Some(now);
-        Ok(SnapshotPermit(self.clone()))
+        a.writing_since.insert(destination, now);
+        Ok(SnapshotPermit { tracker: self.clone(), destination })
     }
 }
 
@@ -90,8 +96,11 @@ impl Drop for Registration {
     }
 }
 
-/// The right to write a snapshot of a store. Only one exists at a time.
-pub struct SnapshotPermit(SnapshotTracker);
+/// The right to write a snapshot of a store. Only one exists for each destination.
+pub struct SnapshotPermit {
+    tracker: SnapshotTracker,
+    destination: Destination,
+}
 
 impl fmt::Debug for SnapshotPermit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -101,7 +110,7 @@ impl fmt::Debug for SnapshotPermit {
 
 impl Drop for SnapshotPermit {
     fn drop(&mut self) {
-        lock(&self.0.open).writing_since = None;
+        lock(&self.tracker.open).writing_since.remove(&self.destination);
     }
 }
 
@@ -141,7 +150,15 @@ impl Snapshot {
     /// # Errors
     /// `Busy`.
     pub fn reserve(&self) -> Result<SnapshotPermit, SnapshotError> {
-        self.registration.tracker.begin_writing()
+        self.registration.tracker.begin_writing(Destination::Backup)
+    }
+
+    /// The same for a transfer to another node. That can take hours, so it doesn't hold up a backup.
+    ///
+    /// # Errors
+    /// `Busy`.
+    pub fn reserve_for_peer(&self) -> Result<SnapshotPermit, SnapshotError> {
+        self.registration.tracker.begin_writing(Destination::Peer)
     }
 
     /// [`Snapshot::write`] with a permit that was reserved before. It is released at the end.

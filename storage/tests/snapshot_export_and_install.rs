@@ -123,6 +123,16 @@ fn a_snapshot_does_not_change_and_shows_its_age() {
 }
 
 #[test]
+fn a_transfer_to_a_peer_holds_up_other_peers_but_no_backup() {
+    let store = source(5);
+    let permit = store.snapshot().reserve_for_peer().unwrap();
+    store.snapshot().write(&mut io::sink()).unwrap();
+    assert!(matches!(store.snapshot().reserve_for_peer(), Err(SnapshotError::Busy { .. })));
+    drop(permit);
+    assert!(store.snapshot().reserve_for_peer().is_ok());
+}
+
+#[test]
 fn one_export_at_a_time() {
     struct Nested<'a>(&'a Store, bool);
     impl io::Write for Nested<'_> {

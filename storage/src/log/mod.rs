@@ -91,9 +91,16 @@ struct LocatedEntries {
 }
 
 impl LocatedEntries {
-    fn entries(self) -> io::Result<Vec<Arc<[u8]>>> {
-        let mut entries = self.old.map_or_else(|| Ok(Vec::new()), write_ahead_file::EntryReader::entries)?;
-        entries.extend(self.recent);
+    fn entries(self, max_bytes: usize) -> io::Result<Vec<Arc<[u8]>>> {
+        let mut entries = self.old.map_or_else(|| Ok(Vec::new()), |old| old.entries(max_bytes))?;
+        let mut bytes: usize = entries.iter().map(|entry| entry.len()).sum();
+        for entry in self.recent {
+            if bytes > max_bytes {
+                break;
+            }
+            bytes += entry.len();
+            entries.push(entry);
+        }
         Ok(entries)
     }
 }
@@ -133,8 +140,16 @@ impl Log {
     /// # Errors
     /// A read error, `InvalidData` if the file lacks an expected entry, or the log's earlier failure.
     pub fn read(&self, r: Range<u64>) -> io::Result<Vec<Arc<[u8]>>> {
+        self.read_limited(r, usize::MAX)
+    }
+
+    /// Like [`Log::read`], but ends with the entry that takes their size over `max_bytes`.
+    ///
+    /// # Errors
+    /// As [`Log::read`].
+    pub fn read_limited(&self, r: Range<u64>, max_bytes: usize) -> io::Result<Vec<Arc<[u8]>>> {
         let found = self.find(&lock(&self.state), r)?;
-        found.entries()
+        found.entries(max_bytes)
     }
 
     /// Needs the state's lock, so that no purge can remove the entries first.
@@ -157,7 +172,7 @@ impl Log {
             let r = last.map_or(0..0, |index| index..index + 1);
             (s.purged_id(), last, self.find(&s, r)?)
         };
-        Ok((purged, last.zip(found.entries()?.pop())))
+        Ok((purged, last.zip(found.entries(usize::MAX)?.pop())))
     }
 
     /// Appends entries. The first index must follow the last entry. An empty log accepts any index that was not purged.

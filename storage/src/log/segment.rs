@@ -130,13 +130,11 @@ impl Segment {
     pub(super) fn entries(
         &self,
         positions: &Positions,
-        found: &mut Vec<Arc<[u8]>>,
-    ) -> Result<(), StorageError> {
-        for (at, index) in positions.offsets.iter().zip(positions.low..) {
+    ) -> impl Iterator<Item = Result<Arc<[u8]>, StorageError>> {
+        positions.offsets.iter().zip(positions.low..).map(|(at, index)| {
             let entry = frame_format::read_entry(&self.file, u64::from(*at), index)?;
-            found.push(entry.ok_or_else(|| self.damaged(u64::from(*at)))?);
-        }
-        Ok(())
+            entry.ok_or_else(|| self.damaged(u64::from(*at)))
+        })
     }
 
     pub(super) fn damaged(&self, offset: u64) -> StorageError {

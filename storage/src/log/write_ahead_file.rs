@@ -327,8 +327,10 @@ struct SegmentRange {
 }
 
 impl EntryReader {
-    pub(super) fn entries(self) -> io::Result<Vec<Arc<[u8]>>> {
+    /// Ends with the entry that takes their size over `max_bytes`.
+    pub(super) fn entries(self, max_bytes: usize) -> io::Result<Vec<Arc<[u8]>>> {
         let mut found = Vec::new();
+        let mut bytes = 0;
         for part in self.parts {
             if part.range.start != self.wanted.start + found.len() as u64 {
                 break;
@@ -337,7 +339,14 @@ impl EntryReader {
                 Some(positions) => positions,
                 None => part.segment.positions(part.bytes).map_err(into_io)?.slice(part.range),
             };
-            part.segment.entries(&positions, &mut found).map_err(into_io)?;
+            for entry in part.segment.entries(&positions) {
+                let entry = entry.map_err(into_io)?;
+                bytes += entry.len();
+                found.push(entry);
+                if bytes > max_bytes {
+                    return Ok(found);
+                }
+            }
         }
         let wanted = self.wanted;
         if found.len() as u64 != wanted.end - wanted.start {

@@ -309,3 +309,19 @@ fn another_format_is_refused() {
     assert!(matches!(e, StorageError::Format { .. }), "{e}");
     assert_eq!(disk.list().unwrap(), ["log.redb"], "nothing was begun beside it");
 }
+
+#[test]
+fn a_limited_read_ends_with_the_entry_that_passes_the_limit_in_the_file_and_in_memory() {
+    for tail_bytes in [0, 8, 1 << 20] {
+        let log =
+            Log::open_with(Arc::new(SimDisk::new()), LogOptions { tail_bytes, ..LogOptions::default() })
+                .unwrap();
+        log.append((1..=5).map(|index| entry(index, &format!("no {index}"))).collect(), ignore());
+        log.flush().unwrap();
+
+        let all = log.read(1..6).unwrap();
+        for (max_bytes, count) in [(0, 1), (4, 2), (11, 3), (12, 4), (99, 5)] {
+            assert_eq!(log.read_limited(1..6, max_bytes).unwrap(), all[..count]);
+        }
+    }
+}
