@@ -139,6 +139,14 @@ impl Network for FaultyNet {
             }
         }
     }
+
+    fn round_trip(&self, to: u64) -> Option<Duration> {
+        self.peers.round_trip(to)
+    }
+
+    fn preconnect(&self, to: u64, node: &NodeInfo, lane: TrafficClass) {
+        self.peers.preconnect(to, node, lane);
+    }
 }
 
 /// Serves other nodes. While this node is disconnected, their messages are delayed, as in a slow network.

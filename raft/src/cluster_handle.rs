@@ -7,7 +7,7 @@ use crate::{
     config::RaftConfig,
     digest_offset::{OffsetCheck, OffsetVerdict},
     fast_failover::FastFailover,
-    leader_eligibility::{self, Eligibility, LeaderTransferError},
+    leader_eligibility::{self, Eligibility, LeaderTransferError, TimeReply},
     leader_peer_tracking::LeaderState,
     linearizable_read_queue::ReadQueue,
     log_retention::BackupRetention,
@@ -325,6 +325,15 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             true => Ok(status),
             false => Err(PeerCallError::Lost(format!("node {id} returned the status of another node"))),
         }
+    }
+
+    /// The shortest of a few round trips to a member. `None` if it doesn't answer.
+    pub async fn measure_round_trip(&self, id: u64) -> Option<Duration> {
+        let node = &self.inner.node;
+        for _ in 0..3 {
+            node.call::<TimeReply>(id, &PeerRequest::Time, Duration::from_secs(1)).await.ok()?;
+        }
+        node.net.round_trip(id)
     }
 
     /// Hands leadership to the voter `to`. Works on any node. Returns once this node sees the new leader.

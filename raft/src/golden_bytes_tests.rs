@@ -58,6 +58,7 @@ impl Sample {
     fn check_response(&self) {
         match self.name {
             "Append" => self.assert_is_response::<AppendResponse>(),
+            "PipelinedAppend" => self.assert_is_response::<peer_messages::HintedResponse>(),
             "Vote" | "PreVote" => self.assert_is_response::<VoteResponse<LiveConfig>>(),
             "TransferLeader" => self.assert_is_response::<Result<(), TransferLeaderError<LiveConfig>>>(),
             "Submit" => self.assert_is_response::<SubmitResponse>(),

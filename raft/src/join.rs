@@ -33,8 +33,6 @@ use std::{
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the leader may take to apply what it has confirmed.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
-/// A learner becomes a voter when it lacks no more entries than this.
-const PROMOTION_LAG_MAX: u64 = 1_000;
 /// The log says what the node waits for, once in this many rounds.
 const LOG_EVERY: u64 = 50;
 const LOG_AT: u64 = 10;
@@ -282,7 +280,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             return JoinResponse::Later(error.to_string());
         }
         let behind = self.node.last_log().saturating_sub(self.node.matched(id));
-        if behind > PROMOTION_LAG_MAX {
+        if self.node.is_lagging(id) {
             return JoinResponse::Learning { behind };
         }
         match self.change(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await {

@@ -8,8 +8,7 @@
 use crate::{
     clock_trust::{ClockMonitor, ClockSample, ClockState, ClockTolerance, ahead_ms},
     inbound_reachability::InboundProbes,
-    leader_peer_tracking::LAG_MAX,
-    network_trait::{Network, PeerCallError, RemoteError},
+    network_trait::{Network, PeerCallError, RemoteError, TrafficClass},
     node_status::{RaftStatus, unresponsive},
     openraft_type_config::TypeConfig,
     peer_messages::PeerRequest,
@@ -173,7 +172,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             return Err(LeaderTransferError::Ineligible(to));
         }
         let behind = self.node.last_log().saturating_sub(self.node.matched(to));
-        if behind >= LAG_MAX {
+        if self.node.is_lagging(to) {
             return Err(LeaderTransferError::Lagging { to, behind });
         }
         let triggered = self.node.raft.trigger().transfer_leader(to).await;
@@ -241,6 +240,10 @@ pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibili
             own.node.raft.runtime_config().elect(elects);
         }
 
+        if may_lead && voters.contains(&own.node.id) {
+            preconnect(&own.node, &responses);
+        }
+
         // repeat this while the node leads: the chosen voter may not have been able to take over
         let must_step_down = ineligible && own.node.is_leader();
         if must_step_down {
@@ -253,6 +256,14 @@ pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibili
         // A strong reference would keep the node alive during the sleep.
         drop(own);
         C::sleep(if clock == ClockState::Unknown { FIRST_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
+    }
+}
+
+/// Keeps the connections open that a new leader needs, so that a failover waits for no handshake.
+fn preconnect<C: TypeConfig, N: Network>(own: &Node<C, N>, answered: &[ClockSample]) {
+    for (id, voter) in own.members().into_iter().filter(|(id, _)| answered.iter().any(|it| it.id == *id)) {
+        own.net.preconnect(id, &voter, TrafficClass::Raft);
+        own.net.preconnect(id, &voter, TrafficClass::Entries);
     }
 }
 

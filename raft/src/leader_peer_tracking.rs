@@ -14,7 +14,7 @@ use std::{
     cmp::Reverse,
     collections::BTreeMap,
     sync::{
-        Mutex, MutexGuard, OnceLock, PoisonError,
+        Arc, Mutex, MutexGuard, OnceLock, PoisonError,
         atomic::{AtomicU64, Ordering},
     },
     time::Duration,
@@ -35,14 +35,19 @@ pub(crate) struct LeaderState<C: TypeConfig> {
     id: u64,
     /// The highest commit index that was sent to any peer.
     announced: AtomicU64,
-    /// The highest index that a reader at a peer waits for.
-    wanted: AtomicU64,
+    /// The highest index that a reader waits for, at each peer.
+    wanted: Mutex<BTreeMap<u64, Arc<WantedIndex>>>,
     /// The last term in which this process asked for votes.
     campaign_term: AtomicU64,
-    changed: Notify,
     ranking: Mutex<PeerRanking<C>>,
     moved: Mutex<BTreeMap<u64, AddressChange<C>>>,
     metrics: OnceLock<WatchReceiverOf<C, RaftMetrics<C>>>,
+}
+
+#[derive(Default)]
+struct WantedIndex {
+    index: AtomicU64,
+    changed: Notify,
 }
 
 /// A peer that has announced another address than the membership has.
@@ -58,8 +63,8 @@ struct PeerRanking<C: TypeConfig> {
     ranks: BTreeMap<u64, i64>,
     /// Counts assigned ranks.
     last_rank: i64,
-    /// When the current append to a peer began.
-    pending: BTreeMap<u64, InstantOf<C>>,
+    /// When the unanswered appends to a peer began, the oldest first.
+    pending: BTreeMap<u64, Vec<InstantOf<C>>>,
     /// How long the last answered append took.
     took: BTreeMap<u64, Duration>,
 }
@@ -67,7 +72,8 @@ struct PeerRanking<C: TypeConfig> {
 impl<C: TypeConfig> PeerRanking<C> {
     fn is_late(&self, id: u64) -> bool {
         let previous = self.took.get(&id).copied().unwrap_or_default();
-        self.pending.get(&id).is_some_and(|since| C::now() - *since >= LATE.max(2 * previous))
+        let oldest = self.pending.get(&id).and_then(|pending| pending.first());
+        oldest.is_some_and(|since| C::now() - *since >= LATE.max(2 * previous))
     }
 
     /// Sort key: fastest first; without a rank, by node id.
@@ -97,9 +103,8 @@ impl<C: TypeConfig> LeaderState<C> {
         LeaderState {
             id,
             announced: AtomicU64::new(0),
-            wanted: AtomicU64::new(0),
+            wanted: Mutex::default(),
             campaign_term: AtomicU64::new(0),
-            changed: Notify::new(),
             ranking: Mutex::new(ranking),
             moved: Mutex::new(BTreeMap::new()),
             metrics: OnceLock::new(),
@@ -164,19 +169,25 @@ impl<C: TypeConfig> LeaderState<C> {
         self.announced.fetch_max(index, Ordering::SeqCst);
     }
 
+    fn wanted(&self, peer: u64) -> Arc<WantedIndex> {
+        self.wanted.lock().unwrap_or_else(PoisonError::into_inner).entry(peer).or_default().clone()
+    }
+
     /// Called when a reader at a peer must wait until `index` is applied there.
-    pub(crate) fn want(&self, index: u64) {
-        if self.wanted.fetch_max(index, Ordering::SeqCst) < index {
-            self.changed.notify_waiters();
+    pub(crate) fn want(&self, peer: u64, index: u64) {
+        let wanted = self.wanted(peer);
+        if wanted.index.fetch_max(index, Ordering::SeqCst) < index {
+            wanted.changed.notify_waiters();
         }
     }
 
     /// Returns once a reader at a peer waits for an index above `announced`.
-    pub(crate) async fn wants_more_than(&self, announced: u64) {
+    pub(crate) async fn wants_more_than(&self, peer: u64, announced: u64) {
+        let wanted = self.wanted(peer);
         loop {
             // subscribe before the check, so that no reader is missed
-            let changed = self.changed.notified();
-            if self.wanted.load(Ordering::SeqCst) > announced {
+            let changed = wanted.changed.notified();
+            if wanted.index.load(Ordering::SeqCst) > announced {
                 return;
             }
             changed.await;
@@ -198,7 +209,7 @@ impl<C: TypeConfig> LeaderState<C> {
     /// [`PendingAppend::answered`].
     pub(crate) fn begin_append(&self, id: u64) -> PendingAppend<'_, C> {
         let since = C::now();
-        self.ranking().pending.insert(id, since);
+        self.ranking().pending.entry(id).or_default().push(since);
         PendingAppend { leader_state: self, id, since, is_answered: false }
     }
 
@@ -269,7 +280,10 @@ impl<C: TypeConfig> Drop for PendingAppend<'_, C> {
         let took = C::now() - self.since;
         let is_last = !self.is_answered || took >= LATE && self.leader_state.is_outpaced(self.id, took);
         let mut ranking = self.leader_state.ranking();
-        ranking.pending.remove(&self.id);
+        let pending = ranking.pending.entry(self.id).or_default();
+        if let Some(own) = pending.iter().position(|since| *since == self.since) {
+            pending.remove(own);
+        }
         if self.is_answered {
             ranking.took.insert(self.id, took);
         }
@@ -284,7 +298,7 @@ pub(crate) mod tests {
     use super::*;
     use crate::openraft_type_config::LiveConfig;
     use openraft::{Membership, StoredMembership};
-    use std::{collections::BTreeSet, sync::Arc};
+    use std::collections::BTreeSet;
     use tokio::time::advance;
 
     /// The state of node 1 when it leads these voters. The cluster has nodes 1 to 9.
@@ -342,6 +356,7 @@ pub(crate) mod tests {
         let leader_state = leader_of(&[&[1, 2, 3]]);
         let pending = leader_state.begin_append(2);
         advance(LATE / 2).await;
+        leader_state.begin_append(2).answered();
         assert_eq!(needed(&leader_state), [2]);
         advance(LATE / 2).await;
         assert_eq!(needed(&leader_state), [2, 3], "the next one is needed too");

@@ -15,23 +15,26 @@
 //! leader_eligibility ──► node_status ──► clock_trust            who may lead
 //! state_rebuild ──► repair_download ──► repair_source           a new state for a node with a damaged one
 //! state_digest_check, digest_offset, peer_client ──► snapshot_transfer ──► snapshot_parts
+//! append_pipeline   request_batching                            when entries are sent
 //! linearizable_read_queue ──► read_index
 //! non_consensus_requests   log_retention   lost_acknowledgements   recover_lost_cluster
 //! shared_node_state                                             identity, consensus, state, log, requests to peers
 //! validate_peer_messages ──► peer_messages                      the basis for consensus
-//! state_machine   log_store   network_trait
+//! state_machine   log_store   network_trait   deadlines
 //! node_version
 //! ```
 //! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and
 //! [`network_trait::Network`], so that a simulation can replace time and network. This crate knows nothing about domain
 //! names, EPP or the leader's jobs.
 
+mod append_pipeline;
 mod backpressure;
 pub mod bootstrap;
 mod certificate_revocation;
 mod clock_trust;
 mod cluster_handle;
 mod config;
+pub mod deadlines;
 mod digest_offset;
 mod fast_failover;
 mod fuzzing;

@@ -3,6 +3,7 @@
 //! index.
 
 use crate::{
+    deadlines,
     network_trait::{Network, TrafficClass},
     openraft_type_config::TypeConfig,
     peer_messages::{PeerRequest, ReadIndex},
@@ -91,8 +92,10 @@ async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, mut queue:
             continue;
         }
 
+        // A distant node hears of a new leader later, and must connect to it.
+        let handshakes = deadlines::for_distance(Duration::ZERO, node.farthest_voter());
         let now = C::now();
-        for late in waiters.extract_if(.., |waiter| waiter.until <= now) {
+        for late in waiters.extract_if(.., |waiter| waiter.until + handshakes <= now) {
             drop(late.sender.send(Err(Unavailable::NoLeader)));
         }
         C::sleep(RETRY).await;
@@ -122,7 +125,12 @@ async fn request_read_index<C: TypeConfig, N: Network>(node: &Arc<Node<C, N>>) -
         return node.own_read_index(None, TrafficClass::Read).await;
     }
     let request = PeerRequest::ReadIndex { follows: node.voted_for() };
-    match node.call_on(TrafficClass::Read, id, &leader, &request, REQUEST_TIMEOUT).await {
+    let response = tokio::select! {
+        biased;
+        response = node.call_on(TrafficClass::Read, id, &leader, &request, REQUEST_TIMEOUT) => response,
+        () = node.leader_changed(id) => return None,
+    };
+    match response {
         Ok(index) => index,
         Err(error) => {
             tracing::debug!(leader = id, %error, "no read index");

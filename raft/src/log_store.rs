@@ -17,8 +17,8 @@ use std::{
 use storage::{Log, LogMetaKey, codec};
 use tokio::sync::oneshot;
 
-/// The most bytes of entries in one message, unless a single entry is larger. Far below what a peer can decode.
-const PAYLOAD_MAX: usize = 8 << 20;
+/// The most bytes of entries in one append. A larger entry travels alone.
+const APPEND_BYTES_MAX: usize = 128 << 10;
 /// Entries read at a time.
 const READ_STEP: usize = 64;
 
@@ -133,18 +133,11 @@ impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
 
     /// For replication: as many entries as fit in one message, but at least one.
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<RaftEntry>> {
-        let mut total = 0;
-        let mut entries = Vec::new();
-        for from in (start..end).step_by(READ_STEP) {
-            for bytes in self.log.read(from..end.min(from + READ_STEP as u64))? {
-                total += bytes.len();
-                if total > PAYLOAD_MAX && !entries.is_empty() {
-                    return Ok(entries);
-                }
-                entries.push(read_record(&bytes)?);
-            }
+        let mut entries = self.log.read_limited(start..end, APPEND_BYTES_MAX)?;
+        if entries.len() > 1 && entries.iter().map(|entry| entry.len()).sum::<usize>() > APPEND_BYTES_MAX {
+            entries.pop();
         }
-        Ok(entries)
+        entries.iter().map(|bytes| read_record(bytes)).collect()
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {

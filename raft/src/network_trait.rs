@@ -8,14 +8,25 @@ use std::{fmt, future::Future, time::Duration};
 /// Requests of different urgency use separate connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TrafficClass {
-    /// Votes, appends, heartbeats.
+    /// Votes and heartbeats.
     Raft,
+    /// Appends with entries, and their commit notices.
+    Entries,
+    /// Forwarded commands that are large.
+    Upload,
     /// Forwarded commands and status requests.
     Forward,
     /// Requests that readers wait for. Runs on the readers' runtime.
     Read,
     /// Parts of a snapshot.
     Snapshot,
+}
+
+impl TrafficClass {
+    /// Whether its requests queue behind each other. Their deadlines then count from the last response.
+    pub fn is_bulk(self) -> bool {
+        matches!(self, TrafficClass::Entries | TrafficClass::Upload | TrafficClass::Snapshot)
+    }
 }
 
 /// Why a call has no response.
@@ -49,7 +60,7 @@ impl RemoteError {
 }
 
 pub trait Network: Clone + Send + Sync + 'static {
-    /// Sends `request` to the peer and waits for its response, at most `limit`.
+    /// Sends `request` to the peer and waits for its response: for `limit`, and what [`crate::deadlines`] adds.
     fn call(
         &self,
         to: u64,
@@ -58,6 +69,12 @@ pub trait Network: Clone + Send + Sync + 'static {
         request: Vec<u8>,
         limit: Duration,
     ) -> impl Future<Output = Result<Vec<u8>, PeerCallError>> + Send;
+
+    /// The shortest recent round trip to a peer, if it was ever reached.
+    fn round_trip(&self, to: u64) -> Option<Duration>;
+
+    /// Begins to open a connection that may be needed in a hurry.
+    fn preconnect(&self, to: u64, node: &NodeInfo, lane: TrafficClass);
 }
 
 pub trait PeerService: Clone + Send + Sync + 'static {

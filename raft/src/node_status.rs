@@ -2,6 +2,7 @@
 
 use crate::{
     clock_trust::{ClockMonitor, ClockState},
+    deadlines,
     leader_peer_tracking::LAG_MAX,
     network_trait::Network,
     node_version::NodeRelease,
@@ -107,8 +108,10 @@ pub(crate) fn unresponsive<C: TypeConfig, N: Network>(
     clocks: &ClockMonitor,
 ) -> BTreeSet<u64> {
     let since = C::now() - node.started.monotonic;
-    let heard = clocks.heard_within(SILENT_AFTER, since);
     let voters = node.voters();
+    // A report is as old as two rounds of probes, and each round waits for the farthest voter.
+    let round = deadlines::for_distance(Duration::ZERO, node.farthest_voter());
+    let heard = clocks.heard_within(SILENT_AFTER.max(3 * round), since);
     let mut silent = missing_heartbeats(node);
     silent.retain(|id| !voters.contains(id));
     silent.extend(voters.into_iter().filter(|id| *id != node.id && !heard.contains(id)));
@@ -120,5 +123,6 @@ fn missing_heartbeats<C: TypeConfig, N: Network>(node: &Node<C, N>) -> BTreeSet<
     let metrics = node.raft.metrics();
     let metrics = metrics.borrow_watched();
     let answered = metrics.heartbeat.iter().flatten().filter_map(|(id, at)| Some((*id, (*at)?)));
-    answered.filter(|(_, at)| C::now() - **at > SILENT_AFTER).map(|(id, _)| id).collect()
+    let limit = |id: u64| deadlines::for_distance(SILENT_AFTER, node.net.round_trip(id));
+    answered.filter(|(id, at)| C::now() - **at > limit(*id)).map(|(id, _)| id).collect()
 }

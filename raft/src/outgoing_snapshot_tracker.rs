@@ -19,7 +19,7 @@ const RETRY_MAX: Duration = Duration::from_secs(32);
 const VOTER_WAITS: Duration = Duration::from_secs(3);
 
 /// The snapshots that this node is sending. Their receivers need the log after the snapshot until they have caught up.
-/// It is kept for at most an hour during the transfer and an hour after it, and only while this node leads.
+/// It is kept while the transfer makes progress and for an hour after it, and only while this node leads.
 pub(crate) struct SnapshotSender<C: TypeConfig> {
     to: Mutex<BTreeMap<u64, Transfer<C>>>,
     /// When a voter last had to wait because another transfer was running.
@@ -29,9 +29,10 @@ pub(crate) struct SnapshotSender<C: TypeConfig> {
 /// A snapshot that is being sent to one peer, in one or more attempts.
 struct Transfer<C: TypeConfig> {
     index: u64,
-    /// When the first attempt began, or when the snapshot was installed.
+    /// When the first attempt began, the last part arrived, or the snapshot was installed.
     since: InstantOf<C>,
-    installed: bool,
+    /// Where the log ended when the snapshot was installed.
+    installed: Option<u64>,
     /// Failed transfers since the last success.
     failures: u32,
 }
@@ -39,11 +40,11 @@ struct Transfer<C: TypeConfig> {
 impl<C: TypeConfig> Transfer<C> {
     /// Whether to keep log for this peer. It has everything up to `at`, and the log ends at `last`.
     fn is_wanted(&mut self, at: u64, last: u64, now: InstantOf<C>) -> bool {
-        if !self.installed && at >= self.index {
-            (self.installed, self.since, self.failures) = (true, now, 0);
+        if self.installed.is_none() && at >= self.index {
+            (self.installed, self.since, self.failures) = (Some(last), now, 0);
         }
         // the peer also needs what was written during the transfer
-        let is_back = self.installed && at.saturating_add(LAG_MAX) >= last;
+        let is_back = self.installed.is_some_and(|end| at >= end) && at.saturating_add(LAG_MAX) >= last;
         !is_back && now - self.since < KEEP_LIMIT
     }
 }
@@ -81,8 +82,15 @@ impl<C: TypeConfig> SnapshotSender<C> {
             return false;
         }
         let failures = known.map_or(0, |sent| sent.failures);
-        sender.insert(peer, Transfer { index, since: C::now(), installed: false, failures });
+        sender.insert(peer, Transfer { index, since: C::now(), installed: None, failures });
         true
+    }
+
+    /// Called when a part has arrived.
+    pub(crate) fn record_progress(&self, peer: u64, now: InstantOf<C>) {
+        if let Some(sent) = self.lock().get_mut(&peer) {
+            sent.since = now;
+        }
     }
 
     /// Called when a transfer fails after it has begun. Returns the pause before the next one.
@@ -149,7 +157,9 @@ mod tests {
         let now = LiveConfig::now();
         let last = 90_000;
         assert_eq!(sender.keep_from(Some(&matched), last, now), Some(80));
-        assert_eq!(sender.keep_from(Some(&matched), last, now + KEEP_LIMIT), None);
+        sender.record_progress(2, now + KEEP_LIMIT);
+        assert_eq!(sender.keep_from(Some(&matched), last, now + KEEP_LIMIT), Some(100));
+        assert_eq!(sender.keep_from(Some(&matched), last, now + 2 * KEEP_LIMIT), None);
         assert!(sender.begin(2, 100));
         assert_eq!(sender.keep_from(None, last, LiveConfig::now()), None);
         assert_eq!(
@@ -170,6 +180,9 @@ mod tests {
         assert_eq!(kept(100, 90_000, minutes(59)), Some(100), "installed, and far behind");
         assert_eq!(kept(40_000, 95_000, minutes(118)), Some(40_000), "it has an hour more");
         assert_eq!(kept(95_000, 95_900, minutes(118)), None, "it is back");
+        assert!(sender.begin(2, 100));
+        assert_eq!(kept(100, 200, now), Some(100), "a few entries are needed just as much");
+        assert_eq!(kept(200, 201, now), None);
         assert!(sender.begin(2, 100));
         assert_eq!(kept(100, 90_000, now), Some(100));
         assert_eq!(kept(200, 90_000, minutes(60)), None, "and no longer");

@@ -1,43 +1,46 @@
 //! Implements openraft's network interface with [`Network`].
 
 use crate::{
+    append_pipeline::{AppendSender, pipeline},
+    deadlines,
     leader_peer_tracking::LeaderState,
     network_trait::{Network, PeerCallError, TrafficClass},
     openraft_type_config::{NodeInfo, RaftRole, TypeConfig, Vote},
     outgoing_snapshot_tracker::SnapshotSender,
-    peer_messages::{self, AppendResponse, PeerRequest},
+    peer_messages::{self, AppendResponse, HintedResponse, PeerRequest},
     request_batching::batch_requests,
     snapshot_parts::DiskWorkMode,
     snapshot_transfer::OutgoingSnapshot,
     state_machine::{Snapshot, SnapshotHandle},
     validate_peer_messages::{self, InvalidMessage, SentAppend},
 };
-use futures_util::{Stream, future::BoxFuture, stream::BoxStream};
+use futures_util::{Stream, StreamExt, future::BoxFuture, stream::BoxStream};
 use openraft::{
     OptionalSend,
     errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable},
     network::{Backoff, RPCOption, RaftNetworkFactory, stream_append_sequential, v2::RaftNetworkV2},
     raft::{
-        AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
-        VoteRequest, VoteResponse,
+        AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError,
+        TransferLeaderRequest, VoteRequest, VoteResponse,
     },
-    type_config::TypeConfigExt,
+    type_config::{TypeConfigExt, alias::InstantOf},
 };
 use serde::de::DeserializeOwned;
 use std::{
     future::Future,
     sync::{
-        Arc,
+        Arc, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
 };
 
-/// The shortest time limit for an append, because answers from a distant edge can take longer than the heartbeat
-/// interval. Only heartbeats to voters end sooner.
+/// How long a peer may take for an append, besides its way there. Only heartbeats to voters end sooner.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause before a peer that did not answer is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
+/// How long a peer that has refused a pipelined append gets plain ones. It may be upgraded meanwhile.
+const PLAIN_PERIOD: Duration = Duration::from_secs(10);
 
 /// Creates clients for peers.
 #[derive(Clone)]
@@ -60,7 +63,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
             leader_state: self.leader_state.clone(),
             work: self.work,
             sends_heartbeats: false,
-            acknowledged: None,
+            appends: Mutex::new(AppendState { acknowledged: None, plain_until: None }),
             is_logged: AtomicBool::new(false),
         }
     }
@@ -78,63 +81,169 @@ pub(crate) struct PeerClient<C: TypeConfig, N> {
     leader_state: Arc<LeaderState<C>>,
     work: DiskWorkMode,
     sends_heartbeats: bool,
-    /// The highest index that the peer has acknowledged to this client.
-    acknowledged: Option<u64>,
+    appends: Mutex<AppendState<C>>,
     /// A warning about implausible answers was logged.
     is_logged: AtomicBool,
 }
 
+struct AppendState<C: TypeConfig> {
+    /// The highest index that the peer has acknowledged to this client.
+    acknowledged: Option<u64>,
+    /// Set while the peer counts as a release up to 0.5, which lets appends overtake each other.
+    plain_until: Option<InstantOf<C>>,
+}
+
+/// An append whose response is not validated yet.
+pub(crate) struct AnsweredAppend {
+    sent: SentAppend,
+    has_predecessor: bool,
+    response: Result<HintedResponse, PeerCallError>,
+}
+
+fn rpc_error<C: TypeConfig>(error: PeerCallError) -> RPCError<C> {
+    match error {
+        lost @ PeerCallError::Lost(_) => RPCError::Network(NetworkError::new(&lost)),
+        other => RPCError::Unreachable(Unreachable::new(&other)),
+    }
+}
+
+impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
+    type Response = AnsweredAppend;
+
+    fn send(
+        &self,
+        append: AppendEntriesRequest<C>,
+        has_predecessor: bool,
+    ) -> (usize, impl Future<Output = AnsweredAppend> + Send) {
+        let sent = self.announce(&append);
+        let is_ranked = self.node.role == RaftRole::Voter && !append.entries.is_empty();
+        let timed = is_ranked.then(|| self.leader_state.begin_append(self.id));
+        let is_plain = self.appends().plain_until.is_some_and(|until| C::now() < until);
+        let request = if is_plain {
+            PeerRequest::Append(append)
+        } else {
+            PeerRequest::PipelinedAppend { append, has_predecessor }
+        };
+        let bytes = peer_messages::encode(&request);
+        let fallback = match request {
+            PeerRequest::PipelinedAppend { append, has_predecessor: false } => Some(append),
+            _ => None,
+        };
+
+        (bytes.len(), async move {
+            let response = if is_plain {
+                self.send_plain(TrafficClass::Entries, bytes).await
+            } else {
+                self.send_pipelined(bytes, fallback).await
+            };
+            if let Some(timed) = timed.filter(|_| response.is_ok()) {
+                timed.answered();
+            }
+            AnsweredAppend { sent, has_predecessor, response }
+        })
+    }
+
+    fn can_pipeline(&self) -> bool {
+        self.appends().plain_until.is_none()
+    }
+}
+
 impl<C: TypeConfig, N: Network> PeerClient<C, N> {
+    fn appends(&self) -> MutexGuard<'_, AppendState<C>> {
+        self.appends.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     async fn call<T: DeserializeOwned>(
         &self,
         request: &PeerRequest<C>,
         limit: Duration,
     ) -> Result<T, RPCError<C>> {
-        let node = self.leader_state.locate(self.id, &self.node);
-        let called =
-            self.net.call(self.id, &node, TrafficClass::Raft, peer_messages::encode(request), limit).await;
-        let bytes = called.map_err(|e| match e {
-            PeerCallError::Unreachable(_)
-            | PeerCallError::ConnectionRefused(_)
-            | PeerCallError::Refused(_) => RPCError::Unreachable(Unreachable::new(&e)),
-            PeerCallError::Lost(_) => RPCError::Network(NetworkError::new(&e)),
-        })?;
-        let response =
-            peer_messages::decode_response(&bytes).map_err(|e| RPCError::Network(NetworkError::new(&e)))?;
-        response.map_err(|reason| RPCError::Unreachable(Unreachable::from_string(reason)))
+        self.call_on(TrafficClass::Raft, peer_messages::encode(request), limit).await.map_err(rpc_error)
     }
 
-    async fn append(
-        &mut self,
-        rpc: AppendEntriesRequest<C>,
+    async fn call_on<T: DeserializeOwned>(
+        &self,
+        lane: TrafficClass,
+        request: Vec<u8>,
         limit: Duration,
-    ) -> Result<AppendResult<C>, RPCError<C>> {
-        if let Some(committed) = &rpc.leader_commit {
+    ) -> Result<T, PeerCallError> {
+        let node = self.leader_state.locate(self.id, &self.node);
+        let bytes = self.net.call(self.id, &node, lane, request, limit).await?;
+        let response =
+            peer_messages::decode_response(&bytes).map_err(|e| PeerCallError::Lost(e.to_string()))?;
+        response.map_err(|refusal| PeerCallError::Refused(refusal.0))
+    }
+
+    /// Call it before an append is sent: reads must cover each commit that a peer may know.
+    fn announce(&self, append: &AppendEntriesRequest<C>) -> SentAppend {
+        if let Some(committed) = &append.leader_commit {
             self.leader_state.announce(committed.index);
         }
+        SentAppend::new(append)
+    }
 
-        let timed = (!rpc.entries.is_empty()).then(|| self.leader_state.begin_append(self.id));
-        let sent = SentAppend::new(&rpc);
-        let leader = rpc.vote;
-        let last = rpc.entries.last().map(|entry| entry.log_id.index);
-        let response: AppendResponse = self.call(&PeerRequest::Append(rpc), limit).await?;
+    async fn send_plain(
+        &self,
+        lane: TrafficClass,
+        request: Vec<u8>,
+    ) -> Result<HintedResponse, PeerCallError> {
+        Ok(HintedResponse { response: self.call_on(lane, request, APPEND_TIMEOUT).await?, hint: None })
+    }
 
-        let has = || self.leader_state.matched(self.id).max(self.acknowledged);
+    /// If the peer refuses the request but takes `fallback` as a plain append, it runs an older release.
+    async fn send_pipelined(
+        &self,
+        request: Vec<u8>,
+        fallback: Option<AppendEntriesRequest<C>>,
+    ) -> Result<HintedResponse, PeerCallError> {
+        match (self.call_on(TrafficClass::Entries, request, APPEND_TIMEOUT).await, fallback) {
+            (Err(PeerCallError::Refused(_)), Some(append)) => {
+                let request = peer_messages::encode(&PeerRequest::Append(append));
+                let response = self.send_plain(TrafficClass::Entries, request).await?;
+                self.appends().plain_until = Some(C::now() + PLAIN_PERIOD);
+                Ok(response)
+            }
+            (response, _) => response.inspect(|_| self.appends().plain_until = None),
+        }
+    }
+
+    async fn heartbeat(&self, append: AppendEntriesRequest<C>) -> Result<AppendResult<C>, RPCError<C>> {
+        let sent = self.announce(&append);
+        let request = peer_messages::encode(&PeerRequest::Append(append));
+        let response = self.send_plain(TrafficClass::Raft, request).await;
+        self.validate(AnsweredAppend { sent, has_predecessor: false, response }).await
+    }
+
+    /// What a response means to openraft. Call it in the order of sending.
+    async fn validate(&self, append: AnsweredAppend) -> Result<AppendResult<C>, RPCError<C>> {
+        let AnsweredAppend { sent, has_predecessor, response } = append;
+        let HintedResponse { response, hint } = response.map_err(rpc_error)?;
+        // The peer orders appends by their index, and an old leader's entries can be in their place. It has lost nothing.
+        if has_predecessor && response == AppendResponse::Conflict {
+            return Err(rpc_error(PeerCallError::Lost("an append has overtaken another".into())));
+        }
+
+        let leader = sent.vote;
+        let has = || self.leader_state.matched(self.id).max(self.appends().acknowledged);
         let reported = if let AppendResponse::HigherVote(vote) = &response { Some(vote) } else { None };
         let validated = sent.validate::<C>(self.node.role, &response, has);
         if matches!(validated, Err(InvalidMessage::ConflictInAcknowledged))
             && let Some(index) = self.leader_state.matched_under(leader, self.id)
         {
             // If this is lost, the next heartbeat repeats it.
-            drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, limit).await);
+            drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, APPEND_TIMEOUT).await);
         }
-        let result = validated.map_err(|reason| self.reject_response(reason, reported))?;
 
-        if let Some(timed) = timed {
-            timed.answered();
-        }
-        if result.is_ok() {
-            self.acknowledged = self.acknowledged.max(last);
+        let mut result = validated.map_err(|reason| self.reject_response(reason, reported))?;
+        match &mut result {
+            Ok(last) => {
+                let mut appends = self.appends();
+                appends.acknowledged = appends.acknowledged.max(last.map(|id| id.index));
+            }
+            Err(AppendError::Conflict { hint: valid, .. }) => {
+                *valid = hint.and_then(|hint| sent.validate_hint(hint));
+            }
+            Err(AppendError::HigherVote(_)) => {}
         }
         Ok(result)
     }
@@ -155,20 +264,21 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
 impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
     type SnapshotData = SnapshotHandle;
 
+    /// Only heartbeats come this way.
     async fn append_entries(
         &mut self,
         rpc: AppendEntriesRequest<C>,
         option: RPCOption,
     ) -> Result<AppendResult<C>, RPCError<C>> {
-        let limit = option.soft_ttl().max(APPEND_TIMEOUT);
-        if !self.sends_heartbeats || self.node.role != RaftRole::Voter {
-            return self.append(rpc, limit).await;
+        if self.node.role != RaftRole::Voter {
+            return self.heartbeat(rpc).await;
         }
 
         // openraft sends no further heartbeat until this one ends, and a voter that hears none starts an election. So
-        // this one ends when the next is due. A shorter `limit` would not do: it applies twice if the connection is
-        // new, and would close one that is busy with a large append.
-        C::timeout(option.hard_ttl(), self.append(rpc, limit)).await.unwrap_or_else(|_| {
+        // this one ends when the next is due, or the one after that if the link is long and full.
+        let interval = option.hard_ttl();
+        let limit = deadlines::for_distance(interval, self.net.round_trip(self.id)).min(2 * interval);
+        C::timeout(limit, self.heartbeat(rpc)).await.unwrap_or_else(|_| {
             let late = PeerCallError::Lost("the next heartbeat is due".into());
             Err(RPCError::Network(NetworkError::new(&late)))
         })
@@ -182,8 +292,15 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
     where
         S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
     {
-        let batched = Box::pin(batch_requests(self.leader_state.clone(), self.id, requests));
-        stream_append_sequential(self, batched, option)
+        if self.sends_heartbeats {
+            return stream_append_sequential(self, requests, option);
+        }
+
+        let client = &*self;
+        let batched =
+            batch_requests(client.leader_state.clone(), client.id, client.node.role, requests).boxed();
+        let results = pipeline(client, batched).then(|append| client.validate(append)).boxed();
+        Box::pin(std::future::ready(Ok(results)))
     }
 
     async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {

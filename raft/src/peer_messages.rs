@@ -122,6 +122,12 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
         transfer: u64,
         number: u64,
     },
+    /// An append that is handled in order. Its response is a [`HintedResponse`].
+    PipelinedAppend {
+        append: AppendEntriesRequest<C>,
+        /// The append before it was unanswered when this one was sent, so this one may have overtaken it.
+        has_predecessor: bool,
+    },
 }
 
 /// Asks for a vote or a pre-vote. openraft's own type has another layout.
@@ -160,6 +166,24 @@ impl AppendResponse {
             Err(AppendError::Conflict { .. }) => AppendResponse::Conflict,
             Err(AppendError::HigherVote(vote)) => AppendResponse::HigherVote(*vote),
         }
+    }
+}
+
+/// The response to a pipelined append.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct HintedResponse {
+    pub(crate) response: AppendResponse,
+    /// After a conflict: some entries of this log, ending with its last. They save the leader a search.
+    pub(crate) hint: Option<Vec<LogId>>,
+}
+
+impl HintedResponse {
+    pub(crate) fn new<C: TypeConfig>(result: &AppendResult<C>) -> HintedResponse {
+        let hint = match result {
+            Err(AppendError::Conflict { hint: Some(hint), .. }) => Some(hint.log_ids.clone()),
+            _ => None,
+        };
+        HintedResponse { response: AppendResponse::new::<C>(result), hint }
     }
 }
 

@@ -5,14 +5,22 @@ use crate::{
     leader_eligibility::LeaderTransferError,
     network_trait::{Network, PeerService, RemoteError},
     openraft_type_config::{TypeConfig, Vote},
-    peer_messages::{self, AppendResponse, PeerRequest, VoteRequest},
+    peer_messages::{self, AppendResponse, HintedResponse, PeerRequest, VoteRequest},
     repair_source::{RepairOffer, SourceError},
     snapshot_parts::Encoding,
 };
 use futures_util::future::BoxFuture;
-use openraft::{errors::RaftError, raft::VoteResponse, type_config::TypeConfigExt};
+use openraft::{
+    async_runtime::WatchReceiver,
+    errors::RaftError,
+    raft::{AppendEntriesRequest, VoteResponse},
+    type_config::TypeConfigExt,
+};
 use serde::Serialize;
-use std::{fmt::Display, io, sync::Arc};
+use std::{fmt::Display, io, sync::Arc, time::Duration};
+
+/// How long an append waits for the one before it, which came first on the same connection.
+const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
     async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
@@ -45,11 +53,16 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     async fn handle(self: &Arc<Self>, from: u64, request: PeerRequest<C>) -> Vec<u8> {
         match request {
             // heartbeats are still answered; the leader sends the entries again later
-            PeerRequest::Append(rpc) if !rpc.entries.is_empty() && self.eligibility.is_behind() => {
+            PeerRequest::Append(rpc) | PeerRequest::PipelinedAppend { append: rpc, .. }
+                if !rpc.entries.is_empty() && self.eligibility.is_behind() =>
+            {
                 encode_error("this node's disk is full, or far behind")
             }
             PeerRequest::Append(rpc) => {
                 encode_result(self.node.raft.append_entries(rpc).await.as_ref().map(AppendResponse::new::<C>))
+            }
+            PeerRequest::PipelinedAppend { append, has_predecessor } => {
+                self.append_in_order(append, has_predecessor).await
             }
             PeerRequest::Acknowledged { leader, index } => {
                 encode_result(self.withdraw_if_lost(leader, index))
@@ -129,6 +142,22 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
+    }
+
+    /// Each request has its own task, so an append can overtake the one before it. It then waits until consensus has
+    /// taken that one. It doesn't wait for the disk, so both share a sync.
+    async fn append_in_order(&self, append: AppendEntriesRequest<C>, has_predecessor: bool) -> Vec<u8> {
+        if has_predecessor {
+            let previous = append.prev_log_id.map(|id| id.index);
+            let mut metrics = self.node.raft.metrics();
+            let arrival = async {
+                while metrics.borrow_watched().last_log_index < previous && metrics.changed().await.is_ok() {}
+            };
+            if C::timeout(PREDECESSOR_TIMEOUT, arrival).await.is_err() {
+                return encode_error("the append before this one has not arrived");
+            }
+        }
+        encode_result(self.node.raft.append_entries(append).await.as_ref().map(HintedResponse::new::<C>))
     }
 
     /// openraft overrides its lease only for a transfer from the leader that it follows. The request doesn't name that

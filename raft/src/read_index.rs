@@ -57,8 +57,8 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         lane: TrafficClass,
     ) -> ReadIndex {
         let (leader, index) = self.acknowledged()?;
-        if requester.is_some() {
-            self.leader_state.want(index);
+        if let Some((peer, _)) = requester {
+            self.leader_state.want(peer, index);
         }
         let mut followers = BTreeSet::from([self.id]);
         followers.extend(requester.filter(|(_, follows)| *follows == leader).map(|(id, _)| id));

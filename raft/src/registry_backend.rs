@@ -4,14 +4,15 @@ use crate::{
     backpressure::{Overload, PERMIT_TIMEOUT},
     clock_trust::ahead_ms,
     cluster_handle::{Cluster, Inner},
+    deadlines,
     linearizable_read_queue::READ_TIMEOUT,
-    network_trait::{Network, PeerCallError},
+    network_trait::{Network, PeerCallError, TrafficClass},
     openraft_type_config::TypeConfig,
-    peer_messages::{PeerRequest, SubmitResponse},
+    peer_messages::{self, PeerRequest, SubmitResponse},
     state_digest_check::DigestComparison,
     wait_for_apply::OutcomeWatch,
 };
-use futures_util::future::{Either, select};
+use futures_util::future::{Either, FusedFuture, select};
 use openraft::{
     errors::{ClientWriteError, RaftError},
     type_config::{TypeConfigExt, alias::InstantOf},
@@ -28,8 +29,6 @@ use storage::{View, WritePressure};
 const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long to wait for one leader before the command is sent again.
 const SEND_TIMEOUT: Duration = Duration::from_secs(3);
-/// How often to check whether the leader has changed.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Pause before a command is sent again.
 const RETRY: Duration = Duration::from_millis(20);
 /// The longest pause while the leader is overloaded. It doubles each time.
@@ -43,6 +42,12 @@ const CLOCK_MAX_MS: i64 = 10_000;
 const BUSY_COMMANDS: usize = 4;
 /// How long a busy node waits for that before it asks the leader.
 const COMMIT_NOTICE_TIMEOUT: Duration = Duration::from_millis(20);
+
+/// What a large command adds to each deadline on its way. More would not help, because the command expires.
+fn transfer_time(command: &Request) -> Duration {
+    let expiry = Duration::from_millis(journal::EXPIRES_MS.unsigned_abs());
+    deadlines::transfer_time(peer_messages::encode(command).len()).min(expiry)
+}
 
 impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
     fn counters(&self) -> Option<&registry::QueryCounters> {
@@ -83,8 +88,18 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         })?;
         let request = Request { issued: self.inner.node.time(), ..request };
         let watch = self.inner.node.progress.watch(svtrid);
-        let mut submission = Submission { inner: &self.inner, watch, sent: false };
+        let transfer_time = transfer_time(&request);
+        let mut submission = Submission { inner: &self.inner, watch, transfer_time, sent: false };
         let sent = submission.run(&request, permit_deadline).await;
+
+        // The outcome can overtake a large entry on its way back to this node, and the caller's next read would fail.
+        if sent.is_ok()
+            && !transfer_time.is_zero()
+            && !self.is_leader()
+            && !submission.watch.outcome.is_terminated()
+        {
+            drop(C::timeout(transfer_time, &mut submission.watch.outcome).await);
+        }
         sent.map_err(|error| {
             if let SubmitError::Overloaded(overload) = error {
                 backpressure.count_refusal(overload);
@@ -134,6 +149,7 @@ impl From<SubmitError> for Unavailable {
 struct Submission<'a, C: TypeConfig, N: Network> {
     inner: &'a Inner<C, N>,
     watch: OutcomeWatch,
+    transfer_time: Duration,
     /// The command may have been proposed, so an outcome may exist.
     sent: bool,
 }
@@ -144,7 +160,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         command: &Request,
         permit_deadline: InstantOf<C>,
     ) -> Result<Outcome, SubmitError> {
-        let until = C::now() + SUBMIT_TIMEOUT;
+        let until = C::now() + SUBMIT_TIMEOUT + self.transfer_time;
         let mut refused = Unavailable::NoLeader;
         let mut overloaded = None;
         let mut pause = RETRY;
@@ -196,6 +212,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         let node = &self.inner.node;
         let (id, leader) = node.leader()?;
         let outcome = &mut self.watch.outcome;
+        let lane = if self.transfer_time.is_zero() { TrafficClass::Forward } else { TrafficClass::Upload };
 
         let send = async {
             if id == node.id {
@@ -204,7 +221,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
 
             let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
             // A request that was never accepted can't be in the log, but one whose answer was lost can.
-            match node.call_at(id, &leader, &request, SEND_TIMEOUT).await {
+            match node.call_on(lane, id, &leader, &request, SEND_TIMEOUT).await {
                 Ok(submitted) => submitted,
                 Err(
                     PeerCallError::Unreachable(_)
@@ -215,18 +232,9 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
             }
         };
 
-        let deposed = async {
-            loop {
-                C::sleep(POLL_INTERVAL).await;
-                if node.leader().is_some_and(|(now, _)| now != id) {
-                    break;
-                }
-            }
-        };
-
         let answered = pin!(async {
             // A deposed leader may have replicated the command already, so its outcome is unknown.
-            match select(pin!(send), pin!(deposed)).await {
+            match select(pin!(send), pin!(node.leader_changed(id))).await {
                 Either::Left((submitted, _)) => submitted,
                 Either::Right(((), _)) => SubmitResponse::Unknown,
             }
@@ -256,7 +264,10 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let until = C::now() + READ_TIMEOUT;
         let index = self.reads.index(until).await?;
         if self.node.progress.applied() < index {
-            let reached = C::timeout(until - C::now(), self.node.progress.wait(index)).await;
+            // A distant node may have spent its time on finding a new leader.
+            let round_trip = self.node.leader().and_then(|(id, _)| self.node.net.round_trip(id));
+            let limit = deadlines::for_distance(until - C::now(), round_trip);
+            let reached = C::timeout(limit, self.node.progress.wait(index)).await;
             reached.ok().and_then(Result::ok).ok_or(Unavailable::NoLeader)?;
         }
         Ok(())
@@ -293,7 +304,10 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     pub(crate) async fn propose(&self, command: Request, sent: Timestamp) -> SubmitResponse {
         let _span = TraceSpan::of("lead", &command.by, command.svtrid);
         let by_ms = ahead_ms(sent, self.node.now());
-        if by_ms.abs() > CLOCK_MAX_MS {
+        let transfer_time = transfer_time(&command);
+        // A long time in transit looks like a clock that is behind. The rules refuse a command that is too old.
+        let may_be_in_transit = by_ms < 0 && !transfer_time.is_zero();
+        if by_ms.abs() > CLOCK_MAX_MS && !may_be_in_transit {
             return SubmitResponse::ClockOff { by_ms };
         }
 
@@ -321,7 +335,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let raft = self.node.raft.clone();
         let mut write =
             Box::pin(async move { raft.client_write(StampedRequest { at, request: command }).await });
-        let written = C::timeout(SEND_TIMEOUT, &mut write).await;
+        let written = C::timeout(SEND_TIMEOUT + transfer_time, &mut write).await;
         if written.is_err() {
             // the proposal may still succeed, so it keeps its permit until it ends
             drop(C::spawn(async move {

@@ -81,10 +81,14 @@ impl<N: Network> Peer<N> {
         if encoding == Encoding::Plain {
             return self.call(PeerRequest::RepairPart { transfer }, PART_TIMEOUT).await;
         }
-        let until = LiveConfig::now() + RESUME_TIMEOUT;
+        let mut until = None;
         loop {
             match self.call(PeerRequest::RepairCompressedPart { transfer, number }, PART_TIMEOUT).await {
-                Err(RepairError::Call(error)) => wait_to_retry::<LiveConfig>(error, until).await?,
+                Err(RepairError::Call(error)) => {
+                    // From the first failure, because the part may have waited behind the others for minutes.
+                    let until = *until.get_or_insert_with(|| LiveConfig::now() + RESUME_TIMEOUT);
+                    wait_to_retry::<LiveConfig>(error, until).await?;
+                }
                 answered => return answered,
             }
         }

@@ -129,7 +129,12 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
             wait_until_flushed::<C>(&self.node.store, &self.node.progress).await?;
         }
         let snapshot = Arc::new(self.node.store.snapshot());
-        let permit = snapshot.reserve()?;
+        let permit = snapshot.reserve_for_peer().inspect_err(|_| {
+            // A snapshot to an edge makes way for the next attempt.
+            if self.node.voters().contains(&to) {
+                self.node.snapshot_sender.record_waiting_voter(C::now());
+            }
+        })?;
         let header = snapshot.header().clone();
         tracing::info!(to, index = header.index, "sending the state to a node that repairs itself");
 

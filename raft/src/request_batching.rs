@@ -8,7 +8,10 @@
 //!
 //! Neither waits if a reader at the peer needs it, or if there is much to send.
 
-use crate::{leader_peer_tracking::LeaderState, openraft_type_config::TypeConfig};
+use crate::{
+    leader_peer_tracking::LeaderState,
+    openraft_type_config::{RaftRole, TypeConfig},
+};
 use futures_util::{
     Stream, StreamExt,
     future::{Either, select},
@@ -22,22 +25,26 @@ use std::{future::poll_fn, pin::pin, sync::Arc, task::Poll, time::Duration};
 
 /// How long a request that nobody waits for is delayed.
 const DELAY: Duration = Duration::from_millis(5);
-/// After a request with this many entries, the next one is sent at once.
+/// The same for an edge. There can be many, and each request costs the leader about as much as a command.
+const EDGE_DELAY: Duration = Duration::from_millis(50);
+/// After a request with this many entries, a voter or a standby gets the next one at once.
 const LARGE_BATCH: usize = 64;
 
 /// Combines the requests to `peer` where possible.
 pub(crate) fn batch_requests<C: TypeConfig>(
     leader_state: Arc<LeaderState<C>>,
     peer: u64,
+    role: RaftRole,
     requests: impl Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
 ) -> impl Stream<Item = AppendEntriesRequest<C>> + Send + 'static {
-    let first = Batcher { leader_state, peer, requests: requests.fuse(), last: None };
+    let first = Batcher { leader_state, peer, role, requests: requests.fuse(), last: None };
     stream::unfold(first, |mut batcher| async { Some((batcher.next().await?, batcher)) })
 }
 
 struct Batcher<C: TypeConfig, S> {
     leader_state: Arc<LeaderState<C>>,
     peer: u64,
+    role: RaftRole,
     requests: Fuse<S>,
     last: Option<LastRequest<C>>,
 }
@@ -47,6 +54,8 @@ struct LastRequest<C: TypeConfig> {
     entries: usize,
     /// The commit index that it contained.
     announced: u64,
+    /// It did not reach that index, so the peer is catching up.
+    has_backlog: bool,
 }
 
 impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C, S> {
@@ -56,18 +65,24 @@ impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C
             yield_once().await;
         }
 
+        let is_edge = self.role == RaftRole::Edge;
+        let has_more = |last: &LastRequest<C>| last.has_backlog || !is_edge && last.entries >= LARGE_BATCH;
         // don't delay the first request: it may be a probe, and consensus waits for its response
-        let request = match self.last.take().filter(|last| last.entries < LARGE_BATCH) {
-            Some(last) if self.leader_state.needs(self.peer) => self.with_entries(last.announced).await?,
+        let request = match self.last.take().filter(|last| !has_more(last)) {
+            Some(last) if !is_edge && self.leader_state.needs(self.peer) => {
+                self.with_entries(last.announced).await?
+            }
             Some(last) => {
-                let until = pin!(C::sleep_until(last.at + DELAY));
-                select(pin!(self.leader_state.wants_more_than(last.announced)), until).await;
+                let until = pin!(C::sleep_until(last.at + if is_edge { EDGE_DELAY } else { DELAY }));
+                select(pin!(self.leader_state.wants_more_than(self.peer, last.announced)), until).await;
                 self.requests.next().await?
             }
             None => self.requests.next().await?,
         };
         let announced = request.leader_commit.map_or(0, |committed| committed.index);
-        self.last = Some(LastRequest { at: C::now(), entries: request.entries.len(), announced });
+        let has_backlog = request.entries.last().is_some_and(|entry| entry.log_id.index < announced);
+        self.last =
+            Some(LastRequest { at: C::now(), entries: request.entries.len(), announced, has_backlog });
         Some(request)
     }
 
@@ -76,7 +91,7 @@ impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C
         let mut request = self.requests.next().await?;
         let mut time_is_up = pin!(C::sleep(DELAY));
         while request.entries.is_empty() {
-            let is_wanted = pin!(self.leader_state.wants_more_than(announced));
+            let is_wanted = pin!(self.leader_state.wants_more_than(self.peer, announced));
             match select(self.requests.next(), select(is_wanted, &mut time_is_up)).await {
                 Either::Left((Some(newer), _)) => request = newer,
                 Either::Left((None, _)) | Either::Right(_) => break,
@@ -101,7 +116,7 @@ async fn yield_once() {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
     use crate::{
         leader_peer_tracking::tests::leader_of,
@@ -118,7 +133,7 @@ mod tests {
 
     const SOON: Duration = Duration::from_millis(1);
 
-    /// Node 1 leads three voters; node 9 is an edge. This is what it sends.
+    /// Node 1 leads three voters; node 8 is a standby, and node 9 an edge. This is what it sends.
     struct TestLeader {
         leader_state: Arc<LeaderState<LiveConfig>>,
         began: Instant,
@@ -135,7 +150,7 @@ mod tests {
         LogId::new(Leader { term: 1, node_id: 1 }, index)
     }
 
-    fn request(prev: u64, last: u64, committed: u64) -> Request {
+    pub(crate) fn request(prev: u64, last: u64, committed: u64) -> Request {
         let entry = |index| RaftEntry { log_id: id(index), payload: Payload::Blank };
         AppendEntriesRequest {
             vote: Vote::new_committed(1, 1),
@@ -153,7 +168,8 @@ mod tests {
         fn to(&self, peer: u64) -> PeerLink<'_> {
             let (consensus, requests) = mpsc::unbounded_channel();
             let requests = stream::unfold(requests, |mut r| async { Some((r.recv().await?, r)) });
-            let sent = batch_requests(self.leader_state.clone(), peer, Box::pin(requests)).boxed();
+            let role = if peer == 9 { RaftRole::Edge } else { RaftRole::Voter };
+            let sent = batch_requests(self.leader_state.clone(), peer, role, Box::pin(requests)).boxed();
             PeerLink { leader: self, consensus, sent }
         }
 
@@ -210,22 +226,22 @@ mod tests {
         let leader_state = leader.leader_state.clone();
         tokio::spawn(async move {
             sleep(SOON).await;
-            leader_state.want(1);
+            leader_state.want(2, 1);
             sleep(SOON).await;
-            leader_state.want(2);
+            leader_state.want(2, 2);
         });
         assert_eq!(link.sent().await, (0, 2, DELAY + 2 * SOON), "1 was told already");
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_peer_that_no_write_waits_for_gets_combined_requests() {
-        for peer in [3, 9] {
+        for peer in [3, 8] {
             let leader = TestLeader::new();
             let mut link = leader.connected(peer).await;
             link.offer(1, 4, 1);
             assert_eq!(link.sent().await, (3, 1, DELAY));
             link.offer(4, 5, 4);
-            leader.leader_state.want(4);
+            leader.leader_state.want(peer, 4);
             assert_eq!(link.sent().await, (1, 4, DELAY), "at once for a reader");
             link.offer(5, 5 + LARGE_BATCH as u64, 5);
             assert_eq!(link.sent().await, (LARGE_BATCH, 5, 2 * DELAY));
@@ -235,11 +251,25 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn an_edge_waits_longer_unless_it_has_a_reader_or_a_backlog() {
+        let leader = TestLeader::new();
+        let mut link = leader.connected(9).await;
+        link.offer(1, 2, 1);
+        leader.leader_state.want(3, 1);
+        assert_eq!(link.sent().await, (1, 1, EDGE_DELAY), "the reader is at another node");
+        link.offer(2, 3, 9);
+        leader.leader_state.want(9, 2);
+        assert_eq!(link.sent().await, (1, 9, EDGE_DELAY));
+        link.offer(3, 9, 9);
+        assert_eq!(link.sent().await, (6, 9, EDGE_DELAY));
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn next_request_has_the_commit_index_that_the_last_response_brought() {
         let committed = Arc::new(AtomicU64::new(0));
         let seen = committed.clone();
         let requests = stream::iter(0..).map(move |prev| request(prev, prev + 1, seen.load(Relaxed)));
-        let mut sent = batch_requests(TestLeader::new().leader_state, 2, requests).boxed();
+        let mut sent = batch_requests(TestLeader::new().leader_state, 2, RaftRole::Voter, requests).boxed();
         sent.next().await.unwrap();
 
         tokio::spawn(async move { committed.store(1, Relaxed) });

@@ -1,7 +1,7 @@
 //! The basis that all parts of a node share: its identity, consensus, log and state, and requests to peers.
 
 use crate::{
-    leader_peer_tracking::LeaderState,
+    leader_peer_tracking::{LAG_MAX, LeaderState},
     network_trait::{Network, PeerCallError, TrafficClass},
     node_version::NodeRelease,
     openraft_type_config::{NodeInfo, TypeConfig},
@@ -23,6 +23,11 @@ use std::{
     time::Duration,
 };
 use storage::{Log, Store};
+
+/// A peer that lacks more bytes of log neither becomes a voter nor is handed leadership.
+const LAG_BYTES_MAX: usize = 1 << 20;
+
+const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub(crate) struct Node<C: TypeConfig, N: Network> {
     pub(crate) id: u64,
@@ -82,6 +87,16 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         Some((id, node))
     }
 
+    /// Returns once this node knows another leader than `old`.
+    pub(crate) async fn leader_changed(&self, old: u64) {
+        loop {
+            C::sleep(LEADER_POLL_INTERVAL).await;
+            if self.leader().is_some_and(|(now, _)| now != old) {
+                return;
+            }
+        }
+    }
+
     pub(crate) fn members(&self) -> BTreeMap<u64, NodeInfo> {
         self.membership().1
     }
@@ -107,6 +122,11 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         metrics.membership_config.membership().voter_ids().collect()
     }
 
+    /// The longest known round trip to a voter.
+    pub(crate) fn farthest_voter(&self) -> Option<Duration> {
+        self.voters().into_iter().filter_map(|id| self.net.round_trip(id)).max()
+    }
+
     /// Whether the state here says that a node was removed permanently.
     pub(crate) fn is_removed(&self, id: u64) -> bool {
         node::is_removed(&self.store.view(), id).unwrap_or_else(|error| {
@@ -122,6 +142,15 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     /// On the leader: the index up to which a peer is known to have the log.
     pub(crate) fn matched(&self, id: u64) -> u64 {
         self.leader_state.matched(id).unwrap_or(0)
+    }
+
+    /// On the leader: whether writes would have to wait if they needed this peer now. A few entries can be large.
+    pub(crate) fn is_lagging(&self, id: u64) -> bool {
+        let missing = self.matched(id) + 1..self.last_log() + 1;
+        let is_large =
+            |entries: Vec<Arc<[u8]>>| entries.iter().map(|entry| entry.len()).sum::<usize>() > LAG_BYTES_MAX;
+        missing.end.saturating_sub(missing.start) >= LAG_MAX
+            || self.log.read_limited(missing, LAG_BYTES_MAX).is_ok_and(is_large)
     }
 
     /// Sends a request to a member, on the lane for requests outside of consensus.

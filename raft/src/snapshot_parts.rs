@@ -3,7 +3,7 @@
 //! Parts are numbered, and each is compressed by itself. So many can be in flight, and a lost one can be sent again.
 //! Releases up to 0.4 know only plain parts, which go one at a time and only once.
 
-use crate::{network_trait::PeerCallError, openraft_type_config::TypeConfig};
+use crate::{deadlines::RATE_MIN, network_trait::PeerCallError, openraft_type_config::TypeConfig};
 use flate2::{Compression, bufread::DeflateDecoder, write::DeflateEncoder};
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use std::{
@@ -17,7 +17,7 @@ use tokio::sync::mpsc;
 
 /// The size of a part before it is compressed. A larger one is never unpacked.
 pub(crate) const UNPACKED_BYTES: usize = 256 << 10;
-/// The most compressed parts in flight. At the lowest rate they all arrive within [`PART_TIMEOUT`].
+/// The most compressed parts in flight.
 pub(crate) const WINDOW: usize = 64;
 /// The most parts waiting between the disk thread and the network.
 pub(crate) const PARTS_AHEAD: usize = 4;
@@ -26,15 +26,15 @@ const EFFORT: u32 = 2;
 /// While there are writes, a transfer pauses this long for each MiB. This leaves processor time and disk bandwidth for
 /// the writes.
 const PAUSE_PER_MIB: Duration = Duration::from_millis(40);
-/// How long one attempt to send a part may take.
+/// How long a transfer may be silent before its parts are sent again.
 pub(crate) const PART_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a part is tried again. The snapshot is held meanwhile.
 pub(crate) const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) const RETRY_PAUSE: Duration = Duration::from_millis(500);
-/// After this time a transfer must reach this average rate, in bytes per second before compression. A slow receiver
-/// blocks all other transfers, and the file can't reuse the snapshot's pages. One outage doesn't count.
+/// After this time a transfer must reach [`RATE_MIN`] on average, before compression. One outage doesn't count.
 const RATE_FROM: Duration = Duration::from_secs(60);
-const RATE_MIN: u64 = 1 << 20;
+/// Enough for 20 million names at 2 Mbit/s. Other edges wait meanwhile, and the file can't reuse the snapshot's pages.
+const TRANSFER_MAX: Duration = Duration::from_secs(12 * 3600);
 
 /// Whether disk work runs on separate threads. A simulation has none and keeps the whole stream in memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -177,7 +177,7 @@ impl<C: TypeConfig> OutgoingParts<C> {
 }
 
 fn is_too_slow(bytes: u64, took: Duration) -> bool {
-    took > RATE_FROM && bytes < RATE_MIN * took.as_secs()
+    took > TRANSFER_MAX || took > RATE_FROM && bytes < RATE_MIN * took.as_secs()
 }
 
 /// Ends with the stream or with an error.
@@ -291,8 +291,9 @@ mod tests {
     fn a_transfer_has_a_minute_and_then_a_rate() {
         let minute = Duration::from_secs(60);
         assert!(!is_too_slow(0, minute));
-        assert!(is_too_slow(60 << 20, minute + Duration::from_secs(5)));
-        assert!(!is_too_slow(65 << 20, minute + Duration::from_secs(5)));
+        assert!(is_too_slow(60 * RATE_MIN, minute + Duration::from_secs(5)));
+        assert!(!is_too_slow(65 * RATE_MIN, minute + Duration::from_secs(5)));
+        assert!(is_too_slow(u64::MAX, TRANSFER_MAX + minute));
     }
 
     #[tokio::test(start_paused = true)]

@@ -87,7 +87,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
 
         // check this before anything is sent: a receiver deletes its previous data when a new transfer begins
         self.yield_to_voter()?;
-        let permit = source.reserve().map_err(|e| {
+        let permit = source.reserve_for_peer().map_err(|e| {
             if self.node.role == RaftRole::Voter {
                 self.snapshot_sender.record_waiting_voter(C::now());
             }
@@ -98,7 +98,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         let begin = PeerRequest::SnapshotBegin(Box::new(announced));
         let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await.map_err(streaming_error::<C>)?;
         let sent = self.complete(vote, transfer, index, source, permit).await;
-        if sent.is_err() {
+        if let Err(error) = &sent {
+            tracing::info!(to = self.id, index, %error, "a snapshot was not delivered; it is sent again");
             // this releases the snapshot first, so the next attempt uses a newer one
             C::sleep(self.snapshot_sender.record_failure(self.id)).await;
         }
@@ -153,7 +154,10 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
                     Ok(None) => is_read = true,
                     Err(error) => return Err(StreamingError::Unreachable(Unreachable::new(&error))),
                 },
-                Some(sent) = in_flight.next() => sent.map_err(streaming_error::<C>)?,
+                Some(sent) = in_flight.next() => {
+                    sent.map_err(streaming_error::<C>)?;
+                    self.snapshot_sender.record_progress(self.id, C::now());
+                }
                 // the checks below also apply while the connection is broken
                 () = C::sleep(RETRY_PAUSE) => {}
             }
@@ -182,15 +186,18 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         }
 
         let request = PeerRequest::SnapshotCompressedPart { transfer, number, bytes };
-        let until = C::now() + RESUME_TIMEOUT;
-        let mut sent = self.call::<()>(&request, PART_TIMEOUT).await;
-        while let Err(error) = sent {
-            wait_to_retry::<C>(error, until).await?;
-            // often only the acknowledgement was lost
-            sent = match self.has_part(transfer, number).await {
-                Ok(false) => self.call(&request, PART_TIMEOUT).await,
-                other => other.map(drop),
-            };
+        while let Err(mut error) = self.call::<()>(&request, PART_TIMEOUT).await {
+            // From now, because the part may have waited behind the others for minutes.
+            let until = C::now() + RESUME_TIMEOUT;
+            loop {
+                wait_to_retry::<C>(error, until).await?;
+                // often only the acknowledgement was lost
+                match self.has_part(transfer, number).await {
+                    Ok(true) => return Ok(()),
+                    Ok(false) => break,
+                    Err(again) => error = again,
+                }
+            }
         }
         Ok(())
     }

@@ -15,7 +15,9 @@ use crate::{
     openraft_type_config::{LogId, RaftRole, TypeConfig, Vote},
     peer_messages::{AppendResponse, PART_BYTES, PeerRequest, SnapshotOffer, VoteRequest},
 };
-use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, VoteResponse};
+use openraft::raft::{
+    AppendEntriesRequest, AppendError, AppendResult, ConflictHint, SnapshotResponse, VoteResponse,
+};
 
 /// How far a peer's term may be above the highest one known here.
 ///
@@ -25,6 +27,9 @@ use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, SnapshotRe
 pub(crate) const TERMS_AHEAD: u64 = 1 << 24;
 /// No log has this many entries. Near `u64::MAX` the next index would overflow.
 const INDEX_MAX: u64 = 1 << 62;
+
+/// The most entries in a conflict's hint. openraft sends eight.
+const HINT_MAX: usize = 64;
 
 /// The longest address of a node: a name in the DNS and a port.
 const ADDRESS_MAX: usize = 260;
@@ -103,6 +108,7 @@ impl<C: TypeConfig> PeerRequest<C> {
         matches!(
             self,
             PeerRequest::Append(_)
+                | PeerRequest::PipelinedAppend { .. }
                 | PeerRequest::Vote(_)
                 | PeerRequest::PreVote(_)
                 | PeerRequest::TransferLeader(_)
@@ -120,7 +126,9 @@ impl<C: TypeConfig> PeerRequest<C> {
     /// Whether a request from node `from` is plausible. `known` is the highest term known here.
     pub(crate) fn validate(&self, from: u64, known: u64) -> Result<(), InvalidMessage> {
         match self {
-            PeerRequest::Append(rpc) => append(from, known, rpc),
+            PeerRequest::Append(rpc) | PeerRequest::PipelinedAppend { append: rpc, .. } => {
+                append(from, known, rpc)
+            }
             PeerRequest::Vote(rpc) | PeerRequest::PreVote(rpc) => validate_candidate(from, known, rpc),
             PeerRequest::TransferLeader(rpc) => validate_leader(from, known, rpc.from_leader()),
             PeerRequest::Acknowledged { leader, .. } => validate_leader(from, known, leader),
@@ -237,7 +245,7 @@ pub(crate) fn validate_against_committed(
 
 /// The facts about an append that its response must match.
 pub(crate) struct SentAppend {
-    vote: Vote,
+    pub(crate) vote: Vote,
     prev: Option<LogId>,
     /// The last entry, or `prev` without entries.
     last: Option<LogId>,
@@ -246,6 +254,16 @@ pub(crate) struct SentAppend {
 impl SentAppend {
     pub(crate) fn new<C: TypeConfig>(rpc: &AppendEntriesRequest<C>) -> SentAppend {
         SentAppend { vote: rpc.vote, prev: rpc.prev_log_id, last: rpc.last_log_id() }
+    }
+
+    /// The hint of a conflict, if it describes a log that ends before this append. Without it the leader only searches
+    /// longer. A false one can't harm others, because it acknowledges nothing.
+    pub(crate) fn validate_hint<C: TypeConfig>(&self, log_ids: Vec<LogId>) -> Option<ConflictHint<C>> {
+        let prev = self.prev?;
+        let is_valid = log_ids.len() <= HINT_MAX
+            && log_ids.is_sorted_by(|a, b| a < b && a.index < b.index)
+            && log_ids.iter().all(|id| id.index < prev.index && validate_log_id(id, &self.vote).is_ok());
+        is_valid.then(|| ConflictHint::new(log_ids))
     }
 
     /// What the response to this append means to openraft, if it is plausible. `has` returns the index up to which the
@@ -433,6 +451,17 @@ mod tests {
             let part = AppendResponse::PartialSuccess(part);
             assert!(!response(&append(own, Some(prev), &entries), part, None));
         }
+    }
+
+    #[test]
+    fn a_hint_describes_a_log_that_ends_before_the_append() {
+        let sent = SentAppend::new(&append(vote(7, 1, true), Some(id(7, 1, 100)), &[]));
+        let is_valid = |log_ids: &[LogId]| sent.validate_hint::<LiveConfig>(log_ids.to_vec()).is_some();
+        assert!(is_valid(&[]) && is_valid(&[id(5, 2, 9), id(6, 3, 99)]));
+        for last in [id(6, 3, 100), id(6, 3, u64::MAX), id(8, 3, 10), id(4, 3, 10), id(6, 3, 9)] {
+            assert!(!is_valid(&[id(5, 2, 9), last]), "{last}");
+        }
+        assert!(!is_valid(&Vec::from_iter((0..99).map(|index| id(5, 2, index)))));
     }
 
     #[test]

@@ -92,7 +92,7 @@ async fn a_peer_refuses_an_edge_that_asks_again_and_everybody_if_its_digest_diff
     harness.crash(3).await;
 
     // A request that meets another snapshot costs the edge two seconds, and a transfer a minute.
-    let permit = harness.node(1).store().snapshot().reserve().unwrap();
+    let permit = harness.node(1).store().snapshot().reserve_for_peer().unwrap();
     harness.repair(3, 1).await.unwrap_err();
     drop(permit);
     tokio::time::sleep(Duration::from_secs(2)).await;

@@ -329,3 +329,19 @@ async fn reconnecting_peer_holds_few_connections() {
     }
     assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the newest one lives");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_handshake_outlives_its_call_and_serves_the_next() {
+    let pair = Pair::new().await;
+    let net = pair.client();
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let there = NodeInfo { raft: listener.local_addr().unwrap().to_string(), ..NodeInfo::default() };
+    let call = |limit| net.call(2, &there, TrafficClass::Read, b"hello".to_vec(), limit);
+    assert!(matches!(call(Duration::from_millis(20)).await, Err(PeerCallError::Unreachable(_))));
+
+    // Only that first connection is ever passed on.
+    let (mut near, _) = listener.accept().await.unwrap();
+    let mut far = TcpStream::connect(pair.server_address).await.unwrap();
+    tokio::spawn(async move { tokio::io::copy_bidirectional(&mut near, &mut far).await });
+    assert_eq!(call(TIMEOUT).await, Ok(b"hello".to_vec()));
+}

@@ -6,7 +6,9 @@
 
 mod certificate_recheck;
 mod client;
+mod connection;
 mod frame;
+mod round_trip;
 mod server;
 mod socket_options;
 

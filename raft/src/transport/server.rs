@@ -20,7 +20,7 @@ use tokio::{
     net::{TcpListener, TcpStream},
     sync::{Notify, Semaphore, mpsc},
     task::JoinSet,
-    time::{sleep, timeout},
+    time::{Instant, sleep, timeout},
 };
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 
@@ -205,7 +205,9 @@ impl PeerAcceptor {
         socket_options::prepare(&tcp)?;
         let address: SocketAddr = tcp.peer_addr()?;
         let handshake = TlsAcceptor::from(self.tls.clone()).accept(tcp);
+        let began = Instant::now();
         let stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;
+        socket_options::allow_for_distance(stream.get_ref().0, began.elapsed())?;
 
         let certificate = stream.get_ref().1.peer_certificates().and_then(|c| c.first());
         let certificate = certificate.map(|c| c.clone().into_owned());

@@ -14,6 +14,9 @@ use storage::codec;
 type Leader = LeaderId<u64, u64>;
 type Vote = openraft::impls::Vote<Leader>;
 
+/// The position of that request, which the list below doesn't reach.
+const PIPELINED_APPEND: u32 = 29;
+
 /// The requests between nodes, as encoded. Some variants leave out their content.
 #[derive(Serialize)]
 pub enum PeerRequest {
@@ -107,6 +110,11 @@ pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
             PeerRequest::SnapshotEnd { transfer: 1 },
         ];
         all.extend(asked.iter().map(codec::encode_record));
+        for request in asked {
+            if let PeerRequest::Append(append) = request {
+                all.push(codec::encode_record(&(PIPELINED_APPEND, append, false)));
+            }
+        }
     }
     all
 }
@@ -115,7 +123,13 @@ pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
 /// believe something impossible.
 pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
     let encoded = |response: AppendResponse| codec::encode_record(&Ok::<_, String>(response));
+    let hinted = |response: AppendResponse, hint: Option<Vec<LogId<Leader>>>| {
+        codec::encode_record(&Ok::<_, String>((response, hint)))
+    };
     let mut all = vec![
+        hinted(AppendResponse::Conflict, Some(vec![])),
+        hinted(AppendResponse::Conflict, Some(vec![id(term, from, u64::MAX)])),
+        hinted(AppendResponse::PartialSuccess(None), None),
         encoded(AppendResponse::Conflict),
         encoded(AppendResponse::PartialSuccess(None)),
         encoded(AppendResponse::PartialSuccess(Some(id(term, from, u64::MAX)))),
@@ -129,6 +143,7 @@ pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
         let vote = vote(term, node, committed);
         let last_log_id = Some(id(term, node, u64::MAX));
         all.push(encoded(AppendResponse::HigherVote(vote)));
+        all.push(hinted(AppendResponse::HigherVote(vote), None));
         all.push(codec::encode_record(&Ok::<_, String>(SnapshotResponse::<LiveConfig>::new(vote))));
         for vote_granted in [true, false] {
             let response = VoteResponse::<LiveConfig> { vote, vote_granted, last_log_id };

@@ -18,7 +18,7 @@ use registry::{
 use std::{sync::Arc, time::Duration};
 use storage::Read;
 
-const STANDBY: u64 = 4;
+pub const STANDBY: u64 = 4;
 /// No election that waits for silence begins sooner after the last heartbeat.
 const LEASE: Duration = Duration::from_millis(TimingProfile::REGION.election_max_ms);
 /// The longest acceptable pause in writes after a kill, with round trips of up to 4 ms.
@@ -28,7 +28,7 @@ fn simulate(seed: u64, scenario: impl AsyncFnOnce(&Arc<World>)) {
     simulate_with_clients(seed, 1, scenario);
 }
 
-fn simulate_with_clients(seed: u64, clients: u64, scenario: impl AsyncFnOnce(&Arc<World>)) {
+pub fn simulate_with_clients(seed: u64, clients: u64, scenario: impl AsyncFnOnce(&Arc<World>)) {
     let played = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
         with_clients(world, clients, async |world: &Arc<World>| {
             settle().await;
@@ -42,7 +42,7 @@ fn simulate_with_clients(seed: u64, clients: u64, scenario: impl AsyncFnOnce(&Ar
     }
 }
 
-async fn sleep_ms(ms: u64) {
+pub async fn sleep_ms(ms: u64) {
     Sim::sleep(Duration::from_millis(ms)).await;
 }
 
@@ -52,7 +52,7 @@ async fn settle() {
 }
 
 /// The leader and the two other voters.
-fn roles(world: &World) -> (u64, [u64; 2]) {
+pub fn roles(world: &World) -> (u64, [u64; 2]) {
     let leader = world.leader().unwrap().id();
     let followers: Vec<u64> = VOTERS.into_iter().filter(|id| *id != leader).collect();
     (leader, [followers[0], followers[1]])
@@ -67,7 +67,7 @@ async fn elections_during(world: &World, trouble: impl Future<Output = ()>) -> u
 }
 
 /// Submits one command at a node, which must resend it by itself. Returns its index and how long it took.
-async fn write(world: &World, id: u64) -> (u64, Duration) {
+pub async fn write(world: &World, id: u64) -> (u64, Duration) {
     let began = world.elapsed();
     let (node, group) = world.node(id).unwrap();
     let by = Actor::operator("simulation");
@@ -162,17 +162,6 @@ fn a_lost_heartbeat_causes_no_election() {
             assert!(world.lock().network.loses_append.is_empty(), "both heartbeats were lost");
         }
         assert_eq!(roles(world).0, leader);
-    });
-}
-
-#[test]
-fn a_learner_that_is_several_heartbeats_away_follows_and_is_not_silent() {
-    simulate_with_clients(15, 0, async |world: &Arc<World>| {
-        world.lock().network.distance_ms.insert(STANDBY, 350);
-        let (index, _) = write(world, roles(world).0).await;
-        sleep_ms(5_000).await;
-        assert!(world.node(STANDBY).unwrap().0.store().applied() >= index);
-        assert!(!world.leader().unwrap().status().silent.contains(&STANDBY));
     });
 }
 

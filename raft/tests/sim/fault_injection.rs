@@ -5,6 +5,7 @@ use super::{
     deterministic_runtime::Sim,
     shared_run_state::{Inner, NODES, VOTERS, World},
     simulated_connections::links_of,
+    simulated_links::SlowLink,
     simulated_network::NetworkFaults,
 };
 use openraft::type_config::TypeConfigExt;
@@ -130,7 +131,7 @@ impl World {
     fn inject_one(self: &Arc<Self>) -> Vec<u64> {
         let leader = self.leader().map(|node| node.id());
         let mut inner = self.lock();
-        match inner.rng.below(112) {
+        match inner.rng.below(120) {
             0..6 => inner.rng.pick(&NODES).into_iter().collect(),
             6..12 => leader.into_iter().collect(),
             12..15 => NODES.into_iter().filter(|_| inner.rng.permille(500)).collect(),
@@ -174,6 +175,10 @@ impl World {
             }
             68..76 => {
                 reset_connections(&mut inner, leader);
+                Vec::new()
+            }
+            76..82 => {
+                slow_link(&mut inner);
                 Vec::new()
             }
             _ => {
@@ -300,6 +305,16 @@ impl Inner {
         }
         self.note(format_args!("all is calm"));
     }
+}
+
+fn slow_link(inner: &mut Inner) {
+    let id = inner.rng.pick(&NODES).unwrap();
+    let round_trip_ms = inner.rng.between(10, if VOTERS.contains(&id) { 100 } else { 600 });
+    let handshake_ms = round_trip_ms * inner.rng.between(2, 8);
+    let link =
+        SlowLink { round_trip_ms, handshake_ms, bytes_per_s: Some(inner.rng.between(20_000, 250_000)) };
+    inner.network.links.of_node.insert(id, link);
+    inner.note(format_args!("node {id} has {link:?}"));
 }
 
 /// Splits the nodes into two groups that can't reach each other.

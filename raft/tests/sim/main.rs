@@ -12,6 +12,7 @@ mod client_workload;
 mod clock_scenarios;
 mod deterministic_runtime;
 mod deterministic_watch_channel;
+mod distance_scenarios;
 mod event_trace;
 mod failover_scenarios;
 mod fault_injection;
@@ -24,6 +25,7 @@ mod linearizability;
 mod rolling_upgrade;
 mod shared_run_state;
 mod simulated_connections;
+mod simulated_links;
 mod simulated_machine;
 mod simulated_network;
 
@@ -304,6 +306,8 @@ fn an_acknowledgement_before_the_sync_is_caught() {
         "was over before",
         // the node flushed entries that the log had falsely acknowledged
         "the state was drained up to",
+        // the leader has told it what it had acknowledged
+        "but its log ends at",
         // an assertion in openraft, only in debug builds
         "log reversion is not allowed",
     ];

@@ -1,21 +1,18 @@
 //! The simulated network. It delays, loses and repeats messages, cuts connections in one or both directions, and makes
 //! peers hang. Each message has its own task, which survives a crash of the sender but not of the receiver.
-//! `simulated_connections` closes and refuses connections.
+//! `simulated_connections` closes and refuses connections, and `simulated_links` adds distance and rates.
 
 use super::{
     deterministic_runtime::{Seeded, Sim},
     shared_run_state::{Inner, World},
+    simulated_links::Links,
 };
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
 use raft::{
-    NodeInfo,
+    NodeInfo, deadlines,
     network_trait::{Network, PeerCallError, PeerService, TrafficClass},
 };
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::sync::oneshot;
 
 /// How often a delayed message checks whether the peer still hangs.
@@ -26,6 +23,7 @@ const APPEND: u8 = 0;
 const VOTE: u8 = 1;
 const LEADER_GONE: u8 = 21;
 const SNAPSHOT_HAS_PART: u8 = 26;
+const PIPELINED_APPEND: u8 = 29;
 const UNKNOWN_KIND: u8 = 127;
 
 #[derive(Debug)]
@@ -38,8 +36,7 @@ pub struct NetworkFaults {
     pub hung: BTreeSet<u64>,
     /// The next append to each of these nodes is lost.
     pub loses_append: BTreeSet<u64>,
-    /// Requests to these nodes take this much longer.
-    pub distance_ms: BTreeMap<u64, u64>,
+    pub links: Links,
     pub lost_permille: u64,
     pub repeated_permille: u64,
     pub delay_ms: u64,
@@ -62,7 +59,7 @@ impl Default for NetworkFaults {
             rejected: BTreeSet::new(),
             hung: BTreeSet::new(),
             loses_append: BTreeSet::new(),
-            distance_ms: BTreeMap::new(),
+            links: Links::default(),
             lost_permille: 0,
             repeated_permille: 0,
             delay_ms: 2,
@@ -124,7 +121,7 @@ impl SimNet {
             Delivery::Lost
         } else {
             let mut after = || rng.between(0, network.delay_ms);
-            let after_ms = after() + network.distance_ms.get(&to).copied().unwrap_or(0);
+            let after_ms = after();
             let later = 3 * after() + 5;
             let repeated = rng.permille(network.repeated_permille);
             Delivery::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
@@ -192,7 +189,7 @@ impl SimNet {
         };
         let from = self.from;
         let connection = self.world.lock().connect((from, self.life), to);
-        if matches!(request.get(1), Some(&(LEADER_GONE | SNAPSHOT_HAS_PART)))
+        if matches!(request.get(1), Some(&(LEADER_GONE | SNAPSHOT_HAS_PART | PIPELINED_APPEND)))
             && self.world.lock().runs_old_release(to)
         {
             request[1] = UNKNOWN_KIND;
@@ -209,7 +206,7 @@ impl SimNet {
         let mut inner = self.world.lock();
         let Inner { rng, network, .. } = &mut *inner;
         let lost = network.cut.contains(&(to, self.from)) || rng.permille(network.lost_permille);
-        (rng.between(0, network.delay_ms), lost)
+        (rng.between(0, network.delay_ms) + network.links.between(self.from, to).round_trip_ms / 2, lost)
     }
 }
 
@@ -222,6 +219,21 @@ impl Network for SimNet {
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {
+        let mut limit = deadlines::for_distance(limit, self.round_trip(to));
+        let handshake = self.handshake_left(to, lane);
+        if !handshake.is_zero() {
+            Sim::sleep(handshake.min(limit)).await;
+        }
+        if handshake > limit {
+            return Err(PeerCallError::Unreachable("no connection in time".into()));
+        }
+
+        let transit = self.enqueue(to, lane, request.len());
+        limit += deadlines::transfer_time(request.len());
+        if lane.is_bulk() {
+            limit += transit.queued;
+        }
+
         let until = Sim::now() + limit;
         let (reply, replied) = oneshot::channel();
         match self.plan_delivery(to, lane, &request) {
@@ -232,9 +244,9 @@ impl Network for SimNet {
             Delivery::Lost => {}
             Delivery::Arrives { after_ms, again_after_ms } => {
                 if let Some(again) = again_after_ms {
-                    self.spawn_delivery(to, request.clone(), again, None);
+                    self.spawn_delivery(to, request.clone(), transit.total_ms + again, None);
                 }
-                self.spawn_delivery(to, request, after_ms, Some(reply));
+                self.spawn_delivery(to, request, transit.total_ms + after_ms, Some(reply));
                 if let Ok(Ok(response)) = Sim::timeout(limit, replied).await {
                     return response;
                 }
@@ -242,5 +254,13 @@ impl Network for SimNet {
         }
         Sim::sleep_until(until).await;
         Err(PeerCallError::Lost("no answer in time".into()))
+    }
+
+    fn preconnect(&self, to: u64, _: &NodeInfo, lane: TrafficClass) {
+        self.handshake_left(to, lane);
+    }
+
+    fn round_trip(&self, to: u64) -> Option<Duration> {
+        Some(Duration::from_millis(self.world.lock().network.links.between(self.from, to).round_trip_ms))
     }
 }

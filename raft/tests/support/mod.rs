@@ -77,6 +77,12 @@ struct Shared {
 }
 
 impl Network for MemNet {
+    fn round_trip(&self, _: u64) -> Option<Duration> {
+        None
+    }
+
+    fn preconnect(&self, _: u64, _: &NodeInfo, _: TrafficClass) {}
+
     async fn call(
         &self,
         to: u64,

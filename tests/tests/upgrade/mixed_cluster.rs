@@ -15,7 +15,7 @@ use tests::{
     write_load::{WriteLoad, verify},
 };
 
-const LAST_RELEASE: &str = "0.4.0";
+const LAST_RELEASE: &str = "0.5.0";
 /// On a busy machine, the election timeout may come first. A request for votes that a peer can't read fails each time.
 const ATTEMPTS: usize = 5;
 

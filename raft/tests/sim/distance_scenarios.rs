@@ -1,0 +1,84 @@
+//! Long and thin links as fixed scenarios. All times are virtual.
+
+use super::{
+    failover_scenarios::{STANDBY, roles, simulate_with_clients, sleep_ms, write},
+    shared_run_state::{VOTERS, World},
+    simulated_links::SlowLink,
+};
+use futures_util::future::join_all;
+use registry::{
+    Actor, Backend, Command, Freshness,
+    tld::{ReservationType, ReserveLabel},
+};
+use std::{sync::Arc, time::Duration};
+
+const FARTHEST: SlowLink = SlowLink { round_trip_ms: 600, handshake_ms: 1_200, bytes_per_s: Some(250_000) };
+
+#[test]
+fn a_distant_standby_reads_and_writes_after_a_slow_handshake_and_is_not_silent() {
+    simulate_with_clients(15, 0, async |world: &Arc<World>| {
+        world.lock().network.links.of_node.insert(STANDBY, SlowLink { handshake_ms: 3_500, ..FARTHEST });
+        world.kill(STANDBY);
+        world.boot(STANDBY);
+        sleep_ms(6_000).await;
+
+        let (index, _) = write(world, STANDBY).await;
+        let (standby, _) = world.node(STANDBY).unwrap();
+        standby.view(Freshness::Linearizable).await.unwrap();
+        assert!(standby.store().applied() >= index);
+        for _ in 0..50 {
+            sleep_ms(100).await;
+            assert!(world.leader().unwrap().status().silent.is_empty() && standby.status().silent.is_empty());
+        }
+    });
+}
+
+#[test]
+fn overlapping_writes_take_one_round_trip_each_although_appends_overtake_each_other() {
+    simulate_with_clients(17, 0, async |world: &Arc<World>| {
+        let link = SlowLink { round_trip_ms: 100, ..SlowLink::default() };
+        world.lock().network.links.of_node.extend(VOTERS.map(|id| (id, link)));
+        world.lock().network.delay_ms = 15;
+        let (leader, _) = roles(world);
+        let writes = (0..200).map(|n| async move {
+            sleep_ms(3 * n).await;
+            write(world, leader).await.1
+        });
+        let longest = join_all(writes).await.into_iter().max().unwrap();
+        assert!(longest < Duration::from_millis(160), "{longest:?}");
+    });
+}
+
+#[test]
+fn the_largest_entry_travels_once_from_a_distant_standby_and_delays_no_other_write() {
+    const BYTES: usize = 6 << 20;
+    simulate_with_clients(18, 0, async |world: &Arc<World>| {
+        world.lock().network.links.of_node.insert(STANDBY, FARTHEST);
+        let (leader, _) = roles(world);
+        // The rule refuses it, but only after it was replicated.
+        let command = Command::ReserveLabel(ReserveLabel {
+            tld: "none".into(),
+            label: "large".into(),
+            kind: ReservationType::Reserved,
+            note: "x".repeat(BYTES),
+        });
+        let by = Actor::operator("simulation");
+        let svtrid = world.lock().history.begin(STANDBY, 0, &by, &command);
+
+        let (standby, _) = world.node(STANDBY).unwrap();
+        let large = async {
+            standby.submit(command, by, svtrid).await.unwrap();
+            standby.view(Freshness::Linearizable).await.unwrap();
+        };
+        let others = async {
+            for _ in 0..55 {
+                sleep_ms(1_000).await;
+                assert!(write(world, leader).await.1 < Duration::from_millis(50));
+            }
+        };
+        tokio::join!(biased; large, others);
+
+        let sent = world.lock().network.links.sent_bytes.clone();
+        assert!(sent.values().all(|bytes| bytes / BYTES == 1), "{sent:?}");
+    });
+}
