@@ -176,8 +176,7 @@ impl Client {
     /// Has no type parameters, so that it is compiled once.
     async fn send(&self, name: &str, body: Vec<u8>) -> Result<(StatusCode, Bytes), CallError> {
         let stream = self.open().await?;
-        let response = timeout(RESPONSE_TIMEOUT, exchange(stream, &self.host(), name, body)).await;
-        response.unwrap_or_else(|late| Err(late.into())).map_err(|error| self.broken(&error))
+        exchange(stream, &self.host(), name, body).await.map_err(|error| self.broken(&error))
     }
 
     /// Requests a text that may be long, and passes it to `out` as it arrives.
@@ -334,21 +333,26 @@ async fn exchange(
     body: Vec<u8>,
 ) -> Result<(StatusCode, Bytes), TransportError> {
     let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
+    let limit = RESPONSE_TIMEOUT + size_limits::transfer_time(body.len());
     let request = build_request(host, name, body)?;
 
-    let answered = async {
-        let response = sender.send_request(request).await?;
+    let mut answered = std::pin::pin!(async {
+        let response = timeout(limit, sender.send_request(request)).await??;
         let status = response.status();
-        let body = Limited::new(response.into_body(), size_limits::response_max(name))
-            .collect()
-            .await
-            .map_err(TransportError::Body)?;
-        drop(sender);
-        Ok::<_, TransportError>((status, body.to_bytes()))
-    };
+        let mut body = Limited::new(response.into_body(), size_limits::response_max(name));
+        let mut received = Vec::new();
+        while let Some(frame) = with_timeout(body.frame()).await? {
+            received.extend_from_slice(&frame.map_err(TransportError::Body)?.into_data().unwrap_or_default());
+        }
+        Ok::<_, TransportError>((status, Bytes::from(received)))
+    });
 
-    let (answered, driven) = tokio::join!(answered, connection);
-    match (answered, driven) {
+    let driven = tokio::select! {
+        biased;
+        driven = connection => driven,
+        answered = &mut answered => return answered,
+    };
+    match (answered.await, driven) {
         // The reason why the connection broke is more useful than the fact.
         (Err(_), Err(error)) => Err(error.into()),
         (answered, _) => answered,

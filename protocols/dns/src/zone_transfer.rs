@@ -11,13 +11,15 @@ use storage::{StorageError, View};
 use tokio::{
     io::{AsyncWrite, AsyncWriteExt},
     sync::mpsc,
-    time::timeout,
+    time::{Instant, timeout_at},
 };
 
 /// How many messages can wait for the client.
 const QUEUED_MESSAGES: usize = 8;
 /// Time limit for a transfer. While it reads the state, old pages can't be reused.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1800);
+/// A transfer gets one more second for this many bytes.
+const RATE_MIN: u64 = 16 << 10;
 
 /// Why a transfer ended early.
 enum TransferError {
@@ -57,13 +59,14 @@ pub(crate) async fn send<B: Backend>(
     let repository = context.repository.clone();
     let reading = tokio::task::spawn_blocking(move || write(&view, &repository, transfer, &messages));
 
-    let sending = async {
-        while let Some(message) = read.recv().await {
-            stream.write_all(&message).await?;
-        }
-        stream.flush().await
-    };
-    timeout(TRANSFER_TIMEOUT, sending).await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
+    let began = Instant::now();
+    let deadline = |bytes: u64| began + TRANSFER_TIMEOUT + Duration::from_secs(bytes / RATE_MIN);
+    let mut bytes = 0;
+    while let Some(message) = timeout_at(deadline(bytes), read.recv()).await? {
+        bytes += message.len() as u64;
+        timeout_at(deadline(bytes), stream.write_all(&message)).await??;
+    }
+    timeout_at(deadline(bytes), stream.flush()).await??;
 
     match reading.await {
         Ok(Ok(()) | Err(TransferError::Disconnected)) => Ok(()),

@@ -25,7 +25,7 @@ use std::{
 };
 use tokio::{
     io::{AsyncRead, AsyncWrite},
-    time::timeout,
+    time::{Instant, timeout, timeout_at},
 };
 use tracing::info;
 
@@ -37,7 +37,7 @@ const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Time limit for a connection. A request that is being answered may finish.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(3600);
-/// Time limit for a request's body.
+/// How long a request's body may be silent, or behind the lowest rate.
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The same for a request with long lists.
 const LONG_BODY_TIMEOUT: Duration = Duration::from_secs(180);
@@ -111,16 +111,7 @@ pub(super) async fn serve_connection(
 
 async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -> Response<ResponseBody> {
     let path = request.uri().path().to_owned();
-    let result = match timeout(OPERATION_TIMEOUT, handle_request(server, caller, &path, request)).await {
-        Ok(result) => result,
-        Err(_) => Err(ApiError::new(
-            ApiErrorKind::Unknown,
-            "too_slow",
-            "the operation timed out and may be partly complete; check the result before you retry",
-        )),
-    };
-
-    let (status, body) = match result {
+    let (status, body) = match handle_request(server, caller, &path, request).await {
         Ok(body) => (StatusCode::OK, body),
         Err(error) => {
             info!(service = "admin", path, reason = error.reason, "operation failed");
@@ -169,7 +160,8 @@ async fn handle_request(
     path: &str,
     request: Request<Incoming>,
 ) -> Result<ResponseBody, ApiError> {
-    let context = Context::for_caller(server.inner.services.clone(), Arc::new(caller.clone())).await?;
+    let context =
+        in_time(Context::for_caller(server.inner.services.clone(), Arc::new(caller.clone()))).await??;
 
     let name = path.strip_prefix(ROUTE_PREFIX).unwrap_or_default();
     if request.method() == Method::GET && name == "openapi.json" {
@@ -186,26 +178,82 @@ async fn handle_request(
     let is_short =
         request.body().size_hint().upper().is_some_and(|bytes| bytes <= size_limits::BODY_MAX as u64);
     let is_long = !is_short && size_limits::request_max(name) > size_limits::BODY_MAX;
-    let _permit = if is_long { server.inner.long_requests.acquire().await.ok() } else { None };
-    let body = read_body(request, name, if is_long { LONG_BODY_TIMEOUT } else { BODY_TIMEOUT }).await?;
+    let _permit = if is_long { in_time(server.inner.long_requests.acquire()).await?.ok() } else { None };
+    let body =
+        read_body(request.into_body(), name, if is_long { LONG_BODY_TIMEOUT } else { BODY_TIMEOUT }).await?;
 
-    Ok(match dispatch(context, name, &body).await? {
+    Ok(match in_time(dispatch(context, name, &body)).await?? {
         OperationOutput::Json(json) => ResponseBody::Full(Some(json.into())),
         OperationOutput::Stream(chunks) => ResponseBody::Streamed(chunks),
     })
 }
 
-async fn read_body(request: Request<Incoming>, name: &str, time: Duration) -> Result<Bytes, ApiError> {
+async fn in_time<T>(work: impl Future<Output = T>) -> Result<T, ApiError> {
+    let message = "the operation timed out and may be partly complete; check the result before you retry";
+    timeout(OPERATION_TIMEOUT, work)
+        .await
+        .map_err(|_| ApiError::new(ApiErrorKind::Unknown, "too_slow", message))
+}
+
+async fn read_body(
+    body: impl Body<Data = Bytes, Error = hyper::Error> + Unpin,
+    name: &str,
+    time: Duration,
+) -> Result<Bytes, ApiError> {
     let max = size_limits::request_max(name);
     let too_large = || size_limits::too_large(name);
-    if request.body().size_hint().lower() > max as u64 {
+    if body.size_hint().lower() > max as u64 {
         return Err(too_large());
     }
-    let collected = timeout(time, Limited::new(request.into_body(), max).collect());
-    match collected.await {
-        Ok(Ok(body)) => Ok(body.to_bytes()),
-        Ok(Err(e)) if e.is::<LengthLimitError>() => Err(too_large()),
-        Ok(Err(e)) => Err(ApiError::bad_request("body", format!("the body could not be read: {e}"))),
-        Err(_) => Err(ApiError::bad_request("body", "the body did not arrive in time")),
+
+    let began = Instant::now();
+    let mut body = Limited::new(body, max);
+    let mut received = Vec::new();
+    loop {
+        // `time` bounds each silence, and the delay against the lowest rate.
+        let due = Instant::now().min(began + size_limits::transfer_time(received.len()));
+        match timeout_at(due + time, body.frame()).await {
+            Ok(None) => return Ok(received.into()),
+            Ok(Some(Ok(frame))) => received.extend_from_slice(&frame.into_data().unwrap_or_default()),
+            Ok(Some(Err(e))) if e.is::<LengthLimitError>() => return Err(too_large()),
+            Ok(Some(Err(e))) => {
+                return Err(ApiError::bad_request("body", format!("the body could not be read: {e}")));
+            }
+            Err(_) => return Err(ApiError::bad_request("body", "the body did not arrive in time")),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::time::{Interval, interval};
+
+    /// One part with each tick.
+    struct SlowBody {
+        ticks: Interval,
+        parts: std::iter::RepeatN<Bytes>,
+    }
+
+    impl Body for SlowBody {
+        type Data = Bytes;
+        type Error = hyper::Error;
+
+        fn poll_frame(
+            mut self: Pin<&mut Self>,
+            context: &mut task::Context<'_>,
+        ) -> Poll<Option<hyper::Result<Frame<Bytes>>>> {
+            self.ticks.poll_tick(context).map(|_| self.parts.next().map(|part| Ok(Frame::data(part))))
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_body_may_take_long_but_may_not_trickle_or_fall_silent() {
+        for (kib, count, every_s, arrives) in [(20, 50, 1, true), (1, 50, 1, false), (500, 2, 11, false)] {
+            let parts = std::iter::repeat_n(Bytes::from(vec![0; kib << 10]), count);
+            let body = SlowBody { ticks: interval(Duration::from_secs(every_s)), parts };
+            let length = read_body(body, "tld/list", BODY_TIMEOUT).await.ok().map(|body| body.len());
+            assert_eq!(length, arrives.then_some(count * (kib << 10)), "{kib} KiB every {every_s} s");
+        }
     }
 }
