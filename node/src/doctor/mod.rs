@@ -83,7 +83,8 @@ impl Observer {
         let cluster = &self.jobs.cluster;
         let is_voter =
             cluster.status().members.get(&cluster.id()).is_some_and(|own| own.role == RaftRole::Voter);
-        let (backup, mail, certificates) = tokio::join!(
+        let (round_trips_ms, backup, mail, certificates) = tokio::join!(
+            async { if is_voter { self.round_trips_ms().await } else { BTreeMap::new() } },
             async { if is_voter { Box::pin(self.newest_backup(is_requested)).await } else { None } },
             async { if is_voter { Box::pin(self.mail_session()).await } else { None } },
             self.certificates(),
@@ -103,6 +104,8 @@ impl Observer {
                 ClockState::Off | ClockState::Behind { .. } => ClockObservation::Wrong,
                 ClockState::Jumped { .. } | ClockState::Gap { .. } => ClockObservation::Unconfirmed,
             },
+            round_trips_ms,
+            round_trip_max_ms: self.file.profile.round_trip_max_ms(),
             peers: self.listed_peers(has_key),
             primaries: self.primaries(),
             authority_dir: has_key.then(|| authority.display().to_string()),
@@ -115,6 +118,15 @@ impl Observer {
             data_check: self.jobs.data_checker.newest(),
             is_checking_data: self.jobs.data_checker.state().progress.is_some(),
         }
+    }
+
+    async fn round_trips_ms(&self) -> BTreeMap<u64, u64> {
+        let cluster = &self.jobs.cluster;
+        let others = cluster.voters().into_iter().filter(|id| *id != cluster.id());
+        let measure = |id: u64| async move {
+            Some((id, u64::try_from(cluster.measure_round_trip(id).await?.as_millis()).ok()?))
+        };
+        join_all(others.map(measure)).await.into_iter().flatten().collect()
     }
 
     async fn newest_backup(&self, is_requested: bool) -> Option<Probe<Option<BackupObservation>>> {

@@ -30,6 +30,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     }
 
     found.extend(settings(seen));
+    found.extend(distances(seen));
     for (id, node) in &seen.nodes {
         found.extend(clock(*id, node.clock));
         found.extend(node.authority_dir.as_ref().map(|dir| {
@@ -74,6 +75,34 @@ fn settings(seen: &Observations) -> Vec<DoctorFinding> {
             format!("Node {id} and node {model_id} differ in {keys}. Only the leader's values take effect.");
         let step = "Give all voters the same cluster.toml, and restart them one after the other.";
         found.push(Settings.failure(&node_subject(**id), message).with_step(step));
+    }
+    found
+}
+
+/// Finds the pairs of voters that are too far apart. A busy node measures too much, so the shorter figure of the two
+/// counts, and a tenth more than the limit passes.
+fn distances(seen: &Observations) -> Vec<DoctorFinding> {
+    let mut found = Vec::new();
+    for (id, node) in &seen.nodes {
+        for (other, there_ms) in &node.round_trips_ms {
+            let back_ms = seen.nodes.get(other).and_then(|other| other.round_trips_ms.get(id));
+            let is_repeated = other < id && back_ms.is_some();
+            let round_trip_ms = *back_ms.unwrap_or(there_ms).min(there_ms);
+            let max_ms = node.round_trip_max_ms;
+            if is_repeated || round_trip_ms <= max_ms.saturating_add(max_ms / 10) {
+                continue;
+            }
+
+            let message = format!(
+                "A round trip between voters {id} and {other} takes {round_trip_ms} ms, but their profile is for up to {max_ms} ms."
+            );
+            let step = if round_trip_ms <= config::ElectionProfile::Continent.round_trip_max_ms() {
+                "Set `profile = \"continent\"` in cluster.toml, and restart the voters one after the other."
+            } else {
+                "Move the voters closer together. A distant site can have a standby or an edge."
+            };
+            found.push(Nodes.warning(&format!("distance-{id}-{other}"), message).with_step(step));
+        }
     }
     found
 }

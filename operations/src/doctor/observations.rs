@@ -43,6 +43,9 @@ pub struct NodeObservation {
     /// By provider, for the name servers' files that this node has generated.
     pub primaries: BTreeMap<String, GeneratedPrimaries>,
     pub clock: ClockObservation,
+    /// Of a voter: the round trip to each other voter that answers, and the longest that its profile is meant for.
+    pub round_trips_ms: BTreeMap<u64, u64>,
+    pub round_trip_max_ms: u64,
     /// The directory of the certificate authority, if it has the key.
     pub authority_dir: Option<String>,
     /// `None`: not configured. `Passed(None)`: the location has no backup.
