@@ -33,20 +33,31 @@ impl Members {
     /// # Errors
     /// etcd is not installed or doesn't start.
     pub async fn start(dir: Option<PathBuf>) -> Result<Members, Box<dyn Error>> {
+        Members::start_at(dir, &free_addresses()?, free_addresses()?, |_| Command::new("etcd")).await
+    }
+
+    /// The same at these addresses. `etcd` returns the command for a member, counted from 0.
+    ///
+    /// # Errors
+    /// As [`Members::start`].
+    pub async fn start_at(
+        dir: Option<PathBuf>,
+        peers: &[SocketAddr],
+        clients: Vec<SocketAddr>,
+        etcd: impl Fn(usize) -> Command,
+    ) -> Result<Members, Box<dyn Error>> {
         let installed = Command::new("etcd").arg("--version").output();
         installed.map_err(|e| format!("etcd can't be run ({e}): apt-get install etcd-server"))?;
 
         let mut builder = tempfile::Builder::new();
         builder.prefix("namingo-bench-etcd");
         let dir = dir.map_or_else(|| builder.tempdir(), |parent| builder.tempdir_in(parent))?;
-        let peers = free_addresses()?;
-        let clients = free_addresses()?;
         let cluster: Vec<String> =
             peers.iter().enumerate().map(|(n, peer)| format!("m{n}=http://{peer}")).collect();
 
         let mut programs = Vec::new();
         for (n, (peer, client)) in peers.iter().zip(&clients).enumerate() {
-            let mut command = Command::new("etcd");
+            let mut command = etcd(n);
             command
                 .args(["--name", &format!("m{n}"), "--logger", "zap", "--log-level", "error"])
                 .args(["--initial-cluster", &cluster.join(","), "--initial-cluster-state", "new"])
@@ -77,6 +88,19 @@ impl Members {
             }
         }
         Ok(())
+    }
+
+    /// The member that leads, counted from 0.
+    ///
+    /// # Errors
+    /// None does.
+    pub async fn leader(&self) -> Result<usize, Box<dyn Error>> {
+        for (n, client) in self.clients.iter().enumerate() {
+            if http_client::get(*client, "/metrics").await?.1.contains("etcd_server_is_leader 1") {
+                return Ok(n);
+            }
+        }
+        Err("etcd has no leader".into())
     }
 
     pub fn processes(&self) -> Processes {

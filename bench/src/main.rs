@@ -27,6 +27,7 @@ mod report;
 mod seed_domains;
 mod table_sizes;
 mod tld_setup;
+mod world;
 
 use clap::{Parser, Subcommand};
 use load_subcommands::BenchResult;
@@ -88,6 +89,9 @@ enum Benchmark {
     /// A snapshot to an edge on another continent, and one whose connection breaks; needs root
     #[command(after_help = "Example:\n  bench distant-snapshot --names 40000 --cut")]
     DistantSnapshot(distant_snapshot::Settings),
+    /// Nodes across the world: creates against etcd, the lag and cost of edges, and catching up; needs root
+    #[command(after_help = "Example:\n  bench world creates lag")]
+    World(world::Settings),
     /// The jobs of a large, lopsided registry, with each answer checked; resumes in the same --data-dir
     #[command(after_help = "Example:\n  bench national --names 5000000 --data-dir data/national")]
     National(national::Settings),
@@ -112,6 +116,7 @@ fn main() -> ExitCode {
         Benchmark::Grow(settings) => on_one_thread(settings.run()),
         Benchmark::Failover(settings) => on_one_thread(settings.run()),
         Benchmark::DistantSnapshot(settings) => settings.run(),
+        Benchmark::World(settings) => settings.run(),
         Benchmark::National(settings) => settings.run(),
     };
 

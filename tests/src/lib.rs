@@ -20,6 +20,8 @@ mod set_tld_policy;
 pub mod test_cluster;
 pub mod text;
 pub mod wait;
+#[cfg(target_os = "linux")]
+pub mod wan;
 #[allow(clippy::unwrap_used, reason = "only tests use it")]
 pub mod write_load;
 

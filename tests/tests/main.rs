@@ -21,6 +21,8 @@ mod debian_package;
 mod dev_command_hints;
 mod dev_history;
 mod dev_pipe;
+#[cfg(target_os = "linux")]
+mod distance;
 mod dns_secondaries;
 mod dnssec;
 mod docs_match_code;

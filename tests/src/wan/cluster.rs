@@ -1,0 +1,264 @@
+//! A cluster with one node on each machine of a [`SimulatedWan`].
+
+use super::SimulatedWan;
+use crate::{
+    epp_session::Session,
+    permit::Permit,
+    process::{Process, printed},
+    test_cluster::{das, http},
+    wait::TIMEOUT,
+};
+use serde_json::Value;
+use std::{
+    collections::BTreeMap,
+    fs::{self, File},
+    path::{Path, PathBuf},
+    sync::Arc,
+    thread::sleep,
+    time::{Duration, Instant},
+};
+use tempfile::TempDir;
+use test_support::Rng;
+
+pub const EPP: u16 = 7700;
+pub const DAS: u16 = 7044;
+const METRICS: u16 = 7090;
+pub const TLD: &str = "example";
+
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+const FILE_MIB_MAX: usize = 10;
+
+const SETTINGS: &str = r#"[cluster]
+name = "world"
+data_dir = "data"
+profile = "continent"
+state_cache_mib = 64
+das_memory_mib = 64
+log_keep_mib = 1024
+[repository]
+name = "main"
+roid_suffix = "WORLD"
+[limits.das]
+queries_per_minute = 0
+queries_per_minute_of_network = 0
+"#;
+
+pub struct WanCluster {
+    /// Those that run.
+    nodes: BTreeMap<u64, Process>,
+    pub wan: SimulatedWan,
+    /// Has namingo-node and namingo-admin.
+    programs: PathBuf,
+    /// Of each wait.
+    pub timeout: Duration,
+    cases: u64,
+    dir: TempDir,
+    _permit: Arc<Permit>,
+}
+
+impl WanCluster {
+    /// Bootstraps a cluster on the first machines, with [`TLD`] and the registrar alpha. Node 1 leads.
+    pub fn bootstrap(wan: SimulatedWan, programs: &Path, roles: &[&str]) -> WanCluster {
+        let dir = TempDir::new().expect("a temporary folder");
+        let mut cluster = WanCluster {
+            nodes: BTreeMap::new(),
+            wan,
+            programs: programs.to_owned(),
+            timeout: TIMEOUT,
+            cases: 0,
+            dir,
+            _permit: Permit::take(),
+        };
+        let mut text = SETTINGS.to_owned();
+        for (node, role) in (1..).zip(roles) {
+            text += &format!("[node.{node}]\nrole = \"{role}\"\n");
+            text.extend(
+                services(role).map(|(name, port)| format!("{name} = \"{}\"\n", cluster.wan.at(node, port))),
+            );
+        }
+        cluster.write("cluster.toml", text);
+        cluster.write("password", "alpha-secret");
+        cluster.admin(1, "cluster init --config cluster.toml");
+
+        let nodes = 1..=roles.len() as u64;
+        nodes.clone().for_each(|node| cluster.start(node));
+        nodes.for_each(|node| cluster.wait_ready(node));
+        cluster.make_leader(1);
+        cluster.admin(1, &format!("tld create {TLD} --minimum-data"));
+        cluster.admin(1, "registrar create alpha --name Alpha --password-stdin --max-sessions 200");
+        cluster
+    }
+
+    /// Adds the next node as an operator would, and starts it.
+    pub fn add(&mut self, node: u64, role: &str) {
+        let options: String =
+            services(role).map(|(name, port)| format!(" --{name} {}", self.wan.at(node, port))).collect();
+        self.admin(1, &format!("cluster add-node --config cluster.toml --role {role}{options}"));
+        self.start(node);
+    }
+
+    /// Writes a file where the commands of [`WanCluster::admin`] find it.
+    pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
+        fs::write(self.dir.path().join(name), content).expect("a temporary file");
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.dir.path().join(name)).unwrap_or_default()
+    }
+
+    /// Runs `namingo-admin` beside a node. Returns whether it succeeded, and its output.
+    pub fn try_admin(&self, node: u64, line: &str) -> (bool, String) {
+        let mut command = self.wan.command(node, self.programs.join("namingo-admin"));
+        command.args(["--data-dir", "data", "--node", &node.to_string()]).args(line.split(' '));
+        command.stdin(File::open(self.dir.path().join("password")).expect("the password"));
+        let output = command.current_dir(&self.dir).output().expect("namingo-admin starts");
+        (output.status.success(), printed(&output))
+    }
+
+    #[track_caller]
+    pub fn admin(&self, node: u64, line: &str) -> String {
+        let (is_done, output) = self.try_admin(node, line);
+        assert!(is_done, "{line}, at node {node}: {output}\n{}", self.logs());
+        output
+    }
+
+    pub fn admin_json(&self, node: u64, line: &str) -> Value {
+        serde_json::from_str(&self.admin(node, &format!("{line} --json"))).expect("JSON")
+    }
+
+    /// Starts a node, with an empty log of its output.
+    pub fn start(&mut self, node: u64) {
+        let log = File::create(self.dir.path().join(format!("{node}.log"))).expect("a log file");
+        let mut command = self.wan.command(node, self.programs.join("namingo-node"));
+        command.args(["run", "--config", "cluster.toml", "--id", &node.to_string()]).current_dir(&self.dir);
+        command.stdout(log.try_clone().expect("the log file")).stderr(log);
+        self.nodes.insert(node, Process::spawn(&mut command));
+    }
+
+    pub fn stop(&mut self, node: u64) {
+        let status = self.nodes.remove(&node).expect("the node runs").stop();
+        assert!(status.success(), "node {node}: {status}\n{}", self.log(node));
+    }
+
+    pub fn kill(&mut self, node: u64) {
+        self.nodes.remove(&node);
+    }
+
+    pub fn process_id(&self, node: u64) -> u32 {
+        self.nodes[&node].id()
+    }
+
+    /// A node's output since its last start.
+    pub fn log(&self, node: u64) -> String {
+        self.read(&format!("{node}.log"))
+    }
+
+    fn logs(&self) -> String {
+        self.nodes.keys().map(|node| format!("== node {node}\n{}", self.log(*node))).collect()
+    }
+
+    /// Fails with the logs after a long time, or as soon as a node ends by itself.
+    #[track_caller]
+    pub fn wait_until(&mut self, what: &str, mut condition: impl FnMut(&WanCluster) -> bool) {
+        let until = Instant::now() + self.timeout;
+        while !condition(self) {
+            let has_ended = self.nodes.values_mut().any(Process::has_ended);
+            assert!(!has_ended && Instant::now() < until, "waited in vain for this: {what}\n{}", self.logs());
+            sleep(POLL_INTERVAL);
+        }
+    }
+
+    fn get(&self, node: u64, path: &str) -> (u16, String) {
+        let at = self.wan.at(node, METRICS);
+        self.wan.inside(node, || http(at, "GET", path)).unwrap_or_default()
+    }
+
+    /// The metric `namingo_raft_NAME`, or 0 while the node starts.
+    pub fn raft_metric(&self, node: u64, name: &str) -> u64 {
+        let (_, metrics) = self.get(node, "/metrics");
+        let prefix = format!("namingo_raft_{name} ");
+        metrics.lines().find_map(|line| line.strip_prefix(&prefix)?.parse().ok()).unwrap_or(0)
+    }
+
+    pub fn wait_ready(&mut self, node: u64) {
+        self.wait_until(&format!("node {node} is ready"), |cluster| cluster.get(node, "/readyz").0 == 200);
+    }
+
+    /// Waits until a node tells the public that a name is registered.
+    pub fn wait_for_name(&mut self, node: u64, name: &str) {
+        let at = self.wan.at(node, DAS);
+        self.wait_until(&format!("node {node} has {name}"), |cluster| {
+            cluster
+                .wan
+                .inside(node, || das(at, &[name.to_owned()]))
+                .is_ok_and(|found| found == ["registered"])
+        });
+    }
+
+    pub fn make_leader(&mut self, node: u64) {
+        let line = format!("cluster transfer-leader {node}");
+        self.wait_until(&line, |cluster| {
+            cluster.raft_metric(node, "is_leader") == 1 || cluster.try_admin(node, &line).0
+        });
+    }
+
+    /// A session of alpha, from the node's own machine.
+    pub fn session(&self, node: u64) -> Session {
+        let at = self.wan.at(node, EPP);
+        let mut session = self.wan.inside(node, || Session::open(at));
+        session.login("alpha", "alpha-secret");
+        session
+    }
+
+    /// Adds this much to the log and the state, as files of cases, which can't be compressed. Returns a name that is
+    /// registered after them.
+    pub fn write_backlog(&mut self, mib: usize) -> String {
+        for written in (0..mib).step_by(FILE_MIB_MAX) {
+            self.cases += 1;
+            let case = self.cases;
+            let mut rng = Rng::new(case);
+            let words = ((mib - written).min(FILE_MIB_MAX) << 20) / 8;
+            self.write(
+                "evidence.bin",
+                Vec::from_iter((0..words).flat_map(|_| rng.below(u64::MAX).to_le_bytes())),
+            );
+            self.session(1).register(&format!("case-{case}.{TLD}"));
+            self.admin(1, &format!("case open case-{case}.{TLD} --category other"));
+            self.admin(1, &format!("case attach {case} evidence.bin"));
+        }
+
+        let name = format!("after-{}.{TLD}", self.cases);
+        self.session(1).register(&name);
+        name
+    }
+
+    /// Purges the log of these voters, so that the nodes that are down need a snapshot. Node 1 leads afterwards.
+    pub fn purge_log(&mut self, voters: &[u64]) {
+        let applied = self.raft_metric(1, "applied_index");
+        self.write(
+            "cluster.toml",
+            self.read("cluster.toml").replace("log_keep_mib = 1024", "log_keep_mib = 0"),
+        );
+        for &node in voters {
+            self.wait_until("the voter is current", |cluster| {
+                cluster.raft_metric(node, "applied_index") >= applied
+            });
+        }
+
+        // A stop flushes the state, and only what is flushed is purged.
+        voters.iter().rev().for_each(|node| self.stop(*node));
+        voters.iter().for_each(|node| self.start(*node));
+        for &node in voters {
+            self.wait_until("the log is purged", |cluster| {
+                cluster.raft_metric(node, "purged_index") >= applied
+            });
+            self.wait_ready(node);
+        }
+        self.make_leader(1);
+    }
+}
+
+fn services(role: &str) -> impl Iterator<Item = (&'static str, u16)> {
+    let epp = (role != "edge").then_some(("epp", EPP));
+    [("raft", 7001), ("admin", 7091), ("metrics", METRICS), ("das", DAS)].into_iter().chain(epp)
+}

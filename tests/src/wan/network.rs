@@ -1,0 +1,228 @@
+//! Each machine is a network namespace whose only way out is a TUN device. This process reads the packets of all
+//! devices, and delivers each one after the time that it would need.
+//!
+//! So the kernel's own TCP sees the distance: in handshakes, in its slow start, and after a loss. A proxy would hide it.
+
+use super::link::{Link, Queue};
+use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
+use std::{
+    collections::BTreeMap,
+    env,
+    ffi::OsStr,
+    fs::File,
+    io,
+    net::{Ipv4Addr, SocketAddr},
+    os::fd::AsFd,
+    panic,
+    process::{self, Command},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicU64, Ordering},
+        mpsc,
+    },
+    thread::{self, sleep},
+    time::{Duration, Instant},
+};
+use tun_rs::{DeviceBuilder, SyncDevice};
+
+/// The name of the device in each namespace.
+const DEVICE: &str = "world";
+/// Packets on their way from one machine to another. More are lost.
+const IN_FLIGHT_MAX: usize = 10_000;
+const PACKET_MAX: usize = 2048;
+
+/// Machines are numbered from 1, like the nodes on them.
+pub struct SimulatedWan {
+    namespaces: Vec<String>,
+    machines: Arc<BTreeMap<u64, Machine>>,
+}
+
+struct Machine {
+    device: SyncDevice,
+    state: Mutex<MachineState>,
+}
+
+struct MachineState {
+    link: Link,
+    outgoing: Queue,
+    incoming: Queue,
+    /// Of all packets that were sent to it, also those that were lost.
+    sent_to_bytes: u64,
+}
+
+impl Machine {
+    fn lock(&self) -> MutexGuard<'_, MachineState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl SimulatedWan {
+    /// TCP's congestion control: Linux's default, or that in `NAMINGO_CONGESTION`.
+    pub fn congestion_control() -> String {
+        env::var("NAMINGO_CONGESTION").unwrap_or_else(|_| "cubic".into())
+    }
+
+    /// Makes `count` machines that are [`Link::NEAR`] each other.
+    ///
+    /// # Errors
+    /// This user may not make network namespaces and devices.
+    pub fn open(count: u64) -> io::Result<SimulatedWan> {
+        static NAMESPACES: AtomicU64 = AtomicU64::new(0);
+        let mut wan = SimulatedWan { namespaces: Vec::new(), machines: Arc::default() };
+        let mut machines = BTreeMap::new();
+        for id in 1..=count {
+            let namespace = format!("wan-{}-{}", process::id(), NAMESPACES.fetch_add(1, Ordering::Relaxed));
+            ip(&format!("netns add {namespace}"))?;
+            wan.namespaces.push(namespace.clone());
+            let device = wan.inside(id, || DeviceBuilder::new().name(DEVICE).build_sync())?;
+            for command in [
+                format!("address add {}/32 dev {DEVICE}", wan.at(id, 0).ip()),
+                format!("link set {DEVICE} up txqueuelen {IN_FLIGHT_MAX}"),
+                "link set lo up".to_owned(),
+                format!("route add 10.77.0.0/16 dev {DEVICE} congctl {}", SimulatedWan::congestion_control()),
+            ] {
+                ip(&format!("-n {namespace} {command}"))?;
+            }
+
+            let state = MachineState {
+                link: Link::NEAR,
+                outgoing: Queue::new(id),
+                incoming: Queue::new(id + count),
+                sent_to_bytes: 0,
+            };
+            machines.insert(id, Machine { device, state: Mutex::new(state) });
+        }
+
+        wan.machines = Arc::new(machines);
+        for id in 1..=count {
+            let machines = wan.machines.clone();
+            thread::spawn(move || route_packets(&machines, id));
+        }
+        Ok(wan)
+    }
+
+    /// Applies to the next packet. A loss of 1,000 per mille cuts the machine off.
+    pub fn set_link(&self, machine: u64, link: Link) {
+        self.machines[&machine].lock().link = link;
+    }
+
+    /// The size of all IP packets that the others have sent to a machine.
+    pub fn bytes_sent_to(&self, machine: u64) -> u64 {
+        self.machines[&machine].lock().sent_to_bytes
+    }
+
+    pub fn at(&self, machine: u64, port: u16) -> SocketAddr {
+        (Ipv4Addr::new(10, 77, u8::try_from(machine).expect("at most 255 machines"), 1), port).into()
+    }
+
+    fn namespace(&self, machine: u64) -> &str {
+        &self.namespaces[machine as usize - 1]
+    }
+
+    /// A command that runs on a machine.
+    pub fn command(&self, machine: u64, program: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new("ip");
+        command.args(["netns", "exec", self.namespace(machine)]).arg(program);
+        command
+    }
+
+    /// Does something on a machine. Sockets and threads that it makes stay there.
+    pub fn inside<T: Send>(&self, machine: u64, work: impl FnOnce() -> T + Send) -> T {
+        let namespace = File::open(format!("/run/netns/{}", self.namespace(machine))).expect("our namespace");
+        let enter_and_work = || {
+            move_into_link_name_space(namespace.as_fd(), Some(LinkNameSpaceType::Network))
+                .expect("our namespace");
+            work()
+        };
+        thread::scope(|scope| {
+            scope.spawn(enter_and_work).join().unwrap_or_else(|cause| panic::resume_unwind(cause))
+        })
+    }
+}
+
+impl Drop for SimulatedWan {
+    fn drop(&mut self) {
+        for namespace in &self.namespaces {
+            // This ends the thread that reads the device. There is none if `open` has failed.
+            drop(ip(&format!("-n {namespace} link delete {DEVICE}")));
+            if let Err(error) = ip(&format!("netns delete {namespace}")) {
+                eprintln!("{error}");
+            }
+        }
+    }
+}
+
+fn ip(arguments: &str) -> io::Result<()> {
+    let reason = match Command::new("ip").args(arguments.split(' ')).output() {
+        Ok(output) if output.status.success() => return Ok(()),
+        Ok(output) => String::from_utf8_lossy(&output.stderr).trim().to_owned(),
+        Err(error) => error.to_string(),
+    };
+    Err(io::Error::other(format!("ip {arguments}: {reason}; a simulated network needs root and iproute2")))
+}
+
+/// Sends each packet of a machine on its way.
+fn route_packets(machines: &Arc<BTreeMap<u64, Machine>>, from: u64) {
+    let sender = &machines[&from];
+    let mut routes = BTreeMap::new();
+    let mut buffer = [0; PACKET_MAX];
+    while let Ok(length) = sender.device.recv(&mut buffer) {
+        let packet = &buffer[..length];
+        let Some(to) = destination(packet).filter(|to| machines.contains_key(to)) else { continue };
+        if let Some(arrival) = arrival(sender, &machines[&to], length) {
+            let route = routes.entry(to).or_insert_with(|| spawn_route(machines.clone(), to));
+            drop(route.try_send((arrival, packet.to_vec())));
+        }
+    }
+}
+
+/// When a packet that leaves now arrives. `None` if it is lost.
+fn arrival(sender: &Machine, receiver: &Machine, bytes: usize) -> Option<Instant> {
+    let now = Instant::now();
+    let first = sender.lock().link;
+    let leaving = sender.lock().outgoing.pass(first, bytes, now);
+
+    let mut receiver = receiver.lock();
+    receiver.sent_to_bytes += bytes as u64;
+    let last = receiver.link;
+    // Both queues drain at the same time, so the longer one counts.
+    let queued = leaving?.max(receiver.incoming.pass(last, bytes, now)?);
+    Some(now + queued + Duration::from_millis(first.round_trip_ms.max(last.round_trip_ms)) / 2)
+}
+
+/// Delivers packets in order, each at its time.
+fn spawn_route(machines: Arc<BTreeMap<u64, Machine>>, to: u64) -> mpsc::SyncSender<(Instant, Vec<u8>)> {
+    let (route, packets) = mpsc::sync_channel::<(Instant, Vec<u8>)>(IN_FLIGHT_MAX);
+    thread::spawn(move || {
+        for (arrival, packet) in packets {
+            sleep(arrival.saturating_duration_since(Instant::now()));
+            // a packet that is refused is lost, too
+            drop(machines[&to].device.send(&packet));
+        }
+    });
+    route
+}
+
+/// The machine to which an IPv4 packet goes. `None` for others.
+fn destination(packet: &[u8]) -> Option<u64> {
+    match packet.get(16..20)? {
+        [10, 77, machine, 1] if packet[0] >> 4 == 4 => Some((*machine).into()),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn packets_go_where_their_header_says() {
+        let mut packet = [0; 40];
+        packet[0] = 0x45;
+        packet[16..20].copy_from_slice(&[10, 77, 3, 1]);
+        assert_eq!(destination(&packet), Some(3));
+        packet[0] = 0x60;
+        assert_eq!(destination(&packet), None);
+        assert_eq!(destination(&[0x45; 12]), None);
+    }
+}

@@ -1,0 +1,158 @@
+//! Nodes at the edge of the range that `docs/how-to/placement.md` states. Packets are delayed, queued and lost one by
+//! one. `NAMINGO_DISTANCE=full` has the real sizes, and takes ten minutes; `bench world` measures the rates.
+
+use std::{env, path::Path, process::Command, time::Instant};
+use tests::{
+    test_cluster::program,
+    wan::{Link, SimulatedWan, WanCluster},
+};
+
+const VOTER: Link = Link::away(100).with_rate(10);
+const FAR: Link = Link::away(300).with_rate(10);
+const FARTHEST: Link = Link::away(600).with_rate(2);
+
+fn size<T>(small: T, full: T) -> T {
+    if env::var_os("NAMINGO_DISTANCE").is_some() { full } else { small }
+}
+
+/// The first machines get the initial nodes.
+fn start(links: &[Link], roles: &[&str]) -> Option<WanCluster> {
+    let may_unshare =
+        Command::new("unshare").args(["--net", "ip", "link"]).output().is_ok_and(|it| it.status.success());
+    if !may_unshare || !Path::new("/dev/net/tun").exists() {
+        println!("SKIPPED: a simulated network needs root, iproute2 and /dev/net/tun");
+        return None;
+    }
+
+    let wan = SimulatedWan::open(links.len() as u64).unwrap();
+    (1..).zip(links).for_each(|(machine, link)| wan.set_link(machine, *link));
+    let mut cluster = WanCluster::bootstrap(wan, program("namingo-node").parent().unwrap(), roles);
+    cluster.timeout *= size(1, 4);
+    Some(cluster)
+}
+
+/// Starts nodes that lack `mib`, which ends with `name`. They must get it about once.
+fn catch_up(cluster: &mut WanCluster, nodes: &[u64], name: &str, mib: usize) {
+    let began = Instant::now();
+    let before: Vec<u64> = nodes.iter().map(|node| cluster.wan.bytes_sent_to(*node)).collect();
+    nodes.iter().for_each(|node| cluster.start(*node));
+    for (&node, before) in nodes.iter().zip(before) {
+        cluster.wait_for_name(node, name);
+        let ratio = (cluster.wan.bytes_sent_to(node) - before) as f64 / (mib << 20) as f64;
+        println!("node {node} has {mib} MiB after {:.0?}, with {ratio:.2} times the bytes", began.elapsed());
+        // TCP's slow start overshoots, which counts for much in a short transfer.
+        assert!(ratio < size(3.0, 1.3));
+    }
+}
+
+#[test]
+fn each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover() {
+    let mut joining = vec![("voter", VOTER)];
+    joining.extend(size(vec![], vec![("standby", FAR), ("edge", FAR)]));
+    joining.extend([("standby", FARTHEST), ("edge", FARTHEST)]);
+    let links: Vec<Link> = [VOTER; 3].into_iter().chain(joining.iter().map(|(_, link)| *link)).collect();
+    let Some(mut cluster) = start(&links, &["voter"; 3]) else { return };
+    let nodes = Vec::from_iter(4..=links.len() as u64);
+    let standby = links.len() as u64 - 1;
+
+    nodes.iter().zip(&joining).for_each(|(node, (role, _))| cluster.add(*node, role));
+    nodes.iter().for_each(|node| cluster.wait_ready(*node));
+    // A follower has not called the distant nodes before.
+    for node in [2, standby] {
+        let status = cluster.admin_json(node, "cluster status");
+        assert!(status["members"].as_array().unwrap().iter().all(|it| it["reachable"] == true), "{status}");
+    }
+
+    let mib = size(1, 30);
+    nodes.iter().for_each(|node| cluster.kill(*node));
+    let name = cluster.write_backlog(mib);
+    catch_up(&mut cluster, &nodes, &name, mib);
+    assert!(nodes.iter().all(|node| !cluster.log(*node).contains("receiving a snapshot")));
+
+    nodes.iter().for_each(|node| cluster.kill(*node));
+    cluster.session(1).register("snapshot.example");
+    cluster.purge_log(&[1, 2, 3]);
+    nodes.iter().for_each(|node| cluster.start(*node));
+    for &node in &nodes {
+        cluster.wait_for_name(node, "snapshot.example");
+        let log = cluster.log(node);
+        assert!(log.contains("receiving a snapshot"), "{log}");
+        log.lines().filter(|line| line.contains("snapshot")).for_each(|line| println!("{line}"));
+    }
+    let log = cluster.log(1);
+    println!("{log}");
+    assert!(
+        log.matches("the peer has installed the snapshot").count() <= nodes.len(),
+        "one snapshot is enough"
+    );
+
+    // Three of four voters remain, so writes need the one that has joined.
+    nodes.iter().for_each(|node| cluster.wait_ready(*node));
+    cluster.make_leader(1);
+    let mut session = cluster.session(standby);
+    cluster.kill(1);
+    session.register("failover.example");
+    assert!(!cluster.session(standby).is_free("failover.example").unwrap());
+    nodes.iter().for_each(|node| cluster.wait_for_name(*node, "failover.example"));
+}
+
+#[test]
+fn an_edge_catches_up_although_packets_are_lost() {
+    let Some(mut cluster) = start(&[Link::NEAR; 2], &["voter", "edge"]) else { return };
+    let mib = size(1, 3);
+    cluster.kill(2);
+    let name = cluster.write_backlog(mib);
+    cluster.wan.set_link(2, size(FAR, FARTHEST).with_loss(10));
+    catch_up(&mut cluster, &[2], &name, mib);
+}
+
+/// An IDN table in the format of RFC 4290. Its command has the file and the compiled table: 126 groups of variants make
+/// both about as large as they may be.
+fn idn_table(groups: usize) -> String {
+    const GROUP: usize = 52;
+    let mut table = String::new();
+    for first in (0x4E00..).step_by(GROUP).take(groups) {
+        for own in first..first + GROUP {
+            let others =
+                (first..first + GROUP).filter(|other| *other != own).map(|other| format!("U+{other:X}"));
+            table += &format!("U+{own:X}|{} # {}\n", Vec::from_iter(others).join(":"), "x".repeat(270));
+        }
+    }
+    table
+}
+
+#[test]
+fn a_large_entry_is_submitted_at_a_distant_standby() {
+    let Some(mut cluster) = start(&[Link::NEAR; 2], &["voter", "standby"]) else { return };
+    // The connections are open already, so the nodes must notice that the route has become longer.
+    cluster.wan.set_link(2, FARTHEST);
+    let table = idn_table(size(16, 126));
+    cluster.write("zh.txt", &table);
+    cluster.write("han.toml", "zone = \"han\"\nroid_suffix = \"HAN\"\nidn = [\"zh.txt\"]\n");
+    cluster.wait_until("the standby reads again", |cluster| cluster.try_admin(2, "tld list").0);
+    let plan = cluster.admin(2, "tld plan han.toml");
+    let plan = plan.rsplit("--plan ").next().unwrap().split_whitespace().next().unwrap();
+
+    let began = Instant::now();
+    cluster.admin(2, &format!("tld apply han.toml --plan {plan}"));
+    assert!(cluster.admin(2, "tld list").contains("han"));
+    let sent = [1, 2].map(|node| cluster.wan.bytes_sent_to(node) as usize);
+    println!("{sent:?} bytes went there and back in {:.0?}", began.elapsed());
+    // The command is one and a half times the file.
+    assert!(
+        sent.iter().all(|bytes| (table.len()..3 * table.len()).contains(bytes)),
+        "once in each direction"
+    );
+}
+
+#[test]
+fn doctor_names_the_voters_that_are_too_far_apart() {
+    let Some(mut cluster) = start(&[Link::NEAR, Link::away(80), Link::away(160)], &["voter"; 3]) else {
+        return;
+    };
+    cluster.wait_until("doctor names just the two pairs", |cluster| {
+        let (_, findings) = cluster.try_admin(1, "doctor --json");
+        ["1-2", "1-3", "2-3"].map(|pair| findings.contains(&format!("nodes:distance-{pair}")))
+            == [false, true, true]
+    });
+}
