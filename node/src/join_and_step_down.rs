@@ -4,7 +4,10 @@ use crate::raft_startup::RaftNode;
 use config::{NodeAddress, NodeBundle};
 use raft::{StartError, bootstrap::InitialMember};
 use registry::{Backend, Freshness};
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
 use storage::Read;
 use tokio::time::{sleep, timeout};
 
@@ -56,7 +59,16 @@ pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
         return fresh.await;
     }
     let stale = async {
-        sleep(EDGE_LEADER_TIMEOUT).await;
+        // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
+        let mut applied = cluster.store().applied();
+        let mut applied_at = Instant::now();
+        while applied_at.elapsed() < EDGE_LEADER_TIMEOUT {
+            sleep(Duration::from_secs(1)).await;
+            if cluster.store().applied() != applied {
+                applied = cluster.store().applied();
+                applied_at = Instant::now();
+            }
+        }
         while cluster.store().view().header().is_new() {
             sleep(Duration::from_secs(1)).await;
         }

@@ -38,6 +38,7 @@ fn catch_up(cluster: &mut WanCluster, nodes: &[u64], name: &str, mib: usize) {
     nodes.iter().for_each(|node| cluster.start(*node));
     for (&node, before) in nodes.iter().zip(before) {
         cluster.wait_for_name(node, name);
+        assert!(!cluster.log(node).contains("no leader is found"), "it has answered before it had caught up");
         let ratio = (cluster.wan.bytes_sent_to(node) - before) as f64 / (mib << 20) as f64;
         println!("node {node} has {mib} MiB after {:.0?}, with {ratio:.2} times the bytes", began.elapsed());
         // TCP's slow start overshoots, which counts for much in a short transfer.
