@@ -37,6 +37,8 @@ pub(crate) struct LeaderState<C: TypeConfig> {
     announced: AtomicU64,
     /// The highest index that a reader waits for, at each peer.
     wanted: Mutex<BTreeMap<u64, Arc<WantedIndex>>>,
+    /// Up to where the log is to be purged. openraft waits with that while it streams older entries to a peer.
+    pub(crate) purge_target: AtomicU64,
     /// The last term in which this process asked for votes.
     campaign_term: AtomicU64,
     ranking: Mutex<PeerRanking<C>>,
@@ -104,6 +106,7 @@ impl<C: TypeConfig> LeaderState<C> {
             id,
             announced: AtomicU64::new(0),
             wanted: Mutex::default(),
+            purge_target: AtomicU64::new(0),
             campaign_term: AtomicU64::new(0),
             ranking: Mutex::new(ranking),
             moved: Mutex::new(BTreeMap::new()),

@@ -8,7 +8,7 @@ use crate::{
     log_store::purged, network_trait::Network, openraft_type_config::TypeConfig, shared_node_state::Node,
 };
 use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
-use std::{collections::BTreeMap, io};
+use std::{collections::BTreeMap, io, sync::atomic::Ordering};
 use storage::Log;
 
 /// How many entries are read to estimate their size.
@@ -72,6 +72,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         }
 
         tracing::debug!(upto = purge_target, "purging the log");
+        self.leader_state.purge_target.fetch_max(purge_target, Ordering::Relaxed);
         self.raft.trigger().purge_log(purge_target).await.map_err(stopped)
     }
 

@@ -41,6 +41,8 @@ const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
 const BACKOFF: Duration = Duration::from_millis(200);
 /// How long a peer that has refused a pipelined append gets plain ones. It may be upgraded meanwhile.
 const PLAIN_PERIOD: Duration = Duration::from_secs(10);
+/// How long a peer may hold up the purge of the log. One that is slower than the writes would fill the disk.
+const PURGE_DELAY_MAX: Duration = Duration::from_secs(60);
 
 /// Creates clients for peers.
 #[derive(Clone)]
@@ -63,7 +65,11 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
             leader_state: self.leader_state.clone(),
             work: self.work,
             sends_heartbeats: false,
-            appends: Mutex::new(AppendState { acknowledged: None, plain_until: None }),
+            appends: Mutex::new(AppendState {
+                acknowledged: None,
+                plain_until: None,
+                holds_purge_since: None,
+            }),
             is_logged: AtomicBool::new(false),
         }
     }
@@ -91,6 +97,7 @@ struct AppendState<C: TypeConfig> {
     acknowledged: Option<u64>,
     /// Set while the peer counts as a release up to 0.5, which lets appends overtake each other.
     plain_until: Option<InstantOf<C>>,
+    holds_purge_since: Option<InstantOf<C>>,
 }
 
 /// An append whose response is not validated yet.
@@ -237,8 +244,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         let mut result = validated.map_err(|reason| self.reject_response(reason, reported))?;
         match &mut result {
             Ok(last) => {
-                let mut appends = self.appends();
-                appends.acknowledged = appends.acknowledged.max(last.map(|id| id.index));
+                self.record_acknowledged(last.map(|id| id.index), sent.has_entries()).map_err(rpc_error)?
             }
             Err(AppendError::Conflict { hint: valid, .. }) => {
                 *valid = hint.and_then(|hint| sent.validate_hint(hint));
@@ -246,6 +252,27 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
             Err(AppendError::HigherVote(_)) => {}
         }
         Ok(result)
+    }
+
+    /// Fails if the peer has held up the purge for too long. openraft then purges, and sends it a snapshot.
+    fn record_acknowledged(&self, index: Option<u64>, has_entries: bool) -> Result<(), PeerCallError> {
+        let mut appends = self.appends();
+        appends.acknowledged = appends.acknowledged.max(index);
+
+        let purge_target = self.leader_state.purge_target.load(Ordering::Relaxed);
+        if index.unwrap_or(0) >= purge_target {
+            appends.holds_purge_since = None;
+        } else if has_entries
+            && C::now() - *appends.holds_purge_since.get_or_insert_with(C::now) > PURGE_DELAY_MAX
+        {
+            appends.holds_purge_since = None;
+            tracing::warn!(
+                peer = self.id,
+                "this peer is more than log_keep_mib behind and gets a snapshot; check its link"
+            );
+            return Err(PeerCallError::Lost("it is too far behind".into()));
+        }
+        Ok(())
     }
 
     /// Treats a peer with an implausible answer as unreachable. Logs it once, unless the vote that it `reported` shows

@@ -38,6 +38,8 @@ const RETRY_MAX: Duration = Duration::from_millis(320);
 const OUTCOMES_BYTES_MAX: usize = 512 << 20;
 /// The leader rejects commands from nodes whose clock differs by more than this.
 const CLOCK_MAX_MS: i64 = 10_000;
+/// How long the largest command travels at the lowest rate.
+const TRANSIT_MAX_MS: i64 = 400_000;
 /// From this many commands in progress at a node, the next entries soon bring it the commit index.
 const BUSY_COMMANDS: usize = 4;
 /// How long a busy node waits for that before it asks the leader.
@@ -306,7 +308,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let by_ms = ahead_ms(sent, self.node.now());
         let transfer_time = transfer_time(&command);
         // A long time in transit looks like a clock that is behind. The rules refuse a command that is too old.
-        let may_be_in_transit = by_ms < 0 && !transfer_time.is_zero();
+        let may_be_in_transit = (-TRANSIT_MAX_MS..0).contains(&by_ms) && !transfer_time.is_zero();
         if by_ms.abs() > CLOCK_MAX_MS && !may_be_in_transit {
             return SubmitResponse::ClockOff { by_ms };
         }

@@ -1,13 +1,13 @@
 //! Sends this node's state to a peer whose own is damaged. The peer asks for each part; see `repair_download.rs`.
 //!
-//! Only one snapshot is written at a time, and backups need one too. So a transfer must keep up a rate, and a node that
+//! Only one snapshot is sent to a peer at a time. So a transfer must keep up a rate, and a node that
 //! is not a voter yields to voters and can't begin one after the other.
 
 use crate::{
     network_trait::Network,
     openraft_type_config::TypeConfig,
     shared_node_state::Node,
-    snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT, WINDOW},
+    snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT, RETRY_PAUSE, WINDOW},
     state_machine::wait_until_flushed,
 };
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
@@ -129,12 +129,7 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
             wait_until_flushed::<C>(&self.node.store, &self.node.progress).await?;
         }
         let snapshot = Arc::new(self.node.store.snapshot());
-        let permit = snapshot.reserve_for_peer().inspect_err(|_| {
-            // A snapshot to an edge makes way for the next attempt.
-            if self.node.voters().contains(&to) {
-                self.node.snapshot_sender.record_waiting_voter(C::now());
-            }
-        })?;
+        let permit = self.reserve(&snapshot, to).await?;
         let header = snapshot.header().clone();
         tracing::info!(to, index = header.index, "sending the state to a node that repairs itself");
 
@@ -154,6 +149,17 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
         });
         drop(C::spawn(drop_when_slow(Arc::downgrade(self), number)));
         Ok(RepairOffer { transfer: number, header })
+    }
+
+    /// For a voter, a snapshot to a standby or an edge makes way. Its sender checks that after each [`RETRY_PAUSE`].
+    async fn reserve(&self, snapshot: &Snapshot, to: u64) -> Result<SnapshotPermit, SnapshotError> {
+        let reserved = snapshot.reserve_for_peer();
+        if reserved.is_ok() || !self.node.voters().contains(&to) {
+            return reserved;
+        }
+        self.node.snapshot_sender.record_waiting_voter(C::now());
+        C::sleep(3 * RETRY_PAUSE).await;
+        snapshot.reserve_for_peer()
     }
 
     /// The compressed part with this number, or else the next plain part.

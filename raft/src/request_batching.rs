@@ -3,7 +3,7 @@
 //! Consensus sends an entry at once, and soon afterwards a commit notice. But a write only waits for a majority, few
 //! readers care when a peer learns of a commit, and a request costs far more than its content. So
 //!
-//! - if no write waits for a peer, it gets everything since the last request together, a few milliseconds later;
+//! - if no write waits for a peer, it gets everything since the last request together, 5 ms later; an edge, 50 ms;
 //! - a commit notice waits equally long for entries to travel with.
 //!
 //! Neither waits if a reader at the peer needs it, or if there is much to send.

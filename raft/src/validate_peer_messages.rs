@@ -256,6 +256,10 @@ impl SentAppend {
         SentAppend { vote: rpc.vote, prev: rpc.prev_log_id, last: rpc.last_log_id() }
     }
 
+    pub(crate) fn has_entries(&self) -> bool {
+        self.last != self.prev
+    }
+
     /// The hint of a conflict, if it describes a log that ends before this append. Without it the leader only searches
     /// longer. A false one can't harm others, because it acknowledges nothing.
     pub(crate) fn validate_hint<C: TypeConfig>(&self, log_ids: Vec<LogId>) -> Option<ConflictHint<C>> {

@@ -135,7 +135,7 @@ impl Snapshot {
         &self.state_file.header
     }
 
-    /// Writes the replicated tables for [`Store::import`]. This takes minutes for a large registry. Only one per store
+    /// Writes the replicated tables for [`Store::import`]. This takes minutes for a large registry. Only one such export
     /// at a time.
     ///
     /// # Errors

@@ -14,6 +14,19 @@ use std::{sync::Arc, time::Duration};
 
 const FARTHEST: SlowLink = SlowLink { round_trip_ms: 600, handshake_ms: 1_200, bytes_per_s: Some(250_000) };
 
+/// The rule refuses this command, but only after it was replicated.
+async fn write_bytes(world: &World, id: u64, bytes: usize) {
+    let command = Command::ReserveLabel(ReserveLabel {
+        tld: "none".into(),
+        label: "large".into(),
+        kind: ReservationType::Reserved,
+        note: "x".repeat(bytes),
+    });
+    let by = Actor::operator("simulation");
+    let svtrid = world.lock().history.begin(id, 0, &by, &command);
+    world.node(id).unwrap().0.submit(command, by, svtrid).await.unwrap();
+}
+
 #[test]
 fn a_distant_standby_reads_and_writes_after_a_slow_handshake_and_is_not_silent() {
     simulate_with_clients(15, 0, async |world: &Arc<World>| {
@@ -55,19 +68,10 @@ fn the_largest_entry_travels_once_from_a_distant_standby_and_delays_no_other_wri
     simulate_with_clients(18, 0, async |world: &Arc<World>| {
         world.lock().network.links.of_node.insert(STANDBY, FARTHEST);
         let (leader, _) = roles(world);
-        // The rule refuses it, but only after it was replicated.
-        let command = Command::ReserveLabel(ReserveLabel {
-            tld: "none".into(),
-            label: "large".into(),
-            kind: ReservationType::Reserved,
-            note: "x".repeat(BYTES),
-        });
-        let by = Actor::operator("simulation");
-        let svtrid = world.lock().history.begin(STANDBY, 0, &by, &command);
 
         let (standby, _) = world.node(STANDBY).unwrap();
         let large = async {
-            standby.submit(command, by, svtrid).await.unwrap();
+            write_bytes(world, STANDBY, BYTES).await;
             standby.view(Freshness::Linearizable).await.unwrap();
         };
         let others = async {
@@ -80,5 +84,32 @@ fn the_largest_entry_travels_once_from_a_distant_standby_and_delays_no_other_wri
 
         let sent = world.lock().network.links.sent_bytes.clone();
         assert!(sent.values().all(|bytes| bytes / BYTES == 1), "{sent:?}");
+    });
+}
+
+#[test]
+fn a_standby_that_is_slower_than_the_writes_gets_a_snapshot_instead_of_holding_the_log() {
+    simulate_with_clients(19, 0, async |world: &Arc<World>| {
+        world
+            .lock()
+            .network
+            .links
+            .of_node
+            .insert(STANDBY, SlowLink { bytes_per_s: Some(20_000), ..FARTHEST });
+        let leader = world.leader().unwrap();
+        let before = world.lock().network.snapshot_calls;
+        // The snapshot begins once the appends that are on their way have arrived.
+        for second in 0..200 {
+            write_bytes(world, leader.id(), 35_000).await;
+            // After the flush, one call takes a snapshot, and the next one purges.
+            for _ in 0..10 {
+                leader.purge_log(0).await.unwrap();
+                sleep_ms(100).await;
+            }
+            if world.lock().network.snapshot_calls > before {
+                return assert!(second >= 60, "it was cut off after {second} s");
+            }
+        }
+        panic!("{:?}", leader.status());
     });
 }
