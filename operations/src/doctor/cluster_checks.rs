@@ -89,14 +89,15 @@ fn distances(seen: &Observations) -> Vec<DoctorFinding> {
             let is_repeated = other < id && back_ms.is_some();
             let round_trip_ms = *back_ms.unwrap_or(there_ms).min(there_ms);
             let max_ms = node.round_trip_max_ms;
-            if is_repeated || round_trip_ms <= max_ms.saturating_add(max_ms / 10) {
+            let is_within = |max_ms: u64| round_trip_ms <= max_ms.saturating_add(max_ms / 10);
+            if is_repeated || is_within(max_ms) {
                 continue;
             }
 
             let message = format!(
                 "A round trip between voters {id} and {other} takes {round_trip_ms} ms, but their profile is for up to {max_ms} ms."
             );
-            let step = if round_trip_ms <= config::ElectionProfile::Continent.round_trip_max_ms() {
+            let step = if is_within(config::ElectionProfile::Continent.round_trip_max_ms()) {
                 "Set `profile = \"continent\"` in cluster.toml, and restart the voters one after the other."
             } else {
                 "Move the voters closer together. A distant site can have a standby or an edge."
