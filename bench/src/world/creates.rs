@@ -11,7 +11,7 @@ use crate::{
     process_stats::Processes,
 };
 use std::{error::Error, sync::Arc};
-use tests::wan::{EPP, WanCluster};
+use tests::wan::{EPP, Link, WanCluster};
 
 pub fn plan(connections: u32, seconds: u32) -> LoadPlan {
     LoadPlan { connections, seconds: seconds.into(), warm_up: 2.0, rate: None, threads: Some(1) }
@@ -74,4 +74,29 @@ pub fn against_etcd(seconds: u32) -> Rows {
         });
     }
     Ok(rows)
+}
+
+/// The snapshot shares the leader's link with the entries for the other voters.
+pub fn during_snapshot(seconds: u32) -> Rows {
+    const EDGE: u64 = 4;
+    let voter = ("voter", Link::away(100).with_rate(10));
+    let mut cluster = start(&[voter, voter, voter, ("edge", Link::away(600).with_rate(2))])?;
+    cluster.stop(EDGE);
+    // The edge takes over four seconds for a MiB, so this outlasts the load.
+    cluster.write_backlog(3 + seconds as usize / 4);
+    cluster.purge_log(&[1, 2, 3]);
+
+    let plan = plan(8, seconds);
+    let without = create(&cluster, LEADER, &plan)?.record;
+    cluster.start(EDGE);
+    cluster.wait_until("the snapshot begins", |cluster| cluster.log(EDGE).contains("receiving a snapshot"));
+    let during = create(&cluster, LEADER, &plan)?.record;
+
+    let row = |(name, share): (&str, f64)| Row {
+        what: format!("create while an edge gets a snapshot, {name} (ms)"),
+        value: during.quantile_ms(share),
+        against: "one before",
+        reference: without.quantile_ms(share),
+    };
+    Ok([("median", 0.5), ("p99", 0.99)].map(row).into())
 }

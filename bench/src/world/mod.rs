@@ -29,7 +29,7 @@ type Rows = Result<Vec<Row>, Box<dyn Error>>;
 #[derive(Debug, clap::Args)]
 pub struct Settings {
     /// What to measure
-    #[arg(value_enum, default_values = ["creates", "lag", "edges", "catch-up"])]
+    #[arg(value_enum, default_values = ["creates", "lag", "edges", "snapshot", "catch-up"])]
     parts: Vec<Part>,
     /// Seconds of each load
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=600))]
@@ -50,6 +50,8 @@ enum Part {
     Lag,
     /// What twenty edges cost the leader
     Edges,
+    /// The time of a create while a slow edge gets a snapshot
+    Snapshot,
     /// A backlog over thin links, against a plain TCP copy
     CatchUp,
 }
@@ -77,6 +79,7 @@ impl Settings {
                 Part::Creates => creates::against_etcd(self.seconds),
                 Part::Lag => edges::lag(self.seconds),
                 Part::Edges => edges::cost(self.seconds),
+                Part::Snapshot => creates::during_snapshot(self.seconds),
                 Part::CatchUp => catch_up::against_tcp(self.backlog_mib.into()),
             }?;
             if !self.json {
