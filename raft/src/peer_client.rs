@@ -244,7 +244,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         let mut result = validated.map_err(|reason| self.reject_response(reason, reported))?;
         match &mut result {
             Ok(last) => {
-                self.record_acknowledged(last.map(|id| id.index), sent.has_entries()).map_err(rpc_error)?
+                self.record_acknowledged(last.map(|id| id.index), sent.has_entries()).map_err(rpc_error)?;
             }
             Err(AppendError::Conflict { hint: valid, .. }) => {
                 *valid = hint.and_then(|hint| sent.validate_hint(hint));
