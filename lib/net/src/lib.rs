@@ -22,6 +22,7 @@ mod proxy_protocol;
 mod rate_limit;
 mod shutdown;
 pub mod tls;
+mod transfer_time;
 mod write_timeout;
 
 pub use blocking_work::{StreamThread, blocking, blocking_stream, poll_blocking, uncounted};
@@ -38,4 +39,5 @@ pub use network_access_list::AccessList;
 pub use partitions::{Backends, PARTITIONS_MAX, PartitionSet, Partitions, Route, Routes, Selection};
 pub use rate_limit::{QueryRates, RateLimit, RateLimiter};
 pub use shutdown::{Shutdown, ShutdownTrigger, shutdown};
+pub use transfer_time::transfer_time;
 pub use write_timeout::WriteTimeout;

@@ -333,7 +333,7 @@ async fn exchange(
     body: Vec<u8>,
 ) -> Result<(StatusCode, Bytes), TransportError> {
     let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
-    let limit = RESPONSE_TIMEOUT + size_limits::transfer_time(body.len());
+    let limit = RESPONSE_TIMEOUT + net::transfer_time(body.len());
     let request = build_request(host, name, body)?;
 
     let mut answered = std::pin::pin!(async {

@@ -4,7 +4,6 @@ use operations::{
     AddCaseDomains, ApiError, ApplyPolicy, AttachCaseFile, DRY_RUN_PREFIX, DiffPolicy, ExportPolicy,
     ImportStatement, LoadTmchList, OpenDomainCase, Operation, PlanPolicy, PreviewCase, ShowApproval,
 };
-use std::time::Duration;
 
 /// The maximum size of a request's body, in bytes.
 pub const BODY_MAX: usize = 1 << 20;
@@ -14,13 +13,6 @@ const RESPONSE_MAX: usize = 16 << 20;
 const WITH_LISTS_MAX: usize = 512 << 20;
 /// Room for the largest bank statement in JSON, or for the URLs or a file of a case.
 const WITH_FILE_MAX: usize = 16 << 20;
-/// The slowest transfer of a body that is waited for, in bytes a second.
-const RATE_MIN: u64 = 16 << 10;
-
-/// How long this many bytes may travel.
-pub(crate) fn transfer_time(bytes: usize) -> Duration {
-    Duration::from_secs(bytes as u64 / RATE_MIN)
-}
 
 pub fn request_max(route: &str) -> usize {
     let operation = route.strip_prefix(DRY_RUN_PREFIX).unwrap_or(route);

@@ -18,8 +18,6 @@ use tokio::{
 const QUEUED_MESSAGES: usize = 8;
 /// Time limit for a transfer. While it reads the state, old pages can't be reused.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1800);
-/// A transfer gets one more second for this many bytes.
-const RATE_MIN: u64 = 16 << 10;
 
 /// Why a transfer ended early.
 enum TransferError {
@@ -60,10 +58,10 @@ pub(crate) async fn send<B: Backend>(
     let reading = tokio::task::spawn_blocking(move || write(&view, &repository, transfer, &messages));
 
     let began = Instant::now();
-    let deadline = |bytes: u64| began + TRANSFER_TIMEOUT + Duration::from_secs(bytes / RATE_MIN);
+    let deadline = |bytes: usize| began + TRANSFER_TIMEOUT + net::transfer_time(bytes);
     let mut bytes = 0;
     while let Some(message) = timeout_at(deadline(bytes), read.recv()).await? {
-        bytes += message.len() as u64;
+        bytes += message.len();
         timeout_at(deadline(bytes), stream.write_all(&message)).await??;
     }
     timeout_at(deadline(bytes), stream.flush()).await??;

@@ -211,7 +211,7 @@ async fn read_body(
     let mut received = Vec::new();
     loop {
         // `time` bounds each silence, and the delay against the lowest rate.
-        let due = Instant::now().min(began + size_limits::transfer_time(received.len()));
+        let due = Instant::now().min(began + net::transfer_time(received.len()));
         match timeout_at(due + time, body.frame()).await {
             Ok(None) => return Ok(received.into()),
             Ok(Some(Ok(frame))) => received.extend_from_slice(&frame.into_data().unwrap_or_default()),
