@@ -143,7 +143,9 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
             } else {
                 self.send_pipelined(bytes, fallback).await
             };
-            if let Some(timed) = timed.filter(|_| response.is_ok()) {
+            if response.is_ok()
+                && let Some(timed) = timed
+            {
                 timed.answered();
             }
             AnsweredAppend { sent, has_predecessor, response }
@@ -176,9 +178,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
     ) -> Result<T, PeerCallError> {
         let node = self.leader_state.locate(self.id, &self.node);
         let bytes = self.net.call(self.id, &node, lane, request, limit).await?;
-        let response =
-            peer_messages::decode_response(&bytes).map_err(|e| PeerCallError::Lost(e.to_string()))?;
-        response.map_err(|refusal| PeerCallError::Refused(refusal.0))
+        peer_messages::call_result(&bytes)
     }
 
     /// Call it before an append is sent: reads must cover each commit that a peer may know.
@@ -305,10 +305,9 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         // this one ends when the next is due, or the one after that if the link is long and full.
         let interval = option.hard_ttl();
         let limit = deadlines::for_distance(interval, self.net.round_trip(self.id)).min(2 * interval);
-        C::timeout(limit, self.heartbeat(rpc)).await.unwrap_or_else(|_| {
-            let late = PeerCallError::Lost("the next heartbeat is due".into());
-            Err(RPCError::Network(NetworkError::new(&late)))
-        })
+        C::timeout(limit, self.heartbeat(rpc))
+            .await
+            .unwrap_or_else(|_| Err(rpc_error(PeerCallError::Lost("the next heartbeat is due".into()))))
     }
 
     fn stream_append<'s, S>(

@@ -5,7 +5,7 @@
 //! without a response.
 
 use crate::{
-    network_trait::RemoteError,
+    network_trait::{PeerCallError, RemoteError},
     node_version::NodeRelease,
     openraft_type_config::{Leader, LogId, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
     state_machine::replication_meta,
@@ -312,6 +312,12 @@ pub(crate) fn decode_response<T: DeserializeOwned>(
     bytes: &[u8],
 ) -> Result<Result<T, RemoteError>, StorageError> {
     Ok(decode::<Result<T, RemoteError>>(bytes)?.map_err(sanitize))
+}
+
+/// The same, as the result of a call.
+pub(crate) fn call_result<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, PeerCallError> {
+    let response = decode_response(bytes).map_err(|error| PeerCallError::Lost(error.to_string()))?;
+    response.map_err(|refusal| PeerCallError::Refused(refusal.0))
 }
 
 /// Makes a peer's error message safe for logs and terminals: short, on one line, and without control characters.
