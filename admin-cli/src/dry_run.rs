@@ -40,6 +40,7 @@ pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
             "billing transactions",
             "case download",
             "case statistics",
+            "cluster can-stop",
             "completion",
             "data check",
             "domain exemptions",

@@ -29,7 +29,8 @@ impl AdminListeners {
         }
         let shared =
             socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
-        let address = file.nodes[&bundle.node].addresses.admin.listen_address();
+        let section = &file.nodes[&bundle.node];
+        let address = section.listen_address(&section.addresses.admin);
         let tls = TlsSocket::bind(address, config::pki::tls::server_config(bundle)?).await?;
         Ok(AdminListeners { unix, shared, tls })
     }

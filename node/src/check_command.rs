@@ -123,7 +123,7 @@ pub fn problems(file: &ClusterFile, id: u64) -> Vec<FatalError> {
     // The ports are not tried, because the running node may have them.
     let mut seen = BTreeSet::new();
     for (service, address) in section.listeners() {
-        let address = address.listen_address();
+        let address = section.listen_address(&address);
         if seen.insert(address.ip())
             && let Err(cause) = UdpSocket::bind((address.ip(), 0))
         {

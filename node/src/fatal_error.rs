@@ -78,6 +78,9 @@ impl FatalError {
     pub fn bind(what: &str, address: SocketAddr, cause: &io::Error) -> FatalError {
         let reason = match cause.kind() {
             io::ErrorKind::AddrInUse => "another process already uses that port".to_owned(),
+            io::ErrorKind::AddrNotAvailable if ["peers", "raft"].contains(&what) => {
+                "this machine has no such address; if a router has it, set behind_nat = true".to_owned()
+            }
             io::ErrorKind::AddrNotAvailable => "this machine has no such address".to_owned(),
             io::ErrorKind::PermissionDenied => "not permitted (ports below 1024 need a privilege)".to_owned(),
             _ => cause.to_string(),

@@ -1,30 +1,20 @@
-//! `/metrics`, `/healthz` and `/readyz` over plain HTTP, only for the operator's network.
+//! `/metrics`, `/healthz`, `/readyz` and `/servingz` over plain HTTP, only for the operator's network.
 
 use crate::{
+    health::{Readiness, ServingQuery, resources},
     logging,
     metrics::{NodeStats, RaftCollector},
     raft_startup::RaftNode,
 };
 use bytes::Bytes;
 use http_body_util::Full;
-use hyper::{Method, Request, Response, StatusCode, body::Incoming, header, service::service_fn};
+use hyper::{Method, Request, Response, StatusCode, Uri, body::Incoming, header, service::service_fn};
 use net::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, Service,
     http_connection::{ConnectionMetrics, HttpLimits},
 };
 use prometheus_client::registry::Registry;
-use raft::ClockState;
-use std::{
-    convert::Infallible,
-    future::Future,
-    net::SocketAddr,
-    path::PathBuf,
-    sync::{
-        Arc, Mutex, PoisonError,
-        atomic::{AtomicBool, Ordering},
-    },
-    time::Duration,
-};
+use std::{convert::Infallible, future::Future, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 /// Enough for a few scrapers and an operator.
 const LIMITS: ListenerLimits = ListenerLimits {
@@ -49,91 +39,7 @@ pub const PLAIN: &str = "text/plain; charset=utf-8";
 
 pub type StatusResponse = Response<Full<Bytes>>;
 /// Answers every path but `/metrics` and `/healthz`.
-pub type StatusPages = Box<dyn Fn(&str) -> StatusResponse + Send + Sync>;
-
-/// The state behind `/readyz`.
-#[derive(Debug, Default)]
-pub struct Readiness {
-    serving: AtomicBool,
-    has_quorum: AtomicBool,
-    disk_full: AtomicBool,
-    clock: Mutex<ClockState>,
-    unreachable_leader: Mutex<Option<(u64, String)>>,
-}
-
-/// Why `/readyz` fails.
-#[derive(Debug, thiserror::Error)]
-enum NotReady {
-    #[error("not serving yet")]
-    Starting,
-    #[error("the disk is full: this node acknowledges nothing until there is room")]
-    DiskFull,
-    #[error("the clock: {0}")]
-    Clock(ClockState),
-    #[error("no leader with a majority: the answers are not getting fresher")]
-    NoQuorum,
-    #[error("this node can't forward writes: it can't reach the leader, node {id}, at {address}")]
-    LeaderUnreachable { id: u64, address: String },
-}
-
-impl Readiness {
-    /// Whether the services are open.
-    pub fn set_serving(&self, value: bool) {
-        self.serving.store(value, Ordering::Release);
-    }
-
-    /// Whether there is a leader with a majority.
-    pub fn set_quorum(&self, value: bool) {
-        self.has_quorum.store(value, Ordering::Release);
-    }
-
-    fn has_quorum(&self) -> bool {
-        self.has_quorum.load(Ordering::Acquire)
-    }
-
-    /// Whether a write is waiting for disk space.
-    pub fn set_disk_full(&self, value: bool) {
-        self.disk_full.store(value, Ordering::Release);
-    }
-
-    /// The state of this node's clock.
-    pub fn set_clock(&self, state: ClockState) {
-        *self.clock.lock().unwrap_or_else(PoisonError::into_inner) = state;
-    }
-
-    /// The leader and its address, if this node can't forward writes to it.
-    pub fn set_unreachable_leader(&self, leader: Option<(u64, String)>) {
-        *self.unreachable_leader.lock().unwrap_or_else(PoisonError::into_inner) = leader;
-    }
-
-    pub fn is_ready(&self) -> bool {
-        self.check().is_ok()
-    }
-
-    fn check(&self) -> Result<(), NotReady> {
-        // This comes first, because it also keeps a node from starting. Without new entries, the leader may be gone.
-        let unreachable = self.unreachable_leader.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        if let Some((id, address)) = unreachable.filter(|_| self.has_quorum()) {
-            return Err(NotReady::LeaderUnreachable { id, address });
-        }
-
-        let clock = *self.clock.lock().unwrap_or_else(PoisonError::into_inner);
-        if !self.serving.load(Ordering::Acquire) {
-            return Err(NotReady::Starting);
-        }
-        if self.disk_full.load(Ordering::Acquire) {
-            return Err(NotReady::DiskFull);
-        }
-        // If the clock is wrong, report it first, because it can be the reason why there is no progress.
-        if clock.is_wrong() {
-            return Err(NotReady::Clock(clock));
-        }
-        if !self.has_quorum() {
-            return Err(NotReady::NoQuorum);
-        }
-        Ok(())
-    }
-}
+pub type StatusPages = Box<dyn Fn(&Uri) -> StatusResponse + Send + Sync>;
 
 /// The data behind the endpoint.
 pub struct StatusServer {
@@ -160,9 +66,7 @@ impl StatusServer {
             status: cluster.status(),
             has_quorum: readiness.has_quorum(),
             ready: readiness.is_ready(),
-            disk: rustix::fs::statvfs(&dir)
-                .ok()
-                .map(|disk| (disk.f_bavail * disk.f_frsize, disk.f_blocks * disk.f_frsize)),
+            disk: resources::disk_space(&dir),
             memory: cluster.store().stats(),
             writes: cluster.write_stats(),
             fast_failovers: cluster.fast_failovers(),
@@ -171,12 +75,16 @@ impl StatusServer {
         self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));
 
         let readiness = self.readiness;
-        let pages = Box::new(move |path: &str| match (path, readiness.check()) {
-            ("/readyz", Ok(())) => plain(StatusCode::OK, "ready\n"),
-            ("/readyz", Err(reason)) => {
-                with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, format!("{reason}\n").into())
-            }
-            _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz and /readyz\n"),
+        let pages = Box::new(move |uri: &Uri| match uri.path() {
+            "/readyz" => match readiness.check() {
+                Ok(()) => verdict(true, "ready\n".into()),
+                Err(reason) => verdict(false, format!("{reason}\n")),
+            },
+            "/servingz" => serving_page(uri, |query| {
+                let (passes, reason) = query.evaluate(readiness.check_serving(query.max_age));
+                verdict(passes, format!("{reason}\n"))
+            }),
+            _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz, /readyz and /servingz\n"),
         });
 
         open(address, self.registry, self.metrics, pages).await
@@ -233,9 +141,20 @@ impl Endpoint {
                 }
             },
             "/healthz" => plain(StatusCode::OK, "alive\n"),
-            path => (self.pages)(path),
+            _ => (self.pages)(request.uri()),
         }
     }
+}
+
+pub fn serving_page(uri: &Uri, page: impl FnOnce(ServingQuery) -> StatusResponse) -> StatusResponse {
+    match ServingQuery::parse(uri.query().unwrap_or_default()) {
+        Some(query) => page(query),
+        None => plain(StatusCode::BAD_REQUEST, "the parameters are max_age=SECONDS and degraded=allow\n"),
+    }
+}
+
+pub fn verdict(passes: bool, reason: String) -> StatusResponse {
+    with_type(if passes { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }, PLAIN, reason.into())
 }
 
 pub fn plain(status: StatusCode, text: &'static str) -> StatusResponse {

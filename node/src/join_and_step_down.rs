@@ -12,7 +12,10 @@ use storage::Read;
 use tokio::time::{sleep, timeout};
 
 /// How long an edge waits for a leader. After that it serves its old data and says how old it is.
-const EDGE_LEADER_TIMEOUT: Duration = Duration::from_secs(30);
+const EDGE_LEADER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long it waits for the next entry from a leader that it hears.
+const EDGE_PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long another voter may take to become leader.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -62,8 +65,10 @@ pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
         // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
         let mut applied = cluster.store().applied();
         let mut applied_at = Instant::now();
-        while applied_at.elapsed() < EDGE_LEADER_TIMEOUT {
-            sleep(Duration::from_secs(1)).await;
+        while applied_at.elapsed() < EDGE_PROGRESS_TIMEOUT
+            && applied_at.elapsed().min(cluster.data_age().silence) < EDGE_LEADER_TIMEOUT
+        {
+            sleep(POLL_INTERVAL).await;
             if cluster.store().applied() != applied {
                 applied = cluster.store().applied();
                 applied_at = Instant::now();

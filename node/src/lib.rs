@@ -23,6 +23,8 @@ mod drills;
 mod epp_connections;
 mod fatal_error;
 mod fault_injection;
+mod fleet;
+mod health;
 mod health_and_metrics_http;
 mod jobs;
 mod join_and_step_down;

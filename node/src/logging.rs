@@ -12,14 +12,13 @@ use std::{
     time::Duration,
 };
 use tracing_appender::non_blocking::{ErrorCounter, NonBlockingBuilder, WorkerGuard};
-#[cfg(feature = "otlp")]
-use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::{
     EnvFilter,
     fmt::{
         format::Writer,
         time::{FormatTime, SystemTime},
     },
+    layer::SubscriberExt,
     util::SubscriberInitExt,
 };
 
@@ -61,7 +60,7 @@ pub fn start(node: Option<u64>, filter: &str) {
         .finish();
     #[cfg(feature = "otlp")]
     let subscriber = subscriber.with(crate::otlp::start(node));
-    subscriber.init();
+    subscriber.with(crate::health::recent_warnings::WarningRecorder).init();
 }
 
 /// The beginning of a line: the time and the node.

@@ -8,21 +8,15 @@ use async_trait::async_trait;
 use command_log::{CommandLog, CommandMatches, CommandQuery};
 use config::BootstrapManifest;
 use operations::{
-    BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
-    DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView,
-    UnusableClock,
+    BackupStatus, ClusterMembership, ClusterStatus, ControlError, DigestReport, DrillKind, DrillReport,
+    ElectionRecord, MemberDigest, NodeControl, NodeKeys, SecondaryView, UnusableClock,
 };
-use raft::{DigestReply, NodeInfo, RaftStatus};
+use raft::{DigestReply, RaftStatus};
+use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
-use registry::{
-    cluster::node::NodeRole,
-    zone::{Finding, ScanTarget, SigningStatus},
-};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
 
-/// How long a member may take to report its status.
-const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 /// How often a removal is tried, and the delay between tries. It can fail while another change is in progress or the
 /// leader is new.
 const REMOVE_ATTEMPTS: u32 = 25;
@@ -37,6 +31,7 @@ pub struct NodeController {
     pub key_ring: Arc<KeyRing>,
     pub backups: Arc<BackupService>,
     pub drills: Arc<DrillRunner>,
+    pub fleet: Arc<crate::fleet::Fleet>,
     pub observer: Arc<crate::doctor::Observer>,
     /// `None` if this node sends no mail.
     pub mail: Option<mail::MailSettings>,
@@ -52,58 +47,18 @@ pub struct NodeController {
     pub file: Arc<config::ClusterFile>,
 }
 
-impl NodeController {
-    async fn best_successor(&self) -> Result<u64, ControlError> {
-        let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
-        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await?;
-        status.successor().ok_or_else(|| "there is no other voter that could lead".into())
-    }
-
-    /// Asks a member for its status. `leader` adds what the leader knows about it.
-    async fn member_status(&self, id: u64, node: &NodeInfo, leader: Option<&RaftStatus>) -> MemberStatus {
-        let reported = self.cluster.status_of(id, STATUS_TIMEOUT).await.ok();
-        let stat = |of: fn(&RaftStatus) -> u64| reported.as_ref().map(of);
-        MemberStatus {
-            id,
-            role: NodeRole::from(node.role).into(),
-            addresses: addresses(node, reported.as_ref()),
-            reachable: reported.is_some(),
-            matched: leader
-                .and_then(|l| if l.id == id { Some(l.last_log) } else { l.matched.get(&id).copied() }),
-            committed: stat(|s| s.committed),
-            applied: stat(|s| s.applied),
-            drained: stat(|s| s.flushed),
-            state_time: reported.as_ref().map(|s| DateTime(s.state_time)),
-            clock: reported.as_ref().map(|s| s.clock.to_string()),
-            disk_full: reported.as_ref().is_some_and(|s| s.disk_full),
-            version: reported.as_ref().map(|s| s.release.version.clone()),
-            reads: reported.as_ref().map(|s| s.release.reads),
-        }
-    }
-}
-
 #[async_trait]
 impl NodeControl for NodeController {
     async fn cluster_status(&self) -> ClusterStatus {
-        let own = self.cluster.status();
-        let leader = match own.leader {
-            Some(id) => self.cluster.status_of(id, STATUS_TIMEOUT).await.ok(),
-            None => None,
-        };
-        let reported = own.members.iter().map(|(id, node)| self.member_status(*id, node, leader.as_ref()));
-        let members = futures_util::future::join_all(reported).await;
-        // The store reports a failed read itself, and the members are worth showing even then.
-        let index_build = operations::IndexBuildStatus::of(&self.cluster.store().view()).unwrap_or_default();
-        ClusterStatus {
-            cluster_id: self.bootstrap.cluster_id.clone(),
-            cluster_name: self.bootstrap.cluster_name.clone(),
-            node: own.id,
-            leader: own.leader.filter(|id| has_quorum(*id, &members)),
-            term: own.term,
-            level: own.level,
-            index_build,
-            members,
-        }
+        self.fleet.cluster_status(&[]).await
+    }
+
+    async fn prompt_cluster_status(&self) -> ClusterStatus {
+        self.fleet.cluster_status(&self.fleet.timed_out()).await
+    }
+
+    async fn set_drained(&self, id: u64, is_drained: bool) -> Result<operations::DrainStatus, ControlError> {
+        Ok(self.fleet.set_drained(id, is_drained).await?)
     }
 
     async fn observe(&self, cluster: &ClusterStatus, is_requested: bool) -> operations::Observations {
@@ -125,9 +80,10 @@ impl NodeControl for NodeController {
     async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, ControlError> {
         let to = match to {
             Some(to) => to,
-            None => self.best_successor().await?,
+            None => self.fleet.best_successor().await?,
         };
         self.cluster.transfer_leader(to).await?;
+        self.fleet.announce_chosen_leader(to).await;
         Ok(to)
     }
 
@@ -190,8 +146,8 @@ impl NodeControl for NodeController {
         }
     }
 
-    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
-        crate::jobs::cluster_job_status::cluster_jobs(&self.cluster, &self.job_registry).await
+    async fn jobs(&self, silent: &[u64]) -> (Vec<operations::JobView>, Vec<u64>) {
+        crate::jobs::cluster_job_status::cluster_jobs(&self.cluster, &self.job_registry, silent).await
     }
 
     async fn command_log(&self, query: CommandQuery) -> (CommandMatches, Vec<u64>) {
@@ -335,20 +291,6 @@ impl NodeControl for NodeController {
     async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, ControlError> {
         Ok(self.key_ring.distribute(&self.cluster, epoch).await?)
     }
-}
-
-/// Returns the addresses that a member reports. If it does not answer, only its address for peers is certain.
-fn addresses(node: &NodeInfo, reported: Option<&RaftStatus>) -> BTreeMap<String, String> {
-    let known = reported.map(|status| status.services.clone()).filter(|services| !services.is_empty());
-    known.unwrap_or_else(|| BTreeMap::from([("raft".to_owned(), node.raft.clone())]))
-}
-
-/// Whether the supposed leader answers, and a majority of the voters too.
-fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
-    let voters = members.iter().filter(|m| m.role == NodeRole::Voter);
-    let (all, reachable) =
-        voters.fold((0, 0), |(all, reachable), m| (all + 1, reachable + usize::from(m.reachable)));
-    members.iter().any(|m| m.id == leader && m.reachable) && reachable > all / 2
 }
 
 fn member_digest(

@@ -188,6 +188,9 @@ pub struct PartitionMember {
     pub index: usize,
     /// The section with the public services of the process.
     pub public: NodeSection,
+    pub public_metrics: net::Metrics,
+    /// The status port of the process reads it too.
+    pub readiness: Arc<crate::health::Readiness>,
     /// Only the first partition shares the ACME challenges of the process.
     pub challenges: Option<ChallengeExchange>,
     /// Replaces the signals.

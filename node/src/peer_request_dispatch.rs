@@ -6,6 +6,7 @@ use crate::{
     doctor::{OBSERVATION_REQUEST, Observer},
     drills::{DRILL_REQUEST, DrillRunner},
     epp_connections::{self, EPP_SESSIONS_REQUEST},
+    fleet::{Fleet, ORDER_REQUEST},
     jobs::{
         Jobs,
         cluster_job_status::{JOB_STATUS_REQUEST, job_status},
@@ -23,6 +24,7 @@ pub fn register_handler(
     drills: &Arc<DrillRunner>,
     challenges: ChallengeExchange,
     observer: Arc<Observer>,
+    fleet: Arc<Fleet>,
 ) {
     let key_ring = jobs.key_ring.clone();
     let drills = drills.clone();
@@ -46,6 +48,7 @@ pub fn register_handler(
         let challenges = challenges.clone();
         let job_registry = job_registry.clone();
         let epp_sessions = epp_sessions.clone();
+        let fleet = fleet.clone();
         Box::pin(async move {
             match request.first() {
                 Some(&EPP_SESSIONS_REQUEST) => {
@@ -56,6 +59,8 @@ pub fn register_handler(
                 }
                 Some(&DRILL_REQUEST) => Ok(drills.handle_request(from, role, &request).await?),
                 Some(&raft::EDGE_REQUEST) => challenges.handle_request(from, role, &request),
+                Some(&raft::HEALTH_REQUEST) => Ok(fleet.handle_health_request(role, &request)?),
+                Some(&ORDER_REQUEST) => Ok(fleet.handle_order(&request).await?),
                 Some(&OBSERVATION_REQUEST) => Ok(observer.handle_request(&request).await?),
                 Some(&JOB_STATUS_REQUEST) => Ok(job_status(&job_registry)),
                 _ => Ok(key_ring.handle_request(from, role, Zeroizing::new(request)).await?),

@@ -150,6 +150,7 @@ impl Servers {
             services: section.role.holds_keys().then_some(&*deps.services),
         };
         let (Servers(mut open), certificates) = Servers::open_queries(queries, shutdown).await?;
+        certificates.report_to(&jobs.readiness, section);
 
         let addresses = &section.addresses;
         let bind = |service, address| listen(file, service, address, deps.metrics.clone());
@@ -286,7 +287,7 @@ pub async fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> 
     let addresses = file.nodes[&node].listeners().filter(|(service, _)| *service != "raft");
     for (service, address) in addresses {
         // Closed again at once. Clients that come too early are refused by the system and try another node.
-        let address = address.listen_address();
+        let address = file.nodes[&node].listen_address(&address);
         drop(TcpListener::bind(address).await.map_err(|e| FatalError::bind(service, address, &e))?);
     }
     Ok(())

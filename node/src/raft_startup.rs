@@ -15,7 +15,7 @@ use raft::{
     transport::{CertificateStatusFn, PeerAcceptor, TlsNetwork},
 };
 use registry::{cluster::restore_hold, engine::backend_trait::Clock};
-use std::{io, net::SocketAddr, sync::Arc};
+use std::{collections::BTreeMap, io, net::SocketAddr, sync::Arc};
 use storage::Store;
 use tokio::{net::TcpListener, runtime, task::JoinSet};
 
@@ -87,7 +87,14 @@ pub async fn start(
     let log = data.log.clone();
     let started = threads.spawn(async move { Cluster::start(config, store, log, net).await });
     let started = started.await.map_err(|e| FatalError::with_context("consensus", e))?;
-    started.map_err(|error| data.root_cause(error.into(), DamageCause::Disk))
+    let cluster = started.map_err(|error| data.root_cause(error.into(), DamageCause::Disk))?;
+    cluster.set_configured_voters(configured_voters(file));
+    Ok(cluster)
+}
+
+fn configured_voters(file: &ClusterFile) -> BTreeMap<u64, String> {
+    let voters = file.nodes.iter().filter(|(_, node)| node.role == config::ConfiguredRole::Voter);
+    voters.map(|(id, node)| (*id, node.addresses.raft.to_string())).collect()
 }
 
 pub fn peer_network(bundle: &NodeBundle, certificate_status: CertificateStatusFn) -> TlsNetwork {

@@ -189,7 +189,7 @@ impl<'a> SelfRepair<'a> {
             let metrics = net::Metrics::register(&mut registry);
             registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
             let text = "the state file is damaged: this node is getting a new one\n";
-            let pages = Box::new(move |_: &str| plain(StatusCode::SERVICE_UNAVAILABLE, text));
+            let pages = Box::new(move |_: &hyper::Uri| plain(StatusCode::SERVICE_UNAVAILABLE, text));
             tasks.spawn(health_and_metrics_http::open(address, registry, metrics, pages).await?);
         }
         Ok(tasks)

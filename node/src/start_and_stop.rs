@@ -14,6 +14,8 @@ use crate::{
     drills::DrillRunner,
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
+    fleet::{Fleet, FleetCollector},
+    health::Readiness,
     health_and_metrics_http::StatusServer,
     jobs::{Jobs, stripe_account},
     join_and_step_down::{bootstrap_or_join, catch_up, step_down},
@@ -221,7 +223,7 @@ async fn serve_until_stopped(
     let (error_sender, mut errors) = mpsc::unbounded_channel();
 
     // Bind the ports for peers and operators first, so that a second process for the same node ends here.
-    let peers = raft_startup::listen(section.addresses.raft.listen_address()).await?;
+    let peers = raft_startup::listen(section.listen_address(&section.addresses.raft)).await?;
     public_servers::preflight(file, bundle.node).await?;
     let mail_settings = mail_settings_and_job::settings(file, bundle.node)?;
     let stripe = stripe_account(file, bundle.node)?;
@@ -239,7 +241,7 @@ async fn serve_until_stopped(
     // No job begins on a node that can't be administered.
     let admin = AdminListeners::bind(file, bundle, socket_dir).await?;
     let command_log = open_command_log(bundle, &cluster, section.addresses.epp.is_some());
-    let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
+    let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics, partition)?;
     jobs.start(&mut tasks, file, bundle, demo, command_log.clone(), mail_settings.clone());
     tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
     if demo != DevMode::Off {
@@ -250,11 +252,21 @@ async fn serve_until_stopped(
     let shared = partition.and_then(|member| member.challenges.clone());
     let challenges = shared.unwrap_or_else(|| ChallengeExchange::new(file, bundle.node));
     let observer = Observer::new(file, &jobs, backups, mail_settings.clone(), command_log.clone());
-    peer_request_dispatch::register_handler(&jobs, &drills, challenges.clone(), observer.clone());
+    let queries = partition.map_or(&net_metrics, |member| &member.public_metrics);
+    let fleet = Fleet::start(&mut tasks, file, bundle, &jobs, &drills, queries);
+    registry.register_collector(Box::new(FleetCollector(fleet.clone())));
+    peer_request_dispatch::register_handler(
+        &jobs,
+        &drills,
+        challenges.clone(),
+        observer.clone(),
+        fleet.clone(),
+    );
 
     let (trigger, shutdown) = net::shutdown();
     let watch = Arc::new(dns::SecondaryMonitor::default());
-    let services = build_services(file, bundle, &jobs, ServiceParts { observer, drills, watch: &watch });
+    let services =
+        build_services(file, bundle, &jobs, ServiceParts { observer, drills, fleet, watch: &watch });
     doctor::start(&mut tasks, &mut registry, section.role, &jobs, &services);
     tasks.spawn(admin.serve(services.clone(), net_metrics.clone(), shutdown.clone()));
 
@@ -355,6 +367,7 @@ fn build_jobs(
     cluster: &RaftNode,
     key_ring: Arc<KeyRing>,
     metrics: &NodeMetrics,
+    partition: Option<&PartitionMember>,
 ) -> Result<Jobs, FatalError> {
     let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
     Ok(Jobs {
@@ -366,7 +379,7 @@ fn build_jobs(
         cluster: cluster.clone(),
         svtrids,
         key_ring,
-        readiness: Arc::default(),
+        readiness: partition.map_or_else(|| Arc::new(Readiness::new(&bundle.dir)), |it| it.readiness.clone()),
         rdap_url: crate::deliveries::rdap_url(file),
         metrics: metrics.clone(),
     })
@@ -376,6 +389,7 @@ fn build_jobs(
 struct ServiceParts<'a> {
     observer: Arc<Observer>,
     drills: Arc<DrillRunner>,
+    fleet: Arc<Fleet>,
     watch: &'a Arc<dns::SecondaryMonitor>,
 }
 
@@ -386,7 +400,7 @@ fn build_services(
     jobs: &Jobs,
     parts: ServiceParts<'_>,
 ) -> Arc<Services> {
-    let ServiceParts { observer, drills, watch } = parts;
+    let ServiceParts { observer, drills, fleet, watch } = parts;
     let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
     let keys = key_ring.keys().clone();
     let repository = bundle.manifest.repository.name.clone();
@@ -399,6 +413,7 @@ fn build_services(
         key_ring,
         backups: observer.backups.clone(),
         drills,
+        fleet,
         mail: observer.mail.clone(),
         watch: watch.clone(),
         dns_checks: jobs.dns_checks.clone(),

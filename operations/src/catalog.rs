@@ -23,6 +23,8 @@ catalog! {
     Workflow "clock/advance" => AdvanceClock -> ClockView, [ClusterOperate];
     Workflow "clock/accept" => AcceptClock -> ClockAccepted, [ClusterOperate];
     Workflow "cluster/transfer-leader" => TransferLeader -> NewLeader, [ClusterOperate];
+    Workflow "cluster/drain" => DrainNode -> DrainStatus, [ClusterOperate];
+    Workflow "cluster/undrain" => UndrainNode -> DrainStatus, [ClusterOperate];
     Workflow "cluster/upgrade" => RaiseFeatureLevel -> FeatureLevelRaised, [ClusterOperate];
     Workflow "backup/create" => CreateBackup -> BackupStatus, [ClusterDrill];
     Query "backup/status" => ShowBackupStatus -> BackupStatus, [ClusterRead];

@@ -54,6 +54,16 @@ pub trait NodeControl: Send + Sync {
     /// The cluster's present state, as this node sees it.
     async fn cluster_status(&self) -> ClusterStatus;
 
+    /// The same for a page: it doesn't wait for nodes that were silent a moment ago.
+    async fn prompt_cluster_status(&self) -> ClusterStatus {
+        self.cluster_status().await
+    }
+
+    /// Begins or ends a node's drain. Waits a moment for it to hand over leadership.
+    async fn set_drained(&self, _id: u64, _is_drained: bool) -> Result<crate::DrainStatus, ControlError> {
+        Err("this node can't be drained".into())
+    }
+
     /// Looks at the nodes and the network for `doctor`. `is_requested`: a user waits for the result.
     async fn observe(&self, _cluster: &ClusterStatus, _is_requested: bool) -> crate::Observations {
         crate::Observations::default()
@@ -97,8 +107,8 @@ pub trait NodeControl: Send + Sync {
         Ok(())
     }
 
-    /// The active background jobs of all nodes, and the nodes that did not answer.
-    async fn jobs(&self) -> (Vec<JobView>, Vec<u64>) {
+    /// The active background jobs of all nodes, and the nodes that did not answer. Those in `silent` are not asked.
+    async fn jobs(&self, _silent: &[u64]) -> (Vec<JobView>, Vec<u64>) {
         (Vec::new(), Vec::new())
     }
 

@@ -43,6 +43,30 @@ groups:
           summary: "{{ $labels.instance }} answers with data that is {{ $value | humanizeDuration }} old."
           docs: A node is behind
 
+      - alert: NodeNotServing
+        expr: namingo_serving == 0 unless namingo_drained == 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} doesn't answer the public well. Its /servingz says why."
+          docs: A node is not serving
+
+      - alert: NodeDrained
+        expr: namingo_drained == 1
+        for: 1d
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has been drained for a day."
+          docs: A node is not serving
+
+      - alert: NodeAwaited
+        expr: max by (job) (namingo_nodes_awaited and namingo_raft_is_leader == 1) > 0
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} nodes have a number, but have not joined."
+          docs: A node is not serving
+
       - alert: LeaderChangesOften
         expr: max by (job) (changes(namingo_raft_leader_id[1h])) > 10
         labels: { severity: ticket }

@@ -40,7 +40,7 @@ const STAFF_MENU: &[Entry] = &[
     },
     Entry { key: "billing", icon: "card", tabs: &["balances", "invoices", "payments", "reports"] },
     Entry { key: "zones", icon: "zone", tabs: &["zones", "prices", "reserved", "drafts"] },
-    Entry { key: "system", icon: "host", tabs: &["cluster", "dns", "delegations", "readiness"] },
+    Entry { key: "system", icon: "host", tabs: &["cluster", "usage", "dns", "delegations", "readiness"] },
     Entry { key: "settings", icon: "gear", tabs: &["people", "journal"] },
 ];
 

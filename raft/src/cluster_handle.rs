@@ -5,6 +5,7 @@ use crate::{
     bootstrap::InitialMember,
     clock_trust::ClockState,
     config::RaftConfig,
+    data_age::{CommitTimes, DataAge},
     digest_offset::{OffsetCheck, OffsetVerdict},
     fast_failover::FastFailover,
     leader_eligibility::{self, Eligibility, LeaderTransferError, TimeReply},
@@ -33,7 +34,7 @@ use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
-    sync::{Arc, OnceLock},
+    sync::{Arc, Mutex, OnceLock},
     time::Duration,
 };
 use storage::{Log, Store};
@@ -107,6 +108,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             id: config.id,
             incarnation,
             release: config.release,
+            commit_times: Mutex::new(CommitTimes::new(store.applied())),
             raft,
             store,
             log,
@@ -236,6 +238,31 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
 
     pub fn status(&self) -> RaftStatus {
         self.inner.eligibility.status()
+    }
+
+    /// Call it several times a second: on the leader, that is when commits are noted.
+    pub fn data_age(&self) -> DataAge {
+        self.inner.node.data_age()
+    }
+
+    pub fn is_receiving_snapshot(&self) -> bool {
+        self.inner.inbox.is_receiving()
+    }
+
+    /// The shortest recent round trip to a member, if it was ever reached.
+    pub fn round_trip(&self, id: u64) -> Option<Duration> {
+        self.inner.node.net.round_trip(id)
+    }
+
+    /// A drained voter votes and stands for election, but hands leadership to any other that can take it.
+    pub fn set_drained(&self, is_drained: bool) {
+        self.inner.eligibility.set_drained(is_drained);
+    }
+
+    /// Names the voters in this node's own configuration, with their addresses. Like the voters in its log, they can
+    /// vouch for a leader that joined while this node was away. Only the first call counts.
+    pub fn set_configured_voters(&self, voters: BTreeMap<u64, String>) {
+        self.inner.members.configured_voters.get_or_init(|| voters);
     }
 
     /// Sets the addresses that this node's [`crate::RaftStatus`] reports for its services. Only the first call counts.

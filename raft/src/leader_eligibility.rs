@@ -3,7 +3,8 @@
 //! Every second, voters ask each other for the time and whether they can lead, independently of consensus. A node that
 //! can't lead doesn't stand for election, and hands leadership to one that can.
 //!
-//! A leader that a majority can't reach hands over too. It may still be elected, because it is better than none.
+//! A leader that is drained, or that a majority can't reach, hands over too. It may still be elected, because it is
+//! better than none.
 
 use crate::{
     clock_trust::{ClockMonitor, ClockSample, ClockState, ClockTolerance, ahead_ms},
@@ -53,6 +54,8 @@ pub enum LeaderTransferError {
         "node {0} says that it can't lead: it is stopping, or there is a problem with its clock or disk, or with its network"
     )]
     Ineligible(u64),
+    #[error("node {0} is drained; run `namingo-admin cluster undrain {0}` first")]
+    Drained(u64),
     #[error("node {to} lacks {behind} entries: try again when it has caught up")]
     Lagging { to: u64, behind: u64 },
     #[error("node {0} did not take over within 5 s")]
@@ -74,7 +77,7 @@ pub enum LeaderTransferError {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct TimeReply {
     pub(crate) at: Timestamp,
-    /// It can't lead. `false` while it doesn't know yet whether its clock is right.
+    /// It can't lead, or with `may_lead`, it is drained. `false` while it doesn't know yet whether its clock is right.
     pub(crate) ineligible: bool,
     /// It can lead now, and its clock is known to be right.
     pub(crate) may_lead: bool,
@@ -89,6 +92,7 @@ pub(crate) struct Eligibility<C: TypeConfig, N: Network> {
     pub(crate) inbound: InboundProbes,
     /// The node is about to stop and accepts no leadership.
     shutting_down: AtomicBool,
+    drained: AtomicBool,
     /// The log's disk has made no progress for a long time, although entries wait for it.
     stalled: AtomicBool,
 }
@@ -102,6 +106,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             clocks: ClockMonitor::new(tolerance),
             inbound: InboundProbes::default(),
             shutting_down,
+            drained: AtomicBool::new(false),
             stalled,
         }
     }
@@ -122,7 +127,10 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
         self.clocks.check(&self.node);
         TimeReply {
             at: self.node.now(),
-            ineligible: self.is_ineligible() || self.is_shutting_down() || self.is_unreachable(),
+            ineligible: self.is_ineligible()
+                || self.is_shutting_down()
+                || self.is_unreachable()
+                || self.is_drained(),
             may_lead: self.may_lead() && !self.is_unreachable(),
             jumped: self.clocks.has_jumped(),
         }
@@ -133,6 +141,14 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
     pub(crate) fn may_lead(&self) -> bool {
         let agrees = matches!(self.clocks.state(), ClockState::Agrees | ClockState::Behind { .. });
         agrees && !self.is_ineligible() && !self.is_shutting_down()
+    }
+
+    pub(crate) fn set_drained(&self, is_drained: bool) {
+        self.drained.store(is_drained, Ordering::Relaxed);
+    }
+
+    fn is_drained(&self) -> bool {
+        self.drained.load(Ordering::Relaxed)
     }
 
     fn is_shutting_down(&self) -> bool {
@@ -170,6 +186,9 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
         let reply: TimeReply = reply.map_err(|error| LeaderTransferError::Unreachable { to, error })?;
         if !reply.may_lead {
             return Err(LeaderTransferError::Ineligible(to));
+        }
+        if reply.ineligible && self.reply().may_lead {
+            return Err(LeaderTransferError::Drained(to));
         }
         let behind = self.node.last_log().saturating_sub(self.node.matched(to));
         if self.node.is_lagging(to) {
@@ -250,6 +269,12 @@ pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibili
             step_down(&own, &mut is_logged).await;
         } else if own.is_unreachable() && own.node.is_leader() {
             hand_over_to_connected_voter(&own).await;
+        } else if own.is_drained()
+            && own.node.is_leader()
+            && let Some(to) = own.status().successor()
+        {
+            let result = own.transfer_leader(to).await;
+            tracing::info!(to, ?result, "handing over leadership: this node is drained");
         }
         is_logged &= must_step_down;
 
@@ -287,7 +312,15 @@ async fn probe_voters<C: TypeConfig, N: Network>(own: &Node<C, N>, voters: &[u64
 /// Hands over leadership. A leader with a full disk can't store its vote for a new leader, so it might go on believing
 /// that it leads.
 async fn step_down<C: TypeConfig, N: Network>(own: &Eligibility<C, N>, is_logged: &mut bool) {
-    let Some(successor) = own.status().successor() else { return };
+    let Some(successor) = own.status().successor() else {
+        // A drained voter is better than this one.
+        for to in own.clocks.ineligible() {
+            if own.transfer_leader(to).await.is_ok() {
+                break;
+            }
+        }
+        return;
+    };
     if !std::mem::replace(is_logged, true) {
         tracing::warn!(
             to = successor,

@@ -34,6 +34,7 @@ mod certificate_revocation;
 mod clock_trust;
 mod cluster_handle;
 mod config;
+mod data_age;
 pub mod deadlines;
 mod digest_offset;
 mod fast_failover;
@@ -83,6 +84,7 @@ pub use certificate_revocation::check_certificate;
 pub use clock_trust::{ClockState, ClockTolerance};
 pub use cluster_handle::Cluster;
 pub use config::{RaftConfig, TimingProfile};
+pub use data_age::DataAge;
 pub use digest_offset::OffsetVerdict;
 #[doc(hidden)]
 pub use fuzzing::read_peer_request;
@@ -95,10 +97,10 @@ pub use midnight_view::MidnightView;
 pub use node_status::RaftStatus;
 pub use node_version::NodeRelease;
 pub use non_consensus_requests::{
-    AppRequestError, EDGE_REQUEST, HandlerReply, HandlerResult, RequestHandler,
+    AppRequestError, EDGE_REQUEST, HEALTH_REQUEST, HandlerReply, HandlerResult, RequestHandler,
 };
 pub use openraft_type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
-pub use recover_lost_cluster::{RecoveredLog, bootstrap_from_state, flush_store, highest_member};
+pub use recover_lost_cluster::{RecoveredLog, bootstrap_from_state, flush_store, stored_members};
 pub use repair_download::{RepairError, StateDownload};
 pub use snapshot_parts::DiskWorkMode;
 pub use startup_checks::StartError;

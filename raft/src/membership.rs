@@ -18,7 +18,7 @@ use openraft::{ChangeMembers, RaftMetrics, async_runtime::WatchReceiver, type_co
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard, OnceLock, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -116,7 +116,8 @@ impl UnknownPeers {
         if !std::mem::replace(&mut peer.is_logged, true) {
             tracing::warn!(
                 peer = id,
-                "refused a peer that has a certificate of the cluster but is not a member"
+                "refused a peer that has a certificate of the cluster but is not a member; if it has replaced the \
+                 voters, copy its section into this node's cluster.toml, and restart this node"
             );
         }
         Err(!std::mem::replace(&mut peer.asked, true))
@@ -144,6 +145,8 @@ impl UnknownPeers {
 pub(crate) struct Members<C: TypeConfig, N: Network> {
     pub(crate) node: Arc<Node<C, N>>,
     pub(crate) bootstrap: Bootstrap,
+    /// With their addresses.
+    pub(crate) configured_voters: OnceLock<BTreeMap<u64, String>>,
     unknown_peers: UnknownPeers,
     /// This node is changing the membership.
     changing: AtomicBool,
@@ -159,7 +162,13 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     pub(crate) fn new(node: Arc<Node<C, N>>) -> Members<C, N> {
         let bootstrap = Bootstrap::default();
         let unknown_peers = UnknownPeers::default();
-        Members { node, bootstrap, unknown_peers, changing: AtomicBool::new(false) }
+        Members {
+            node,
+            bootstrap,
+            configured_voters: OnceLock::new(),
+            unknown_peers,
+            changing: AtomicBool::new(false),
+        }
     }
 
     /// Removes a node. Works on any node.
@@ -217,6 +226,23 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     pub(crate) fn known_voters(&self) -> BTreeMap<u64, NodeInfo> {
         let members = self.node.members();
         other_voters(self.node.id, &if members.is_empty() { self.bootstrap.introduced() } else { members })
+    }
+
+    /// The known voters, and configured ones that came after this node's log ends.
+    fn trusted_voters(&self) -> BTreeMap<u64, NodeInfo> {
+        let mut voters = self.known_voters();
+        // A node that is joining goes by the majority of those that it was told about.
+        let members = self.node.members();
+        if members.is_empty() {
+            return voters;
+        }
+
+        for (id, raft) in self.configured_voters.get().into_iter().flatten() {
+            if *id != self.node.id && !members.contains_key(id) && !self.node.is_removed(*id) {
+                voters.insert(*id, NodeInfo { role: RaftRole::Voter, incarnation: 0, raft: raft.clone() });
+            }
+        }
+        voters
     }
 
     /// Whether a node was removed permanently and is no longer a member.
@@ -351,7 +377,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
 /// Asks the voters about an unknown peer. It may have joined and become leader while this node was away. If this node
 /// ignored it, it would never get the missing log. A response counts only if it comes from a newer membership.
 async fn query_voters_about<C: TypeConfig, N: Network>(own: Arc<Members<C, N>>, peer: u64, index: u64) {
-    let hellos = own.hellos(&own.known_voters()).await;
+    let hellos = own.hellos(&own.trusted_voters()).await;
     let newer = hellos.values().filter(|hello| hello.index > index);
     let vouching = newer.filter_map(|hello| Some((hello.index, hello.members.get(&peer)?.role)));
     let vouched = vouching.max_by_key(|(index, _)| *index);

@@ -6,6 +6,7 @@ use crate::{
     network_trait::{Network, PeerService, RemoteError},
     openraft_type_config::{TypeConfig, Vote},
     peer_messages::{self, AppendResponse, HintedResponse, PeerRequest, VoteRequest},
+    registry_backend::transfer_time,
     repair_source::{RepairOffer, SourceError},
     snapshot_parts::Encoding,
 };
@@ -24,13 +25,17 @@ const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
     async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
+        let bytes = request.len();
         match peer_messages::decode(&request) {
             // once consensus has stopped, each request would add an error to the log
             Ok(_) if self.inner.node.progress.is_stopping() => {
                 encode_error(format_args!("node {} is stopping", self.inner.node.id))
             }
             Ok(request) => match self.inner.members.authorize(from, &request) {
-                Ok(()) => self.inner.handle(from, request).await,
+                Ok(()) => {
+                    self.inner.record_commit(&request);
+                    self.inner.handle(from, request, bytes).await
+                }
                 Err(reason) => encode_error(reason),
             },
             Err(error) => {
@@ -50,7 +55,7 @@ impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
 }
 
 impl<C: TypeConfig, N: Network> Inner<C, N> {
-    async fn handle(self: &Arc<Self>, from: u64, request: PeerRequest<C>) -> Vec<u8> {
+    async fn handle(self: &Arc<Self>, from: u64, request: PeerRequest<C>, request_bytes: usize) -> Vec<u8> {
         match request {
             // heartbeats are still answered; the leader sends the entries again later
             PeerRequest::Append(rpc) | PeerRequest::PipelinedAppend { append: rpc, .. }
@@ -85,7 +90,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::TransferLeader(rpc) => {
                 encode_result(self.node.raft.handle_transfer_leader(rpc).await)
             }
-            PeerRequest::Submit { command, sent } => encode_value(&self.propose(*command, sent).await),
+            PeerRequest::Submit { command, sent } => {
+                encode_value(&self.propose(*command, sent, transfer_time(request_bytes)).await)
+            }
             PeerRequest::ReadIndex { follows } => {
                 encode_value(&self.node.read_index_for_peer(follows.map(|leader| (from, leader))).await)
             }
@@ -141,6 +148,14 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             }
             PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
+        }
+    }
+
+    fn record_commit(&self, request: &PeerRequest<C>) {
+        if let PeerRequest::Append(append) | PeerRequest::PipelinedAppend { append, .. } = request
+            && let Some(committed) = append.leader_commit
+        {
+            self.node.record_commit(committed.index);
         }
     }
 

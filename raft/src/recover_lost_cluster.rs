@@ -54,13 +54,13 @@ pub fn flush_store(store: &Store) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// The highest node id in the membership of a state's header.
+/// The members in a state's header.
 ///
 /// # Errors
 /// The replication data in the header can't be read.
-pub fn highest_member(header: &StateHeader) -> Result<u64, StorageError> {
+pub fn stored_members(header: &StateHeader) -> Result<BTreeMap<u64, NodeInfo>, StorageError> {
     let (_, membership) = state_machine::replication_meta(header)?;
-    Ok(membership.membership().nodes().map(|(id, _)| *id).max().unwrap_or(0))
+    Ok(membership.membership().nodes().map(|(id, node)| (*id, node.clone())).collect())
 }
 
 /// The log of a stopped node.

@@ -46,9 +46,9 @@ const BUSY_COMMANDS: usize = 4;
 const COMMIT_NOTICE_TIMEOUT: Duration = Duration::from_millis(20);
 
 /// What a large command adds to each deadline on its way. More would not help, because the command expires.
-fn transfer_time(command: &Request) -> Duration {
+pub(crate) fn transfer_time(command_bytes: usize) -> Duration {
     let expiry = Duration::from_millis(journal::EXPIRES_MS.unsigned_abs());
-    deadlines::transfer_time(peer_messages::encode(command).len()).min(expiry)
+    deadlines::transfer_time(command_bytes).min(expiry)
 }
 
 impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
@@ -90,7 +90,7 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         })?;
         let request = Request { issued: self.inner.node.time(), ..request };
         let watch = self.inner.node.progress.watch(svtrid);
-        let transfer_time = transfer_time(&request);
+        let transfer_time = transfer_time(peer_messages::encode(&request).len());
         let mut submission = Submission { inner: &self.inner, watch, transfer_time, sent: false };
         let sent = submission.run(&request, permit_deadline).await;
 
@@ -218,7 +218,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
 
         let send = async {
             if id == node.id {
-                return self.inner.propose(command.clone(), node.now()).await;
+                return self.inner.propose(command.clone(), node.now(), self.transfer_time).await;
             }
 
             let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
@@ -303,10 +303,14 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     }
 
     /// Adds the time to a command and proposes it, if this node leads.
-    pub(crate) async fn propose(&self, command: Request, sent: Timestamp) -> SubmitResponse {
+    pub(crate) async fn propose(
+        &self,
+        command: Request,
+        sent: Timestamp,
+        transfer_time: Duration,
+    ) -> SubmitResponse {
         let _span = TraceSpan::of("lead", &command.by, command.svtrid);
         let by_ms = ahead_ms(sent, self.node.now());
-        let transfer_time = transfer_time(&command);
         // A long time in transit looks like a clock that is behind. The rules refuse a command that is too old.
         let may_be_in_transit = (-TRANSIT_MAX_MS..0).contains(&by_ms) && !transfer_time.is_zero();
         if by_ms.abs() > CLOCK_MAX_MS && !may_be_in_transit {

@@ -1,6 +1,7 @@
 //! The basis that all parts of a node share: its identity, consensus, log and state, and requests to peers.
 
 use crate::{
+    data_age::{CommitTimes, DataAge},
     leader_peer_tracking::{LAG_MAX, LeaderState},
     network_trait::{Network, PeerCallError, TrafficClass},
     node_version::NodeRelease,
@@ -19,7 +20,7 @@ use registry::{Timestamp, cluster::node, engine::backend_trait::Clock};
 use serde::de::DeserializeOwned;
 use std::{
     collections::BTreeMap,
-    sync::{Arc, OnceLock},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
 use storage::{Log, Store};
@@ -43,6 +44,7 @@ pub(crate) struct Node<C: TypeConfig, N: Network> {
     pub(crate) clock: Clock,
     pub(crate) time: Clock,
     pub(crate) started: StartTime<C>,
+    pub(crate) commit_times: Mutex<CommitTimes>,
     /// Where this node listens, by service. Part of its status.
     pub(crate) services: OnceLock<BTreeMap<String, String>>,
 }
@@ -73,6 +75,28 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     /// The registry's time.
     pub(crate) fn time(&self) -> Timestamp {
         (self.time)()
+    }
+
+    fn commit_times(&self) -> MutexGuard<'_, CommitTimes> {
+        self.commit_times.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn record_commit(&self, index: u64) {
+        self.commit_times().record(index, C::now() - self.started.monotonic);
+    }
+
+    pub(crate) fn data_age(&self) -> DataAge {
+        // The leader gets no heartbeats.
+        let committed = self.raft.metrics().borrow_watched().local_committed;
+        if self.is_leader()
+            && let Some(committed) = committed
+        {
+            self.record_commit(committed.index);
+        }
+
+        let state_age_ms = self.time().0.saturating_sub(registry::view::state_time(&self.store.view()).0);
+        let state_age = Duration::from_millis(state_age_ms.try_into().unwrap_or(0));
+        self.commit_times().measure(self.store.applied(), C::now() - self.started.monotonic, state_age)
     }
 
     /// The leader as far as this node knows, and how to reach it.
@@ -184,8 +208,6 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         limit: Duration,
     ) -> Result<T, PeerCallError> {
         let response = self.net.call(to, node, lane, peer_messages::encode(request), limit).await?;
-        let response =
-            peer_messages::decode_response(&response).map_err(|e| PeerCallError::Lost(e.to_string()))?;
-        response.map_err(|refusal| PeerCallError::Refused(refusal.0))
+        peer_messages::call_result(&response)
     }
 }

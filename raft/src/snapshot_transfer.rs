@@ -308,6 +308,11 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         SnapshotReceiver { node, work, open: Default::default(), ended: Default::default() }
     }
 
+    pub(crate) fn is_receiving(&self) -> bool {
+        let is_idle = self.open.try_lock().is_ok_and(|inbox| inbox.1.is_none());
+        !is_idle || self.ended.try_lock().is_err()
+    }
+
     pub(crate) async fn begin(
         self: &Arc<Self>,
         from: u64,

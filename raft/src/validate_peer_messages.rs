@@ -93,7 +93,8 @@ impl<C: TypeConfig> PeerRequest<C> {
                         | PeerRequest::RepairPart { .. }
                         | PeerRequest::RepairCompressedPart { .. }
                         | PeerRequest::DigestOffset { .. }
-                ) || matches!(self, PeerRequest::Application { bytes } if bytes.first() == Some(&crate::EDGE_REQUEST))
+                ) || matches!(self, PeerRequest::Application { bytes }
+                    if matches!(bytes[..], [crate::EDGE_REQUEST | crate::HEALTH_REQUEST, ..]))
             }
         }
     }

@@ -1,5 +1,6 @@
 //! `namingo-admin backup …`
 
+use super::cluster::rejoin_steps;
 use crate::{
     commands::{cluster::recover, restore_loss::RestoreLossReport},
     output,
@@ -138,6 +139,8 @@ struct RestoreReport<'a> {
     nodes: &'a [u64],
     /// The new number of each node section in the configuration file, by its old number.
     renumbered: &'a BTreeMap<u64, u64>,
+    /// The members of the old cluster that the file lacks.
+    unlisted: &'a [config::FormerMember],
     warnings: &'a [String],
     /// What `--at` takes back.
     lost: Option<RestoreLossReport<'a>>,
@@ -351,7 +354,6 @@ pub fn render_bootstrap(
     let loss = lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
     let changes: Vec<String> =
         renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
-    let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
 
     let mut text = format!(
         "{before}{loss}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
@@ -360,21 +362,8 @@ pub fn render_bootstrap(
         cluster.cluster_id,
         config.display(),
         changes.join(", "),
-        start(*first)
+        rejoin_steps::start(config, *first)
     );
-
-    let others: Vec<u64> = cluster.nodes.iter().copied().filter(|id| id != first).collect();
-    if !others.is_empty() {
-        let folders: Vec<String> = others.iter().map(|id| format!("node-{id}/")).collect();
-        let _ = writeln!(
-            text,
-            "Copy {} and {} of {} to their machines and start them as well; they join by themselves:",
-            config.display(),
-            folders.join(", "),
-            cluster.data_dir.display()
-        );
-        text.extend(others.into_iter().map(start));
-    }
 
     if let Some(service) = InstalledService::find() {
         let copy = match service.config_note(config) {
@@ -389,6 +378,7 @@ pub fn render_bootstrap(
     }
 
     let options = format!("--data-dir {} --node {first}", quote(&cluster.data_dir));
+    text += &rejoin_steps::render(bootstrapped, config, &options);
     let _ = write!(
         text,
         "Zones, mail and automatic backups are on hold. Check the registry, and release them unless this is a practice \
@@ -403,6 +393,7 @@ pub fn render_bootstrap(
         first_node: *first,
         nodes: &cluster.nodes,
         renumbered,
+        unlisted: &bootstrapped.unlisted,
         warnings,
         lost,
     };

@@ -1,14 +1,17 @@
 //! Bootstraps a new cluster on a loaded state: runs the first commands, and allocates its nodes.
 
-use crate::{BackupError, Repetition, TakenBack, fresh_identifiers::Counters, trial_restore::store_options};
-use config::{ConfiguredRole, InitializedCluster, Rebootstrap, SealingKeys};
+use crate::{
+    BackupError, Repetition, TakenBack, former_members, fresh_identifiers::Counters,
+    trial_restore::store_options,
+};
+use config::{FormerMember, InitializedCluster, Rebootstrap, SealingKeys};
 use data_encoding::HEXLOWER;
 use registry::{
     Actor, Command, Outcome, Refusal, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
     cluster::{
         lost_changes::LostChange,
         node,
-        node::{NodeAllocate, NodeRole},
+        node::NodeAllocate,
         restore_hold::RestoreHold,
         skipped_numbers::{NumberSeries, NumbersSkip},
     },
@@ -30,12 +33,14 @@ pub struct RestoredCluster {
     pub first: u64,
     /// The old and the new number of each node section in the configuration file, which was rewritten.
     pub renumbered: BTreeMap<u64, u64>,
+    /// The members of the old cluster that the file lacks.
+    pub unlisted: Vec<FormerMember>,
     /// The last entry of the old log that the state includes.
     pub index: u64,
     pub time: Timestamp,
     /// The digest of that state, in hexadecimal.
     pub digest: String,
-    /// The damaged backups that a restore passed over, and what it used instead. Each is a sentence.
+    /// The damaged backups that a restore passed over, what it used instead, and nodes that had moved. Each is a sentence.
     pub warnings: Vec<String>,
     /// What a restore to an earlier moment takes back; `None` if the archive has nothing later.
     pub loss: Option<TakenBack>,
@@ -46,6 +51,7 @@ pub struct RestoredCluster {
 pub(crate) struct Predecessor {
     /// Its highest known node number.
     pub(crate) highest: u64,
+    pub(crate) members: Vec<FormerMember>,
     /// Where the state is from, for the journal.
     pub(crate) reason: String,
     /// The counters that it, or another cluster of the registry, had beyond this state.
@@ -85,7 +91,7 @@ impl RestoreTarget {
         keys: &SealingKeys,
         predecessor: Predecessor,
     ) -> Result<RestoredCluster, BackupError> {
-        let Predecessor { highest, reason, mut seen, mut loss, repeats_revocations } = predecessor;
+        let Predecessor { highest, members, reason, mut seen, mut loss, repeats_revocations } = predecessor;
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
         let digest_offset = verify_state(&view, Some(keys))?;
@@ -96,10 +102,14 @@ impl RestoreTarget {
             removed.extend(node::is_removed(&view, id)?.then_some(id));
         }
         staging.skip_removed(&removed)?;
+        let members = former_members::update(&members, &view)?;
+        let mut warnings = staging.follow_moves(&members);
+        let unlisted = members.into_iter().filter(|member| !staging.keeps(member)).collect();
+
         let header = view.header().clone();
         seen.push(Counters::of_state(&view)?);
         drop(view);
-        let warnings = correct_digest(&store, digest_offset).into_iter().collect();
+        warnings.extend(correct_digest(&store, digest_offset));
 
         let mut commands = BootstrapCommands::new(&store, &reason)?;
         commands.skip_identifiers(Counters::after(&seen, wall_clock())?)?;
@@ -116,7 +126,7 @@ impl RestoreTarget {
         // Every node gets a new ID, so that none is mistaken for a node of the old cluster.
         let mut numbers = BTreeMap::new();
         for (old, role) in staging.nodes() {
-            let allocate = NodeAllocate { role: role_of(role), at_least: highest };
+            let allocate = NodeAllocate { role: role.into(), at_least: highest };
             match commands.execute(Command::NodeAllocate(allocate))? {
                 Reply::NodeAllocated { id } => drop(numbers.insert(old, id)),
                 other => {
@@ -135,9 +145,10 @@ impl RestoreTarget {
         drop((store, log));
 
         Ok(RestoredCluster {
-            cluster: staging.complete(&numbers, keys)?,
+            cluster: staging.complete(first, &numbers, keys)?,
             first,
             renumbered: numbers,
+            unlisted,
             index: header.index,
             time: Timestamp(header.state_time),
             digest: format!("{:032x}", header.digest),
@@ -161,14 +172,6 @@ fn correct_digest(store: &Store, offset: u128) -> Option<String> {
         "The digest did not match the rows, and was corrected. Run `data check` in the new cluster."
             .to_owned(),
     )
-}
-
-fn role_of(role: ConfiguredRole) -> NodeRole {
-    match role {
-        ConfiguredRole::Voter => NodeRole::Voter,
-        ConfiguredRole::Standby => NodeRole::Standby,
-        ConfiguredRole::Edge => NodeRole::Edge,
-    }
 }
 
 fn wall_clock() -> Timestamp {

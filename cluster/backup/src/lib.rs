@@ -17,6 +17,7 @@ mod checksum;
 mod compression;
 mod create;
 mod error;
+mod former_members;
 mod fresh_identifiers;
 mod list_backups;
 mod live_or_copy_marker;

@@ -7,10 +7,11 @@
 use crate::{
     BackupError, RestoredCluster,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
+    former_members,
     restore::replay,
     trial_restore::store_options,
 };
-use config::{NodeBundle, SealingKeys, load_keys, paths};
+use config::{FormerMember, KnownMembers, NodeBundle, SealingKeys, load_keys, paths};
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
 use std::{fs, io, path::Path, sync::Arc, thread};
@@ -110,6 +111,19 @@ impl StoppedNode {
         Ok(StoppedNode { bundle, store, log, _lock: lock })
     }
 
+    /// The node's own list is newer than the state file, which ends at the last flush.
+    fn members(&self) -> Result<Vec<FormerMember>, BackupError> {
+        let dir = self.bundle.dir.join(&self.bundle.manifest.repository.name);
+        let saved = KnownMembers::load(&dir, self.bundle.cluster_id()).node;
+        if saved.is_empty() {
+            return Ok(former_members::of_header(self.store.view().header())?);
+        }
+        Ok(saved
+            .into_iter()
+            .map(|(id, it)| FormerMember { id, role: it.role, raft: it.raft.parse().ok() })
+            .collect())
+    }
+
     fn loss(&self) -> Result<RecoveryLoss, BackupError> {
         let recovered = RecoveredLog::open(&self.log, &self.store)?;
         let view = self.store.view();
@@ -186,10 +200,12 @@ pub fn recover(
         replay(&target.store, entries, None)?;
     }
 
-    let highest = raft::highest_member(old.store.view().header())?;
-    let highest = highest.max(old.bundle.manifest.node.keys().copied().max().unwrap_or(0));
+    let members = old.members()?;
+    let ids = members.iter().map(|member| member.id).chain(old.bundle.manifest.node.keys().copied());
+    let highest = ids.max().unwrap_or(0);
     let reason = format!("recovered from {}", dir.display());
-    let bootstrapped = target.bootstrap(&keys, Predecessor { highest, reason, ..Predecessor::default() })?;
+    let bootstrapped =
+        target.bootstrap(&keys, Predecessor { highest, members, reason, ..Predecessor::default() })?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);

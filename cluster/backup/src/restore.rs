@@ -131,9 +131,10 @@ async fn examine(
     seen.extend(relatives);
 
     // The newest manifest knows the latest members, even if its parts are damaged.
-    let highest = raft::highest_member(&newest.header(location)?)?;
+    let members = crate::former_members::of_header(&newest.header(location)?)?;
+    let highest = members.iter().map(|member| member.id).max().unwrap_or(0);
     let reason = format!("restored from {location}");
-    Ok(Predecessor { highest, reason, seen, loss, repeats_revocations: options.repeats_revocations })
+    Ok(Predecessor { highest, members, reason, seen, loss, repeats_revocations: options.repeats_revocations })
 }
 
 /// `reached`: the last entry that was restored.

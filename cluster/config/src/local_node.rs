@@ -78,7 +78,7 @@ fn prefer(nodes: &mut Vec<u64>, is_better: impl Fn(&u64) -> bool) {
 }
 
 /// It sends nothing to the address: only one's own can be bound.
-fn is_own_address(address: &NodeAddress) -> bool {
+pub(crate) fn is_own_address(address: &NodeAddress) -> bool {
     let mut resolved = address.resolve().into_iter().flatten();
     resolved.any(|at| UdpSocket::bind((at.ip(), 0)).is_ok())
 }

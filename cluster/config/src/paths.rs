@@ -15,6 +15,8 @@ pub const REPLACES: &str = "replaces";
 pub const JOINED_MARKER: &str = "joined.txt";
 /// Says why a node may not start again. Other nodes don't have this file.
 pub const QUARANTINE_MARKER: &str = "withdrawn";
+/// Exists while the node is drained.
+pub const DRAIN_MARKER: &str = "drained.txt";
 /// The current members, in the directory of the log.
 pub const MEMBERS: &str = "members.toml";
 /// The nodes that `zone config` last wrote into the name servers' files, in the directory of the log.

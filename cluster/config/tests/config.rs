@@ -90,6 +90,11 @@ fn voter_and_edge() -> BTreeMap<u64, NodeSection> {
         epp_certificate: Some("tls/epp.crt".into()),
         epp_key: Some("/etc/tls/\"epp\".key".into()),
         local_checks_ms: Some(1000),
+        placement: config::Placement {
+            label: Some("São \"Paulo\"".into()),
+            prefer_leader: true,
+            behind_nat: false,
+        },
         https: config::HttpsConfig {
             rdap_https: vec!["192.0.2.1:443".parse().unwrap(), "[2001:db8::1]:443".parse().unwrap()],
             acme_http: vec!["[::]:80".parse().unwrap()],
@@ -103,6 +108,7 @@ fn voter_and_edge() -> BTreeMap<u64, NodeSection> {
         epp_certificate: None,
         epp_key: None,
         local_checks_ms: None,
+        placement: config::Placement::default(),
         https: config::HttpsConfig::default(),
     };
     edge.addresses.epp = None;

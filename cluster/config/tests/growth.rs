@@ -59,3 +59,22 @@ fn an_edge_gets_the_public_services_and_https_only_with_a_certificate() {
     assert_eq!(listeners(&secure), format!("{common}, rdap_https [::]:443"));
     assert_eq!(secure.https.rdap, Some(config::CertificateSource::Files("tls.crt".into(), "tls.key".into())));
 }
+
+#[test]
+fn nodes_share_an_anycast_address_but_not_their_own_or_their_placement() {
+    let node = |id: u64, whois: &str| {
+        format!(
+            "[node.{id}]\nrole = 'edge'\nraft = '192.0.2.{id}:1'\nadmin = '192.0.2.{id}:2'\nwhois = '{whois}:43'\n"
+        )
+    };
+    let error =
+        |text: String| ClusterFile::parse(Path::new("x"), &format!("{HEAD}{text}")).unwrap_err().to_string();
+    assert!(error(node(1, "192.0.2.1") + &node(2, "192.0.2.1")).contains("already used"));
+    assert!(error(node(1, "192.0.2.1") + "prefer_leader = true").contains("only a voter"));
+    assert!(error(node(1, "192.0.2.1") + "label = ''").contains("1 to 40"));
+
+    let sections = node(1, "203.0.113.1") + &node(2, "203.0.113.1") + "label = 'Sydney'\nbehind_nat = true";
+    let further = added(&sections, ConfiguredRole::Edge, "192.0.2.3");
+    assert!(listeners(&further).ends_with("whois 0.0.0.0:43"));
+    assert_eq!(further.placement, config::Placement::default());
+}

@@ -4,7 +4,11 @@
 //! they would grow without bound and could reveal a secret. Metric names are written out in full so that they can be
 //! searched for, so the `Registry` must not have a prefix.
 
-use std::time::Duration;
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
 
 use prometheus_client::{
     encoding::{EncodeLabelSet, text},
@@ -59,7 +63,7 @@ struct CloseLabel {
     reason: &'static str,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, EncodeLabelSet)]
 struct QueryLabel {
     service: &'static str,
     answer: &'static str,
@@ -85,6 +89,8 @@ struct CommandLabel {
 #[derive(Clone, Debug)]
 pub struct Metrics {
     queries: Family<QueryLabel, Counter>,
+    /// A family can't list its labels.
+    query_labels: Arc<Mutex<BTreeSet<QueryLabel>>>,
     query_seconds: Family<ServiceLabel, DurationHistogram>,
     commands: Family<CommandResultLabel, Counter>,
     command_seconds: Family<CommandLabel, DurationHistogram>,
@@ -102,6 +108,7 @@ impl Metrics {
     pub fn register(registry: &mut Registry) -> Metrics {
         let metrics = Metrics {
             queries: Family::default(),
+            query_labels: Arc::default(),
             query_seconds: Family::default(),
             commands: Family::default(),
             command_seconds: Family::default(),
@@ -195,10 +202,18 @@ impl Metrics {
     pub fn responses(&self, service: Service, labels: &[&'static str]) -> ResponseMetrics {
         let counter = |word: &&'static str| {
             let label = QueryLabel { service: service.as_str(), answer: word };
+            self.query_labels.lock().unwrap_or_else(PoisonError::into_inner).insert(label.clone());
             (*word, self.queries.get_or_create_owned(&label))
         };
         let timing = self.query_seconds.get_or_create_owned(&ServiceLabel { service: service.as_str() });
         ResponseMetrics { counters: labels.iter().map(counter).collect(), timing }
+    }
+
+    /// How many queries a service has answered since the start.
+    pub fn query_total(&self, service: Service) -> u64 {
+        let labels = self.query_labels.lock().unwrap_or_else(PoisonError::into_inner);
+        let own = labels.iter().filter(|label| label.service == service.as_str());
+        own.map(|label| self.queries.get_or_create(label).get()).sum()
     }
 
     /// Returns a counter for the EPP commands of one session.

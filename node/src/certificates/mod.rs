@@ -10,7 +10,7 @@ pub use acme_renewal::RenewalContext;
 pub use acme_renewal::client as acme_client;
 pub use reload::{Reloader, listen_for_sighup};
 
-use crate::{fatal_error::FatalError, metrics::NodeMetrics};
+use crate::{fatal_error::FatalError, health::Readiness, metrics::NodeMetrics};
 use config::{CertificateSource, ClusterFile, TlsService, expiry_of, paths};
 use hyper::http::uri::Authority;
 use net::{
@@ -19,11 +19,27 @@ use net::{
 };
 use std::{
     collections::BTreeMap,
+    ops::Range,
     path::{Path, PathBuf},
+    sync::{Arc, Mutex, PoisonError},
 };
 
 /// A certificate from files is due this long before it expires, or in the last quarter of a short life.
 const RENEWAL_MARGIN_S: i64 = 14 * 86_400;
+
+/// When a service's certificate is valid, in Unix time. Clones share it, and follow renewals.
+#[derive(Clone, Debug, Default)]
+pub struct Validity(Arc<Mutex<Range<i64>>>);
+
+impl Validity {
+    fn set(&self, period: Range<i64>) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = period;
+    }
+
+    pub fn includes_now(&self) -> bool {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).contains(&acme::unix_time())
+    }
+}
 
 /// A certificate in use. Clones share it.
 #[derive(Clone)]
@@ -34,6 +50,7 @@ pub struct ServerCertificate {
     pub panel: Tls,
     /// Also offers HTTP/2.
     pub rdap: Tls,
+    validity: Validity,
     owner: TlsService,
     source: CertificateSource,
     metrics: NodeMetrics,
@@ -50,12 +67,14 @@ impl ServerCertificate {
         let fingerprint = identity.fingerprint();
         let ends = identity.chain().iter().filter_map(expiry_of).min();
         let issued = identity.chain().iter().filter_map(|der| acme::IssuedCertificate::parse(der));
+        let begins = issued.clone().map(|it| it.not_after_s - it.lifetime_s()).max();
         let due_s = issued.map(|it| it.not_after_s - RENEWAL_MARGIN_S.min(it.lifetime_s() / 4)).min();
 
         let web = identity.web_config()?;
         self.epp.replace(identity.server_config()?);
         self.rdap.replace(tls::with_http2(&web));
         self.panel.replace(web);
+        self.validity.set(begins.unwrap_or(0)..ends.unwrap_or(i64::MAX));
         self.metrics.set_certificate_expiry(self.owner.as_str(), ends);
 
         // For a certificate from the ACME server, its job then sets the time that it has chosen.
@@ -82,7 +101,15 @@ impl Certificates {
             let Some(source) = file.certificate_source(node, owner) else { continue };
             let none = tls::without_certificate()?;
             let [epp, panel, rdap] = [(); 3].map(|()| Tls::new(none.clone()));
-            let certificate = ServerCertificate { epp, panel, rdap, owner, source, metrics: metrics.clone() };
+            let certificate = ServerCertificate {
+                epp,
+                panel,
+                rdap,
+                validity: Validity::default(),
+                owner,
+                source,
+                metrics: metrics.clone(),
+            };
             if let CertificateSource::Files(chain, key) = &certificate.source {
                 certificate.install(chain, key)?;
             } else {
@@ -91,6 +118,7 @@ impl Certificates {
                 if certificate.install(&issued, &issued).is_err() {
                     certificate.install(&dir.join(paths::EPP_CERTIFICATE), &dir.join(paths::EPP_KEY)).ok();
                     // no client trusts it, so the alert must fire
+                    certificate.validity.set(0..0);
                     metrics.set_certificate_expiry(owner.as_str(), Some(acme::unix_time()));
                     metrics.set_renewal_due(owner.as_str(), 0);
                 }
@@ -98,6 +126,15 @@ impl Certificates {
             all.insert(owner, certificate);
         }
         Ok(Certificates(all))
+    }
+
+    /// Makes `/servingz` depend on the certificate of RDAP, if the node serves that over HTTPS.
+    pub fn report_to(&self, readiness: &Readiness, section: &config::NodeSection) {
+        if !section.https.rdap_https.is_empty()
+            && let Some(certificate) = self.get(TlsService::Rdap)
+        {
+            readiness.watch_certificate(certificate.validity.clone());
+        }
     }
 
     /// The certificate of a service: its own, or else that of EPP.

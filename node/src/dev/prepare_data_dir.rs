@@ -185,6 +185,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
                 epp_certificate: None,
                 epp_key: None,
                 local_checks_ms: None,
+                placement: config::Placement::default(),
                 https,
             },
         );

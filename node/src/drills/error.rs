@@ -19,6 +19,8 @@ pub enum DrillError {
     Unreachable { node: u64, cause: Box<DrillError> },
     #[error("no other voter could lead now")]
     NoSuccessor,
+    #[error("leadership was not handed back to node {node}: {cause}")]
+    NotHandedBack { node: u64, cause: raft::LeaderTransferError },
     #[error("node {node} is not fit for this drill, so nothing was damaged: {cause}")]
     Unfit { node: u64, cause: Box<DrillError> },
     #[error("the cluster has no other voter or standby to fetch a state from")]

@@ -13,7 +13,7 @@ use crate::{
     backups::BackupService,
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
-    health_and_metrics_http::Readiness,
+    health::Readiness,
     jobs::Jobs,
     raft_startup::RaftNode,
     random::random_u64,
@@ -22,20 +22,24 @@ use config::{ClusterFile, NodeBundle};
 pub use error::DrillError;
 pub use fault_requests::DRILL_REQUEST;
 use fault_requests::DrillRequest;
+use futures_util::future::join_all;
 use operations::{DateTime, DrillKind, DrillReport, Milestone};
+use raft::RaftRole;
 use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill_results::DrillRecord};
 use state_damage::StateDamage;
 use std::{
     fs, io,
     path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::{sync::mpsc, time::sleep};
 use write_probe::WriteProbe;
 
 /// How long the writes continue after the last event, for the chart.
 const COOL_DOWN: Duration = Duration::from_secs(1);
+const HAND_BACK_TIMEOUT: Duration = Duration::from_secs(20);
+const HAND_BACK_INTERVAL: Duration = Duration::from_millis(250);
 /// The folder for a test backup, inside the node's own. Each drill creates and removes it.
 const FOLDER: &str = "drill";
 
@@ -105,6 +109,10 @@ impl DrillRunner {
         self.report().clone()
     }
 
+    pub fn is_running(&self) -> bool {
+        self.report().as_ref().is_some_and(|report| report.running)
+    }
+
     /// Starts a drill and observes it from this node.
     ///
     /// # Errors
@@ -118,12 +126,13 @@ impl DrillRunner {
             self.repairable_follower().await?;
         }
 
+        let skipped = if kind == DrillKind::RollingRestart { self.unready_edges().await } else { Vec::new() };
         let report = DrillReport {
             kind,
             began: Some(DateTime(self.cluster.now())),
             watched_by: self.cluster.id(),
             running: true,
-            moments: self.expected_milestones(kind),
+            moments: self.expected_milestones(kind, &skipped),
             ..DrillReport::default()
         };
         {
@@ -136,17 +145,19 @@ impl DrillRunner {
 
         tracing::warn!(%kind, "a drill begins, and is watched from here");
         self.replicate_report().await;
-        tokio::spawn(self.clone().run(kind));
+        tokio::spawn(self.clone().run(kind, skipped));
         Ok(report)
     }
 
-    /// Checks that every other node is ready, because a drill would make an existing problem worse.
+    /// Checks that the other voters and standbys are ready, because a drill would make an existing problem worse.
     async fn ensure_cluster_healthy(&self) -> Result<(), DrillError> {
         let status = self.cluster.status();
         if status.voters.len() < 3 {
             return Err(DrillError::TooFewVoters);
         }
-        for id in status.members.keys().filter(|id| **id != status.id) {
+        for (id, _) in
+            status.members.iter().filter(|(id, node)| **id != status.id && node.role != RaftRole::Edge)
+        {
             match self.send_request(*id, DrillRequest::Tell).await {
                 Ok(state) if state.ready => {}
                 Ok(_) => return Err(DrillError::NotReady(*id)),
@@ -156,11 +167,35 @@ impl DrillRunner {
         Ok(())
     }
 
-    async fn run(self: Arc<DrillRunner>, kind: DrillKind) {
+    async fn unready_edges(&self) -> Vec<u64> {
+        let edges = self.cluster.status().members.into_iter().filter(|(_, node)| node.role == RaftRole::Edge);
+        let checks = edges.map(|(id, _)| async move {
+            let is_ready = self.send_request(id, DrillRequest::Tell).await.is_ok_and(|state| state.ready);
+            (!is_ready).then_some(id)
+        });
+        join_all(checks).await.into_iter().flatten().collect()
+    }
+
+    /// The former leader has just recovered, and its peers may take a moment to see that.
+    async fn hand_back(&self, leader: Option<u64>) -> Result<(), DrillError> {
+        let Some(leader) = leader else { return Ok(()) };
+        let until = Instant::now() + HAND_BACK_TIMEOUT;
+        loop {
+            match self.cluster.transfer_leader(leader).await {
+                Err(_) if Instant::now() < until => sleep(HAND_BACK_INTERVAL).await,
+                result => return result.map_err(|cause| DrillError::NotHandedBack { node: leader, cause }),
+            }
+        }
+    }
+
+    /// `skipped`: the edges that a rolling restart leaves out.
+    async fn run(self: Arc<DrillRunner>, kind: DrillKind, skipped: Vec<u64>) {
         // Whatever happens below, the drill ends and has a result.
         let guard = FinishGuard(&self);
         let probe = WriteProbe::start(&self.cluster, &self.svtrids);
-        let result = self.run_scenario(kind, &probe).await;
+        let leader = self.cluster.leader();
+        let result = self.run_scenario(kind, &skipped, &probe).await;
+        let result = result.and(self.hand_back(leader).await);
         sleep(COOL_DOWN).await;
         if let Some(report) = &mut *self.report() {
             probe.fill_report(report);

@@ -44,29 +44,41 @@ fn ready_milestone(id: u64) -> String {
 
 impl DrillRunner {
     /// The events that should happen, in order.
-    pub(super) fn expected_milestones(&self, kind: DrillKind) -> Vec<Milestone> {
+    pub(super) fn expected_milestones(&self, kind: DrillKind, skipped: &[u64]) -> Vec<Milestone> {
         let names = match kind {
             DrillKind::DamagedDisk => [VERIFIED, FAULT, RECOVERED, REPAIRED].map(str::to_owned).to_vec(),
             DrillKind::Restore => vec![BACKUP_READ.to_owned(), RESTORED.to_owned()],
             DrillKind::RollingRestart => self
-                .other_nodes()
+                .other_nodes(skipped)
                 .into_iter()
                 .flat_map(|id| [stop_milestone(id), ready_milestone(id)])
                 .collect(),
             _ => [FAULT, NOTICED, ELECTED, WRITTEN, RECOVERED].map(str::to_owned).to_vec(),
         };
-        names.into_iter().map(|what| Milestone { what, at_ms: None }).collect()
+        let note =
+            |id: &u64| Milestone { what: format!("edge {id} is not ready, and is left out"), at_ms: Some(0) };
+        skipped
+            .iter()
+            .map(note)
+            .chain(names.into_iter().map(|what| Milestone { what, at_ms: None }))
+            .collect()
     }
 
     /// The other nodes, with the leader last.
-    fn other_nodes(&self) -> Vec<u64> {
+    fn other_nodes(&self, skipped: &[u64]) -> Vec<u64> {
         let status = self.cluster.status();
-        let mut others: Vec<u64> = status.members.keys().copied().filter(|id| *id != status.id).collect();
+        let mut others: Vec<u64> =
+            status.members.keys().copied().filter(|id| *id != status.id && !skipped.contains(id)).collect();
         others.sort_by_key(|id| (status.leader == Some(*id), *id));
         others
     }
 
-    pub(super) async fn run_scenario(&self, kind: DrillKind, probe: &WriteProbe) -> Result<(), DrillError> {
+    pub(super) async fn run_scenario(
+        &self,
+        kind: DrillKind,
+        skipped: &[u64],
+        probe: &WriteProbe,
+    ) -> Result<(), DrillError> {
         sleep(WARM_UP).await;
         let ms = FAULT_MS;
         match kind {
@@ -76,7 +88,7 @@ impl DrillRunner {
             DrillKind::ClockJump => {
                 self.disrupt_leader(DrillRequest::ShiftClock { by_ms: JUMP_MS, ms }, probe).await
             }
-            DrillKind::RollingRestart => self.restart_others(probe).await,
+            DrillKind::RollingRestart => self.restart_others(skipped, probe).await,
             DrillKind::DamagedDisk => self.damage_follower(probe).await,
             DrillKind::Restore => self.restore(probe).await,
         }
@@ -113,8 +125,8 @@ impl DrillRunner {
         self.cluster.leader().filter(|id| *id != own.id).ok_or(DrillError::NoLeader)
     }
 
-    async fn restart_others(&self, probe: &WriteProbe) -> Result<(), DrillError> {
-        for id in self.other_nodes() {
+    async fn restart_others(&self, skipped: &[u64], probe: &WriteProbe) -> Result<(), DrillError> {
+        for id in self.other_nodes(skipped) {
             let before = self.send_request(id, DrillRequest::Tell).await?;
             self.send_request(id, DrillRequest::Restart).await?;
             self.record_milestone(&stop_milestone(id), probe);

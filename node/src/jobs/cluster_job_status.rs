@@ -29,10 +29,17 @@ fn active_jobs(job_registry: &JobRegistry) -> Vec<JobStatus> {
 }
 
 /// The active jobs of all members, and the members that did not report them.
-pub async fn cluster_jobs(cluster: &RaftNode, job_registry: &JobRegistry) -> (Vec<JobView>, Vec<u64>) {
+pub async fn cluster_jobs(
+    cluster: &RaftNode,
+    job_registry: &JobRegistry,
+    silent: &[u64],
+) -> (Vec<JobView>, Vec<u64>) {
     let requests = cluster.status().members.into_keys().map(|node| async move {
         if node == cluster.id() {
             return (node, Some(active_jobs(job_registry)));
+        }
+        if silent.contains(&node) {
+            return (node, None);
         }
         let response = cluster.request(node, vec![JOB_STATUS_REQUEST], TIMEOUT).await;
         (node, response.ok().and_then(|bytes| codec::decode::<Vec<JobStatus>>(&bytes).ok()))

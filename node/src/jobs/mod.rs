@@ -39,7 +39,7 @@ pub use log_leader_and_peer_changes::Elections;
 
 use crate::{
     dev_mode::{CLUSTER_NAME, DevMode},
-    health_and_metrics_http::Readiness,
+    health::Readiness,
     keys::KeyRing,
     metrics::NodeMetrics,
     raft_startup::{RaftNode, may_act_externally},

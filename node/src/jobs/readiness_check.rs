@@ -2,6 +2,7 @@
 //! So if this node stops applying entries, something is wrong. It must also reach the leader, to forward writes.
 
 use super::Jobs;
+use crate::health::Replication;
 use job::JobSpec;
 use std::{
     convert::Infallible,
@@ -31,6 +32,14 @@ impl Jobs {
                     || registry::tld::repository_settings::load(&cluster.store().view()).is_ok();
                 if is_bootstrapped && applied != last_progress.0 {
                     last_progress = (applied, Some(Instant::now()));
+                }
+
+                if is_bootstrapped {
+                    let raft::DataAge { age, lag, .. } = cluster.data_age();
+                    let is_idle =
+                        last_progress.1.is_none_or(|at: Instant| at.elapsed() > operations::LAG_MAX);
+                    let is_stalled = is_idle && !cluster.is_receiving_snapshot();
+                    readiness.set_replication(Replication { age, lag, is_stalled });
                 }
 
                 let unreachable = cluster.unreachable_leader();

@@ -1,10 +1,12 @@
 //! Keeps the copy of the membership current that a repair gets its peers from.
 
 use super::{JobError, Jobs};
-use config::{ConfiguredRole, KnownMember, KnownMembers};
+use config::{KnownMember, KnownMembers};
 use job::JobSpec;
-use raft::RaftRole;
-use registry::{cluster::node::NodeState, engine::tables::NODE};
+use registry::{
+    cluster::node::{NodeRole, NodeState},
+    engine::tables::NODE,
+};
 use std::{collections::BTreeSet, path::PathBuf, time::Duration};
 use storage::{Read, StorageError};
 use tokio::task::spawn_blocking;
@@ -41,16 +43,9 @@ impl Jobs {
         }
 
         let members = self.cluster.status().members.into_iter().filter(|(id, _)| !removed.contains(id));
-        let node =
-            members.map(|(id, it)| (id, KnownMember { role: role_of(it.role), raft: it.raft })).collect();
+        let node = members
+            .map(|(id, it)| (id, KnownMember { role: NodeRole::from(it.role).into(), raft: it.raft }))
+            .collect();
         Ok(KnownMembers { cluster_id: String::new(), removed, node })
-    }
-}
-
-fn role_of(role: RaftRole) -> ConfiguredRole {
-    match role {
-        RaftRole::Voter => ConfiguredRole::Voter,
-        RaftRole::Standby => ConfiguredRole::Standby,
-        RaftRole::Edge => ConfiguredRole::Edge,
     }
 }

@@ -7,7 +7,9 @@ use crate::{
     certificates::{self, ChallengeExchange},
     dev_mode::DevMode,
     fatal_error::{FatalError, NodeResult, Persistence},
-    fault_injection, open_files_and_huge_pages,
+    fault_injection,
+    health::Readiness,
+    open_files_and_huge_pages,
     partition_member::{PartitionMember, PartitionTable},
     public_servers::{self, QueryDependencies, Servers},
     start_and_stop::{self, AfterStop},
@@ -73,10 +75,17 @@ async fn serve(
         services: None,
     };
     let (stop_servers, shutdown) = net::shutdown();
-    let (mut servers, _) = Servers::open_queries(dependencies, &shutdown).await?;
+    let (mut servers, certificates) = Servers::open_queries(dependencies, &shutdown).await?;
+
+    // These are loaded before any partition starts, so that a drain holds throughout a restart.
+    let node_dirs =
+        file.partitions.iter().zip(clusters).map(|(section, cluster)| cluster.node_dir(section.node));
+    let readiness: Vec<Arc<Readiness>> = node_dirs.map(|dir| Arc::new(Readiness::new(&dir))).collect();
+    readiness.iter().for_each(|it| certificates.report_to(it, &first.nodes[&node]));
     let mut tasks = JoinSet::new();
     if let Some(address) = file.metrics {
-        tasks.spawn(status::open(address, registry, metrics, table.clone()).await?);
+        tasks
+            .spawn(status::open(address, registry, metrics.clone(), table.clone(), readiness.clone()).await?);
     }
     let hangups = certificates::listen_for_sighup(demo)?;
     tasks.spawn(reload_tlds(hangups, file.clone(), table.clone()));
@@ -88,6 +97,8 @@ async fn serve(
             table: table.clone(),
             index,
             public: first.nodes[&node].clone(),
+            public_metrics: metrics.clone(),
+            readiness: readiness[index].clone(),
             challenges: (index == 0).then(|| challenges.clone()),
             stop: stop.clone(),
         };

@@ -1,10 +1,11 @@
 //! The status port of the whole edge process. Each partition's node also has its own, with the metrics of its cluster.
 
 use crate::{
-    health_and_metrics_http::{self, PLAIN, StatusResponse, with_type},
+    health::{NotServing, Readiness, ServingQuery},
+    health_and_metrics_http::{self, PLAIN, StatusResponse, serving_page, verdict, with_type},
     partition_member::{PartitionState, PartitionStatus, PartitionTable, TLD_PROBLEMS},
 };
-use hyper::StatusCode;
+use hyper::{StatusCode, Uri};
 use net::{BindError, Metrics};
 use prometheus_client::{
     collector::Collector,
@@ -23,29 +24,64 @@ pub async fn open(
     mut registry: Registry,
     metrics: Metrics,
     table: Arc<PartitionTable>,
+    readiness: Vec<Arc<Readiness>>,
 ) -> Result<impl Future<Output = ()> + use<>, BindError> {
     registry.register_collector(Box::new(PartitionCollector(table.clone())));
-    let pages = Box::new(move |path: &str| page(path, &table.status()));
+    let pages = Box::new(move |uri: &Uri| page(uri, &table.status(), &readiness));
     health_and_metrics_http::open(address, registry, metrics, pages).await
 }
 
-fn page(path: &str, all: &[PartitionStatus]) -> StatusResponse {
+fn page(uri: &Uri, all: &[PartitionStatus], readiness: &[Arc<Readiness>]) -> StatusResponse {
+    let path = uri.path();
     if path == "/partitions" {
         let json = serde_json::to_string_pretty(all).unwrap_or_default() + "\n";
         return with_type(StatusCode::OK, "application/json", json.into());
     }
-    let is_asked =
-        |status: &&PartitionStatus| path == "/readyz" || path.strip_prefix("/readyz/") == Some(&status.name);
-    let asked: Vec<_> = all.iter().filter(is_asked).collect();
-    if asked.is_empty() {
-        let text = "here are /metrics, /healthz, /readyz, /readyz/PARTITION and /partitions\n";
+
+    let select = |check: &str| -> Vec<(&PartitionStatus, &Arc<Readiness>)> {
+        let is_asked = |name: &str| path == check || path == format!("{check}/{name}");
+        all.iter().zip(readiness).filter(|(status, _)| is_asked(&status.name)).collect()
+    };
+    let for_readiness = select("/readyz");
+    let for_serving = select("/servingz");
+    if for_readiness.is_empty() && for_serving.is_empty() {
+        let text =
+            "here are /metrics, /healthz, /readyz[/PARTITION], /servingz[/PARTITION] and /partitions\n";
         return with_type(StatusCode::NOT_FOUND, PLAIN, text.into());
     }
+
+    // The partitions share their ports and their route, so a drain in any cluster is one of the whole edge.
+    if let Some((status, _)) = all.iter().zip(readiness).find(|(_, it)| it.drain.is_on()) {
+        return verdict(false, format!("{}: {}\n", status.name, NotServing::Drained));
+    }
+    if !for_serving.is_empty() {
+        return serving_page(uri, |query| serving(query, &for_serving));
+    }
+
     // One is enough. Otherwise the outage of one cluster would take every edge out of the load balancer.
-    let is_ready = asked.iter().any(|status| status.state == PartitionState::Ready);
-    let text: String =
-        asked.iter().map(|status| format!("{}: {}\n", status.name, status.state.as_str())).collect();
-    with_type(if is_ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }, PLAIN, text.into())
+    let is_ready = for_readiness.iter().any(|(status, _)| status.state == PartitionState::Ready);
+    verdict(
+        is_ready,
+        for_readiness.iter().map(|(status, _)| format!("{}: {}\n", status.name, status.state)).collect(),
+    )
+}
+
+/// An edge that lacks a partition is degraded, but keeps its route while it has any.
+fn serving(query: ServingQuery, partitions: &[(&PartitionStatus, &Arc<Readiness>)]) -> StatusResponse {
+    let mut passed = 0;
+    let mut text = String::new();
+    for (status, readiness) in partitions {
+        let own = readiness.check_serving(query.max_age);
+        let (passes, reason) = query.evaluate(match status.state {
+            PartitionState::Ready => own,
+            PartitionState::CatchingUp => Err(NotServing::NoData),
+            PartitionState::Stale => own.and(Err(NotServing::StalePartition)),
+            PartitionState::Failed => Err(NotServing::FailedPartition),
+        });
+        passed += usize::from(passes);
+        text += &format!("{}: {reason}\n", status.name);
+    }
+    verdict(passed >= if query.allows_degraded { 1 } else { partitions.len() }, text)
 }
 
 struct PartitionCollector(Arc<PartitionTable>);

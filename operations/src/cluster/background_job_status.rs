@@ -20,7 +20,7 @@ pub struct ShowJobs {}
 
 impl Query for ShowJobs {
     async fn run(self, context: &Context) -> Result<JobsStatus, ApiError> {
-        let (jobs, unreachable_nodes) = context.services().control.jobs().await;
+        let (jobs, unreachable_nodes) = context.services().control.jobs(&[]).await;
         // The jobs' errors matter most when the cluster doesn't work.
         let view = match context.view().await {
             Ok(view) => view,

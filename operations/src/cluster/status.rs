@@ -1,6 +1,6 @@
 //! The cluster's state: its leader, and each member's progress.
 
-use crate::{ApiError, Context, DateTime, Open, Query};
+use crate::{ApiError, AwaitedNode, Context, DateTime, MemberState, NodeHealth, Open, Query};
 use registry::{cluster::node::NodeRole, indexes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ impl Query for ShowClusterStatus {
 }
 
 /// The cluster as one node sees it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClusterStatus {
     pub cluster_id: String,
     pub cluster_name: String,
@@ -35,6 +35,9 @@ pub struct ClusterStatus {
     pub index_build: Option<IndexBuildStatus>,
     /// By id.
     pub members: Vec<MemberStatus>,
+    /// The nodes that have a number, but have not joined.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub awaited: Vec<AwaitedNode>,
 }
 
 /// How far the indexes are. The build reads one table after the other.
@@ -73,6 +76,20 @@ pub struct MemberStatus {
     pub addresses: BTreeMap<String, String>,
     /// Whether it answered this request.
     pub reachable: bool,
+    /// `serving`, `starting`, `drained`, `behind`, `stuck`, `no_certificate`, `silent` or `unknown`.
+    #[serde(default)]
+    pub state: Open<MemberState>,
+    /// How many seconds it is behind the leader.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub behind_s: Option<u64>,
+    /// The last one known, if it is silent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
+    /// From the node that sent this response.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub round_trip_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub health: Option<NodeHealth>,
     /// The last entry that the leader knows to be in the member's log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub matched: Option<u64>,
@@ -80,7 +97,7 @@ pub struct MemberStatus {
     pub committed: Option<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub applied: Option<u64>,
-    /// The last entry whose effects are in its state file.
+    /// The last entry whose effects are in its state file. `state` shows the effect of `cluster drain`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drained: Option<u64>,
     /// The member's state time, which shows how fresh its answers are.

@@ -2,11 +2,11 @@
 
 use super::{
     ClockObservation,
-    DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Mail, Nodes, Peers, Ports, Settings},
-    DoctorFinding, NodeObservation, Observations,
+    DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Lag, Mail, Nodes, Peers, Ports, Settings},
+    DoctorFinding, FindingStatus, NodeObservation, Observations,
     finding::{comma_separated, node_subject},
 };
-use crate::{ClusterStatus, MemberStatus};
+use crate::{AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus};
 use std::collections::BTreeSet;
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
@@ -16,6 +16,8 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
         found.push(finding.with_step("Start a majority of the voters, and let them reach each other."));
     }
     found.extend(cluster.members.iter().filter_map(member));
+    found.extend(cluster.awaited.iter().map(awaited));
+    found.extend(lag(cluster));
 
     let ids = cluster.members.iter().map(|member| member.id);
     let silent =
@@ -46,14 +48,60 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
 
 fn member(member: &MemberStatus) -> Option<DoctorFinding> {
     let id = member.id;
-    let (problem, step) = match (member.reachable, member.disk_full) {
-        (false, _) => {
-            ("does not answer", "Start it. `journalctl -u namingo` on its machine says why it stopped.")
-        }
-        (true, true) => ("has a full disk", "Free some space. The node continues by itself."),
-        (true, false) => return None,
-    };
-    Some(Nodes.failure(&node_subject(id), format!("Node {id} {problem}.")).with_step(step))
+    let subject = node_subject(id);
+    Some(match member.state() {
+        MemberState::Silent => Nodes
+            .failure(&subject, format!("Node {id} does not answer."))
+            .with_step("Start it. `journalctl -u namingo` on its machine says why it stopped."),
+        _ if member.disk_full => Nodes
+            .failure(&subject, format!("Node {id} has a full disk."))
+            .with_step("Free some space. The node continues by itself."),
+        MemberState::Starting => Nodes
+            .warning(&subject, format!("Node {id} is starting, and its public ports are closed."))
+            .with_step("Wait until it has caught up. Its log says what it waits for."),
+        MemberState::Drained => Nodes
+            .warning(&subject, format!("Node {id} is drained."))
+            .with_step(format!("When its maintenance is over, run `namingo-admin cluster undrain {id}`.")),
+        // These have their own checks.
+        MemberState::Behind | MemberState::Stuck | MemberState::NoCertificate => return None,
+        MemberState::Serving | MemberState::Unknown => return None,
+    })
+}
+
+fn awaited(AwaitedNode { id, role, .. }: &AwaitedNode) -> DoctorFinding {
+    let step = format!(
+        "Start it, or run `namingo-admin cluster invite {id}`. To give it up, run `namingo-admin cluster remove-node {id}`."
+    );
+    Nodes
+        .warning(&node_subject(*id), format!("Node {id} ({role}) is awaited: it has not joined."))
+        .with_step(step)
+}
+
+fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
+    let mut found = Vec::new();
+    let mut current = Vec::new();
+    for member in &cluster.members {
+        let Some(seconds) = member.behind_s else { continue };
+        let id = member.id;
+        let problem = match member.state() {
+            MemberState::Stuck => "is stuck",
+            state if state == MemberState::Behind || seconds > LAG_MAX.as_secs() => "is",
+            _ => {
+                current.push(format!("node {id} by {seconds} s"));
+                continue;
+            }
+        };
+        let finding =
+            Lag.failure(&node_subject(id), format!("Node {id} {problem} {seconds} s behind the leader."));
+        found.push(finding.with_step("Check its disk, its log, and the link from the leader to it."));
+    }
+
+    if cluster.members.len() > 1 && !current.is_empty() {
+        let message =
+            format!("These nodes trail the newest data only slightly: {}.", comma_separated(current));
+        found.push(Lag.finding(FindingStatus::Ok, "", message));
+    }
+    found
 }
 
 /// Compares each voter with the first of those whose settings are the most common.

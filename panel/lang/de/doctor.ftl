@@ -26,6 +26,7 @@ doctor-group-users = Benutzer und Registrare
 doctor-check-nodes = Knoten
 doctor-check-settings = Gleiche Einstellungen
 doctor-check-peers = Listen der Knoten
+doctor-check-lag = Replikationsrückstand
 doctor-check-clocks = Uhren
 doctor-check-authority-key = Schlüssel der Zertifizierungsstelle
 doctor-check-imports = Importe

@@ -26,6 +26,7 @@ doctor-group-users = Users and registrars
 doctor-check-nodes = Nodes
 doctor-check-settings = Equal settings
 doctor-check-peers = Lists of peers
+doctor-check-lag = Replication lag
 doctor-check-clocks = Clocks
 doctor-check-authority-key = Key of the certificate authority
 doctor-check-imports = Imports

@@ -26,6 +26,7 @@ doctor-group-users = Utilisateurs et bureaux d’enregistrement
 doctor-check-nodes = Nœuds
 doctor-check-settings = Paramètres identiques
 doctor-check-peers = Listes des nœuds
+doctor-check-lag = Retard de réplication
 doctor-check-clocks = Horloges
 doctor-check-authority-key = Clé de l’autorité de certification
 doctor-check-imports = Importations

@@ -26,6 +26,7 @@ doctor-group-users = Gebruikers en registrars
 doctor-check-nodes = Nodes
 doctor-check-settings = Gelijke instellingen
 doctor-check-peers = Lijsten van nodes
+doctor-check-lag = Replicatieachterstand
 doctor-check-clocks = Klokken
 doctor-check-authority-key = Sleutel van de certificaatautoriteit
 doctor-check-imports = Imports

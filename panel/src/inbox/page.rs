@@ -25,7 +25,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page = page.button(routes::can_open(&ctx, "/domains/new").then_some(register));
     } else {
         doctor::ensure_first_run(&ctx).await?;
-        let health = ctx.panel.services.control.cluster_status().await;
+        let health = ctx.panel.services.control.prompt_cluster_status().await;
         page = page.subtitle(cluster_status::summary(&ctx, &health));
         page.subtitle.extend(doctor::checklist_link(&ctx).map(Line::from));
     }

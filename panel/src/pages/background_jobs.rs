@@ -4,11 +4,12 @@ use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
     request_context::RequestContext,
 };
-use operations::{DateTime, JobView};
+use operations::{ClusterStatus, DateTime, JobView};
 
 /// Jobs that need attention come first.
-pub async fn card(ctx: &RequestContext) -> Card {
-    let (mut jobs, unreachable) = ctx.panel.services.control.jobs().await;
+pub async fn card(ctx: &RequestContext, cluster: &ClusterStatus) -> Card {
+    let silent: Vec<u64> = cluster.members.iter().filter(|it| !it.reachable).map(|it| it.id).collect();
+    let (mut jobs, unreachable) = ctx.panel.services.control.jobs(&silent).await;
     jobs.sort_by_key(|job| (!job.overdue, job.consecutive_failures == 0));
     let columns = vec![
         Column::key(ctx.t("job")),

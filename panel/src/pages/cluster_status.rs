@@ -1,6 +1,6 @@
 //! The cluster: whether it can write, what it can lose, and the state of each node.
 
-use super::{account_statement, drills, tlds};
+use super::{account_statement, drills, fleet, tlds};
 use crate::{
     auth::login,
     components::{
@@ -12,40 +12,32 @@ use crate::{
     page_response::PageResult,
     request_context::RequestContext,
 };
-use operations::{ClusterStatus, ElectionRecord, MemberStatus};
+use operations::{ClusterStatus, ElectionRecord, MemberState};
 use registry::{
-    DAY_MS,
-    auth::Permission,
-    billing,
-    cluster::{node::NodeRole, restore_hold},
-    engine::scheduler,
-    mail::outbox,
-    tld,
+    DAY_MS, auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld,
 };
 
-/// A node that is this far behind is shown as lagging.
+/// Scheduled tasks that are this far behind are shown as late.
 const LAG_WARNING_MS: i64 = 3000;
 /// Backups are made at least daily, so an older one is a warning.
 const BACKUP_WARNING_MS: i64 = 2 * DAY_MS;
 
-fn voters(health: &ClusterStatus) -> impl Iterator<Item = &MemberStatus> {
-    health.members.iter().filter(|member| member.role == NodeRole::Voter)
-}
-
 /// How many voters can fail before the cluster stops writing.
 fn fault_tolerance(health: &ClusterStatus) -> usize {
-    let all = voters(health).count();
-    let up = voters(health).filter(|member| member.reachable).count();
-    up.saturating_sub(all / 2 + 1)
+    health.current_voters().count().saturating_sub(health.majority())
 }
 
 /// The state of the cluster in a line.
 pub fn summary(ctx: &RequestContext, health: &ClusterStatus) -> Inline {
     let has_unreachable = health.members.iter().any(|member| !member.reachable);
+    let is_degraded = |state: MemberState| state.is_available() && state != MemberState::Serving;
     match health.leader {
         None => Inline::Status(Severity::Error, Shape::Square, ctx.t("cluster-no-leader")),
         Some(_) if has_unreachable => Inline::warning(ctx.t("cluster-silent")),
-        Some(_) if voters(health).any(|member| member.disk_full) => Inline::warning(ctx.t("cluster-disk")),
+        Some(_) if health.voters().any(|member| member.disk_full) => Inline::warning(ctx.t("cluster-disk")),
+        Some(_) if health.members.iter().any(|member| is_degraded(member.state())) => {
+            Inline::warning(ctx.t("cluster-degraded"))
+        }
         Some(_) => super::doctor::summary(ctx),
     }
 }
@@ -65,56 +57,14 @@ fn health_alerts(ctx: &RequestContext, health: &ClusterStatus) -> Vec<Block> {
         if !member.reachable {
             alert(Severity::Warn, "alarm-silent", member.id);
         }
+        if member.state() == MemberState::Stuck {
+            alert(Severity::Error, "alarm-stuck", member.id);
+        }
         if member.disk_full {
             alert(Severity::Error, "alarm-disk", member.id);
         }
     }
     alerts
-}
-
-fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
-    let columns = vec![
-        Column::key(ctx.t("node")),
-        Column::new(ctx.t("role")),
-        Column::number(ctx.t("delay")),
-        Column::number(ctx.t("applied")).secondary(),
-        Column::new(ctx.t("clock")).tertiary(),
-    ];
-
-    let newest = health.members.iter().filter_map(|member| member.state_time).max();
-    let row = |member: &MemberStatus| {
-        let is_leader = health.leader == Some(member.id);
-        let id = if is_leader { "role-leader" } else { &format!("role-{}", member.role) };
-        let role = match () {
-            () if !member.reachable => Inline::Status(Severity::Error, Shape::Square, ctx.t("no-answer")),
-            () if is_leader => Inline::Status(Severity::Ok, Shape::Diamond, ctx.t(id)),
-            () if member.role == NodeRole::Edge => Inline::Status(Severity::Ok, Shape::Ring, ctx.t(id)),
-            () => Inline::ok(ctx.t(id)),
-        };
-
-        let behind = newest.zip(member.state_time).map(|(newest, own)| newest.0.0 - own.0.0);
-        let delay: Line = match behind {
-            _ if is_leader => Inline::Muted(ctx.t("writes-first")).into(),
-            None => Line::default(),
-            Some(ms) if ms > LAG_WARNING_MS => Inline::Colored(Severity::Warn, ctx.texts.duration(ms)).into(),
-            Some(_) => ctx.t("up-to-date").into(),
-        };
-
-        let here = (member.id == health.node).then(|| Inline::Tag(Severity::Neutral, ctx.t("you-are-here")));
-        let clock = member.clock.clone().unwrap_or_default();
-        vec![
-            Cell::from(
-                Line::from(Inline::Strong(ctx.t_args("node-number", &[("node", member.id.into())])))
-                    .and(here),
-            ),
-            role.into(),
-            delay.into(),
-            member.applied.map(format_count).into(),
-            Inline::Muted(clock).into(),
-        ]
-    };
-
-    Table::new(ctx.t("nodes"), columns).with_rows(health.members.iter().map(row))
 }
 
 /// Who led when, and for how long.
@@ -218,8 +168,8 @@ async fn backup_status(ctx: &RequestContext) -> Line {
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let health = ctx.panel.services.control.cluster_status().await;
-    let voters = voters(&health).count() as u64;
+    let health = ctx.panel.services.control.prompt_cluster_status().await;
+    let voters = health.voters().count() as u64;
     let spare = fault_tolerance(&health) as u64;
     let applied = health.members.iter().filter_map(|m| m.applied).max();
     let leader = match health.leader {
@@ -237,7 +187,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     live.push(Block::Stats(stats));
     let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
     let card = Card::new("nodes", ctx.t("nodes")).hint(ctx.t("nodes-hint")).header_end(pause);
-    live.push(card.section(nodes_table(&ctx, &health)).into());
+    live.push(card.section(fleet::nodes_table(&ctx, &health)).into());
+    live.extend(fleet::warnings_card(&ctx, &health).map(Block::Card));
     let elections = ctx.panel.services.control.elections();
     if !elections.is_empty() {
         live.push(elections_card(&ctx, &health, &elections).into());
@@ -250,7 +201,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .subtitle(ctx.t_args("cluster-name", &[("name", health.cluster_name.as_str().into())]))
         .block(Block::Live(live))
         .block(services_card(&ctx).await?)
-        .block(super::background_jobs::card(&ctx).await);
+        .block(super::background_jobs::card(&ctx, &health).await);
     if let Some(card) = drills::start_form(&ctx, voters) {
         page = page.block(card);
     }

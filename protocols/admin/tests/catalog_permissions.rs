@@ -29,7 +29,9 @@ use std::{
 use storage::View;
 
 /// Operations that act on the node and submit no command.
-const WITHOUT_COMMAND: [&str; 8] = [
+const WITHOUT_COMMAND: [&str; 10] = [
+    "cluster/drain",
+    "cluster/undrain",
     "money/check-stream",
     "data/check",
     "clock/accept",

@@ -22,7 +22,9 @@ pub use icann_csv::{IcannReport, MissingReportData, activity_report, transaction
 pub use lifecycle_events::{LifecycleEvent, LifecycleEventKind, LifecycleReader};
 pub use month_end_totals::next_counts;
 pub(crate) use query_counts::RunningTotals;
-pub use query_counts::{Counter, NodeCounts, NodeKey, QueryCount, RunningTotal, query_totals};
+pub use query_counts::{
+    Counter, NodeCounts, NodeKey, QueryCount, RunningTotal, query_totals, registry_totals,
+};
 pub use send_report::ReportsSend;
 pub use staff_figures::{
     DisputeCounts, DnsCounts, StaffFigures, StaffFiguresChange, StaffFiguresSet, staff_figures,

@@ -244,6 +244,20 @@ impl Rule for QueryCount {
     }
 }
 
+/// The sums over all processes, TLDs and registrars.
+pub fn registry_totals(db: &impl Read, month: Month) -> Result<BTreeMap<Counter, u64>, StorageError> {
+    let mut sums = BTreeMap::<Counter, u64>::new();
+    for id in tld::all(db)?.into_iter().map(|(_, tld)| tld.id).chain([TldId::NONE]) {
+        for item in db.range(&NODE_COUNTS, (id, month, 0, 0)..=(id, month, u64::MAX, u64::MAX)) {
+            for ((counter, _), total) in item?.1.0 {
+                let sum = sums.entry(counter).or_default();
+                *sum = sum.saturating_add(total);
+            }
+        }
+    }
+    Ok(sums)
+}
+
 /// The sums over all processes for a TLD, with what belongs to no TLD.
 pub fn query_totals(
     db: &impl Read,

@@ -60,6 +60,7 @@ pub fn cluster_status(name: &str, term: u64, members: Vec<MemberStatus>) -> Clus
         term,
         level: feature_level::NEWEST,
         index_build: None,
+        awaited: Vec::new(),
         members,
     }
 }
@@ -114,7 +115,7 @@ impl NodeControl for FakeNode {
         Ok("agrees".to_owned())
     }
 
-    async fn jobs(&self) -> (Vec<JobView>, Vec<u64>) {
+    async fn jobs(&self, _silent: &[u64]) -> (Vec<JobView>, Vec<u64>) {
         (self.jobs.clone(), self.silent_nodes.clone())
     }
 

@@ -148,6 +148,7 @@ impl AddNodeArgs {
             epp_certificate: self.epp_certificate,
             epp_key: self.epp_key,
             local_checks_ms: None,
+            placement: config::Placement::default(),
             https,
         };
 

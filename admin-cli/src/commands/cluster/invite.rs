@@ -13,13 +13,13 @@ use crate::{
 };
 use clap::Args;
 use config::{
-    ClusterFile, ConfiguredRole, Host, NodeAddress, ParseAddressError,
+    CertificateSource, ClusterFile, ConfiguredRole, Host, NodeAddress, ParseAddressError, TlsService,
     join::{Invitation, InvitationEvent, JoinToken},
     paths,
 };
 use serde::Serialize;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fmt::Display,
     fs::{self, DirBuilder, OpenOptions},
     io::{self, Write},
@@ -30,6 +30,8 @@ use std::{
 };
 
 const PORT: u16 = 7002;
+/// Let's Encrypt issues this many certificates a week for one set of names.
+const EQUAL_CERTIFICATES_MAX: usize = 5;
 
 #[derive(Debug, Args)]
 pub struct InviteArgs {
@@ -40,6 +42,15 @@ pub struct InviteArgs {
     /// What the new machines are for: voter, standby or edge [default: voter]
     #[arg(long, value_name = "ROLE")]
     role: Option<ConfiguredRole>,
+    /// A name for the new machines' site, such as Sydney
+    #[arg(long, value_name = "TEXT")]
+    label: Option<String>,
+    /// Serve WHOIS, DAS and RDAP on all their addresses, and so on an anycast address too
+    #[arg(long)]
+    anycast: bool,
+    /// Their addresses are those of routers with one-to-one NAT
+    #[arg(long)]
+    behind_nat: bool,
     /// Their encryption keys, as `keys export` wrote them [default: those of a node whose directory is here]
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
@@ -99,7 +110,10 @@ impl InviteArgs {
         let mut named = BTreeMap::new();
         for invitee in &self.invitees {
             match invitee {
-                Invitee::Node(node) => nodes.push(*node),
+                Invitee::Node(node) => {
+                    self.warn_of_unused_options(*node);
+                    nodes.push(*node);
+                }
                 Invitee::Machine(host) => {
                     let Some(node) = self.prepare(target, &file, &known, host).await? else { continue };
                     nodes.push(node);
@@ -117,6 +131,7 @@ impl InviteArgs {
         if invitation.tokens().any(|token| token.role == ConfiguredRole::Voter) {
             warn_of_voters(&file, known.voters(&file));
         }
+        warn_of_equal_certificates(&file);
         for node in known.unlisted(&file) {
             output::note(&format!(
                 "Warning: {} lacks [node.{node}], and the new machines get a copy of it.",
@@ -129,6 +144,15 @@ impl InviteArgs {
         ));
         let report = self.wait(&file, &named, invitation)?;
         Ok(CommandOutput::new(&report, self.summary(&file, &report))?.with_success(report.expired.is_empty()))
+    }
+
+    fn warn_of_unused_options(&self, node: u64) {
+        if self.label.is_some() || self.anycast || self.behind_nat {
+            output::note(&format!(
+                "Warning: node {node} is prepared already, so --label, --anycast and --behind-nat don't change it. \
+                 Edit [node.{node}] instead."
+            ));
+        }
     }
 
     fn machines(&self) -> impl Iterator<Item = &Host> {
@@ -162,6 +186,7 @@ impl InviteArgs {
                 )));
             }
             if node.is_waiting {
+                self.warn_of_unused_options(id);
                 return Ok(Some(id));
             }
             // A replacement takes over the section.
@@ -179,7 +204,12 @@ impl InviteArgs {
             ));
         }
         let section = file.section_for(self.role.unwrap_or(ConfiguredRole::Voter), host);
-        let section = section.ok_or_else(|| failed(format!("{} has no node", file.path.display())))?;
+        let mut section = section.ok_or_else(|| failed(format!("{} has no node", file.path.display())))?;
+        section.placement.label.clone_from(&self.label);
+        section.placement.behind_nat = self.behind_nat;
+        if self.anycast {
+            section.listen_for_anycast();
+        }
         Ok(Some(add(target, &file.path, section, self.keys.as_deref()).await?.id))
     }
 
@@ -295,6 +325,25 @@ fn warn_of_voters(file: &ClusterFile, voters: usize) {
         output::note(&format!(
             "Warning: {} of {voters} voters must run for anything to be written. Add one more soon.",
             voters / 2 + 1
+        ));
+    }
+}
+
+fn warn_of_equal_certificates(file: &ClusterFile) {
+    let mut orders = BTreeMap::<BTreeSet<String>, usize>::new();
+    for source in
+        file.nodes.keys().flat_map(|id| TlsService::ALL.map(|service| file.certificate_source(*id, service)))
+    {
+        if let Some(CertificateSource::Acme(names)) = source {
+            *orders.entry(names.into_iter().collect()).or_default() += 1;
+        }
+    }
+
+    for (names, count) in orders.into_iter().filter(|(_, count)| *count >= EQUAL_CERTIFICATES_MAX) {
+        output::note(&format!(
+            "Warning: the nodes order {count} certificates for exactly {}. Let's Encrypt issues only \
+             {EQUAL_CERTIFICATES_MAX} such certificates a week. Give each node a further name of its own.",
+            Vec::from_iter(names).join(", ")
         ));
     }
 }

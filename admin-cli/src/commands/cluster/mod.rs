@@ -3,27 +3,24 @@
 pub(crate) mod add_remove_renew_node;
 pub(crate) mod invite;
 mod known_nodes;
+mod maintenance;
 pub(crate) mod recover;
+pub(crate) mod rejoin_steps;
 pub(crate) mod replace_node;
+mod status;
 pub(crate) mod upgrade;
 
 use crate::{
-    output::{
-        columns::{columns, or_dash},
-        output_and_error::{CliError, CommandOutput},
-    },
+    output::output_and_error::{CliError, CommandOutput},
     target_node::{CONFIG_HELP, TargetNode},
 };
 use clap::Subcommand;
-use config::{ClusterFile, command_hint};
-use operations::{
-    ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberStatus, RemoveNode, ShowClusterStatus,
-    TransferLeader,
-};
+use config::ClusterFile;
+use operations::{DrainNode, RemoveNode, TransferLeader, UndrainNode};
 use recover::RecoverArgs;
 use replace_node::ReplaceNodeArgs;
 use serde::Serialize;
-use std::{collections::BTreeSet, fmt::Write, path::PathBuf};
+use std::path::PathBuf;
 use upgrade::UpgradeArgs;
 
 #[derive(Debug, Subcommand)]
@@ -49,7 +46,7 @@ pub enum ClusterCommand {
     /// cluster.toml and the secrets of its role. A token works once, and only while this command runs.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster invite b.example.net c.example.net\n  \
-        namingo-admin cluster invite 198.51.100.7 --role edge\n  \
+        namingo-admin cluster invite 198.51.100.7 --role edge --anycast --label Sydney\n  \
         namingo-admin cluster invite --init\n  \
         namingo-admin cluster invite 4 --listen 192.0.2.10:7002 --token-dir tokens")]
     Invite(invite::InviteArgs),
@@ -59,13 +56,36 @@ pub enum ClusterCommand {
         namingo-admin --data-dir data/cluster --node 2 cluster status --json\n  \
         namingo-admin cluster status --digest")]
     Status {
-        /// Compare the digests of all members' states instead. A member that differs stops serving
+        /// Compare the digests of all members' states instead. A member that differs stops serving. Fails for a voter
+        /// that can't be compared
         #[arg(long)]
         digest: bool,
         /// With --digest: every member hashes all its rows again, which takes seconds for each million
         #[arg(long, requires = "digest")]
         recompute: bool,
     },
+    /// Check that the other voters would keep a current majority without a node.
+    ///
+    /// Exits with 1 if stopping the node would stop writes. It changes nothing.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster can-stop 2")]
+    CanStop {
+        /// The ID of the node
+        #[arg(value_name = "N")]
+        id: u64,
+    },
+    /// Take a node out of service, for example before a restart.
+    ///
+    /// It fails /readyz and /servingz, so that routes and load balancers avoid it, and it hands over leadership. It keeps
+    /// answering and voting, and leads if nobody else can. This survives a restart, and needs no leader.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster drain 4\n  \
+        namingo-admin cluster drain 4 --force")]
+    Drain(DrainNode),
+    /// Put a drained node back into service.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster undrain 4")]
+    Undrain(UndrainNode),
     /// Make another voter the leader, for example before you stop the leader's machine.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster transfer-leader\n  \
@@ -149,13 +169,15 @@ impl ClusterCommand {
         match self {
             ClusterCommand::Init { config } => init(&target.new_cluster_file(config.as_deref())),
             ClusterCommand::Status { digest: true, recompute } => {
-                let report = target.client()?.call(&CompareDigests { recompute }).await?;
-                let consistent = !is_undecided(&report) && report.members.iter().all(|m| !m.differs);
-                Ok(CommandOutput::new(&report, render_digests(&report))?.with_success(consistent))
+                status::compare_digests(target, recompute).await
             }
-            ClusterCommand::Status { .. } => {
-                let status = target.client()?.call(&ShowClusterStatus {}).await?;
-                CommandOutput::new(&status, render_status(&status))
+            ClusterCommand::Status { .. } => status::show(target).await,
+            ClusterCommand::CanStop { id } => maintenance::can_stop(target, id).await,
+            ClusterCommand::Drain(request) => {
+                maintenance::render_drain(&target.client()?.call(&request).await?)
+            }
+            ClusterCommand::Undrain(request) => {
+                maintenance::render_drain(&target.client()?.call(&request).await?)
             }
             ClusterCommand::Invite(invite) => Box::pin(invite.run(target)).await,
             ClusterCommand::AddNode(add) => add.run(target).await,
@@ -182,172 +204,4 @@ fn init(config: &std::path::Path) -> Result<CommandOutput, CliError> {
         written: &created.written,
     };
     CommandOutput::new(&json, created.to_string())
-}
-
-fn render_digests(report: &DigestReport) -> String {
-    let mut out = format!("digests after entry {}:\n\n", report.index);
-    let rows: Vec<_> = report.members.iter().map(|member| digest_row(report, member)).collect();
-    out.push_str(&columns(["NODE", "DIGEST", "VERDICT", "REMARK"], &rows));
-    if is_undecided(report) {
-        out.push_str(
-            "\nUNDECIDED: the digests differ, and no majority of the voters has one; no node is quarantined\n",
-        );
-    }
-    out
-}
-
-/// Whether members have different digests and there is no majority to show which is right.
-fn is_undecided(report: &DigestReport) -> bool {
-    let known: BTreeSet<&String> = report.members.iter().filter_map(|m| m.digest.as_ref()).collect();
-    report.majority.is_none() && known.len() > 1
-}
-
-fn digest_row(report: &DigestReport, member: &MemberDigest) -> [String; 4] {
-    let verdict = match (&member.digest, member.differs) {
-        (_, true) => "DIFFERS, quarantined",
-        (Some(_), false) if is_undecided(report) => "UNDECIDED",
-        (Some(_), false) if member.digest == report.majority => "equal",
-        (Some(_), false) => "no majority",
-        (None, false) => "not known",
-    };
-    [
-        member.id.to_string(),
-        member.digest.clone().unwrap_or_else(|| "-".into()),
-        verdict.to_owned(),
-        member.remark.clone().unwrap_or_default(),
-    ]
-}
-
-fn render_status(status: &ClusterStatus) -> String {
-    let leader = match status.leader {
-        Some(id) => format!("node {id} leads"),
-        None => "there is no leader".to_owned(),
-    };
-    let mut out = format!(
-        "cluster {} ({}): {leader} in term {}; feature level {}; seen by node {}\n\n",
-        status.cluster_name, status.cluster_id, status.term, status.level, status.node
-    );
-
-    if let Some(build) = &status.index_build {
-        let _ = writeln!(
-            out,
-            "building indexes: reading table {} of {} ({}), {} rows so far\n",
-            build.position, build.tables, build.table, build.rows
-        );
-    }
-
-    let rows: Vec<_> = status.members.iter().map(|member| member_row(status, member)).collect();
-    let heading = [
-        "NODE",
-        "ROLE",
-        "VERSION",
-        "REACHABLE",
-        "STATE TIME",
-        "REPLICATED",
-        "COMMITTED",
-        "APPLIED",
-        "FLUSHED",
-    ];
-    out.push_str(&columns(heading, &rows));
-    out.push('\n');
-
-    for member in &status.members {
-        let addresses: Vec<_> = member.addresses.iter().map(|(name, at)| format!("{name} {at}")).collect();
-        let _ = writeln!(out, "node {}: {}", member.id, addresses.join(", "));
-    }
-
-    for member in
-        status.members.iter().filter(|m| m.clock.as_deref().is_some_and(|c| !c.starts_with("agrees")))
-    {
-        let clock = options_for(member).complete(member.clock.as_deref().unwrap_or_default());
-        let _ = writeln!(out, "node {}: its clock: {clock}", member.id);
-    }
-
-    for member in status.members.iter().filter(|m| m.disk_full) {
-        let _ = writeln!(
-            out,
-            "node {}: its disk is full: it acknowledges nothing until there is room, and needs no restart then",
-            member.id
-        );
-    }
-
-    out
-}
-
-/// The options for a command that must reach this member.
-fn options_for(member: &MemberStatus) -> command_hint::ConnectionOptions {
-    let mut options = command_hint::in_use().clone();
-    match options.endpoint.as_ref().and(member.addresses.get("admin")) {
-        Some(address) => options.endpoint = Some(format!("https://{address}")),
-        None => (options.node, options.endpoint) = (Some(member.id), None),
-    }
-    options
-}
-
-fn member_row(status: &ClusterStatus, member: &MemberStatus) -> [String; 9] {
-    let leads = if status.leader == Some(member.id) { "*" } else { "" };
-    [
-        format!("{}{leads}", member.id),
-        member.role.to_string(),
-        or_dash(member.version.as_deref()),
-        if member.reachable { "yes" } else { "no" }.to_owned(),
-        or_dash(member.state_time),
-        or_dash(member.matched),
-        or_dash(member.committed),
-        or_dash(member.applied),
-        or_dash(member.drained),
-    ]
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn report(majority: Option<&str>, digests: &[(u64, Option<&str>, bool)]) -> DigestReport {
-        let member = |(id, digest, differs): &(u64, Option<&str>, bool)| MemberDigest {
-            id: *id,
-            digest: digest.map(Into::into),
-            differs: *differs,
-            remark: None,
-        };
-        let members = digests.iter().map(member).collect();
-        DigestReport { index: 7, majority: majority.map(Into::into), members }
-    }
-
-    fn verdicts(report: &DigestReport) -> Vec<String> {
-        report.members.iter().map(|member| digest_row(report, member)[2].clone()).collect()
-    }
-
-    #[test]
-    fn the_status_shows_a_build_of_indexes() {
-        let build = operations::IndexBuildStatus { table: "host".into(), position: 4, tables: 8, rows: 7000 };
-        let status = ClusterStatus {
-            cluster_id: String::new(),
-            cluster_name: String::new(),
-            node: 1,
-            leader: None,
-            term: 1,
-            level: 5,
-            index_build: Some(build),
-            members: Vec::new(),
-        };
-        assert!(
-            render_status(&status)
-                .contains("building indexes: reading table 4 of 8 (host), 7000 rows so far")
-        );
-        assert!(!render_status(&ClusterStatus { index_build: None, ..status }).contains("indexes"));
-    }
-
-    #[test]
-    fn only_the_majority_digest_counts_as_equal() {
-        let consistent =
-            report(Some("aa"), &[(1, Some("aa"), false), (2, Some("bb"), true), (3, None, false)]);
-        assert_eq!(verdicts(&consistent), ["equal", "DIFFERS, quarantined", "not known"]);
-        let torn = report(None, &[(1, Some("aa"), false), (2, Some("bb"), false), (3, None, false)]);
-        assert!(is_undecided(&torn) && render_digests(&torn).contains("no node is quarantined"));
-        assert_eq!(verdicts(&torn), ["UNDECIDED", "UNDECIDED", "not known"]);
-        let alone = report(None, &[(1, Some("aa"), false), (2, None, false), (3, None, false)]);
-        assert!(!is_undecided(&alone));
-        assert_eq!(verdicts(&alone), ["no majority", "not known", "not known"]);
-    }
 }

@@ -75,11 +75,15 @@ impl RecoverArgs {
     }
 }
 
-/// Says which backups were passed over, and which sections of the file the new cluster does not get.
+/// Says which backups were passed over, and which sections and members the new cluster does not get.
 pub fn render_skipped(bootstrapped: &RestoredCluster) -> String {
     let line = |id| format!("[node.{id}] is left out, because the old cluster had removed node {id}.\n");
     let warnings = bootstrapped.warnings.iter().map(|warning| format!("WARNING: {warning}\n"));
-    warnings.chain(bootstrapped.cluster.skipped.iter().map(line)).collect()
+    let unlisted = bootstrapped.unlisted.iter().map(|config::FormerMember { id, role, raft }| {
+        let address = raft.as_ref().map_or_else(|| "address unknown".to_owned(), ToString::to_string);
+        format!("The file lacks node {id} ({role}, {address}). It needs an invitation to the new cluster.\n")
+    });
+    warnings.chain(bootstrapped.cluster.skipped.iter().map(line)).chain(unlisted).collect()
 }
 
 /// The result of a restore with `--dry-run`.
@@ -89,7 +93,7 @@ pub fn render_dry_run(bootstrapped: &RestoredCluster) -> Result<CommandOutput, C
     let loss = lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
     let json = serde_json::json!({
         "index": index, "time": time.to_string(), "digest": digest, "nodes": cluster.nodes, "dry_run": true,
-        "warnings": warnings, "lost": lost,
+        "warnings": warnings, "lost": lost, "unlisted": bootstrapped.unlisted,
     });
     let text = format!(
         "{}{loss}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",

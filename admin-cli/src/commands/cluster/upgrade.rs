@@ -8,8 +8,9 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Args;
-use config::command_hint;
+use config::{NodeAddress, command_hint};
 use operations::{ClusterStatus, MemberStatus, RaiseFeatureLevel, ShowClusterStatus};
+use registry::cluster::node::NodeRole;
 use serde::Serialize;
 
 #[derive(Debug, Args)]
@@ -70,10 +71,29 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
              To use it: namingo-admin cluster upgrade --yes"
         ),
         false => {
-            format!("Level {newest} waits for these nodes, which need a newer version: {}", nodes.join(", "))
+            let steps: String = status.members.iter().filter_map(steps_for_silent_edge).collect();
+            format!(
+                "Level {newest} waits for these nodes, which need a newer version: {}{steps}",
+                nodes.join(", ")
+            )
         }
     };
     format!("The cluster uses feature level {level}.\n\n{table}\n{}", command_hint::complete(&verdict))
+}
+
+/// The level can't rise without such an edge. With an older version, it would return, and serve old data for ever.
+fn steps_for_silent_edge(member: &MemberStatus) -> Option<String> {
+    if member.reachable || member.role != NodeRole::Edge {
+        return None;
+    }
+    let id = member.id;
+    let host = member.addresses.get("raft")?.parse::<NodeAddress>().ok()?.host();
+    Some(format!(
+        "\n\nEdge {id} is silent. To go on without it, remove it, and delete [node.{id}] from cluster.toml:\n  \
+         namingo-admin cluster remove-node {id}\n\
+         When its machine is back, install the new version there, and invite it again:\n  \
+         namingo-admin cluster invite {host} --role edge"
+    ))
 }
 
 #[cfg(test)]
@@ -84,18 +104,7 @@ mod tests {
         let member =
             |(id, reads): (u64, &Option<u8>)| MemberStatus { id, reads: *reads, ..MemberStatus::default() };
         let members = (1..).zip(reads).map(member).collect();
-        let cluster_id = String::new();
-        let cluster_name = String::new();
-        UpgradePlan::from_status(&ClusterStatus {
-            cluster_id,
-            cluster_name,
-            node: 1,
-            leader: None,
-            term: 1,
-            level,
-            index_build: None,
-            members,
-        })
+        UpgradePlan::from_status(&ClusterStatus { level, members, ..ClusterStatus::default() })
     }
 
     #[test]

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use std::{env::consts, fs::File, io, path::Path, time::UNIX_EPOCH};
 
 /// The fields that can name a user or a registrant's domain, or quote a URL with a token.
-const PRIVATE_FIELDS: [&str; 6] = ["by", "reason", "step", "command", "last_error", "concern"];
+const PRIVATE_FIELDS: [&str; 7] = ["warnings", "by", "reason", "step", "command", "last_error", "concern"];
 
 /// A part that can't be read is left out, because a node that is down is a reason for a report.
 pub async fn write(client: &Client, config: &Path, path: &Path) -> Result<CommandOutput, CliError> {

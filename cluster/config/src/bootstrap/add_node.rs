@@ -62,6 +62,7 @@ impl PendingNode {
             epp_certificate: None,
             epp_key: None,
             local_checks_ms: None,
+            placement: crate::Placement::default(),
             https: crate::HttpsConfig::default(),
         };
         PendingNode::prepare_section(config, section, keys)

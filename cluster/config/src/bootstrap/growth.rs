@@ -1,6 +1,8 @@
 //! What a further machine takes over from the nodes that a cluster has.
 
-use crate::{CertificateSource, ClusterFile, ConfiguredRole, Host, NodeSection, config::host::wildcard};
+use crate::{
+    CertificateSource, ClusterFile, ConfiguredRole, Host, NodeSection, Placement, config::host::wildcard,
+};
 use std::{
     fs,
     net::SocketAddr,
@@ -20,7 +22,7 @@ impl ClusterFile {
             (node.role == role, node.role.holds_keys(), self.is_in_use(**id), node.listeners().count())
         })?;
 
-        let mut section = NodeSection { role, ..model.clone() };
+        let mut section = NodeSection { role, placement: Placement::default(), ..model.clone() };
         if !role.holds_keys() {
             section.reduce_to_edge();
         }
@@ -65,7 +67,7 @@ impl NodeSection {
 
     /// What listens on loopback stays there. Further addresses of the old machine become the wildcard, because those
     /// of the new one are unknown.
-    fn move_to(&mut self, host: &Host) {
+    pub(super) fn move_to(&mut self, host: &Host) {
         let NodeSection { addresses, https, .. } = self;
         let old = addresses.raft.host();
         let own = host.listen_ip();

@@ -1,7 +1,7 @@
 //! Creates a new cluster with the data of an old one. It has other machines, node numbers that were never used, and its
 //! own certificate authority. So members of the old cluster can't talk to it.
 //!
-//! The first voter gets the data and bootstraps the cluster alone. The others join when they start. The caller provides
+//! One voter gets the data and bootstraps the cluster alone. The others join when they start. The caller provides
 //! the data.
 
 use crate::{
@@ -12,6 +12,7 @@ use crate::{
         staging_dir::{StagingDir, create_private_dir, sync_dir},
     },
     config::file::edit_node_sections::{FileDraft, renumbered, without_sections},
+    local_node::is_own_address,
     paths,
 };
 use data_encoding::HEXLOWER;
@@ -23,6 +24,15 @@ use std::{
 
 /// The name of the data directory while the cluster is being created.
 const DATA: &str = "data";
+
+/// A member of the old cluster, according to its data.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
+pub struct FormerMember {
+    pub id: u64,
+    pub role: ConfiguredRole,
+    /// `None` if it was added after the last full backup, or never joined.
+    pub raft: Option<NodeAddress>,
+}
 
 /// A new cluster that only lacks its data and its node numbers.
 pub struct Rebootstrap {
@@ -89,6 +99,53 @@ impl Rebootstrap {
         Ok(())
     }
 
+    /// Gives standbys and edges that have moved their last address. Returns a warning for each difference.
+    ///
+    /// A file that shares no address with the old cluster is for another site or a practice copy, and stays as it is.
+    /// So do voters, which get new machines in a recovery.
+    pub fn follow_moves(&mut self, members: &[FormerMember]) -> Vec<String> {
+        let mut warnings = Vec::new();
+        if !members.iter().any(|member| self.lists_address_of(member)) {
+            return warnings;
+        }
+
+        for member in members {
+            let id = member.id;
+            let Some((section, raft)) = self.file.nodes.get(&id).zip(member.raft.as_ref()) else { continue };
+            if section.role != member.role || self.lists_address_of(member) {
+                continue;
+            }
+
+            let listed = section.addresses.raft.clone();
+            let mut moved = section.clone();
+            moved.move_to(&raft.host());
+            moved.addresses.raft = raft.clone();
+            let text = without_sections(&self.text, &[id]) + &ClusterFile::section(id, &moved);
+            if member.role != ConfiguredRole::Voter
+                && let Ok(file) = ClusterFile::parse(&self.file.path, &text)
+            {
+                self.file = file;
+                self.text = text;
+                warnings
+                    .push(format!("Node {id} had moved from {listed} to {raft}, and keeps that address."));
+            } else {
+                warnings
+                    .push(format!("Node {id} was last at {raft}, but gets the file's address, {listed}."));
+            }
+        }
+        warnings
+    }
+
+    /// Whether a member of the old cluster has a section, under its number or its address.
+    pub fn keeps(&self, member: &FormerMember) -> bool {
+        self.file.nodes.get(&member.id).is_some_and(|node| node.role == member.role)
+            || self.lists_address_of(member)
+    }
+
+    fn lists_address_of(&self, member: &FormerMember) -> bool {
+        self.file.nodes.values().any(|node| Some(&node.addresses.raft) == member.raft.as_ref())
+    }
+
     /// Returns an empty directory for the data of the first node.
     pub fn data(&self) -> PathBuf {
         self.staging.dir().join(DATA)
@@ -109,20 +166,24 @@ impl Rebootstrap {
         self.file.nodes.iter().map(|(id, node)| (*id, node.role))
     }
 
-    /// The node that gets the data: its number in the file, and its address for peers.
+    /// The node that gets the data: its number in the file, and its address for peers. It is the voter on this machine,
+    /// if there is one.
     pub fn first_voter(&self) -> (u64, NodeAddress) {
-        let voter = self.file.nodes.iter().find(|(_, node)| node.role == ConfiguredRole::Voter);
+        let mut voters = self.file.nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Voter);
+        let voter =
+            voters.clone().find(|(_, node)| is_own_address(&node.addresses.raft)).or_else(|| voters.next());
         let (id, node) = voter.expect("a file that bootstraps a cluster has a voter");
         (*id, node.addresses.raft.clone())
     }
 
     /// Creates certificates and bundles for every node, changes the node numbers in the file, and moves everything into
-    /// place. `numbers` has the old and the new number of each node.
+    /// place. `first` is the new number of the node with the data. `numbers` has the old and the new one of each node.
     ///
     /// # Errors
     /// A directory exists, or the files can't be written.
     pub fn complete(
         self,
+        first: u64,
         numbers: &BTreeMap<u64, u64>,
         keys: &SealingKeys,
     ) -> Result<InitializedCluster, ProvisionError> {
@@ -133,8 +194,7 @@ impl Rebootstrap {
             return Err(ConfigError::new(&file.path, None, "node", reason).into());
         }
 
-        let (first, address) = self.first_voter();
-        let first = numbers[&first];
+        let address = file.nodes[&first].addresses.raft.clone();
         let names: Vec<String> = ["ca".to_owned(), "admin".to_owned()]
             .into_iter()
             .chain(file.nodes.keys().map(|id| format!("node-{id}")))

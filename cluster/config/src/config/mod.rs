@@ -6,6 +6,7 @@ pub(crate) mod file;
 pub(crate) mod host;
 pub(crate) mod https;
 pub(crate) mod limits;
+mod listen_addresses;
 pub(crate) mod mail_and_verification_service;
 pub(crate) mod network_access;
 pub(crate) mod node_address;

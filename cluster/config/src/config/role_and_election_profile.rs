@@ -1,6 +1,7 @@
 //! The role of a node, and the timing of elections.
 
 use super::ParseChoiceError;
+use registry::cluster::node::NodeRole;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 use words::words;
@@ -15,6 +16,26 @@ words! {
         Standby = "standby",
         /// Answers public queries from its own disk. Has no sealing keys and no EPP.
         Edge = "edge",
+    }
+}
+
+impl From<NodeRole> for ConfiguredRole {
+    fn from(role: NodeRole) -> ConfiguredRole {
+        match role {
+            NodeRole::Voter => ConfiguredRole::Voter,
+            NodeRole::Standby => ConfiguredRole::Standby,
+            NodeRole::Edge => ConfiguredRole::Edge,
+        }
+    }
+}
+
+impl From<ConfiguredRole> for NodeRole {
+    fn from(role: ConfiguredRole) -> NodeRole {
+        match role {
+            ConfiguredRole::Voter => NodeRole::Voter,
+            ConfiguredRole::Standby => NodeRole::Standby,
+            ConfiguredRole::Edge => NodeRole::Edge,
+        }
     }
 }
 

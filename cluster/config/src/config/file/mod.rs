@@ -111,7 +111,21 @@ pub struct NodeSection {
     /// How late a `domain:check` at this node may be. `None`: every check asks the leader.
     pub local_checks_ms: Option<u32>,
     pub https: HttpsConfig,
+    pub placement: Placement,
 }
+
+/// What is true of one machine only. A further node doesn't inherit it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Placement {
+    /// A name for people, such as "Sydney".
+    pub label: Option<String>,
+    pub prefer_leader: bool,
+    /// The host of `raft` is a router's address, which this machine doesn't have.
+    pub behind_nat: bool,
+}
+
+/// The most characters in a node's label.
+pub const LABEL_MAX: usize = 40;
 
 impl ClusterFile {
     /// Compares `repository.sandbox` with what the cluster was bootstrapped as.

@@ -3,7 +3,7 @@
 
 use super::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-    NodeSection, TermsOfUse, access_section, backup_section, https_keys, limits_section,
+    NodeSection, Placement, TermsOfUse, access_section, backup_section, https_keys, limits_section,
     mail_and_service_sections,
 };
 use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
@@ -76,6 +76,9 @@ const NODE: &[&str] = &[
     "rdap_key",
     "rdap_acme",
     "acme_http",
+    "label",
+    "prefer_leader",
+    "behind_nat",
 ];
 
 /// The line of every key, for errors that are found after parsing.
@@ -201,7 +204,7 @@ fn nodes(root: &Section<'_>) -> Result<BTreeMap<u64, NodeSection>, ConfigError> 
 }
 
 fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
-    Ok(NodeSection {
+    let mut node = NodeSection {
         role: section.required("role", section.parsed("role")?)?,
         addresses: NodeAddresses {
             raft: section.required("raft", section.node_address("raft")?)?,
@@ -219,7 +222,14 @@ fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
         epp_key: section.optional_text("epp_key")?.map(PathBuf::from),
         local_checks_ms: section.integer_in("local_checks_ms", &(100..=60_000))?,
         https: https_keys::read(section)?,
-    })
+        placement: Placement {
+            label: section.optional_text("label")?.map(str::to_owned),
+            prefer_leader: section.flag("prefer_leader")?.unwrap_or(false),
+            behind_nat: section.flag("behind_nat")?.unwrap_or(false),
+        },
+    };
+    node.apply_nat();
+    Ok(node)
 }
 
 /// A table that has only known keys.

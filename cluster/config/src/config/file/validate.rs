@@ -1,6 +1,6 @@
 //! Checks of a `cluster.toml` beyond the syntax of single keys.
 
-use super::{ClusterFile, ConfigError, NodeSection, TermsOfUse, parse::KeyLines};
+use super::{ClusterFile, ConfigError, LABEL_MAX, NodeSection, TermsOfUse, parse::KeyLines};
 use crate::{ConfiguredRole, NodeAddress};
 use registry::HttpUrl;
 
@@ -24,6 +24,7 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
     for (id, node) in &file.nodes {
         validate_epp(*id, node, lines)?;
         validate_reachable(*id, node, lines)?;
+        validate_placement(*id, node, lines)?;
     }
     super::https_keys::validate(file, lines)?;
     validate_addresses(file, lines)
@@ -120,6 +121,21 @@ fn validate_epp(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(), Con
     Ok(())
 }
 
+fn validate_placement(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(), ConfigError> {
+    if let Some(label) = &node.placement.label
+        && (!(1..=LABEL_MAX).contains(&label.chars().count()) || label.contains(char::is_control))
+    {
+        let reason = format!("a label has 1 to {LABEL_MAX} printable characters");
+        return Err(lines.error(&format!("node.{id}.label"), reason));
+    }
+    if node.placement.prefer_leader && node.role != ConfiguredRole::Voter {
+        return Err(
+            lines.error(&format!("node.{id}.prefer_leader"), "only a voter can lead; remove the line")
+        );
+    }
+    Ok(())
+}
+
 /// Checks that other machines can connect to the node: no wildcard address for `raft` and `admin`, and a valid URL for
 /// RDAP.
 fn validate_reachable(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(), ConfigError> {
@@ -145,14 +161,14 @@ fn is_wildcard(address: &NodeAddress) -> bool {
     address.ip().is_none_or(|ip| ip.is_unspecified())
 }
 
-/// Whether each of two nodes has a loopback interface of its own.
-fn are_apart(one: &NodeSection, other: &NodeSection) -> bool {
+/// Whether two nodes can each have this address: one for loopback, anycast or a network behind NAT.
+fn can_share(address: &NodeAddress, one: &NodeSection, other: &NodeSection) -> bool {
     let [one, other] = [one, other].map(|node| node.addresses.raft.host());
-    one != other && !one.is_loopback() && !other.is_loopback()
+    one != other && !one.is_loopback() && !other.is_loopback() && ![one, other].contains(&address.host())
 }
 
 /// Checks that no two listeners share an address. A wildcard address conflicts only within its own node, because other
-/// nodes are on other machines. A loopback address conflicts only within its machine.
+/// nodes are on other machines.
 fn validate_addresses(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigError> {
     let mut taken: Vec<(u64, &str, NodeAddress)> = Vec::new();
     for (id, node) in &file.nodes {
@@ -160,7 +176,7 @@ fn validate_addresses(file: &ClusterFile, lines: &KeyLines) -> Result<(), Config
             let clash = taken.iter().find(|(other_id, _, other)| {
                 let any = is_wildcard(&address)
                     || is_wildcard(other)
-                    || (address.host().is_loopback() && are_apart(node, &file.nodes[other_id]));
+                    || can_share(&address, node, &file.nodes[other_id]);
                 address.port() == other.port() && if any { id == other_id } else { address == *other }
             });
             if let Some((other_id, other_name, _)) = clash {

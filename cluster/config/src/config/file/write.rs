@@ -114,6 +114,15 @@ impl Display for SectionText<'_> {
 fn section(f: &mut Formatter<'_>, id: u64, node: &NodeSection) -> fmt::Result {
     write!(f, "\n[node.{id}]\n")?;
     key(f, "role", &quoted(&node.role.to_string()), "voter, standby or edge")?;
+    if let Some(label) = &node.placement.label {
+        key(f, "label", &quoted(label), "shown beside the node's number")?;
+    }
+    if node.placement.prefer_leader {
+        key(f, "prefer_leader", "true", "leadership returns to this voter")?;
+    }
+    if node.placement.behind_nat {
+        key(f, "behind_nat", "true", "the address of raft is a router's")?;
+    }
     for (name, address) in node.addresses.named() {
         key(f, name, &quoted(&address.to_string()), purpose(name))?;
     }
@@ -134,7 +143,7 @@ fn purpose(service: &str) -> &'static str {
     match service {
         "raft" => "other nodes connect here, with mutual TLS",
         "admin" => "administrators connect here, with mutual TLS",
-        "metrics" => "plain HTTP: /metrics, /healthz, /readyz",
+        "metrics" => "plain HTTP: /metrics, /healthz, /readyz, /servingz",
         "epp" => "TLS",
         "whois" => "usually port 43",
         "das" => "one name per line",

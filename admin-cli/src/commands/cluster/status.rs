@@ -1,0 +1,226 @@
+//! `namingo-admin cluster status`
+
+use crate::{
+    output::{
+        columns::{columns, or_dash},
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use config::command_hint;
+use operations::{
+    AwaitedNode, ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberState, MemberStatus,
+    ShowClusterStatus,
+};
+use std::{collections::BTreeSet, fmt::Write};
+
+/// A node of an older release sends the status without assessing it.
+pub async fn fetch(target: &TargetNode) -> Result<ClusterStatus, CliError> {
+    Ok(target.client()?.call(&ShowClusterStatus {}).await?.assessed())
+}
+
+pub async fn show(target: &TargetNode) -> Result<CommandOutput, CliError> {
+    let status = fetch(target).await?;
+    CommandOutput::new(&status, render_status(&status))
+}
+
+pub async fn compare_digests(target: &TargetNode, recompute: bool) -> Result<CommandOutput, CliError> {
+    let report = target.client()?.call(&CompareDigests { recompute }).await?;
+    let mut text = render_digests(&report);
+    let mut is_equal = !is_undecided(&report) && report.members.iter().all(|member| !member.differs);
+
+    let unknown: Vec<u64> = report.members.iter().filter(|it| it.digest.is_none()).map(|it| it.id).collect();
+    if !unknown.is_empty() {
+        for voter in fetch(target).await?.voters().filter(|voter| unknown.contains(&voter.id)) {
+            let _ = writeln!(text, "\nINCOMPLETE: voter {} could not be compared", voter.id);
+            is_equal = false;
+        }
+    }
+    Ok(CommandOutput::new(&report, text)?.with_success(is_equal))
+}
+
+fn render_digests(report: &DigestReport) -> String {
+    let mut out = format!("digests after entry {}:\n\n", report.index);
+    let rows: Vec<_> = report.members.iter().map(|member| digest_row(report, member)).collect();
+    out.push_str(&columns(["NODE", "DIGEST", "VERDICT", "REMARK"], &rows));
+    if is_undecided(report) {
+        out.push_str(
+            "\nUNDECIDED: the digests differ, and no majority of the voters has one; no node is quarantined\n",
+        );
+    }
+    out
+}
+
+/// Whether members have different digests and there is no majority to show which is right.
+fn is_undecided(report: &DigestReport) -> bool {
+    let known: BTreeSet<&String> = report.members.iter().filter_map(|m| m.digest.as_ref()).collect();
+    report.majority.is_none() && known.len() > 1
+}
+
+fn digest_row(report: &DigestReport, member: &MemberDigest) -> [String; 4] {
+    let verdict = match (&member.digest, member.differs) {
+        (_, true) => "DIFFERS, quarantined",
+        (Some(_), false) if is_undecided(report) => "UNDECIDED",
+        (Some(_), false) if member.digest == report.majority => "equal",
+        (Some(_), false) => "no majority",
+        (None, false) => "not known",
+    };
+    [
+        member.id.to_string(),
+        member.digest.clone().unwrap_or_else(|| "-".into()),
+        verdict.to_owned(),
+        member.remark.clone().unwrap_or_default(),
+    ]
+}
+
+fn render_status(status: &ClusterStatus) -> String {
+    let leader = match status.leader {
+        Some(id) => format!("node {id} leads"),
+        None => "there is no leader".to_owned(),
+    };
+    let mut out = format!(
+        "cluster {} ({}): {leader} in term {}; feature level {}; seen by node {}\n\n",
+        status.cluster_name, status.cluster_id, status.term, status.level, status.node
+    );
+
+    if let Some(build) = &status.index_build {
+        let _ = writeln!(
+            out,
+            "building indexes: reading table {} of {} ({}), {} rows so far\n",
+            build.position, build.tables, build.table, build.rows
+        );
+    }
+
+    let rows: Vec<_> = status.members.iter().map(|member| member_row(status, member)).collect();
+    let heading = [
+        "NODE",
+        "ROLE",
+        "VERSION",
+        "REACHABLE",
+        "STATE TIME",
+        "REPLICATED",
+        "COMMITTED",
+        "APPLIED",
+        "FLUSHED",
+        "STATE",
+        "BEHIND",
+    ];
+    out.push_str(&columns(heading, &rows));
+    out.push('\n');
+
+    for member in &status.members {
+        let addresses: Vec<_> = member.addresses.iter().map(|(name, at)| format!("{name} {at}")).collect();
+        let label = member.label.as_ref().map(|label| format!(" ({label})")).unwrap_or_default();
+        let _ = writeln!(out, "node {}{label}: {}", member.id, addresses.join(", "));
+    }
+
+    for member in &status.members {
+        if let Some(problem) = problem(member.state()) {
+            let _ = writeln!(out, "node {} {problem}", member.id);
+        }
+    }
+    for AwaitedNode { id, role, address, .. } in &status.awaited {
+        let at = address.as_ref().map(|address| format!(" at {address}")).unwrap_or_default();
+        let _ = writeln!(out, "node {id} is awaited: the {role}{at} has not joined");
+    }
+
+    for member in
+        status.members.iter().filter(|m| m.clock.as_deref().is_some_and(|c| !c.starts_with("agrees")))
+    {
+        let clock = options_for(member).complete(member.clock.as_deref().unwrap_or_default());
+        let _ = writeln!(out, "node {}: its clock: {clock}", member.id);
+    }
+
+    for member in status.members.iter().filter(|m| m.disk_full) {
+        let _ = writeln!(
+            out,
+            "node {}: its disk is full: it acknowledges nothing until there is room, and needs no restart then",
+            member.id
+        );
+    }
+
+    out
+}
+
+fn problem(state: MemberState) -> Option<&'static str> {
+    Some(match state {
+        MemberState::Serving | MemberState::Unknown => return None,
+        MemberState::Starting => "is starting: its public ports are closed",
+        MemberState::Drained => "is drained, until `cluster undrain`",
+        MemberState::Behind => "is behind: it is catching up, and may deny registered names",
+        MemberState::Stuck => "is stuck: it gets no new data, and may deny registered names",
+        MemberState::NoCertificate => "has no valid certificate for RDAP",
+        MemberState::Silent => "is silent",
+    })
+}
+
+/// The options for a command that must reach this member.
+fn options_for(member: &MemberStatus) -> command_hint::ConnectionOptions {
+    let mut options = command_hint::in_use().clone();
+    match options.endpoint.as_ref().and(member.addresses.get("admin")) {
+        Some(address) => options.endpoint = Some(format!("https://{address}")),
+        None => (options.node, options.endpoint) = (Some(member.id), None),
+    }
+    options
+}
+
+fn member_row(status: &ClusterStatus, member: &MemberStatus) -> [String; 11] {
+    let leads = if status.leader == Some(member.id) { "*" } else { "" };
+    [
+        format!("{}{leads}", member.id),
+        member.role.to_string(),
+        or_dash(member.version.as_deref()),
+        if member.reachable { "yes" } else { "no" }.to_owned(),
+        or_dash(member.state_time),
+        or_dash(member.matched),
+        or_dash(member.committed),
+        or_dash(member.applied),
+        or_dash(member.drained),
+        member.state().to_string(),
+        or_dash(member.behind_s.map(|seconds| format!("{seconds} s"))),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn report(majority: Option<&str>, digests: &[(u64, Option<&str>, bool)]) -> DigestReport {
+        let member = |(id, digest, differs): &(u64, Option<&str>, bool)| MemberDigest {
+            id: *id,
+            digest: digest.map(Into::into),
+            differs: *differs,
+            remark: None,
+        };
+        let members = digests.iter().map(member).collect();
+        DigestReport { index: 7, majority: majority.map(Into::into), members }
+    }
+
+    fn verdicts(report: &DigestReport) -> Vec<String> {
+        report.members.iter().map(|member| digest_row(report, member)[2].clone()).collect()
+    }
+
+    #[test]
+    fn the_status_shows_a_build_of_indexes() {
+        let build = operations::IndexBuildStatus { table: "host".into(), position: 4, tables: 8, rows: 7000 };
+        let status = ClusterStatus { index_build: Some(build), ..ClusterStatus::default() };
+        assert!(
+            render_status(&status)
+                .contains("building indexes: reading table 4 of 8 (host), 7000 rows so far")
+        );
+        assert!(!render_status(&ClusterStatus { index_build: None, ..status }).contains("indexes"));
+    }
+
+    #[test]
+    fn only_the_majority_digest_counts_as_equal() {
+        let consistent =
+            report(Some("aa"), &[(1, Some("aa"), false), (2, Some("bb"), true), (3, None, false)]);
+        assert_eq!(verdicts(&consistent), ["equal", "DIFFERS, quarantined", "not known"]);
+        let torn = report(None, &[(1, Some("aa"), false), (2, Some("bb"), false), (3, None, false)]);
+        assert!(is_undecided(&torn) && render_digests(&torn).contains("no node is quarantined"));
+        assert_eq!(verdicts(&torn), ["UNDECIDED", "UNDECIDED", "not known"]);
+        let alone = report(None, &[(1, Some("aa"), false), (2, None, false), (3, None, false)]);
+        assert!(!is_undecided(&alone));
+        assert_eq!(verdicts(&alone), ["no majority", "not known", "not known"]);
+    }
+}

@@ -1,0 +1,77 @@
+//! This node among the others: their health, drains, and which voter should lead.
+
+mod leader_preference;
+mod metrics;
+mod orders;
+mod reports;
+mod status;
+
+pub use metrics::FleetCollector;
+pub use orders::ORDER_REQUEST;
+
+use crate::{
+    drills::DrillRunner,
+    health::{Readiness, query_rates::QueryRates},
+    jobs::Jobs,
+    raft_startup::RaftNode,
+};
+use config::{BootstrapManifest, ClusterFile, NodeBundle, NodeSection};
+use leader_preference::ChosenLeader;
+use reports::LastContact;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+use tokio::task::JoinSet;
+
+pub struct Fleet {
+    cluster: RaftNode,
+    readiness: Arc<Readiness>,
+    drills: Arc<DrillRunner>,
+    file: ClusterFile,
+    bootstrap: BootstrapManifest,
+    state: Mutex<FleetState>,
+}
+
+struct FleetState {
+    query_rates: QueryRates,
+    contacts: BTreeMap<u64, LastContact>,
+    chosen_leader: Option<ChosenLeader>,
+}
+
+impl Fleet {
+    /// `metrics` counts the public queries.
+    pub fn start(
+        tasks: &mut JoinSet<()>,
+        file: &ClusterFile,
+        bundle: &NodeBundle,
+        jobs: &Jobs,
+        drills: &Arc<DrillRunner>,
+        metrics: &net::Metrics,
+    ) -> Arc<Fleet> {
+        let query_rates = QueryRates::new(metrics.clone());
+        let fleet = Arc::new(Fleet {
+            cluster: jobs.cluster.clone(),
+            readiness: jobs.readiness.clone(),
+            drills: drills.clone(),
+            file: file.clone(),
+            bootstrap: bundle.manifest.clone(),
+            state: Mutex::new(FleetState { query_rates, contacts: BTreeMap::new(), chosen_leader: None }),
+        });
+        fleet.cluster.set_drained(fleet.readiness.drain.is_on());
+
+        tasks.spawn(fleet.clone().monitor(jobs.job_registry.clone()));
+        if fleet.section().placement.prefer_leader {
+            tasks.spawn(fleet.clone().reclaim_leadership(jobs.job_registry.clone()));
+        }
+        fleet
+    }
+
+    fn section(&self) -> &NodeSection {
+        &self.file.nodes[&self.cluster.id()]
+    }
+
+    fn state(&self) -> MutexGuard<'_, FleetState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,146 @@
+//! Collects the status of all nodes, also of those that are silent or have not joined.
+
+use super::{
+    Fleet,
+    reports::{Detail, STATUS_TIMEOUT},
+};
+use futures_util::future::join_all;
+use operations::{
+    AwaitedNode, ClusterStatus, ControlError, DateTime, IndexBuildStatus, MemberStatus, NodeHealth,
+};
+use raft::{NodeInfo, RaftStatus};
+use registry::{
+    cluster::node::{NodeRole, NodeState},
+    engine::tables::NODE,
+};
+use std::collections::BTreeMap;
+use storage::{Read, StorageError};
+
+#[derive(Default)]
+struct Responses {
+    status: Option<RaftStatus>,
+    health: Option<NodeHealth>,
+}
+
+impl Fleet {
+    /// The members that let the last request time out.
+    pub fn timed_out(&self) -> Vec<u64> {
+        self.state().contacts.iter().filter(|(_, contact)| contact.has_timed_out).map(|(id, _)| *id).collect()
+    }
+
+    /// Asks all members at once, except those in `silent`.
+    pub async fn cluster_status(&self, silent: &[u64]) -> ClusterStatus {
+        let own = self.cluster.status();
+        let query = |id: u64| async move {
+            if silent.contains(&id) {
+                return Responses::default();
+            }
+            let (status, health) = tokio::join!(
+                self.cluster.status_of(id, STATUS_TIMEOUT),
+                self.health_of(id, Detail::WithWarnings)
+            );
+            Responses { status: status.ok(), health }
+        };
+        let responses = join_all(own.members.keys().copied().map(query)).await;
+
+        let leader =
+            responses.iter().filter_map(|it| it.status.as_ref()).find(|it| Some(it.id) == own.leader);
+        let members = own.members.iter().zip(&responses);
+        let members: Vec<MemberStatus> =
+            members.map(|((id, node), responses)| self.member_status(*id, node, responses, leader)).collect();
+
+        let status = ClusterStatus {
+            cluster_id: self.bootstrap.cluster_id.clone(),
+            cluster_name: self.bootstrap.cluster_name.clone(),
+            node: own.id,
+            leader: own.leader.filter(|id| has_quorum(*id, &members)),
+            term: own.term,
+            level: own.level,
+            // The store reports a failed read itself, and the members are worth showing even then.
+            index_build: IndexBuildStatus::of(&self.cluster.store().view()).unwrap_or_default(),
+            awaited: self.awaited(&own).unwrap_or_default(),
+            members,
+        };
+        status.assessed()
+    }
+
+    pub async fn best_successor(&self) -> Result<u64, ControlError> {
+        let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
+        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await?;
+        status.successor().ok_or_else(|| "there is no other voter that could lead".into())
+    }
+
+    /// `leader` adds what the leader knows about the member.
+    fn member_status(
+        &self,
+        id: u64,
+        node: &NodeInfo,
+        responses: &Responses,
+        leader: Option<&RaftStatus>,
+    ) -> MemberStatus {
+        let reported = responses.status.as_ref();
+        MemberStatus {
+            id,
+            role: NodeRole::from(node.role).into(),
+            addresses: addresses(node, reported),
+            reachable: reported.is_some(),
+            label: self.label(id),
+            round_trip_ms: reported.and(self.cluster.round_trip(id)).map(|it| it.as_millis() as u64),
+            health: responses.health.clone(),
+            matched: leader
+                .and_then(|l| if l.id == id { Some(l.last_log) } else { l.matched.get(&id).copied() }),
+            committed: reported.map(|s| s.committed),
+            applied: reported.map(|s| s.applied),
+            drained: reported.map(|s| s.flushed),
+            state_time: reported.map(|s| DateTime(s.state_time)),
+            clock: reported.map(|s| s.clock.to_string()),
+            disk_full: reported.is_some_and(|s| s.disk_full),
+            version: reported.map(|s| s.release.version.clone()),
+            reads: reported.map(|s| s.release.reads),
+            ..MemberStatus::default()
+        }
+    }
+
+    fn label(&self, id: u64) -> Option<String> {
+        let reported = self.state().contacts.get(&id).and_then(|contact| contact.label.clone());
+        reported.or_else(|| self.file.nodes.get(&id)?.placement.label.clone())
+    }
+
+    /// The initial and the allocated nodes that are neither members nor removed.
+    pub(super) fn awaited(&self, own: &RaftStatus) -> Result<Vec<AwaitedNode>, StorageError> {
+        let mut roles: BTreeMap<u64, NodeRole> =
+            self.bootstrap.node.iter().map(|(id, spec)| (*id, spec.role.into())).collect();
+        // A restored state also has the old cluster's nodes. Their numbers are lower than all in the new file.
+        let lowest = roles.keys().chain(self.file.nodes.keys()).copied().min().unwrap_or(0);
+        for row in self.cluster.store().view().range(&NODE, lowest..) {
+            let (id, node) = row?;
+            match node.state {
+                NodeState::Allocated => roles.insert(id, node.role),
+                NodeState::Removed => roles.remove(&id),
+            };
+        }
+        roles.retain(|id, _| *id != own.id && !own.members.contains_key(id));
+
+        let awaited = roles.into_iter().map(|(id, role)| AwaitedNode {
+            id,
+            role: role.into(),
+            address: self.file.nodes.get(&id).map(|node| node.addresses.raft.to_string()),
+            label: self.label(id),
+        });
+        Ok(awaited.collect())
+    }
+}
+
+/// Returns the addresses that a member reports. If it does not answer, only its address for peers is certain.
+fn addresses(node: &NodeInfo, reported: Option<&RaftStatus>) -> BTreeMap<String, String> {
+    let known = reported.map(|status| status.services.clone()).filter(|services| !services.is_empty());
+    known.unwrap_or_else(|| BTreeMap::from([("raft".to_owned(), node.raft.clone())]))
+}
+
+/// Whether the supposed leader answers, and a majority of the voters too.
+fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
+    let voters = members.iter().filter(|m| m.role == NodeRole::Voter);
+    let (all, reachable) =
+        voters.fold((0, 0), |(all, reachable), m| (all + 1, reachable + usize::from(m.reachable)));
+    members.iter().any(|m| m.id == leader && m.reachable) && reachable > all / 2
+}
