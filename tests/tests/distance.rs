@@ -1,7 +1,7 @@
 //! Nodes at the edge of the range that `docs/how-to/placement.md` states. Packets are delayed, queued and lost one by
 //! one. `NAMINGO_DISTANCE=full` has the real sizes, and takes ten minutes; `bench world` measures the rates.
 
-use std::{env, path::Path, process::Command, time::Instant};
+use std::{env, time::Instant};
 use tests::{
     test_cluster::program,
     wan::{Link, SimulatedWan, WanCluster},
@@ -17,14 +17,7 @@ fn size<T>(small: T, full: T) -> T {
 
 /// The first machines get the initial nodes.
 fn start(links: &[Link], roles: &[&str]) -> Option<WanCluster> {
-    let may_unshare =
-        Command::new("unshare").args(["--net", "ip", "link"]).output().is_ok_and(|it| it.status.success());
-    if !may_unshare || !Path::new("/dev/net/tun").exists() {
-        println!("SKIPPED: a simulated network needs root, iproute2 and /dev/net/tun");
-        return None;
-    }
-
-    let wan = SimulatedWan::open(links.len() as u64).unwrap();
+    let wan = SimulatedWan::open_or_skip(links.len() as u64)?;
     (1..).zip(links).for_each(|(machine, link)| wan.set_link(machine, *link));
     let mut cluster = WanCluster::bootstrap(wan, program("namingo-node").parent().unwrap(), roles);
     cluster.timeout *= size(1, 4);

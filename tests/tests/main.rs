@@ -32,6 +32,7 @@ mod erasure;
 mod escrow;
 mod failover_with_real_labels;
 mod fast_failover;
+mod fleet;
 mod foreign_registries;
 mod frozen_clock;
 mod full_disk;

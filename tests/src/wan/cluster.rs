@@ -12,7 +12,9 @@ use serde_json::Value;
 use std::{
     collections::BTreeMap,
     fs::{self, File},
+    io::{BufRead, BufReader},
     path::{Path, PathBuf},
+    process::{Command, Stdio},
     sync::Arc,
     thread::sleep,
     time::{Duration, Instant},
@@ -22,7 +24,7 @@ use test_support::Rng;
 
 pub const EPP: u16 = 7700;
 pub const DAS: u16 = 7044;
-const METRICS: u16 = 7090;
+pub const METRICS: u16 = 7090;
 pub const TLD: &str = "example";
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -63,7 +65,7 @@ impl WanCluster {
         let mut cluster = WanCluster {
             nodes: BTreeMap::new(),
             wan,
-            programs: programs.to_owned(),
+            programs: std::path::absolute(programs).expect("a path"),
             timeout: TIMEOUT,
             cases: 0,
             dir,
@@ -97,6 +99,53 @@ impl WanCluster {
         self.start(node);
     }
 
+    /// Runs a `cluster invite` on one machine. Each machine that it names joins, in a folder of its own, and starts.
+    pub fn invite(&mut self, from: u64, line: &str) {
+        let mut invitation =
+            Process::spawn(self.shell(from, line).stdout(Stdio::null()).stderr(Stdio::piped()));
+        let mut output = String::new();
+        for printed_line in BufReader::new(invitation.stderr.take().expect("a pipe")).lines() {
+            let printed_line = printed_line.expect("text");
+            output += &printed_line;
+            let Some((invitee, join)) = printed_line.split_once(".1): ") else { continue };
+            let machine =
+                invitee.rsplit('.').next().and_then(|it| it.parse().ok()).expect("one of our addresses");
+
+            self.kill(machine);
+            fs::create_dir_all(self.own_folder(machine)).expect("a temporary folder");
+            // There is no systemd here.
+            let joined =
+                self.run(machine, &format!("{} --config cluster.toml", join.replace(" --start", "")));
+            self.start_with(machine, joined.lines().last().expect("the command that starts it"));
+        }
+        assert!(invitation.wait_for_exit().success(), "{line}: {output}");
+    }
+
+    fn own_folder(&self, machine: u64) -> PathBuf {
+        self.dir.path().join(format!("machine-{machine}"))
+    }
+
+    /// Where a machine has its `cluster.toml`. Those that were not invited share one folder.
+    pub fn folder(&self, machine: u64) -> PathBuf {
+        let own = self.own_folder(machine);
+        if own.exists() { own } else { self.dir.path().to_owned() }
+    }
+
+    /// One command of the shell, in a machine's folder.
+    pub fn shell(&self, machine: u64, line: &str) -> Command {
+        let path = format!("{}:{}", self.programs.display(), std::env::var("PATH").unwrap_or_default());
+        let mut command = self.wan.command(machine, "sh");
+        command.args(["-c", &format!("exec {line}")]).env("PATH", path).current_dir(self.folder(machine));
+        command
+    }
+
+    #[track_caller]
+    pub fn run(&self, machine: u64, line: &str) -> String {
+        let output = self.shell(machine, line).output().expect("the shell starts");
+        assert!(output.status.success(), "{line}, on machine {machine}: {}", printed(&output));
+        printed(&output)
+    }
+
     /// Writes a file where the commands of [`WanCluster::admin`] find it.
     pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
         fs::write(self.dir.path().join(name), content).expect("a temporary file");
@@ -111,7 +160,7 @@ impl WanCluster {
         let mut command = self.wan.command(node, self.programs.join("namingo-admin"));
         command.args(["--data-dir", "data", "--node", &node.to_string()]).args(line.split(' '));
         command.stdin(File::open(self.dir.path().join("password")).expect("the password"));
-        let output = command.current_dir(&self.dir).output().expect("namingo-admin starts");
+        let output = command.current_dir(self.folder(node)).output().expect("namingo-admin starts");
         (output.status.success(), printed(&output))
     }
 
@@ -128,9 +177,13 @@ impl WanCluster {
 
     /// Starts a node, with an empty log of its output.
     pub fn start(&mut self, node: u64) {
+        self.start_with(node, &format!("namingo-node run --config cluster.toml --id {node}"));
+    }
+
+    /// The same with a command of the shell. `node` is the machine's number, even if its node has another.
+    pub fn start_with(&mut self, node: u64, line: &str) {
         let log = File::create(self.dir.path().join(format!("{node}.log"))).expect("a log file");
-        let mut command = self.wan.command(node, self.programs.join("namingo-node"));
-        command.args(["run", "--config", "cluster.toml", "--id", &node.to_string()]).current_dir(&self.dir);
+        let mut command = self.shell(node, line);
         command.stdout(log.try_clone().expect("the log file")).stderr(log);
         self.nodes.insert(node, Process::spawn(&mut command));
     }
@@ -168,7 +221,8 @@ impl WanCluster {
         }
     }
 
-    fn get(&self, node: u64, path: &str) -> (u16, String) {
+    /// Asks the status port. The status is 0 if it is closed.
+    pub fn get(&self, node: u64, path: &str) -> (u16, String) {
         let at = self.wan.at(node, METRICS);
         self.wan.inside(node, || http(at, "GET", path)).unwrap_or_default()
     }

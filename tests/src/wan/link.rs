@@ -17,13 +17,17 @@ pub struct Link {
     pub mbit_s: Option<u64>,
     /// In each direction.
     pub lost_permille: u64,
+    /// Full-sized packets to the machine are lost, as on a path with a smaller MTU. Heartbeats pass, but entries stop.
+    pub drops_large_packets: bool,
 }
 
 impl Link {
     pub const NEAR: Link = Link::away(0);
+    pub const CUT: Link = Link::NEAR.with_loss(1000);
+    pub const SMALL_PACKETS_ONLY: Link = Link { drops_large_packets: true, ..Link::NEAR };
 
     pub const fn away(round_trip_ms: u64) -> Link {
-        Link { round_trip_ms, mbit_s: None, lost_permille: 0 }
+        Link { round_trip_ms, mbit_s: None, lost_permille: 0, drops_large_packets: false }
     }
 
     pub const fn with_rate(self, mbit_s: u64) -> Link {

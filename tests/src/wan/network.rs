@@ -30,6 +30,7 @@ const DEVICE: &str = "world";
 /// Packets on their way from one machine to another. More are lost.
 const IN_FLIGHT_MAX: usize = 10_000;
 const PACKET_MAX: usize = 2048;
+const LARGE_PACKET_MIN: usize = 1450;
 
 /// Machines are numbered from 1, like the nodes on them.
 pub struct SimulatedWan {
@@ -48,6 +49,7 @@ struct MachineState {
     incoming: Queue,
     /// Of all packets that were sent to it, also those that were lost.
     sent_to_bytes: u64,
+    is_behind_nat: bool,
 }
 
 impl Machine {
@@ -89,6 +91,7 @@ impl SimulatedWan {
                 outgoing: Queue::new(id),
                 incoming: Queue::new(id + count),
                 sent_to_bytes: 0,
+                is_behind_nat: false,
             };
             machines.insert(id, Machine { device, state: Mutex::new(state) });
         }
@@ -104,6 +107,45 @@ impl SimulatedWan {
     /// Applies to the next packet. A loss of 1,000 per mille cuts the machine off.
     pub fn set_link(&self, machine: u64, link: Link) {
         self.machines[&machine].lock().link = link;
+    }
+
+    /// For tests: `None`, with a note, where namespaces can't be made.
+    pub fn open_or_skip(count: u64) -> Option<SimulatedWan> {
+        let may_unshare = Command::new("unshare")
+            .args(["--net", "ip", "link"])
+            .output()
+            .is_ok_and(|it| it.status.success());
+        if !may_unshare || !std::path::Path::new("/dev/net/tun").exists() {
+            println!("SKIPPED: a simulated network needs root, iproute2 and /dev/net/tun");
+            return None;
+        }
+        Some(SimulatedWan::open(count).expect("a simulated network"))
+    }
+
+    /// Runs `ip` on a machine.
+    pub fn configure(&self, machine: u64, arguments: &str) {
+        ip(&format!("-n {} {arguments}", self.namespace(machine))).expect("our namespace");
+    }
+
+    /// The machine gets a private address. The others still reach it at its public one.
+    pub fn put_behind_nat(&self, machine: u64) {
+        self.configure(machine, &format!("address add {}/32 dev {DEVICE}", private_ip(machine)));
+        self.configure(machine, &format!("address delete {}/32 dev {DEVICE}", self.at(machine, 0).ip()));
+        self.machines[&machine].lock().is_behind_nat = true;
+    }
+
+    /// Adds a direct cable between two machines, with these addresses in one /30. No [`Link`] applies to it.
+    pub fn connect(&self, ends: [(u64, Ipv4Addr); 2]) {
+        let [(one, _), (other, _)] = ends;
+        let cable = format!("cable-{one}-{other}");
+        self.configure(
+            one,
+            &format!("link add {cable} type veth peer name {cable} netns {}", self.namespace(other)),
+        );
+        for (machine, address) in ends {
+            self.configure(machine, &format!("address add {address}/30 dev {cable}"));
+            self.configure(machine, &format!("link set {cable} up"));
+        }
     }
 
     /// The size of all IP packets that the others have sent to a machine.
@@ -161,14 +203,25 @@ fn ip(arguments: &str) -> io::Result<()> {
     Err(io::Error::other(format!("ip {arguments}: {reason}; a simulated network needs root and iproute2")))
 }
 
+/// Its halves have the same sum as those of the public address, so NAT changes no checksum.
+fn private_ip(machine: u64) -> Ipv4Addr {
+    Ipv4Addr::new(10, 78, machine as u8, 0)
+}
+
 /// Sends each packet of a machine on its way.
 fn route_packets(machines: &Arc<BTreeMap<u64, Machine>>, from: u64) {
     let sender = &machines[&from];
     let mut routes = BTreeMap::new();
     let mut buffer = [0; PACKET_MAX];
     while let Ok(length) = sender.device.recv(&mut buffer) {
-        let packet = &buffer[..length];
+        let packet = &mut buffer[..length];
         let Some(to) = destination(packet).filter(|to| machines.contains_key(to)) else { continue };
+        if sender.lock().is_behind_nat {
+            packet[12..16].copy_from_slice(&[10, 77, from as u8, 1]);
+        }
+        if machines[&to].lock().is_behind_nat {
+            packet[16..20].copy_from_slice(&private_ip(to).octets());
+        }
         if let Some(arrival) = arrival(sender, &machines[&to], length) {
             let route = routes.entry(to).or_insert_with(|| spawn_route(machines.clone(), to));
             drop(route.try_send((arrival, packet.to_vec())));
@@ -185,6 +238,9 @@ fn arrival(sender: &Machine, receiver: &Machine, bytes: usize) -> Option<Instant
     let mut receiver = receiver.lock();
     receiver.sent_to_bytes += bytes as u64;
     let last = receiver.link;
+    if last.drops_large_packets && bytes >= LARGE_PACKET_MIN {
+        return None;
+    }
     // Both queues drain at the same time, so the longer one counts.
     let queued = leaving?.max(receiver.incoming.pass(last, bytes, now)?);
     Some(now + queued + Duration::from_millis(first.round_trip_ms.max(last.round_trip_ms)) / 2)

@@ -25,6 +25,7 @@ const TESTS: &[&str] = &[
     include_str!("duties.rs"),
     include_str!("dnssec.rs"),
     include_str!("../doctor/data_and_users.rs"),
+    include_str!("../fleet/states.rs"),
     include_str!("thresholds.rs"),
     include_str!("partitions.rs"),
     include_str!("pending_creates.rs"),

@@ -104,6 +104,8 @@ impl Setup {
         let paths = ["/help", "/entity/9995", "/nameserver/ns1.demo-dns.example"];
         assert_eq!(paths.map(|path| self.edge.rdap(path).0), [200; 3]);
         assert_eq!(self.readiness(), [200, 200, 503]);
+        let checks = ["/servingz", "/servingz?degraded=allow", "/servingz/north"];
+        assert_eq!(checks.map(|path| http(self.edge.status, "GET", path).unwrap().0), [503, 200, 200]);
     }
 
     #[track_caller]

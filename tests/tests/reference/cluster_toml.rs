@@ -53,6 +53,8 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
             ("cluster.das_memory_mib", file.das_memory_mib.to_string()),
             ("cluster.das_single_digit", file.das_single_digit.to_string()),
             ("cluster.state_cache_mib", file.state_cache_mib.to_string()),
+            ("node.N.prefer_leader", file.nodes[&1].placement.prefer_leader.to_string()),
+            ("node.N.behind_nat", file.nodes[&1].placement.behind_nat.to_string()),
             ("cluster.drills", file.drills.to_string()),
             ("repository.documentation_addresses", file.repository.documentation_addresses.to_string()),
             ("repository.sandbox", file.repository.sandbox.to_string()),
