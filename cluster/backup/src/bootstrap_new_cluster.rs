@@ -52,6 +52,8 @@ pub(crate) struct Predecessor {
     /// Its highest known node number.
     pub(crate) highest: u64,
     pub(crate) members: Vec<FormerMember>,
+    /// Whether their addresses are the last ones. A backup misses the moves after it.
+    pub(crate) has_current_addresses: bool,
     /// Where the state is from, for the journal.
     pub(crate) reason: String,
     /// The counters that it, or another cluster of the registry, had beyond this state.
@@ -91,7 +93,15 @@ impl RestoreTarget {
         keys: &SealingKeys,
         predecessor: Predecessor,
     ) -> Result<RestoredCluster, BackupError> {
-        let Predecessor { highest, members, reason, mut seen, mut loss, repeats_revocations } = predecessor;
+        let Predecessor {
+            highest,
+            members,
+            has_current_addresses,
+            reason,
+            mut seen,
+            mut loss,
+            repeats_revocations,
+        } = predecessor;
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
         let digest_offset = verify_state(&view, Some(keys))?;
@@ -101,9 +111,9 @@ impl RestoreTarget {
         for (id, _) in staging.nodes() {
             removed.extend(node::is_removed(&view, id)?.then_some(id));
         }
-        staging.skip_removed(&removed)?;
         let members = former_members::update(&members, &view)?;
-        let mut warnings = staging.follow_moves(&members);
+        staging.skip_removed(&removed, &members)?;
+        let mut warnings = staging.follow_moves(&members, has_current_addresses);
         let unlisted = members.into_iter().filter(|member| !staging.keeps(member)).collect();
 
         let header = view.header().clone();

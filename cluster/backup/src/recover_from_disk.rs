@@ -204,8 +204,9 @@ pub fn recover(
     let ids = members.iter().map(|member| member.id).chain(old.bundle.manifest.node.keys().copied());
     let highest = ids.max().unwrap_or(0);
     let reason = format!("recovered from {}", dir.display());
-    let bootstrapped =
-        target.bootstrap(&keys, Predecessor { highest, members, reason, ..Predecessor::default() })?;
+    let predecessor =
+        Predecessor { highest, members, has_current_addresses: true, reason, ..Predecessor::default() };
+    let bootstrapped = target.bootstrap(&keys, predecessor)?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);

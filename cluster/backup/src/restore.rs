@@ -134,7 +134,15 @@ async fn examine(
     let members = crate::former_members::of_header(&newest.header(location)?)?;
     let highest = members.iter().map(|member| member.id).max().unwrap_or(0);
     let reason = format!("restored from {location}");
-    Ok(Predecessor { highest, members, reason, seen, loss, repeats_revocations: options.repeats_revocations })
+    Ok(Predecessor {
+        highest,
+        members,
+        has_current_addresses: false,
+        reason,
+        seen,
+        loss,
+        repeats_revocations: options.repeats_revocations,
+    })
 }
 
 /// `reached`: the last entry that was restored.

@@ -22,40 +22,40 @@ fn the_printed_steps_of_a_recovery_bring_all_nodes_back() {
         invite(&mut cluster, machine, &format!("--role {role}"));
         cluster.wait_ready(machine);
     }
-    // The file of machine 4 lacks edge 5, and now also the move of edge 2 to machine 6.
+    // The file of machine 3 lacks voter 4 and edge 5, and now also the move of edge 2 to machine 6.
     cluster.stop(2);
     fs::rename(cluster.folder(2), cluster.folder(1).join("machine-6")).unwrap();
     edit_config(&cluster, 6, |text| text.replace("10.77.2.1", "10.77.6.1"));
     cluster.start_with(6, "namingo-node run --config cluster.toml");
-    let members = cluster.folder(4).join("data/node-4/main/members.toml");
+    let members = cluster.folder(3).join("data/node-3/main/members.toml");
     cluster.wait_until("the move is known", |_| fs::read_to_string(&members).unwrap().contains("10.77.6.1"));
 
     [1, 3, 4].into_iter().for_each(|voter| cluster.kill(voter));
-    cluster.run(4, "sed 's|^data_dir.*|data_dir = \"recovered\"|' cluster.toml > recovered.toml");
+    cluster.run(3, "sed 's|^data_dir.*|data_dir = \"recovered\"|' cluster.toml > recovered.toml");
     let steps =
-        cluster.run(4, "namingo-admin cluster recover --from data/node-4 --config recovered.toml --yes");
+        cluster.run(3, "namingo-admin cluster recover --from data/node-3 --config recovered.toml --yes");
     println!("{steps}");
     assert!(steps.contains("lacks node 5 (edge, 10.77.5.1:7001)") && steps.contains("Node 2 had moved"));
-    cluster.start_with(4, steps.lines().find(|line| line.contains("namingo-node run")).unwrap());
-    cluster.wait_ready(4);
+    cluster.start_with(3, steps.lines().find(|line| line.contains("namingo-node run")).unwrap());
+    cluster.wait_ready(3);
 
     let status = |cluster: &WanCluster| -> Value {
-        serde_json::from_str(&cluster.run(4, "namingo-admin --data-dir recovered cluster status --json"))
+        serde_json::from_str(&cluster.run(3, "namingo-admin --data-dir recovered cluster status --json"))
             .unwrap()
     };
-    assert_eq!(status(&cluster)["awaited"].as_array().unwrap().len(), 3);
+    assert_eq!(status(&cluster)["awaited"].as_array().unwrap().len(), 2);
     cluster.wait_until("the edge that is left over ages", |cluster| {
         cluster.get(6, "/servingz?max_age=5").0 == 503
     });
     assert_eq!(cluster.get(6, "/servingz?degraded=allow").0, 200);
 
-    steps.lines().filter(|line| line.contains("cluster invite")).for_each(|line| cluster.invite(4, line));
+    steps.lines().filter(|line| line.contains("cluster invite")).for_each(|line| cluster.invite(3, line));
     let all = [1, 3, 4, 5, 6];
     cluster.wait_until("all are back", |cluster| {
         serving(&status(cluster)) == all.map(|it| format!("10.77.{it}.1:7001"))
     });
     assert!(status(&cluster)["awaited"].is_null());
-    cluster.session(3).register("recovered.example");
+    cluster.session(4).register("recovered.example");
     all.into_iter().for_each(|machine| cluster.wait_for_name(machine, "recovered.example"));
 }
 

@@ -75,14 +75,19 @@ impl Rebootstrap {
     /// A file that was written for the new cluster may use the number of a removed voter by chance. So voters stay if
     /// the file is valid with them, unless it is a valid cluster of several voters without them, too.
     ///
+    /// An old file may lack voters among the `members`. They count too, because each gets an invitation.
+    ///
     /// # Errors
     /// The number of voters is wrong either way.
-    pub fn skip_removed(&mut self, removed: &[u64]) -> Result<(), ProvisionError> {
+    pub fn skip_removed(&mut self, removed: &[u64], members: &[FormerMember]) -> Result<(), ProvisionError> {
         let voters: Vec<u64> =
             self.nodes().filter(|(_, role)| *role == ConfiguredRole::Voter).map(|(id, _)| id).collect();
         let left = voters.iter().filter(|id| !removed.contains(id)).count();
         let keeps_voters = self.file.validate_bootstrap().is_ok() && ![3, 5].contains(&left);
-        if !keeps_voters && ![1, 3, 5].contains(&left) {
+        let unlisted =
+            members.iter().filter(|it| it.role == ConfiguredRole::Voter && !self.keeps(it)).count();
+        let is_completed = left > 0 && self.is_of_same_site(members) && [3, 5].contains(&(left + unlisted));
+        if !keeps_voters && !is_completed && ![1, 3, 5].contains(&left) {
             let gone: Vec<String> = removed.iter().map(|id| format!("[node.{id}]")).collect();
             let gone = match gone.is_empty() {
                 true => String::new(),
@@ -101,11 +106,11 @@ impl Rebootstrap {
 
     /// Gives standbys and edges that have moved their last address. Returns a warning for each difference.
     ///
-    /// A file that shares no address with the old cluster is for another site or a practice copy, and stays as it is.
-    /// So do voters, which get new machines in a recovery.
-    pub fn follow_moves(&mut self, members: &[FormerMember]) -> Vec<String> {
+    /// Voters keep the file's address, because they get new machines in a recovery. So do all nodes unless the addresses
+    /// `are_current`: those of a backup may be older than the file.
+    pub fn follow_moves(&mut self, members: &[FormerMember], are_current: bool) -> Vec<String> {
         let mut warnings = Vec::new();
-        if !members.iter().any(|member| self.lists_address_of(member)) {
+        if !self.is_of_same_site(members) {
             return warnings;
         }
 
@@ -121,7 +126,8 @@ impl Rebootstrap {
             moved.move_to(&raft.host());
             moved.addresses.raft = raft.clone();
             let text = without_sections(&self.text, &[id]) + &ClusterFile::section(id, &moved);
-            if member.role != ConfiguredRole::Voter
+            if are_current
+                && member.role != ConfiguredRole::Voter
                 && let Ok(file) = ClusterFile::parse(&self.file.path, &text)
             {
                 self.file = file;
@@ -129,8 +135,9 @@ impl Rebootstrap {
                 warnings
                     .push(format!("Node {id} had moved from {listed} to {raft}, and keeps that address."));
             } else {
-                warnings
-                    .push(format!("Node {id} was last at {raft}, but gets the file's address, {listed}."));
+                warnings.push(format!(
+                    "The data has node {id} at {raft}, but it gets the file's address, {listed}."
+                ));
             }
         }
         warnings
@@ -140,6 +147,11 @@ impl Rebootstrap {
     pub fn keeps(&self, member: &FormerMember) -> bool {
         self.file.nodes.get(&member.id).is_some_and(|node| node.role == member.role)
             || self.lists_address_of(member)
+    }
+
+    /// A file that shares no address with the old cluster is for another site, or for a practice copy.
+    fn is_of_same_site(&self, members: &[FormerMember]) -> bool {
+        members.iter().any(|member| self.lists_address_of(member))
     }
 
     fn lists_address_of(&self, member: &FormerMember) -> bool {
