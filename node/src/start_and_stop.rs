@@ -15,7 +15,7 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
     fleet::{Fleet, FleetCollector},
-    health::Readiness,
+    health::{Drain, Readiness},
     health_and_metrics_http::StatusServer,
     jobs::{Jobs, stripe_account},
     join_and_step_down::{bootstrap_or_join, catch_up, step_down},
@@ -370,6 +370,10 @@ fn build_jobs(
     partition: Option<&PartitionMember>,
 ) -> Result<Jobs, FatalError> {
     let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
+    let readiness = match partition {
+        Some(member) => member.readiness.clone(),
+        None => Arc::new(Readiness::new(Arc::new(Drain::load(vec![bundle.dir.clone()])))),
+    };
     Ok(Jobs {
         dns_checks: Arc::new(crate::jobs::DnsChecks::new(&file.dns_checks, cluster, svtrids.clone())),
         data_checker: Arc::new(crate::jobs::DataChecker::new(metrics)),
@@ -379,7 +383,7 @@ fn build_jobs(
         cluster: cluster.clone(),
         svtrids,
         key_ring,
-        readiness: partition.map_or_else(|| Arc::new(Readiness::new(&bundle.dir)), |it| it.readiness.clone()),
+        readiness,
         rdap_url: crate::deliveries::rdap_url(file),
         metrics: metrics.clone(),
     })

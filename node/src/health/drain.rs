@@ -1,22 +1,24 @@
-//! Whether this node is drained. That is a file in its directory, so it needs no leader, and survives a restart.
+//! Whether this process is drained. That is a file in its node's directory, so it needs no leader, and survives a
+//! restart. The partitions of an edge share their ports and their route, and so one drain.
 
 use config::paths::DRAIN_MARKER;
 use std::{
     fs::{self, File},
     io,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::atomic::{AtomicBool, Ordering},
 };
 
 #[derive(Debug, Default)]
 pub struct Drain {
-    node_dir: PathBuf,
+    node_dirs: Vec<PathBuf>,
     is_on: AtomicBool,
 }
 
 impl Drain {
-    pub fn load(node_dir: &Path) -> Drain {
-        Drain { node_dir: node_dir.to_owned(), is_on: node_dir.join(DRAIN_MARKER).exists().into() }
+    pub fn load(node_dirs: Vec<PathBuf>) -> Drain {
+        let is_on = node_dirs.iter().any(|dir| dir.join(DRAIN_MARKER).exists());
+        Drain { node_dirs, is_on: is_on.into() }
     }
 
     pub fn is_on(&self) -> bool {
@@ -25,14 +27,18 @@ impl Drain {
 
     /// Blocks for the disk.
     pub fn set(&self, is_on: bool) -> io::Result<()> {
-        let marker = self.node_dir.join(DRAIN_MARKER);
-        if is_on {
-            // An empty file fits on a full disk.
-            File::create(marker)?;
-        } else if marker.try_exists()? {
-            fs::remove_file(marker)?;
+        // A partition that has lost its directory must not prevent this.
+        for dir in self.node_dirs.iter().filter(|dir| dir.exists()) {
+            let marker = dir.join(DRAIN_MARKER);
+            if is_on {
+                // An empty file fits on a full disk.
+                File::create(marker)?;
+            } else if marker.try_exists()? {
+                fs::remove_file(marker)?;
+            }
+            File::open(dir)?.sync_all()?;
         }
         self.is_on.store(is_on, Ordering::Release);
-        File::open(&self.node_dir)?.sync_all()
+        Ok(())
     }
 }

@@ -7,5 +7,6 @@ pub mod recent_warnings;
 pub mod resources;
 mod serving;
 
+pub use drain::Drain;
 pub use readiness::Readiness;
 pub use serving::{NotServing, Replication, ServingQuery};

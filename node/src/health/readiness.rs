@@ -3,17 +3,14 @@
 use super::{NotServing, Replication, drain::Drain};
 use crate::certificates::Validity;
 use raft::ClockState;
-use std::{
-    path::Path,
-    sync::{
-        Mutex, OnceLock, PoisonError,
-        atomic::{AtomicBool, Ordering},
-    },
+use std::sync::{
+    Arc, Mutex, OnceLock, PoisonError,
+    atomic::{AtomicBool, Ordering},
 };
 
 #[derive(Debug, Default)]
 pub struct Readiness {
-    pub drain: Drain,
+    pub drain: Arc<Drain>,
     pub(super) has_open_ports: AtomicBool,
     /// `None` while the node has no data.
     pub(super) replication: Mutex<Option<Replication>>,
@@ -43,8 +40,8 @@ pub enum NotReady {
 }
 
 impl Readiness {
-    pub fn new(node_dir: &Path) -> Readiness {
-        Readiness { drain: Drain::load(node_dir), ..Readiness::default() }
+    pub fn new(drain: Arc<Drain>) -> Readiness {
+        Readiness { drain, ..Readiness::default() }
     }
 
     /// Whether the services are open.

@@ -8,7 +8,7 @@ use crate::{
     dev_mode::DevMode,
     fatal_error::{FatalError, NodeResult, Persistence},
     fault_injection,
-    health::Readiness,
+    health::{Drain, Readiness},
     open_files_and_huge_pages,
     partition_member::{PartitionMember, PartitionTable},
     public_servers::{self, QueryDependencies, Servers},
@@ -80,7 +80,9 @@ async fn serve(
     // These are loaded before any partition starts, so that a drain holds throughout a restart.
     let node_dirs =
         file.partitions.iter().zip(clusters).map(|(section, cluster)| cluster.node_dir(section.node));
-    let readiness: Vec<Arc<Readiness>> = node_dirs.map(|dir| Arc::new(Readiness::new(&dir))).collect();
+    let drain = Arc::new(Drain::load(node_dirs.collect()));
+    let readiness: Vec<Arc<Readiness>> =
+        clusters.iter().map(|_| Arc::new(Readiness::new(drain.clone()))).collect();
     readiness.iter().for_each(|it| certificates.report_to(it, &first.nodes[&node]));
     let mut tasks = JoinSet::new();
     if let Some(address) = file.metrics {

@@ -50,9 +50,8 @@ fn page(uri: &Uri, all: &[PartitionStatus], readiness: &[Arc<Readiness>]) -> Sta
         return with_type(StatusCode::NOT_FOUND, PLAIN, text.into());
     }
 
-    // The partitions share their ports and their route, so a drain in any cluster is one of the whole edge.
-    if let Some((status, _)) = all.iter().zip(readiness).find(|(_, it)| it.drain.is_on()) {
-        return verdict(false, format!("{}: {}\n", status.name, NotServing::Drained));
+    if readiness.iter().any(|it| it.drain.is_on()) {
+        return verdict(false, format!("{}\n", NotServing::Drained));
     }
     if !for_serving.is_empty() {
         return serving_page(uri, |query| serving(query, &for_serving));

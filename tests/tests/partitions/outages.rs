@@ -105,7 +105,9 @@ impl Setup {
         assert_eq!(paths.map(|path| self.edge.rdap(path).0), [200; 3]);
         assert_eq!(self.readiness(), [200, 200, 503]);
         let checks = ["/servingz", "/servingz?degraded=allow", "/servingz/north"];
-        assert_eq!(checks.map(|path| http(self.edge.status, "GET", path).unwrap().0), [503, 200, 200]);
+        self.north.wait_until("only the check of the whole edge fails", || {
+            checks.map(|path| http(self.edge.status, "GET", path).unwrap().0) == [503, 200, 200]
+        });
     }
 
     #[track_caller]
@@ -152,6 +154,14 @@ impl Setup {
             (["shop.xx", "shop.com.xx", "shop.yy"].map(String::from).into(), 200)
         );
         assert_eq!(self.edge.search("name=shop*.xx").0, ["shop.xx", "shop.com.xx"]);
+        assert_eq!(self.readiness(), [200; 3]);
+    }
+
+    fn drain_through_one_cluster_and_undrain_through_the_other(&self) {
+        admin_args(&self.north, &["cluster", "drain", "2", "--force"]);
+        assert_eq!(self.readiness(), [503; 3]);
+        assert!(admin_args(&self.south, &["cluster", "status"]).contains("node 2 is drained"));
+        admin_args(&self.south, &["cluster", "undrain", "2"]);
         assert_eq!(self.readiness(), [200; 3]);
     }
 
@@ -236,6 +246,7 @@ fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     setup.assert_both_answer();
     assert!(setup.north.data_dir.join("run/south/node-2.sock").exists());
     setup.settle_disputed_tld();
+    setup.drain_through_one_cluster_and_undrain_through_the_other();
     admin_args(&setup.south, &["tld", "create", "zz", "--minimum-data"]);
     setup.north.wait_until("the new TLD is served", || setup.edge.das("new.zz") == "free");
     assert_eq!(setup.edge.partitions()[1]["problems"]["zz"], "unlisted");
