@@ -62,6 +62,10 @@ pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
         return fresh.await;
     }
     let stale = async {
+        while cluster.store().view().header().is_new() {
+            sleep(Duration::from_secs(1)).await;
+        }
+
         // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
         let mut applied = cluster.store().applied();
         let mut applied_at = Instant::now();
@@ -73,9 +77,6 @@ pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
                 applied = cluster.store().applied();
                 applied_at = Instant::now();
             }
-        }
-        while cluster.store().view().header().is_new() {
-            sleep(Duration::from_secs(1)).await;
         }
         tracing::warn!("no leader is found; this edge serves what it has, and its answers may be old");
     };

@@ -110,7 +110,10 @@ impl Invitation {
         }
 
         let tls = pinned_authority::server(&authority, root.ok_or(JoinError::NonePrepared)?)?;
-        let listener = TcpListener::bind(address.listen_address())
+        // The address may be that of the router in front of this machine's node.
+        let own = file.nodes.values().find(|node| node.addresses.raft.host() == address.host());
+        let local = own.map_or_else(|| address.listen_address(), |node| node.listen_address(address));
+        let listener = TcpListener::bind(local)
             .map_err(|cause| JoinError::Listen { address: address.clone(), cause })?;
         listener.set_nonblocking(true)?;
         let (sender, callers) = mpsc::sync_channel(CONNECTIONS_MAX);
