@@ -380,7 +380,7 @@ fn routes() -> Vec<Route> {
         post("/cluster/leader", ClusterOperate, cluster_status::transfer_leadership),
         get("/cluster/drill", ClusterDrill, drills::show_preview),
         post("/cluster/drill", ClusterDrill, drills::start),
-get("/usage", Staff(ClusterRead), crate::pages::usage::show),
+        get("/usage", Staff(ClusterRead), crate::pages::usage::show),
         get("/readiness", Staff(ClusterRead), crate::pages::doctor::show),
         get("/readiness/finding", ClusterOperate, crate::pages::doctor::show_finding),
         post("/readiness/finding", ClusterOperate, crate::pages::doctor::decide),

@@ -97,17 +97,18 @@ impl ClusterStatus {
     pub fn assessed(mut self) -> ClusterStatus {
         let youngest_ms = self.voters().filter_map(MemberStatus::age_ms).min();
         let newest_time = self.voters().filter_map(|voter| voter.state_time).max();
+        // A voter of 0.5.0 reports no age, and may have the newest data.
+        let lacks_ages = self.voters().any(|voter| voter.reachable && voter.health.is_none());
 
         for member in &mut self.members {
+            let times = newest_time.zip(member.state_time);
+            let by_time =
+                times.map(|(newest, own)| u64::try_from(newest.0.0.saturating_sub(own.0.0)).unwrap_or(0));
+            let by_age = member.age_ms().zip(youngest_ms).map(|(own, min)| own.saturating_sub(min));
             let behind_ms = match &member.health {
-                Some(health) => health
-                    .age_ms
-                    .zip(youngest_ms)
-                    .map(|(own, min)| own.saturating_sub(min))
-                    .max(health.lag_ms),
-                None => newest_time
-                    .zip(member.state_time)
-                    .map(|(newest, own)| u64::try_from(newest.0.0.saturating_sub(own.0.0)).unwrap_or(0)),
+                Some(health) if lacks_ages => by_age.max(health.lag_ms).max(by_time),
+                Some(health) => by_age.max(health.lag_ms),
+                None => by_time,
             };
             let is_behind = behind_ms.is_some_and(|ms| Duration::from_millis(ms) > LAG_MAX);
             let state = match member.health.as_ref().and_then(|health| health.state.known()) {
@@ -147,5 +148,30 @@ impl ClusterStatus {
         let mut others =
             self.members.iter().filter(|other| other.role == NodeRole::Edge && other.id != member.id);
         member.role == NodeRole::Edge && own.is_available() && !others.any(|other| can_replace(other.state()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registry::Timestamp;
+
+    #[test]
+    fn the_only_upgraded_voter_is_not_current_just_because_it_says_so() {
+        let voter = |id: u64, state_ms: i64, health: Option<NodeHealth>| MemberStatus {
+            id,
+            role: NodeRole::Voter.into(),
+            reachable: true,
+            state_time: Some(DateTime(Timestamp(state_ms))),
+            health,
+            ..MemberStatus::default()
+        };
+        let state = MemberState::Serving.into();
+        let unaware = NodeHealth { state, lag_ms: Some(0), age_ms: Some(60_000), ..NodeHealth::default() };
+        let members = vec![voter(1, 60_000, None), voter(2, 60_000, None), voter(3, 0, Some(unaware))];
+
+        let status = ClusterStatus { members, ..ClusterStatus::default() }.assessed();
+        assert_eq!(status.members[2].state(), MemberState::Stuck);
+        assert_eq!(Vec::from_iter(status.current_voters().map(|it| it.id)), [1, 2]);
     }
 }

@@ -91,8 +91,9 @@ fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
                 continue;
             }
         };
+        // A failure would change the exit status during every large import.
         let finding =
-            Lag.failure(&node_subject(id), format!("Node {id} {problem} {seconds} s behind the leader."));
+            Lag.warning(&node_subject(id), format!("Node {id} {problem} {seconds} s behind the leader."));
         found.push(finding.with_step("Check its disk, its log, and the link from the leader to it."));
     }
 

@@ -28,7 +28,7 @@ impl Site<'_> {
         // Only `dev` has login links, and it keeps to loopback. The session outlasts it.
         let mut registry = TestCluster::start(1, 0);
         let mut panel = Client::new(&registry);
-        panel.log_in("admin");
+        panel.log_in("staff");
         registry.stop();
         registry.configure(&registry.at(1, 7001).to_string(), &wan.at(1, 7001).to_string());
         registry.start_node(1);
