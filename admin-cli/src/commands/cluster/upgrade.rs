@@ -92,7 +92,8 @@ fn steps_for_silent_edge(member: &MemberStatus) -> Option<String> {
         "\n\nEdge {id} is silent. To go on without it, remove it, and delete [node.{id}] from cluster.toml:\n  \
          namingo-admin cluster remove-node {id}\n\
          When its machine is back, install the new version there, and invite it again:\n  \
-         namingo-admin cluster invite {host} --role edge"
+         namingo-admin cluster invite {host} --role edge\n\
+         Add --anycast, --behind-nat and --label if the machine had them."
     ))
 }
 
