@@ -108,11 +108,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 encode_result(self.digests.reply(index, recompute).await)
             }
             PeerRequest::DigestOffset { index } => encode_result(self.offsets.reply(from, index).await),
-            PeerRequest::Withdraw { index } => {
-                let inner = self.clone();
-                drop(C::spawn(async move { inner.digests.handle_withdrawal(index).await }));
-                encode_value(&())
-            }
+            PeerRequest::Withdraw { index } => self.clone().begin_withdrawal(index),
             PeerRequest::AcceptClock => encode_value(&self.eligibility.clocks.accept()),
             PeerRequest::SnapshotBegin(announced) => encode_result(self.inbox.begin(from, *announced).await),
             PeerRequest::SnapshotPart { transfer, number, bytes } => {
@@ -149,6 +145,11 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
+    }
+
+    fn begin_withdrawal(self: Arc<Self>, index: u64) -> Vec<u8> {
+        drop(C::spawn(async move { self.digests.handle_withdrawal(index).await }));
+        encode_value(&())
     }
 
     fn record_commit(&self, request: &PeerRequest<C>) {
