@@ -10,7 +10,11 @@ pub use acme_renewal::RenewalContext;
 pub use acme_renewal::client as acme_client;
 pub use reload::{Reloader, listen_for_sighup};
 
-use crate::{fatal_error::FatalError, health::Readiness, metrics::NodeMetrics};
+use crate::{
+    fatal_error::FatalError,
+    health::{Readiness, Validity},
+    metrics::NodeMetrics,
+};
 use config::{CertificateSource, ClusterFile, TlsService, expiry_of, paths};
 use hyper::http::uri::Authority;
 use net::{
@@ -19,27 +23,11 @@ use net::{
 };
 use std::{
     collections::BTreeMap,
-    ops::Range,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, PoisonError},
 };
 
 /// A certificate from files is due this long before it expires, or in the last quarter of a short life.
 const RENEWAL_MARGIN_S: i64 = 14 * 86_400;
-
-/// When a service's certificate is valid, in Unix time. Clones share it, and follow renewals.
-#[derive(Clone, Debug, Default)]
-pub struct Validity(Arc<Mutex<Range<i64>>>);
-
-impl Validity {
-    fn set(&self, period: Range<i64>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = period;
-    }
-
-    pub fn includes_now(&self) -> bool {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).contains(&acme::unix_time())
-    }
-}
 
 /// A certificate in use. Clones share it.
 #[derive(Clone)]

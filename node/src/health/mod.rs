@@ -6,7 +6,9 @@ mod readiness;
 pub mod recent_warnings;
 pub mod resources;
 mod serving;
+mod validity;
 
 pub use drain::Drain;
 pub use readiness::Readiness;
 pub use serving::{NotServing, Replication, ServingQuery};
+pub use validity::Validity;

@@ -1,7 +1,6 @@
 //! The facts behind the health checks, and `/readyz`: whether this node can serve registrars.
 
-use super::{NotServing, Replication, drain::Drain};
-use crate::certificates::Validity;
+use super::{NotServing, Replication, Validity, drain::Drain};
 use raft::ClockState;
 use std::sync::{
     Arc, Mutex, OnceLock, PoisonError,

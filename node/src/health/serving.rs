@@ -1,7 +1,6 @@
 //! `/servingz`: whether this node answers the public well. Unlike `/readyz`, it needs no leader.
 
-use super::Readiness;
-use crate::certificates::Validity;
+use super::{Readiness, Validity};
 use operations::{LAG_MAX, MemberState};
 use std::{
     sync::{PoisonError, atomic::Ordering},
