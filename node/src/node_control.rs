@@ -35,7 +35,6 @@ pub struct NodeController {
     pub observer: Arc<crate::doctor::Observer>,
     /// `None` if this node sends no mail.
     pub mail: Option<mail::MailSettings>,
-    pub watch: Arc<dns::SecondaryMonitor>,
     pub dns_checks: Arc<crate::jobs::DnsChecks>,
     pub data_checker: Arc<crate::jobs::DataChecker>,
     pub metrics: NodeMetrics,
@@ -178,7 +177,7 @@ impl NodeControl for NodeController {
             behind_s: secondary.behind.map(|behind| behind.as_secs()),
             error: secondary.error,
         };
-        self.watch.statuses().into_iter().map(view).collect()
+        self.dns_checks.secondaries.statuses().into_iter().map(view).collect()
     }
 
     fn signed_zones(&self) -> Vec<SigningStatus> {

@@ -22,10 +22,13 @@ use zeroize::Zeroizing;
 pub fn register_handler(
     jobs: &Jobs,
     drills: &Arc<DrillRunner>,
-    challenges: ChallengeExchange,
-    observer: Arc<Observer>,
-    fleet: Arc<Fleet>,
+    challenges: &ChallengeExchange,
+    observer: &Arc<Observer>,
+    fleet: &Arc<Fleet>,
 ) {
+    let challenges = challenges.clone();
+    let observer = observer.clone();
+    let fleet = fleet.clone();
     let key_ring = jobs.key_ring.clone();
     let drills = drills.clone();
     let job_registry = jobs.job_registry.clone();

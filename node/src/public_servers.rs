@@ -56,8 +56,6 @@ pub struct ServerDependencies {
     pub hangups: Option<Signal>,
     pub challenges: ChallengeExchange,
     pub cursor_secret: String,
-    /// The state of the providers' name servers.
-    pub watch: Arc<dns::SecondaryMonitor>,
     pub command_log: Option<CommandLog>,
     /// The external provider that verifies registrants.
     pub verification_provider: Option<mail::VerificationProvider>,
@@ -184,7 +182,8 @@ impl Servers {
         // Only the leader notifies, so each node that may come to lead must be able to, even if it serves no zones.
         if addresses.dns.is_some() || section.role.holds_keys() {
             let source = addresses.dns.unwrap_or(SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0)));
-            let notifier = dns::Notifier::bind(deps.watch.clone(), dns_context, source.ip()).await;
+            let notifier =
+                dns::Notifier::bind(jobs.dns_checks.secondaries.clone(), dns_context, source.ip()).await;
             let notifier = notifier.map_err(|e| FatalError::bind("dns", source, &e))?;
             open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
         }

@@ -254,23 +254,14 @@ async fn serve_until_stopped(
     let observer = Observer::new(file, &jobs, backups, mail_settings.clone(), command_log.clone());
     let queries = partition.map_or(&net_metrics, |member| &member.public_metrics);
     let fleet = Fleet::start(&mut tasks, file, bundle, &jobs, &drills, queries);
-    registry.register_collector(Box::new(FleetCollector(fleet.clone())));
-    peer_request_dispatch::register_handler(
-        &jobs,
-        &drills,
-        challenges.clone(),
-        observer.clone(),
-        fleet.clone(),
-    );
+    register_collectors(&mut registry, &jobs, &fleet, file.mail.is_some());
+    peer_request_dispatch::register_handler(&jobs, &drills, &challenges, &observer, &fleet);
 
     let (trigger, shutdown) = net::shutdown();
-    let watch = Arc::new(dns::SecondaryMonitor::default());
-    let services =
-        build_services(file, bundle, &jobs, ServiceParts { observer, drills, fleet, watch: &watch });
+    let services = build_services(file, bundle, &jobs, ServiceParts { observer, drills, fleet });
     doctor::start(&mut tasks, &mut registry, section.role, &jobs, &services);
     tasks.spawn(admin.serve(services.clone(), net_metrics.clone(), shutdown.clone()));
 
-    register_collectors(&mut registry, &jobs, &watch, file.mail.is_some());
     if let Some(address) = section.addresses.metrics {
         let readiness = jobs.readiness.clone();
         let metrics = net_metrics.clone();
@@ -291,7 +282,6 @@ async fn serve_until_stopped(
             hangups,
             challenges,
             cursor_secret: public_servers::cursor_secret(bundle),
-            watch,
             command_log,
             verification_provider: mail_settings.and_then(|settings| settings.provider),
             stripe,
@@ -390,11 +380,10 @@ fn build_jobs(
 }
 
 /// The parts of a node that [`build_services`] needs besides its jobs.
-struct ServiceParts<'a> {
+struct ServiceParts {
     observer: Arc<Observer>,
     drills: Arc<DrillRunner>,
     fleet: Arc<Fleet>,
-    watch: &'a Arc<dns::SecondaryMonitor>,
 }
 
 /// What the administration API and the control panel work with.
@@ -402,9 +391,9 @@ fn build_services(
     file: &ClusterFile,
     bundle: &NodeBundle,
     jobs: &Jobs,
-    parts: ServiceParts<'_>,
+    parts: ServiceParts,
 ) -> Arc<Services> {
-    let ServiceParts { observer, drills, fleet, watch } = parts;
+    let ServiceParts { observer, drills, fleet } = parts;
     let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
     let keys = key_ring.keys().clone();
     let repository = bundle.manifest.repository.name.clone();
@@ -419,7 +408,6 @@ fn build_services(
         drills,
         fleet,
         mail: observer.mail.clone(),
-        watch: watch.clone(),
         dns_checks: jobs.dns_checks.clone(),
         data_checker: jobs.data_checker.clone(),
         metrics,
@@ -436,14 +424,11 @@ fn build_services(
 }
 
 /// Adds the metrics that are read from the state.
-fn register_collectors(
-    registry: &mut Registry,
-    jobs: &Jobs,
-    watch: &Arc<dns::SecondaryMonitor>,
-    has_mail_server: bool,
-) {
+fn register_collectors(registry: &mut Registry, jobs: &Jobs, fleet: &Arc<Fleet>, has_mail_server: bool) {
     let store = jobs.cluster.store();
-    registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
+    let watch = jobs.dns_checks.secondaries.clone();
+    registry.register_collector(Box::new(FleetCollector(fleet.clone())));
+    registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch }));
     registry.register_collector(Box::new(PendingCreateCollector(store.clone())));
     registry.register_collector(Box::new(DnssecCollector {
         store: store.clone(),

@@ -80,13 +80,14 @@ impl Query for ShowApproval {
             changes: object.changes.into_iter().map(Into::into).collect(),
         }));
 
+        let dependents = crate::dependents_warnings(&view, &preview.losses)?;
         let CommandDetails { effects, policy, warnings } =
             CommandDetails::new(context, view, *command, preview.entries).await?;
         for effect in effects {
             reply.effects.extend(effect.to_string().lines().map(str::to_owned));
         }
 
-        Ok(ApprovalDetails { policy, thoughts: warnings, ..reply })
+        Ok(ApprovalDetails { policy, thoughts: [dependents, warnings].concat(), ..reply })
     }
 }
 

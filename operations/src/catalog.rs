@@ -46,6 +46,7 @@ catalog! {
 
     Workflow "tld/create" => CreateTld -> Receipt, [RulesDraft];
     Mutation "tld/delete" => DeleteTld -> Receipt, [RulesDraft];
+    Mutation "tld/pause" => PauseTld -> Receipt, [RulesDraft];
     Query "tld/list" => ListTlds -> Vec<TldView>, [RulesRead];
     Query "tld/show" => ShowTld -> TldView, [RulesRead];
     Query "tld/export" => ExportPolicy -> PolicyText, [RulesRead];

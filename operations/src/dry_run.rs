@@ -194,6 +194,7 @@ async fn describe(context: &Context, view: View, command: Command, preview: Comm
     // The verdict doesn't depend on whether the command can be described.
     let object = if is_about_person { String::new() } else { command.object() };
     let title = format!("run {} {object}", command.name());
+    report.warnings = crate::dependents_warnings(&view, &preview.losses).unwrap_or_default();
     let details = CommandDetails::new(context, view, command, preview.entries).await.unwrap_or_default();
     for effect in details.effects {
         report.effects.extend(effect.to_string().lines().map(str::to_owned));
@@ -201,5 +202,6 @@ async fn describe(context: &Context, view: View, command: Command, preview: Comm
     if report.effects.is_empty() && report.objects.iter().all(|object| object.changes.is_empty()) {
         report.effects.push(title.trim_end().to_owned());
     }
-    DryRunReport { warnings: details.warnings, ..report }
+    report.warnings.extend(details.warnings);
+    report
 }

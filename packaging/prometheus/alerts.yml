@@ -285,7 +285,7 @@ groups:
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: The name server {{ $labels.server }} of {{ $labels.provider }} refuses {{ $labels.zone }} or is silent.
+          summary: The name server {{ $labels.server }} of {{ $labels.provider }} refuses {{ $labels.zone }}, is silent or has wrong data.
           docs: A name server fails
 
       - alert: NameServerBehind

@@ -87,6 +87,7 @@ fn english_sentence(refusal: &Refusal) -> String {
 /// The fields of refusals that their texts can use as they are.
 const VARIABLES: &[&str] = &[
     "address",
+    "case",
     "countries",
     "currencies",
     "domain",
@@ -135,6 +136,9 @@ fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, Strin
                 NoticeError::AcceptedTooEarly { .. } => "claims-fault-old",
             };
             vec![("fault", texts.t(id))]
+        }
+        Refusal::PauseEnd { after, latest } => {
+            vec![("after", texts.date_time(*after)), ("latest", texts.date_time(*latest))]
         }
         Refusal::RefundTooLarge { left } => vec![("left", money(left))],
         Refusal::PhaseClosed { opens, .. } => vec![("opens", texts.date_time(*opens))],

@@ -1,10 +1,11 @@
-//! What a review says of domains: which stop working, what is lost for good, and what restores would cost.
+//! What a review says of domains: which stop working, which others depend on them, what is lost for good, and what restores would cost.
 
 use crate::{
     components::{Alert, Block, Line, Severity},
     effect_cards::format_amounts,
     i18n::format_count,
     page_error::PageError,
+    pages::domains,
     request_context::RequestContext,
 };
 use registry::{
@@ -14,9 +15,14 @@ use registry::{
         Currency, LedgerEntryKind,
         pricing::fee_check::{self, FeeClient, FeeCommand, FeeQuery},
     },
-    domain, view,
+    domain,
+    host::{self, Dependents},
+    view,
 };
-use std::collections::BTreeMap;
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
 /// How many names a warning lists.
 const LISTED_MAX: usize = 10;
@@ -47,7 +53,30 @@ pub fn alerts<'p>(
             DomainLoss::Restorable(until) => found.add_restorable(ctx, name, *until)?,
         }
     }
-    Ok(found.into_alerts(ctx))
+
+    let dependents = dependents_alerts(ctx, [&found.stopped, &found.lost, &found.restorable])?;
+    Ok(dependents.into_iter().chain(found.into_alerts(ctx)).collect())
+}
+
+/// One warning for each of the domains with the most dependents.
+fn dependents_alerts(ctx: &RequestContext, lists: [&Vec<&str>; 3]) -> Result<Vec<Block>, PageError> {
+    let names: BTreeSet<DomainName> =
+        lists.into_iter().flatten().filter_map(|it| DomainName::parse(it).ok()).collect();
+    let mut all = Vec::new();
+    for name in names {
+        all.push((host::dependents(&ctx.view, &name)?, name));
+    }
+    all.retain(|(dependents, _)| dependents.domains > 0);
+    all.sort_by_key(|(dependents, _)| Reverse(dependents.domains));
+
+    let alert = |(dependents, name): (Dependents, DomainName)| {
+        let args = [
+            ("name", domains::unicode(&name).into()),
+            ("count", domains::dependents::count(dependents).into()),
+        ];
+        Alert::new(Severity::Warn, ctx.t_args("review-dependents", &args)).into()
+    };
+    Ok(all.into_iter().take(LISTED_MAX).map(alert).collect())
 }
 
 impl<'p> Consequences<'p> {

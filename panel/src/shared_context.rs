@@ -51,6 +51,7 @@ pub struct PanelMemory {
     pub(crate) first_doctor_run: Arc<tokio::sync::Mutex<()>>,
     pub(crate) exports: ExportSlots,
     pub(crate) expiries: ExpiryCache,
+    pub(crate) at_risk: crate::pages::domains::dependents::AtRiskCache,
     pub(crate) task_counts: crate::inbox::counts::CountCache,
     /// Held while the search indexes are updated ahead of a search.
     pub(crate) index_refresh: Arc<tokio::sync::Mutex<()>>,

@@ -152,6 +152,24 @@ impl NameServer {
         NameServer::run("knot.conf", &text, at, dir)
     }
 
+    /// Starts an NSD that serves `example` from a file, and never transfers it.
+    ///
+    /// # Panics
+    /// It can't be started.
+    pub fn start_static(zone: &str, at: SocketAddr) -> NameServer {
+        let dir = tempfile::tempdir().expect("a temporary folder");
+        fs::write(dir.path().join("example.zone"), zone).expect("a zone file");
+        let own = dir.path().display();
+        let text = format!(
+            "server:\n    ip-address: 127.0.0.1@{}\n    zonesdir: \"{own}\"\n    xfrdfile: \"\"\n    database: \"\"\n    \
+             zonelistfile: \"{own}/zone.list\"\n    pidfile: \"{own}/nsd.pid\"\n\
+             remote-control:\n    control-enable: no\n\
+             zone:\n    name: \"example\"\n    zonefile: \"example.zone\"\n",
+            at.port()
+        );
+        NameServer::run("nsd-static.conf", &text, at, dir)
+    }
+
     /// The whole zone `example`, as whoever has the key of the chain gets it.
     pub fn transfer(&self) -> String {
         self.dig(&["example", "AXFR", "-y", &format!("hmac-sha256:chain:{CHAIN_KEY}")])

@@ -17,7 +17,7 @@ use tests::{
 const DNS: &str = "{ servers = [\"ns1.nic.example 127.0.0.1\", \"ns.elsewhere.invalid\"] }";
 
 /// Registers a name that uses a server of the demonstration.
-fn create(session: &mut Session, name: &str) {
+pub fn create(session: &mut Session, name: &str) {
     let command = format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
          <domain:ns><domain:hostObj>ns1.demo-dns.example</domain:hostObj></domain:ns>\

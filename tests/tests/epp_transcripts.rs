@@ -184,6 +184,8 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("not_sandbox", "tests/tests/sandbox shows it over EPP"),
     ("sandbox_invalid", "it needs a sandbox; tests/tests/sandbox shows it over EPP"),
     ("lock_state", "registry locks are not in EPP"),
+    ("pause_end", "only staff pause a TLD"),
+    ("deleted_by_case", "only staff restore a domain that is pending delete"),
     ("status_held", "only staff remove server statuses"),
     ("idn_required", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),
     ("idn_table_unknown", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),

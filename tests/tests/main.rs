@@ -49,6 +49,7 @@ mod keys_and_credentials;
 mod large_premium_list;
 mod leader_loss;
 mod local_checks;
+mod lost_names;
 mod mail;
 mod mail_bounces;
 mod mail_faults;

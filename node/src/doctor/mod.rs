@@ -4,6 +4,7 @@
 //! Only what `cluster.toml` or its resolver names is contacted. A `dev` cluster contacts only loopback addresses.
 
 mod certificates;
+mod configured_names;
 mod job_and_metric;
 mod peers;
 mod ports_and_rdap;
@@ -56,7 +57,8 @@ impl Observer {
         );
         let rdap = Box::pin(self.rdap(&nodes)).await;
         let data_check = Some(Box::pin(self.jobs.observe_data(&nodes, is_requested)).await);
-        Observations { nodes, ports, rdap, signing, zones, data_check }
+        let configured_names = configured_names::of(&self.file);
+        Observations { nodes, ports, rdap, signing, zones, data_check, configured_names }
     }
 
     /// The response to [`OBSERVATION_REQUEST`].

@@ -1,4 +1,4 @@
-//! Every node watches the signed zones. The leader also scans the delegations.
+//! Every node watches the zones' servers. The leader also scans the delegations.
 
 use super::Jobs;
 use crate::raft_startup::{RaftNode, may_act_externally};
@@ -23,11 +23,14 @@ use std::{
 const CHECKS_PER_MINUTE: u32 = 30;
 /// The longest time for a check that a user waits for.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(25);
+/// How old this node's data may be for a comparison with the zones' servers.
+const DATA_AGE_MAX: Duration = Duration::from_secs(5);
 /// Silent servers can fill all places for a while.
 const SCAN: JobSpec = JobSpec { deadline: Duration::from_mins(10), ..JobSpec::DEFAULT };
 
 pub struct DnsChecks {
     pub zones: ZoneWatch,
+    pub secondaries: Arc<dns::SecondaryMonitor>,
     scanner: Arc<Scanner<RaftNode>>,
     cluster: RaftNode,
     config: DnsChecksConfig,
@@ -46,6 +49,7 @@ impl DnsChecks {
         };
         DnsChecks {
             zones: ZoneWatch::new(settings.clone(), config.expiry_warning_s),
+            secondaries: Arc::default(),
             scanner: Arc::new(Scanner::new(settings, cluster.clone(), svtrids)),
             cluster: cluster.clone(),
             config: config.clone(),
@@ -99,6 +103,13 @@ impl DnsChecks {
                 self.scanner.apply(request).await?;
             }
         }
+
+        // A node that is behind would blame the servers for its own old data.
+        let mut mismatches = Vec::new();
+        if self.cluster.data_age().age <= DATA_AGE_MAX {
+            mismatches = self.zones.compare_samples(self.cluster.store(), &|| progress.report()).await?;
+        }
+        self.secondaries.set_mismatches(mismatches);
         Ok(())
     }
 

@@ -42,6 +42,7 @@ checks! {
     Tmch "tmch" "data" "No launch lacks a fresh trademark list, or is late with its reports.",
     Serials "serials" "dns" "All zones are published, and their name servers are up to date.",
     Delegation "delegation" "dns" "The parent's NS records and glue match every zone.",
+    OwnNames "own-names" "dns" "No name on which the registry depends is for sale, or can expire.",
     Dnssec "dnssec" "dns" "All zones are signed, and the parent's DS records match.",
     Validation "validation" "dns" "The resolver validates an answer from every zone.",
     Certificates "certificates" "services" "All services with TLS present a trusted certificate.",

@@ -8,6 +8,7 @@ mod dns_checks;
 mod finding;
 mod growth_checks;
 mod observations;
+mod own_names;
 mod peer_checks;
 mod run_and_accept;
 mod service_checks;

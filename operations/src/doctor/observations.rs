@@ -29,6 +29,8 @@ pub struct Observations {
     pub zones: BTreeMap<DomainName, ZoneObservation>,
     /// The newest `data check` of any node. `None`: nothing runs one.
     pub data_check: Option<Probe<DataCheckSummary>>,
+    /// The host names in this node's `cluster.toml`.
+    pub configured_names: BTreeSet<DomainName>,
 }
 
 /// What only a node itself can see. Nodes exchange it as JSON, so that later versions can add fields.

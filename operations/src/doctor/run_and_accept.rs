@@ -2,7 +2,7 @@
 
 use super::{
     DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, cluster_checks, data_checks,
-    dns_checks, growth_checks, peer_checks, service_checks, user_checks,
+    dns_checks, growth_checks, own_names, peer_checks, service_checks, user_checks,
 };
 use crate::{
     ApiError, ClusterStatus, Context, DateTime, Mutation, Prepared, Query, Services, context::scan,
@@ -85,6 +85,7 @@ async fn run_checks(
         found.extend(values);
         found.extend(growth_checks::retention(view)?);
         found.extend(dns_checks::check(view, &seen, &secondaries)?);
+        found.extend(own_names::check(view, &seen)?);
         found.extend(service_checks::check(&status, &seen));
         found.extend(user_checks::check(view, &seen)?);
 

@@ -120,6 +120,7 @@ fn describe_next(at: Timestamp, event: NextEvent, policy: &Policy) -> String {
         NextEvent::RenewedFree => "it is renewed for a year without charge: it is exempt from expiry",
         NextEvent::Renewed => "it is renewed for a year",
         NextEvent::Expires => "it expires and leaves the zone, if nobody renews it",
+        NextEvent::LeavesZone => "it leaves the zone, if nobody renews it",
         NextEvent::CreateRejected => "it is rejected, if staff have not approved it",
         NextEvent::DeletedAfterExpiry => "it is deleted, if nobody renews it",
         NextEvent::RestoreLapses => "it is deleted again, if the restore's report has not come",

@@ -1,6 +1,7 @@
 //! Operations on domains.
 
 mod create;
+mod dependents;
 mod expiry_exemption;
 mod lifecycle_view;
 mod list;
@@ -14,6 +15,7 @@ mod status_preset;
 mod transfer_list;
 
 pub use create::*;
+pub(crate) use dependents::dependents_warnings;
 pub use expiry_exemption::*;
 pub use lifecycle_view::*;
 pub use list::*;

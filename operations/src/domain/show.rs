@@ -73,6 +73,9 @@ pub struct DomainView {
     pub name_servers: Vec<String>,
     /// Its subordinate hosts.
     pub subordinate_hosts: Vec<String>,
+    /// How many other domains use name servers below it. Above 10,000 links this is a lower bound.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dependents: Option<u64>,
     pub ds: Vec<DsRecord>,
     pub authinfo_set: bool,
     pub life: LifecycleView,
@@ -146,6 +149,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
             .collect(),
         name_servers: [names(info.hosts), domain.attributes.iter().map(attribute).collect()].concat(),
         subordinate_hosts: names(info.subordinates),
+        dependents: Some(registry::host::dependents(view, &info.name)?.domains).filter(|count| *count > 0),
         ds: domain.ds.iter().map(ds_view).collect(),
         authinfo_set: domain.authinfo.is_some(),
         life: lifecycle,

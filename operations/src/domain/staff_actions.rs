@@ -152,7 +152,7 @@ impl RenewDomain {
     }
 }
 
-/// Restores a deleted domain at once. The reason also serves as the restore report.
+/// Restores a deleted domain at once, until its purge. The reason also serves as the restore report.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RestoreDomain {
@@ -163,6 +163,10 @@ pub struct RestoreDomain {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(skip)]
     pub free: bool,
+    /// The number of the case that deleted the domain, if one did. Its measure is lifted
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "CASE")]
+    pub overrule_case: Option<u64>,
     /// Why this is done. The journal keeps it, and the sponsor reads it in a poll message.
     #[arg(skip)]
     pub reason: String,
@@ -188,6 +192,7 @@ impl RestoreDomain {
             op: RestoreOp::Report,
             report: Some(report),
             change: None,
+            overrules_case: self.overrule_case,
         };
         Ok(Prepared::with_reason(
             Command::DomainRestore(restore).with_terms(fee_terms(self.free)),

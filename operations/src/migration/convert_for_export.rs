@@ -259,8 +259,11 @@ impl<'v> Exporter<'v> {
             if !self.tlds.contains(&zone) {
                 continue;
             }
-            let found =
-                if found.is_due(self.at) { domain::find_effective(self.view, &name)? } else { Some(found) };
+            let found = if found.is_due(self.at) {
+                domain::find_effective(self.view, &name)?
+            } else {
+                Some(domain::with_deferred_deadlines(self.view, &name, found)?)
+            };
             if let Some(found) = found {
                 emit(ObjectRecord::Domain(Box::new(self.domain(&name, &tld, &found)?)))?;
             }
@@ -343,7 +346,10 @@ impl<'v> Exporter<'v> {
             years: Some(grace.years),
         };
         let stage = match found.stage {
-            DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_) => None,
+            DomainStage::Active
+            | DomainStage::Expired { .. }
+            | DomainStage::OnHold { .. }
+            | DomainStage::PendingCreate(_) => None,
             DomainStage::Redemption { until, .. } => Some(("redemptionPeriod", until)),
             DomainStage::PendingRestore { until, .. } => Some(("pendingRestore", until)),
             DomainStage::PendingDelete { until, .. } => Some(("pendingDelete", until)),

@@ -60,6 +60,13 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
         }
     }
 
+    for (name, tld) in registry::tld::all(view)?.iter().filter(|(name, _)| tlds.contains(name)) {
+        let until = tld.paused_until(registry::view::state_time(view));
+        lines.extend(until.map(|until| {
+            format!("{name}: its pause until {until}, which keeps expired domains in the zone")
+        }));
+    }
+
     let mut verifications = 0;
     for key in view.row_keys(&CASE, ..) {
         verifications += u64::from(tlds.contains(&key?.1));

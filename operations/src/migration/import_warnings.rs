@@ -221,6 +221,7 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
 
     let (ended, purge, what) = match stored.stage {
         DomainStage::PendingCreate(_) => return None,
+        DomainStage::Expired { .. } => return Some(held),
         DomainStage::Active if stored.expiry > at => return None,
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
             let what = "has expired: the TLD's policy renews it at once, and charges its registrar if there are prices";

@@ -1,4 +1,4 @@
-//! Creates, lists and shows TLDs.
+//! Creates, lists, shows, pauses and deletes TLDs.
 
 use crate::{
     ApiError, ContactType, Context, DateTime, Mutation, Open, ParseFieldError, Prepared, Query, Receipt,
@@ -162,6 +162,9 @@ pub struct TldView {
     /// Absent if the node is of an earlier version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<TldStateView>,
+    /// The end of its pause, while it is paused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paused_until: Option<DateTime>,
 }
 
 /// What state a TLD is in, why, and what comes next.
@@ -216,8 +219,10 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
             None => {}
         }
     }
-    let state = tld.state(view, registry::view::state_time(view))?;
+    let now = registry::view::state_time(view);
+    let state = tld.state(view, now)?;
     Ok(TldView {
+        paused_until: tld.paused_until(now).map(DateTime),
         name: name.to_string(),
         model: tld.policy.data.into(),
         contacts_required: tld.policy.contacts.into_iter().map(Into::into).collect(),
@@ -246,5 +251,28 @@ impl Mutation for DeleteTld {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let delete = tld::TldDelete { name: self.name };
         Ok(Prepared::with_reason(Command::TldDelete(delete), self.reason))
+    }
+}
+
+/// Moves a TLD's harmful deadlines before a time to that time, or extends such a pause.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PauseTld {
+    /// The TLD
+    #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    pub name: String,
+    /// The end of the pause, at most 30 days from now
+    #[arg(long, value_name = "TIME")]
+    pub until: DateTime,
+    /// Kept in the journal
+    #[arg(long)]
+    pub reason: String,
+}
+
+impl Mutation for PauseTld {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let pause = tld::TldPause { name: self.name, until: self.until.0 };
+        Ok(Prepared::with_reason(Command::TldPause(pause), self.reason))
     }
 }

@@ -50,6 +50,7 @@ will-seller-set = Rechnungsangaben ändern
 will-subject-erase = Personenbezogene Daten von { $name } löschen
 will-tld-create = TLD .{ $name } anlegen
 will-tld-delete = TLD .{ $name } löschen
+will-tld-pause = Fristen von .{ $name } aussetzen
 will-data-repair = Befunde der Datenprüfung reparieren
 will-token-create = Allocation-Token für .{ $name } erstellen
 will-unmark-name = { $name } zur Registrierung freigeben

@@ -36,6 +36,7 @@ doctor-check-backup = Sicherungen
 doctor-check-escrow = Escrow
 doctor-check-serials = Veröffentlichung der Zonen
 doctor-check-delegation = Delegierung in der Elternzone
+doctor-check-own-names = Eigene Namen der Registry
 doctor-check-dnssec = Signaturen und DS-Einträge
 doctor-check-validation = Validierte Antworten
 doctor-check-certificates = Zertifikate

@@ -3,6 +3,11 @@
 zone = TLD
 tld-delete = TLD löschen
 tld-delete-title = .{ $name } löschen
+tld-pause = Fristen aussetzen
+tld-pause-text = Während der Pause sperrt, löscht oder überträgt keine Frist eine Domain oder gibt sie frei. Ablaufdaten und automatische Verlängerungen bleiben unverändert.
+tld-pause-until = Bis (UTC)
+tld-pause-until-hint = Höchstens 30 Tage ab jetzt. Eine Pause lässt sich verlängern, aber nicht verkürzen.
+tld-paused = Fristen sind bis { $date } ausgesetzt
 tld-delete-text = Nur eine TLD ohne Domains und Buchungen kann gelöscht werden. Ihr Verlauf bleibt erhalten.
 at-expiry = Bei Ablauf
 expiry-renews = automatische Verlängerung

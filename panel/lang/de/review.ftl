@@ -86,6 +86,7 @@ field-note = Notiz
 review-reserved-other-text = Wird belastet, sobald der Antrag freigegeben ist
 review-lock-fee = Die Sperre beginnt, sobald alle Kontakte per E-Mail bestätigt haben. Dann und in jedem weiteren Jahr werden { $amount } belastet.
 review-stops-working = Websites und E-Mail funktionieren nicht mehr für { $names }.
+review-dependents = Andere Domains mit Nameservern unter { $name } können ausfallen: { $count }.
 review-lost-for-good = Endgültig verloren: { $names }. Eine Wiederherstellung ist nicht möglich, und jeder kann einen Namen registrieren, sobald er frei ist.
 review-years-lost = Kürzlich hinzugefügte Jahre entfallen bei { $names }. Eine Wiederherstellung bringt sie nicht zurück.
 review-restorable = Wiederherstellbar bis { $date }: { $names }.

@@ -50,6 +50,7 @@ will-seller-set = Change the invoice details
 will-subject-erase = Erase the personal data of { $name }
 will-tld-create = Create the TLD .{ $name }
 will-tld-delete = Delete the TLD .{ $name }
+will-tld-pause = Pause the deadlines of .{ $name }
 will-data-repair = Repair what the data check has found
 will-token-create = Create an allocation token for .{ $name }
 will-unmark-name = Release { $name } for registration

@@ -36,6 +36,7 @@ doctor-check-backup = Backups
 doctor-check-escrow = Escrow
 doctor-check-serials = Zone publication
 doctor-check-delegation = Delegation at the parent
+doctor-check-own-names = The registry’s own names
 doctor-check-dnssec = Signatures and DS records
 doctor-check-validation = Validated answers
 doctor-check-certificates = Certificates

@@ -86,6 +86,7 @@ field-note = Note
 review-reserved-other-text = Charged when the request is approved
 review-lock-fee = The lock begins when every contact has confirmed by email. { $amount } is charged then, and every year after.
 review-stops-working = Websites and email stop working for { $names }.
+review-dependents = Other domains that use name servers below { $name } may stop working: { $count }.
 review-lost-for-good = Lost for good: { $names }. No restore is possible, and anybody can register a name once it is free.
 review-years-lost = Recently added years are taken back from { $names }. A restore doesn’t return them.
 review-restorable = Can be restored until { $date }: { $names }.

@@ -50,6 +50,7 @@ will-seller-set = Modifier les informations de facturation
 will-subject-erase = Effacer les données personnelles de { $name }
 will-tld-create = Créer le TLD .{ $name }
 will-tld-delete = Supprimer le TLD .{ $name }
+will-tld-pause = Suspendre les échéances de .{ $name }
 will-data-repair = Réparer les constats de la vérification des données
 will-token-create = Créer un jeton d’allocation pour .{ $name }
 will-unmark-name = Ouvrir { $name } à l’enregistrement

@@ -36,6 +36,7 @@ doctor-check-backup = Sauvegardes
 doctor-check-escrow = Séquestre
 doctor-check-serials = Publication des zones
 doctor-check-delegation = Délégation dans la zone parente
+doctor-check-own-names = Noms propres au registre
 doctor-check-dnssec = Signatures et enregistrements DS
 doctor-check-validation = Réponses validées
 doctor-check-certificates = Certificats

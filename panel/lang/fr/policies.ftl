@@ -3,6 +3,11 @@
 zone = TLD
 tld-delete = Supprimer le TLD
 tld-delete-title = Supprimer .{ $name }
+tld-pause = Suspendre les échéances
+tld-pause-text = Pendant la pause, aucune échéance ne suspend, ne supprime, ne libère ni ne transfère un domaine. Les dates d’expiration et les renouvellements automatiques ne changent pas.
+tld-pause-until = Jusqu’au (UTC)
+tld-pause-until-hint = Dans 30 jours au plus. Une pause peut être prolongée, mais pas raccourcie.
+tld-paused = Les échéances sont suspendues jusqu’au { $date }
 tld-delete-text = Seul un TLD sans domaines ni écritures peut être supprimé. Son historique est conservé.
 at-expiry = À l’expiration
 expiry-renews = renouvellement automatique

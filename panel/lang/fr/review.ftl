@@ -86,6 +86,7 @@ field-note = Note
 review-reserved-other-text = Débité lorsque la demande est approuvée
 review-lock-fee = Le verrouillage commence lorsque tous les contacts ont confirmé par e-mail. Un montant de { $amount } est alors débité, puis chaque année.
 review-stops-working = Les sites web et la messagerie cessent de fonctionner pour { $names }.
+review-dependents = D’autres domaines utilisant des serveurs de noms sous { $name } risquent de ne plus fonctionner : { $count }.
 review-lost-for-good = Perte définitive : { $names }. Aucune restauration n’est possible, et chacun peut enregistrer un nom dès qu’il est libre.
 review-years-lost = Les années ajoutées récemment sont retirées de { $names }. Une restauration ne les rend pas.
 review-restorable = Restauration possible jusqu’au { $date } : { $names }.

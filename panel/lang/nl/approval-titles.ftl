@@ -50,6 +50,7 @@ will-seller-set = Factuurgegevens wijzigen
 will-subject-erase = Persoonsgegevens van { $name } wissen
 will-tld-create = TLD .{ $name } aanmaken
 will-tld-delete = TLD .{ $name } verwijderen
+will-tld-pause = Termijnen van .{ $name } pauzeren
 will-data-repair = Bevindingen van de gegevenscontrole herstellen
 will-token-create = Allocatietoken voor .{ $name } aanmaken
 will-unmark-name = { $name } vrijgeven voor registratie

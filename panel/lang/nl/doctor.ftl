@@ -36,6 +36,7 @@ doctor-check-backup = Back-ups
 doctor-check-escrow = Escrow
 doctor-check-serials = Publicatie van zones
 doctor-check-delegation = Delegatie in de bovenliggende zone
+doctor-check-own-names = Eigen namen van de registry
 doctor-check-dnssec = Handtekeningen en DS-records
 doctor-check-validation = Gevalideerde antwoorden
 doctor-check-certificates = Certificaten

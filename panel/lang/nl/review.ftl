@@ -86,6 +86,7 @@ field-note = Notitie
 review-reserved-other-text = Wordt afgeschreven zodra het verzoek is goedgekeurd
 review-lock-fee = De vergrendeling begint zodra alle contacten per e-mail hebben bevestigd. Dan en elk jaar daarna wordt { $amount } afgeschreven.
 review-stops-working = Websites en e-mail werken niet meer voor { $names }.
+review-dependents = Andere domeinen met nameservers onder { $name } kunnen uitvallen: { $count }.
 review-lost-for-good = Definitief verloren: { $names }. Herstellen is niet mogelijk, en iedereen kan een naam registreren zodra die vrij is.
 review-years-lost = Onlangs toegevoegde jaren vervallen voor { $names }. Herstellen brengt ze niet terug.
 review-restorable = Te herstellen tot { $date }: { $names }.

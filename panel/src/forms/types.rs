@@ -165,6 +165,21 @@ impl<T: FieldType> FieldType for Edited<T> {
     }
 }
 
+/// A date and a time in UTC.
+pub enum Time {}
+
+impl FieldType for Time {
+    type Value = operations::DateTime;
+
+    fn widget(field: FieldBuilder<'_>) -> FieldBuilder<'_> {
+        field.input("datetime-local").required()
+    }
+
+    fn parse(form: &Params, name: &str) -> Parsed<operations::DateTime> {
+        form.get(name).parse().map_err(|_| Invalid("maintenance-time-invalid"))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -32,6 +32,7 @@ const SOURCES: &[Source] = &[
     transfers::tasks,
     crate::pages::contact_transfers::tasks,
     domains::tasks,
+    domains::dependents::tasks,
     duties::tasks,
     duties::report_tasks,
     crate::pages::withheld_removals::tasks,

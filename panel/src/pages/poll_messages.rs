@@ -58,7 +58,7 @@ fn topic(message: &PollMessage) -> &'static str {
         TransferRequested { .. } | TransferEnded { .. } | RegistrarMoved { .. } => "transfers",
         Registrant { .. } | Case { .. } | RegistryLock { .. } => "compliance",
         BalanceLow { .. } | PricesChange { .. } | FeeThresholdLowered { .. } => "billing",
-        Maintenance { .. } | Notice { .. } | CredentialChanged { .. } => "notices",
+        Maintenance { .. } | Notice { .. } | CredentialChanged { .. } | TldPaused { .. } => "notices",
         _ => "domains",
     }
 }
@@ -115,6 +115,7 @@ fn subject(ctx: &RequestContext, message: &PollMessage) -> Inline {
         HostRenamed { .. } | HostOperated { .. } | HostAutoPurged { .. } => page("/hosts", "menu-hosts"),
         RegistrarMoved { .. } => page("/domains", "menu-domains"),
         Maintenance { .. } | Notice { .. } => page("/notices", "menu-notices"),
+        TldPaused { .. } => page("/zones", "menu-zones"),
         BalanceLow { .. } => page("/account", "menu-account"),
         PricesChange { .. } | FeeThresholdLowered { .. } => page("/prices", "menu-prices"),
     }

@@ -166,6 +166,11 @@ impl Sentence<'_> {
                 .with("name", name)
                 .followed_by([ctx.t("poll-not-requested")])
                 .finish(&format!("credential-{kind}")),
+            TldPaused { tld, until, is_outage } => self
+                .name(tld)
+                .date("date", *until)
+                .followed_by([ctx.t("tld-pause-text")])
+                .finish(if *is_outage { "tld-paused-outage" } else { "tld-paused" }),
             Notice { text } => text.clone(),
         }
     }

@@ -94,6 +94,7 @@ async fn with_open_work() -> Harness {
             op: RestoreOp::Request,
             report: None,
             change: None,
+            overrules_case: None,
         }),
     );
 

@@ -61,7 +61,13 @@ impl RandomHistory {
                     own.clone(),
                     Command::DomainDelete(DomainDelete { name: name.clone(), cltrid: None }),
                 );
-                let restore = DomainRestore { name, op: RestoreOp::Request, report: None, change: None };
+                let restore = DomainRestore {
+                    name,
+                    op: RestoreOp::Request,
+                    report: None,
+                    change: None,
+                    overrules_case: None,
+                };
                 self.run(own, if n % 3 == 1 { Command::DomainRestore(restore) } else { Command::Heartbeat });
             }
         }
@@ -108,6 +114,7 @@ impl RandomHistory {
                 op: RestoreOp::Request,
                 report: None,
                 change: None,
+                overrules_case: None,
             }),
             8..=9 | 13..=16 => {
                 let stored = RandomHistory::authinfo().stored.unwrap();

@@ -16,7 +16,7 @@ mod zone_and_catalog_records;
 pub mod zone_file;
 mod zone_transfer;
 
-pub use notify::{Notifier, SecondaryMonitor, SecondaryStatus};
+pub use notify::{Notifier, SampleMismatch, SecondaryMonitor, SecondaryStatus};
 pub use zone_and_catalog_records::catalog_name;
 
 use net::{Listener, Metrics, PlainTcp, ResponseMetrics, Service, Shutdown};

@@ -52,10 +52,44 @@ pub struct SecondaryStatus {
     pub error: Option<String>,
 }
 
+/// A server whose records for a name differ from the published zone.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SampleMismatch {
+    pub zone: DomainName,
+    pub at: SocketAddr,
+    pub is_signed: bool,
+    pub serial: u32,
+    pub name: DomainName,
+    /// Whether it has no delegation for the name at all.
+    pub is_missing: bool,
+}
+
+impl SampleMismatch {
+    fn error(&self) -> String {
+        let fault = if self.is_missing { "lacks the delegation of" } else { "has wrong records for" };
+        format!("it {fault} {}; make it transfer the whole zone again", self.name)
+    }
+
+    /// The status of a server that this node doesn't notify.
+    fn to_status(&self) -> SecondaryStatus {
+        SecondaryStatus {
+            zone: self.zone.clone(),
+            provider: "-".into(),
+            at: self.at,
+            behind_signer: self.is_signed,
+            is_signed: self.is_signed,
+            serial: Some(self.serial),
+            behind: None,
+            error: Some(self.error()),
+        }
+    }
+}
+
 /// The state of all providers' servers.
 #[derive(Debug, Default)]
 pub struct SecondaryMonitor {
     states: Mutex<BTreeMap<Target, SecondaryState>>,
+    mismatches: Mutex<Vec<SampleMismatch>>,
 }
 
 /// A request that waits for its response.
@@ -76,9 +110,20 @@ impl SecondaryMonitor {
 
     /// The state of all servers, by zone.
     pub fn statuses(&self) -> Vec<SecondaryStatus> {
-        let states = self.states();
         let now = Instant::now();
-        states.iter().filter_map(|(target, state)| state.status(target, now)).collect()
+        let mut all: Vec<_> =
+            self.states().iter().filter_map(|(target, state)| state.status(target, now)).collect();
+        for mismatch in self.mismatches.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+            match all.iter_mut().find(|it| it.zone == mismatch.zone && it.at == mismatch.at) {
+                Some(status) => status.error = status.error.take().or_else(|| Some(mismatch.error())),
+                None => all.push(mismatch.to_status()),
+            }
+        }
+        all
+    }
+
+    pub fn set_mismatches(&self, mismatches: Vec<SampleMismatch>) {
+        *self.mismatches.lock().unwrap_or_else(PoisonError::into_inner) = mismatches;
     }
 
     fn receive(&self, pending: &PendingRequest, response: Response) {

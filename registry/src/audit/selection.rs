@@ -260,8 +260,7 @@ fn types_of<W>(
 }
 
 fn domain_types(row: &JournalRow, was: &DomainPrevious) -> Vec<(ChangeType, bool)> {
-    let was_deleted =
-        matches!(was.stage, Some(DomainStage::Redemption { .. } | DomainStage::PendingRestore { .. }));
+    let was_deleted = was.stage.as_ref().is_some_and(DomainStage::is_deleted);
     let is_transfer = was.transfer.is_some() || was.sponsor.is_some();
     let is_delete = was.stage.is_some() && &*row.command == "domain_delete";
     vec![

@@ -92,6 +92,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::RegistrarMoveAll(_) => Some(RegistrarManage),
         Command::TldCreate(_)
         | Command::TldDelete(_)
+        | Command::TldPause(_)
         | Command::PolicySet(_)
         | Command::PolicyApply(_)
         | Command::ListStage(_)

@@ -164,7 +164,13 @@ impl<R: Read> CommandBuilder<'_, R> {
         let text = format!("Restored by a bulk action. {}", self.reason);
         let report =
             Some(domain::seal_report(self.keys, &repository.name, &name, (self.nonce)(), text.trim_end())?);
-        Ok(Command::DomainRestore(DomainRestore { name, op: RestoreOp::Report, report, change: None }))
+        Ok(Command::DomainRestore(DomainRestore {
+            name,
+            op: RestoreOp::Report,
+            report,
+            change: None,
+            overrules_case: None,
+        }))
     }
 
     fn host(

@@ -89,7 +89,7 @@ pub fn review(
     }
     review.groups.sort_by_key(|group| Reverse(group.objects));
 
-    let (mut tx, _) = apply::begin_dry_run(view, at);
+    let (mut tx, _) = apply::begin_dry_run(view, at)?;
     let at = Timestamp(tx.header().state_time);
     let mut fees: BTreeMap<Currency, i64> = BTreeMap::new();
     for ((position, (_, target)), index) in plan.into_iter().zip(view.header().index + 1..) {

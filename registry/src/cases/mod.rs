@@ -14,6 +14,7 @@ mod measures;
 mod merge;
 mod notices;
 mod open;
+mod overrule;
 mod queues;
 pub mod statistics;
 
@@ -26,6 +27,8 @@ pub use measures::{Measure, MeasureKind, MeasureOrder};
 pub use merge::DomainCasesMerge;
 pub use notices::{CaseNotice, CaseRef};
 pub use open::{DomainCaseOpen, Reporter};
+pub use overrule::deleting_case;
+pub(crate) use overrule::overrule_deletion;
 pub use queues::{CaseQueue, newer_than, newest, newest_first, of_domain, of_registrar, queued};
 
 use crate::{

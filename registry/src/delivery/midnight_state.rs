@@ -35,7 +35,7 @@ pub fn midnight_in(
 
 /// A copy of `view` at the time `at`, after the work that is due by then. Nothing is published.
 pub fn settled(view: &View, at: Timestamp) -> Result<View, StorageError> {
-    let (mut tx, mut writer) = apply::begin_dry_run(view, at);
+    let (mut tx, mut writer) = apply::begin_dry_run(view, at)?;
     for _ in 0..TICKS_MAX {
         let ticked = scheduler::tick(&mut tx, scheduler::TICK_MAX, &mut writer)?;
         if !matches!(ticked, Reply::Ticked { more: true, .. }) {

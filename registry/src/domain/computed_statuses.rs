@@ -56,7 +56,10 @@ impl Domain {
     /// `None`: the domain is not in the zone. A verification case may also suspend it ([`verification::is_suspended`]).
     pub fn delegation(&self) -> Option<Delegation<'_>> {
         let on_hold = self.statuses.has(Status::ClientHold) || self.statuses.has(Status::ServerHold);
-        let lives = matches!(self.stage, DomainStage::Active | DomainStage::PendingRestore { .. });
+        let lives = matches!(
+            self.stage,
+            DomainStage::Active | DomainStage::Expired { .. } | DomainStage::PendingRestore { .. }
+        );
         let Domain { hosts, attributes, ds, .. } = self;
         (lives && !on_hold && self.has_name_servers()).then_some(Delegation { hosts, attributes, ds })
     }
@@ -98,7 +101,10 @@ impl Domain {
     /// The statuses of RFC 3915 at an instant, each once.
     pub fn rgp_statuses(&self, at: Timestamp) -> Vec<RgpStatus> {
         let stage = match self.stage {
-            DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_) => None,
+            DomainStage::Active
+            | DomainStage::Expired { .. }
+            | DomainStage::OnHold { .. }
+            | DomainStage::PendingCreate(_) => None,
             DomainStage::Redemption { until, .. } => Some(("redemptionPeriod", until)),
             DomainStage::PendingRestore { until, .. } => Some(("pendingRestore", until)),
             DomainStage::PendingDelete { until, .. } => Some(("pendingDelete", until)),

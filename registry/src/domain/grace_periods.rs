@@ -105,6 +105,8 @@ impl Domain {
             // a prohibition kept it on hold for years, and it is still expired: extend the hold by the same time
             let later = until.plus_ms(to.0 - before.0);
             self.stage = if to > ctx.at { DomainStage::Active } else { DomainStage::OnHold { until: later } };
+        } else if matches!(self.stage, DomainStage::Expired { .. }) && to > ctx.at {
+            self.stage = DomainStage::Active;
         }
 
         if grace_days > 0 {

@@ -44,6 +44,11 @@ pub enum DomainStage {
     PendingDelete { until: Timestamp, deleted_by: DeletedBy },
     /// Not registered yet: it waits for the approval of staff.
     PendingCreate(Box<PendingCreate>),
+    /// Expired, but still in the zone; it can be renewed.
+    Expired {
+        #[serde(with = "storage::Since::<6>")]
+        until: Timestamp,
+    },
 }
 
 impl DomainStage {
@@ -52,7 +57,12 @@ impl DomainStage {
     }
 
     pub fn is_deleted(&self) -> bool {
-        !matches!(self, DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_))
+        matches!(
+            self,
+            DomainStage::Redemption { .. }
+                | DomainStage::PendingRestore { .. }
+                | DomainStage::PendingDelete { .. }
+        )
     }
 }
 
@@ -88,7 +98,8 @@ impl Domain {
             DomainStage::Active => Some(self.expiry).filter(|expiry| *expiry < Timestamp::LAST),
             DomainStage::OnHold { .. } if self.statuses.has(Status::ServerDeleteProhibited) => None,
             DomainStage::PendingCreate(ref pending) => Some(pending.until),
-            DomainStage::OnHold { until }
+            DomainStage::Expired { until }
+            | DomainStage::OnHold { until }
             | DomainStage::Redemption { until, .. }
             | DomainStage::PendingRestore { until, .. }
             | DomainStage::PendingDelete { until, .. } => Some(until),
@@ -114,6 +125,15 @@ pub(crate) fn run_task(
 ) -> Result<&'static str, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
 
+    if tld.paused_until(ctx.at).is_some() {
+        let mut new = old.clone();
+        new.defer_deadlines(&tld);
+        if new != *old {
+            write(ctx, name, Some(old), Some(&mut new))?;
+            return Ok(tld::DEFER_TASK);
+        }
+    }
+
     // if both are due at the same instant, the transfer comes first
     if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) {
         let mut new = old.clone();
@@ -137,7 +157,9 @@ pub(crate) fn run_task(
         }
         (DomainStage::Active, _) if super::is_exempt(ctx, name)? => renew_exempt(ctx, name, old, &tld),
         (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),
-        (DomainStage::Active, AtExpiry::Hold) => expire(ctx, name, old, &tld),
+        (DomainStage::Active, AtExpiry::Hold) | (DomainStage::Expired { .. }, _) => {
+            expire(ctx, name, old, &tld)
+        }
         (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, DeletedBy::Scheduler),
         (DomainStage::PendingRestore { deleted_by, .. }, _) => {
             auto_delete(ctx, name, old, &tld, deleted_by.clone())
@@ -225,6 +247,16 @@ fn expire(
     old: &Domain,
     tld: &Tld,
 ) -> Result<&'static str, RuleError> {
+    if let Some(until) = tld.paused_until(ctx.at) {
+        write(
+            ctx,
+            name,
+            Some(old),
+            Some(&mut Domain { stage: DomainStage::Expired { until }, ..old.clone() }),
+        )?;
+        return Ok(tld::DEFER_TASK);
+    }
+
     let wait = tld.policy.expired_hold_days;
     if wait == 0 && !old.statuses.has(Status::ServerDeleteProhibited) {
         return auto_delete(ctx, name, old, tld, DeletedBy::Scheduler);
@@ -335,7 +367,7 @@ pub(super) fn prepare_purge(ctx: &mut RuleContext<'_>, name: &DomainName) -> Res
 /// More domains use the hosts than one command may change. The domain's own deadline then does it in batches.
 fn unlink_hosts(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
     if !host::unlink_subordinates(ctx, name)?
-        && let Some(host) = host::first_subordinate(ctx, name)?
+        && let Some(host) = host::first_server_below(ctx, name)?
     {
         return Err(Refusal::HasSubordinateHosts { host: host.to_string() }.into());
     }

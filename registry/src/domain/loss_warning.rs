@@ -8,7 +8,7 @@ use crate::{
         scheduler::{self, TaskKind, TaskTarget},
     },
     mail::{self, MailNotice, MailNoticeKind, MailRecipient},
-    tld::Policy,
+    tld::{self, Policy},
 };
 
 /// Call this when a domain enters `stage`.
@@ -23,7 +23,7 @@ pub(super) fn send(
     let (DomainStage::OnHold { until } | DomainStage::Redemption { until, .. }) = stage else {
         return Ok(());
     };
-    if *ctx.by == Actor::System {
+    if *ctx.by == Actor::System && !tld::for_domain(ctx, name)?.is_pause_end(ctx.at) {
         // domains share a mailbox and its quota, so the order matters
         scheduler::ensure_none_before(ctx, TaskKind::Lifecycle, &TaskTarget::Domain(name.clone()))?;
     }

@@ -4,7 +4,7 @@ use super::{Domain, DomainStage, find_effective, is_exempt};
 use crate::{
     DAY_MS, DomainName, Timestamp,
     engine::scheduler::TaskKind,
-    tld::{self, AtExpiry, NameLocation},
+    tld::{self, AtExpiry, NameLocation, Tld},
     types::epp_status::Status,
     verification::{self, VerificationCase},
     view,
@@ -30,6 +30,8 @@ words! {
         /// It enters the zone only when its registrant is verified.
         AwaitsVerification = "awaits_verification",
         ClientHold = "client_hold",
+        /// It has expired, but stays in the zone until the deadline.
+        ExpiredInZone = "expired_in_zone",
         PendingRestore = "pending_restore",
         PendingTransfer = "pending_transfer",
         /// It is suspended at the deadline, unless its registrant is verified.
@@ -61,6 +63,8 @@ pub enum NextEvent {
     /// It is exempt from expiry.
     RenewedFree,
     Expires,
+    /// It has expired earlier.
+    LeavesZone,
     CreateRejected,
     DeletedAfterExpiry,
     RestoreLapses,
@@ -123,8 +127,10 @@ pub fn name_state(db: &View, name: &DomainName) -> Result<NameState, StorageErro
     let of_case = case.as_ref().and_then(|case| next_of_case(case, &domain));
     let transfer_end = domain.pending_transfer().map(|transfer| transfer.at_deadline(db)).transpose()?;
     let is_approved = transfer_end.is_some_and(|(status, _)| status.is_approval());
-    let next =
-        next_of_domain(&domain, at_expiry, is_approved).into_iter().chain(of_case).min_by_key(|(at, _)| *at);
+    let next = next_of_domain(&domain, &tld, at_expiry, is_approved)
+        .into_iter()
+        .chain(of_case)
+        .min_by_key(|(at, _)| *at);
     let is_wanted = !conditions.iter().any(|(condition, _)| condition.prevents_delegation());
     Ok(NameState { conditions, dns: zone::name_in_zone(db, name, is_wanted)?, next, case })
 }
@@ -134,6 +140,7 @@ fn own_conditions(domain: &Domain, expires_soon: bool) -> Vec<(NameCondition, Op
     let stage = match &domain.stage {
         DomainStage::Active => expires_soon.then_some((NameCondition::Expiring, Some(domain.expiry))),
         DomainStage::PendingCreate(pending) => Some((NameCondition::PendingCreate, Some(pending.until))),
+        DomainStage::Expired { until } => Some((NameCondition::ExpiredInZone, Some(*until))),
         // The registry's prohibition postpones the deletion for as long as it lasts.
         DomainStage::OnHold { .. } if has(Status::ServerDeleteProhibited) => {
             Some((NameCondition::Expired, None))
@@ -171,6 +178,7 @@ fn case_conditions(case: &VerificationCase, domain: &Domain) -> Vec<(NameConditi
 /// `is_approved`: whether its pending transfer completes at the deadline.
 fn next_of_domain(
     domain: &Domain,
+    tld: &Tld,
     at_expiry: NextEvent,
     is_approved: bool,
 ) -> Option<(Timestamp, NextEvent)> {
@@ -178,7 +186,11 @@ fn next_of_domain(
     let event = match domain.stage {
         _ if task.kind == TaskKind::Transfer && is_approved => NextEvent::TransferApproved,
         _ if task.kind == TaskKind::Transfer => NextEvent::TransferRejected,
+        DomainStage::Active if at_expiry == NextEvent::Expires && tld.paused_until(task.at).is_some() => {
+            return Some((tld.defer(task.at), NextEvent::LeavesZone));
+        }
         DomainStage::Active => at_expiry,
+        DomainStage::Expired { .. } => NextEvent::LeavesZone,
         DomainStage::PendingCreate(_) => NextEvent::CreateRejected,
         DomainStage::OnHold { .. } => NextEvent::DeletedAfterExpiry,
         DomainStage::PendingRestore { .. } => NextEvent::RestoreLapses,

@@ -93,7 +93,7 @@ impl Domain {
             period: None,
             agreed: None,
         })?;
-        let until = ctx.at.plus_days(tld.policy.pending_create_days);
+        let until = tld.defer(ctx.at.plus_days(tld.policy.pending_create_days));
         let pending = PendingCreate { until, years, quote, cltrid, svtrid: ctx.svtrid };
         (self.expiry, self.stage) = (ctx.at.plus_years(years), DomainStage::PendingCreate(Box::new(pending)));
         Ok(until)
@@ -137,5 +137,6 @@ impl Domain {
 pub fn pending_creates(
     db: &impl Read,
 ) -> impl Iterator<Item = Result<(Timestamp, DomainName), StorageError>> {
-    db.keys(&PENDING_CREATE, ..).map(|key| key.map(|(until, name)| (Timestamp(until), name)))
+    let deferred = |(until, name)| Ok((tld::defer_for(db, &name, Timestamp(until))?, name));
+    db.keys(&PENDING_CREATE, ..).map(move |key| key.and_then(deferred))
 }

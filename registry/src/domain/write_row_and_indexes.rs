@@ -1,7 +1,7 @@
 //! The only place where a domain's row changes. It also updates everything that depends on it: indexes, deadlines, the
 //! zone, the journal.
 
-use super::{Domain, DomainStage};
+use super::{Domain, DomainStage, HostAttribute};
 use crate::{
     ContactId, Feature, HostId, RegistrarId,
     engine::{
@@ -41,6 +41,9 @@ pub(crate) fn write(
     ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
     ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
     ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
+    if attributes(old) != attributes(new) {
+        super::attribute_links::update(ctx, name, attributes(old).iter())?;
+    }
     let by = ctx.by;
     crate::indexes::on_domain_write(ctx, by, name, old, new)?;
 
@@ -110,6 +113,10 @@ fn contacts(domain: Option<&Domain>) -> impl Iterator<Item = ContactId> {
 
 fn hosts(domain: Option<&Domain>) -> impl Iterator<Item = HostId> {
     domain.into_iter().flat_map(|d| d.hosts.iter().copied())
+}
+
+fn attributes(domain: Option<&Domain>) -> &[HostAttribute] {
+    domain.map_or(&[], |domain| &domain.attributes)
 }
 
 fn transfer_keys(

@@ -20,7 +20,7 @@ use crate::{
         scheduler,
         scheduler::{OverdueResult, TaskKind, TaskTarget},
     },
-    registrar,
+    registrar, tld,
 };
 use std::{
     cell::Cell,
@@ -87,18 +87,21 @@ pub fn apply_batch(store: &Store, steps: &[CommittedEntry]) -> Result<Vec<Option
 fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, StorageError> {
     let request = &entry.request;
     // state time never runs backwards
-    let at = entry.at.max(Timestamp(tx.header().state_time));
+    let last = Timestamp(tx.header().state_time);
+    let at = entry.at.max(last);
     tx.set_state_time(at.0);
+
+    // A refusal must undo nothing that came before this entry.
+    tx.keep();
+
+    let mut writer = JournalWriter::new(index, at, request);
+    tld::pause_after_outage(tx, &mut writer, last)?;
 
     // A request can enter the log twice. The repeat gets the first outcome, and is not executed again.
     if let Some(outcome) = journal::remembered(tx, &request.svtrid)? {
         return Ok(outcome);
     }
 
-    // A refusal must undo nothing that came before this entry.
-    tx.keep();
-
-    let mut writer = JournalWriter::new(index, at, request);
     match &request.command {
         Command::Heartbeat => Ok(Outcome::Done(Reply::Ok)),
         Command::Tick { limit } => scheduler::tick(tx, *limit, &mut writer).map(Outcome::Done),
@@ -155,7 +158,7 @@ pub fn dry_run(
     command: &Command,
     at: Timestamp,
 ) -> Result<(Outcome, Vec<Event>), StorageError> {
-    let (mut tx, mut writer) = begin_dry_run(view, at);
+    let (mut tx, mut writer) = begin_dry_run(view, at)?;
     execute_command(&mut tx, &mut writer, by, command, billing::post_charges)
 }
 
@@ -170,7 +173,7 @@ pub fn early_refusal(
     command: &Command,
     at: Timestamp,
 ) -> Result<Option<Refusal>, StorageError> {
-    let (mut tx, mut writer) = begin_dry_run(view, at);
+    let (mut tx, mut writer) = begin_dry_run(view, at)?;
     match execute_command(&mut tx, &mut writer, by, command, billing::check_payment)? {
         (Outcome::Refused(refusal), _) => Ok(Some(refusal)),
         (Outcome::Internal, _) => writer.inconsistency.map_or(Ok(None), Err),
@@ -179,11 +182,12 @@ pub fn early_refusal(
 }
 
 /// A draft and a journal writer for the next log entry, as if it came at `at`.
-pub(crate) fn begin_dry_run(view: &View, at: Timestamp) -> (Tx, JournalWriter) {
+pub(crate) fn begin_dry_run(view: &View, at: Timestamp) -> Result<(Tx, JournalWriter), StorageError> {
     let mut tx = view.draft();
     tx.set_state_time(at.0);
-    let writer = JournalWriter::dry(tx.header().index + 1, Timestamp(tx.header().state_time));
-    (tx, writer)
+    let mut writer = JournalWriter::dry(tx.header().index + 1, Timestamp(tx.header().state_time));
+    tld::pause_after_outage(&mut tx, &mut writer, Timestamp(view.header().state_time))?;
+    Ok((tx, writer))
 }
 
 /// Takes or checks the payment for a rule that has succeeded.

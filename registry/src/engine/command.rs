@@ -359,6 +359,7 @@ commands! {
         approval always, locks unrelated;
     BulkStart(Box<crate::bulk::BulkStart>) "bulk_start" since 5, approval always, locks unrelated;
     BulkStep(Box<crate::bulk::BulkStep>) "bulk_step" since 5, approval never, locks inherited;
+    TldPause(crate::tld::TldPause) "tld_pause" since 6, approval always, locks unrelated;
 }
 
 impl Command {

@@ -207,6 +207,17 @@ features! {
     SizeIndexes = 5,
         "The leader builds indexes of links, sponsors, cases, history and the ledger. Once they are complete, no rule stops \
          at 10,000 links, and none reads all objects. A registrar with an application is told when its host is renamed.";
+
+    PurgeEndsAllReferences = 6,
+        "A purge also removes host attributes and external hosts below the name from the domains that use them. A name \
+         that is registered again is published only after all old delegations that lead below it have left their zones.";
+    RemovalsByCause = 6, "A domain that loses its last name server through a purge counts against the cause of that purge.";
+    OwnNamesReserved = 6, "Each name in the `dns` key of a TLD reserves its domain for staff.";
+    PolicyAddressWins = 6,
+        "No host stops a zone. An address in the policy wins, and a server of the zone keeps its last address if its host \
+         goes.";
+    TldPauses = 6, "A pause of a TLD moves its harmful deadlines. The sandbox has a sample of its poll message.";
+    RestoreUntilPurge = 6, "Staff can restore a domain that is pending delete.";
 }
 
 impl Feature {

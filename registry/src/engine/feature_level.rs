@@ -125,6 +125,10 @@ impl Rule for LevelRaise {
             Some(old) => ctx.replace(&LEVEL, &0, &old, &u64::from(self.to))?,
             None => ctx.insert(&LEVEL, &0, &u64::from(self.to))?,
         }
+        // This one asks for the new level.
+        if begins(Feature::PurgeEndsAllReferences) {
+            crate::domain::attribute_links::start_scan(ctx)?;
+        }
         Ok(Reply::Ok)
     }
 }

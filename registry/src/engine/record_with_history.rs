@@ -78,7 +78,7 @@ pub trait RecordWithHistory: Record {
 macro_rules! record {
     (
         $(#[$meta:meta])* pub struct $record:ident, $was:ident named by $name:ty $(as $own:ident)? $(, hosts in $hosts:ident)? {
-            $($(#[$doc:meta])* $field:ident: $type:ty $(=> $($label:literal)? $show:path)?,)*
+            $($(#[$doc:meta])* $field:ident: $type:ty $(where $is_set:path)? $(=> $($label:literal)? $show:path)?,)*
         }
         secret {
             $($(#[$secret_doc:meta])* $secret:ident: $secret_type:ty $(=> $secret_label:literal)?,)*
@@ -145,7 +145,8 @@ macro_rules! record {
             }
 
             fn snapshot(&self) -> $was {
-                $was { $($field: Some(self.$field.clone()),)* $($secret: false,)* }
+                // A field of a later level is left out while it is unset, so that a deletion keeps its old format.
+                $was { $($field: Some(self.$field.clone())$(.filter($is_set))?,)* $($secret: false,)* }
             }
 
             fn row(&self) -> crate::engine::journal::JournalKey {

@@ -582,6 +582,12 @@ refusals! {
     NotFrozen { registrar: String } => "not_frozen", 2303, None, "{registrar} is not frozen";
     TooManyBulkJobs { max: u8 } =>
         "too_many_bulk_jobs", 2306, None, "{max} bulk jobs are running already; wait until one has finished";
+    // pauses and late restores
+    PauseEnd { after: Timestamp, latest: Timestamp } =>
+        "pause_end", 2004, None, "the pause must end after {after}, and by {latest}; it can be extended, but not shortened";
+    DeletedByCase { name: String, case: u64 } =>
+        "deleted_by_case", 2304, None,
+        "{name} was deleted by case {case}; to restore it anyway, name that case with --overrule-case";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -74,12 +74,20 @@ pub enum TaskTarget {
     Application(DomainName, u64),
     /// The rest of a long `data repair`.
     DataRepair,
+    /// The search for host attributes below other domains.
+    AttributeScan,
 }
 
 impl TaskTarget {
     /// Whether nothing has to wait for its tasks.
     fn is_invisible(&self) -> bool {
-        matches!(self, TaskTarget::ListChange(_) | TaskTarget::IdnIndex(_) | TaskTarget::DataRepair)
+        matches!(
+            self,
+            TaskTarget::ListChange(_)
+                | TaskTarget::IdnIndex(_)
+                | TaskTarget::DataRepair
+                | TaskTarget::AttributeScan
+        )
     }
 }
 
@@ -127,6 +135,7 @@ impl Key for TaskTarget {
             TaskTarget::Maintenance(id) => (20u8, *id).encode(out),
             TaskTarget::Application(name, id) => (21u8, name.clone(), *id).encode(out),
             TaskTarget::DataRepair => 22u8.encode(out),
+            TaskTarget::AttributeScan => 23u8.encode(out),
             TaskTarget::IdnIndex(tld) => (9u8, *tld).encode(out),
             TaskTarget::DomainCase(number) => (10u8, *number).encode(out),
             TaskTarget::RegistryLock(name) => {
@@ -154,6 +163,7 @@ impl Key for TaskTarget {
             20 => u64::decode(b).map(TaskTarget::Maintenance),
             21 => Ok(TaskTarget::Application(DomainName::decode(b)?, u64::decode(b)?)),
             22 => Ok(TaskTarget::DataRepair),
+            23 => Ok(TaskTarget::AttributeScan),
             kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
         }
     }
@@ -179,6 +189,7 @@ impl fmt::Display for TaskTarget {
             TaskTarget::RegistryLock(name) | TaskTarget::Application(name, _) => name.fmt(f),
             TaskTarget::ListChange(number) => write!(f, "list change {number}"),
             TaskTarget::DataRepair => f.write_str("data"),
+            TaskTarget::AttributeScan => f.write_str("host attributes"),
         }
     }
 }
@@ -369,6 +380,7 @@ pub(crate) fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<Sc
         TaskTarget::RegistryLock(name) => crate::registry_lock::next_task(db, name)?,
         TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
         TaskTarget::DataRepair => crate::integrity::RepairState::load(db)?.next_task(),
+        TaskTarget::AttributeScan => domain::attribute_links::next_task(db)?,
     })
 }
 
@@ -522,6 +534,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
         TaskTarget::RegistryLock(name) => crate::registry_lock::run_task(ctx, name),
         TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
         TaskTarget::DataRepair => crate::integrity::run_task(ctx),
+        TaskTarget::AttributeScan => Ok(domain::attribute_links::run_task(ctx)?),
     }
 }
 

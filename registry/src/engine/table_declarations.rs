@@ -11,6 +11,7 @@ use crate::{
     crypto::document,
     delivery::{Channel, DeliveryState},
     disclosure::Requester,
+    domain::attribute_links,
     indexes,
     integrity::{
         Check, Stage,
@@ -380,6 +381,10 @@ declare! {
     BULK_JOB: none();
     BULK_RUNNING: index_of(&BULK_JOB, |number, it| list(it.running_key(*number)), |key| key.1);
     BULK_RESULT: none();
+    ATTRIBUTE_LINK: has_entries_of(&DOMAIN, |db, name, _| attribute_links::entries(db, name))
+        .only_if(attribute_links::is_complete)
+        .has_only(DOMAIN.meta(), |db, key, _| attribute_links::is_used(db, key));
+    ATTRIBUTE_SCAN: deadline(|db, _, _| task_of(db, &TaskTarget::AttributeScan));
     DATA_REPAIR: deadline(|db, _, _| task_of(db, &TaskTarget::DataRepair));
     // The past: it names what existed then.
     JOURNAL: none();

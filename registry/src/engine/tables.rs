@@ -80,6 +80,10 @@ pub const COPY_QUEUE: Index<DomainName> = Index::new(76, "copy_queue");
 pub const DOMAIN_CONTACT: Index<(ContactId, DomainName)> = Index::new(8, "domain_contact");
 /// (host, domain): makes a host `linked`.
 pub const DOMAIN_HOST: Index<(HostId, DomainName)> = Index::new(9, "domain_host");
+/// (host attribute with its labels from the right, domain): the attributes below another registrable name.
+pub const ATTRIBUTE_LINK: Index<(String, DomainName)> = Index::new(205, "attribute_link");
+/// 0 → how far the search for those attributes is, while it runs.
+pub const ATTRIBUTE_SCAN: Table<u8, crate::domain::AttributeScan> = Table::new(206, "attribute_scan");
 pub const HOST: Table<HostId, Host> = Table::new(10, "host").cached();
 pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name").cached();
 /// (superordinate domain, host)

@@ -5,7 +5,7 @@ use super::{BuildProgress, any_link, entry::Entry, link_groups};
 use crate::{
     ContactId, DomainName, ObjectId, RegistrarId,
     engine::tables::{CASE, CASE_QUEUE, CONTACT, DOMAIN_CONTACT},
-    verification::{VerificationCase, cases_of},
+    verification::{VerificationCase, stored_cases_of},
 };
 use std::collections::BTreeSet;
 use storage::{Read, StorageError, Tx};
@@ -57,7 +57,7 @@ pub(super) fn refresh(
     contact: ContactId,
     registrar: RegistrarId,
 ) -> Result<(), StorageError> {
-    for (tld, case) in cases_of(&*tx, contact)? {
+    for (tld, case) in stored_cases_of(&*tx, contact)? {
         if !progress.includes(&CASE, &(contact, tld.clone())) {
             continue;
         }

@@ -19,7 +19,7 @@ use crate::{
     },
     host::Host,
     launch::Application,
-    verification::{VerificationCase, cases_of},
+    verification::{VerificationCase, stored_cases_of},
 };
 use std::{collections::BTreeMap, fmt::Debug, ops::Bound};
 use storage::{Key, Read, Record, StorageError, Table, Tx};
@@ -148,7 +148,7 @@ impl Comparison<'_> {
                 break;
             }
             for contact in domain.contact_ids() {
-                for (tld, case) in cases_of(db, contact)? {
+                for (tld, case) in stored_cases_of(db, contact)? {
                     if self.progress.includes(&CASE, &(contact, tld.clone())) {
                         let entry = case_queue::entry(domain.sponsor, contact, &tld, &case);
                         self.look_up(&(DOMAIN.meta().name, &name), &entry)?;

@@ -47,7 +47,7 @@ pub(crate) use ledger_sums::stored_sums;
 pub use ledger_sums::{LedgerGroup, LedgerSum, MonthSums, month_sums};
 pub use link_counts::LinkGroup;
 pub(crate) use link_counts::{any_link, count_links, first_registered, is_counted, link_groups};
-pub(crate) use object_names::{Referrer, first_reference, hosts_at_or_below, sponsored_names};
+pub(crate) use object_names::{Referrer, first_reference, hosts_at_or_below, reversed, sponsored_names};
 pub(crate) use registrar_journal::registrar_rows;
 pub(crate) use sources::{
     on_case_write, on_contact_write, on_domain_write, on_host_write, on_restriction_write,

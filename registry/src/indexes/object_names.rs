@@ -26,7 +26,7 @@ pub(crate) fn sponsored_names(
 }
 
 /// `ns1.a.example` becomes `example.a.ns1`, and the other way round.
-fn reversed(name: &str) -> String {
+pub(crate) fn reversed(name: &str) -> String {
     Vec::from_iter(name.rsplit('.')).join(".")
 }
 

@@ -133,7 +133,17 @@ impl Application {
         for id in &self.domain.hosts {
             hosts.extend(db.has(&HOST, id)?.then_some(*id));
         }
-        Ok(Domain { hosts, ..self.domain.clone() })
+
+        let mut attributes = Vec::new();
+        for attribute in &self.domain.attributes {
+            let above =
+                crate::tld::locate(db, &attribute.name)?.registrable().filter(|above| *above != self.name);
+            let purge = above.map(|above| crate::domain::last_purge(db, &above)).transpose()?.flatten();
+            if purge <= Some(self.domain.row) || !crate::Feature::PurgeEndsAllReferences.is_on(db)? {
+                attributes.push(attribute.clone());
+            }
+        }
+        Ok(Domain { hosts, attributes, ..self.domain.clone() })
     }
 
     pub(super) fn next_task(&self) -> Option<ScheduledTask> {

@@ -26,7 +26,11 @@ impl Rule for ApplicationUpdate {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let old = self.application.load_undecided(ctx, &self.update.name)?;
-        let domain = self.update.change_application(ctx, &old.name, &old.current_domain(ctx)?)?;
+        let mut domain = self.update.change_application(ctx, &old.name, &old.current_domain(ctx)?)?;
+        // Its name servers are now newer than all purges so far.
+        if crate::Feature::PurgeEndsAllReferences.is_on(&*ctx)? {
+            domain.row = ctx.row;
+        }
         write(ctx, Some(&old), Some(&Application { domain, ..old.clone() }))?;
         Ok(Reply::Ok)
     }

@@ -142,6 +142,13 @@ pub enum PollMessage {
     Application(Box<crate::launch::ApplicationMessage>),
     /// Only text: a staff user made or changed a credential. `name` is that of a token or a user, otherwise empty.
     CredentialChanged { kind: CredentialKind, name: String },
+    /// Only text: the harmful deadlines of a TLD are moved to `until`.
+    TldPaused {
+        tld: String,
+        #[serde(with = "storage::Since::<6>")]
+        until: Timestamp,
+        is_outage: bool,
+    },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -298,6 +305,7 @@ impl fmt::Display for PollMessage {
             }
             PollMessage::Application(message) => message.fmt(f),
             PollMessage::CredentialChanged { kind, name } => credential_changed(f, *kind, name),
+            PollMessage::TldPaused { tld, until, is_outage } => tld_paused(f, tld, *until, *is_outage),
             PollMessage::DsChanged { domain, ds } => ds_changed(f, &domain.name, ds),
             PollMessage::DnssecProblem { name, findings } => dnssec_problem(f, name, findings),
             PollMessage::Case { case, notice } => write!(f, "{case}: {notice}"),
@@ -402,6 +410,15 @@ fn credential_changed(f: &mut fmt::Formatter<'_>, kind: CredentialKind, name: &s
         CredentialKind::User => write!(f, "changed the access of your user {name}"),
     }?;
     f.write_str("; tell the registry if you didn't ask for this")
+}
+
+fn tld_paused(f: &mut fmt::Formatter<'_>, tld: &str, until: Timestamp, is_outage: bool) -> fmt::Result {
+    let cause = if is_outage { "after an outage, " } else { "" };
+    write!(
+        f,
+        "{cause}deadlines in {tld} are paused until {until}: no deadline suspends, deletes, releases or transfers a \
+         domain before then; expiry dates and automatic renewals are unchanged"
+    )
 }
 
 fn ds_changed(f: &mut fmt::Formatter<'_>, name: &DomainName, ds: &[Ds]) -> fmt::Result {

@@ -187,8 +187,8 @@ impl<'v> JournalCounter<'v> {
         row: &JournalRow,
         was: &DomainPrevious,
     ) -> Result<(), StorageError> {
-        let is_deadline =
-            row.due.is_some() && row.bulk.is_none() && &*row.command != crate::sandbox::SHIFT_TASK;
+        let moves_dates = [crate::sandbox::SHIFT_TASK, tld::DEFER_TASK].contains(&&*row.command);
+        let is_deadline = row.due.is_some() && row.bulk.is_none() && !moves_dates;
         if is_deadline && matches!(was.stage, Some(DomainStage::PendingRestore { .. })) {
             let sponsor = was.sponsor.or(self.sponsor(row)?);
             self.add(name.as_str(), effective(row), sponsor, Figure::RestoredWithoutReport, 1);

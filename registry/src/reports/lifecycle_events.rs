@@ -297,9 +297,14 @@ fn kind_after_stage(row: &JournalRow, was: &DomainStage) -> Option<LifecycleEven
     }
     let stays = charges(row).next().is_some() || [SHIFT_TASK, "domain_exempt"].contains(&&*row.command);
     match was {
-        DomainStage::Active if &*row.command == "expire" => Some(LifecycleEventKind::Expire),
+        _ if &*row.command == crate::tld::DEFER_TASK => None,
+        DomainStage::Active | DomainStage::Expired { .. } if &*row.command == "expire" => {
+            Some(LifecycleEventKind::Expire)
+        }
         DomainStage::Active => Some(LifecycleEventKind::Delete),
-        DomainStage::OnHold { .. } if !stays => Some(LifecycleEventKind::Delete),
+        DomainStage::Expired { .. } | DomainStage::OnHold { .. } if !stays => {
+            Some(LifecycleEventKind::Delete)
+        }
         _ => None,
     }
 }

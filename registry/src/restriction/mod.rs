@@ -138,6 +138,17 @@ impl Restrictions {
         self.saved.iter().chain(self.replacements()).flat_map(|set| &set.hosts)
     }
 
+    /// The same for host attributes.
+    pub(crate) fn attributes(&self) -> impl Iterator<Item = &HostAttribute> {
+        self.saved.iter().chain(self.replacements()).flat_map(|set| &set.attributes)
+    }
+
+    fn server_sets_mut(&mut self) -> impl Iterator<Item = &mut NameServerSet> {
+        let replacements =
+            self.all.iter_mut().filter_map(|(_, restriction)| restriction.name_servers.as_mut());
+        self.saved.iter_mut().chain(replacements)
+    }
+
     /// The hosts that the domain doesn't use now, but may get back. They stay linked, so that nobody deletes them.
     fn spare_links(&self, name: &DomainName, domain: &Domain) -> BTreeSet<(HostId, DomainName)> {
         self.hosts().filter(|id| !domain.hosts.contains(id)).map(|id| (*id, name.clone())).collect()
@@ -228,14 +239,27 @@ pub(crate) fn forget_host(
 ) -> Result<(), StorageError> {
     let Some(old) = by_name(ctx, name)? else { return Ok(()) };
     let mut new = old.clone();
-    let replacements = new.all.iter_mut().filter_map(|(_, restriction)| restriction.name_servers.as_mut());
-    for set in new.saved.iter_mut().chain(replacements) {
+    for set in new.server_sets_mut() {
         set.hosts.retain(|id| *id != host);
     }
     if new.has_dispute_lock() {
         new.covered = covered_objects::ids(&new, domain);
     }
     ctx.reindex(&DOMAIN_HOST, old.spare_links(name, domain), new.spare_links(name, domain))?;
+    write(ctx, name, Some(&old), Some(&new))
+}
+
+/// The same for a host attribute.
+pub(crate) fn forget_attribute(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    server: &DomainName,
+) -> Result<(), StorageError> {
+    let Some(old) = by_name(ctx, name)? else { return Ok(()) };
+    let mut new = old.clone();
+    for set in new.server_sets_mut() {
+        set.attributes.retain(|attribute| attribute.name != *server);
+    }
     write(ctx, name, Some(&old), Some(&new))
 }
 
@@ -266,6 +290,7 @@ pub(crate) fn write(
 ) -> Result<(), StorageError> {
     ctx.set_row(&RESTRICTION, name, old, new)?;
     crate::indexes::on_restriction_write(ctx, name, old, new)?;
+    domain::attribute_links::update(ctx, name, old.into_iter().flat_map(Restrictions::attributes))?;
     let keys = |row: Option<&Restrictions>| -> Vec<(u64, DomainName)> {
         row.into_iter().flat_map(|row| &row.covered).map(|id| (*id, name.clone())).collect()
     };

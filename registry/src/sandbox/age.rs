@@ -129,7 +129,8 @@ impl Domain {
         match &mut new.stage {
             DomainStage::Active => {}
             DomainStage::PendingCreate(pending) => dates.push(&mut pending.until),
-            DomainStage::OnHold { until }
+            DomainStage::Expired { until }
+            | DomainStage::OnHold { until }
             | DomainStage::Redemption { until, .. }
             | DomainStage::PendingRestore { until, .. }
             | DomainStage::PendingDelete { until, .. } => dates.push(until),

@@ -59,6 +59,9 @@ impl Rule for SandboxPoll {
         if !Feature::StaffAccessNotices.is_on(ctx)? {
             messages.retain(|message| !matches!(message, PollMessage::CredentialChanged { .. }));
         }
+        if !Feature::TldPauses.is_on(ctx)? {
+            messages.retain(|message| !matches!(message, PollMessage::TldPaused { .. }));
+        }
         messages.retain(|message| self.kind.as_deref().is_none_or(|kind| kind == sample_kind(message)));
         if messages.is_empty() {
             return Err(SandboxError::SampleKind.into());
@@ -167,6 +170,7 @@ samples! { it;
     "application_decided": Application(_) => it.application(ApplicationStatus::Allocated),
     "credential_changed": CredentialChanged { .. } =>
         CredentialChanged { kind: CredentialKind::Token, name: "sample-token".into() },
+    "tld_paused": TldPaused { .. } => TldPaused { tld: "example".into(), until: it.at.plus_days(7), is_outage: false },
 }
 
 fn euros(amount: i64) -> Money {

@@ -9,7 +9,10 @@ use crate::{
         domain_name::{DomainName, NameRef},
     },
 };
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 use storage::{Read, StorageError};
 
 /// The TLDs of one state.
@@ -18,6 +21,8 @@ pub struct TldCache {
     all: BTreeMap<Box<[u8]>, CachedTld>,
     /// Whether any TLD verifies its registrants.
     pub(crate) verify: bool,
+    /// The registrable names that any `dns` key mentions.
+    mentioned: BTreeSet<Box<[u8]>>,
 }
 
 #[derive(Debug)]
@@ -46,7 +51,19 @@ impl TldCache {
             (name.as_str().as_bytes().into(), CachedTld { tld: Arc::new(tld), is_parent })
         };
         let verify = tlds.iter().any(|(_, tld)| !tld.policy.verify.is_empty());
-        Ok(TldCache { all: tlds.into_iter().map(of_row).collect(), verify })
+        let names: Vec<_> =
+            tlds.iter().flat_map(|(name, tld)| tld.policy.dns.mentioned_names(name)).collect();
+
+        let mut cache =
+            TldCache { all: tlds.into_iter().map(of_row).collect(), verify, mentioned: BTreeSet::new() };
+        let domains = names.iter().filter_map(|name| cache.locate(name).registrable());
+        cache.mentioned = domains.map(|domain| domain.as_str().as_bytes().into()).collect();
+        Ok(cache)
+    }
+
+    /// Whether the `dns` key of any TLD has a name at or below this registrable one.
+    pub(crate) fn is_mentioned(&self, name: &[u8]) -> bool {
+        self.mentioned.contains(name)
     }
 
     /// Whether `is` holds for the policy of any TLD.

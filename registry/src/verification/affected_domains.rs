@@ -228,7 +228,9 @@ pub fn case_affecting(
     domain: &Domain,
     policy: &Policy,
 ) -> Result<Option<VerificationCase>, StorageError> {
-    Ok(case_of(db, name, domain, policy)?.filter(|case| case.affects(domain) && !domain.stage.is_deleted()))
+    let case =
+        case_of(db, name, domain, policy)?.filter(|case| case.affects(domain) && !domain.stage.is_deleted());
+    case.zip(name.parent()).map(|(case, tld_name)| case.deferred(db, &tld_name)).transpose()
 }
 
 /// The open case of a name's registrant, whether it concerns the name or not.

@@ -12,9 +12,9 @@ use crate::{
         rule_and_context::RuleContext,
         scheduler,
         scheduler::{ScheduledTask, TaskKind, TaskTarget},
-        tables::CASE,
+        tables::{CASE, TLD},
     },
-    tld::{Policy, VerifyBy},
+    tld::{Policy, TldCache, VerifyBy},
     types::{
         domain_name::DomainName,
         time::{HOUR_MS, Timestamp},
@@ -211,6 +211,26 @@ impl VerificationCase {
             reminders.filter(|reminder| *reminder > at && *reminder < deadline).min().unwrap_or(deadline);
     }
 
+    /// The case with its deadline at the end of the TLD's pause, if it would take effect in that.
+    pub(super) fn deferred(
+        &self,
+        db: &impl Read,
+        tld_name: &DomainName,
+    ) -> Result<VerificationCase, StorageError> {
+        let tlds = db.cached(TLD.meta(), TldCache::load)?;
+        let mut new = self.clone();
+        // The deletion of locked domains is tried again after the deadline.
+        if let Some(tld) = tlds.get(tld_name)
+            && let Some(until) = tld.paused_until(self.deadline().max(self.next))
+        {
+            match &mut new.delete {
+                Some(delete) => *delete = until,
+                None => new.hold = tld.policy.next_suspension_time(until),
+            }
+        }
+        Ok(new)
+    }
+
     /// Ends a review. The deadline moves by the time that it took.
     pub(super) fn resume(&mut self, policy: &Policy, at: Timestamp) {
         let Some(since) = self.review.take() else { return };
@@ -308,8 +328,20 @@ pub(crate) fn next(
     Ok(db.get(&CASE, &(id, tld_name.clone()))?.and_then(|case| case.next()))
 }
 
-/// The cases of a registrant, with their TLDs.
+/// The cases of a registrant, with their TLDs. Their deadlines allow for a pause.
 pub fn cases_of(
+    db: &impl Read,
+    contact: ContactId,
+) -> Result<Vec<(DomainName, VerificationCase)>, StorageError> {
+    let mut all = stored_cases_of(db, contact)?;
+    for (tld_name, case) in &mut all {
+        *case = case.deferred(db, tld_name)?;
+    }
+    Ok(all)
+}
+
+/// The same as they are stored.
+pub(crate) fn stored_cases_of(
     db: &impl Read,
     contact: ContactId,
 ) -> Result<Vec<(DomainName, VerificationCase)>, StorageError> {
@@ -323,7 +355,7 @@ pub(crate) fn remove_all(
     id: ContactId,
     contact: &Contact,
 ) -> Result<(), StorageError> {
-    for (tld_name, case) in cases_of(ctx, id)? {
+    for (tld_name, case) in stored_cases_of(ctx, id)? {
         let key = CaseKey::new(id, contact, &tld_name);
         write(ctx, &key, Some(&case), None)?;
         ctx.emit(case.event(&key, CaseTransition::Empty));

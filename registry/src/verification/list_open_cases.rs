@@ -92,6 +92,7 @@ pub fn page(
 fn item(db: &View, registrar: Option<RegistrarId>, key: &Key) -> Result<Option<CaseItem>, StorageError> {
     let Some(case) = db.get(&CASE, key)? else { return Ok(None) };
     let (id, tld_name) = key.clone();
+    let case = case.deferred(db, &tld_name)?;
     let object = format!("contact {id}");
     let contact = defect::contain(db, defect::READ, &object, contact::load_linked(db, id))?;
     if let Some(own) = registrar

@@ -27,7 +27,7 @@ pub(crate) use affected_domains::{ensure_current, overdue, preview_suspension};
 pub use apply_results::{LinkResponse, MailBounced, RegistrantResponse, VerificationReview};
 pub(crate) use apply_results::{attest, close_verified, resend_request, revise};
 pub use case::{CaseEvent, CaseReason, CaseTransition, VerificationCase, VerificationStatus, cases_of};
-pub(crate) use case::{next, remove_all};
+pub(crate) use case::{next, remove_all, stored_cases_of};
 pub use claim_types::{Claim, Claims, RegistrantKind};
 pub use evidence::{Evidence, VerificationMethod, VerifiedClaim, Verifier};
 pub use list_open_cases::{CaseItem, list, page};

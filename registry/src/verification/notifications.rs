@@ -24,6 +24,8 @@ pub(super) fn notify(
     names: &AffectedDomains,
     event: RegistrantEvent,
 ) -> Result<(), StorageError> {
+    let deferred = case.map(|case| case.deferred(ctx, &key.tld)).transpose()?;
+    let case = deferred.as_ref();
     for (to, (first, count)) in &names.sponsors {
         let state = state_with(contact, case.into_iter().map(|case| (&key.tld, case, *count)));
         let message = PollMessage::Registrant {
@@ -77,7 +79,7 @@ pub(super) fn email_registrant(
         name: names.first.clone(),
         names: names.count,
         registrar: sponsor.map(|(id, _)| *id),
-        until: Some(case.deadline()),
+        until: Some(case.deferred(ctx, &key.tld)?.deadline()),
     };
     mail::send_or_queue(ctx, contact.hashes.mail_hashes(), notice)?;
     Ok(())

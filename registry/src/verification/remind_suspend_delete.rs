@@ -87,18 +87,25 @@ pub(crate) fn run_task(
     tld_name: &DomainName,
 ) -> Result<&'static str, RuleError> {
     // registrants share the suspension limit and sometimes a mailbox, so the order matters
-    scheduler::ensure_none_before(
-        ctx,
-        TaskKind::Verification,
-        &TaskTarget::Case(handle.into(), tld_name.clone()),
-    )?;
+    let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
+    if !tlds.get(tld_name).is_some_and(|tld| tld.is_pause_end(ctx.at)) {
+        let task = TaskTarget::Case(handle.into(), tld_name.clone());
+        scheduler::ensure_none_before(ctx, TaskKind::Verification, &task)?;
+    }
 
     let (id, contact) = contact::by_handle(ctx, handle)?.ok_or(RuleError::Superseded)?;
     contact::ensure_current(ctx, &contact)?;
     let key = CaseKey::new(id, &contact, tld_name);
     let old = ctx.get(&CASE, &(id, tld_name.clone()))?.ok_or(RuleError::Superseded)?;
-    let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
     let policy = &tlds.get(tld_name).ok_or(RuleError::Superseded)?.policy;
+
+    // Reminders count back from the new deadline.
+    let mut deferred = old.deferred(ctx, tld_name)?;
+    if deferred != old {
+        deferred.schedule(ctx.at);
+        write(ctx, &key, Some(&old), Some(&deferred))?;
+        return Ok(crate::tld::DEFER_TASK);
+    }
 
     if old.is_suspended() && old.next >= old.deadline() {
         return delete(ctx, &key, &contact, &old);
@@ -202,10 +209,14 @@ fn delete(
     let (names, last) = next_batch(ctx, key, old, DELETED_MAX)?;
     ctx.count_changed(names.len());
     let mut lapsed = false;
-    for (name, domain) in &names {
-        if domain.statuses.has(Status::ServerDeleteProhibited) {
+    let reloads = Feature::PurgeEndsAllReferences.is_on(&*ctx)?;
+    for (name, loaded) in &names {
+        // The purge of an earlier name may have taken name servers from this one.
+        let current = if reloads { domain::by_name(&*ctx, name)? } else { Some(loaded.clone()) };
+        let Some(domain) = current.as_ref().filter(|it| !it.statuses.has(Status::ServerDeleteProhibited))
+        else {
             continue;
-        }
+        };
         if !domain::delete_unverified(ctx, name, domain, VerificationStatus::Lapsed { missing: old.wanted })?
         {
             return Ok("purge_hosts");

@@ -105,11 +105,11 @@ impl Rule for CaseDecide {
                     }
 
                     let policy = tld::by_name(ctx, &tld_name)?.ok_or(RuleError::Superseded)?.policy;
-                    let mut new = old.clone();
+                    let mut new = old.deferred(ctx, &tld_name)?;
                     let more = i64::from(days) * DAY_MS;
                     match &mut new.delete {
                         Some(delete) => *delete = delete.plus_ms(more),
-                        None => new.hold = policy.next_suspension_time(old.hold.plus_ms(more)),
+                        None => new.hold = policy.next_suspension_time(new.hold.plus_ms(more)),
                     }
                     new.schedule(ctx.at);
                     write(ctx, &key, Some(&old), Some(&new))?;

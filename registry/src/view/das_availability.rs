@@ -79,11 +79,12 @@ impl<'v> DasLookup<'v> {
             return Ok(DasStatus::Registered);
         }
 
-        // the rules decide about A-labels, their variants, lengths, patterns and applications
+        // the rules decide about A-labels, their variants, lengths, patterns, applications and the registry's own names
         let concerns_tables = !tld.policy.idn.is_empty()
             && (name.windows(4).any(|part| part == b"xn--")
                 || self.view.key_filter(&VARIANT_SET)?.may_contain(&(tld.id, label), scratch)?);
-        if concerns_tables || tld.policy.restricts_labels() || applied_tlds.contains(&tld.id) {
+        let is_own = tlds.is_mentioned(name);
+        if concerns_tables || is_own || tld.policy.restricts_labels() || applied_tlds.contains(&tld.id) {
             return das(self.view, &String::from_utf8_lossy(name));
         }
 

@@ -36,7 +36,8 @@ pub fn drop_list(
     let is_indexed = indexes::has_objects(db)?;
 
     // The index lacks only the domains that an overdue task will delete.
-    let horizon = if is_indexed { now } else { policy.release_time(now.plus_days(policy.redemption_days)) };
+    let last_release = policy.release_time(tld.defer(now).plus_days(policy.redemption_days));
+    let horizon = if is_indexed { now } else { last_release };
     let tasks = db.keys(&DUE, ..(horizon.plus_ms(1).0, 0, TaskTarget::Domain(DomainName::lowest())));
     let due = tasks.filter_map(|key| match key {
         Ok((.., TaskTarget::Domain(name))) => name.is_child_of(tld_name).then_some(Ok(name)),
@@ -57,7 +58,8 @@ pub fn drop_list(
             }
             _ => continue,
         };
-        if tld::label_entry(db, tld, &entry.name)?.is_none_or(|label| label.kind.is_none()) {
+        let is_listed = tld::label_entry(db, tld, &entry.name)?.is_some_and(|label| label.kind.is_some());
+        if !is_listed && !tld::is_own_name(db, tld, &entry.name)? {
             list.insert(entry);
         }
         if list.len() > DROP_LIST_MAX {

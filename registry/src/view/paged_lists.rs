@@ -202,7 +202,8 @@ pub fn pending_restores(
 ) -> impl Iterator<Item = Result<(Timestamp, DomainName), StorageError>> {
     let first = |id| (id, i64::MIN, DomainName::lowest());
     let keys = db.keys(&RESTORE_REPORT_DUE, first(registrar)..first(registrar.successor()));
-    keys.map(|key| key.map(|(_, until, name)| (Timestamp(until), name)))
+    let deferred = |(_, until, name)| Ok((crate::tld::defer_for(db, &name, Timestamp(until))?, name));
+    keys.map(move |key| key.and_then(deferred))
 }
 
 /// The bank's reference and the number of each transaction, last booking day first.

@@ -5,17 +5,19 @@
 
 use super::{
     BATCH_MAX, PublishedZone, WithheldRemoval, ZonePublish, affected_names::affected_names,
-    next_version::ZoneDraft, publication_checks, read_published::name_at,
+    next_version::ZoneDraft, publication_checks, read_published::name_at, reused_names::DroppedServers,
 };
 use crate::{
-    ObjectId, TldId,
+    Feature, ObjectId, TldId,
     cluster::restore_hold,
+    domain,
     engine::{
         event::Event,
         journal::JournalKey,
+        record_with_history::RecordChange,
         tables::{DOMAIN, IMPORT, JOURNAL, TLD, ZONE, ZONE_NODE, ZONE_WITHHELD},
     },
-    tld::{DnsPolicy, Tld, TldCache},
+    tld::{self, DnsPolicy, Tld, TldCache},
     types::domain_name::DomainName,
 };
 use std::{
@@ -37,6 +39,7 @@ pub struct ZoneFollower {
     /// How far the journal has been read.
     read: Option<JournalKey>,
     zones: BTreeMap<DomainName, PendingWork>,
+    dropped: DroppedServers,
 }
 
 /// The work that waits for one zone.
@@ -49,6 +52,26 @@ struct PendingWork {
     sent_upto: Option<JournalKey>,
     /// The last decision of staff for which the withheld names were added.
     rechecked: JournalKey,
+    /// Whether [`ZoneFollower::dropped`] has the names that were withheld before this follower began.
+    has_noted_withheld: bool,
+    /// Some of the names belong to a new registration that can't be published yet.
+    waiting_names: Vec<DomainName>,
+}
+
+/// What may keep a new registration out of its zone.
+#[derive(Clone, Copy)]
+struct Obstacles<'b> {
+    blocked: &'b [DomainName],
+    /// Set while the journal is not read to its end. Nothing is known about the users of a name that was purged later.
+    unread_after: Option<JournalKey>,
+}
+
+impl Obstacles<'_> {
+    fn has_unread_purge(self, view: &View, name: &DomainName) -> Result<bool, StorageError> {
+        let Some(read) = self.unread_after else { return Ok(false) };
+        let Some(above) = tld::locate(view, name)?.registrable() else { return Ok(false) };
+        Ok(domain::last_purge(view, &above)? > Some(read))
+    }
 }
 
 /// The progress of a check of a whole zone: first the registered names, then the published ones.
@@ -84,6 +107,9 @@ impl ZoneFollower {
         self.zones.iter_mut().for_each(|(name, pending)| pending.forget_published(tlds.get(name)));
 
         let reads_on = self.read_journal(view, &tlds)?;
+        let blocked = self.blocked_names(view, &tlds)?;
+        let unread_after =
+            if reads_on && Feature::PurgeEndsAllReferences.is_on(view)? { self.read } else { None };
         let mut step = FollowerStep { more: reads_on, ..FollowerStep::default() };
         for (name, pending) in &mut self.zones {
             let Some(tld) = policies.get(name) else { continue };
@@ -95,18 +121,51 @@ impl ZoneFollower {
             if let Some(zone) = zone {
                 pending.add_withheld(view, zone)?;
             }
-            let names = pending.next(view, name, tld, zone)?;
+            let blocked = Vec::from_iter(blocked.iter().filter(|it| it.is_subdomain_of(name)).cloned());
+            let names = pending.next(view, name, tld, zone, Obstacles { blocked: &blocked, unread_after })?;
             step.more |= pending.sweep.is_some();
             let is_built_whole = zone.is_none_or(|zone| zone.serial.is_none() || zone.is_next_at_once);
             let awaits_inner = is_built_whole && has_inner_zone_to_open(view, name, &policies)?;
-            let upto = if pending.is_done(&names) && !reads_on && !awaits_inner { self.read } else { None };
-            if needs_publish(view, name, tld, zone, &names, upto)? {
+            let done = if pending.is_done(&names) && !reads_on && !awaits_inner { self.read } else { None };
+            let upto = done.filter(|_| pending.waiting_names.is_empty());
+            // Without the cursor, only an approval or a version that is built whole has an end to announce.
+            let needs_end = is_built_whole || zone.is_some_and(|zone| zone.approved.is_some());
+            let unblocked_upto = done.filter(|_| upto.is_none() && needs_end);
+            if needs_publish(view, name, tld, zone, &names, upto.or(unblocked_upto))? {
                 pending.sent_upto = upto.filter(|upto| zone.is_some_and(|zone| zone.cursor < *upto));
-                step.publish.push(ZonePublish { zone: name.clone(), names, upto });
+                step.publish.push(ZonePublish { zone: name.clone(), names, upto, blocked, unblocked_upto });
             }
         }
 
         Ok(step)
+    }
+
+    /// The purged names that old delegations lead to. If one is registered again, those are due, even if they are withheld.
+    fn blocked_names(
+        &mut self,
+        view: &View,
+        zones: &BTreeMap<DomainName, PublishedZone>,
+    ) -> Result<Vec<DomainName>, StorageError> {
+        for (name, pending) in self.zones.iter_mut().filter(|(_, pending)| !pending.has_noted_withheld) {
+            for key in zones
+                .get(name)
+                .into_iter()
+                .flat_map(|zone| view.row_keys(&ZONE_WITHHELD, zone.id.name_keys()))
+            {
+                self.dropped.note(view, &key?.1)?;
+            }
+            pending.has_noted_withheld = true;
+        }
+
+        let blocked = self.dropped.blocked(view)?;
+        for name in &blocked {
+            let Some(successor) = view.get(&DOMAIN, name)? else { continue };
+            let users = self.dropped.users_of(name).take(BATCH_MAX).cloned();
+            // Its own glue is due afterwards, and no event names that.
+            let glue = successor.attributes.into_iter().map(|attribute| attribute.name);
+            Vec::from_iter(users.chain(glue)).iter().for_each(|name| self.enqueue(name));
+        }
+        Ok(blocked)
     }
 
     /// Adds zones that are new to the follower. A zone that was never complete is checked from the beginning.
@@ -143,7 +202,20 @@ impl ZoneFollower {
                 if has_withheld && let Event::Domain { name, .. } = event {
                     self.enqueue(name);
                 }
-                match affected_names(view, event)? {
+                let names = affected_names(view, event)?;
+                match event {
+                    Event::Domain {
+                        name,
+                        change: RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. },
+                    } if was.hosts.is_some() || was.attributes.is_some() => {
+                        self.dropped.note(view, name)?;
+                    }
+                    Event::Host { change: RecordChange::Updated { was, .. }, .. } if was.name.is_some() => {
+                        names.iter().flatten().try_for_each(|user| self.dropped.note(view, user))?;
+                    }
+                    _ => {}
+                }
+                match names {
                     Some(names) => names.iter().for_each(|name| self.enqueue(name)),
                     None => self.zones.values_mut().for_each(|pending| pending.sweep = Some(BEGIN)),
                 }
@@ -199,16 +271,24 @@ impl PendingWork {
         zone: &DomainName,
         tld: &Tld,
         published: Option<&PublishedZone>,
+        obstacles: Obstacles<'_>,
     ) -> Result<Vec<DomainName>, StorageError> {
         if self.names.len() < BATCH_MAX {
             self.advance_sweep(view, zone, tld.id)?;
         }
         let mut found = Vec::new();
         let mut settled = Vec::new();
+        self.waiting_names.clear();
         for name in self.names.iter().take(ROWS_MAX) {
-            if is_due(ZoneDraft::new(view, zone, tld.id)?, published, name)? {
+            if obstacles.has_unread_purge(view, name)? {
+                continue;
+            }
+            let draft = ZoneDraft::new(view, zone, tld.id)?.blocking(obstacles.blocked);
+            let must_wait = draft.must_wait(name)?;
+            self.waiting_names.extend(must_wait.then(|| name.clone()));
+            if is_due(draft, published, name)? {
                 found.push(name.clone());
-            } else {
+            } else if !must_wait {
                 settled.push(name.clone());
             }
             if found.len() == BATCH_MAX {
@@ -219,9 +299,10 @@ impl PendingWork {
         Ok(found)
     }
 
-    /// Whether only these names are left to do.
+    /// Whether only these names, which are sorted, and blocked ones are left to do.
     fn is_done(&self, names: &[DomainName]) -> bool {
-        self.sweep.is_none() && self.names.len() == names.len()
+        let others = self.waiting_names.iter().filter(|name| names.binary_search(name).is_err());
+        self.sweep.is_none() && self.names.len() == names.len() + others.count()
     }
 
     fn advance_sweep(&mut self, view: &View, zone: &DomainName, id: TldId) -> Result<(), StorageError> {

@@ -3,7 +3,7 @@
 //! Only `records_of_name` decides which records a name has in a zone, based on the registry's tables. The published version
 //! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
 //! the journal, and [`ZonePublish`] updates the published version in batches. `publication_checks` checks each batch first,
-//! and `removal_guard` withholds mass removals.
+//! and `removal_guard` withholds mass removals. `reused_names` keeps old delegations from leading to a new registrant.
 //!
 //! `cds` and `findings` take in what the scanner sees at the name servers of domains.
 //!
@@ -28,6 +28,8 @@ mod records_of_name;
 mod removal_guard;
 mod removal_source;
 mod remove;
+mod reused_names;
+mod sample;
 mod scan_targets;
 mod shrink_approval;
 mod signing_status;
@@ -63,6 +65,7 @@ pub use read_published::{
 pub use removal_guard::{RemovalGuard, WithheldRemoval, withheld_after};
 pub use removal_source::RemovalSource;
 pub(crate) use remove::remove;
+pub use sample::sample_delegations;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
 pub(crate) use shrink_approval::approve_shrink;
 pub use shrink_approval::removals_left;

@@ -3,7 +3,7 @@
 use super::{RecordsChange, ZoneNode, own_records, records_of_name, sort_key};
 use crate::{
     Feature, TldId,
-    engine::tables::{TLD, ZONE_NODE},
+    engine::tables::{DOMAIN, TLD, ZONE_NODE, ZONE_WITHHELD},
     tld::{DnsPolicy, Tld, TldCache},
     types::domain_name::DomainName,
 };
@@ -27,12 +27,46 @@ pub(super) struct ZoneDraft<'d, D> {
     pub zone: &'d DomainName,
     id: TldId,
     pub nodes: BTreeMap<DomainName, NodeChange>,
+    /// Sorted; see [`super::reused_names`].
+    blocked: &'d [DomainName],
 }
 
 impl<'d, D: Read> ZoneDraft<'d, D> {
     /// `id`: the zone's number.
     pub fn new(db: &'d D, zone: &'d DomainName, id: TldId) -> Result<ZoneDraft<'d, D>, StorageError> {
-        Ok(ZoneDraft { db, tlds: db.cached(TLD.meta(), TldCache::load)?, zone, id, nodes: BTreeMap::new() })
+        Ok(ZoneDraft {
+            db,
+            tlds: db.cached(TLD.meta(), TldCache::load)?,
+            zone,
+            id,
+            nodes: BTreeMap::new(),
+            blocked: &[],
+        })
+    }
+
+    pub fn blocking(self, blocked: &'d [DomainName]) -> ZoneDraft<'d, D> {
+        ZoneDraft { blocked, ..self }
+    }
+
+    fn blocked_at_or_above(&self, name: &DomainName) -> Option<DomainName> {
+        if self.blocked.is_empty() {
+            return None;
+        }
+        name.suffixes().find(|above| self.blocked.binary_search(above).is_ok())
+    }
+
+    /// Whether a name belongs to a new registration that can't be published yet.
+    pub fn must_wait(&self, name: &DomainName) -> Result<bool, StorageError> {
+        self.blocked_at_or_above(name).map_or(Ok(false), |blocked| self.db.has(&DOMAIN, &blocked))
+    }
+
+    /// Whether the delegation of a name that must wait has to go meanwhile. It does if it is known to be the former
+    /// registrant's, or if it blocks another name, which may in turn block this one.
+    fn has_obsolete_delegation(&mut self, name: &DomainName) -> Result<bool, StorageError> {
+        let servers = self.node(name)?.new.records.ns.clone();
+        let blocks =
+            |server: &DomainName| self.blocked_at_or_above(server).is_some_and(|other| other != *name);
+        Ok(servers.iter().any(blocks) || self.db.has(&ZONE_WITHHELD, &(self.id, name.clone()))?)
     }
 
     pub fn node(&mut self, name: &DomainName) -> Result<&mut NodeChange, StorageError> {
@@ -48,7 +82,13 @@ impl<'d, D: Read> ZoneDraft<'d, D> {
 
     /// Updates a name to the present state of the registry.
     pub fn visit(&mut self, name: &DomainName) -> Result<(), StorageError> {
-        let (ns, ds) = records_of_name::delegation(self.db, &self.tlds, self.zone, name)?;
+        let (ns, ds) = if !self.must_wait(name)? {
+            records_of_name::delegation(self.db, &self.tlds, self.zone, name)?
+        } else if self.has_obsolete_delegation(name)? {
+            Default::default()
+        } else {
+            return self.refresh(name);
+        };
         let records = &mut self.node(name)?.new.records;
         records.ds = ds;
         let old = mem::replace(&mut records.ns, ns.clone());
@@ -87,6 +127,11 @@ impl<'d, D: Read> ZoneDraft<'d, D> {
         let addresses = match uses {
             0 => Some(Vec::new()),
             _ if self.tlds.get(self.zone).is_some_and(is_own) => Some(Vec::new()),
+            _ if self.blocked_at_or_above(server).is_some()
+                && records_of_name::set_by_policy(&self.tlds, server).is_none() =>
+            {
+                None
+            }
             _ => match records_of_name::addresses(self.db, &self.tlds, server)? {
                 Some(addresses) if addresses.is_empty() && self.is_needed_as_glue(server)? => None,
                 addresses => addresses,
@@ -98,8 +143,14 @@ impl<'d, D: Read> ZoneDraft<'d, D> {
         Ok(())
     }
 
-    /// Whether a server's own domain is still delegated to it, as a domain is whose removal is withheld.
+    /// Whether it is a server of the zone itself, or its own domain is still delegated to it, as a domain is whose removal
+    /// is withheld.
     fn is_needed_as_glue(&mut self, server: &DomainName) -> Result<bool, StorageError> {
+        let serves_zone = self.tlds.get(self.zone).is_some_and(|tld| tld.policy.dns.server(server).is_some());
+        if serves_zone && Feature::PolicyAddressWins.is_on(self.db)? {
+            return Ok(true);
+        }
+
         let Some(domain) = server.suffixes().find(|above| above.is_child_of(self.zone)) else {
             return Ok(false);
         };

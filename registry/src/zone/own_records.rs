@@ -23,7 +23,9 @@ const TTL_MAX: u32 = 604_800;
 
 const A: u16 = 1;
 const CNAME: u16 = 5;
+const MX: u16 = 15;
 const AAAA: u16 = 28;
+const SRV: u16 = 33;
 const DS: u16 = 43;
 const SSHFP: u16 = 44;
 const TLSA: u16 = 52;
@@ -55,8 +57,8 @@ const TYPES: [(&str, u16, &[Field], &str); 10] = {
         ("CAA", 257, &[U8, Tag, Value], "0 issue \"ca.example\""),
         ("CNAME", CNAME, &[Name], "host.example."),
         ("DS", DS, &[U16, U8, U8, Hex], "12345 13 2 49FD…"),
-        ("MX", 15, &[U16, Name], "10 mail.example."),
-        ("SRV", 33, &[U16, U16, U16, Name], "0 0 43 whois.example."),
+        ("MX", MX, &[U16, Name], "10 mail.example."),
+        ("SRV", SRV, &[U16, U16, U16, Name], "0 0 43 whois.example."),
         ("SSHFP", SSHFP, &[U8, U8, Hex], "4 2 49FD…"),
         ("TLSA", TLSA, &[U8, U8, U8, Hex], "3 1 1 49FD…"),
         ("TXT", 16, &[Strings], "\"some text\""),
@@ -188,6 +190,24 @@ impl OwnRecord {
         let (&[high, low, algorithm, digest_type], digest) = self.data.split_first_chunk::<4>()?;
         let key_tag = u16::from_be_bytes([high, low]);
         (self.rtype == DS).then(|| Ds { key_tag, algorithm, digest_type, digest: digest.into() })
+    }
+
+    /// The name that a CNAME, MX or SRV record points to, without the final dot.
+    pub fn target(&self) -> Option<String> {
+        let start = match self.rtype {
+            CNAME => 0,
+            MX => 2,
+            SRV => 6,
+            _ => return None,
+        };
+        let mut labels = Vec::new();
+        let mut rest = self.data.get(start..)?;
+        while let Some((&length, after)) = rest.split_first().filter(|(length, _)| **length > 0) {
+            let (label, next) = after.split_at_checked(length.into())?;
+            labels.push(String::from_utf8_lossy(label));
+            rest = next;
+        }
+        Some(labels.join("."))
     }
 
     /// The label directly below the zone; `None` at the apex.

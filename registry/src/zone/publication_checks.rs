@@ -116,12 +116,14 @@ pub(super) fn check_apex<D: Read>(
         return Ok(Some(ZoneCheckFailure::NoServers));
     }
 
+    let policy_wins = Feature::PolicyAddressWins.is_on(draft.db)?;
     let mut contradiction = None;
     for server in
         dns.servers.iter().map(|server| &server.name).filter(|name| name.is_subdomain_of(draft.zone))
     {
         let addresses = records_of_name::addresses(draft.db, &draft.tlds, server)?;
-        if addresses.is_none_or(|addresses| addresses.is_empty()) {
+        let keeps_address = policy_wins && !draft.node(server)?.new.records.addresses.is_empty();
+        if !keeps_address && addresses.is_none_or(|addresses| addresses.is_empty()) {
             return Ok(Some(ZoneCheckFailure::NoAddress { server: server.clone() }));
         }
 
@@ -131,7 +133,7 @@ pub(super) fn check_apex<D: Read>(
             && !registered.is_empty()
             && (configured.len() != registered.len()
                 || configured.iter().any(|address| !registered.contains(address)));
-        if differs {
+        if differs && !policy_wins {
             contradiction.get_or_insert(ZoneCheckFailure::Contradiction { server: server.clone() });
         }
     }

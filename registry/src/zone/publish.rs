@@ -42,6 +42,12 @@ pub struct ZonePublish {
     pub names: Vec<DomainName>,
     /// After these names, all changes up to this journal row are published; `None`: more names wait.
     pub upto: Option<JournalKey>,
+    /// Purged names that old delegations still lead to, sorted. Nothing new is published at or below them.
+    #[serde(with = "storage::Since::<6>")]
+    pub blocked: Vec<DomainName>,
+    /// Like `upto`, if only blocked names still wait. The cursor stays back, so that the next leader finds them too.
+    #[serde(with = "storage::Since::<6>")]
+    pub unblocked_upto: Option<JournalKey>,
 }
 
 impl Rule for ZonePublish {
@@ -94,8 +100,9 @@ impl Rule for ZonePublish {
         if new.is_withholding() != was.is_withholding() {
             new.is_hold_lifted = was.is_withholding();
         }
-        new.move_cursor(self.upto, ctx);
-        new.is_next_at_once &= self.upto.is_none();
+        let is_last_batch = self.upto.or(self.unblocked_upto).is_some();
+        new.move_cursor(self, ctx);
+        new.is_next_at_once &= !is_last_batch;
         new.is_partial = new.is_next_at_once;
         let is_incremental = new.dns == was.dns && !was.is_partial;
         let is_changed = !changes.is_empty() || !is_incremental;
@@ -104,7 +111,7 @@ impl Rule for ZonePublish {
         }
 
         // A new zone gets its serial only with the last batch, so that it is never served incomplete.
-        let opens = was.serial.is_none() && self.upto.is_some();
+        let opens = was.serial.is_none() && is_last_batch;
         if opens {
             new.serial = Some(soa_serial::next(None, ctx.at));
             (new.at, new.opened) = (ctx.at, ctx.at);
@@ -130,7 +137,7 @@ impl ZonePublish {
         tld: &Tld,
         withheld: &BTreeSet<DomainName>,
     ) -> Result<ZoneDraft<'d, D>, StorageError> {
-        let mut draft = ZoneDraft::new(db, &self.zone, tld.id)?;
+        let mut draft = ZoneDraft::new(db, &self.zone, tld.id)?.blocking(&self.blocked);
         draft.visit_apex(&was.dns, &tld.policy.dns)?;
         for name in &self.names {
             if withheld.contains(name) {
@@ -144,9 +151,10 @@ impl ZonePublish {
 }
 
 impl PublishedZone {
-    fn move_cursor(&mut self, upto: Option<JournalKey>, ctx: &RuleContext<'_>) {
-        self.cursor = self.cursor.max(upto.unwrap_or_default());
-        if self.approved.is_some_and(|approved| approved <= self.cursor) {
+    fn move_cursor(&mut self, publish: &ZonePublish, ctx: &RuleContext<'_>) {
+        self.cursor = self.cursor.max(publish.upto.unwrap_or_default());
+        let published = self.cursor.max(publish.unblocked_upto.unwrap_or_default());
+        if self.approved.is_some_and(|approved| approved <= published) {
             // losses are counted from here on
             (self.approved, self.peak) = (None, (ctx.at, self.delegations));
             self.guard.published.clear();

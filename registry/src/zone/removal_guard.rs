@@ -9,6 +9,7 @@ use super::{
     publication_checks::{self, REMOVALS_ALWAYS_ALLOWED},
     records_of_name,
     removal_source::{Removal, RemovalSource, classify},
+    reused_names,
 };
 use crate::{
     DomainId, DomainName, Feature, ObjectId, Timestamp, TldId,
@@ -82,6 +83,9 @@ pub struct WithheldRemoval {
     domain: Option<DomainId>,
     /// The journal row that last withheld it.
     checked: JournalKey,
+    /// The zone's cursor when it was first withheld. The published records were right until then.
+    #[serde(with = "storage::Since::<6>")]
+    pub(super) since: JournalKey,
 }
 
 impl Record for WithheldRemoval {}
@@ -122,7 +126,9 @@ impl WithheldRemoval {
         zone: &PublishedZone,
         name: &DomainName,
     ) -> Result<bool, StorageError> {
-        Ok(self.checked > zone.guard.recheck && self.is_current(db, origin, name)?)
+        Ok(self.checked > zone.guard.recheck
+            && self.is_current(db, origin, name)?
+            && !reused_names::leads_to_stranger(db, origin, zone, name)?)
     }
 
     fn is_registered_again(&self, removal: &Removal) -> bool {
@@ -196,7 +202,12 @@ impl GuardDecision {
             }
 
             let removal = classify(ctx, name, policy)?;
-            if removal.source == RemovalSource::Staff && removal.changed <= zone.guard.staff_approved {
+            let is_approved =
+                removal.source == RemovalSource::Staff && removal.changed <= zone.guard.staff_approved;
+            if is_approved
+                || draft.must_wait(name)?
+                || reused_names::leads_to_stranger(ctx, draft.zone, zone, name)?
+            {
                 approved += 1;
             } else if !old.is_some_and(|old| old.is_registered_again(&removal)) {
                 // A new registrant's name must never keep the servers of the former one.
@@ -204,7 +215,7 @@ impl GuardDecision {
             }
         }
 
-        // Approved removals count against nobody, and those of staff only against staff.
+        // Approved and unavoidable removals count against nobody, and those of staff only against staff.
         decision.peak.1 = decision.peak.1.saturating_sub(approved);
         let remaining = draft.delegations(zone.delegations) + decision.withheld.len() as u64;
         let lost = decision.peak.1.saturating_sub(remaining);
@@ -221,7 +232,11 @@ impl GuardDecision {
             }
             *decision.guard.withheld.entry(source).or_default() += count;
             for (name, removal) in removals {
-                let row = WithheldRemoval { source, domain: removal.domain, checked: ctx.row };
+                let mut row =
+                    WithheldRemoval { source, domain: removal.domain, checked: ctx.row, since: (0, 0) };
+                if Feature::PurgeEndsAllReferences.is_on(ctx)? {
+                    row.since = reused_names::correct_until(ctx, zone, name)?;
+                }
                 decision.rows.insert(name.clone(), Some(row));
                 decision.withheld.insert(name.clone());
             }

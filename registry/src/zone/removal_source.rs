@@ -1,15 +1,14 @@
 //! Finds out who takes a name out of its zone.
 
 use crate::{
-    DomainId, DomainName, RegistrarId,
-    audit::history::ObjectKind,
-    domain::{DeletedBy, DomainStage},
+    DomainId, DomainName, Feature, RegistrarId,
+    domain::{self, DeletedBy, Domain, DomainStage},
     engine::{
         actor::Actor,
         event::Event,
-        journal::JournalKey,
-        record_with_history::RecordChange,
-        tables::{DOMAIN, ENDED, JOURNAL},
+        journal::{JournalKey, JournalRow},
+        record_with_history::{RecordChange, RecordWithHistory},
+        tables::{DOMAIN, JOURNAL},
     },
     tld::Policy,
     types::epp_status::Status,
@@ -17,6 +16,9 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
+
+/// How many changes of a domain are searched for the one that ended its delegation.
+const CHANGES_MAX: usize = 20;
 
 /// Who takes a name out of its zone. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -40,12 +42,17 @@ pub(super) struct Removal {
 /// Classifies the removal of a name that should have no delegation. Of several causes, that of staff wins, so that their
 /// hold takes effect while a registrar's removals are withheld.
 pub(super) fn classify(db: &impl Read, name: &DomainName, policy: &Policy) -> Result<Removal, StorageError> {
-    let Some(domain) = db.get(&DOMAIN, name)? else { return classify_purged(db, name) };
+    let Some(domain) = db.get(&DOMAIN, name)? else {
+        return classify_purged(db, name, domain::last_purge(db, name)?.unwrap_or_default());
+    };
     let source = match deleter(&domain.stage, domain.sponsor) {
         _ if domain.statuses.has(Status::ServerHold) => RemovalSource::Staff,
         Some(source) => source,
         None if matches!(domain.stage, DomainStage::OnHold { .. }) => RemovalSource::System,
         None if verification::is_suspended(db, name, &domain, policy)? => RemovalSource::System,
+        None if Feature::RemovalsByCause.is_on(db)? => {
+            undelegator(db, name, domain.row)?.unwrap_or(RemovalSource::Registrar(domain.sponsor))
+        }
         None if is_undelegated_by_staff(db, name, domain.row)? => RemovalSource::Staff,
         None => RemovalSource::Registrar(domain.sponsor),
     };
@@ -54,15 +61,57 @@ pub(super) fn classify(db: &impl Read, name: &DomainName, policy: &Policy) -> Re
 
 /// Whether staff ended the delegation in this journal row, for example by removing the last name server.
 fn is_undelegated_by_staff(db: &impl Read, name: &DomainName, key: JournalKey) -> Result<bool, StorageError> {
-    let is_own = |event: &Event| matches!(event, Event::Delegation { name: changed } if changed == name);
-    Ok(db.get(&JOURNAL, &key)?.is_some_and(|row| row.by.is_operator() && row.events.iter().any(is_own)))
+    Ok(db.get(&JOURNAL, &key)?.is_some_and(|row| row.by.is_operator() && changes_delegation(&row, name)))
 }
 
-fn classify_purged(db: &impl Read, name: &DomainName) -> Result<Removal, StorageError> {
-    let key = |row: JournalKey| (ObjectKind::Domain as u8, name.to_string(), row);
-    let end = db.keys_rev(&ENDED, key((0, 0))..key((u64::MAX, u16::MAX))).next().transpose()?;
-    let changed = end.map(|(.., row)| row).unwrap_or_default();
+fn changes_delegation(row: &JournalRow, name: &DomainName) -> bool {
+    row.events.iter().any(|event| matches!(event, Event::Delegation { name: changed } if changed == name))
+}
 
+fn author(row: &JournalRow) -> RemovalSource {
+    match row.by.registrar() {
+        Some(id) => RemovalSource::Registrar(id),
+        None if row.by == Actor::System => RemovalSource::System,
+        None => RemovalSource::Staff,
+    }
+}
+
+/// Who made the last change of a delegation, at or before the domain's journal row `key`.
+fn undelegator(
+    db: &impl Read,
+    name: &DomainName,
+    mut key: JournalKey,
+) -> Result<Option<RemovalSource>, StorageError> {
+    for _ in 0..CHANGES_MAX {
+        let Some(row) = db.get(&JOURNAL, &key)? else { break };
+        if changes_delegation(&row, name) {
+            // The task of another domain has taken the name servers away, and acts for whoever deleted that one.
+            return match DomainName::parse(&row.object) {
+                Ok(provider) if row.by == Actor::System && provider != *name => {
+                    purger(db, &provider, key).map(Some)
+                }
+                _ => Ok(Some(author(&row))),
+            };
+        }
+        match row.events.iter().find_map(|event| Domain::change(event, name.as_str())) {
+            Some(RecordChange::Updated { before, .. }) => key = *before,
+            _ => break,
+        }
+    }
+    Ok(None)
+}
+
+/// The cause of the purge that was under way in the journal row `key`. It may take several rows.
+fn purger(db: &impl Read, name: &DomainName, key: JournalKey) -> Result<RemovalSource, StorageError> {
+    if let Some(end) = domain::purges(db, name, key).next().transpose()? {
+        return Ok(classify_purged(db, name, end)?.source);
+    }
+    let domain = db.get(&DOMAIN, name)?;
+    Ok(domain.and_then(|domain| deleter(&domain.stage, domain.sponsor)).unwrap_or(RemovalSource::System))
+}
+
+/// `changed` is the journal row of the purge.
+fn classify_purged(db: &impl Read, name: &DomainName, changed: JournalKey) -> Result<Removal, StorageError> {
     // A name that never was a domain was a TLD inside this one, and only staff delete those.
     let Some(row) = db.get(&JOURNAL, &changed)? else {
         return Ok(Removal { source: RemovalSource::Staff, domain: None, changed });
@@ -75,12 +124,7 @@ fn classify_purged(db: &impl Read, name: &DomainName) -> Result<Removal, Storage
         }
         _ => None,
     });
-    let author = match row.by.registrar() {
-        Some(id) => RemovalSource::Registrar(id),
-        None if row.by == Actor::System => RemovalSource::System,
-        None => RemovalSource::Staff,
-    };
-    let (source, changed) = deletion.unwrap_or((author, changed));
+    let (source, changed) = deletion.unwrap_or((author(&row), changed));
     Ok(Removal { source, domain: None, changed })
 }
 

@@ -203,7 +203,7 @@ pinned! { commands Command {
     RegistrarUpdate = Command::RegistrarUpdate(Box::new(RegistrarUpdate { handle: "alpha".into(), ..Default::default() })),
     DomainRenew = Command::DomainRenew(DomainRenew { name: String::new(), from: String::new(), period: None }),
     DomainDelete = Command::DomainDelete(DomainDelete { name: String::new(), cltrid: None }),
-    DomainRestore = Command::DomainRestore(DomainRestore { name: String::new(), op: RestoreOp::Request, report: None, change: None }),
+    DomainRestore = Command::DomainRestore(DomainRestore { name: String::new(), op: RestoreOp::Request, report: None, change: None, overrules_case: None }),
     PolicySet = Command::PolicySet(Box::new(PolicySet { tld: String::new(), revision: (0, 0), policy: Policy::default(), checked_at: None })),
     DomainTransfer = Command::DomainTransfer(DomainTransfer { name: String::new(), op: TransferOp::Cancel, period: None, proof: AuthProof::Missing }),
     DomainUpdate = Command::DomainUpdate(Box::default()),
@@ -236,7 +236,7 @@ pinned! { commands Command {
     TokenCreate = Command::TokenCreate(Box::new(TokenCreate { hash: TokenHash::new(""), tld: String::new(), terms: TokenTerms::default(), registrars: Vec::new(), uses: 1 })),
     TokenRemove = Command::TokenRemove(TokenRemove { hash: TokenHash::new("") }),
     SetPremiumClass = Command::SetPremiumClass(SetPremiumClass { tld: String::new(), label: String::new(), class: None }),
-    ZonePublish = Command::ZonePublish(Box::new(ZonePublish { zone: DomainName::lowest(), names: Vec::new(), upto: None })),
+    ZonePublish = Command::ZonePublish(Box::new(ZonePublish { zone: DomainName::lowest(), names: Vec::new(), upto: None, blocked: Vec::new(), unblocked_upto: None })),
     ZoneDecide = zone_publication::decide("example", ZoneDecision::Freeze),
     ProviderSet = zone_publication::provider("a", None),
     ProviderRemove = Command::ProviderRemove(ProviderRemove { name: "a".into() }),
@@ -370,6 +370,7 @@ pinned! { commands Command {
     RegistrarUnfreeze = crate::freeze::unfreeze("alpha", true),
     BulkStart = crate::bulk_jobs::undo_all_of_alpha(1),
     BulkStep = crate::bulk_jobs::last_step(1),
+    TldPause = crate::pause::pause("test", T),
 } }
 
 pinned! { number_series NumberSeries {
@@ -536,6 +537,7 @@ pinned! { poll_message PollMessage {
     Notice = PollMessage::Notice { text: String::new() },
     Application = launch::message(),
     CredentialChanged = PollMessage::CredentialChanged { kind: CredentialKind::Token, name: String::new() },
+    TldPaused = PollMessage::TldPaused { tld: String::new(), until: T, is_outage: false },
 } }
 
 pinned! { operations OperatorAction {
@@ -555,6 +557,7 @@ pinned! { lives Life {
     PendingRestore = Life::PendingRestore { until: T, deleted_by: DeletedBy::Scheduler },
     PendingDelete = Life::PendingDelete { until: T, deleted_by: DeletedBy::Scheduler },
     PendingCreate = Life::PendingCreate(Box::new(registry::domain::PendingCreate { until: T, years: 1, quote: None, cltrid: None, svtrid: svtrid(1) })),
+    Expired = Life::Expired { until: T },
 } }
 
 pinned! { beginnings DeletedBy {

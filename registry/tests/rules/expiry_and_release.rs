@@ -32,16 +32,16 @@ fn staff() -> Actor {
     operator().with_reason("ours")
 }
 
-fn holding(policy: Policy) -> Policy {
+pub fn holding(policy: Policy) -> Policy {
     Policy { at_expiry: AtExpiry::Hold, auto_renew_grace_days: 0, expired_hold_days: 10, ..policy }
 }
 
-fn run_until(fixture: &Fixture, at: Timestamp) {
+pub fn run_until(fixture: &Fixture, at: Timestamp) {
     fixture.set(at);
     while fixture.tick(500).1 {}
 }
 
-fn drop_list(fixture: &Fixture) -> Vec<(String, Timestamp, bool)> {
+pub fn drop_list(fixture: &Fixture) -> Vec<(String, Timestamp, bool)> {
     let list = view::drop_list(&fixture.view(), &name("example"), &fixture.stored_tld("example")).unwrap();
     list.into_iter().map(|it| (it.name.to_string(), it.release, it.is_restorable)).collect()
 }

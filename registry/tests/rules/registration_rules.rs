@@ -206,7 +206,7 @@ fn the_number_is_sealed_and_needs_the_upgrade() {
     assert_eq!(refusal, Some(Refusal::LevelNeeded { needed: 3, level: 2 }));
 }
 
-fn decide(name: &str, approve: bool) -> Command {
+pub fn decide(name: &str, approve: bool) -> Command {
     Command::DomainDecide(DomainDecide { name: name.into(), approve })
 }
 

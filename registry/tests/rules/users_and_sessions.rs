@@ -535,6 +535,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             save_draft(known.filter(|_| object > 3), "example")
         }
         15 => Command::DraftDrop(DraftDrop { number: object as u64 }),
+        16 if object > 3 => return (operator().with_reason("flood"), crate::pause::random(object, view)),
         16 => {
             let drill = Drill { kind: "kill-leader".into(), writes: object as u64, ..Drill::default() };
             Command::DrillRecord(Box::new(DrillRecord {

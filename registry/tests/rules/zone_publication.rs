@@ -342,7 +342,8 @@ fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
 
 #[test]
 fn a_zone_never_loses_its_own_servers() {
-    let (fixture, mut zone_follower) = start(2);
+    // Only up to this level can a host contradict the policy.
+    let (fixture, mut zone_follower) = start_with(Fixture::at_level(5), 2);
     let set = |servers: &[&str]| {
         let servers =
             servers.iter().map(|text| ZoneNameServer::try_from((*text).to_owned()).unwrap()).collect();

@@ -17,8 +17,8 @@ use tests::{
 };
 
 const GOOD: &str = "{ servers = [\"ns1.demo-dns.example\", \"ns.elsewhere.invalid\"] }";
-/// Another address than that of the host with this name.
-const BAD: &str = "{ servers = [\"ns1.demo-dns.example 192.0.2.99\", \"ns.elsewhere.invalid\"] }";
+/// A server inside the zone has no address.
+const BAD: &str = "{ servers = [\"ns.missing.example\", \"ns.elsewhere.invalid\"] }";
 
 /// Changes `cluster.toml` of a registry that is stopped.
 fn configure(registry: &TestCluster, change: impl FnOnce(&mut toml::Table)) {

@@ -50,7 +50,7 @@ fn leadership_returns_to_a_preferred_voter_unless_somebody_objects() {
         registry.log().matches("because of prefer_leader").count()
     };
     let transfer = |registry: &TestCluster, to: &str| {
-        registry.wait_until("a transfer", || registry.admin(1, &["cluster", "transfer-leader", to]).0)
+        registry.wait_until("a transfer", || registry.admin(1, &["cluster", "transfer-leader", to]).0);
     };
 
     prefer(&mut registry, 2);

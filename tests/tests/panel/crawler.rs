@@ -317,6 +317,7 @@ impl Crawler<'_> {
             ("amount" | "renew", _) => "11.00".into(),
             ("percent" | "days", _) => "10".into(),
             ("password", _) => "Kq7.tR2_xW5+zD8m".into(),
+            ("until", _) if action.ends_with("/pause") => in_twenty_days(),
             ("until", _) if field.is_required => "2040-01-01".into(),
             ("reason" | "title", _) => "the crawler tries it".into(),
             _ if !field.is_required => String::new(),
@@ -326,6 +327,12 @@ impl Crawler<'_> {
             _ => unique,
         })
     }
+}
+
+/// Each pause must end later than the one before.
+fn in_twenty_days() -> String {
+    let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs();
+    registry::Timestamp(i64::try_from(now * 1000).unwrap()).plus_days(20).to_string()
 }
 
 fn first_of_each_kind(links: Vec<String>, samples: usize) -> Vec<String> {

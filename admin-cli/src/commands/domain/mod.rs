@@ -84,8 +84,10 @@ pub enum DomainCommand {
     ///
     /// In the add grace period the name is free at once. Later it can be restored for some time; `domain show` says how
     /// long. Client statuses don't stop you. A server status does: remove it first.
+    ///
+    /// Its registrar can restore it. For a court order or abuse, take the measure `delete` in a case instead.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin domain delete bad.example --reason \"court order 12/27\"")]
+        namingo-admin domain delete shop.example --reason \"alpha asked for it, ticket 880\"")]
     Delete(DeleteDomain),
     /// Renew a domain; its registrar is charged.
     #[command(after_long_help = "Example:\n  \
@@ -98,7 +100,7 @@ pub enum DomainCommand {
     },
     /// Restore a deleted domain at once. Its registrar is charged.
     ///
-    /// Works until the end of the redemption period. No report is needed.
+    /// Works until the purge, so also after the redemption period. No report is needed.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain restore shop.example --reason \"deleted by mistake, ticket 881\"")]
     Restore {
@@ -276,6 +278,7 @@ fn render(d: &DomainView) -> String {
         .with_each("contact", d.contacts.iter().map(|link| format!("{} {}", link.role, link.handle)))
         .with_each("name server", &d.name_servers)
         .with_each("subordinate", &d.subordinate_hosts)
+        .with_optional("dependent domains", d.dependents)
         .with_each("DS", &d.ds)
         .with("authInfo", if d.authinfo_set { "set" } else { "unset" })
         .with("created", &render_time_and_actor(d.created, d.creator.as_deref()))

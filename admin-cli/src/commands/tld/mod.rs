@@ -17,7 +17,7 @@ use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
     ApiError, ApiErrorKind, ContactModel, ContactType, CreateTld, DeleteTld, DiffPolicy, LabelView,
-    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, OPEN_AND_FREE, Open, ReleaseLabels,
+    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, OPEN_AND_FREE, Open, PauseTld, ReleaseLabels,
     ReservationKind, ReserveLabels, ShowTld, TldStateView, TldView,
 };
 use registry::{
@@ -49,6 +49,16 @@ pub enum TldCommand {
     /// Its reserved, blocked and premium names are deleted with it. Its history stays.
     #[command(after_long_help = "Example:\n  namingo-admin tld delete exmaple --reason typo")]
     Delete(DeleteTld),
+    /// Pause the deadlines by which registrants lose names, such as in a crisis.
+    ///
+    /// These move to the end of the pause: holds and deletions at expiry or for verification, the end of redemption,
+    /// restore reports, pending creates, purges and unanswered transfers. Expiry dates, automatic renewals, commands,
+    /// abuse measures and erasure are untouched. Registrars get a poll message.
+    ///
+    /// Run it again to extend the pause. It can't be shortened.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin tld pause example --until 2027-03-15T12:00Z --reason \"flood, board decision 5/27\"")]
+    Pause(PauseTld),
     /// List all TLDs.
     #[command(after_long_help = "Example:\n  namingo-admin tld list")]
     List(ListOptions),
@@ -181,6 +191,10 @@ impl TldCommand {
                 &client.call(&request).await?,
                 &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
+            TldCommand::Pause(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("TLD {} is paused until {}", both_forms(&request.name), request.until),
+            ),
             TldCommand::List(options) => list(&client, &options).await,
             TldCommand::Show { request, names, options } => show(&client, request, names, &options).await,
             TldCommand::Export(export) => export.run(&client).await,
@@ -304,6 +318,7 @@ async fn show(
             state.map(|state| format!("{}: {}", state.status, reason_text(&state.reason))),
         )
         .with_optional("next", state.and_then(render_next))
+        .with_optional("paused until", tld.paused_until)
         .with("data", &tld.model)
         .with("requires", &render_roles(&tld.contacts_required))
         .with("ROID suffix", &tld.roid_suffix)

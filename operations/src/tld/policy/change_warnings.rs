@@ -203,6 +203,27 @@ pub(crate) fn publication(
     Ok(warnings)
 }
 
+/// Warns of domains on which the zone begins to depend, and which somebody has registered already.
+pub(crate) fn registered_own_names(
+    view: &View,
+    zone: &DomainName,
+    old: Option<&Policy>,
+    new: &Policy,
+) -> Result<Vec<String>, StorageError> {
+    let known = old.map(|old| tld::own_names(view, zone, &old.dns)).transpose()?.unwrap_or_default();
+    let mut warnings = Vec::new();
+    for name in tld::own_names(view, zone, &new.dns)?.difference(&known) {
+        if let Some(domain) = registry::domain::by_name(view, name)? {
+            let sponsor = registry::registrar::handle_of(view, domain.sponsor)?;
+            warnings.push(format!(
+                "The zone will depend on {name}, which is registered and stays with the registrar {sponsor}. If that \
+                 registrar is not yours, choose another name, or use `domain move`."
+            ));
+        }
+    }
+    Ok(warnings)
+}
+
 /// How many registrars get a message, and why the change needs a reason, if it does.
 pub(crate) fn price_notices(
     view: &View,

@@ -391,6 +391,7 @@ fn describe_policy(
         change_warnings::unknown_phases(new, at),
         launch_timeline::warnings(old, new, at),
         change_warnings::publication(view, &zone, old, new)?,
+        change_warnings::registered_own_names(view, &zone, old, new)?,
         Vec::from_iter(change_warnings::binding_prices(old, new)),
         Vec::from_iter(change_warnings::open_and_free(new, is_importing, at)),
     ];

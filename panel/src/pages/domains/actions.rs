@@ -27,7 +27,7 @@ use registry::{
         self,
         ContactRole::{self, Admin, Billing, Tech},
     },
-    domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
+    domain::{CLIENT_LOCK, Domain, DomainStage, REGISTRY_LOCK},
     host, registrar,
     restriction::{self, Cause, StaffMeasure},
     tld::{self, Tld},
@@ -113,6 +113,8 @@ form! {
             .hint("restore-report-hint")
             .required()
             .only_if(action == DomainAction::Restore),
+        overrule: Checkbox = "restore-overrule"
+            => only_if(action == DomainAction::Restore && matches!(domain.stage, DomainStage::PendingDelete { .. })),
         code: Optional = "transfer-code" => initial(new_authinfo(ctx))
             .hint("transfer-new-code-hint")
             .only_if(action == DomainAction::SetAuthInfo),
@@ -187,7 +189,11 @@ async fn check(
         }
         other => other,
     };
-    preview::check(ctx, &prepare(ctx, action, name, domain).await??.command)?;
+    match preview::check(ctx, &prepare(ctx, action, name, domain).await??.command) {
+        // The form can overrule the case.
+        Err(PageError::Refused(Refusal::DeletedByCase { .. })) => {}
+        checked => checked?,
+    }
     if is_set { Err(PageError::Invalid(ctx.t("review-already-set"))) } else { Ok(()) }
 }
 
@@ -223,7 +229,7 @@ pub(super) async fn prepare(
     domain: &Domain,
 ) -> Result<Result<Prepared, ApiError>, PageError> {
     let context = ctx.operation_context()?;
-    let ActionForm { years, from, report, code, free, reason } = ActionForm::parse(ctx)?;
+    let ActionForm { years, from, report, overrule, code, free, reason } = ActionForm::parse(ctx)?;
     let text = name.to_string();
     let unchanged = UpdateDomain { name: text.clone(), reason: reason.clone(), ..UpdateDomain::default() };
     let words =
@@ -270,7 +276,10 @@ pub(super) async fn prepare(
         DomainAction::Restore => {
             // A character takes up to four bytes in UTF-8.
             let report: String = report.chars().take(REPORT_MAX / 4).collect();
-            return Ok(RestoreDomain { name: text, free, reason }.prepare_with_report(&context, &report));
+            let overrule_case =
+                registry::cases::deleting_case(&ctx.view, name, domain.id)?.filter(|_| overrule);
+            return Ok(RestoreDomain { name: text, free, overrule_case, reason }
+                .prepare_with_report(&context, &report));
         }
         DomainAction::Approve | DomainAction::Reject => {
             let approve = action == DomainAction::Approve;

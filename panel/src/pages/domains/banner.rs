@@ -10,7 +10,7 @@ use crate::{
 };
 use registry::{
     Timestamp, contact,
-    domain::{Domain, NameCondition, NameState},
+    domain::{Domain, NameCondition, NameState, NextEvent},
     registrar,
     zone::DnsState,
 };
@@ -84,9 +84,14 @@ pub fn explanations(
 
         // Of the texts for conditions without a deadline, only that of an expired domain has a date.
         let at = deadline.unwrap_or(domain.expiry);
+        // A domain that expires in a pause works until its end.
+        let effective = match (condition, state.next) {
+            (NameCondition::Expiring, Some((leaves, NextEvent::LeavesZone))) => leaves,
+            _ => at,
+        };
         let args = [
             ("when", ctx.texts.relative_time(ctx.state_time(), at).into()),
-            ("date", ctx.texts.date(at).into()),
+            ("date", ctx.texts.date(effective).into()),
             ("detail", detail.into()),
         ];
         let text = match condition {
@@ -122,6 +127,7 @@ fn wording(
         NameCondition::Suspended => ("suspended", Severity::Error),
         NameCondition::AwaitsVerification => ("unpublished", Severity::Error),
         NameCondition::ClientHold => ("client-hold", Severity::Error),
+        NameCondition::ExpiredInZone => ("expired-in-zone", Severity::Warn),
         NameCondition::PendingRestore => ("report", Severity::Warn),
         NameCondition::PendingTransfer if lapses => ("transfer-lapse", Severity::Warn),
         NameCondition::PendingTransfer => ("transfer", Severity::Warn),

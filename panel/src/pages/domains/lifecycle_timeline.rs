@@ -31,6 +31,13 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
     };
     let active = || Stage { text: String::new(), ..stage("next", "active", String::new()) };
 
+    // A pause moves deadlines, so their periods no longer tell when they began.
+    let began = |id: &str, end: Timestamp, days: u16| match found.tld.pause {
+        Some(pause) if pause.until == end => stage("past", id, String::new()),
+        _ => on("past", id, end.plus_ms(-days_ms(days))),
+    };
+    let hold_end = |start: Timestamp| found.tld.defer(start).plus_ms(days_ms(policy.expired_hold_days));
+
     let mut all = vec![on("past", "registered", domain.created)];
     all.extend(domain.transferred.map(|at| on("past", "transferred", at)));
     let mut card = Card::new("life", ctx.t("life-cycle"));
@@ -53,8 +60,11 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
         (DomainStage::Active, None) => all.extend([
             until("active", domain.expiry),
             on("next", "expired", domain.expiry),
-            on("next", "restorable", domain.expiry.plus_ms(days_ms(policy.expired_hold_days))),
+            on("next", "restorable", found.tld.defer(hold_end(domain.expiry))),
         ]),
+        (DomainStage::Expired { until: end }, _) => {
+            all.extend([until("expired", *end), on("risk", "restorable", hold_end(*end))]);
+        }
         (DomainStage::PendingCreate(pending), _) => {
             all = vec![on("past", "requested", domain.created), until("approval", pending.until), active()];
         }
@@ -65,16 +75,18 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
             all.extend([until("expired", *end), on("risk", "restorable", *end)]);
         }
         (DomainStage::Redemption { until: end, .. }, _) => all.extend([
-            on("past", "deleted", end.plus_ms(-days_ms(policy.redemption_days))),
+            began("deleted", *end, policy.redemption_days),
             until("restorable", *end),
             on("risk", "leaving", *end),
             on("next", "free", policy.release_time(*end)),
         ]),
-        (DomainStage::PendingRestore { until: end, .. }, _) => all.extend([
-            on("past", "restored", end.plus_ms(-days_ms(policy.restore_report_days))),
-            until("report", *end),
-            active(),
-        ]),
+        (DomainStage::PendingRestore { until: end, .. }, _) => {
+            all.extend([
+                began("restored", *end, policy.restore_report_days),
+                until("report", *end),
+                active(),
+            ]);
+        }
         (DomainStage::PendingDelete { until: end, .. }, _) => {
             all.extend([
                 stage("past", "deleted", String::new()),

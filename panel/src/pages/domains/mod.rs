@@ -8,6 +8,7 @@ pub mod bulk_transfer;
 mod charges_card;
 mod create;
 mod create_form;
+pub mod dependents;
 mod dnssec_field;
 pub mod expiry_exemption;
 mod filter_parser;

@@ -79,7 +79,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let history = visible_history(&ctx, name, domain)?;
     let contacts = contacts_card(&ctx, &info);
     let verified = verification_cases::domain_card(&ctx, name, domain, &tld.policy)?;
-    let dns = dns_card(&ctx, &info, dns_status(&ctx, state.dns.state, state.dns.is_paused));
+    let dns = dns_card(&ctx, &info, dns_status(&ctx, state.dns.state, state.dns.is_paused))?;
     let mut aside: Vec<Card> = contacts.iter().cloned().collect();
     aside.extend([dns.clone(), security_card(&ctx, &info)]);
     aside.push(cases::domain_card::card(&ctx, name, domain, &tld.policy).await?);
@@ -129,7 +129,10 @@ fn with_actions(
     }
 
     let can_move = can_open(ctx, "/domains/{name}/move")
-        && matches!(found.domain.stage, DomainStage::Active | DomainStage::OnHold { .. });
+        && matches!(
+            found.domain.stage,
+            DomainStage::Active | DomainStage::Expired { .. } | DomainStage::OnHold { .. }
+        );
     page.more(
         can_move.then(|| Button::new(format!("/domains/{name}/move"), ctx.t("move-domain")).icon("swap")),
     )
@@ -155,7 +158,7 @@ fn contacts_card(ctx: &RequestContext, info: &DomainInfo) -> Option<Card> {
         .then(|| Card::new("contacts", ctx.t("menu-contacts")).section(Section::Properties(properties)))
 }
 
-fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Card {
+fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Result<Card, PageError> {
     let domain = &info.domain;
     let hosts = info.hosts.iter().map(ToString::to_string);
     let hosts: Vec<String> =
@@ -171,6 +174,10 @@ fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Card {
         let subordinates = info.subordinates.iter().take(20).map(ToString::to_string).collect();
         properties.push(Property::new(ctx.t("hosts-below"), Inline::Codes(subordinates)));
     }
+    let dependents = registry::host::dependents(&ctx.view, &info.name)?;
+    if dependents.domains > 0 {
+        properties.push(Property::new(ctx.t("dependents"), super::dependents::count(dependents)));
+    }
 
     let keys: Vec<String> =
         domain.ds.iter().map(|ds| format!("{} {} {}", ds.key_tag, ds.algorithm, ds.digest_type)).collect();
@@ -180,7 +187,7 @@ fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Card {
         Line::from(ctx.t("signed")).and(Inline::Codes(keys))
     };
     properties.push(Property::new(ctx.t("dnssec"), signed));
-    Card::new("dns", "DNS".into()).section(Section::Properties(properties))
+    Ok(Card::new("dns", "DNS".into()).section(Section::Properties(properties)))
 }
 
 fn security_card(ctx: &RequestContext, info: &DomainInfo) -> Card {

@@ -22,6 +22,7 @@ pub fn status(ctx: &RequestContext, state: &NameState) -> Inline {
         | NameCondition::Suspended
         | NameCondition::AwaitsVerification
         | NameCondition::ClientHold => Some((Severity::Error, Shape::Square, "state-hold")),
+        NameCondition::ExpiredInZone => Some((Severity::Warn, Shape::Triangle, "life-expired")),
         NameCondition::PendingRestore => Some((Severity::Warn, Shape::Triangle, "state-restoring")),
         NameCondition::PendingTransfer => Some((Severity::Info, Shape::Half, "state-moving")),
         NameCondition::Unverified | NameCondition::SuspensionPending | NameCondition::InReview => {

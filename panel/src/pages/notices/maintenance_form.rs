@@ -4,13 +4,13 @@ use super::{PATH, find, form_page, impact_label, systems_with};
 use crate::{
     components::{Field, Page},
     edit_form,
-    forms::{self, Choices, Edited, FieldType, Invalid, OrShow, Parsed, Words, form},
+    forms::{self, Choices, Edited, OrShow, Time, Words, form},
     page_error::PageError,
     page_response::PageResult,
     preview::{self, Dialog},
     request_context::{Params, RequestContext},
 };
-use operations::{CancelMaintenance, DateTime, ScheduleMaintenance, UpdateMaintenance};
+use operations::{CancelMaintenance, ScheduleMaintenance, UpdateMaintenance};
 use registry::{
     Timestamp,
     notices::{Impact, Maintenance, MaintenancePlan},
@@ -31,20 +31,6 @@ form! {
         url: Edited = "maintenance-url" => values(plan.and_then(|it| it.url.as_ref())),
         description: Edited = "maintenance-description"
             => rows(4).values(plan.and_then(|it| it.description.as_ref())).hint("notices-text-hint"),
-    }
-}
-
-enum Time {}
-
-impl FieldType for Time {
-    type Value = DateTime;
-
-    fn widget(field: forms::FieldBuilder<'_>) -> forms::FieldBuilder<'_> {
-        field.input("datetime-local").required()
-    }
-
-    fn parse(form: &Params, name: &str) -> Parsed<DateTime> {
-        form.get(name).parse().map_err(|_| Invalid("maintenance-time-invalid"))
     }
 }
 

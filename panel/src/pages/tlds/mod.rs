@@ -2,6 +2,7 @@
 
 mod create;
 mod dns_card;
+pub mod pause;
 pub mod policy_keys;
 mod price_outlook;
 mod setup;
@@ -97,7 +98,10 @@ fn header(ctx: &RequestContext, name: &DomainName, tld: &Tld) -> Result<Page, Pa
         );
     }
     let state = tld.state(&ctx.view, ctx.state_time())?;
-    Ok(page.status(state::badge(ctx, &state)).banner(state::banner(ctx, &state)))
+    Ok(page
+        .status(state::badge(ctx, &state))
+        .banner(pause::banner(ctx, tld))
+        .banner(state::banner(ctx, &state)))
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -109,6 +113,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     setup::add_open_form(&ctx, &mut object, &name, &tld.policy);
+    pause::add_form(&ctx, &mut object, &name);
 
     let mut main = Vec::from_iter(setup::checklist(&ctx, &name, &tld.policy)?.map(Block::Card));
     main.extend(price_outlook::cards(&ctx, &tld.policy)?.into_iter().map(Block::Card));

@@ -33,7 +33,10 @@ pub const GROUPS: &[(&str, &[&str])] = &[
         ],
     ),
     ("names", &["label_", "patterns", "idn", "variants"]),
-    ("expiry", &["at_expiry", "expired_", "redemption_", "restore_", "pending_delete", "drop_", "loss_"]),
+    (
+        "expiry",
+        &["at_expiry", "expired_", "redemption_", "restore_", "pending_delete", "drop_", "loss_", "outage_"],
+    ),
     ("grace", &["add_grace", "auto_renew_grace", "renew_grace", "transfer_grace", "agp_"]),
     ("transfers", &["transfer_", "authinfo_", "lock_after"]),
     ("billing", &["currencies", "notice_days", "fee_", "token_", "registry_lock", "early_access"]),

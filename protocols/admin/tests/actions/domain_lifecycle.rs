@@ -118,9 +118,13 @@ async fn send(node: &Node, name: &str, command: &str) {
             Command::DomainRenew(DomainRenew { name, from: domain.unwrap().expiry.0.date(), period: None })
         }
         "delete" => Command::DomainDelete(DomainDelete { name, cltrid: None }),
-        "restore" => {
-            Command::DomainRestore(DomainRestore { name, op: RestoreOp::Request, report: None, change: None })
-        }
+        "restore" => Command::DomainRestore(DomainRestore {
+            name,
+            op: RestoreOp::Request,
+            report: None,
+            change: None,
+            overrules_case: None,
+        }),
         "transfer" => {
             let proof = AuthProof::Matches(authinfo.stored.unwrap());
             let update =

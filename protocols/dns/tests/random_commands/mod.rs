@@ -185,7 +185,13 @@ impl Registrar {
                 progress: None,
             }),
             Command::ImportEnd(ImportEnd { import: 1 }),
-            Command::ZonePublish(Box::new(ZonePublish { zone, names: Vec::new(), upto: None })),
+            Command::ZonePublish(Box::new(ZonePublish {
+                zone,
+                names: Vec::new(),
+                upto: None,
+                blocked: Vec::new(),
+                unblocked_upto: None,
+            })),
         ] {
             assert!(matches!(self.replicate(command, Actor::System), Outcome::Done(_)));
         }

@@ -64,6 +64,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::Case { .. }
         | PollMessage::Maintenance { .. }
         | PollMessage::Notice { .. }
+        | PollMessage::TldPaused { .. }
         | PollMessage::DnssecProblem { .. }
         | PollMessage::Application(_)
         | PollMessage::FeeThresholdLowered { .. } => return None,

@@ -44,7 +44,7 @@ pub fn repository() -> Standalone {
     life.beta("2028-01-04T12:00:00Z", transfer("transferred.example", TransferOp::Request));
     let name = "restored.example".into();
     let change = None;
-    let restore = DomainRestore { name, op: RestoreOp::Request, report: None, change };
+    let restore = DomainRestore { name, op: RestoreOp::Request, report: None, change, overrules_case: None };
     life.alpha("2028-01-05T12:00:00Z", Command::DomainRestore(restore));
     life.alpha("2028-01-07T12:00:00Z", transfer("transferred.example", TransferOp::Approve));
     life.beta("2028-01-08T12:00:00Z", transfer("asked-for.example", TransferOp::Request));

@@ -79,13 +79,16 @@ pub struct PreviewDraft {
     /// The index of the view's last log entry, and of the last command on the draft.
     view_index: u64,
     index: u64,
+    /// The time of the view, until the first command.
+    view_time: Option<Timestamp>,
 }
 
 impl PreviewDraft {
     pub fn new(view: &View, at: Timestamp) -> PreviewDraft {
-        let (tx, _) = apply::begin_dry_run(view, at);
+        let mut tx = view.draft();
+        tx.set_state_time(at.0);
         let index = view.header().index;
-        PreviewDraft { tx, view_index: index, index }
+        PreviewDraft { tx, view_index: index, index, view_time: Some(Timestamp(view.header().state_time)) }
     }
 
     /// The state after the commands so far.
@@ -115,6 +118,9 @@ impl PreviewDraft {
     ) -> Result<CommandPreview, StorageError> {
         self.index += 1;
         let mut writer = JournalWriter::dry(self.index, Timestamp(self.tx.header().state_time));
+        if let Some(last) = self.view_time.take() {
+            tld::pause_after_outage(&mut self.tx, &mut writer, last)?;
+        }
         let parties = self.parties(by, command)?;
 
         // Reserving money posts no ledger entry, so it is found by comparing before and after.
@@ -206,7 +212,7 @@ fn losses(after: &Tx, event: &Event) -> Result<Vec<(DomainName, DomainLoss)>, St
         (Event::Domain { change: RecordChange::Updated { was, .. }, .. }, Some(now))
             if was.stage.is_some() =>
         {
-            match now.stage {
+            match domain::with_deferred_deadlines(after, name, now.clone())?.stage {
                 DomainStage::Redemption { until, .. } if was.expiry.is_some_and(|was| now.expiry < was) => {
                     vec![DomainLoss::Restorable(until), DomainLoss::Years]
                 }

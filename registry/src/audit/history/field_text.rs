@@ -133,6 +133,7 @@ pub(crate) fn stage(_: &impl Read, stage: &DomainStage) -> FieldText {
     Ok(Some(match stage {
         DomainStage::Active => "active".into(),
         DomainStage::PendingCreate(pending) => format!("waits for approval until {}", pending.until),
+        DomainStage::Expired { until } => format!("expired and in the zone until {until}"),
         DomainStage::OnHold { until } => format!("expired and out of the zone until {until}"),
         DomainStage::Redemption { until, .. } => format!("redemption until {until}"),
         DomainStage::PendingRestore { until, .. } => format!("waits for a restore report until {until}"),

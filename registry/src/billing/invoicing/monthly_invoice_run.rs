@@ -97,7 +97,7 @@ pub fn draft_invoices(
     closings: Vec<MonthClose>,
     at: Timestamp,
 ) -> Result<Vec<Invoice>, RuleError> {
-    let (mut tx, mut writer) = begin_dry_run(view, at);
+    let (mut tx, mut writer) = begin_dry_run(view, at)?;
     let mut all = Vec::new();
     for closing in closings {
         let command = Command::MonthClose(Box::new(closing));

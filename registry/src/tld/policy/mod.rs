@@ -260,6 +260,8 @@ policy! {
     registrant_page: bool = false, None, "storage::Since::<4>";
     /// true: registrants get an email when a domain expires or is deleted, while it can still be renewed or restored
     loss_warnings: bool = false, Later, "storage::Since::<4>";
+    /// an outage of this many hours pauses the TLD's harmful deadlines for seven days; 0: none does
+    outage_pause_hours: u32 = 0, None, "storage::Since::<6>";
 }
 
 impl Policy {

@@ -49,7 +49,7 @@ pinned! { purchases Purchase {
     Create = Purchase::Create(Box::new(domain("a.example"))),
     Renew = Purchase::Renew(DomainRenew { name: String::new(), from: String::new(), period: None }),
     Transfer = Purchase::Transfer(DomainTransfer { name: String::new(), op: TransferOp::Cancel, period: None, proof: AuthProof::Missing }),
-    Restore = Purchase::Restore(DomainRestore { name: String::new(), op: RestoreOp::Request, report: None, change: None }),
+    Restore = Purchase::Restore(DomainRestore { name: String::new(), op: RestoreOp::Request, report: None, change: None, overrules_case: None }),
     Update = Purchase::Update(Box::default()),
 } }
 

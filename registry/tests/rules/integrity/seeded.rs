@@ -48,8 +48,8 @@ use test_support::Rng;
 
 /// So many seeds in a row break each check once.
 const SEEDS_FOR_ALL: u64 = 50;
-/// This task lasts only in a state with hundreds of findings, so it has a test of its own.
-const REPAIR_DEADLINE: &str = "data_repair.deadline";
+/// These tasks last only in a state with hundreds of findings or thousands of domains, so they have tests of their own.
+const RARE_DEADLINES: [&str; 2] = ["data_repair.deadline", "attribute_scan.deadline"];
 /// One check covers all tables of the index build.
 const INDEX_TOTALS: &str = "index_build.totals";
 const BYSTANDER: &str = "shop.bystander";
@@ -145,7 +145,7 @@ fn checks_and_built_tables() -> Vec<Check> {
 
 fn unbroken<'c>(checks: &'c [Check], sites: &Sites) -> Vec<&'c str> {
     let names = checks.iter().map(|check| check.name.as_str());
-    names.filter(|name| !sites.contains_key(*name) && *name != REPAIR_DEADLINE).collect()
+    names.filter(|name| !sites.contains_key(*name) && !RARE_DEADLINES.contains(name)).collect()
 }
 
 /// Plants a fault, and runs commands, a year of deadlines, a scrub, a backup and a restore before the repair. Returns
@@ -190,8 +190,8 @@ pub fn random_log(rng: &mut Rng) -> Vec<CommittedEntry> {
     log_of(&vec(event(), 60..90).new_tree(&mut runner).unwrap().current())
 }
 
-/// Ends with what the other histories hardly have: a sealed URL, a token for one registrar, and a change of IDN tables
-/// that takes several steps.
+/// Ends with what the other histories hardly have: a sealed URL, a host attribute below another domain, a token for one
+/// registrar, and a change of IDN tables that takes several steps.
 fn log_with_rare_rows() -> Vec<CommittedEntry> {
     let mut log = log_of(&[]);
     let store = trusting_store();
@@ -214,7 +214,14 @@ fn log_with_rare_rows() -> Vec<CommittedEntry> {
         labels.chain([Command::TokenCreate(Box::new(token)), upload, Command::PolicySet(Box::new(change))]);
 
     let webhook = (ALPHA, webhooks::add_sealed(1 << 50));
-    for (by, command) in [webhook].into_iter().chain(of_staff.map(|command| (operator(), command))) {
+    let policy = Policy { hosts: tld::HostModel::Attributes, ..Policy::default() };
+    let rare_tld = create_tld(tld::TldCreate { policy, ..new_tld("rare", DataModel::Minimum, &[], "RARE") });
+    let name_servers = host_attribute("ns.other.rare", &[]);
+    let dependent = create(domain::DomainCreate { name_servers, ..domain("a.rare") });
+    for (by, command) in [webhook, (operator(), rare_tld), (ALPHA, dependent)]
+        .into_iter()
+        .chain(of_staff.map(|command| (operator(), command)))
+    {
         let step = committed(log.len() as u64 + 1, START, &by, command);
         let outcomes = apply_batch(&store, std::slice::from_ref(&step)).unwrap();
         assert!(matches!(outcomes[..], [Some(Outcome::Done(_))]), "{outcomes:?} of {step:?}");

@@ -24,7 +24,13 @@ pub fn delete(name: &str) -> Command {
 
 pub fn restore(name: &str, op: RestoreOp) -> Command {
     let report = (op == RestoreOp::Report).then(report);
-    Command::DomainRestore(DomainRestore { name: name.into(), op, report, change: None })
+    Command::DomainRestore(DomainRestore {
+        name: name.into(),
+        op,
+        report,
+        change: None,
+        overrules_case: None,
+    })
 }
 
 pub fn update(update: DomainUpdate) -> Command {
@@ -81,7 +87,13 @@ pub fn cases() -> Vec<Case> {
     fixture.done(&ALPHA, create(domain("b.example")));
     fixture.advance(6 * DAY);
     fixture.done(&ALPHA, delete("b.example"));
-    let form = |op, report, change| DomainRestore { name: "b.example".into(), op, report, change };
+    let form = |op, report, change| DomainRestore {
+        name: "b.example".into(),
+        op,
+        report,
+        change,
+        overrules_case: None,
+    };
     let change = (CommandField::Status, String::from("clientHold"));
     let with = |(about, object)| Refusal::RestoreWithChanges { about, object };
     cases.extend([

@@ -122,7 +122,7 @@ fn a_lapsed_name_is_restored_after_the_proof_alone() {
     let restore = || {
         let name = "a.test".into();
         let op = RestoreOp::Request;
-        Command::DomainRestore(DomainRestore { name, op, report: None, change: None })
+        Command::DomainRestore(DomainRestore { name, op, report: None, change: None, overrules_case: None })
     };
     let claims = Claims::only(Claim::Email);
     let object = "a.test".into();

@@ -170,6 +170,7 @@ impl LifecycleRunner<'_> {
                     name,
                     op: if is_report { RestoreOp::Report } else { RestoreOp::Request },
                     report: is_report.then(report),
+                    overrules_case: None,
                     change: step.is("changes").then(|| (CommandField::Status, "clientHold".to_owned())),
                 })
             }
@@ -376,6 +377,7 @@ fn element(poll_message: &PollMessage) -> String {
         | PollMessage::PricesChange { .. }
         | PollMessage::Maintenance { .. }
         | PollMessage::Notice { .. }
+        | PollMessage::TldPaused { .. }
         | PollMessage::DnssecProblem { .. }
         | PollMessage::WebhookDisabled { .. }
         | PollMessage::CredentialChanged { .. }

@@ -1,6 +1,7 @@
-//! Watches the registry's signed zones from outside: at the signer, at every server behind it, and at the parent.
+//! Watches the registry's zones from outside: at the signer, at every other server, and at the parent.
 
 mod assessment;
+mod compare_sample;
 
 use super::{
     cds_request::agreed_request,
@@ -21,7 +22,7 @@ use registry::{
 use std::{collections::BTreeMap, net::SocketAddr, sync::Mutex};
 use storage::{StorageError, View};
 
-/// How many delegations are checked in each round. The next round takes the next ones.
+/// For how many delegations the signatures are checked in each round. The next round takes the next ones.
 const SAMPLE: usize = 8;
 /// How many zones are checked at the same time.
 const ZONES_AT_ONCE: usize = 8;
@@ -32,6 +33,7 @@ pub struct ZoneWatch {
     /// Signatures that expire sooner are a problem.
     expiry_warning_s: u32,
     zones: Mutex<BTreeMap<DomainName, (SigningStatus, Memory)>>,
+    samples: Mutex<BTreeMap<DomainName, compare_sample::SampleMemory>>,
 }
 
 /// What one round hands to the next.
@@ -90,7 +92,12 @@ type Observation = (Role, SocketAddr, Option<ServerCheck>);
 
 impl ZoneWatch {
     pub fn new(settings: CheckSettings, expiry_warning_s: u32) -> ZoneWatch {
-        ZoneWatch { client: Client::new(settings), expiry_warning_s, zones: Mutex::default() }
+        ZoneWatch {
+            client: Client::new(settings),
+            expiry_warning_s,
+            zones: Mutex::default(),
+            samples: Mutex::default(),
+        }
     }
 
     /// All published zones that have been checked, by name.
@@ -164,8 +171,8 @@ impl ZoneWatch {
         }
     }
 
-    /// Asks the providers' servers and the public ones. The signer comes first.
-    async fn observe(&self, zone: &WatchedZone) -> Vec<Observation> {
+    /// The providers' servers and the public ones.
+    async fn servers(&self, zone: &WatchedZone) -> BTreeMap<SocketAddr, Role> {
         let mut servers = zone.servers.clone();
         // naming a resolver is what allows queries to addresses that no provider lists
         if self.client.settings.resolver.is_some() {
@@ -186,7 +193,12 @@ impl ZoneWatch {
                 role
             });
         }
+        unique
+    }
 
+    /// Asks all servers. The signer comes first.
+    async fn observe(&self, zone: &WatchedZone) -> Vec<Observation> {
+        let unique = self.servers(zone).await;
         let checks: Vec<_> =
             unique.keys().map(|at| self.client.check_server(*at, &zone.name, &zone.sample)).collect();
         let mut observations = Vec::new();

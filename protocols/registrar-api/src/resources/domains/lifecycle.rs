@@ -81,7 +81,7 @@ pub(super) async fn restore(call: Arc<Call>, input: Restore) -> Answer<Domain> {
     let report = input.report.map(|report| report.seal(&call)).transpose()?;
     let op = if report.is_some() { RestoreOp::Report } else { RestoreOp::Request };
 
-    let restore = DomainRestore { name: call.object.clone(), op, report, change: None };
+    let restore = DomainRestore { name: call.object.clone(), op, report, change: None, overrules_case: None };
     let command = Command::DomainRestore(restore).with_terms(terms(input.max_price.as_ref(), None)?);
     let done = call.write(|_| Ok(command)).await?;
     render(&call, &done.view, &call.object, HostsFilter::All)

@@ -342,6 +342,7 @@ impl Runner<'_> {
                     op,
                     report: is_report.then(report),
                     change: None,
+                    overrules_case: None,
                 })
             }
             "transfer" => Command::DomainTransfer(DomainTransfer {

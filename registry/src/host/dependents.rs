@@ -1,0 +1,69 @@
+//! How many other domains use the name servers below a domain, and so depend on it.
+
+use super::remove_subordinates::hosts_below;
+use crate::{
+    DomainName, HostId, ObjectId,
+    domain::attribute_links,
+    engine::tables::{DOMAIN_HOST, HOST_SUPERORDINATE},
+    indexes,
+    tld::{self, HostModel},
+};
+use std::{collections::BTreeSet, fmt, ops::Bound};
+use storage::{Read, StorageError};
+
+/// How many links are read. A domain may use several of the hosts, so their counts can't be added.
+const LINKS_MAX: usize = 10_000;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Dependents {
+    pub domains: u64,
+    /// There may be more.
+    pub is_partial: bool,
+}
+
+impl fmt::Display for Dependents {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", if self.is_partial { "at least " } else { "" }, self.domains)
+    }
+}
+
+pub fn dependents(db: &impl Read, name: &DomainName) -> Result<Dependents, StorageError> {
+    let hosts = hosts_below(db, name)?;
+    let of_hosts =
+        hosts.iter().flat_map(|id| db.keys(&DOMAIN_HOST, id.name_keys())).map(|key| key.map(|key| key.1));
+    let mut links = of_hosts.chain(attribute_links::below(db, name).map(|link| link.map(|(_, user)| user)));
+
+    let mut users: BTreeSet<DomainName> = links.by_ref().take(LINKS_MAX).collect::<Result<_, _>>()?;
+    users.remove(name);
+    let mut found = Dependents { domains: users.len() as u64, is_partial: links.next().is_some() };
+
+    if found.is_partial && indexes::has_objects(db)? {
+        for id in &hosts {
+            // One of them may be the domain itself.
+            let users = indexes::count_links(db, &DOMAIN_HOST, *id, |group| !group.is_application)?;
+            found.domains = found.domains.max(users.saturating_sub(1));
+        }
+    }
+    Ok(found)
+}
+
+/// The registrable names with name servers below them. Only they can have dependents.
+pub fn providers(db: &impl Read) -> Result<BTreeSet<DomainName>, StorageError> {
+    let mut names = BTreeSet::new();
+    let mut from = Bound::Unbounded;
+    while let Some((name, _)) = db.keys(&HOST_SUPERORDINATE, (from, Bound::Unbounded)).next().transpose()? {
+        from = Bound::Excluded((name.clone(), HostId::MAX));
+        names.insert(name);
+    }
+
+    let mut servers = attribute_links::all_servers(db)?;
+    for (zone, _) in tld::all(db)?.iter().filter(|(_, tld)| tld.policy.hosts == HostModel::Attributes) {
+        for host in indexes::hosts_at_or_below(db, zone, false) {
+            servers.push(host?);
+        }
+    }
+    for server in servers {
+        names.extend(tld::locate(db, &server)?.registrable());
+    }
+    Ok(names)
+}

@@ -1,0 +1,159 @@
+//! A pause moves a TLD's harmful deadlines to its end, so that nobody loses a name while they can't act.
+//!
+//! It scans nothing. A task that falls due in the pause moves its own deadline, and views apply the same function to
+//! the deadlines that still lie ahead.
+
+use super::{Tld, all, by_name, write};
+use crate::{
+    Actor, CommandField, DomainName, HOUR_MS, Outcome, Refusal, Reply, RuleError, Timestamp,
+    engine::{
+        apply::{Attempt, attempt},
+        event::Event,
+        journal::{JournalWriter, TaskRun},
+        rule_and_context::{Rule, RuleContext},
+        scheduler,
+    },
+    poll::message::PollMessage,
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::{Read, StorageError, Tx};
+
+/// How far ahead a pause can end.
+pub const PAUSE_DAYS_MAX: u16 = 30;
+/// How long a TLD is paused after an outage.
+const OUTAGE_PAUSE_DAYS: u16 = 7;
+/// The journal's name for a task that has only moved its deadline.
+pub(crate) const DEFER_TASK: &str = "defer";
+
+/// The last pause of a TLD. It stays stored after its end, because tasks may run late.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pause {
+    pub from: Timestamp,
+    pub until: Timestamp,
+}
+
+impl fmt::Display for Pause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "until {}", self.until)
+    }
+}
+
+impl Tld {
+    /// When a harmful deadline takes effect.
+    pub fn defer(&self, deadline: Timestamp) -> Timestamp {
+        self.paused_until(deadline).unwrap_or(deadline)
+    }
+
+    /// All moved deadlines fall due at this instant. Its tasks don't wait for each other to keep the order of their mails,
+    /// or a command on the last of them would wait for all.
+    pub(crate) fn is_pause_end(&self, at: Timestamp) -> bool {
+        self.pause.is_some_and(|pause| pause.until == at)
+    }
+
+    /// The end of the pause, if the TLD is paused at `at`.
+    pub fn paused_until(&self, at: Timestamp) -> Option<Timestamp> {
+        self.pause.filter(|pause| (pause.from..pause.until).contains(&at)).map(|pause| pause.until)
+    }
+}
+
+/// [`Tld::defer`] for the TLD of a domain.
+pub fn defer_for(
+    db: &impl Read,
+    domain: &DomainName,
+    deadline: Timestamp,
+) -> Result<Timestamp, StorageError> {
+    Ok(match super::locate(db, domain)? {
+        super::NameLocation::Registrable { tld, .. } => tld.defer(deadline),
+        _ => deadline,
+    })
+}
+
+/// Pauses a TLD, or extends its pause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TldPause {
+    pub name: String,
+    pub until: Timestamp,
+}
+
+impl Rule for TldPause {
+    fn object(&self) -> String {
+        self.name.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        ctx.by.ensure_reason()?;
+        let name = CommandField::Object.parse_name(&self.name)?;
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
+        let old = by_name(ctx, &name)?.ok_or_else(missing)?;
+
+        // Registrars rely on the end that they were told.
+        let after = old.defer(ctx.at);
+        let latest = ctx.at.plus_days(PAUSE_DAYS_MAX);
+        if self.until <= after || self.until > latest {
+            return Err(Refusal::PauseEnd { after, latest }.into());
+        }
+
+        // Views have shown overdue tasks as done.
+        scheduler::ensure_none_overdue(ctx)?;
+        let from = old.pause.filter(|pause| ctx.at < pause.until).map_or(ctx.at, |pause| pause.from);
+        begin(ctx, &name, &old, Pause { from, until: self.until }, false)?;
+        Ok(Reply::Ok)
+    }
+}
+
+fn begin(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Tld,
+    pause: Pause,
+    is_outage: bool,
+) -> Result<(), StorageError> {
+    write(ctx, name, Some(old), &mut Tld { pause: Some(pause), ..old.clone() })?;
+    let to = registrar::all(ctx)?.into_iter().map(|(id, _)| id).collect();
+    let message = PollMessage::TldPaused { tld: name.to_string(), until: pause.until, is_outage };
+    ctx.emit(Event::Broadcast { to, message });
+    Ok(())
+}
+
+/// Pauses the TLDs that ask for it, if the state's time has just jumped from `last`. Heartbeats advance it every second,
+/// so a gap is an outage. Call this before any task runs.
+pub(crate) fn pause_after_outage(
+    tx: &mut Tx,
+    writer: &mut JournalWriter,
+    last: Timestamp,
+) -> Result<(), StorageError> {
+    let now = writer.at();
+    let hours = now.0.saturating_sub(last.0) / HOUR_MS;
+    if hours < 1 {
+        return Ok(());
+    }
+
+    for (name, old) in all(&*tx)? {
+        let threshold = i64::from(old.policy.outage_pause_hours);
+        let until = now.plus_days(OUTAGE_PAUSE_DAYS);
+        if !(1..=hours).contains(&threshold) || old.defer(now) >= until {
+            continue;
+        }
+
+        // An earlier pause goes on if it was running, or if tasks from its time are still waiting.
+        let from = match old.pause {
+            Some(pause) if last < pause.until || scheduler::is_due(&*tx, pause.until)? => pause.from,
+            _ => last.plus_ms(1),
+        };
+        let rule = |ctx: &mut RuleContext<'_>| Ok(begin(ctx, &name, &old, Pause { from, until }, true)?);
+        match attempt(tx, &Actor::System, now, writer, None, rule)? {
+            Attempt::Done((), events) => {
+                let outcome = Outcome::Done(Reply::Ok);
+                let object = name.to_string();
+                writer
+                    .write_task(tx, TaskRun { command: "outage_pause", object, at: now, outcome, events })?;
+            }
+            Attempt::Defect(cause) => writer.report_defect(tx, "outage_pause", name.as_str(), cause),
+            Attempt::Refused(_) | Attempt::Superseded | Attempt::Overdue(_) => {}
+        }
+    }
+    Ok(())
+}
