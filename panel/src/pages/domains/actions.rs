@@ -277,7 +277,7 @@ pub(super) async fn prepare(
             // A character takes up to four bytes in UTF-8.
             let report: String = report.chars().take(REPORT_MAX / 4).collect();
             let overrule_case =
-                registry::cases::deleting_case(&ctx.view, name, domain.id)?.filter(|_| overrule);
+                if overrule { registry::cases::deleting_case(&ctx.view, name, domain.id)? } else { None };
             return Ok(RestoreDomain { name: text, free, overrule_case, reason }
                 .prepare_with_report(&context, &report));
         }

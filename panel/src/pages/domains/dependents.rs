@@ -42,12 +42,13 @@ pub fn count(dependents: Dependents) -> String {
 fn at_risk(ctx: &RequestContext, name: &DomainName) -> Result<Option<AtRisk>, PageError> {
     use NameCondition::*;
     let conditions = domain::name_state(&ctx.view, name)?.conditions;
-    let deadlines = conditions.into_iter().filter_map(|(condition, deadline)| {
+    let is_threat = |condition: NameCondition| {
         let is_expiry = matches!(condition, Expiring | ExpiredInZone | Expired);
         let is_deletion = matches!(condition, Redemption | PendingRestore | PendingDelete);
-        deadline.filter(|_| is_expiry || is_deletion || matches!(condition, Unverified | Suspended))
-    });
-    let Some(deadline) = deadlines.min() else { return Ok(None) };
+        is_expiry || is_deletion || matches!(condition, Unverified | Suspended)
+    };
+    let threats = conditions.into_iter().filter(|(condition, _)| is_threat(*condition));
+    let Some(deadline) = threats.filter_map(|(_, deadline)| deadline).min() else { return Ok(None) };
 
     let dependents = host::dependents(&ctx.view, name)?;
     Ok((dependents.domains > 0).then(|| AtRisk { name: name.clone(), deadline, dependents }))
