@@ -48,7 +48,11 @@ pub fn entries<C: DeserializeOwned, A: DeserializeOwned>(
     log: &Log,
     from: u64,
 ) -> Result<impl Iterator<Item = Result<Entry<C, A>, StorageError>>, StorageError> {
-    let end = log.bounds().map_err(StorageError::Io)?.1.map_or(0, |(last, _)| last + 1);
+    let (purged, last) = log.bounds().map_err(StorageError::Io)?;
+    let end = last.map_or(0, |(last, _)| last + 1);
+    // After a restore, the log begins at an index of 14 digits.
+    let purged: Option<LogId> = purged.map(|bytes| codec::decode_record(&bytes)).transpose()?;
+    let from = from.max(purged.map_or(0, |id| id.index + 1));
     Ok((from..end).step_by(READ_STEP as usize).flat_map(move |start| {
         match log.read(start..start + READ_STEP) {
             Ok(step) => step.iter().map(|bytes| codec::decode_record(bytes)).collect(),
