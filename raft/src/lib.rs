@@ -21,7 +21,7 @@
 //! shared_node_state                                             identity, consensus, state, log, requests to peers
 //! validate_peer_messages ──► peer_messages                      the basis for consensus
 //! state_machine   log_store   network_trait   deadlines
-//! node_version
+//! node_version   recent_entries
 //! ```
 //! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and
 //! [`network_trait::Network`], so that a simulation can replace time and network. This crate knows nothing about domain
@@ -63,6 +63,7 @@ mod peer_client;
 mod peer_messages;
 mod peer_service;
 mod read_index;
+mod recent_entries;
 mod recover_lost_cluster;
 mod registry_backend;
 mod repair_download;

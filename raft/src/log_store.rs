@@ -1,7 +1,10 @@
 //! openraft's log, stored in `storage::Log`. One queue keeps all writes in order, and an append is acknowledged after
 //! its fsync.
 
-use crate::openraft_type_config::{LogId, Payload, RaftEntry, TypeConfig, Vote};
+use crate::{
+    openraft_type_config::{LogId, Payload, RaftEntry, TypeConfig, Vote},
+    recent_entries::RecentEntries,
+};
 use openraft::{
     LogState, OptionalSend, RaftLogReader,
     storage::{IOFlushed, RaftLogStorage},
@@ -12,7 +15,7 @@ use std::{
     io,
     marker::PhantomData,
     ops::{Bound, Range, RangeBounds},
-    sync::Arc,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use storage::{Log, LogMetaKey, codec};
 use tokio::sync::oneshot;
@@ -25,18 +28,23 @@ const READ_STEP: usize = 64;
 /// A handle on a node's log.
 pub struct LogStore<C> {
     log: Arc<Log>,
+    recent: Arc<Mutex<RecentEntries>>,
     _config: PhantomData<fn() -> C>,
 }
 
 impl<C> Clone for LogStore<C> {
     fn clone(&self) -> Self {
-        LogStore::new(self.log.clone())
+        LogStore { log: self.log.clone(), recent: self.recent.clone(), _config: PhantomData }
     }
 }
 
 impl<C> LogStore<C> {
     pub fn new(log: Arc<Log>) -> LogStore<C> {
-        LogStore { log, _config: PhantomData }
+        LogStore { log, recent: Arc::default(), _config: PhantomData }
+    }
+
+    fn recent(&self) -> MutexGuard<'_, RecentEntries> {
+        self.recent.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Queues a write and waits for its callback.
@@ -114,6 +122,7 @@ fn read_record<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
 }
 
 impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
+    /// For the state machine, which reads each entry once.
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
@@ -128,7 +137,10 @@ impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
             Bound::Excluded(i) => *i,
             Bound::Unbounded => u64::MAX,
         };
-        self.log.read(start..end)?.iter().map(|bytes| read_record(bytes)).collect()
+        let records = self.log.read(start..end)?;
+        let entry =
+            |(record, index)| self.recent().take(index, record).map_or_else(|| read_record(record), Ok);
+        records.iter().zip(start..).map(entry).collect()
     }
 
     /// For replication: as many entries as fit in one message, but at least one.
@@ -137,7 +149,9 @@ impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
         if entries.len() > 1 && entries.iter().map(|entry| entry.len()).sum::<usize>() > APPEND_BYTES_MAX {
             entries.pop();
         }
-        entries.iter().map(|bytes| read_record(bytes)).collect()
+        let entry =
+            |(record, index)| self.recent().get(index, record).map_or_else(|| read_record(record), Ok);
+        entries.iter().zip(start..).map(entry).collect()
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
@@ -183,7 +197,10 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
             if let Payload::Normal(entry) = &entry.payload {
                 traced.add(&entry.request);
             }
-            (entry.log_id.index, codec::encode_shared_record(&entry))
+            let index = entry.log_id.index;
+            let record = codec::encode_shared_record(&entry);
+            self.recent().insert(record.clone(), entry);
+            (index, record)
         };
         let entries = entries.into_iter().map(entry).collect();
         let done = move |result| {
