@@ -113,16 +113,21 @@ impl Chunk {
         }
     }
 
-    pub(crate) fn reserve(&mut self, rows: usize, bytes: usize) {
+    /// Makes room for so many rows, which use `size` bytes of memory together.
+    pub(crate) fn reserve(&mut self, rows: usize, size: usize) {
         self.slots.reserve(rows);
         self.tags.reserve(rows);
-        self.bytes.reserve(bytes);
+        self.bytes.reserve(size.saturating_sub(rows * ROW_OVERHEAD));
     }
 
-    pub(crate) fn shrink_to_fit(&mut self) {
-        self.slots.shrink_to_fit();
-        self.tags.shrink_to_fit();
-        self.bytes.shrink_to_fit();
+    /// Frees the spare memory if there is much. The allocator copies the rows for that.
+    pub(crate) fn trim(&mut self) {
+        let capacity = self.bytes.capacity() + self.slots.capacity() * ROW_OVERHEAD;
+        if capacity > self.size() + self.size() / 4 {
+            self.slots.shrink_to_fit();
+            self.tags.shrink_to_fit();
+            self.bytes.shrink_to_fit();
+        }
     }
 
     /// Appends a row. Its key must be the highest.

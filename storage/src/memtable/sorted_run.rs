@@ -88,15 +88,16 @@ impl SortedRun {
 struct RunBuilder {
     run: SortedRun,
     open: Chunk,
-    /// The rows and bytes to expect in one chunk.
+    /// The rows to expect in one chunk, and their memory.
     capacity: (usize, usize),
     keeps_tombstones: bool,
 }
 
 impl RunBuilder {
     fn new(rows: usize, bytes: usize, keeps_tombstones: bool) -> RunBuilder {
-        let chunks = (bytes / CHUNK_BYTES).max(1);
-        let capacity = (rows / chunks, bytes.min(CHUNK_BYTES + CHUNK_BYTES / 16));
+        let chunk_size = bytes.min(CHUNK_BYTES + CHUNK_BYTES / 16);
+        let chunk_rows = (rows * chunk_size).div_ceil(bytes.max(1));
+        let capacity = (chunk_rows, chunk_size);
         RunBuilder { run: SortedRun::default(), open: Chunk::default(), capacity, keeps_tombstones }
     }
 
@@ -133,7 +134,7 @@ impl RunBuilder {
     fn close(&mut self) {
         if !self.open.is_empty() {
             let mut chunk = std::mem::take(&mut self.open);
-            chunk.shrink_to_fit();
+            chunk.trim();
             self.add(Arc::new(chunk));
         }
     }
