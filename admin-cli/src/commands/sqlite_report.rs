@@ -135,8 +135,23 @@ async fn write(
 
     drop(writing);
     syncer.join().map_err(|_| io::Error::other("syncing it failed"))??;
+    remove_with_journals(path)?;
     draft.persist(path).map_err(|failure| failure.error)?;
     Ok(counts)
+}
+
+/// SQLite would apply an old file's journal to the new file of the same name ("How To Corrupt An SQLite Database File",
+/// 1.4). The report goes first, so that no reader can open it and begin another journal.
+fn remove_with_journals(path: &Path) -> io::Result<()> {
+    for suffix in ["", "-wal", "-shm", "-journal"] {
+        let mut name = path.as_os_str().to_owned();
+        name.push(suffix);
+        match std::fs::remove_file(name) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// The comments stay in the schema, where `.schema` of sqlite3 shows them.

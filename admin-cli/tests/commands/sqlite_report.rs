@@ -55,6 +55,22 @@ async fn a_name_that_is_registered_again_has_a_life_cycle_of_its_own() {
 }
 
 #[tokio::test]
+async fn a_new_report_never_meets_the_journal_of_an_open_one() {
+    let node = Node::start().await;
+    admin(&node, "tld create example --minimum-data").await;
+    node.create_registrars(&["alpha"]).await;
+    admin(&node, "report sqlite report.db").await;
+    let reader = Connection::open(node.data_dir().join("report.db")).unwrap();
+    reader.execute_batch("PRAGMA journal_mode = WAL; CREATE INDEX own ON registrars (clid)").unwrap();
+
+    node.register("shop.example").await;
+    admin(&node, "report sqlite report.db").await;
+    assert_eq!(texts(&node, "PRAGMA integrity_check"), ["ok"]);
+    assert_eq!(texts(&node, "SELECT name FROM domains"), ["shop.example"]);
+    assert!(texts(&node, "SELECT name FROM sqlite_schema WHERE name = 'own'").is_empty());
+}
+
+#[tokio::test]
 async fn personal_data_and_billing_need_their_permissions() {
     let node = Node::start().await;
     admin(&node, "tld create example").await;
