@@ -1,7 +1,9 @@
-# Three voters and an edge on one machine. Untried with a container engine; tests/scripts/play_compose.py runs these commands in
-# plain namespaces.
+# Three voters and an edge on one machine. This file has never run under a container engine. "Containers" in
+# docs/how-to/install.md says what is tested instead.
 #
-#   cargo build --release && cd packaging/compose
+# A release's archive has the programs. In a checkout, run `cargo build --release` first.
+#
+#   cd packaging/compose
 #   docker compose up --build --detach
 #   docker compose exec node-1 namingo-admin cluster status
 #
@@ -12,10 +14,22 @@ x-container: &container
   build:
     context: ../../target/release
     dockerfile: ../../packaging/Containerfile
+    # From your environment. If it is not set, the Containerfile's default applies.
+    args: [BASE_IMAGE]
+  # The kernel drops a signal that process 1 doesn't handle. With an init process, a container can be stopped at any time.
+  init: true
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+
+# Asks the metrics port for the path in its argument, and prints the node's reason. The image has bash, but no curl.
+x-health-script: &health-script |
+  exec 3<>/dev/tcp/127.0.0.1/7090
+  printf 'GET %s HTTP/1.0\r\n\r\n' "$$1" >&3
+  read -r _ status _ <&3
+  sed '1,/^\r$$/d' <&3
+  test "$$status" = 200
 
 x-node: &node
   <<: *container
@@ -24,8 +38,11 @@ x-node: &node
   stop_grace_period: 60s
   ulimits:
     nofile: 65536
-  healthcheck:
-    test: [CMD, namingo-admin, cluster, status]
+  # A voter is healthy only while there is a leader.
+  healthcheck: &healthcheck
+    test: [CMD, bash, -ec, *health-script, healthcheck, /readyz]
+    interval: 10s
+    timeout: 5s
     start_period: 60s
 
 services:
@@ -83,6 +100,10 @@ services:
     <<: *node
     command: [join, --run, --token-file, /var/lib/namingo-tokens/node-4.token]
     ports: ["127.0.0.1:7343:7043", "127.0.0.1:7344:7044", "127.0.0.1:7380:7080"]
+    # It answers the public without a leader, so it stays healthy without one.
+    healthcheck:
+      <<: *healthcheck
+      test: [CMD, bash, -ec, *health-script, healthcheck, /servingz]
     volumes:
       - node-4:/var/lib/namingo
       - token-4:/var/lib/namingo-tokens:ro

@@ -1,14 +1,16 @@
 #!/usr/bin/python3 -Bu
-"""Runs the services of packaging/compose/compose.yaml without a container engine: play.py DIRECTORY-OF-THE-PROGRAMS
+"""Runs the services of packaging/compose/compose.yaml without a container engine: play_compose.py DIRECTORY-OF-THE-PROGRAMS
 
-Each service is process 1 of its own namespaces, without privileges, on a read-only root with this machine's /usr. Their network
-has no route out. User, environment, entry point and mount points come from packaging/Containerfile.
+Each service has its own namespaces, no privileges, and a read-only root with this machine's /usr. Its PATH has only our programs
+and those of the essential packages, as the base image does. Their network has no route out. User, environment, entry point, mount
+points and the last step of the build come from packaging/Containerfile.
 """
 
 import json
 import os
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -16,6 +18,7 @@ import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 try:
     import yaml
@@ -25,13 +28,24 @@ except ImportError:
 
 PACKAGING = Path(__file__).resolve().parents[2] / "packaging"
 IMAGE = (PACKAGING / "Containerfile").read_text(encoding="utf-8").replace("\\\n", "")
-SERVICES = yaml.safe_load((PACKAGING / "compose/compose.yaml").read_text(encoding="utf-8").replace("$$", "$"))["services"]
+
+
+def read_services(packaging: Path) -> dict[str, Any]:
+    text = (packaging / "compose/compose.yaml").read_text(encoding="utf-8")
+    assert "$" not in text.replace("$$", ""), "Compose replaces a variable with a single $ before the container sees it"
+    return yaml.safe_load(text.replace("$$", "$"))["services"]
+
+
+SERVICES = read_services(PACKAGING)
+PROGRAMS = ["namingo-node", "namingo-admin"]
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SERVICES, 1)}
 NODES = [name for name in SERVICES if name != "authority"]
 FS_GROUP = 2000
 TIMEOUT_S = 150
 # When this script ends, the kernel ends all that it has started.
 NEW_PROCESSES = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+# Like an engine's init process, it passes SIGTERM to its child and ends with the child's status. 0 means no time limit.
+INIT = ["timeout", "--foreground", "0"]
 
 
 def instruction(start: str) -> str:
@@ -60,40 +74,110 @@ def create_network() -> None:
             ip -n {name} link set lo up""")
 
 
-def create_image_and_volumes() -> None:
-    """The root has no list of users. As with an engine, a new volume is a copy of its mount point."""
+def essential_commands() -> list[Path]:
+    """The commands that every Debian and Ubuntu has."""
+    listed = subprocess.check_output(["dpkg-query", "--show", "--showformat=${Essential} ${binary:Package}\n"], text=True)
+    packages = re.findall(r"^yes (.*)$", listed, re.MULTILINE)
+    files = subprocess.check_output(["dpkg-query", "--listfiles", *packages], text=True)
+    return [Path(file) for file in re.findall(r"^(?:/usr)?/s?bin/.+$", files, re.MULTILINE)]
+
+
+def create_image() -> None:
+    """The root has no list of users."""
     shell(f"""
-        mkdir -p volumes root/usr root/opt root/proc root/dev root/tmp root/etc/namingo
+        mkdir -p root/usr root/opt root/proc root/dev root/tmp root/etc/namingo
         touch root/etc/namingo/cluster.toml root/opt/namingo-node root/opt/namingo-admin root/dev/null root/dev/urandom
         ln -s usr/bin usr/sbin usr/lib usr/lib64 root
         install -d {instruction("RUN install -d").replace(" /", " root/")}""")
     Path("root/etc/hosts").write_text("".join(f"{address} {name}\n" for name, address in ADDRESSES.items()))
+    for name, file in {file.name: file for file in essential_commands()}.items():
+        Path("root/opt", name).symlink_to(file)
+
+
+def create_volumes() -> None:
+    """Replaces any that exist. As with an engine, a new volume is a copy of its mount point."""
+    shell("rm -rf volumes; mkdir volumes")
     mounts = [volume.split(":") for service in SERVICES.values() for volume in service["volumes"]]
     for source, target, *_ in mounts:
         if not source.startswith("."):
             shell(f"test -e volumes/{source} || cp -a root{target} volumes/{source}")
 
 
+def mount_image(programs: Path) -> list[str]:
+    script = ["mount --bind -o ro root root", "mount --bind -o ro /usr root/usr", "mount -t proc proc root/proc"]
+    script += [f"mount --bind /dev/{device} root/dev/{device}" for device in ["null", "urandom"]]
+    return script + [f"mount --bind {shlex.quote(str(programs / each))} root/opt/{each}" for each in PROGRAMS]
+
+
+def as_user(user: list[str], variables: dict[str, str]) -> list[str]:
+    """The words before a command that runs in the image."""
+    environment = dict([instruction("ENV").split("=")], PATH="/opt") | variables
+    return ["setpriv", *user, "--bounding-set=-all", "--no-new-privs", "env", "-i", *map("=".join, environment.items())]
+
+
+def build(programs: Path, user: list[str]) -> subprocess.CompletedProcess[str]:
+    """Runs the steps of the Containerfile that follow the copy of the programs."""
+    steps = re.findall(r"^RUN (.*)$", IMAGE.partition("\nCOPY ")[2], re.MULTILINE)
+    script = mount_image(programs) + [shlex.join(["chroot", "root", *as_user(user, {}), "sh", "-c", step]) for step in steps]
+    return subprocess.run([*NEW_PROCESSES, "sh", "-ec", "\n".join(script)], capture_output=True, text=True, check=False)
+
+
+def check_build(programs: Path, user: list[str]) -> None:
+    built = build(programs, user)
+    assert built.returncode == 0, built.stderr
+
+    sound = Path("/usr/bin/true").read_bytes()
+    needs_newer_glibc = re.sub(rb"GLIBC_2\.\d\d", b"GLIBC_2.99", sound)
+    # Bytes 18 and 19 of an ELF file name its processor.
+    for_another_processor = sound[:18] + b"\xff\xff" + sound[20:]
+    folder = Path("planted")
+    folder.mkdir()
+    for name in PROGRAMS:
+        for content, reason in [(needs_newer_glibc, "GLIBC_2.99' not found"), (for_another_processor, "Exec format error")]:
+            for each in PROGRAMS:
+                shutil.copy("/usr/bin/true", folder / each)
+            (folder / name).write_bytes(content)
+            built = build(folder, user)
+            expected = [reason, f"{name} can't start in this image, which has glibc 2.", "BASE_IMAGE"]
+            assert built.returncode != 0 and all(text in built.stderr for text in expected), built
+
+
+def check_build_paths() -> None:
+    """Compose finds the programs and the Containerfile, both in a checkout and in a release's archive."""
+    archive = Path("archive").resolve()
+    archive.mkdir()
+    subprocess.run([PACKAGING / "copy-container-files", archive], check=True)
+    for packaging, programs in [(PACKAGING, "target/release"), (archive / "packaging", "bin")]:
+        for name, service in read_services(packaging).items():
+            assert service | {"build": None} == SERVICES[name] | {"build": None}
+            context = Path(os.path.normpath(packaging / "compose" / service["build"]["context"]))
+            assert context == packaging.parent / programs, context
+            assert Path(os.path.normpath(context / service["build"]["dockerfile"])).samefile(packaging / "Containerfile")
+            assert service["build"]["args"] == [instruction("ARG").split("=")[0]] == [instruction("FROM").strip("${}")]
+            sources = [volume.split(":")[0] for volume in service["volumes"]]
+            assert all((packaging / "compose" / source).is_file() for source in sources if source.startswith("."))
+
+
 class Container:
-    def __init__(self, name: str, programs: Path, user: list[str], more_volumes: list[str], stdout: int | None = None) -> None:
+    def __init__(
+        self, name: str, programs: Path, user: list[str], more_volumes: list[str], *, has_init: bool = True, stdout: int | None = None
+    ) -> None:
+        """Without `has_init`, the command is process 1 whatever the file says, as in Kubernetes."""
         service = SERVICES[name]
         assert service["read_only"] and service["cap_drop"] == ["ALL"]
         self.name = name
-        self.user = ["setpriv", *user, "--bounding-set=-all", "--no-new-privs"]
-        self.environment = dict([instruction("ENV").split("=")], PATH="/opt:/usr/bin:/usr/sbin") | service.get("environment", {})
+        self.user = as_user(user, service.get("environment", {}))
 
-        script = ["mount --bind -o ro root root", "mount --bind -o ro /usr root/usr", "mount -t proc proc root/proc"]
-        script += [f"mount --bind /dev/{device} root/dev/{device}" for device in ["null", "urandom"]]
-        script += [f"mount --bind {shlex.quote(str(programs / each))} root/opt/{each}" for each in ["namingo-node", "namingo-admin"]]
-        script += [f"mount -t tmpfs tmpfs root{path}" for path in service["tmpfs"]]
+        script = mount_image(programs) + [f"mount -t tmpfs tmpfs root{path}" for path in service["tmpfs"]]
         for source, target, *options in (volume.split(":") for volume in service["volumes"] + more_volumes):
             path = PACKAGING / "compose" / source if source.startswith(".") else Path("volumes", source)
             script.append(shlex.join(["mount", "--bind", "-o", *(options or ["rw"]), str(path), f"root{target}"]))
         command = service.get("entrypoint", json.loads(instruction("ENTRYPOINT"))) + service["command"]
-        script.append(shlex.join(["exec", "chroot", "root", *self.user, *command]))
+        init = INIT if has_init and service.get("init") else []
+        script.append(shlex.join(["exec", "chroot", "root", *self.user, *init, *command]))
 
         network = ["nsenter", f"--net=/run/netns/{name}"]
-        self.process = subprocess.Popen([*network, *NEW_PROCESSES, "sh", "-ec", "\n".join(script)], env=self.environment, stdout=stdout)
+        self.process = subprocess.Popen([*network, *NEW_PROCESSES, "sh", "-ec", "\n".join(script)], stdout=stdout)
 
     def pid(self) -> str:
         assert self.process.poll() is None, f"{self.name} has ended"
@@ -101,7 +185,7 @@ class Container:
 
     def execute(self, command: str) -> subprocess.CompletedProcess[str]:
         enter = ["nsenter", "--target", self.pid(), "--mount", "--net", "--pid", "--root", "--wd"]
-        return subprocess.run([*enter, *self.user, "sh", "-ec", command], env=self.environment, capture_output=True, text=True, check=False)
+        return subprocess.run([*enter, *self.user, "sh", "-ec", command], capture_output=True, text=True, check=False)
 
     def run(self, command: str) -> str:
         done = self.execute(command)
@@ -114,20 +198,52 @@ class Container:
         curl = ["curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "5", f"http://127.0.0.1:{port}{path}"]
         return subprocess.run(["nsenter", f"--net=/run/netns/{self.name}", *curl], capture_output=True, check=False).returncode == 0
 
-    def stop(self) -> None:
+    def has_health(self, status: int, reason: str) -> bool:
+        """Runs the service's health check. An engine takes status 0 as healthy and 1 as unhealthy, and keeps the output."""
+        kind, *command = SERVICES[self.name]["healthcheck"]["test"]
+        assert kind == "CMD"
+        done = self.execute(shlex.join(command))
+        assert done.returncode in (0, 1), f"{self.name}: the health check can't run\n{done.stderr}"
+        return done.returncode == status and reason in done.stdout + done.stderr
+
+    def is_healthy(self) -> bool:
+        return self.has_health(0, "")
+
+    def is_unhealthy(self, reason: str) -> bool:
+        return self.has_health(1, reason)
+
+    def stop(self, status: int = 0) -> None:
         os.kill(int(self.pid()), signal.SIGTERM)
-        assert self.process.wait(TIMEOUT_S) == 0, f"{self.name} did not stop cleanly"
+        assert self.process.wait(TIMEOUT_S) == status, f"{self.name} did not stop cleanly"
 
 
-def up(programs: Path, user: list[str], more_volumes: dict[str, list[str]]) -> list[Container]:
-    """Like `docker compose up`. Returns the nodes once they are ready."""
-    authority = Container("authority", programs, user, [])
-    nodes = [Container(name, programs, user, more_volumes.get(name, [])) for name in NODES]
+def up(programs: Path, user: list[str], more_volumes: dict[str, list[str]], *, has_init: bool) -> list[Container]:
+    """Like `docker compose up`. Returns the nodes once they are ready and healthy."""
+    authority = Container("authority", programs, user, [], has_init=has_init)
+    nodes = [Container(name, programs, user, more_volumes.get(name, []), has_init=has_init) for name in NODES]
     wait_for("all nodes are ready", lambda: all(node.get(7090, "/readyz") for node in nodes))
     assert authority.process.wait(TIMEOUT_S) == 0
-    for node in nodes:
-        node.run(shlex.join(SERVICES[node.name]["healthcheck"]["test"][1:]))
+    wait_for("all nodes are healthy", lambda: all(node.is_healthy() for node in nodes))
     return nodes
+
+
+def check_health_without_a_leader(nodes: list[Container]) -> None:
+    """Stops all nodes."""
+    voter, *other_voters, edge = nodes
+    edge.run("namingo-admin cluster drain 4 --force")
+    wait_for("the drained edge is unhealthy", lambda: edge.is_unhealthy("drained"))
+    edge.run("namingo-admin cluster undrain 4")
+    wait_for("the edge is healthy again", edge.is_healthy)
+
+    for node in other_voters:
+        node.stop()
+    wait_for("the last voter is unhealthy", lambda: voter.is_unhealthy("no leader"))
+    # Its exit status is released, and doesn't depend on a leader.
+    voter.run("namingo-admin cluster status")
+    wait_for("the edge misses the leader", lambda: not edge.get(7090, "/readyz"))
+    assert edge.is_healthy() and edge.get(7080, "/help")
+    edge.stop()
+    voter.stop()
 
 
 def members(node: Container) -> list[tuple[int, str]]:
@@ -155,19 +271,32 @@ def imitate_kubernetes() -> dict[str, list[str]]:
 
 def play(programs: Path) -> None:
     create_network()
-    create_image_and_volumes()
+    create_image()
+    create_volumes()
     expected = [(1, "voter"), (2, "voter"), (3, "voter"), (4, "edge")]
 
     uid, gid = instruction("USER").split(":")
     user = [f"--reuid={uid}", f"--regid={gid}", "--clear-groups"]
 
+    print("== the build refuses programs that can't start")
+    check_build_paths()
+    check_build(programs, user)
+
     print("== a node is stopped while it waits for its token")
-    early = Container("node-1", programs, user, [], subprocess.PIPE)
-    assert early.process.stdout.readline().startswith(b"Waiting for ")
-    early.stop()
+    for has_init in [True, False]:
+        early = Container("node-1", programs, user, [], has_init=has_init, stdout=subprocess.PIPE)
+        assert early.process.stdout.readline().startswith(b"Waiting for ")
+        assert early.is_unhealthy("Connection refused")
+        early.stop()
+
+    print("== the authority, whose shell has no signal handler, is stopped while it waits for a node")
+    authority = Container("authority", programs, user, [])
+    wait_for("node 1 is invited", Path("volumes/token-1/node-1.token").exists)
+    authority.stop(128 + signal.SIGTERM)
+    create_volumes()
 
     print("== the first start")
-    nodes = up(programs, user, {})
+    nodes = up(programs, user, {}, has_init=True)
     for node in nodes:
         assert node.run("ls -A /var/lib/namingo-tokens").split() == [f"{node.name}.token"]
     wait_for("node 1 knows all members", lambda: members(nodes[0]) == expected)
@@ -175,11 +304,13 @@ def play(programs: Path) -> None:
     assert "Read-only file system" in nodes[0].execute("touch /var/file").stderr
     nodes[1].run("namingo-admin tld create example --minimum-data")
     assert not Path("volumes/node-4/node-4/keys").exists()
-    for node in reversed(nodes):
-        node.stop()
+    assert nodes[0].execute("curl --version").returncode == 127
 
-    print("== another user, who may use the volumes through a further group; the tokens are gone")
-    nodes = up(programs, ["--reuid=4711", "--regid=4711", f"--groups={FS_GROUP}"], imitate_kubernetes())
+    print("== without a leader, a voter is unhealthy and the edge is healthy")
+    check_health_without_a_leader(nodes)
+
+    print("== another user, who may use the volumes through a further group; the tokens and the init process are gone")
+    nodes = up(programs, ["--reuid=4711", "--regid=4711", f"--groups={FS_GROUP}"], imitate_kubernetes(), has_init=False)
     assert members(nodes[0]) == expected
     assert "example" in nodes[2].run("namingo-admin tld list")
     wait_for("the edge serves RDAP", lambda: nodes[3].get(7080, "/help"))
