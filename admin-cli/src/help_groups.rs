@@ -5,11 +5,14 @@ use clap::Command;
 use std::fmt::Write;
 
 const GROUPS: &[(&str, &[&str])] = &[
-    ("Setup", &["init", "doctor", "move", "import", "export", "branding"]),
-    ("Cluster", &["cluster", "data", "backup", "restore-hold", "keys", "jobs", "clock", "mail", "drill"]),
-    ("Registry", &["tld", "zone", "domain", "application", "host", "contact"]),
-    ("Registrar and user", &["registrar", "token", "notice", "maintenance", "user", "approval"]),
-    ("Billing", &["billing", "account", "invoice", "transaction", "price"]),
+    ("Setup", &["init", "whoami", "doctor", "move", "import", "export", "branding"]),
+    (
+        "Cluster",
+        &["status", "cluster", "data", "backup", "restore-hold", "keys", "jobs", "clock", "mail", "drill"],
+    ),
+    ("Registry", &["tld", "zone", "domain", "transfer", "application", "host", "contact"]),
+    ("Registrar and user", &["registrar", "token", "notice", "maintenance", "user", "role", "approval"]),
+    ("Billing", &["billing", "account", "invoice", "transaction", "price", "promotion"]),
     (
         "Compliance",
         &[
@@ -24,7 +27,7 @@ const GROUPS: &[(&str, &[&str])] = &[
             "invalid-values",
         ],
     ),
-    ("Audit", &["audit", "history", "journal", "undo", "outcome"]),
+    ("Audit", &["audit", "history", "journal", "alarm", "undo", "outcome"]),
 ];
 /// The width of the column with the names, and of a whole line.
 const NAME_WIDTH: usize = 17;

@@ -15,7 +15,10 @@ mod target_node;
 #[cfg(test)]
 mod tests;
 
-use crate::output::output_and_error::{CliError, CommandOutput};
+use crate::{
+    input::time_spans::{self, Spans},
+    output::output_and_error::{CliError, CommandOutput},
+};
 use clap::{Arg, ArgAction, ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use operations::command_hint;
 use std::process::ExitCode;
@@ -66,6 +69,12 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     Init(Box<commands::init::InitArgs>),
+    /// Show the nodes and their leader, like `cluster status`. `doctor` checks the rest.
+    #[command(after_long_help = "Example:\n  namingo-admin status")]
+    Status,
+    /// Show who the node takes you for, and your permissions.
+    #[command(after_long_help = "Example:\n  namingo-admin whoami")]
+    Whoami,
     /// Nodes: create a cluster, see its state, change its leader.
     #[command(subcommand)]
     Cluster(crate::commands::cluster::ClusterCommand),
@@ -124,6 +133,9 @@ enum Command {
     /// The prices of the TLDs: list or show them.
     #[command(subcommand)]
     Price(commands::price::PriceCommand),
+    /// The promotions of the TLDs: list or show them.
+    #[command(subcommand)]
+    Promotion(commands::promotion::PromotionCommand),
     /// Monthly figures, ICANN's monthly reports, and a copy for SQL.
     #[command(subcommand)]
     Report(commands::monthly_reports::ReportCommand),
@@ -137,6 +149,9 @@ enum Command {
     #[command(subcommand)]
     #[command(alias = "person")]
     User(crate::commands::user::UserCommand),
+    /// Roles: the named sets of permissions that users have.
+    #[command(subcommand)]
+    Role(crate::commands::role::RoleCommand),
     /// Commands that wait for four-eyes approval.
     #[command(subcommand)]
     Approval(crate::commands::approval::ApprovalCommand),
@@ -146,6 +161,9 @@ enum Command {
     /// Domains: find, show, register, change, delete, restore or move them.
     #[command(subcommand)]
     Domain(crate::commands::domain::DomainCommand),
+    /// Pending transfers of domains: list or show them. `domain transfer` answers one.
+    #[command(subcommand)]
+    Transfer(commands::transfer::TransferCommand),
     /// Applications of a sunrise or landrush: list and decide them, upload an auction's results.
     #[command(subcommand)]
     Application(crate::commands::application::ApplicationCommand),
@@ -164,6 +182,9 @@ enum Command {
     /// Undo many changes at once, such as those made with a stolen password.
     #[command(subcommand)]
     Undo(crate::commands::undo::UndoCommand),
+    /// Alarms for registrars whose domains change or leave unusually fast.
+    #[command(subcommand)]
+    Alarm(crate::commands::alarm::AlarmCommand),
     /// Registry locks, which only the registrant's lock contacts can lift.
     #[command(subcommand)]
     RegistryLock(crate::commands::registry_lock::RegistryLockCommand),
@@ -216,7 +237,11 @@ enum Command {
 
 /// The definition of all commands, with the final help texts.
 fn command_line() -> clap::Command {
-    help_groups::arrange(dry_run::show_flag(mark_repeatable(Cli::command())))
+    command_line_with(&Spans::new(time_spans::local_time()))
+}
+
+fn command_line_with(spans: &Spans) -> clap::Command {
+    help_groups::arrange(dry_run::show_flag(mark_repeatable(spans.accept(Cli::command()))))
 }
 
 /// Says which options may be repeated. Their comments don't, because many of them also describe a list in the API.
@@ -239,9 +264,27 @@ fn parse(matches: &ArgMatches) -> Result<Cli, clap::Error> {
     Ok(cli)
 }
 
+/// Parses the program's arguments. Spans count from the registry's time.
+async fn parse_arguments() -> Result<Cli, clap::Error> {
+    let spans = Spans::new(time_spans::local_time());
+    let cli = parse(&command_line_with(&spans).try_get_matches()?)?;
+    if spans.resolved().is_empty() {
+        return Ok(cli);
+    }
+
+    output::set_json(cli.json);
+    let client = cli.target.with_environment().and_then(|target| target.client()).ok();
+    let spans = Spans::new(time_spans::registry_time(client.as_ref()).await);
+    let cli = parse(&command_line_with(&spans).try_get_matches()?)?;
+    for sentence in spans.resolved() {
+        output::aside(&sentence);
+    }
+    Ok(cli)
+}
+
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
-    let cli = match command_line().try_get_matches().and_then(|matches| parse(&matches)) {
+    let cli = match Box::pin(parse_arguments()).await {
         Ok(cli) => cli,
         Err(error) => {
             let status = output::usage(&error);
@@ -280,6 +323,12 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
     match cli.command {
         Command::Init(init) => Box::pin(init.run()).await,
         Command::Cluster(command) => command.run(target).await,
+        Command::Status => {
+            commands::cluster::ClusterCommand::Status { digest: false, recompute: false }.run(target).await
+        }
+        Command::Whoami => commands::user::whoami(target).await,
+        Command::Promotion(command) => command.run(target).await,
+        Command::Transfer(command) => command.run(target).await,
         Command::Doctor(command) => command.run(target).await,
         Command::Data(command) => command.run(target).await,
         Command::Backup(command) => command.run(target).await,
@@ -313,6 +362,8 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Case(command) => command.run(target).await,
         Command::RegistryLock(command) => command.run(target).await,
         Command::Undo(command) => command.run(target).await,
+        Command::Alarm(command) => command.run(target).await,
+        Command::Role(command) => command.run(target).await,
         Command::Verification(command) => command.run(target).await,
         Command::Disclosure(command) => command.run(target).await,
         Command::History(command) => command.run(target).await,

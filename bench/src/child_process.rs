@@ -104,7 +104,7 @@ impl Drop for ChildProcess {
 }
 
 /// Sends a signal. Does nothing if the process has ended.
-fn signal(id: u32, signal: Signal) {
+pub fn signal(id: u32, signal: Signal) {
     if let Some(id) = i32::try_from(id).ok().and_then(Pid::from_raw) {
         let _ = kill_process(id, signal);
     }

@@ -2,9 +2,10 @@
 
 use crate::{
     child_process::{self, ChildProcess},
-    endpoints::{Endpoints, TargetNodes},
-    process_stats::Processes,
+    endpoints::{Endpoints, METRICS, TargetNodes},
+    process_stats::{Processes, listener},
 };
+use rustix::process::Signal;
 use std::{
     error::Error,
     path::{Path, PathBuf},
@@ -124,6 +125,16 @@ impl DevCluster {
         let mut endpoints = self.endpoints.clone();
         endpoints.at = at;
         endpoints
+    }
+
+    /// Ends its first node as `kill -9` does, and stops the rest.
+    ///
+    /// # Errors
+    /// The node doesn't run.
+    pub fn kill(self) -> Result<(), Box<dyn Error>> {
+        let port = self.endpoints.node(1, METRICS)?.port();
+        child_process::signal(listener(port).ok_or("the node doesn't run")?, Signal::KILL);
+        Ok(())
     }
 
     /// Stops it as an operator would.

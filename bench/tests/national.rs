@@ -14,7 +14,7 @@ fn a_lopsided_registry_answers_rightly_and_a_second_run_repeats_no_step() {
         let output = Command::new(env!("CARGO_BIN_EXE_bench"))
             .args("national --names 10500 --registrars 4 --large-percent 97 --json --port-offset".split(' '))
             .arg(ports.offset.to_string())
-            .arg("--data-dir")
+            .args("--memory-mib 256 --edge-memory-mib 256 --data-dir".split(' '))
             .arg(folder.path().join("dev"))
             .output()
             .unwrap();
@@ -28,6 +28,9 @@ fn a_lopsided_registry_answers_rightly_and_a_second_run_repeats_no_step() {
         log.contains("restore") && report["steps"]["import"]["writes"]["count"].as_u64() > Some(0),
         "{report}"
     );
+    assert!(report["edge"]["queries"].as_u64() > Some(0), "{report}");
+    assert_eq!(report["start_after_kill_s"].as_object().unwrap().len(), 2);
+
     let (report, log) = run();
     assert!(log.is_empty() && report["steps"]["restore"].is_object(), "{log}");
 }

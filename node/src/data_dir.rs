@@ -4,7 +4,7 @@ use crate::{
     fatal_error::{DamageCause, FatalError},
     metrics::NodeMetrics,
 };
-use config::{ClusterFile, NodeBundle};
+use config::{MemoryBudget, NodeBundle};
 use raft::Flusher;
 use registry::engine::tables;
 use std::{
@@ -12,6 +12,7 @@ use std::{
     io,
     path::Path,
     sync::Arc,
+    time::Instant,
 };
 use storage::{
     DirDisk, DiskSpace, ErrorCallback, FingerprintOptions, Log, LogOptions, LogWriter, SleepFn, StorageError,
@@ -33,19 +34,14 @@ pub struct NodeData {
     flusher: Flusher,
 }
 
-/// Memory for the state, in addition to rows that are not on disk yet.
-#[derive(Clone, Copy, Debug)]
-pub struct MemoryLimits {
-    /// Fingerprints for DAS.
-    pub das_bytes: usize,
-    /// Page cache of the state file.
-    pub cache_bytes: usize,
-}
-
-impl MemoryLimits {
-    pub fn from_config(file: &ClusterFile) -> MemoryLimits {
-        let bytes = |mib: u32| (mib as usize) << 20;
-        MemoryLimits { das_bytes: bytes(file.das_memory_mib), cache_bytes: bytes(file.state_cache_mib) }
+/// The options of a store within a node's memory.
+pub fn store_options(memory: &MemoryBudget) -> StoreOptions {
+    StoreOptions {
+        cache_bytes: memory.page_cache as usize,
+        freeze_bytes: memory.memtable as usize,
+        row_cache_bytes: memory.row_cache as usize,
+        volatile_bytes_max: memory.outcomes as usize,
+        ..StoreOptions::default()
     }
 }
 
@@ -57,11 +53,12 @@ impl NodeData {
     /// can't be written.
     pub fn open(
         bundle: &NodeBundle,
-        memory: MemoryLimits,
+        memory: &MemoryBudget,
         metrics: &NodeMetrics,
         errors: mpsc::UnboundedSender<String>,
     ) -> Result<NodeData, FatalError> {
         let dir = bundle.dir.join(&bundle.manifest.repository.name);
+        let began = Instant::now();
         run_migration(bundle.node, check(bundle)?)?;
 
         let disk = Arc::new(DirDisk::open(&dir)?);
@@ -81,6 +78,8 @@ impl NodeData {
             on_commit: Some(Arc::new(move |took| synced.observe_fsync(took))),
             space: space.clone(),
             records_end: true,
+            tail_bytes: memory.log as usize,
+            backlog_bytes: memory.log as usize,
             ..LogOptions::default()
         };
         let log = Arc::new(Log::open_with(disk.clone(), log_options)?);
@@ -92,7 +91,7 @@ impl NodeData {
         let fingerprints = FingerprintOptions {
             tables: tables::FINGERPRINTED,
             optional_tables: tables::FINGERPRINTED_IF_ROOM,
-            bytes_max: memory.das_bytes,
+            bytes_max: memory.fingerprints as usize,
         };
         let sleep: SleepFn = Arc::new(std::thread::sleep);
         let options = StoreOptions {
@@ -100,8 +99,7 @@ impl NodeData {
             space,
             fingerprints,
             sleep: Some(sleep),
-            cache_bytes: memory.cache_bytes,
-            ..StoreOptions::default()
+            ..store_options(memory)
         };
         let store =
             Arc::new(Store::open(disk, tables::ALL, options).map_err(|error| match error.is_damage() {
@@ -118,6 +116,7 @@ impl NodeData {
         )
         .map_err(spawn_error)?;
 
+        tracing::info!(took_ms = began.elapsed().as_millis(), "start: opened the log and the state file");
         Ok(NodeData { log, store, writer, flusher })
     }
 

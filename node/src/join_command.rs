@@ -117,6 +117,13 @@ impl JoinArgs {
         let mut text =
             format!("This machine is node {node} ({}) of {}. Its files:", token.role, joined.file.name);
         text.extend(joined.written.iter().map(|path| format!("\n  {}", path.display())));
+        if let Some(memory_mib) =
+            joined.file.nodes.get(&node).and_then(|section| section.placement.memory_mib)
+        {
+            text += &format!(
+                "\nIts section has memory_mib = {memory_mib}. Keep that key when you replace the file."
+            );
+        }
         if let Some(dir) = &joined.unshared_backups {
             text += &format!(
                 "\nWarning: {} has no backups of this cluster, so it doesn't seem to be shared. Mount the other \

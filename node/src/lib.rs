@@ -34,6 +34,7 @@ mod logging;
 mod mail_metrics;
 mod mail_settings_and_job;
 mod man_pages_and_completion;
+mod mass_change_metrics;
 mod metrics;
 mod node_control;
 mod open_files_and_huge_pages;
@@ -206,6 +207,7 @@ impl RunArgs {
     }
 
     fn run(self, demo: DevMode) -> fatal_error::NodeResult {
+        let _signals = stop_signal::exit_on_signal_during_start()?;
         let socket_dir = self.socket_dir.clone().or_else(|| environment::path(environment::SOCKET_DIR));
         if let Some(partitions) = self.partitions() {
             return partitioned_edge::run(&partitions, socket_dir.as_deref(), demo);

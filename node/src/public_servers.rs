@@ -151,7 +151,7 @@ impl Servers {
         certificates.report_to(&jobs.readiness, section);
 
         let addresses = &section.addresses;
-        let bind = |service, address| listen(file, service, address, deps.metrics.clone());
+        let bind = |service, address| listen(file, node, service, address, deps.metrics.clone());
         let epp_service = Arc::new(epp_context(file, cluster, epp_sessions, &deps));
         if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
             let context = epp_service.clone();
@@ -224,7 +224,7 @@ impl Servers {
         let partitions = &deps.partitions;
         let mut open = JoinSet::new();
         let addresses = &file.nodes[&node].addresses;
-        let bind = |service, address| listen(file, service, address, deps.metrics.clone());
+        let bind = |service, address| listen(file, node, service, address, deps.metrics.clone());
 
         if let Some(address) = addresses.whois {
             let context =
@@ -292,14 +292,15 @@ pub async fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> 
     Ok(())
 }
 
-/// Binds the port of a service, with the file's limits and access lists.
+/// Binds the port of a service, with the node's limits and the access lists.
 async fn listen(
     file: &ClusterFile,
+    node: u64,
     service: Service,
     address: SocketAddr,
     metrics: Metrics,
 ) -> Result<Listener, BindError> {
-    let own = service_limits(&file.limits, service);
+    let own = service_limits(&file.memory_budget(node).limits, service);
     let listener = Listener::bind(address, service, listener_limits(own), metrics).await?;
     Ok(listener.with_access(Arc::new(access(&file.access)), query_limits(own)))
 }
@@ -313,7 +314,7 @@ async fn open_rdap(
 ) -> Result<(), FatalError> {
     let file = &deps.files[0];
     let section = &file.nodes[&deps.node];
-    let bind = |address| listen(file, Service::Rdap, address, deps.metrics.clone());
+    let bind = |address| listen(file, deps.node, Service::Rdap, address, deps.metrics.clone());
     let secure = section.https.rdap_https.iter().map(|at| (*at, certificates.get(TlsService::Rdap)));
 
     let mut rate_limiter = None;
@@ -388,7 +389,7 @@ fn epp_context(
     deps: &ServerDependencies,
 ) -> epp::EppService {
     let cores = available_parallelism().map_or(1, usize::from);
-    let limits = file.limits.epp;
+    let limits = file.memory_budget(cluster.id()).limits.epp;
     let max_age = file.nodes.get(&cluster.id()).and_then(|node| node.local_checks_ms);
     let cluster = cluster.clone();
     epp::EppService {

@@ -4,7 +4,7 @@
 //! first gets a state, and the node neither serves nor votes. The marker goes last, so a crash repeats the repair.
 
 use crate::{
-    data_dir::{MemoryLimits, write_durably},
+    data_dir::{store_options, write_durably},
     fatal_error::{DamageCause, FatalError, NodeResult},
     health_and_metrics_http::{self, plain},
     quarantine_on_divergence, raft_startup,
@@ -21,7 +21,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant, SystemTime},
 };
-use storage::{DirDisk, Disk, Log, LogMetaKey, LogOptions, STATE_FILE, Store, StoreOptions};
+use storage::{DirDisk, Disk, Log, LogMetaKey, LogOptions, STATE_FILE, Store};
 use tokio::{task::JoinSet, time::sleep};
 
 /// Says what is damaged, until it is repaired.
@@ -235,7 +235,7 @@ impl<'a> SelfRepair<'a> {
             cluster_id: self.bundle.cluster_id(),
             nodes: self.file.nodes.keys().copied().chain(self.members().node.into_keys()).collect(),
             staging: &staging,
-            cache_bytes: MemoryLimits::from_config(self.file).cache_bytes,
+            cache_bytes: self.file.memory_budget(self.bundle.node).page_cache as usize,
         };
         Box::pin(rebuild.run()).await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))
     }
@@ -254,8 +254,7 @@ impl<'a> SelfRepair<'a> {
             }
         }
 
-        let cache_bytes = MemoryLimits::from_config(self.file).cache_bytes;
-        let options = StoreOptions { cache_bytes, ..StoreOptions::default() };
+        let options = store_options(&self.file.memory_budget(self.bundle.node));
         options.space.give_up();
         download.finish(Store::open(Arc::new(DirDisk::open(&staging)?), tables::ALL, options)?, log).await
     }

@@ -6,7 +6,7 @@ use crate::{
     admin_listeners::AdminListeners,
     backups::BackupService,
     certificates::{self, ChallengeExchange},
-    data_dir::{MemoryLimits, NodeData},
+    data_dir::NodeData,
     demo,
     dev_mode::DevMode,
     dnssec_metrics::DnssecCollector,
@@ -22,6 +22,7 @@ use crate::{
     keys::KeyRing,
     mail_metrics::MailCollector,
     mail_settings_and_job,
+    mass_change_metrics::MassChangeCollector,
     metrics::NodeMetrics,
     node_control::NodeController,
     open_files_and_huge_pages,
@@ -42,7 +43,11 @@ use futures_util::future::OptionFuture;
 use operations::Services;
 use prometheus_client::registry::Registry;
 use registry::{SvTridGenerator, view::ViewCache};
-use std::{path::Path, sync::Arc, time::Duration};
+use std::{
+    path::Path,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio::{runtime, sync::mpsc, task::JoinSet};
 
 /// Runs a node until it is asked to stop.
@@ -217,6 +222,7 @@ async fn serve_until_stopped(
     raft_threads: &runtime::Handle,
     partition: Option<&PartitionMember>,
 ) -> Result<AfterStop, FatalError> {
+    let began = Instant::now();
     let section = &file.nodes[&bundle.node];
     let hangups = certificates::listen_for_sighup(demo)?.filter(|_| partition.is_none());
     let (mut registry, node_metrics, net_metrics) = register_metrics();
@@ -249,9 +255,9 @@ async fn serve_until_stopped(
     }
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector.clone(), &backups)?;
-    let shared = partition.and_then(|member| member.challenges.clone());
-    let challenges = shared.unwrap_or_else(|| ChallengeExchange::new(file, bundle.node));
-    let observer = Observer::new(file, &jobs, backups, mail_settings.clone(), command_log.clone());
+    let challenges = challenge_exchange(file, bundle.node, partition);
+    let observer =
+        Observer::new(file, &jobs, backups, mail_settings.clone(), command_log.clone(), stripe.clone());
     let queries = partition.map_or(&net_metrics, |member| &member.public_metrics);
     let fleet = Fleet::start(&mut tasks, file, bundle, &jobs, &drills, queries);
     register_collectors(&mut registry, &jobs, &fleet, file.mail.is_some());
@@ -288,9 +294,7 @@ async fn serve_until_stopped(
             login_key: demo.login_key(),
         };
         let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
-        jobs.readiness.set_serving(true);
-        tracing::info!(node = bundle.node, "ready");
-        systemd::report_started("serving");
+        report_ready(&jobs, began);
         OptionFuture::from(partition.map(|member| member.follow(&cluster))).await;
         Err(servers.wait_for_failure().await)
     };
@@ -318,7 +322,10 @@ fn open_data(
     metrics: &NodeMetrics,
     errors: mpsc::UnboundedSender<String>,
 ) -> Result<NodeData, FatalError> {
-    let data = NodeData::open(bundle, MemoryLimits::from_config(file), metrics, errors)?;
+    if let Some(shortage) = doctor::memory_shortage(file, bundle.node) {
+        tracing::warn!("{} {}", shortage.message(bundle.node), shortage.step(bundle.node));
+    }
+    let data = NodeData::open(bundle, &file.memory_budget(bundle.node), metrics, errors)?;
     metrics.set_last_repair(SelfRepair::new(file, bundle).last_repair());
     if !data.is_initialized()? {
         ensure_bootstrap_address(file, bundle)?;
@@ -328,6 +335,22 @@ fn open_data(
         tracing::warn!(%error, "the manifests and certificates could not be copied");
     }
     Ok(data)
+}
+
+/// The partitions of an edge share their challenges, because they share their ports.
+fn challenge_exchange(
+    file: &ClusterFile,
+    node: u64,
+    partition: Option<&PartitionMember>,
+) -> ChallengeExchange {
+    let shared = partition.and_then(|member| member.challenges.clone());
+    shared.unwrap_or_else(|| ChallengeExchange::new(file, node))
+}
+
+fn report_ready(jobs: &Jobs, began: Instant) {
+    jobs.readiness.set_serving(true);
+    tracing::info!(node = jobs.cluster.id(), took_ms = began.elapsed().as_millis(), "ready");
+    systemd::report_started("serving");
 }
 
 async fn stop_serving(jobs: &Jobs, trigger: &net::ShutdownTrigger, servers: Option<Servers>) {
@@ -430,6 +453,7 @@ fn register_collectors(registry: &mut Registry, jobs: &Jobs, fleet: &Arc<Fleet>,
     registry.register_collector(Box::new(FleetCollector(fleet.clone())));
     registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch }));
     registry.register_collector(Box::new(PendingCreateCollector(store.clone())));
+    registry.register_collector(Box::new(MassChangeCollector(store.clone())));
     registry.register_collector(Box::new(DnssecCollector {
         store: store.clone(),
         checks: jobs.dns_checks.clone(),

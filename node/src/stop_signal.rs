@@ -9,6 +9,7 @@ use net::Shutdown;
 use std::{
     future::pending,
     path::Path,
+    process,
     sync::atomic::{AtomicBool, Ordering},
 };
 use tokio::{
@@ -19,6 +20,8 @@ use tokio::{
 };
 
 static IS_SIGNALLED: AtomicBool = AtomicBool::new(false);
+/// Whether the node waits for the signals, and stops gracefully.
+static IS_WAITING: AtomicBool = AtomicBool::new(false);
 
 /// Whether SIGTERM or SIGINT has arrived, even while the node was stopping for another reason.
 pub fn is_signalled() -> bool {
@@ -67,6 +70,7 @@ pub async fn wait_for_signal() -> NodeResult {
     let mut term = listen(SignalKind::terminate())?;
     let mut int = listen(SignalKind::interrupt())?;
     record_signals()?;
+    IS_WAITING.store(true, Ordering::Release);
 
     tokio::select! {
         biased;
@@ -80,10 +84,37 @@ pub async fn wait_for_signal() -> NodeResult {
 /// # Errors
 /// Signals can't be handled.
 pub fn record_signals_in_background() -> Result<Runtime, FatalError> {
-    let built = Builder::new_multi_thread().worker_threads(1).enable_all().build();
-    let runtime = built.map_err(|e| FatalError::with_context("signals can't be listened for", e))?;
+    let runtime = signal_runtime()?;
     runtime.block_on(async { record_signals() })?;
     Ok(runtime)
+}
+
+/// A signal ends a node at once while it opens its files, replays its log or repairs itself, which is as safe as a crash.
+/// But the kernel drops a signal that a container's process 1 doesn't handle. This handles it, as long as the result is
+/// kept.
+///
+/// # Errors
+/// Signals can't be handled.
+pub fn exit_on_signal_during_start() -> Result<Option<Runtime>, FatalError> {
+    if process::id() != 1 {
+        return Ok(None);
+    }
+
+    let runtime = signal_runtime()?;
+    for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
+        let mut signals = runtime.block_on(async { listen(kind) })?;
+        runtime.spawn(async move {
+            if signals.recv().await.is_some() && !IS_WAITING.load(Ordering::Acquire) {
+                process::exit(0);
+            }
+        });
+    }
+    Ok(Some(runtime))
+}
+
+fn signal_runtime() -> Result<Runtime, FatalError> {
+    let built = Builder::new_multi_thread().worker_threads(1).enable_all().build();
+    built.map_err(|e| FatalError::with_context("signals can't be listened for", e))
 }
 
 fn record_signals() -> NodeResult {

@@ -155,6 +155,8 @@ pub enum ParseFieldError {
     DrillKind { known: String },
     #[error("a data model is minimum (no contacts), maximum, or registrar (as each one does)")]
     ContactModel,
+    #[error("the examples are nl, cz, ke and gtld")]
+    PolicyExample,
     #[error("a contact type is admin, billing or tech")]
     ContactType,
     #[error("a contact reads TYPE=HANDLE, such as tech=sh8013")]

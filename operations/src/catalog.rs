@@ -36,7 +36,7 @@ catalog! {
     Query "mail/status" => ShowMailQueue -> MailQueueView, [ClusterRead];
     Mutation "mail/retry" => RetryMail -> Receipt, [ClusterOperate];
     Workflow "mail/test" => SendTestMail -> TestMailSent, [ClusterOperate];
-    Workflow "mail/returned" => ReportBounce -> BounceReported, [ClusterOperate];
+    Workflow "mail/returned" => ReportBounce -> BounceReported, [ClusterOperate | MailBounce];
     Workflow "cluster/allocate-node" => AllocateNode -> NodeAllocated, [ClusterOperate];
     Workflow "cluster/remove-node" => RemoveNode -> NodeRemoved, [ClusterOperate];
     Workflow "cluster/certify-node" => CertifyNode -> NodeCertified, [ClusterOperate];
@@ -88,6 +88,7 @@ catalog! {
     Query "zone/status" => ListZones -> Vec<ZoneView>, [ClusterRead];
     Query "zone/check" => CheckZones -> Vec<ZoneView>, [ClusterOperate];
     Mutation "zone/decide" => DecideZone -> Receipt, [ClusterOperate];
+    Mutation "zone/release" => ReleaseRemovals -> Receipt, [ClusterOperate];
     Stream "zone/export" => ExportZone -> String, [RulesRead];
     Query "zone/withheld" => ListWithheldNames -> Vec<WithheldNameView>, [RulesRead];
     Workflow "zone/config" => GenerateServerConfig -> ServerConfigs, [ClusterOperate];
@@ -103,6 +104,8 @@ catalog! {
 
     Mutation "domain/create" => CreateDomain -> DomainCreated, [DomainWrite];
     Query "domain/show" => ShowDomain -> DomainView, [DomainRead];
+    Query "domain/check" => CheckDomains -> Vec<DomainAvailability>, [DomainRead];
+    Query "domain/transfers" => ListTransfers -> Vec<TransferListItem>, [DomainRead];
     Query "domain/list" => ListDomains -> DomainListPage, [DomainRead];
     Query "domain/count" => CountDomains -> DomainsCounted, [DomainRead];
     Mutation "domain/update" => UpdateDomain -> DomainChanged, [DomainWrite | DomainHold];
@@ -120,6 +123,7 @@ catalog! {
 
     Query "bulk/review" => ReviewBulkJob -> BulkReview, [DomainWrite];
     Mutation "bulk/start" => StartBulkJob -> BulkJobStarted, [DomainWrite];
+    Mutation "bulk/cancel" => CancelBulkJob -> Receipt, [DomainWrite];
     Query "bulk/list" => ListBulkJobs -> BulkJobPage, [DomainRead];
     Query "bulk/show" => ShowBulkJob -> BulkJobDetails, [DomainRead];
 
@@ -205,6 +209,8 @@ catalog! {
     Query "history/as-of" => ShowAsOf -> PastStateView, [DomainRead];
     Workflow "outcome" => FindOutcome -> OutcomeView, [AuditRead];
     Query "journal" => SearchJournal -> JournalView, [AuditRead];
+    Query "alarm/list" => ListAlarms -> Vec<AlarmView>, [AuditRead];
+    Mutation "alarm/close" => CloseAlarm -> Receipt, [RegistrarManage];
 
     Mutation "person/add" => AddUser -> Receipt, [UserManage];
     Mutation "person/update" => UpdateUser -> Receipt, [];
@@ -215,6 +221,10 @@ catalog! {
     Workflow "person/remove" => RemoveUser -> UserRemoved, [UserManage];
     Query "person/list" => ListUsers -> Vec<UserView>, [UserRead];
     Query "person/show" => ShowUser -> UserView, [UserRead];
+    Query "person/whoami" => ShowCaller -> CallerView, [];
+    Query "role/list" => ListRoles -> Vec<RoleView>, [UserRead];
+    Mutation "role/set" => SetRole -> Receipt, [UserManage];
+    Mutation "role/reset" => ResetRole -> Receipt, [UserManage];
 
     Query "import/try" => DryRunImport -> ImportDryRun, [RegistryMove];
     Query "import/find" => FindExisting -> Vec<String>, [RegistryMove];

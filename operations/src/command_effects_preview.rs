@@ -136,6 +136,11 @@ pub enum Effect {
     },
     SetApprovalSettings(ApprovalSettingsSet),
     BulkJob(Box<crate::BulkReview>),
+    /// Withheld removals are published. `source` is a clID, `staff` or `system`.
+    ReleaseRemovals {
+        source: String,
+        names: u64,
+    },
 }
 
 impl Effect {
@@ -254,12 +259,11 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
         Command::ApiTokenCreate(it) => Effect::CreateApiToken { scopes: it.scopes, expires: it.expires },
         Command::ApprovalSettingsSet(set) => Effect::SetApprovalSettings(set),
-        Command::BulkStart(order) => Effect::BulkJob(Box::new(crate::BulkReview::new(
-            context,
-            view,
-            &order,
-            crate::BulkReview::ITEMS_DEFAULT,
-        )?)),
+        Command::BulkStart(order) => {
+            let review = crate::BulkReview::new(context, view, &order, crate::BulkReview::ITEMS_DEFAULT, 0)?;
+            Effect::BulkJob(Box::new(review))
+        }
+        Command::ZoneDecide(decide) => return Ok(crate::zone::released_removals(view, &decide)?),
         _ => return Ok(Vec::new()),
     };
 
@@ -385,6 +389,9 @@ impl Display for Effect {
             Effect::CreateApiToken { scopes, expires } => write_api_token(f, scopes, *expires),
             Effect::SetApprovalSettings(set) => write_approval_settings(f, *set),
             Effect::BulkJob(review) => review.fmt(f),
+            Effect::ReleaseRemovals { source, names } => {
+                write!(f, "take names out of the zone: {names} by {source}")
+            }
         }
     }
 }

@@ -9,7 +9,8 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Lists a registrar's password, certificates, networks, API tokens and users, with who made each. It shows no secret.
+/// Lists a registrar's password, certificates, networks, API tokens, users and webhooks, with who made each.
+/// It shows no secret.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListCredentials {
@@ -32,9 +33,10 @@ impl Query for ListCredentials {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CredentialView {
-    /// `password`, `certificate`, `network`, `token` or `user`.
+    /// `password`, `certificate`, `network`, `token`, `user` or `webhook`.
     pub kind: Open<CredentialKind>,
-    /// A certificate's fingerprint, a network, or the name of a token or a user. It is empty for the password.
+    /// A certificate's fingerprint, a network, the name of a token or a user, or a webhook's ID and server. It is empty for
+    /// the password.
     pub name: String,
     pub expires: Option<DateTime>,
     /// Who made it, as histories show it. For a user, it is whoever last set up their sign-in for them. `None`: too many

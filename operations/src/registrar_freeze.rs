@@ -13,7 +13,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Suspends a registrar without approval, stops its outgoing transfers, and mails it.
+/// Suspends a registrar without approval, ends its sessions, stops its outgoing transfers, and mails it.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FreezeRegistrar {

@@ -37,6 +37,10 @@ pub struct AddUser {
     #[serde(default)]
     #[arg(long, value_name = "CODE")]
     pub language: Option<String>,
+    /// The account is a program's: it never approves, and counts as no colleague
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub program: bool,
     /// 12 to 128 characters. Without a password, the user can't use the control panel.
     #[serde(default)]
     #[arg(skip)]
@@ -64,6 +68,7 @@ impl AddUser {
             language: self.language.unwrap_or_else(|| "en".into()),
             password: context.seal_password(&self.name, self.password).await?,
             totp_secret: code_secret,
+            is_program: self.program,
             name: self.name,
         })
     }
@@ -87,6 +92,10 @@ pub struct UpdateUser {
     /// The language of mail and the control panel; auto: the browser's
     #[arg(long, value_name = "CODE")]
     pub language: Option<String>,
+    /// Whether the account is a program's, which never approves, and counts as no colleague
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "BOOL")]
+    pub program: Option<bool>,
     /// A client certificate to accept for this API: in PEM, or its SHA-256 fingerprint.
     #[arg(skip)]
     pub add_certificate: Option<String>,
@@ -115,6 +124,7 @@ impl Mutation for UpdateUser {
             withdraw_certificate: self.withdraw_certificate.as_deref().map(parse_fingerprint).transpose()?,
             add_unix_user: self.add_unix_user,
             remove_unix_user: self.remove_unix_user,
+            is_program: self.program,
         };
         Ok(Prepared::new(Command::UserUpdate(Box::new(update))))
     }
@@ -187,6 +197,31 @@ impl Query for ShowUser {
     }
 }
 
+/// Shows who the node takes the caller for.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowCaller {}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CallerView {
+    /// As the journal names the caller.
+    pub actor: String,
+    /// Null for the owner of the node, who is no user.
+    pub user: Option<UserView>,
+}
+
+impl Query for ShowCaller {
+    async fn run(self, context: &Context) -> Result<CallerView, ApiError> {
+        let (actor, _) =
+            registry::audit::history::field_text::actor(&context.view().await?, context.actor())?;
+        let user = match context.actor().user_name() {
+            Some(name) => Some(ShowUser { name: name.to_owned() }.run(context).await?),
+            None => None,
+        };
+        Ok(CallerView { actor, user })
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UserView {
     pub name: String,
@@ -205,6 +240,9 @@ pub struct UserView {
     pub language: String,
     /// Whether the user can log in to the control panel, because they have a password and one-time codes.
     pub uses_panel: bool,
+    /// Whether the account is marked as a program's.
+    #[serde(default)]
+    pub program: bool,
     /// How many control panel sessions are open.
     pub sessions: usize,
     /// The confirmed e-mail address. An edge can't read it.
@@ -279,6 +317,7 @@ fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<
         unix_users: user.unix_users,
         language: user.language,
         uses_panel: user.password.is_some() && user.totp_secret.is_some(),
+        program: user.program.is_some(),
         sessions,
         name: user.name,
     })

@@ -56,6 +56,7 @@ impl InviteUser {
         };
         let language = language.or_else(|| Some(sign_in::BROWSER_LANGUAGE.into()));
         let add = AddUser {
+            program: false,
             name: name.clone(),
             role,
             registrar,

@@ -224,6 +224,13 @@ groups:
           summary: A check has stopped the zone {{ $labels.zone }}, or withholds mass removals from it.
           docs: A zone is broken
 
+      - alert: MassChanges
+        expr: max by (job) (namingo_mass_changes_open) > 0
+        labels: { severity: page }
+        annotations:
+          summary: Unusually many domains of a registrar have changed or left. Its password may be stolen.
+          docs: A registrar's password is stolen
+
       - alert: ZoneFrozen
         expr: max by (job, zone) (namingo_zone_frozen) == 1
         for: 1d

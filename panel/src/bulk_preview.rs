@@ -190,6 +190,7 @@ fn preview_page(
     }
 
     page.blocks.extend(review_warnings::alerts(ctx, included.iter().map(|item| &item.effects))?);
+    page.blocks.extend(review_warnings::remaining(ctx, batch.commands.iter().map(|(_, command)| command))?);
     page = page.block(included_card(ctx, &included));
     if needs_approval && !before.is_empty() {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));

@@ -1,17 +1,16 @@
 //! Shows what a command would do. Its author and its approver see the same blocks, and the CLI shows the same details.
 
 use crate::{
-    components::{Alert, Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
+    components::{Alert, Block, Card, Property, Section, Severity},
     dry_run::Step,
     field_changes,
-    i18n::{format_count, group_digits},
+    i18n::group_digits,
     page_error::PageError,
-    pages::{
-        account_statement, bulk_actions, contacts, policy_drafts, requester_accounts, verification_cases,
-    },
+    pages::{account_statement, bulk_actions, contacts, requester_accounts, verification_cases},
+    policy_review,
     request_context::RequestContext,
 };
-use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
+use operations::{CommandDetails, Effect, format_address, format_rate, settings_pairs};
 use registry::{
     Command, Timestamp,
     audit::history::{ChangeKind, CommandPreview, ObjectDiff, ObjectKind},
@@ -20,14 +19,12 @@ use registry::{
         approval::{self, ApprovalSettingsSet},
     },
     billing::{Currency, Discount, Money, Seller, TokenTerms, VatAt},
-    tld::ReservationType,
+    tld::{KEYS, ReservationType},
     types::ds_and_dnskey::hex,
     verification::CaseDecision,
 };
 use storage::View;
 
-/// How many removed, changed and added names of a list are shown, each.
-const LISTED_MAX: usize = 500;
 /// How many of the objects that a case changes are shown field by field.
 const CASE_OBJECTS_MAX: usize = 5;
 
@@ -53,7 +50,8 @@ pub async fn blocks(
     let entries = if ctx.is_staff() && refunds.is_none() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
     let mut blocks = crate::review_warnings::alerts(ctx, [preview])?;
-    blocks.extend(detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?));
+    blocks.extend(crate::review_warnings::remaining(ctx, [command])?);
+    blocks.extend(detail_blocks(ctx, command, &details)?);
     blocks.extend(refunds.map(Block::Card));
     if let Command::UserRemove(it) = command
         && let Some(warning) = crate::pages::developers::tokens::removal_warning(ctx, &it.name)?
@@ -69,8 +67,7 @@ pub async fn blocks(
         blocks.extend(crate::pages::registrar_freeze::review_blocks(ctx, &it.handle).await?);
     }
     if let Command::BulkStart(it) = command {
-        blocks
-            .splice(0..0, crate::pages::bulk_actions::review::selection_card(ctx, &it.work).map(Block::Card));
+        blocks.splice(0..0, crate::pages::bulk_actions::review::selection_card(ctx, it).map(Block::Card));
     }
     if matches!(command, Command::BulkStart(it) if it.waives_fees) {
         blocks.insert(0, Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
@@ -92,7 +89,9 @@ pub async fn blocks(
         preview.objects.iter().take(if is_case { CASE_OBJECTS_MAX } else { usize::MAX }).enumerate()
     {
         let object = contacts::with_personal_data(ctx, command, object)?;
-        blocks.extend(object_card(ctx, &object, format!("change-{at}"), &details.policy).map(Block::Card));
+        blocks.extend(
+            object_card(ctx, &object, format!("change-{at}"), !details.policy.is_empty()).map(Block::Card),
+        );
     }
     Ok(blocks)
 }
@@ -106,44 +105,51 @@ pub fn step_cards<'s>(
     for (step, preview) in steps {
         for object in &preview.objects {
             let object = contacts::with_personal_data(ctx, &step.command, object)?;
-            cards.extend(object_card(ctx, &object, format!("step-{}", cards.len()), &[]).map(Block::Card));
+            cards.extend(object_card(ctx, &object, format!("step-{}", cards.len()), false).map(Block::Card));
         }
     }
     Ok(cards)
 }
 
-/// `prices` is the table of the prices that a policy changes.
-pub fn detail_blocks(ctx: &RequestContext, details: &CommandDetails, prices: Option<Card>) -> Vec<Block> {
+pub fn detail_blocks(
+    ctx: &RequestContext,
+    command: &Command,
+    details: &CommandDetails,
+) -> Result<Vec<Block>, PageError> {
     let CommandDetails { effects, policy, warnings } = details;
     let mut blocks: Vec<Block> =
         warnings.iter().cloned().map(|text| Alert::new(Severity::Warn, text).into()).collect();
-    if let [Effect::BulkJob(review)] = effects.as_slice() {
-        blocks.extend(bulk_actions::review::blocks(ctx, review));
-    } else if !effects.is_empty() {
-        let property = |(id, value): (&str, String)| {
-            Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
-        };
-        let properties = effects.iter().flat_map(|effect| effect_rows(ctx, effect)).map(property).collect();
-        blocks.push(
-            Card::new("particulars", ctx.t("what-changes")).section(Section::Properties(properties)).into(),
-        );
-    }
-    blocks.extend(prices.map(Block::Card));
-    if !policy.is_empty() {
-        blocks.push(policy_card(ctx, policy).into());
-    }
-    blocks
+    blocks.extend(effect_blocks(ctx, command, effects));
+    blocks.extend(policy_review::blocks(ctx, command, policy)?);
+    Ok(blocks)
 }
 
-/// The changes to one object, without those that `policy` shows.
-fn object_card(
-    ctx: &RequestContext,
-    object: &ObjectDiff,
-    id: String,
-    policy: &[PolicyChange],
-) -> Option<Card> {
+pub fn effect_blocks(ctx: &RequestContext, command: &Command, effects: &[Effect]) -> Vec<Block> {
+    let rows: Rows = match (command, effects) {
+        (_, []) => return Vec::new(),
+        (_, [Effect::BulkJob(review)]) => return bulk_actions::review::blocks(ctx, review),
+        // All labels of a batch change alike.
+        (Command::LabelBatch(batch), [first, ..]) => {
+            let name =
+                |label: &String| registry::view::both_forms(&format!("{label}.{}", batch.tld)).into_owned();
+            let names = ("names", Vec::from_iter(batch.labels.iter().map(name)).join(", "));
+            [names].into_iter().chain(effect_rows(ctx, first).into_iter().skip(1)).collect()
+        }
+        _ => effects.iter().flat_map(|effect| effect_rows(ctx, effect)).collect(),
+    };
+    let property = |(id, value): (&str, String)| {
+        Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
+    };
+    let properties = Section::Properties(rows.into_iter().map(property).collect());
+    vec![Card::new("particulars", ctx.t("what-changes")).section(properties).into()]
+}
+
+/// The changes to one object. If `shows_policy`, another card has those of a TLD's policy.
+fn object_card(ctx: &RequestContext, object: &ObjectDiff, id: String, shows_policy: bool) -> Option<Card> {
     let mut changes = object.changes.clone();
-    changes.retain(|change| policy.iter().all(|shown| shown.key != change.field));
+    if shows_policy && object.kind == ObjectKind::Tld {
+        changes.retain(|change| KEYS.iter().all(|key| key.name != change.field));
+    }
     if changes.is_empty() && object.change_kind == ChangeKind::Changed {
         return None;
     }
@@ -162,35 +168,6 @@ fn object_card(
     let title = ctx.t_args(title, &[("name", registry::view::both_forms(&object.name).into_owned().into())]);
     let table = field_changes::diff_table(ctx, title.clone(), &changes).diff_style();
     Some(Card::new(id, title).section(table))
-}
-
-/// The keys, prices and lists that change, and from when.
-fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
-    let title = ctx.t("rules-that-change");
-    let mut columns = vec![Column::key(ctx.t("rule"))];
-    columns.extend(["before", "after", "rule-applies"].map(|id| Column::new(ctx.t(id))));
-    let mut table = Table::new(title.clone(), columns);
-
-    let mut not_shown = 0;
-    for PolicyChange { key, old, new, rows, omitted, effect, .. } in changes {
-        let with_sign = |sign| rows.iter().filter(move |row| row.starts_with(sign)).take(LISTED_MAX);
-        let shown: Vec<String> = ['-', '~', '+'].into_iter().flat_map(with_sign).cloned().collect();
-        not_shown += (rows.len() - shown.len()) as u64 + omitted.values().sum::<u64>();
-        let label = ctx.texts.find(&format!("key-{}", key.replace('_', "-")), &[]);
-        let shown = (!shown.is_empty()).then_some(Inline::Codes(shown));
-        table.push(vec![
-            Cell::from(Line::from(label).and(Inline::Code(key.clone()))),
-            Inline::Muted(old.clone()).into(),
-            Line::from(Inline::Strong(new.clone())).and(shown).into(),
-            effect.as_str().into(),
-        ]);
-    }
-
-    let card = Card::new("new-rules", title).section(table);
-    match not_shown {
-        0 => card,
-        n => card.section(Section::Properties(vec![Property::new(ctx.t("listed-omitted"), format_count(n))])),
-    }
 }
 
 fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
@@ -270,6 +247,13 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         Effect::RemoveNode { id, role } => vec![("node", id.to_string()), ("role", role)],
         Effect::CreateApiToken { scopes, expires } => api_token_rows(ctx, &scopes, expires),
         Effect::SetApprovalSettings(set) => approval_settings_rows(ctx, set),
+        Effect::ReleaseRemovals { source, names } => {
+            let source = match source.as_str() {
+                "staff" | "system" => ctx.t(&format!("withheld-{source}")),
+                handle => crate::pages::registrars::name_of(ctx, handle),
+            };
+            vec![("withheld-leaving", format!("{source}: {}", crate::i18n::format_count(names)))]
+        }
         // It has blocks of its own.
         Effect::BulkJob(_) => Vec::new(),
     }

@@ -9,8 +9,14 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use memchr::memmem;
 
 /// The routes that take a file.
-const ROUTES: &[&str] =
-    &["/cases/new", "/cases/{id}/act", ATTACH_ROUTE, "/payments/import", "/applications/auction"];
+const ROUTES: &[&str] = &[
+    "/cases/new",
+    "/cases/{id}/act",
+    ATTACH_ROUTE,
+    "/payments/import",
+    "/applications/auction",
+    "/reserved",
+];
 const ATTACH_ROUTE: &str = "/cases/{id}/files";
 /// More than any route accepts, so that its page can say that a file is too large.
 pub const BYTES_MAX: usize = 16 << 20;

@@ -33,6 +33,7 @@ mod page_error;
 mod page_response;
 mod pages;
 mod pasted_domain_names;
+mod policy_review;
 mod preview;
 mod public_frame;
 mod refusal_messages;

@@ -39,7 +39,7 @@ const STAFF_MENU: &[Entry] = &[
         tabs: &["cases", "verification", "locks", "disclosure", "privacy", "duties"],
     },
     Entry { key: "billing", icon: "card", tabs: &["balances", "invoices", "payments", "reports"] },
-    Entry { key: "zones", icon: "zone", tabs: &["zones", "prices", "reserved", "drafts"] },
+    Entry { key: "zones", icon: "zone", tabs: &["zones", "prices", "promotions", "reserved", "drafts"] },
     Entry { key: "system", icon: "host", tabs: &["cluster", "usage", "dns", "delegations", "readiness"] },
     Entry { key: "settings", icon: "gear", tabs: &["people", "journal"] },
 ];
@@ -104,6 +104,7 @@ fn is_visible(ctx: &RequestContext, tab: &str) -> bool {
             "applications" => applications::is_enabled(ctx),
             "pending-creates" => pending_creates::is_enabled(ctx),
             "bulk-actions" => crate::pages::bulk_actions::is_enabled(ctx),
+            "promotions" => crate::pages::promotions::is_enabled(ctx),
             "sandbox" => crate::pages::sandbox::is_enabled(ctx),
             "exemptions" => registry::domain::exempt_names(&ctx.view).is_ok_and(|names| !names.is_empty()),
             "delegations" => delegations::is_enabled(ctx),

@@ -56,6 +56,8 @@ pub struct Dialog {
     /// The commands that are executed before and after the main one.
     before: Vec<Step>,
     after: Vec<Step>,
+    /// Whether its button stands on the page that has shown the effects, so that no preview follows the second factor.
+    is_inline: bool,
 }
 
 impl Dialog {
@@ -145,6 +147,26 @@ struct Ticket {
     needs_approval: bool,
 }
 
+impl Ticket {
+    fn new(
+        ctx: &RequestContext,
+        command: Command,
+        reason: String,
+        dialog: Dialog,
+        review: &Review,
+    ) -> Ticket {
+        Ticket {
+            command,
+            reason,
+            dialog,
+            svtrid: ctx.panel.services.svtrids.next(),
+            at: ctx.panel.services.backend.now(),
+            fingerprint: fingerprint(&review.main),
+            needs_approval: review.needs_approval,
+        }
+    }
+}
+
 const SEAL_KIND: &str = "panel plan";
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
@@ -198,12 +220,25 @@ pub async fn build(
         let has_steps = !(dialog.before.is_empty() && dialog.after.is_empty());
         return Ok(Err(if has_steps { step_alert(ctx, refusal) } else { refusal_alert(ctx, refusal) }));
     }
-    let svtrid = ctx.panel.services.svtrids.next();
-    let at = ctx.panel.services.backend.now();
-    let fingerprint = fingerprint(&review.main);
-    let needs_approval = review.needs_approval;
-    let ticket = Ticket { command, reason, dialog, svtrid, at, fingerprint, needs_approval };
+    let ticket = Ticket::new(ctx, command, reason, dialog, &review);
     Ok(Ok(preview_page(ctx, view, &ticket, &review).await?))
+}
+
+/// The button that executes a command, for a page that shows its effects on `ctx.view` itself. `None`: it would be refused.
+pub fn inline_form(
+    ctx: &RequestContext,
+    prepared: Prepared,
+    dialog: Dialog,
+) -> Result<Option<Form>, PageError> {
+    let Prepared { mut command, reason, .. } = prepared;
+    let review = Review::new(ctx, &ctx.view, &mut command, &reason, &dialog)?;
+    if review.refusal().is_some() {
+        return Ok(None);
+    }
+    let ticket = Ticket::new(ctx, command, reason, Dialog { is_inline: true, ..dialog }, &review);
+    let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, &ticket)?;
+    let form = Form::new("/apply", ConfirmationForm::fields(ctx, &sealed, None), ticket.dialog.button);
+    Ok(Some(Form { is_primary: true, ..form }))
 }
 
 /// Executes a harmless change at once, without a review, and leads to the page `to`. If the request is invalid or is
@@ -296,7 +331,8 @@ async fn preview_page(
         let reason = vec![Property::new(ctx.t("reason"), ticket.reason.as_str())];
         page = page.block(Card::untitled().section(Section::Properties(reason)));
     }
-    if needs_approval && !dialog.before.is_empty() && !matches!(ticket.command, Command::UserRemove(_)) {
+    let creates_contact = dialog.before.iter().any(|step| matches!(step.command, Command::ContactCreate(_)));
+    if needs_approval && creates_contact {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
     }
     let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));
@@ -330,10 +366,25 @@ pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
     ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
 }
 
-/// Shows a preview again, after step-up authentication.
+/// Goes on after step-up authentication, which has given the session a new `cookie`.
 ///
 /// # Errors
 /// The ticket was altered, or belongs to another user.
+pub async fn resume(ctx: &RequestContext, text: &str, cookie: String) -> PageResult {
+    let ticket = open_ticket(ctx, text)?;
+    if ticket.dialog.is_inline {
+        return Ok(match Box::pin(execute_ticket(ctx, ticket)).await? {
+            PageResponse::Redirect(to) => PageResponse::RedirectWithCookie { to, cookie },
+            PageResponse::Page(page) | PageResponse::InvalidForm(page) => {
+                PageResponse::PageWithCookie { page, cookie }
+            }
+            other => other,
+        });
+    }
+    Ok(PageResponse::PageWithCookie { page: Box::new(reopen(ctx, text).await?), cookie })
+}
+
+/// Shows a preview again, after a sign-in or a second factor.
 pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
     let mut ticket = open_ticket(ctx, text)?;
     let view = ctx.latest_view().await;
@@ -344,7 +395,7 @@ pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError>
 /// Executes a confirmed command.
 pub async fn apply(ctx: RequestContext) -> PageResult {
     let ConfirmationForm { ticket: text, acknowledged } = ConfirmationForm::parse(&ctx)?;
-    let mut ticket = open_ticket(&ctx, &text)?;
+    let ticket = open_ticket(&ctx, &text)?;
     let current = ctx.current_user()?;
     let by = current.user.actor(&ticket.reason);
     let now = ctx.panel.services.backend.now();
@@ -359,19 +410,25 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     if ticket.dialog.acknowledgement.is_some() && !acknowledged {
         return retry_response(&ctx, ctx.view.clone(), ticket, ctx.t("review-not-acknowledged")).await;
     }
+    Box::pin(execute_ticket(&ctx, ticket)).await
+}
+
+async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult {
+    let by = ctx.current_user()?.user.actor(&ticket.reason);
+    let now = ctx.panel.services.backend.now();
 
     // The user may have confirmed before, on any node. Only the newest state is sure to show that, so there is no
     // fallback to the local one.
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
-        Err(error) => return unavailable_response(&ctx, ticket, &error).await,
+        Err(error) => return unavailable_response(ctx, ticket, &error).await,
     };
 
     // Earlier outcomes are looked up before the dry run: what was already executed would be tried on top of its
     // own effects, and appear refused or changed.
     let steps = ticket.dialog.before.iter().chain(&ticket.dialog.after).map(|step| step.svtrid);
     let ids = steps.chain([ticket.svtrid]).collect();
-    let mut known = find_outcomes(&ctx, view.clone(), ids, ticket.at).await?;
+    let mut known = find_outcomes(ctx, view.clone(), ids, ticket.at).await?;
     drop_executed(&mut ticket.dialog.before, &known);
     drop_executed(&mut ticket.dialog.after, &known);
     let outcome = known.remove(&ticket.svtrid);
@@ -379,34 +436,34 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     // The user agreed to the effects and the price in the preview. If they have changed, or the preview has
     // expired, the user must confirm a new one.
     if outcome.is_none() {
-        let review = Review::of_ticket(&ctx, &view, &mut ticket)?;
+        let review = Review::of_ticket(ctx, &view, &mut ticket)?;
         if let Some(refusal) = review.refusal() {
-            return outcome_response(&ctx, &ticket, Outcome::Refused(refusal.clone())).await;
+            return outcome_response(ctx, &ticket, Outcome::Refused(refusal.clone())).await;
         }
 
         let fingerprint = fingerprint(&review.main);
         let needs_approval = review.needs_approval;
         if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval)
-            || is_expired(&ctx, ticket.at)
+            || is_expired(ctx, ticket.at)
         {
             let svtrid = ctx.panel.services.svtrids.next();
             let fresh = Ticket { svtrid, at: now, fingerprint, needs_approval, ..ticket };
-            return retry_response(&ctx, view, fresh, ctx.t("plan-stale")).await;
+            return retry_response(ctx, view, fresh, ctx.t("plan-stale")).await;
         }
     }
 
     drop(view);
 
     // A known outcome also goes through `submit`, which then runs only the steps that are left.
-    match submit(&ctx, &by, &ticket, outcome).await {
-        Ok((outcome, None)) => outcome_response(&ctx, &ticket, outcome).await,
+    match submit(ctx, &by, &ticket, outcome).await {
+        Ok((outcome, None)) => outcome_response(ctx, &ticket, outcome).await,
         Ok((_, Some(failed))) => {
-            let text = ctx.t_args("review-partly-done", &[("why", failure_message(&ctx, &failed).into())]);
+            let text = ctx.t_args("review-partly-done", &[("why", failure_message(ctx, &failed).into())]);
             let button = Button::new(ticket.dialog.done, ctx.t("continue")).primary();
             let page = Page::new("", ticket.dialog.title).block(Alert::new(Severity::Warn, text));
             Ok(PageResponse::InvalidForm(Box::new(page.button(button))))
         }
-        Err(error) => unavailable_response(&ctx, ticket, &error).await,
+        Err(error) => unavailable_response(ctx, ticket, &error).await,
     }
 }
 

@@ -83,7 +83,10 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         startup_checks::ensure_readable(&log, &store, &config.release)?;
 
         // Recent outcomes are kept in memory, and are needed to recognize a command that is sent again.
+        let began = C::now();
         rebuild_outcomes(&store)?;
+        tracing::info!(took_ms = (C::now() - began).as_millis(), "start: read the end of the journal");
+
         let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
         let progress = Arc::new(ApplyProgress::new(store.applied()));
         let machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
@@ -98,9 +101,13 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             work: config.work,
         };
         let entries = LogStore::<C>::new(log.clone());
+        let began = C::now();
+        let flushed = store.applied();
         let raft = Raft::build(config.id, config.to_openraft()?, peers, entries, machine)
             .await
             .map_err(|e| StartError::Raft(e.to_string()))?;
+        let entries = store.applied() - flushed;
+        tracing::info!(entries, took_ms = (C::now() - began).as_millis(), "start: replayed the log");
         leader_state.set_metrics(raft.metrics());
 
         let wall_at_start = (config.clock)();

@@ -16,7 +16,10 @@ use crate::{
     shared_node_state::Node,
 };
 use futures_util::future::join_all;
-use openraft::type_config::{TypeConfigExt, alias::InstantOf};
+use openraft::{
+    async_runtime::WatchReceiver,
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -33,9 +36,6 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 const FIRST_PROBE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a response may take.
 const RESPONSE_TIMEOUT: Duration = Duration::from_millis(500);
-/// If more bytes than this wait for the log's disk, the node accepts no more entries. The log's own limit is much
-/// higher, and reaching it would end the node.
-const QUEUE_MAX: usize = 64 << 20;
 /// After this time without progress, while entries wait, the log's disk counts as stalled.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -165,14 +165,25 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
         unsure || self.node.store.space().is_full() || self.stalled.load(Ordering::Relaxed)
     }
 
-    /// Whether too much waits for the log's disk to accept more entries.
+    /// Whether too much waits for the log's disk to accept more entries. The log's own limit is much higher, and
+    /// reaching it would end the node.
     pub(crate) fn log_is_behind(&self) -> bool {
-        self.node.log.queued().1 > QUEUE_MAX
+        self.node.log.is_writer_behind()
+    }
+
+    /// Whether too many committed entries wait for apply. openraft reads all of them into memory at once.
+    fn apply_is_behind(&self) -> bool {
+        let next = self.node.store.applied() + 1;
+        if !self.node.log.is_reader_behind(next) {
+            return false;
+        }
+        // Entries that are not committed may need further ones to become so.
+        self.node.raft.metrics().borrow_watched().local_committed.is_some_and(|id| id.index >= next)
     }
 
     /// Whether a follower should accept no more entries, because its disk or memory is behind.
     pub(crate) fn is_behind(&self) -> bool {
-        self.log_is_behind() || self.node.store.pressure() == WritePressure::Full
+        self.log_is_behind() || self.apply_is_behind() || self.node.store.pressure() == WritePressure::Full
     }
 
     /// On the leader: hands leadership to another voter. openraft can't take this back once it has begun, and proposes

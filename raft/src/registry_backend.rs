@@ -33,9 +33,6 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(3);
 const RETRY: Duration = Duration::from_millis(20);
 /// The longest pause while the leader is overloaded. It doubles each time.
 const RETRY_MAX: Duration = Duration::from_millis(320);
-/// Estimated memory of remembered outcomes above which registrars must wait. It is enough for about 30,000 commands a
-/// second.
-const OUTCOMES_BYTES_MAX: usize = 512 << 20;
 /// The leader rejects commands from nodes whose clock differs by more than this.
 const CLOCK_MAX_MS: i64 = 10_000;
 /// How long the largest command travels at the lowest rate.
@@ -320,7 +317,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let is_full = || {
             self.node.store.pressure() != WritePressure::Free
                 || self.eligibility.log_is_behind()
-                || (command.by.registrar().is_some() && self.node.store.volatile_bytes() > OUTCOMES_BYTES_MAX)
+                || (command.by.registrar().is_some() && self.node.store.is_volatile_full())
         };
         let permit = match self.backpressure.acquire_proposal::<C>(&command.by, is_full).await {
             Ok(permit) => permit,

@@ -166,6 +166,20 @@ impl<C: TypeConfig> StateMachine<C> {
     }
 }
 
+/// A registrar's command writes a few rows. One entry of the scheduler, an import or a bulk job writes thousands, and a
+/// thousand of those in one transaction would not fit a small machine.
+fn may_write_much(entry: &RaftEntry) -> bool {
+    matches!(&entry.payload, Payload::Normal(entry) if entry.request.by.registrar().is_none())
+}
+
+/// Waits while the memtables are full. That slows down a node whose memory is smaller than the leader's. A node that is
+/// stopping must not wait for its disk.
+async fn wait_for_flush<C: TypeConfig>(store: &Store, progress: &ApplyProgress) {
+    while store.pressure() == WritePressure::Full && !progress.is_stopping() {
+        C::sleep(Duration::from_millis(1)).await;
+    }
+}
+
 /// Turns the entry that follows `head` into what the registry applies, and moves `head` to it.
 pub(crate) fn next_step(head: &mut ReplicationMeta, entry: RaftEntry) -> CommittedEntry {
     let id = entry.log_id;
@@ -213,18 +227,17 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
     {
         let mut chunk = Vec::new();
         while let Some(item) = entries.next().await {
-            chunk.push(item?);
-            if chunk.len() == BATCH_MAX {
+            let item = item?;
+            let ends_chunk = may_write_much(&item.0);
+            chunk.push(item);
+            if ends_chunk || chunk.len() == BATCH_MAX {
                 self.apply_chunk(std::mem::take(&mut chunk))?;
+                wait_for_flush::<C>(&self.store, &self.progress).await;
             }
         }
         if !chunk.is_empty() {
             self.apply_chunk(chunk)?;
-        }
-        // a last resort: normally the leader stops proposing, and followers stop accepting, long before memory is full.
-        // A node that is stopping must not wait for its disk
-        while self.store.pressure() == WritePressure::Full && !self.progress.is_stopping() {
-            C::sleep(Duration::from_millis(1)).await;
+            wait_for_flush::<C>(&self.store, &self.progress).await;
         }
         Ok(())
     }

@@ -262,6 +262,15 @@ pub trait Read: RawRead {
         rows(self.source(), t.meta(), bounds(&r), Direction::Descending, codec::decode_record)
     }
 
+    /// Like [`Read::range_rev`], with only the first fields of each value. `F` must have their types.
+    fn first_fields_rev<K: Key, V: Record, F: DeserializeOwned>(
+        &self,
+        t: &Table<K, V>,
+        r: impl RangeBounds<K>,
+    ) -> impl Iterator<Item = Result<(K, F), StorageError>> {
+        rows(self.source(), t.meta(), bounds(&r), Direction::Descending, codec::decode_first_field)
+    }
+
     /// The keys of a table in `r`, in ascending order. Cheaper than `range`, because values are not decoded.
     fn row_keys<K: Key, V: Record>(
         &self,

@@ -9,8 +9,6 @@ use std::{
     hash::BuildHasher,
 };
 
-/// The rows of a table are dropped when they reach this size.
-const TABLE_BYTES_MAX: usize = 16 << 20;
 /// A row's share of the hash table.
 const ROW_OVERHEAD: usize = 24;
 
@@ -20,6 +18,8 @@ pub(crate) struct RowCache(Vec<(usize, RefCell<CachedRows>)>);
 
 #[derive(Default)]
 pub(crate) struct CachedRows {
+    /// The rows are dropped when they reach this size.
+    bytes_max: usize,
     /// The revision of the table that the rows belong to.
     revision: u64,
     /// By the hash of the key. Of two keys with the same hash, the later one stays.
@@ -37,9 +37,9 @@ struct Place {
 }
 
 impl RowCache {
-    pub(crate) fn new(catalog: &TableCatalog) -> RowCache {
+    pub(crate) fn new(catalog: &TableCatalog, bytes_max: usize) -> RowCache {
         let cached = catalog.metas().iter().enumerate().filter(|(_, meta)| meta.is_cached);
-        RowCache(cached.map(|(slot, _)| (slot, RefCell::default())).collect())
+        RowCache(cached.map(|(slot, _)| (slot, RefCell::new(CachedRows::new(bytes_max)))).collect())
     }
 
     pub(crate) fn table(&self, slot: usize) -> Option<&RefCell<CachedRows>> {
@@ -50,8 +50,9 @@ impl RowCache {
     pub(crate) fn begin(&mut self, published: &Memtable) {
         for (slot, cached) in &mut self.0 {
             let revision = published.revision(*slot);
-            if cached.get_mut().revision != revision {
-                *cached.get_mut() = CachedRows { revision, ..CachedRows::default() };
+            let cached = cached.get_mut();
+            if cached.revision != revision {
+                *cached = CachedRows { revision, ..CachedRows::new(cached.bytes_max) };
             }
         }
     }
@@ -69,6 +70,10 @@ impl RowCache {
 }
 
 impl CachedRows {
+    fn new(bytes_max: usize) -> CachedRows {
+        CachedRows { bytes_max, ..CachedRows::default() }
+    }
+
     fn hash(&self, key: &[u8]) -> u32 {
         self.places.hasher().hash_one(key) as u32
     }
@@ -85,7 +90,7 @@ impl CachedRows {
 
     pub(crate) fn insert(&mut self, key: &[u8], value: &[u8]) {
         let Ok(len) = u16::try_from(key.len() + value.len()) else { return };
-        if self.rows.len() + usize::from(len) + self.places.len() * ROW_OVERHEAD > TABLE_BYTES_MAX {
+        if self.rows.len() + usize::from(len) + self.places.len() * ROW_OVERHEAD > self.bytes_max {
             self.places.clear();
             self.rows.clear();
         }
@@ -101,9 +106,11 @@ impl CachedRows {
 mod tests {
     use super::*;
 
+    const BYTES_MAX: usize = 16 << 20;
+
     #[test]
     fn a_key_never_gets_the_value_of_another_with_its_hash() {
-        let mut rows = CachedRows::default();
+        let mut rows = CachedRows::new(BYTES_MAX);
         rows.insert(b"ab", b"c");
         let place = rows.places[&rows.hash(b"ab")];
         rows.places.insert(rows.hash(b"a"), place);
@@ -115,13 +122,13 @@ mod tests {
 
     #[test]
     fn memory_is_limited() {
-        let rows = RefCell::<CachedRows>::default();
+        let rows = RefCell::new(CachedRows::new(BYTES_MAX));
         for n in 0..400_u16 {
             let key = n.to_be_bytes();
             let value = key.repeat(30_000);
             rows.borrow_mut().insert(&key, &value);
             assert!(CachedRows::get(&rows, &key).is_some_and(|found| *found == *value));
-            assert!(rows.borrow().rows.len() <= TABLE_BYTES_MAX);
+            assert!(rows.borrow().rows.len() <= BYTES_MAX);
         }
 
         rows.borrow_mut().insert(b"large", &vec![0; 64 << 10]);

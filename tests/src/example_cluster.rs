@@ -17,6 +17,8 @@ pub fn this_release() -> PathBuf {
     program(THIS_RELEASE).parent().expect("a directory").to_owned()
 }
 
+pub const LAST_RELEASE: &str = "0.5.0";
+
 /// The directory with the real programs of an earlier release. Ask [`is_built`] first.
 pub fn earlier_release(version: &str) -> PathBuf {
     crate::package_dir().join("../target/releases").join(version)

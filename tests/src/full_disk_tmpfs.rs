@@ -21,7 +21,7 @@ impl SmallDisk {
     /// # Panics
     /// The files can't be moved.
     pub fn mount(registry: &TestCluster, node: u64) -> Option<SmallDisk> {
-        let dir = registry.data_dir.join(format!("node-{node}/main"));
+        let dir = registry.node_dir(node).join("main");
         let aside = dir.with_extension("aside");
         fs::rename(&dir, &aside).expect("the node's files");
         fs::create_dir(&dir).expect("a directory");

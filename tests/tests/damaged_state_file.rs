@@ -14,7 +14,7 @@ pub const SCRUBBED: &str = "namingo_state_scrub_completed_timestamp_seconds";
 pub const DIGEST_DEFECT: &str = r#"namingo_defect{action="scrub",object="digest"}"#;
 
 fn data(registry: &TestCluster, node: u64) -> PathBuf {
-    registry.data_dir.join(format!("node-{node}/main"))
+    registry.node_dir(node).join("main")
 }
 
 /// Turns `quartz` into `quartx`, in every copy of every row.

@@ -104,7 +104,7 @@ fn assert_accepts_bounces(root: &Path) {
     }
     assert_eq!(as_nobody(root, &deliver), (0, "nothing to do: this registry sent no such mail\n".into()));
     let (status, said) = as_nobody(root, "/usr/bin/namingo-admin --node 2 cluster status");
-    assert!(status == 0 && said.contains("node 2 leads"), "{said}");
+    assert!(status != 0 && said.contains("does not have the permission cluster.read"), "{said}");
     let files = files_below(&root.join("var/lib/namingo"));
     assert!(files.iter().any(|file| file.ends_with("keys/epoch-1.key")));
     let paths = files.iter().map(|file| format!("/{}", file.strip_prefix(root).unwrap().display()));

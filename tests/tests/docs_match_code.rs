@@ -89,26 +89,35 @@ fn every_deviation_is_listed() {
 }
 
 #[test]
+fn both_pages_have_the_same_guarantees() {
+    let promises = read("docs/explanation/guarantees.md");
+    let (promises, _) = promises.split_once("## The fair share").expect("the section after the promises");
+    let promised: Vec<&str> = promises
+        .lines()
+        .filter_map(|line| line.strip_prefix("- "))
+        .map(|item| item.trim_start_matches("**").split_once(".**").expect("a bold title").0)
+        .collect();
+    let tests = read("docs/explanation/guarantee-tests.md");
+    let tested: Vec<&str> = tests.lines().filter_map(|line| line.strip_prefix("### ")).collect();
+    assert_eq!(promised, tested, "the bold titles of guarantees.md, and the headings of guarantee-tests.md");
+}
+
+#[test]
 fn every_guarantee_has_its_test() {
+    let page = read("docs/explanation/guarantee-tests.md");
     let mut named = 0;
     let mut missing = Vec::new();
-    for (at, line) in read("docs/explanation/guarantees.md").lines().enumerate() {
-        let cells = cells(line);
-        if cells.is_empty() || ["promise", "---"].contains(&cells[0]) {
-            continue;
-        }
-        let [_, _, fault, tests] = cells.as_slice() else { panic!("line {}: four cells", at + 1) };
-        let spans: Vec<&str> = spans(tests).collect();
+    for section in page.split("\n### ").skip(1) {
+        let promise = section.lines().next().expect("a title");
+        let spans: Vec<&str> =
+            section.lines().filter(|line| line.starts_with("- ")).flat_map(spans).collect();
         let runs_nodes =
             |path: &&str| path.starts_with("tests/tests/") || path.starts_with("raft/tests/sim/");
-        if fault.is_empty() || !spans.iter().any(runs_nodes) {
-            missing.push(format!(
-                "docs/explanation/guarantees.md:{}: no fault is planted in running nodes",
-                at + 1
-            ));
+        if !section.contains("\nFaults: ") || !spans.iter().any(runs_nodes) {
+            missing.push(format!("{promise}: no fault is injected into running nodes"));
         }
         for pair in spans.chunks(2) {
-            let [test, path] = pair else { panic!("line {}: a test and its file, in pairs", at + 1) };
+            let [test, path] = pair else { panic!("{promise}: a test and its file, in pairs") };
             named += 1;
             let code = read(path);
             let attributes =
@@ -117,12 +126,12 @@ fn every_guarantee_has_its_test() {
                 (text.contains("#[test]") || text.contains("#[tokio::test")) && !text.contains("#[ignore")
             };
             if !attributes.is_some_and(is_run) {
-                missing.push(format!("docs/explanation/guarantees.md:{}: no {test} in {path}", at + 1));
+                missing.push(format!("{promise}: no {test} in {path}"));
             }
         }
     }
     assert!(named > 30, "only {named} tests are named");
-    assert_none(&missing, "promises and their tests");
+    assert_none(&missing, "promises of docs/explanation/guarantee-tests.md and their tests");
 }
 
 #[test]

@@ -104,6 +104,9 @@ fn each_of_the_fourteen_malformed_frames_is_2001() {
 
 /// Refusals that no transcript shows, and why. Most are answers to the operator's API.
 const NOT_SHOWN: &[(&str, &str)] = &[
+    ("program_cannot_approve", "only staff approve"),
+    ("registrant_approved", "`cctld_examples.rs` shows it, in a TLD with approvals"),
+    ("recent_registrant_change", "registrants use their page"),
     ("role_invalid", "people use the operator's API and the control panel"),
     ("exemption_invalid", "staff exempt domains from expiry"),
     ("announcement_invalid", "staff announce maintenance and send notices"),

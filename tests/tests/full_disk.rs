@@ -4,7 +4,7 @@
 use tests::{
     epp_session::Session,
     full_disk_tmpfs::SmallDisk,
-    test_cluster::{TestCluster, das, http, whois},
+    test_cluster::{TestCluster, das, http, on_new_and_restored, whois},
 };
 
 fn readiness(registry: &TestCluster, node: u64) -> String {
@@ -30,8 +30,11 @@ fn until_refused(session: &mut Session, prefix: &str) -> Vec<String> {
 
 #[test]
 fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
-    let mut registry = TestCluster::start(1, 0);
-    registry.kill_dev();
+    on_new_and_restored(1, fill_the_disk_of_a_single_voter);
+}
+
+fn fill_the_disk_of_a_single_voter(mut registry: TestCluster) {
+    registry.kill(1);
     let Some(disk) = SmallDisk::mount(&registry, 1) else { return };
     registry.start_node(1);
     let mut session = registry.session(1, "alpha");

@@ -465,3 +465,46 @@ fn init_asks_at_a_terminal() {
         file.backup.is_some() && file.mail.is_none() && machines.read("shop.toml").contains("icann = true")
     );
 }
+
+#[test]
+fn small_machines_get_a_memory_limit_and_a_node_that_does_not_fit_says_so() {
+    let machines = Machines::new();
+    let write = |path: &str, text: &str| {
+        fs::create_dir_all(machines.path(path).parent().unwrap()).unwrap();
+        fs::write(machines.path(path), text).unwrap();
+    };
+    write("a/proc/meminfo", "MemTotal:        2097152 kB\n");
+    // A container on a large machine. The limit is that of its parent group.
+    write("c/proc/meminfo", "MemTotal:       67108864 kB\n");
+    write("c/proc/self/cgroup", "0::/pod/edge\n");
+    write("c/sys/fs/cgroup/pod/memory.max", "1073741824\n");
+    write("c/sys/fs/cgroup/pod/edge/memory.max", "max\n");
+    let memory_mib = |machine: &str, node: u64| {
+        let file = ClusterFile::load(&machines.path(&format!("{machine}/cluster.toml"))).unwrap();
+        file.nodes[&node].placement.memory_mib
+    };
+
+    machines.init("");
+    assert_eq!(memory_mib("a", 1), Some(1536));
+    // Every loopback address is this machine's, so the other nodes have the key too.
+    let config = machines.read("a/cluster.toml");
+    let kept: Vec<&str> = config.lines().filter(|line| !line.starts_with("memory_mib")).collect();
+    write("a/cluster.toml", &kept.join("\n"));
+
+    let mut invitation = machines.invite("--init");
+    let mut nodes =
+        [("a", 1), ("b", 2), ("c", 3)].map(|(machine, node)| machines.join_and_start(machine, node));
+    assert!(invitation.wait().unwrap().success(), "{}", machines.read("log"));
+    (1..=3).for_each(|machine| machines.wait_ready(machine));
+    assert_eq!([memory_mib("a", 1), memory_mib("b", 2), memory_mib("c", 3)], [Some(1536), None, Some(768)]);
+
+    // The standby moves to a smaller machine.
+    assert!(nodes[1].stop().success());
+    write("b/proc/meminfo", "MemTotal:        2097152 kB\n");
+    nodes[1] = machines.spawn("b", "node run --id 2");
+    machines.wait_ready(2);
+    assert!(machines.read("log").contains("Set `memory_mib = 1536` in [node.2]"));
+
+    let report = machines.run("a", "admin doctor --data-dir data --json", 1, "memory:node-2");
+    assert!(!report.contains("memory:node-1") && !report.contains("memory:node-3"), "{report}");
+}

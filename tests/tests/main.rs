@@ -7,6 +7,7 @@ mod background_jobs;
 mod backups;
 mod card_top_up;
 mod cases;
+mod cctld_examples;
 mod cleared_contact_fields;
 mod clearinghouse;
 mod clients;

@@ -32,8 +32,9 @@ fn refusal(config: &Path, id: u64) -> String {
     let status = Process::spawn(command.stderr(fs::File::create(&log).unwrap())).wait_for_exit();
     let output = fs::read_to_string(log).unwrap();
     assert!(!status.success(), "a failure has another exit code; {output}");
-    assert_eq!(output.lines().count(), 1, "one line:\n{output}");
-    let message = output.strip_prefix("namingo-node: ").unwrap_or_else(|| panic!("who speaks: {output}"));
+    let lines: Vec<&str> = output.lines().filter(|line| !line.contains("INFO start: ")).collect();
+    assert_eq!(lines.len(), 1, "one line:\n{output}");
+    let message = lines[0].strip_prefix("namingo-node: ").unwrap_or_else(|| panic!("who speaks: {output}"));
     message.trim_end().to_owned()
 }
 
@@ -306,4 +307,32 @@ fn help_names_what_can_be_set() {
     let wrong = Command::new(program("namingo-node")).args(["dev", "--nodes", "2"]).output().unwrap();
     assert_eq!(wrong.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&wrong.stderr).contains("1, 3 or 5 voters"));
+}
+
+#[test]
+fn process_1_of_a_container_stops_during_its_start() {
+    let as_process_1 = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child"];
+    if !Command::new("unshare").args(as_process_1).arg("true").status().is_ok_and(|status| status.success()) {
+        return println!("SKIPPED: this user can't make a PID namespace");
+    }
+
+    // The start waits for the text of its file, as it would for a slow disk.
+    let dir = tempfile::tempdir().unwrap();
+    let config = dir.path().join("cluster.toml");
+    assert!(Command::new("mkfifo").arg(&config).status().unwrap().success());
+    let mut command = Command::new("unshare");
+    command
+        .args(as_process_1)
+        .arg(program("namingo-node"))
+        .args(["run", "--id", "1", "--config"])
+        .arg(&config);
+    let child = command.spawn().unwrap();
+    let children = format!("/proc/{0}/task/{0}/children", child.id());
+    let mut container = Process::from(child);
+
+    // This returns once the node has opened the file.
+    let _writer = fs::File::create(&config).unwrap();
+    let node = fs::read_to_string(children).unwrap().trim().parse().unwrap();
+    kill_process(Pid::from_raw(node).unwrap(), Signal::TERM).unwrap();
+    assert!(container.wait_for_exit().success());
 }

@@ -1,4 +1,4 @@
-//! Checks that the commands of the README's tour and of the first tutorial work as written.
+//! Checks that the commands of the README's tour and failover, and of the first tutorial, work as written.
 
 use std::{env, fs, os::unix::fs::symlink, path::Path, process::Command};
 use tests::{
@@ -13,6 +13,34 @@ const PORTS: [u16; 3] = [7043, 7053, 7080];
 fn commands<'p>(page: &'p str, heading: &str) -> Vec<&'p str> {
     let section = page.split(heading).nth(1).and_then(|rest| rest.split("\n## ").next()).unwrap();
     section.lines().filter_map(|line| line.strip_prefix("    ")).collect()
+}
+
+/// The words of a line that are the same in every run.
+fn without_numbers(line: &str) -> Vec<&str> {
+    line.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit())).collect()
+}
+
+#[test]
+fn the_failover_of_the_readme_prints_what_it_shows() {
+    let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../README.md")).unwrap();
+    let commands = commands(&readme, "## Try a failover");
+    assert_eq!(commands.len(), 2, "{commands:?}");
+    assert_eq!(commands[0], "namingo-node dev --nodes 3 --minimal --data-dir data/three");
+    let registry = TestCluster::start(3, 0);
+
+    let drill = commands[1].strip_prefix("namingo-admin --data-dir data/three ").unwrap();
+    let arguments: Vec<&str> = drill.split(' ').collect();
+    let (is_done, output) = registry.admin(1, &arguments);
+    assert!(is_done, "{output}");
+
+    let (_, section) = readme.split_once("## Try a failover").unwrap();
+    let (_, sample) = section.split_once("```text\n").unwrap();
+    let (sample, _) = sample.split_once("```").unwrap();
+    let mut lines = output.lines();
+    for shown in sample.lines() {
+        let is_printed = lines.any(|line| without_numbers(line) == without_numbers(shown));
+        assert!(is_printed, "no {shown:?} in\n{output}");
+    }
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use super::cluster::rejoin_steps;
 use crate::{
     commands::{cluster::recover, restore_loss::RestoreLossReport},
+    input::time_spans,
     output,
     output::{
         Progress,
@@ -25,7 +26,7 @@ use std::{
     fmt::Write,
     path::{Path, PathBuf},
     sync::{Mutex, PoisonError},
-    time::{Duration, SystemTime, UNIX_EPOCH},
+    time::Duration,
 };
 
 /// How often to ask a node whether its backup is finished.
@@ -180,7 +181,10 @@ impl BackupCommand {
                 }
 
                 // Nobody has confirmed this machine's clock, but the time of a backup is that of a command.
-                let now = catalog.backups.last().map_or_else(now, |newest| newest.at().min(now()));
+                let now = catalog
+                    .backups
+                    .last()
+                    .map_or_else(time_spans::local_time, |newest| newest.at().min(time_spans::local_time()));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
                 let pruned = backup::prune(&catalog, before).await?;
                 let removed: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
@@ -258,11 +262,6 @@ impl BackupSourceArgs {
     }
 }
 
-fn now() -> Timestamp {
-    let elapsed = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    Timestamp(i64::try_from(elapsed.as_millis()).unwrap_or(i64::MAX))
-}
-
 /// The ID of the cluster that a file describes, if one of its nodes is on this machine.
 fn cluster_id(file: &ClusterFile) -> Option<String> {
     let bundle = file.nodes.keys().find_map(|id| NodeBundle::load(&file.node_dir(*id), *id).ok())?;
@@ -316,7 +315,7 @@ async fn verify(
         ));
     }
 
-    let started = now();
+    let started = time_spans::local_time();
     let found = backup::verify(&catalog, keys).await?;
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),

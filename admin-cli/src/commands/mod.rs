@@ -1,5 +1,6 @@
 //! One module for each noun of the command line: its arguments, its help, and how its responses are printed.
 
+pub(crate) mod alarm;
 pub(crate) mod allocation_token;
 pub(crate) mod application;
 pub(crate) mod approval;
@@ -36,12 +37,15 @@ pub(crate) mod notices;
 pub(crate) mod object_history;
 pub(crate) mod price;
 pub(crate) mod privacy;
+pub(crate) mod promotion;
 pub(crate) mod registrar;
 pub(crate) mod registry_lock;
 pub(crate) mod restore_hold;
 pub(crate) mod restore_loss;
+pub(crate) mod role;
 mod sqlite_report;
 pub(crate) mod tld;
+pub(crate) mod transfer;
 pub(crate) mod undo;
 pub(crate) mod user;
 pub(crate) mod verification;

@@ -11,7 +11,10 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{ExportPolicy, ListTlds, read_policy};
-use registry::billing::{Currency, Price, PriceRow, PriceScope, PricedCommand, STANDARD};
+use registry::{
+    billing::{Currency, Price, PriceRow, PriceScope, PricedCommand, STANDARD},
+    tld::Policy,
+};
 use serde::Serialize;
 
 const HEADING: [&str; 12] = [
@@ -63,7 +66,10 @@ impl PriceCommand {
             PriceCommand::List { tld, options } => (tld, options),
             PriceCommand::Show { tld, row } => (Some(tld), ListOptions::only(row)),
         };
-        let mut all = load(&target.client()?, tld).await?;
+        let mut all = Vec::new();
+        for (tld, policy) in policies(&target.client()?, tld).await? {
+            all.extend(policy.price.iter().enumerate().map(|(at, row)| to_line(&tld, at + 1, row)));
+        }
 
         let row = |line: &PriceLine| {
             [
@@ -90,8 +96,8 @@ impl PriceCommand {
     }
 }
 
-/// Reads the exported policies, which a node of any version sends.
-async fn load(client: &Client, tld: Option<String>) -> Result<Vec<PriceLine>, CliError> {
+/// The policy of one TLD, or of all. It reads their exports, which a node of any version sends.
+pub async fn policies(client: &Client, tld: Option<String>) -> Result<Vec<(String, Policy)>, CliError> {
     let tlds: Vec<String> = match tld {
         Some(tld) => vec![tld],
         None => client.call(&ListTlds {}).await?.into_iter().map(|tld| tld.name).collect(),
@@ -100,10 +106,18 @@ async fn load(client: &Client, tld: Option<String>) -> Result<Vec<PriceLine>, Cl
     for name in tlds {
         let exported = client.call(&ExportPolicy { name: name.clone(), at: None, lists: false }).await?;
         let file = read_policy(&exported.file);
-        let tld = file.tld.as_deref().unwrap_or(&name);
-        all.extend(file.policy.price.iter().enumerate().map(|(at, row)| to_line(tld, at + 1, row)));
+        all.push((file.tld.unwrap_or(name), file.policy));
     }
     Ok(all)
+}
+
+/// `all`, `group NAME` or `registrar CLID`.
+pub fn render_scope(scope: &PriceScope) -> String {
+    match scope {
+        PriceScope::Everybody => "all".to_owned(),
+        PriceScope::Group(group) => format!("group {group}"),
+        PriceScope::Registrar(clid) => format!("registrar {clid}"),
+    }
 }
 
 fn to_line(tld: &str, number: usize, row: &PriceRow) -> PriceLine {
@@ -113,11 +127,7 @@ fn to_line(tld: &str, number: usize, row: &PriceRow) -> PriceLine {
         row: number,
         currency: row.currency.as_str().to_owned(),
         class: row.class.to_string(),
-        scope: match &row.whom {
-            PriceScope::Everybody => "all".to_owned(),
-            PriceScope::Group(group) => format!("group {group}"),
-            PriceScope::Registrar(clid) => format!("registrar {clid}"),
-        },
+        scope: render_scope(&row.whom),
         phase: row.phase.as_deref().map(str::to_owned),
         from: row.from.map(|at| at.to_string()),
         until: row.until.map(|at| at.to_string()),

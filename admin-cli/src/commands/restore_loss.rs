@@ -19,6 +19,8 @@ pub struct RestoreLossReport<'a> {
     incomplete: Option<&'a str>,
     changes: Vec<ChangeReport<'a>>,
     unlisted_holds: usize,
+    /// How many changes of each kind are too many to be listed.
+    unlisted: BTreeMap<&'static str, usize>,
     /// The numbers that follow the lost invoices and credit notes.
     next_invoice_numbers: Vec<String>,
     /// How many events each registrar loses.
@@ -55,6 +57,7 @@ impl<'a> ChangeReport<'a> {
             None if self.repeated => "repeated".to_owned(),
             None if self.repeatable => "use --repeat-revocations".to_owned(),
             None if self.kind == LostKind::Password.as_str() => "set it again".to_owned(),
+            None if self.kind == LostKind::Privacy.as_str() => "check it, and keep this list".to_owned(),
             None => "repeat it by hand".to_owned(),
         };
         [self.kind.to_owned(), self.object.to_owned(), remedy]
@@ -76,7 +79,8 @@ impl<'a> RestoreLossReport<'a> {
                 .iter()
                 .map(|(change, repetition)| ChangeReport::new(change, repetition))
                 .collect(),
-            unlisted_holds: loss.unlisted_holds,
+            unlisted_holds: loss.unlisted.get(&LostKind::Hold).copied().unwrap_or(0),
+            unlisted: loss.unlisted.iter().map(|(kind, count)| (kind.as_str(), *count)).collect(),
             next_invoice_numbers: loss.last_invoices.iter().map(next).collect(),
             events: &loss.events,
             events_dir: has_files.then(|| restored.cluster.data_dir.join(paths::LOST_EVENTS)),
@@ -90,13 +94,13 @@ impl<'a> RestoreLossReport<'a> {
         }
 
         if self.changes.is_empty() {
-            text.push_str("No revocation, password, suspension, hold or erasure is among them.\n");
+            text.push_str("They concern no protection, money or privacy, and no decision or setting.\n");
         } else {
             let rows: Vec<[String; 3]> = self.changes.iter().map(ChangeReport::row).collect();
             let _ = writeln!(text, "\n{}", columns(["LOST", "OBJECT", "REMEDY"], &rows));
         }
-        if self.unlisted_holds > 0 {
-            let _ = writeln!(text, "{} more domains lose a hold or a lock.", self.unlisted_holds);
+        for (kind, count) in &self.unlisted {
+            let _ = writeln!(text, "Further changes of the kind {kind}, which are not listed: {count}");
         }
         for number in &self.next_invoice_numbers {
             let _ = writeln!(

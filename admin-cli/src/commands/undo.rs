@@ -13,7 +13,7 @@ use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
     ApiErrorKind, BulkGroupView, BulkItemView, BulkJobDetails, BulkJobView, BulkReview, BulkWorkSpec,
-    ListBulkJobs, ReviewBulkJob, SelectChanges, ShowBulkJob, StartBulkJob,
+    CancelBulkJob, ListBulkJobs, ReviewBulkJob, SelectChanges, ShowBulkJob, StartBulkJob,
 };
 use std::time::Duration;
 
@@ -32,6 +32,9 @@ pub enum UndoCommand {
         /// How many items to print, at most 10,000. Those that are left come first
         #[arg(long, value_name = "N", default_value_t = 20)]
         items: usize,
+        /// Skip so many groups. A review prints 1,000
+        #[arg(long, value_name = "N", requires = "reviewed")]
+        skip_groups: Option<usize>,
     },
     /// Undo the selected changes. It needs four-eyes approval, once for all of them.
     #[command(after_long_help = "Example:\n  \
@@ -46,6 +49,11 @@ pub enum UndoCommand {
         #[arg(long)]
         wait: bool,
     },
+    /// Stop an undo or another bulk job. What it has changed stays changed.
+    ///
+    /// A job runs field by field, so a domain that it has restored may still have a thief's name servers.
+    #[command(after_long_help = "Example:\n  namingo-admin undo cancel 3 --reason \"wrong period\"")]
+    Cancel(CancelBulkJob),
     /// List undos and other bulk jobs, the newest first.
     #[command(after_long_help = "Example:\n  namingo-admin undo list")]
     List {
@@ -75,6 +83,9 @@ pub struct UndoArgs {
     /// Leave out the group with this key, as the review shows it
     #[arg(long, value_name = "KEY")]
     exclude: Vec<String>,
+    /// Leave out this domain, host or contact
+    #[arg(long, value_name = "NAME")]
+    exclude_name: Vec<String>,
     /// Charge nothing for restores
     #[arg(long)]
     waive_fees: bool,
@@ -85,8 +96,18 @@ pub struct UndoArgs {
 
 impl UndoArgs {
     fn review(self, items: usize) -> ReviewBulkJob {
-        let work = BulkWorkSpec::Undo { changes: self.changes, excluded_groups: self.exclude };
-        ReviewBulkJob { work, waive_fees: self.waive_fees, reviewed: self.reviewed, limit: Some(items) }
+        let work = BulkWorkSpec::Undo {
+            changes: self.changes,
+            excluded_groups: self.exclude,
+            excluded_names: self.exclude_name,
+        };
+        ReviewBulkJob {
+            work,
+            waive_fees: self.waive_fees,
+            reviewed: self.reviewed,
+            limit: Some(items),
+            skip_groups: None,
+        }
     }
 }
 
@@ -94,9 +115,17 @@ impl UndoCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            UndoCommand::Review { undo, items } => {
-                let review = client.call(&undo.review(items)).await?;
-                CommandOutput::new(&review, render_review(&review))
+            UndoCommand::Review { undo, items, skip_groups } => {
+                let review = client.call(&ReviewBulkJob { skip_groups, ..undo.review(items) }).await?;
+                CommandOutput::new(&review, render_review(&review, skip_groups.unwrap_or(0)))
+            }
+            UndoCommand::Cancel(request) => {
+                let mut output = CommandOutput::receipt(
+                    &client.call(&request).await?,
+                    &format!("job {} is cancelled", request.number),
+                )?;
+                output.text += "\nWhat it has changed stays changed. It ran field by field, so some objects may be half done.";
+                Ok(output)
             }
             UndoCommand::Start { undo, reason, wait } => {
                 let request = undo.review(0);
@@ -179,6 +208,7 @@ async fn show(
 
 fn state(job: &BulkJobView) -> String {
     match (job.finished, job.total) {
+        _ if job.cancelled => "cancelled".into(),
         (Some(_), _) => "finished".into(),
         (None, Some(total)) => format!("running: {} of {total}", job.changed + job.left),
         (None, None) => "planning".into(),
@@ -206,8 +236,8 @@ fn item_row(item: &BulkItemView) -> [String; 5] {
     [item.object.clone(), item.kind.clone(), item.field.to_string(), result, details]
 }
 
-fn render_review(review: &BulkReview) -> String {
-    if review.groups.is_empty() && review.left == 0 {
+fn render_review(review: &BulkReview, skipped_groups: usize) -> String {
+    if review.groups.is_empty() && review.changes + review.left == 0 {
         return "The selection has nothing to undo.".into();
     }
     let group_row = |group: &BulkGroupView| {
@@ -223,13 +253,19 @@ fn render_review(review: &BulkReview) -> String {
     let groups: Vec<_> = review.groups.iter().map(group_row).collect();
     let mut text = columns(["GROUP", "UNDO", "OBJECTS", "FIELD", "NEW VALUE", "EXAMPLES"], &groups);
     if review.more_groups > 0 {
-        text += &format!("Smaller groups, which are undone too: {}\n", review.more_groups);
+        text += &format!(
+            "Smaller groups, which are undone too: {}. To see them, add --reviewed {} --skip-groups {}\n",
+            review.more_groups,
+            review.reviewed,
+            skipped_groups + review.groups.len()
+        );
     }
 
     let items: Vec<_> = review.items.iter().map(item_row).collect();
     format!(
         "{text}\n{}Items shown: {} of {}\n\nThe undo would:\n  {}\n\n\
-         Leave a group out with --exclude. To undo no more than this, start with --reviewed {}.",
+         Leave out a group with --exclude, and one name with --exclude-name.\n\
+         To undo no more than this, start with --reviewed {}.",
         columns(ITEM_HEADING, &items),
         items.len(),
         review.changes + review.left,

@@ -59,7 +59,7 @@ pub enum UserCommand {
     /// Show who changed a user's permissions and credentials, when and why.
     #[command(after_long_help = "Example:\n  namingo-admin user history ada")]
     History(ObjectArgs),
-    /// Change a user's role, end date or language.
+    /// Change a user's role, end date or language, or mark the account as a program's.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user update max --role abuse\n  \
         namingo-admin user update max --until 2027-12-31")]
@@ -106,7 +106,7 @@ pub enum UserCommand {
 pub struct AddUserArgs {
     #[command(flatten)]
     request: AddUser,
-    /// Generate no password or TOTP secret: the user will only use certificates or Unix users
+    /// Generate no password or TOTP secret: the user will only use certificates or Unix users. --program implies this
     #[arg(long, conflicts_with_all = ["password_stdin", "password_prompt", "password"])]
     no_panel: bool,
     #[command(flatten)]
@@ -170,7 +170,8 @@ fn add_help() -> String {
         "Roles of the registry's staff: {}.\nRoles of registrars' users: {}.\n\nExamples:\n  \
          namingo-admin user add ada --role administrator\n  \
          namingo-admin user add max --role support --until 2027-06-30\n  \
-         namingo-admin user add olga --role owner --registrar alpha",
+         namingo-admin user add olga --role owner --registrar alpha\n  \
+         namingo-admin user add bounces --role bounces --program",
         roles(true),
         roles(false)
     )
@@ -282,10 +283,11 @@ fn generate_totp_secret() -> Result<Secret, CliError> {
 
 impl AddUserArgs {
     async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let chosen = (!self.no_panel).then(|| self.source.choose()).transpose()?;
+        let uses_panel = !self.no_panel && !self.request.program;
+        let chosen = uses_panel.then(|| self.source.choose()).transpose()?;
         let request = AddUser {
             password: chosen.as_ref().map(|chosen| chosen.password.clone()),
-            code_secret: (!self.no_panel).then(generate_totp_secret).transpose()?,
+            code_secret: uses_panel.then(generate_totp_secret).transpose()?,
             ..self.request
         };
         let secrets = GeneratedSecrets {
@@ -333,11 +335,18 @@ fn row(user: &UserView) -> [String; 6] {
     ]
 }
 
+pub async fn whoami(target: &TargetNode) -> Result<CommandOutput, CliError> {
+    let caller = target.client()?.call(&operations::ShowCaller {}).await?;
+    let owner = || format!("{}: no user, with every permission", caller.actor);
+    CommandOutput::new(&caller, caller.user.as_ref().map_or_else(owner, render))
+}
+
 fn render(user: &UserView) -> String {
     KeyValues::default()
         .with("user", &user.name)
         .with("works for", user.registrar.as_deref().unwrap_or("the registry"))
         .with("role", &user.role)
+        .with_optional("program", user.program.then_some("yes: it never approves"))
         .with("permissions", &user.permissions.join(", "))
         .with("since", &user.created)
         .with_optional("until", user.until)

@@ -15,8 +15,8 @@ use clap::{Args, Subcommand};
 use config::command_hint;
 use operations::{
     AddProvider, DecideZone, ExportZone, ListProviders, ListWithheldNames, ListZones, ProviderAdded,
-    ProviderKey, ProviderServer, ProviderView, PublicationDecision, RemoveProvider, Secret, UpdateProvider,
-    WITHHELD_LISTED_MAX, ZoneState, ZoneView,
+    ProviderKey, ProviderServer, ProviderView, PublicationDecision, ReleaseRemovals, RemoveProvider, Secret,
+    UpdateProvider, WITHHELD_LISTED_MAX, ZoneState, ZoneView,
 };
 use registry::view::both_forms;
 use std::{fmt::Write as _, path::PathBuf};
@@ -49,10 +49,16 @@ pub enum ZoneCommand {
     Withheld(ListArgs<ListWithheldNames>),
     /// Confirm that the changes which a check stopped are correct, and publish them.
     ///
-    /// This approves all changes in the registry until now.
+    /// This approves all changes in the registry until now, unless you name a source.
     #[command(after_long_help = "Example:\n  \
         namingo-admin zone approve example --reason \"the registrant gave up 3000 domains\"")]
-    Approve(DecisionArgs),
+    Approve {
+        #[command(flatten)]
+        decide: DecisionArgs,
+        /// Publish only the withheld removals of this source: a registrar's clID, `staff` or `system`
+        #[arg(long)]
+        source: Option<String>,
+    },
     /// Drop the changes that a check stopped. The zone is checked again after you correct the registry.
     ///
     /// Withheld removals are checked again too: those that are now within the allowance are published.
@@ -181,7 +187,11 @@ impl ZoneCommand {
                 Ok(CommandOutput::empty())
             }
             ZoneCommand::Withheld(args) => list_withheld(&client, args).await,
-            ZoneCommand::Approve(decide) => {
+            ZoneCommand::Approve { decide: DecisionArgs { zone, reason }, source: Some(source) } => {
+                let what = format!("the removals of {source} from {} are published", both_forms(&zone));
+                CommandOutput::receipt(&client.call(&ReleaseRemovals { zone, source, reason }).await?, &what)
+            }
+            ZoneCommand::Approve { decide, source: None } => {
                 decide.run(&client, PublicationDecision::Approve, "is published as it is").await
             }
             ZoneCommand::Discard(decide) => {

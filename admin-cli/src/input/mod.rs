@@ -5,6 +5,7 @@ pub(crate) mod label_file;
 pub(crate) mod openpgp_keys;
 pub(crate) mod password;
 pub(crate) mod table_file;
+pub(crate) mod time_spans;
 
 use crate::output::output_and_error::CliError;
 use std::{

@@ -83,6 +83,12 @@ fn a_guess_names_the_right_command() {
         ("domain info a.example", Some("`domain show`")),
         ("zone provider create quay", Some("`zone provider add`")),
         ("jobs list", Some("`jobs status`")),
+        ("registrar credit alpha 10", Some("billing adjust")),
+        ("reserve shop.example", Some("namingo-admin tld reserve")),
+        ("--data-dir data list domains", Some("namingo-admin domain list")),
+        ("nameserver list", Some("namingo-admin host list")),
+        ("domian renew a.example", Some("namingo-admin domain renew")),
+        ("xyzzy", None),
         ("domain transfer a.example", None),
         ("domain show get", None),
     ] {

@@ -4,6 +4,7 @@
 
 mod billing;
 mod case_lists;
+mod daily_questions;
 mod domain;
 mod dry_run;
 mod environment_variables;

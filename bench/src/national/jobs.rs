@@ -5,7 +5,7 @@ use super::{
     population::{LARGE, MONTHS, PRICE, SMALL, SMALL_NAMES},
     site::{Site, unique_label},
 };
-use crate::{load_subcommands::BenchResult, tld_setup};
+use crate::{child_process::ChildProcess, load_subcommands::BenchResult, tld_setup};
 use serde_json::Value;
 use std::{
     error::Error,
@@ -126,11 +126,26 @@ pub fn delete_registrar(site: &mut Site) -> BenchResult {
     ensure_equal("the deleted registrar is listed", exists(site)?, false)
 }
 
-pub fn renewals(site: &mut Site) -> BenchResult {
+fn ledger_entries(site: &mut Site) -> Result<u64, Box<dyn Error>> {
+    let accounts = site.json("billing accounts")?;
+    Ok(items(&accounts).filter_map(|account| account["entries"].as_u64()).sum())
+}
+
+/// Returns in the middle of the first month's renewals, which are a twentieth of all. The result moves the clock.
+pub fn begin_renewals(site: &mut Site) -> Result<ChildProcess, Box<dyn Error>> {
     let population = site.population;
     for handle in population.handles() {
         site.admin(&format!("billing account {handle} EUR --limit {}.00", population.names * PRICE))?;
     }
+
+    let advance = site.spawn_admin("clock advance 2mo")?;
+    let half = population.names / 40;
+    wait_for_count("the first renewals", half, || Ok(ledger_entries(site)?.min(half)))?;
+    Ok(advance)
+}
+
+pub fn renewals(site: &mut Site) -> BenchResult {
+    let population = site.population;
     let mut before = String::new();
     loop {
         let status = site.json("cluster status")?;
@@ -146,10 +161,7 @@ pub fn renewals(site: &mut Site) -> BenchResult {
         site.try_admin("clock advance 1mo")?;
     }
 
-    wait_for_count("ledger entries", population.names - SMALL_NAMES, || {
-        let accounts = site.json("billing accounts")?;
-        Ok(items(&accounts).filter_map(|account| account["entries"].as_u64()).sum())
-    })?;
+    wait_for_count("ledger entries", population.names - SMALL_NAMES, || ledger_entries(site))?;
     let accounts = site.json(&format!("billing accounts {LARGE}"))?;
     let expected = format!("-{}.00 EUR", population.large_names() * PRICE);
     ensure_equal("the balance", accounts[0]["balance"].as_str(), Some(expected.as_str()))
@@ -185,8 +197,7 @@ pub fn invoices(site: &mut Site) -> BenchResult {
 
 pub fn sqlite_report(site: &mut Site) -> BenchResult {
     let population = site.population;
-    let accounts = site.json("billing accounts")?;
-    let entries: u64 = items(&accounts).filter_map(|account| account["entries"].as_u64()).sum();
+    let entries = ledger_entries(site)?;
     let report = site.json("report sqlite registry.db")?;
     let rows = |table: &str| report["rows"][table].as_u64().unwrap_or(0);
     ensure_equal("ledger entries in the report", rows("ledger"), entries)?;

@@ -1,6 +1,7 @@
 //! Builds a lopsided registry of a country's size, and does an operator's and a registrar's jobs in it while another
 //! registrar writes. Each answer is checked against what was built.
 
+mod edge;
 mod jobs;
 mod pages;
 mod population;
@@ -12,6 +13,7 @@ use crate::{
     load_subcommands::BenchResult,
 };
 use ::tests::epp_session::Session;
+use edge::Edge;
 use population::Population;
 use serde_json::{Value, json};
 use site::Site;
@@ -64,6 +66,12 @@ pub struct Settings {
     home: DevClusterArgs,
     #[command(flatten)]
     population: Population,
+    /// The node's `memory_mib` [default: none]
+    #[arg(long, value_name = "MIB")]
+    memory_mib: Option<u32>,
+    /// Add an edge with this `memory_mib` before the renewals, and query it during them
+    #[arg(long, value_name = "MIB")]
+    edge_memory_mib: Option<u32>,
     /// Print JSON instead of text
     #[arg(long)]
     json: bool,
@@ -86,15 +94,16 @@ impl Settings {
         ensure_equal("the options of the earlier run", report["population"].as_str(), Some(shape.as_str()))?;
 
         let mut site = Site::start(folder, self.home.port_offset, self.population)?;
+        if let Some(memory_mib) = self.memory_mib {
+            site = site.restart(|config| site::with_memory(&config, 1, memory_mib))?;
+        }
         for (name, job) in STEPS {
             if !report["steps"][name].is_null() {
                 continue;
             }
             eprintln!("{name}");
-            if name == "backup" {
-                site = site.restart_with_backups()?;
-            }
-            report["steps"][name] = measure(&mut site, job).map_err(|error| format!("{name}: {error}"))?;
+            let done = self.run_step(site, name, job, &mut report);
+            site = done.map_err(|error| format!("{name}: {error}"))?;
             let new = progress.with_extension("new");
             fs::write(&new, report.to_string())?;
             fs::rename(new, &progress)?;
@@ -104,9 +113,56 @@ impl Settings {
             println!("{report:#}");
         } else {
             print_table(&report["steps"]);
+            print_starts_and_edge(&report);
         }
         site.stop()
     }
+
+    /// Measures a job. Before some, the node is killed or gets other settings.
+    fn run_step(
+        &self,
+        mut site: Site,
+        name: &str,
+        job: Job,
+        report: &mut Value,
+    ) -> Result<Site, Box<dyn Error>> {
+        let mut edge = None;
+        let mut start = None;
+        match name {
+            "renewals" => {
+                site.begin_step()?;
+                edge =
+                    self.edge_memory_mib.map(|memory_mib| Edge::join(&mut site, memory_mib)).transpose()?;
+                let _advance = jobs::begin_renewals(&mut site)?;
+                let (restarted, took) = site.crash()?;
+                site = restarted;
+                start = Some(("during the renewals", took));
+            }
+            "deposit" => {
+                let (restarted, took) = site.crash()?;
+                site = restarted;
+                start = Some(("after the renewals", took));
+            }
+            // Backups begin only now, so that none runs beside the other steps.
+            "backup" => site = site.restart(with_backups)?,
+            _ => {}
+        }
+        if let Some((when, took)) = start {
+            report["start_after_kill_s"][when] = took.as_secs_f64().into();
+        }
+
+        let figures = measure(&mut site, job)?;
+        if let Some(edge) = edge {
+            report["edge"] = edge.finish(&mut site)?;
+        }
+        fs::remove_dir_all(&site.files)?;
+        report["steps"][name] = figures;
+        Ok(site)
+    }
+}
+
+fn with_backups(config: String) -> String {
+    if config.contains("\n[backup]") { config } else { config + "\n[backup]\nto = \"backups\"\n" }
 }
 
 fn measure(site: &mut Site, job: Job) -> Result<Value, Box<dyn Error>> {
@@ -126,7 +182,6 @@ fn measure(site: &mut Site, job: Job) -> Result<Value, Box<dyn Error>> {
     done?;
     let writes = writes.map_err(|_| "the other registrar's thread failed")??;
 
-    fs::remove_dir_all(&site.files)?;
     Ok(json!({
         "seconds": seconds,
         "node_mib": site.node_memory() >> 20,
@@ -184,6 +239,19 @@ fn print_table(steps: &Value) {
 
     let missed = missed_goals(steps);
     println!("\nMissed goals: {}", if missed.is_empty() { "none".into() } else { missed.join("; ") });
+}
+
+fn print_starts_and_edge(report: &Value) {
+    for (when, seconds) in report["start_after_kill_s"].as_object().into_iter().flatten() {
+        println!("Ready {:.1} s after a kill {when}.", seconds.as_f64().unwrap_or_default());
+    }
+    let edge = &report["edge"];
+    if edge.is_object() {
+        println!(
+            "The edge got {} snapshots, answered {} queries, and peaked at {} MiB. Its digest equals the voter's.",
+            edge["snapshots"], edge["queries"], edge["peak_mib"]
+        );
+    }
 }
 
 /// Each goal that was missed, with the steps or pages that missed it.

@@ -2,8 +2,12 @@
 
 use super::population::Population;
 use crate::{
-    child_process, dev_cluster::DevCluster, endpoints::EPP, latency_percentiles::Percentiles,
-    load_subcommands::BenchResult, process_stats::Processes,
+    child_process::{self, ChildProcess},
+    dev_cluster::DevCluster,
+    endpoints::EPP,
+    latency_percentiles::Percentiles,
+    load_subcommands::BenchResult,
+    process_stats::Processes,
 };
 use serde_json::Value;
 use std::{
@@ -14,7 +18,7 @@ use std::{
     path::PathBuf,
     process::{Command, Stdio},
     thread::sleep,
-    time::{Duration, UNIX_EPOCH},
+    time::{Duration, Instant, UNIX_EPOCH},
 };
 use tests::epp_session::Session;
 
@@ -38,6 +42,15 @@ pub fn unique_label() -> String {
     format!("w{}", UNIX_EPOCH.elapsed().unwrap_or_default().as_micros())
 }
 
+/// The text of a `cluster.toml`, with `memory_mib` for a node.
+pub fn with_memory(config: &str, node: u16, memory_mib: u32) -> String {
+    let heading = format!("\n[node.{node}]\n");
+    if config.contains(&format!("{heading}memory_mib")) {
+        return config.to_owned();
+    }
+    config.replace(&heading, &format!("{heading}memory_mib = {memory_mib}\n"))
+}
+
 impl Site {
     pub fn start(folder: PathBuf, port_offset: u16, population: Population) -> Result<Site, Box<dyn Error>> {
         let is_new = !folder.join("cluster.toml").exists();
@@ -50,18 +63,26 @@ impl Site {
         Ok(Site { dev, population, files, cli_memory: 0, pages: BTreeMap::new() })
     }
 
-    /// Backups begin only now, so that none runs beside the other steps.
-    pub fn restart_with_backups(self) -> Result<Site, Box<dyn Error>> {
+    /// Stops the node, changes the text of its `cluster.toml`, and starts it.
+    pub fn restart(self, edit: impl FnOnce(String) -> String) -> Result<Site, Box<dyn Error>> {
         let folder = self.dev.data_dir.clone();
         let port_offset = self.dev.endpoints.port_offset;
         self.dev.stop()?;
 
         let path = folder.join("cluster.toml");
-        let config = fs::read_to_string(&path)?;
-        if !config.contains("\n[backup]") {
-            fs::write(path, config + "\n[backup]\nto = \"backups\"\n")?;
-        }
+        fs::write(&path, edit(fs::read_to_string(&path)?))?;
         Site::start(folder, port_offset, self.population)
+    }
+
+    /// Kills the node and starts it. Also returns the time from that start until it is ready.
+    pub fn crash(self) -> Result<(Site, Duration), Box<dyn Error>> {
+        let folder = self.dev.data_dir.clone();
+        let port_offset = self.dev.endpoints.port_offset;
+        self.dev.kill()?;
+
+        let started = Instant::now();
+        let site = Site::start(folder, port_offset, self.population)?;
+        Ok((site, started.elapsed()))
     }
 
     pub fn stop(self) -> BenchResult {
@@ -93,17 +114,23 @@ impl Site {
         Ok(session)
     }
 
+    fn admin_command(&self, line: &str) -> Result<Command, Box<dyn Error>> {
+        let mut command = Command::new(child_process::sibling_binary("namingo-admin")?.canonicalize()?);
+        command.current_dir(&self.files).arg("--data-dir").arg(self.dev.data_dir.canonicalize()?);
+        command.args(line.split(' '));
+        Ok(command)
+    }
+
+    /// Starts `namingo-admin`, and doesn't wait for it.
+    pub fn spawn_admin(&self, line: &str) -> Result<ChildProcess, Box<dyn Error>> {
+        ChildProcess::start(&mut self.admin_command(line)?, &self.files.join("background"))
+    }
+
     /// Runs `namingo-admin` in the folder of the step. Returns whether it succeeded, and its output.
     pub fn try_admin(&mut self, line: &str) -> Result<(bool, BufReader<File>), Box<dyn Error>> {
         let output = self.files.join("output");
-        let mut child = Command::new(child_process::sibling_binary("namingo-admin")?.canonicalize()?)
-            .current_dir(&self.files)
-            .arg("--data-dir")
-            .arg(self.dev.data_dir.canonicalize()?)
-            .args(line.split(' '))
-            .stdin(Stdio::null())
-            .stdout(File::create(&output)?)
-            .spawn()?;
+        let mut child =
+            self.admin_command(line)?.stdin(Stdio::null()).stdout(File::create(&output)?).spawn()?;
         loop {
             self.cli_memory = self.cli_memory.max(Processes::of([child.id()]).peak_memory());
             if let Some(status) = child.try_wait()? {

@@ -52,7 +52,9 @@ impl fmt::Display for RestoreLoss {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             RestoreLoss::Unknown => f.write_str("What a restore would lose is unknown"),
-            RestoreLoss::Everything => f.write_str("There is no sound backup to restore"),
+            RestoreLoss::Everything => f.write_str(
+                "This cluster has no sound backup. If it was restored from another cluster, repeating that loses all changes since",
+            ),
             RestoreLoss::After { index, log, .. } if *index >= log.last => {
                 f.write_str("A restore would lose nothing that this node has")
             }

@@ -9,7 +9,7 @@ use raft::LoggedEntry;
 use registry::{
     Command, Timestamp,
     billing::InvoiceNumber,
-    cluster::lost_changes::{self, LostChange},
+    cluster::lost_changes::{self, LostChange, LostKind},
 };
 use std::{
     collections::BTreeMap,
@@ -28,8 +28,8 @@ pub struct TakenBack {
     /// Why later entries could not be examined.
     pub incomplete: Option<String>,
     pub changes: Vec<(LostChange, Repetition)>,
-    /// The holds that are too many to be listed.
-    pub unlisted_holds: usize,
+    /// How many of each kind are too many to be listed.
+    pub unlisted: BTreeMap<LostKind, usize>,
     /// The last invoice and the last credit note, if they are lost.
     pub last_invoices: Vec<InvoiceNumber>,
     /// How many events each registrar loses, by clID.
@@ -139,7 +139,7 @@ impl States {
             time: end.time,
             incomplete,
             changes: changes.listed.into_iter().map(|change| (change, Repetition::NotTried)).collect(),
-            unlisted_holds: changes.unlisted_holds,
+            unlisted: changes.unlisted,
             last_invoices: changes.last_invoices,
             events: lost_events::write(&lost, restored.header().index, events_dir)?,
         };

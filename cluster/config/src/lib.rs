@@ -15,6 +15,7 @@ pub mod environment;
 mod installed_service;
 pub mod join;
 mod local_node;
+mod machine_memory;
 pub mod paths;
 pub mod pki;
 pub mod service_sandbox;
@@ -45,12 +46,14 @@ pub use crate::{
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},
         limits::{EppLimits, LimitsConfig, ServiceLimits},
         mail_and_verification_service::{MailConfig, MailTls, ServiceConfig},
+        memory::MemoryBudget,
         network_access::AccessConfig,
         node_address::{NodeAddress, ParseAddressError},
         role_and_election_profile::{ConfiguredRole, ElectionProfile},
     },
     installed_service::{InstalledService, is_listening},
     local_node::{LocalNodeError, possible_successor},
+    machine_memory::machine_memory_mib,
     pki::{
         certificate_identity::{CertificateSubject, PeerIdentity, expiry_of},
         describe_server_certificate::ServerChain,

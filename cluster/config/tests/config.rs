@@ -94,6 +94,7 @@ fn voter_and_edge() -> BTreeMap<u64, NodeSection> {
             label: Some("São \"Paulo\"".into()),
             prefer_leader: true,
             behind_nat: false,
+            memory_mib: Some(512),
         },
         https: config::HttpsConfig {
             rdap_https: vec!["192.0.2.1:443".parse().unwrap(), "[2001:db8::1]:443".parse().unwrap()],

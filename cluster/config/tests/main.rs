@@ -7,6 +7,7 @@ mod command_hint;
 mod config;
 mod growth;
 mod identity;
+mod memory;
 mod node_bundle;
 mod sealing_keys;
 mod tls;

@@ -202,6 +202,7 @@ pub fn user(
         language: auth::sign_in::BROWSER_LANGUAGE.into(),
         password: Some(password),
         totp_secret: Some(totp_secret),
+        is_program: false,
     })))
 }
 

@@ -60,6 +60,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         language: sign_in::BROWSER_LANGUAGE.into(),
         password: None,
         totp_secret: None,
+        is_program: false,
     };
     let invite = UserInvite { name: owner.name.clone(), add: Some(owner), email: None, mailbox: None };
     seeder.execute(Command::UserInvite(Box::new(invite)), Actor::System).await?;

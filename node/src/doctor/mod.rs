@@ -16,7 +16,9 @@ use crate::{backups::BackupService, dev_mode::CLUSTER_NAME, jobs::Jobs};
 use command_log::CommandLog;
 use config::{ClusterFile, paths};
 use futures_util::future::join_all;
-use operations::{BackupObservation, ClockObservation, ClusterStatus, NodeObservation, Observations, Probe};
+use operations::{
+    BackupObservation, ClockObservation, ClusterStatus, MemoryShortage, NodeObservation, Observations, Probe,
+};
 use raft::{ClockState, RaftRole};
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc, time::Duration};
 use tokio::time::timeout;
@@ -35,6 +37,7 @@ pub struct Observer {
     pub backups: Arc<BackupService>,
     pub mail: Option<mail::MailSettings>,
     pub command_log: Option<CommandLog>,
+    stripe: Option<Arc<stripe::Stripe>>,
 }
 
 impl Observer {
@@ -44,8 +47,9 @@ impl Observer {
         backups: Arc<BackupService>,
         mail: Option<mail::MailSettings>,
         command_log: Option<CommandLog>,
+        stripe: Option<Arc<stripe::Stripe>>,
     ) -> Arc<Observer> {
-        Arc::new(Observer { file: file.clone(), jobs: jobs.clone(), backups, mail, command_log })
+        Arc::new(Observer { file: file.clone(), jobs: jobs.clone(), backups, mail, command_log, stripe })
     }
 
     pub async fn observe(&self, cluster: &ClusterStatus, is_requested: bool) -> Observations {
@@ -106,6 +110,7 @@ impl Observer {
                 ClockState::Off | ClockState::Behind { .. } => ClockObservation::Wrong,
                 ClockState::Jumped { .. } | ClockState::Gap { .. } => ClockObservation::Unconfirmed,
             },
+            memory_shortage: memory_shortage(&self.file, cluster.id()),
             round_trips_ms,
             round_trip_max_ms: self.file.profile.round_trip_max_ms(),
             peers: self.listed_peers(has_key),
@@ -113,6 +118,7 @@ impl Observer {
             authority_dir: has_key.then(|| authority.display().to_string()),
             backup,
             mail,
+            stripe_refusals: self.stripe.as_ref().map(|stripe| stripe.refusals()).unwrap_or_default(),
             certificates,
             acme_services: self.acme_services(),
             rdap_url: self.file.nodes[&cluster.id()].addresses.rdap_url.clone(),
@@ -159,6 +165,13 @@ impl Observer {
     fn may_contact(&self, host: &str) -> bool {
         may_contact(&self.file.name, host)
     }
+}
+
+/// `None` if the node fits this machine, or if the system doesn't tell its memory.
+pub fn memory_shortage(file: &ClusterFile, node: u64) -> Option<MemoryShortage> {
+    let machine_mib = config::machine_memory_mib()?;
+    let advised_mib = file.memory_mib_for(node, machine_mib)?;
+    Some(MemoryShortage { needed_mib: file.memory_needed_mib(node), machine_mib, advised_mib })
 }
 
 fn may_contact(cluster_name: &str, host: &str) -> bool {

@@ -83,7 +83,9 @@ impl Readiness {
 
         // This comes early, because it also keeps a node from starting. Without new entries, the leader may be gone.
         let unreachable = self.unreachable_leader.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        if let Some((id, address)) = unreachable.filter(|_| self.has_quorum()) {
+        if let Some((id, address)) = unreachable
+            && self.has_quorum()
+        {
             return Err(NotReady::LeaderUnreachable { id, address });
         }
 

@@ -4,12 +4,7 @@ use super::{JobError, Jobs};
 use crate::{fatal_error::FatalError, raft_startup::may_act_externally, random::random};
 use config::ClusterFile;
 use job::{JobProgress, JobSpec};
-use registry::{
-    Actor, Command, Outcome, Refusal,
-    billing::{BankImport, NewBankTransaction},
-    crypto::sealed_values,
-    tld::repository_settings,
-};
+use registry::{Actor, Command, Feature, Outcome, Refusal, tld::repository_settings};
 use std::{
     sync::Arc,
     time::{Duration, UNIX_EPOCH},
@@ -115,30 +110,23 @@ impl Jobs {
         transaction: &Transaction,
         repository: &str,
     ) -> Result<(), JobError> {
-        if !transaction.needs_staff(&self.cluster.store().view())? {
-            match self.submit(transaction.command(), Actor::System).await? {
-                Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => return Ok(()),
-                Outcome::Refused(_) => {}
-                other => return Err(other.into()),
-            }
-        }
-
-        let booking = transaction.booking.clone();
-        let text =
-            format!("Stripe\nTop-up for {}: {}", transaction.registrar.escape_debug(), booking.reference);
         let keys = self.key_ring.keys().for_repository(repository);
-        let details = sealed_values::seal(keys, &booking.sealed_key(), random(), text.as_bytes())?;
-        let unassigned = NewBankTransaction {
-            booking,
-            payer: None,
-            details,
-            is_duplicate: false,
-            replaces: None,
-            imbalance: None,
+        let payment = transaction.to_card_payment(keys, random())?;
+
+        let command = if Feature::AtomicCardPayments.is_on(&self.cluster.store().view())? {
+            Command::CardPayment(Box::new(payment))
+        } else {
+            if !payment.needs_staff(&self.cluster.store().view())? {
+                match self.submit(Command::RecordPayment(payment.to_payment()), Actor::System).await? {
+                    Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => return Ok(()),
+                    Outcome::Refused(_) => {}
+                    other => return Err(other.into()),
+                }
+            }
+            Command::BankImport(Box::new(payment.to_unassigned()))
         };
-        let import = BankImport { transactions: vec![unassigned], ..BankImport::default() };
-        match self.submit(Command::BankImport(Box::new(import)), Actor::System).await? {
-            Outcome::Done(_) => Ok(()),
+        match self.submit(command, Actor::System).await? {
+            Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => Ok(()),
             other => Err(other.into()),
         }
     }

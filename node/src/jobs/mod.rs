@@ -268,6 +268,7 @@ impl Jobs {
             language: "en".into(),
             password: None,
             totp_secret: None,
+            is_program: false,
         };
 
         // A refused command leaves no entry in the log.

@@ -1,5 +1,6 @@
 //! The criteria that select changes, as users give them.
 
+use super::large_number::{self, LargeNumber};
 use crate::{ApiError, DateTime};
 use clap::Args;
 use registry::{
@@ -41,7 +42,8 @@ pub struct SelectChanges {
     #[arg(long = "kind", value_name = "KIND", value_delimiter = ',')]
     pub kinds: Vec<String>,
     /// Part of the bulk action with this number
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "large_number::optional")]
+    #[schemars(with = "Option<LargeNumber>")]
     #[arg(long, value_name = "NUMBER")]
     pub bulk: Option<u64>,
 }

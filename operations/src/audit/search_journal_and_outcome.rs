@@ -1,5 +1,6 @@
 //! The outcome of a command, and the rows of the journal.
 
+use super::large_number::{self, LargeNumber};
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, SelectChanges, Workflow, context::scan,
 };
@@ -164,7 +165,8 @@ pub struct SearchJournal {
     #[arg(long = "kind", value_name = "KIND", value_delimiter = ',')]
     pub kinds: Vec<String>,
     /// Part of the bulk action with this number
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "large_number::optional")]
+    #[schemars(with = "Option<LargeNumber>")]
     #[arg(long, value_name = "NUMBER")]
     pub bulk: Option<u64>,
 }
@@ -273,6 +275,9 @@ pub struct JournalRowView {
     /// The number of the bulk action that it is part of.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bulk: Option<u64>,
+    /// The same as a string. After a restore, the number exceeds 2^53.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bulk_str: Option<String>,
     /// If it raised the alarm for mass changes: when those began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mass_change_since: Option<DateTime>,
@@ -364,6 +369,7 @@ fn to_view(view: &View, key: JournalKey, row: JournalRow) -> Result<JournalRowVi
         message,
         changes,
         bulk: row.bulk,
+        bulk_str: row.bulk.map(|number| number.to_string()),
         mass_change_since,
     })
 }

@@ -109,20 +109,27 @@ pub struct ListInvoices {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long, conflicts_with = "credit_notes")]
     pub unpaid: bool,
+    /// Only this registrar's
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "CLID")]
+    pub registrar: Option<String>,
 }
 
 impl Query for ListInvoices {
     async fn run(self, context: &Context) -> Result<Vec<InvoiceView>, ApiError> {
         let before = self.before.as_deref().map(parse_number).transpose()?;
         scan(context.view().await?, move |view| {
+            let registrar = self.registrar.map(|handle| super::registrar_id(view, &handle)).transpose()?;
+            let is_wanted = |invoice: &Invoice| registrar.is_none_or(|id| id == invoice.registrar);
             if self.unpaid {
                 let unpaid = billing::unpaid_invoices(view)?.into_iter();
                 let page = unpaid
-                    .filter(|(one, _)| before.is_none_or(|before| one.number < before))
+                    .filter(|(one, _)| is_wanted(one) && before.is_none_or(|before| one.number < before))
                     .take(INVOICES_LISTED_MAX);
                 return Ok(page.map(|(one, open)| with_open(view, &one, open)).collect());
             }
             billing::invoices(view, self.credit_notes, before)
+                .filter(|found| found.as_ref().map_or(true, is_wanted))
                 .take(INVOICES_LISTED_MAX)
                 .map(|found| to_view(view, &found?))
                 .collect()

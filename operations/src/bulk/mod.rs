@@ -10,16 +10,17 @@ use crate::{
     ApiError, Context, Mutation, Prepared, SelectChanges, SubmittedCommand,
     operation_traits::{MutationReply, with_valid_reason},
 };
+use clap::Args;
 use registry::{
     Command, CommandField, DomainName, Refusal, RegistrarId, Reply,
-    bulk::{BulkStart, BulkWork, Portfolio},
+    bulk::{BulkCancel, BulkStart, BulkWork, Portfolio},
     contact, registrar, tld,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
-/// How many domains a portfolio can name, and how many groups an undo can leave out.
+/// How many domains a portfolio can name, and how many groups and names an undo can leave out.
 const LISTED_MAX: usize = 5000;
 
 /// What a bulk job does.
@@ -32,6 +33,9 @@ pub enum BulkWorkSpec {
         /// The keys of the review's groups that stay as they are.
         #[serde(default)]
         excluded_groups: Vec<String>,
+        /// The domains, hosts and contacts that stay as they are.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        excluded_names: Vec<String>,
     },
     /// Restores deleted domains.
     Restore { portfolio: PortfolioSpec },
@@ -92,7 +96,7 @@ impl BulkWorkSpec {
     /// `own` is the registrar whose user asks.
     fn resolve(&self, view: &View, own: Option<RegistrarId>) -> Result<BulkWork, ApiError> {
         Ok(match self {
-            BulkWorkSpec::Undo { changes, excluded_groups } => {
+            BulkWorkSpec::Undo { changes, excluded_groups, .. } => {
                 if *changes == SelectChanges::default() {
                     let message = "select the changes, for example by their registrar and time";
                     return Err(ApiError::bad_request("changes", message));
@@ -138,11 +142,27 @@ impl BulkWorkSpec {
             return Err(ApiError::bad_request("reviewed", "this position is in the future; review again"));
         }
         let own = context.actor().registrar();
-        let order =
-            BulkStart { work: self.resolve(view, own)?, reviewed, waives_fees, reason: String::new() };
+        let mut order =
+            BulkStart { waives_fees, ..BulkStart::new(view, self.resolve(view, own)?, reviewed)? };
+        if let BulkWorkSpec::Undo { excluded_names, .. } = self {
+            order.excluded_names = parse_excluded_names(excluded_names)?;
+        }
         own.map_or(Ok(()), |own| order.ensure_own(own))?;
         Ok(order)
     }
+}
+
+fn parse_excluded_names(names: &[String]) -> Result<Vec<String>, ApiError> {
+    if names.len() > LISTED_MAX {
+        let message = format!("leave out at most {LISTED_MAX} names; narrow the selection instead");
+        return Err(ApiError::bad_request("excluded_names", message));
+    }
+    // A handle can end with a dot.
+    let stored = |text: &String| match registry::view::pasted_name(text) {
+        name if name.contains('.') => name.to_ascii_lowercase(),
+        _ => text.to_ascii_lowercase(),
+    };
+    Ok(names.iter().map(stored).collect())
 }
 
 fn parse_group_keys(keys: &[String]) -> Result<Vec<u64>, ApiError> {
@@ -179,9 +199,9 @@ impl Mutation for StartBulkJob {
         let view = context.latest_view().await?;
         let order = self.work.order(context, &view, self.reviewed, self.waive_fees)?;
         if let BulkWork::Undo { excluded, .. } = &order.work
-            && !excluded.is_empty()
+            && !(excluded.is_empty() && order.excluded_names.is_empty())
         {
-            review::ensure_groups_exist(view, order.clone()).await?;
+            review::ensure_exclusions_exist(context, view, order.clone()).await?;
         }
 
         with_valid_reason(context.actor(), &self.reason)?;
@@ -204,5 +224,24 @@ impl MutationReply for BulkJobStarted {
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<BulkJobStarted, ApiError> {
         let Reply::BulkStarted { number } = submitted.reply else { return Err(submitted.unexpected()) };
         Ok(BulkJobStarted { svtrid: submitted.svtrid.to_string(), number })
+    }
+}
+
+/// Cancels a bulk job. What it has changed stays changed. A job runs field by field, so a domain that it has restored may
+/// still have a thief's name servers.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CancelBulkJob {
+    /// The job's number
+    pub number: u64,
+    /// Kept in the journal
+    #[serde(default)]
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    pub reason: String,
+}
+
+impl Mutation for CancelBulkJob {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::with_optional_reason(Command::BulkCancel(BulkCancel { job: self.number }), self.reason))
     }
 }

@@ -33,6 +33,9 @@ pub struct BulkJobView {
     pub started: DateTime,
     /// Absent while it runs.
     pub finished: Option<DateTime>,
+    /// Whether it was cancelled before its last item.
+    #[serde(default)]
+    pub cancelled: bool,
     pub changed: u64,
     pub left: u64,
     /// How many items it has in all. Absent until it is planned.
@@ -52,6 +55,7 @@ impl BulkJobView {
             reason: job.order.reason,
             started: DateTime(job.started),
             finished: job.finished.map(DateTime),
+            cancelled: job.is_cancelled,
             changed: job.changed,
             left: job.left,
             total: job.total,

@@ -5,14 +5,16 @@ use crate::{ApiError, Context, Open, Query, context::scan};
 use registry::{
     Refusal,
     audit::history::ObjectKind,
-    bulk::{self, BulkField, BulkKind, BulkResult, BulkStart, ChangeGroup, LeftReason, PlanError},
+    bulk::{self, BulkField, BulkKind, BulkResult, BulkStart, BulkWork, ChangeGroup, LeftReason, PlanError},
+    registrar,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use storage::{Read, View};
+use storage::{Read, StorageError, View};
 
-const GROUPS_MAX: usize = 1000;
+/// How many groups a reply has at most.
+pub const BULK_GROUPS_MAX: usize = 1000;
 /// How many items a reply has at most.
 pub(super) const BULK_ITEMS_MAX: usize = 10_000;
 
@@ -29,6 +31,9 @@ pub struct ReviewBulkJob {
     pub reviewed: Option<u64>,
     /// How many items to list: 100 by default, at most 10,000.
     pub limit: Option<usize>,
+    /// How many groups to skip. Repeat `reviewed` with it, so that their order stays the same.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub skip_groups: Option<usize>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -36,6 +41,9 @@ pub struct BulkReview {
     pub kind: Open<BulkKind>,
     /// The position in the log that was reviewed, for the start.
     pub reviewed: u64,
+    /// What an undo selects and which names it leaves out, in words.
+    #[serde(default)]
+    pub selection: Vec<String>,
     /// How many commands it would carry out: one for each field of an object.
     pub changes: u64,
     /// How many items it would list and leave.
@@ -55,6 +63,11 @@ pub struct BulkReview {
     pub verifications: u64,
     /// How many domains get other name servers, and keep their DS records.
     pub signed: u64,
+    /// How many delegated domains would leave the zone, and the first 10 of them.
+    #[serde(default)]
+    pub undelegated: u64,
+    #[serde(default)]
+    pub undelegated_examples: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -64,9 +77,28 @@ pub struct BulkGroupView {
     pub field: Open<BulkField>,
     /// The value that the selected changes have set.
     pub value: Vec<String>,
+    /// How many objects still have these changes.
     pub objects: u64,
+    /// How many an earlier undo has put back.
+    #[serde(default)]
+    pub undone: u64,
     pub examples: Vec<String>,
     pub is_excluded: bool,
+}
+
+impl From<ChangeGroup> for BulkGroupView {
+    fn from(group: ChangeGroup) -> BulkGroupView {
+        let ChangeGroup { key, field, value, objects, undone, examples, is_excluded } = group;
+        BulkGroupView {
+            key: format!("{key:016x}"),
+            field: field.into(),
+            value,
+            objects,
+            undone,
+            examples,
+            is_excluded,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -130,17 +162,53 @@ impl Query for ReviewBulkJob {
             self.work.order(context, &view, self.reviewed.unwrap_or(view.header().index), self.waive_fees)?;
         let limit = self.limit.unwrap_or(BulkReview::ITEMS_DEFAULT).min(BULK_ITEMS_MAX);
         let context = context.clone();
-        scan(view, move |view| BulkReview::new(&context, view, &order, limit)).await
+        let skipped = self.skip_groups.unwrap_or(0);
+        scan(view, move |view| BulkReview::new(&context, view, &order, limit, skipped)).await
     }
 }
 
-/// A mistyped key would undo the very changes that should stay.
-pub(super) async fn ensure_groups_exist(view: View, order: BulkStart) -> Result<(), ApiError> {
-    let Some(key) = scan(view, move |view| Ok(bulk::unknown_group(view, &order)?)).await? else {
-        return Ok(());
-    };
-    let message = format!("the selection has no group {key:016x}; take the keys from its review");
-    Err(ApiError::bad_request("excluded_groups", message))
+/// A mistyped key or name would undo the very changes that should stay.
+pub(super) async fn ensure_exclusions_exist(
+    context: &Context,
+    view: View,
+    order: BulkStart,
+) -> Result<(), ApiError> {
+    let author = context.actor().clone();
+    scan(view, move |view| match bulk::unknown_exclusion(view, &order, &author)? {
+        None => Ok(()),
+        Some(name) if order.excluded_names.contains(&name) => {
+            let message = format!("the selection has no change of {name}; check the name in its review");
+            Err(ApiError::bad_request("excluded_names", message))
+        }
+        Some(key) => {
+            let message = format!("the selection has no group {key}; take the keys from its review");
+            Err(ApiError::bad_request("excluded_groups", message))
+        }
+    })
+    .await
+}
+
+/// Each line completes "The job would …".
+fn describe_selection(view: &View, order: &BulkStart) -> Result<Vec<String>, StorageError> {
+    let BulkWork::Undo { selection, .. } = &order.work else { return Ok(Vec::new()) };
+    let registrar = selection.registrar.map(|id| registrar::handle_of(view, id)).transpose()?;
+    let kinds = Vec::from_iter(selection.kinds.iter().map(|kind| kind.as_str())).join(", ");
+    let criteria = [
+        registrar.map(|handle| format!("by the registrar {handle}")),
+        selection.user.as_ref().map(|name| format!("by the user {name}")),
+        selection.token.as_ref().map(|name| format!("with the API token {name}")),
+        selection.bulk.map(|number| format!("in the bulk action {number}")),
+        Some(selection.since.map_or_else(|| "since the beginning".to_owned(), |at| format!("since {at}"))),
+        selection.until.map(|at| format!("before {at}")),
+        (!kinds.is_empty()).then(|| format!("of the kinds {kinds}")),
+    ];
+
+    let mut lines =
+        vec![format!("select the changes {}", Vec::from_iter(criteria.into_iter().flatten()).join(", "))];
+    if !order.excluded_names.is_empty() {
+        lines.push(format!("leave out {}", order.excluded_names.join(", ")));
+    }
+    Ok(lines)
 }
 
 impl BulkReview {
@@ -152,6 +220,7 @@ impl BulkReview {
         view: &View,
         order: &BulkStart,
         limit: usize,
+        skipped_groups: usize,
     ) -> Result<BulkReview, ApiError> {
         let services = context.services();
         let mut plan = bulk::review(view, order, context.actor(), &services.keys, services.backend.now())?;
@@ -167,22 +236,21 @@ impl BulkReview {
         // The approver must see what is left out, however small it is.
         plan.groups.sort_by_key(|group| !group.is_excluded);
         plan.items.sort_by_key(|item| item.result.left.is_none());
-        let group =
-            |ChangeGroup { key, field, value, objects, examples, is_excluded }: ChangeGroup| BulkGroupView {
-                key: format!("{key:016x}"),
-                field: field.into(),
-                value,
-                objects,
-                examples,
-                is_excluded,
-            };
         Ok(BulkReview {
             kind: order.work.kind().into(),
             reviewed: order.reviewed,
+            selection: describe_selection(view, order)?,
             changes,
             left,
-            more_groups: plan.groups.len().saturating_sub(GROUPS_MAX) as u64,
-            groups: plan.groups.into_iter().take(GROUPS_MAX).map(group).collect(),
+            more_groups: plan.groups.len().saturating_sub(skipped_groups).saturating_sub(BULK_GROUPS_MAX)
+                as u64,
+            groups: plan
+                .groups
+                .into_iter()
+                .skip(skipped_groups)
+                .take(BULK_GROUPS_MAX)
+                .map(BulkGroupView::from)
+                .collect(),
             left_by_reason: by_reason.into_iter().filter(|it| it.count > 0).collect(),
             items: plan
                 .items
@@ -194,12 +262,15 @@ impl BulkReview {
             new_registrants: plan.new_registrants,
             verifications: plan.verifications,
             signed: plan.signed,
+            undelegated: plan.undelegated.len() as u64,
+            undelegated_examples: plan.undelegated.iter().take(10).map(ToString::to_string).collect(),
         })
     }
 
     /// The totals and warnings. Each line completes "The job would …".
     pub fn summary(&self) -> Vec<String> {
-        let mut lines = vec![format!("make changes: {}", self.changes)];
+        let mut lines = self.selection.clone();
+        lines.push(format!("make changes: {}", self.changes));
         lines.extend(self.left_by_reason.iter().map(|LeftCount { reason, count }| {
             format!(
                 "list and leave {count}: {}",
@@ -211,6 +282,7 @@ impl BulkReview {
             if self.fees.is_empty() { "nothing".into() } else { self.fees.join(", ") }
         ));
         let warnings = [
+            ("take domains out of the zone, so that they stop working", self.undelegated),
             ("change registrants, which can clear the authInfo", self.new_registrants),
             ("begin or change verifications of registrants", self.verifications),
             ("change the servers of domains that keep their DS records", self.signed),
@@ -230,6 +302,9 @@ impl fmt::Display for BulkReview {
         for BulkGroupView { field, value, objects, is_excluded, .. } in &self.groups {
             let verb = if *is_excluded { "keep" } else { "undo" };
             write!(f, "\n{verb} {field} {} (objects: {objects})", value.join(" "))?;
+        }
+        if self.more_groups > 0 {
+            write!(f, "\nundo smaller groups: {}", self.more_groups)?;
         }
         if self.groups.is_empty() {
             for BulkItemView { object, field, value, .. } in

@@ -1,8 +1,10 @@
-//! Checks the nodes, their settings and clocks, and where the certificate authority's key is.
+//! Checks the nodes, their settings, clocks and memory, and where the certificate authority's key is.
 
 use super::{
     ClockObservation,
-    DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Lag, Mail, Nodes, Peers, Ports, Settings},
+    DoctorCheck::{
+        AuthorityKey, Backup, Certificates, Clocks, Lag, Mail, Memory, Nodes, Peers, Ports, Settings,
+    },
     DoctorFinding, FindingStatus, NodeObservation, Observations,
     finding::{comma_separated, node_subject},
 };
@@ -23,7 +25,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     let silent =
         comma_separated(ids.filter(|id| !seen.nodes.contains_key(id)).map(|id| format!("node {id}")));
     if !silent.is_empty() {
-        found.extend([Settings, Peers, Clocks, AuthorityKey, Backup, Certificates, Ports, Mail].map(
+        found.extend([Settings, Peers, Clocks, Memory, AuthorityKey, Backup, Certificates, Ports, Mail].map(
             |check| {
                 let finding = check.unknown("unreported", format!("There is no report from {silent}."));
                 finding.with_step("Start all nodes with this version.")
@@ -35,6 +37,9 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     found.extend(distances(seen));
     for (id, node) in &seen.nodes {
         found.extend(clock(*id, node.clock));
+        found.extend(node.memory_shortage.map(|shortage| {
+            Memory.warning(&node_subject(*id), shortage.message(*id)).with_step(shortage.step(*id))
+        }));
         found.extend(node.authority_dir.as_ref().map(|dir| {
             let message = format!("The certificate authority's key is on the machine of node {id}.");
             let step = format!(

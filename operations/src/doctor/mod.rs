@@ -7,6 +7,7 @@ mod data_checks;
 mod dns_checks;
 mod finding;
 mod growth_checks;
+mod incident_checks;
 mod observations;
 mod own_names;
 mod peer_checks;

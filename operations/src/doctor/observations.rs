@@ -45,6 +45,7 @@ pub struct NodeObservation {
     /// By provider, for the name servers' files that this node has generated.
     pub primaries: BTreeMap<String, GeneratedPrimaries>,
     pub clock: ClockObservation,
+    pub memory_shortage: Option<MemoryShortage>,
     /// Of a voter: the round trip to each other voter that answers, and the longest that its profile is meant for.
     pub round_trips_ms: BTreeMap<u64, u64>,
     pub round_trip_max_ms: u64,
@@ -54,6 +55,8 @@ pub struct NodeObservation {
     pub backup: Option<Probe<Option<BackupObservation>>>,
     /// `None`: not configured.
     pub mail: Option<Probe>,
+    /// Stripe's lasting refusals, by the kind of request.
+    pub stripe_refusals: BTreeMap<String, String>,
     /// By service. A trusted certificate has its expiry if that is near.
     pub certificates: BTreeMap<String, Probe<Option<Timestamp>>>,
     /// The services whose certificates come from the ACME server.
@@ -73,6 +76,33 @@ pub enum ClockObservation {
     Agrees,
     Wrong,
     Unconfirmed,
+}
+
+/// A node's settings let it take more memory than its machine or container has.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct MemoryShortage {
+    pub needed_mib: u64,
+    pub machine_mib: u64,
+    pub advised_mib: u32,
+}
+
+impl MemoryShortage {
+    pub fn message(self, node: u64) -> String {
+        let MemoryShortage { needed_mib, machine_mib, .. } = self;
+        format!(
+            "Node {node} may take {needed_mib} MiB of memory, but its machine or container has {machine_mib} MiB."
+        )
+    }
+
+    pub fn step(self, node: u64) -> String {
+        if u64::from(self.advised_mib) > self.machine_mib {
+            return format!("Give it at least {} MiB.", self.advised_mib);
+        }
+        format!(
+            "Set `memory_mib = {}` in [node.{node}] of its cluster.toml, and restart it.",
+            self.advised_mib
+        )
+    }
 }
 
 /// The nodes from which the generated files of a provider transfer the zones.

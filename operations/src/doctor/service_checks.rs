@@ -1,7 +1,7 @@
-//! Checks certificates, ports, the RDAP URL and mail.
+//! Checks certificates, ports, the RDAP URL, mail and card payments.
 
 use super::{
-    DoctorCheck::{self, Certificates, Mail, Ports, Rdap},
+    DoctorCheck::{self, CardPayments, Certificates, Mail, Ports, Rdap},
     DoctorFinding, Observations, Probe,
     finding::node_subject,
 };
@@ -10,7 +10,7 @@ use crate::ClusterStatus;
 const ADD_MAIL: &str = "Add [mail] to cluster.toml, and restart the voters one after the other.";
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
-    [certificates(seen), ports(cluster, seen), rdap(seen), mail(seen)].concat()
+    [certificates(seen), ports(cluster, seen), rdap(seen), mail(seen), card_payments(seen)].concat()
 }
 
 /// The finding of a probe that did not pass. `what` begins its sentence.
@@ -113,6 +113,19 @@ fn mail(seen: &Observations) -> Vec<DoctorFinding> {
                 finding.with_step("Start the mail server, or correct [mail] in cluster.toml.")
             }),
         });
+    }
+    found
+}
+
+fn card_payments(seen: &Observations) -> Vec<DoctorFinding> {
+    let step = "Correct the Stripe account, or the permissions of the key. The finding ends with the next such request \
+                that succeeds, or with the node's restart.";
+    let mut found = Vec::new();
+    for (id, node) in &seen.nodes {
+        for (request, cause) in &node.stripe_refusals {
+            let message = format!("The {request} request of node {id} does not work: {cause}.");
+            found.push(CardPayments.failure(&format!("node-{id}/{request}"), message).with_step(step));
+        }
     }
     found
 }

@@ -1,14 +1,14 @@
 //! Checks that administrators and registrars can do their work.
 
 use super::{
-    DoctorCheck::{Account, Administrators, Approval, Credentials, Login},
-    DoctorFinding, Observations, growth_checks,
+    DoctorCheck::{Account, Administrators, Approval, Credentials, Login, Programs},
+    DoctorFinding, Observations, growth_checks, incident_checks,
 };
 use crate::{ApiError, registrar_onboarding::has_password};
 use registry::{
     Feature, RegistrarId, Timestamp,
     audit::daily_usage_counts,
-    auth::{self, Role, sign_in},
+    auth::{self, Permission, Role, sign_in},
     billing,
     registrar::{self, AcceptedCertificate, Registrar},
     tld::{self, Policy},
@@ -17,9 +17,14 @@ use registry::{
 use std::collections::BTreeMap;
 use storage::{StorageError, View};
 
+/// Unix users that mail servers and other services run as.
+const SHARED_UNIX_USERS: [&str; 6] = ["nobody", "daemon", "mail", "postfix", "Debian-exim", "www-data"];
+
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, ApiError> {
     let mut found = Vec::from_iter(administrators(view)?);
     found.extend(approval(view)?);
+    found.extend(programs(view)?);
+    found.extend(incident_checks::check(view)?);
 
     let mut registrars = registrar::all(view)?;
     let counterparty = registry::sandbox::counterparty(view)?;
@@ -60,7 +65,7 @@ fn has_valid(certificates: &[AcceptedCertificate], now: Timestamp) -> bool {
 fn administrators(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
     let now = state_time(view);
     let mut users = auth::users_of_tenant(view, None)?;
-    users.retain(|user| user.role == Role::Administrator && user.is_active(now));
+    users.retain(|user| user.role == Role::Administrator && user.is_active(now) && user.program.is_none());
     users.retain(|user| {
         user.password.is_some() || !user.unix_users.is_empty() || has_valid(&user.certificates, now)
     });
@@ -87,6 +92,35 @@ fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
         true => finding.with_command(command),
         false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
     }))
+}
+
+fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
+    let mut found = Vec::new();
+    for user in auth::users_of_tenant(view, None)?.iter().filter(|user| user.is_active(state_time(view))) {
+        let Some(account) = user.unix_users.iter().find(|it| SHARED_UNIX_USERS.contains(&it.as_str())) else {
+            continue;
+        };
+        let only_reports = auth::permissions(view, user.role)?.iter().all(|it| *it == Permission::MailBounce);
+        if only_reports && user.program.is_some() {
+            continue;
+        }
+
+        let name = &user.name;
+        let role = auth::role_name(view, user.role)?;
+        let approves = if user.program.is_some() { "" } else { ", and can give a second approval" };
+        let message = format!(
+            "Every process of the Unix user {account} acts as {name}, with the role {role}{approves}."
+        );
+        let command = format!("namingo-admin user update {name} --role bounces --program true");
+        let finding = Programs.warning(name, message);
+        found.push(match Feature::BouncePermission.is_on(view)? {
+            true => finding
+                .with_step("If it only reports bounces, give it the role for that.")
+                .with_command(command),
+            false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
+        });
+    }
+    Ok(found)
 }
 
 fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {

@@ -61,6 +61,9 @@ pub struct DeletePreview {
     pub refused: Option<String>,
     /// Whether the name would be free at once, without redemption.
     pub frees: bool,
+    /// Whether the TLD has no redemption period, so that its registrar could not restore it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub skips_redemption: bool,
     /// What the sponsor would get back.
     pub refunds: Vec<RefundView>,
 }
@@ -120,6 +123,7 @@ fn describe_next(at: Timestamp, event: NextEvent, policy: &Policy) -> String {
         NextEvent::RenewedFree => "it is renewed for a year without charge: it is exempt from expiry",
         NextEvent::Renewed => "it is renewed for a year",
         NextEvent::Expires => "it expires and leaves the zone, if nobody renews it",
+        NextEvent::DeletedAtExpiry => "it is deleted, unless its registrar removes clientRenewProhibited",
         NextEvent::LeavesZone => "it leaves the zone, if nobody renews it",
         NextEvent::CreateRejected => "it is rejected, if staff have not approved it",
         NextEvent::DeletedAfterExpiry => "it is deleted, if nobody renews it",
@@ -158,7 +162,9 @@ fn preview_delete(
         }
         _ => None,
     };
+    let location = registry::tld::locate(view, name)?;
     Ok(DeletePreview {
+        skips_redemption: matches!(location, registry::tld::NameLocation::Registrable { tld, .. } if tld.policy.redemption_days == 0),
         refused: if let Outcome::Refused(refusal) = &outcome { Some(refusal.to_string()) } else { None },
         frees: outcome == Outcome::Done(Reply::DomainDeleted { pending: false }),
         refunds: events.iter().filter_map(refund).collect(),

@@ -1,5 +1,6 @@
 //! Operations on domains.
 
+mod check;
 mod create;
 mod dependents;
 mod expiry_exemption;
@@ -8,12 +9,14 @@ mod list;
 mod panel_only_actions;
 pub(crate) mod parse_contacts_ns_ds;
 mod pending_creates;
+mod pending_transfers;
 mod show;
 mod staff_actions;
 mod state_view;
 mod status_preset;
 mod transfer_list;
 
+pub use check::*;
 pub use create::*;
 pub(crate) use dependents::dependents_warnings;
 pub use expiry_exemption::*;
@@ -22,6 +25,7 @@ pub use list::*;
 pub use panel_only_actions::*;
 pub use parse_contacts_ns_ds::*;
 pub use pending_creates::*;
+pub use pending_transfers::*;
 pub use show::*;
 pub use staff_actions::*;
 pub use state_view::NameStateView;

@@ -73,9 +73,12 @@ pub struct DomainView {
     pub name_servers: Vec<String>,
     /// Its subordinate hosts.
     pub subordinate_hosts: Vec<String>,
-    /// How many other domains use name servers below it. Above 10,000 links this is a lower bound.
+    /// How many other domains use name servers below it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dependents: Option<u64>,
+    /// Whether there may be more, because not all of over 10,000 links were read.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub dependents_partial: bool,
     pub ds: Vec<DsRecord>,
     pub authinfo_set: bool,
     pub life: LifecycleView,
@@ -118,6 +121,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         measure: if let restriction::Cause::Measure(it) = cause { Some(it.into()) } else { None },
     });
 
+    let dependents = registry::host::dependents(view, &info.name)?;
     let domain = info.domain;
     let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
     let attribute = |host: &HostAttribute| {
@@ -149,7 +153,8 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
             .collect(),
         name_servers: [names(info.hosts), domain.attributes.iter().map(attribute).collect()].concat(),
         subordinate_hosts: names(info.subordinates),
-        dependents: Some(registry::host::dependents(view, &info.name)?.domains).filter(|count| *count > 0),
+        dependents: (dependents.domains > 0).then_some(dependents.domains),
+        dependents_partial: dependents.is_partial,
         ds: domain.ds.iter().map(ds_view).collect(),
         authinfo_set: domain.authinfo.is_some(),
         life: lifecycle,

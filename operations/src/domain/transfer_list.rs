@@ -2,10 +2,26 @@
 
 use crate::Secret;
 use registry::{DomainName, view};
+use spreadsheet::{ColumnSpec, TableLayout, TableReader, TableSource, same_word};
 use std::collections::BTreeSet;
 
 /// The first word of a row of column titles.
-const TITLES: [&str; 3] = ["domain", "name", "fqdn"];
+const TITLES: &[&str] = &["domain", "domain name", "name", "fqdn"];
+const CODE_TITLES: &[&str] = &[
+    "authinfo",
+    "authinfo code",
+    "auth code",
+    "authorization code",
+    "transfer code",
+    "transfer key",
+    "epp code",
+    "epp key",
+    "password",
+    "pw",
+    "token",
+];
+const COLUMNS: [ColumnSpec; 2] =
+    [ColumnSpec::required("domain").aliases(TITLES), ColumnSpec::required("code").aliases(CODE_TITLES)];
 
 /// A line of a list of transfers.
 #[derive(Clone, Debug)]
@@ -29,36 +45,79 @@ pub enum TransferListError {
 /// Each line has a name, a separator and a code. The code is the rest of the line, with its case, commas and quotes.
 /// Only after a comma or a semicolon is a code in quotes read as in CSV (RFC 4180).
 ///
+/// A list is read as a table if its header has further columns or another order.
+///
 /// # Errors
 /// A line lacks its name or its code, or repeats a name.
 pub fn parse_transfer_list(text: &str) -> Result<Vec<TransferLine>, TransferListError> {
-    let mut all = Vec::new();
+    let layout = TableLayout::new(COLUMNS).ignore_unknown_columns().comments().short_rows();
+    let all = match TableReader::new(TableSource::text(text), &layout) {
+        Ok(table) if has_transfer_above(text, &table) => {
+            return Err(TransferListError::Unreadable(line_number(table.header_line())));
+        }
+        Ok(table) if table.header().len() > 2 || table.columns() != ["domain", "code"] => read_table(table)?,
+        Ok(table) => read_lines(text, line_number(table.header_line()))?,
+        Err(_) => read_lines(text, 0)?,
+    };
+
     let mut names = BTreeSet::new();
-    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim)) {
+    match all.iter().find(|line| !names.insert(&line.name)) {
+        Some(line) => Err(TransferListError::Repeated(line.number)),
+        None => Ok(all),
+    }
+}
+
+/// A line that begins with a name is no title, and must not be skipped.
+fn has_transfer_above(text: &str, table: &TableReader<'_>) -> bool {
+    let mut above = text.lines().take(line_number(table.header_line()).saturating_sub(1));
+    above.any(|line| read_lines(line, 0).is_ok_and(|all| all.iter().any(|it| it.name.as_str().contains('.'))))
+}
+
+fn line_number(line: u64) -> usize {
+    usize::try_from(line).unwrap_or(usize::MAX)
+}
+
+fn transfer_line(number: usize, name: &str, code: String) -> Result<TransferLine, TransferListError> {
+    let name = view::parse_name(name).ok().filter(|_| !code.is_empty());
+    Ok(TransferLine {
+        number,
+        name: name.ok_or(TransferListError::Unreadable(number))?,
+        code: Secret::new(code),
+    })
+}
+
+fn read_table(table: TableReader<'_>) -> Result<Vec<TransferLine>, TransferListError> {
+    let header = table.header_line();
+    let mut all = Vec::new();
+    for row in table {
+        // The reader's own message may quote a cell.
+        let row =
+            row.map_err(|error| TransferListError::Unreadable(line_number(error.line.unwrap_or(header))))?;
+        all.push(transfer_line(line_number(row.line), row.get("domain"), row.get("code").to_owned())?);
+    }
+    Ok(all)
+}
+
+fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferListError> {
+    let mut all = Vec::new();
+    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim)).skip(skipped)
+    {
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
 
-        let unreadable = TransferListError::Unreadable(number);
-        let end = line.find(|c: char| c.is_whitespace() || c == ',' || c == ';').ok_or(unreadable)?;
-        let (name, rest) = line.split_at(end);
+        let end = line.find(|c: char| c.is_whitespace() || c == ',' || c == ';');
+        let (name, rest) = line.split_at(end.ok_or(TransferListError::Unreadable(number))?);
         let name = name.trim_matches('"');
-        if all.is_empty() && TITLES.iter().any(|title| title.eq_ignore_ascii_case(name)) {
+        if all.is_empty() && TITLES.iter().any(|title| same_word(title, name)) {
             continue;
         }
 
-        let name = view::parse_name(name).map_err(|_| unreadable)?;
         let code = match rest.strip_prefix([',', ';']) {
             Some(cell) => unquoted(cell.trim()),
             None => rest.trim().to_owned(),
         };
-        if code.is_empty() {
-            return Err(unreadable);
-        }
-        if !names.insert(name.clone()) {
-            return Err(TransferListError::Repeated(number));
-        }
-        all.push(TransferLine { number, name, code: Secret::new(code) });
+        all.push(transfer_line(number, name, code)?);
     }
     Ok(all)
 }
@@ -79,6 +138,12 @@ mod tests {
             ("a.test\t\"aB\"", "\"aB\""),
             ("a.test ,aB", ",aB"),
             ("a.test, b.test", "b.test"),
+            ("Domain,Code\na.test,aB,c", "aB,c"),
+            ("domainName,authInfo\na.test,aB", "aB"),
+            ("Domain,Transfer code,Holder\na.test,aB,Ann", "aB"),
+            ("Domain,Transfer code,\na.test,aB,", "aB"),
+            ("Codes of March\n\nDomain,Code\na.test,aB", "aB"),
+            ("sep=;\nAuth code;Name\n\"a;B\";a.test", "a;B"),
             ("\u{feff}Domain name;Code\r\n\"a.test\";\"a\"\"B,c\"\r\n", "a\"B,c"),
         ] {
             let all = parse_transfer_list(line).unwrap();
@@ -92,6 +157,8 @@ mod tests {
         let error = |text| parse_transfer_list(text).unwrap_err();
         assert_eq!(error("\n# moved\nsecret.code"), TransferListError::Unreadable(3));
         assert_eq!(error("a.test,\"\""), TransferListError::Unreadable(1));
+        assert_eq!(error("Code,Domain\nsecret,a.test\n,b.test"), TransferListError::Unreadable(3));
+        assert_eq!(error("a.test,one\nDomain,Code\nb.test,two"), TransferListError::Unreadable(2));
         assert_eq!(error("a.test one\nA.test. two"), TransferListError::Repeated(2));
     }
 }

@@ -223,12 +223,14 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
         DomainStage::PendingCreate(_) => return None,
         DomainStage::Expired { .. } => return Some(held),
         DomainStage::Active if stored.expiry > at => return None,
-        DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
+        DomainStage::Active if policy.at_expiry == AtExpiry::Renew && !stored.is_cancelled(policy) => {
             let what = "has expired: the TLD's policy renews it at once, and charges its registrar if there are prices";
             return Some((Renewed, what));
         }
         DomainStage::Active | DomainStage::OnHold { .. } if is_protected => return Some(held),
-        DomainStage::OnHold { until } if until > stored.expiry.plus_days(policy.expired_hold_days) => {
+        DomainStage::OnHold { until }
+            if until > stored.expiry.plus_days(policy.expired_zone_days + policy.expired_hold_days) =>
+        {
             return Some((Assumed, "expired longer ago than the TLD holds a domain: its hold begins again"));
         }
         DomainStage::OnHold { until } if until > at => return Some(held),

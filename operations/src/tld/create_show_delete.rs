@@ -1,8 +1,8 @@
 //! Creates, lists, shows, pauses and deletes TLDs.
 
 use crate::{
-    ApiError, ContactType, Context, DateTime, Mutation, Open, ParseFieldError, Prepared, Query, Receipt,
-    Workflow, context::scan, migration::import_dry_run::adoption_hint,
+    ApiError, ContactType, Context, DateTime, Mutation, Open, ParseFieldError, PolicyExample, Prepared,
+    Query, Receipt, Workflow, context::scan, migration::import_dry_run::adoption_hint,
 };
 use clap::Args;
 use registry::{
@@ -55,7 +55,7 @@ impl FromStr for ContactModel {
     }
 }
 
-/// Creates a TLD with the default policy.
+/// Creates a TLD with the default policy, or an example.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateTld {
@@ -75,6 +75,21 @@ pub struct CreateTld {
     /// Admit no registrar yet: its policy gets `registrars = []`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub closed: bool,
+    /// Start from this example. `model` and `contacts_required` replace its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub example: Option<PolicyExample>,
+}
+
+impl CreateTld {
+    /// The same request for an example, with that example's contacts.
+    #[must_use]
+    pub fn with_example(self, example: Option<PolicyExample>) -> CreateTld {
+        let Some(policy) = example.map(|it| it.policy(registry::engine::feature_level::NEWEST)) else {
+            return self;
+        };
+        let contacts_required = policy.contacts.into_iter().map(Into::into).collect();
+        CreateTld { model: policy.data.into(), contacts_required, example, ..self }
+    }
 }
 
 impl Mutation for CreateTld {
@@ -87,7 +102,7 @@ impl Mutation for CreateTld {
                 true => tld::AdmittedRegistrars::These(Vec::new()),
                 false => tld::AdmittedRegistrars::All,
             },
-            ..tld::Policy::for_new_tld(level)
+            ..self.example.map_or_else(|| tld::Policy::for_new_tld(level), |example| example.policy(level))
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
         if !self.adopt_hosts {

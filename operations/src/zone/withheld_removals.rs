@@ -1,12 +1,16 @@
 //! The removals that a zone's guard withholds.
 
 use super::parse_zone;
-use crate::{ApiError, Context, NameStateView, Query, context::scan, tld::create_show_delete::find_tld};
+use crate::{
+    ApiError, Context, Effect, Mutation, NameStateView, Prepared, Query, context::scan,
+    tld::create_show_delete::find_tld,
+};
 use clap::Args;
 use registry::{
+    Command, CommandField, DomainName, Refusal,
     domain::name_state,
     registrar,
-    zone::{self, PublishedZone, RemovalSource},
+    zone::{self, PublishedZone, RemovalSource, ZoneDecide, ZoneDecision},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -94,4 +98,48 @@ pub(super) fn describe_withheld(all: &[WithheldRemovalsView], is_frozen: bool) -
     // The state `held` hides that.
     let frozen = if is_frozen { "; the zone is also frozen" } else { "" };
     (!all.is_empty()).then(|| format!("removals are withheld, and their names still resolve: {each}{frozen}"))
+}
+
+/// Publishes the withheld removals of one source. Those of the others stay withheld.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReleaseRemovals {
+    /// The name of the zone.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    pub zone: String,
+    /// A registrar's clID, `staff` or `system`. If a registrar has one of these two words as its clID, write `registrar:`
+    /// before that.
+    pub source: String,
+    /// Why this is done. The journal keeps it.
+    #[serde(default)]
+    pub reason: String,
+}
+
+impl Mutation for ReleaseRemovals {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let source = match self.source.as_str() {
+            "staff" => RemovalSource::Staff,
+            "system" => RemovalSource::System,
+            text => {
+                let handle = text.strip_prefix("registrar:").unwrap_or(text);
+                let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
+                RemovalSource::Registrar(
+                    registrar::by_handle(&context.view().await?, handle)?.ok_or_else(missing)?.0,
+                )
+            }
+        };
+        let decide = ZoneDecide { zone: self.zone, decision: ZoneDecision::Release(source) };
+        Ok(Prepared::with_optional_reason(Command::ZoneDecide(decide), self.reason))
+    }
+}
+
+/// What a decision takes out of the zone.
+pub(crate) fn released_removals(view: &View, decide: &ZoneDecide) -> Result<Vec<Effect>, StorageError> {
+    let Ok(name) = DomainName::parse(&decide.zone) else { return Ok(Vec::new()) };
+    let Some(zone) = zone::by_name(view, &name)? else { return Ok(Vec::new()) };
+    let effect = |(source, names): (RemovalSource, u64)| {
+        let (word, registrar) = describe_source(view, source)?;
+        Ok(Effect::ReleaseRemovals { source: registrar.unwrap_or(word), names })
+    };
+    decide.decision.released(&zone).map(effect).collect()
 }

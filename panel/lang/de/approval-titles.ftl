@@ -63,6 +63,7 @@ will-api-token-create = API-Token für einen Registrar erstellen ({ $name })
 will-application-decide = { $name } zum Auktionspreis zuteilen
 will-auction-allocate = Namen einer Auktion zuteilen
 will-bulk-start = Eine Massenaktion starten
+will-mass-change-close = Alarm für { $name } schließen
 will-approval-settings-set = Einstellungen der Vier-Augen-Freigabe ändern
 will-bank-assign = Bankumsatz { $name } zuordnen
 will-bank-import = Kontoauszug importieren

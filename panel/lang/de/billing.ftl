@@ -28,6 +28,7 @@ billing-top-up-limits = Geben Sie einen Betrag von { $min } bis { $max } ein.
 billing-top-up-round = Dieser Bruchteil lässt sich nicht mit Karte zahlen. Geben Sie einen runderen Betrag ein.
 billing-top-up-failed = Ihre Zahlung ist fehlgeschlagen. Versuchen Sie es erneut, oder zahlen Sie per Überweisung.
 billing-top-up-unavailable = Kartenzahlungen sind nicht verfügbar. Versuchen Sie es später erneut, oder zahlen Sie per Überweisung.
+billing-top-up-refused = Kartenzahlungen funktionieren erst, wenn die Registry ihr Stripe-Konto korrigiert. Es wurde nichts abgebucht. Informieren Sie die Registry, oder zahlen Sie per Überweisung. Ursache: { $cause }
 billing-top-up-review = Sie zahlen { $amount } auf der Seite von Stripe. Der Betrag wird gutgeschrieben, sobald Stripe ihn bestätigt.
 billing-top-up-continue = Weiter zu Stripe
 billing-top-up-pending = Ihre Zahlung ist noch nicht bestätigt. Sie wird danach gutgeschrieben; zahlen Sie nicht noch einmal.
@@ -143,14 +144,14 @@ billing-ignore-title = Nicht von einem Registrar?
 billing-ignore-hint = Es wird nichts gebucht, Name und Text des Zahlenden werden gelöscht. Sie können die Zahlung später noch zuordnen.
 billing-close = Monat abschließen
 billing-close-title = { $month } abschließen
-billing-close-lede = Prüfen Sie die Entwürfe. Erst mit Ihrer Bestätigung wird etwas ausgestellt.
+billing-close-lede = Prüfen Sie die Entwürfe. Sie werden mit Ihrer Bestätigung ausgestellt, oder automatisch am Rechnungstag, falls einer festgelegt ist.
 billing-close-nothing = Alle vergangenen Monate sind abgerechnet.
 billing-drafts = Entwürfe
 billing-issue = { $n ->
     [one] { $n } Beleg ausstellen
    *[other] { $n } Belege ausstellen
 }
-billing-issue-hint = Sie werden den Registraren per E-Mail gesendet und lassen sich danach nicht ändern.
+billing-issue-hint = Sie werden an Registrare mit E-Mail-Adresse gesendet und lassen sich danach nicht ändern.
 billing-issued = { $n ->
     [one] { $n } Beleg wurde ausgestellt.
    *[other] { $n } Belege wurden ausgestellt.

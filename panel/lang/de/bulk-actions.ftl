@@ -21,6 +21,17 @@ bulk-none = Keine Sammelaktionen in letzter Zeit.
 bulk-list-note = Diese Liste zeigt die letzten Sammelaktionen. Das Audit-Log enthält alle Änderungen.
 bulk-running = Läuft
 bulk-completed = Abgeschlossen
+bulk-cancelled = Abgebrochen
+bulk-cancel = Aktion abbrechen
+bulk-cancel-text = Was sie geändert hat, bleibt geändert. Sie arbeitet Feld für Feld, daher kann eine wiederhergestellte Domain noch die falschen Nameserver haben.
+bulk-left-name-taken = Ein anderer Host hat seinen früheren Namen, und seine Domains wechseln dorthin. Löschen Sie ihn, wenn er nicht gebraucht wird.
+bulk-left-transfer-ended = Der Transfer wurde abgelehnt oder abgebrochen. Der neue Registrar muss ihn erneut beantragen.
+bulk-left-authinfo-cleared = Der Auth-Code wurde gelöscht. Setzen Sie bei Bedarf einen neuen.
+undo-excluded-names = Auszunehmende Namen
+undo-excluded-names-hint = Domains, Hosts und Kontakte, die unverändert bleiben, einer pro Zeile.
+undo-other-pages = Die Gruppen auf anderen Seiten werden ebenfalls rückgängig gemacht. Um einige zu behalten, geben Sie unten ihre Namen ein.
+undo-larger-groups = Größere Gruppen
+undo-smaller-groups = Kleinere Gruppen
 bulk-progress = { $done } von { $total } bearbeitet
 bulk-fees = Gebühren
 bulk-left = Unverändert
@@ -84,8 +95,8 @@ undo-examples = Beispiele
 undo-group-kept = ausgenommen
 undo-group-undone = enthalten
 undo-more-groups = { $n ->
-    [one] { $n } kleinere Gruppe wird ebenfalls rückgängig gemacht. Grenzen Sie die Auswahl ein, um sie zu sehen.
-   *[other] { $n } kleinere Gruppen werden ebenfalls rückgängig gemacht. Grenzen Sie die Auswahl ein, um sie zu sehen.
+    [one] { $n } kleinere Gruppe wird ebenfalls rückgängig gemacht.
+   *[other] { $n } kleinere Gruppen werden ebenfalls rückgängig gemacht.
 }
 undo-charge-fees = Die üblichen Gebühren berechnen, etwa für Wiederherstellungen
 undo-none-selected = Wählen Sie mindestens eine Gruppe.

@@ -142,7 +142,7 @@ abuse-about-hold = Die Domains verlassen die Zone, bis Sie die Maßnahme aufhebe
 abuse-about-lock = Die Domains bleiben erreichbar, können aber nicht geändert, übertragen oder gelöscht werden.
 abuse-about-redirect = Sperrt die Domains und ersetzt ihre Nameserver und DS-Einträge, bis der Fall geschlossen wird. Für URS-Suspendierungen und Sinkholes.
 abuse-about-transfer = Überträgt die Domains an einen anderen Registrar oder Inhaber. Das erfordert eine zweite Person und ist endgültig.
-abuse-about-delete = Löscht die Domains ohne Redemption-Frist. Das erfordert eine zweite Person und ist endgültig.
+abuse-about-delete = Löscht die Domains ohne Redemption-Frist. Das erfordert eine zweite Person. Die Registry kann sie nur wiederherstellen, bis sie frei werden.
 abuse-about-lift = Nimmt eine Maßnahme dieses Falls zurück. Status mit anderen Ursachen bleiben.
 abuse-about-add = Frühere Maßnahmen gelten nicht für die neuen Domains.
 abuse-about-deadline = Die Frist der Registrare, wenn der Fall bei ihnen liegt, sonst die der Registry.
@@ -231,7 +231,7 @@ abuse-report-mailed = Nennen Sie diese Nummer bei Rückfragen zu Ihrer Meldung. 
 
 registry-lock = Registry Lock
 registry-lock-of = Registry Lock von { $name }
-registry-lock-lede = Eine gesperrte Domain, ihre Hosts und ihr Inhaber lassen sich nur ändern, wenn ein Lock-Kontakt zustimmt.
+registry-lock-lede = Der Registrar kann eine gesperrte Domain, ihren Inhaber und seine eigenen Hosts dafür nur ändern, wenn ein Lock-Kontakt zustimmt.
 registry-lock-none = Keine Domain hat einen Registry Lock. Beantragen Sie ihn auf der Seite der Domain.
 registry-lock-off = Aus
 registry-lock-requested = Beantragt

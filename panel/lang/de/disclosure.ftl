@@ -191,9 +191,9 @@ fewer-than-5 = weniger als 5
 ## What a registrant sees
 
 log-page = Ihre Daten
-log-lede = Nicht öffentliche Daten legen wir nur mit Rechtsgrundlage offen. Hier stehen alle, die Ihre Daten erhalten haben.
+log-lede = Nicht öffentliche Daten legen wir nur mit Rechtsgrundlage offen. Vertrauliche Offenlegungen erscheinen hier später.
 log-title = Wer Ihre Daten erhalten hat
-log-none = Niemand hat Ihre nicht öffentlichen Daten erhalten.
+log-none = Es gibt keine Offenlegungen anzuzeigen.
 objection-title = Jemand hat Ihre Daten angefragt
 objection-asked = Antragsteller: { $who }. Name: { $name }. Rechtsgrundlage: { $ground }. Angefragte Daten: { $fields }.
 objection-text = Was sollten wir vor der Entscheidung wissen?

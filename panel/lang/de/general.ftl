@@ -23,6 +23,8 @@ hidden = verborgen
 changed = geändert
 reason = Grund
 reason-hint = Wird dem Registrar mitgeteilt und im Audit-Log gespeichert.
+reason-audit-hint = Wird im Audit-Log gespeichert.
+reason-all-hint = Wird allen Registraren mitgeteilt und im Audit-Log gespeichert.
 see-the-plan = Weiter
 nothing-changes-yet = Auf der nächsten Seite können Sie alles prüfen.
 
@@ -81,6 +83,7 @@ menu-registrars = Registrare
 menu-zones = TLDs
 menu-reserved = Reservierte Namen
 menu-prices = Preise
+menu-promotions = Aktionen
 menu-account = Kontostand
 menu-invoices = Rechnungen
 menu-cluster = Cluster

@@ -19,19 +19,49 @@ value = Wert
 rules-in-short = Richtlinie im Überblick
 rules-title = Richtlinie von .{ $zone } bearbeiten
 brief-register = Registrierung
-brief-register-text = Domains werden für { $least } bis { $most } Jahre registriert. Bei Löschung innerhalb von { $days } Tagen wird die Gebühr erstattet.
+brief-register-text = Domains werden für { $least } bis { $most } Jahre registriert.
+brief-register-fixed = { $most ->
+    [one] Domains werden für { $most } Jahr registriert.
+   *[other] Domains werden für { $most } Jahre registriert.
+}
+brief-refund = { $days ->
+    [one] Bei Löschung innerhalb von { $days } Tag wird das erstattet.
+   *[other] Bei Löschung innerhalb von { $days } Tagen wird das erstattet.
+}
+brief-expiry-renew = Domains verlängern sich automatisch um ein Jahr.
+brief-expiry-hold = Domains verlängern sich nicht automatisch.
+tld-transfer-flat = Er verlängert die Domain nicht und kostet den Transferpreis.
+tld-transfer-free = Er verlängert die Domain nicht und ist kostenlos.
+tld-life = Lebenszyklus einer Domain
+tld-life-when = Wann
+tld-life-dns = Im DNS
+tld-life-cost = Kosten für den Erhalt
+tld-life-after-expiry = { $n ->
+    [0] Bei Ablauf
+    [one] { $n } Tag nach Ablauf
+   *[other] { $n } Tage nach Ablauf
+}
+tld-life-after-deletion = { $n ->
+    [0] Bei Löschung
+    [one] { $n } Tag nach Löschung
+   *[other] { $n } Tage nach Löschung
+}
+tld-life-any-registrar = jeder Registrar kann sie mit dem Transfercode wiederherstellen
+tld-life-cancel = wenn der Registrar sie gekündigt hat
+tld-life-drop-hour = Domains werden um die nächste { $time } UTC freigegeben.
 brief-expiry = Ablauf
-brief-expiry-renew = Domains verlängern sich automatisch um ein Jahr. Bei Löschung innerhalb von { $days } Tagen wird die Verlängerung erstattet.
-brief-expiry-hold = Eine abgelaufene Domain ist nicht mehr erreichbar. Sie kann noch { $days } Tage lang verlängert werden.
 brief-transfer = Transfer
 brief-transfer-text = Der bisherige Registrar hat { $days } Tage Zeit zu antworten.
-brief-delete = Löschung
-brief-delete-text = Eine gelöschte Domain kann { $days } Tage lang wiederhergestellt werden. { $wait } Tage danach wird sie freigegeben.
 kind = Typ
 note = Notiz
 reserved-lede = Reservierte Namen kann nur die Registry registrieren, blockierte niemand.
-reserved-more = Angezeigt werden die ersten { $n } Namen in .{ $zone }. Alle listet dieser Befehl: { $command }
 reserved-none = Keine reservierten oder blockierten Namen.
+reserved-search = Name oder Notiz
+reserved-names-hint = Geben Sie 1 bis 1.000 Namen einer TLD ein, einen pro Zeile.
+reserved-several-tlds = Die Liste enthält Namen unter { $one } und unter { $other }. Geben Sie die Namen einer TLD ein.
+reserved-file = Oder eine Liste hochladen
+reserved-file-hint = Textdatei, CSV oder Excel-Arbeitsmappe mit höchstens 1 MiB.
+reserved-zone-hint = Für Namen, die Sie ohne ihre TLD eingeben.
 mark-reserved = reserviert
 mark-blocked = blockiert
 mark-token = nur mit Allocation-Token
@@ -41,7 +71,7 @@ mark-free-blocked = nicht mehr blockiert
 
 ## Drafts
 
-drafts-lede = Vorgeschlagene Richtlinienänderungen. Sie gelten erst nach Freigabe durch einen zweiten Benutzer.
+drafts-lede = Vorgeschlagene Richtlinienänderungen. Sie brauchen eine Freigabe, wenn ein anderer Benutzer sie erteilen kann.
 drafts-none = Keine Entwürfe. Beginnen Sie einen auf der Seite einer TLD:
 draft-title = Entwurf
 draft-open = nicht eingereicht
@@ -72,6 +102,10 @@ see-changes = Änderungen prüfen
 change-prices = Preise ändern
 prices-that-change = Preisänderungen
 rules-that-change = Richtlinienänderungen
+rules-of-new-tld = Einstellungen, die vom Standard abweichen
+rule-applies-later = Ab jetzt. Laufende Fristen behalten ihre Daten.
+rule-applies-expiry = Beim nächsten Ablauf. Betroffene Domains: { $count }
+rule-applies-locks = Sofort. Gesperrte oder entsperrte Domains: { $count }
 price-of = Preis
 price-from = Gültig ab
 price-was = Aktuell
@@ -81,7 +115,7 @@ not-offered = nicht angeboten
 at-once = sofort
 new-prices-title = Neue Preise für .{ $zone }
 new-prices-lede = Die aktuellen Preise gelten, bis die neuen in Kraft treten.
-price-from-hint = Erhöhungen sind ab { $date } möglich, Senkungen ab heute.
+price-from-hint = Erhöhungen ab { $date } halten die Ankündigungsfrist ein. Senkungen sind ab heute möglich.
 price-classes = Verfügbare Klassen: { $all }
 price-whom = Gilt für
 price-whom-hint = Client-ID eines Registrars oder group:NAME. Leer lassen für alle Registrare.
@@ -103,6 +137,14 @@ promotion-group = Registrargruppe
 promotion-group-hint = Leer lassen für alle Registrare.
 promotion-limit = Limit
 promotion-limit-hint = Gesamtzahl der Verwendungen. Leer lassen für unbegrenzt.
+promotion-uses = Limit: { $n }
+promotion-uses-each = Limit je Registrar: { $n }
+promotion-scheduled = geplant
+promotion-active = aktiv
+promotion-ended = beendet
+promotion-end = Aktionen beenden
+promotion-end-select = Wählen Sie aktive oder geplante Aktionen einer TLD aus.
+promotion-end-text = Danach erhalten Registrare nicht mehr: { $names }. Bisherige Rabatte bleiben.
 promotion = Aktion
 percent-off = { $n } % Rabatt
 from-day = ab { $date }

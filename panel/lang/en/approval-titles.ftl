@@ -63,6 +63,7 @@ will-api-token-create = Create a registrar’s API token ({ $name })
 will-application-decide = Allocate { $name } at an auction’s price
 will-auction-allocate = Allocate the names of an auction
 will-bulk-start = Start a bulk action
+will-mass-change-close = Close the alarm for { $name }
 will-approval-settings-set = Change the settings of four-eyes approval
 will-bank-assign = Assign the bank transaction { $name }
 will-bank-import = Import a bank statement

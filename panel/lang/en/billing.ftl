@@ -28,6 +28,7 @@ billing-top-up-limits = Enter an amount from { $min } to { $max }.
 billing-top-up-round = A card can't be charged this fraction. Enter a rounder amount.
 billing-top-up-failed = Your payment failed. Try again, or pay by bank transfer.
 billing-top-up-unavailable = Card payments are unavailable. Try again later, or pay by bank transfer.
+billing-top-up-refused = Card payments don’t work until the registry corrects its Stripe account. Nothing was charged. Tell the registry, or pay by bank transfer. Cause: { $cause }
 billing-top-up-review = You pay { $amount } on Stripe's page. It is added to your balance when Stripe confirms it.
 billing-top-up-continue = Continue to Stripe
 billing-top-up-pending = Your payment isn't confirmed yet. It is added to your balance once it is, so don't pay again.
@@ -143,14 +144,14 @@ billing-ignore-title = Not from a registrar?
 billing-ignore-hint = Nothing is posted, and the payer’s name and text are erased. You can still assign it later.
 billing-close = Close a month
 billing-close-title = Close { $month }
-billing-close-lede = Review the drafts. Nothing is issued until you confirm.
+billing-close-lede = Review the drafts. They are issued when you confirm, or automatically on the invoice day if one is set.
 billing-close-nothing = All past months are invoiced.
 billing-drafts = Drafts
 billing-issue = { $n ->
     [one] Issue { $n } document
    *[other] Issue { $n } documents
 }
-billing-issue-hint = They are emailed to the registrars and can’t be changed afterwards.
+billing-issue-hint = They are emailed to registrars that have an email address, and can’t be changed afterwards.
 billing-issued = { $n ->
     [one] { $n } document was issued.
    *[other] { $n } documents were issued.

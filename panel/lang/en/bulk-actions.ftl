@@ -21,6 +21,17 @@ bulk-none = No recent bulk actions.
 bulk-list-note = This list has recent bulk actions. The audit log keeps all changes.
 bulk-running = Running
 bulk-completed = Completed
+bulk-cancelled = Cancelled
+bulk-cancel = Stop this action
+bulk-cancel-text = What it has changed stays changed. It runs field by field, so a restored domain may still have the wrong name servers.
+bulk-left-name-taken = Another host has its former name, and its domains move there. Delete it if it isn’t wanted.
+bulk-left-transfer-ended = Its transfer was rejected or cancelled. The gaining registrar must request it again.
+bulk-left-authinfo-cleared = Its authorization code was cleared. Set a new one if it is needed.
+undo-excluded-names = Names to leave out
+undo-excluded-names-hint = Domains, hosts and contacts that stay as they are, one per line.
+undo-other-pages = The groups on other pages are undone too. To keep some of them, enter their names below.
+undo-larger-groups = Larger groups
+undo-smaller-groups = Smaller groups
 bulk-progress = { $done } of { $total } processed
 bulk-fees = Fees
 bulk-left = Left unchanged
@@ -84,8 +95,8 @@ undo-examples = Examples
 undo-group-kept = left out
 undo-group-undone = included
 undo-more-groups = { $n ->
-    [one] { $n } smaller group is undone too. Narrow the selection to see it.
-   *[other] { $n } smaller groups are undone too. Narrow the selection to see them.
+    [one] { $n } smaller group is undone too.
+   *[other] { $n } smaller groups are undone too.
 }
 undo-charge-fees = Charge the usual fees, such as for restores
 undo-none-selected = Select at least one group.

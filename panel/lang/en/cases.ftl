@@ -142,7 +142,7 @@ abuse-about-hold = The domains leave the zone until you lift the hold or close t
 abuse-about-lock = The domains still resolve, but can’t be updated, transferred or deleted.
 abuse-about-redirect = Locks the domains, and replaces their name servers and DS records until the case is closed. Use it for a URS suspension or a sinkhole.
 abuse-about-transfer = Moves the domains to another registrar or registrant. This needs a second user and can’t be undone.
-abuse-about-delete = Deletes the domains without a redemption period. This needs a second user and can’t be undone.
+abuse-about-delete = Deletes the domains without a redemption period. This needs a second user. Staff can restore them only until they are released.
 abuse-about-lift = Undoes one measure of this case. Statuses with other causes stay.
 abuse-about-add = Earlier measures don’t apply to the new domains.
 abuse-about-deadline = The deadline of the registrars if the case is with them, otherwise that of staff.
@@ -231,7 +231,7 @@ abuse-report-mailed = Quote this number if you contact us about the report. You�
 
 registry-lock = Registry lock
 registry-lock-of = Registry lock of { $name }
-registry-lock-lede = A locked domain, its hosts and its registrant can change only after a lock contact confirms.
+registry-lock-lede = The registrar can change a locked domain, its registrant and its own hosts for that domain only after a lock contact confirms.
 registry-lock-none = No domain has a registry lock. Request one on the domain’s page.
 registry-lock-off = Off
 registry-lock-requested = Requested

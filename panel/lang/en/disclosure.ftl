@@ -200,9 +200,9 @@ fewer-than-5 = fewer than 5
 ## What a registrant sees
 
 log-page = Your data
-log-lede = We disclose non-public data only to requesters with a legal basis. This page lists everyone who received yours.
+log-lede = We disclose non-public data only to requesters with a legal basis. Disclosures that must stay confidential appear here later.
 log-title = Who received your data
-log-none = No one has received your non-public data.
+log-none = There are no disclosures to show.
 objection-title = Someone has requested your data
 objection-asked = Requester: { $who }. Name: { $name }. Legal basis: { $ground }. Requested data: { $fields }.
 objection-text = What should we know before we decide?

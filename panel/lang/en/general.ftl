@@ -23,6 +23,8 @@ hidden = hidden
 changed = changed
 reason = Reason
 reason-hint = Shared with the registrar and recorded in the audit log.
+reason-audit-hint = Recorded in the audit log.
+reason-all-hint = Shared with all registrars and recorded in the audit log.
 see-the-plan = Continue
 nothing-changes-yet = You can review this on the next page.
 
@@ -81,6 +83,7 @@ menu-registrars = Registrars
 menu-zones = TLDs
 menu-reserved = Reserved names
 menu-prices = Prices
+menu-promotions = Promotions
 menu-account = Balance
 menu-invoices = Invoices
 menu-cluster = Cluster

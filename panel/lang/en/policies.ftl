@@ -19,19 +19,49 @@ value = Value
 rules-in-short = Policy summary
 rules-title = Edit the .{ $zone } policy
 brief-register = Registration
-brief-register-text = Domains are registered for { $least } to { $most } years. A domain deleted within { $days } days is refunded.
+brief-register-text = Domains are registered for { $least } to { $most } years.
+brief-register-fixed = { $most ->
+    [one] Domains are registered for { $most } year.
+   *[other] Domains are registered for { $most } years.
+}
+brief-refund = { $days ->
+    [one] A deletion within { $days } day refunds that.
+   *[other] A deletion within { $days } days refunds that.
+}
+brief-expiry-renew = Domains renew automatically for one year.
+brief-expiry-hold = Domains don’t renew automatically.
+tld-transfer-flat = It adds no year, and costs the transfer price.
+tld-transfer-free = It adds no year, and is free.
+tld-life = Life of a domain
+tld-life-when = When
+tld-life-dns = In the DNS
+tld-life-cost = Cost to keep it
+tld-life-after-expiry = { $n ->
+    [0] At expiry
+    [one] { $n } day after expiry
+   *[other] { $n } days after expiry
+}
+tld-life-after-deletion = { $n ->
+    [0] At deletion
+    [one] { $n } day after deletion
+   *[other] { $n } days after deletion
+}
+tld-life-any-registrar = any registrar can restore it with the transfer code
+tld-life-cancel = if its registrar has cancelled it
+tld-life-drop-hour = Domains are released at the next { $time } UTC.
 brief-expiry = Expiry
-brief-expiry-renew = Domains renew automatically for one year. The renewal is refunded if the domain is deleted within { $days } days.
-brief-expiry-hold = An expired domain stops resolving. It can be renewed for another { $days } days.
 brief-transfer = Transfer
 brief-transfer-text = The losing registrar has { $days } days to respond.
-brief-delete = Deletion
-brief-delete-text = A deleted domain can be restored for { $days } days. It is released { $wait } days after that.
 kind = Type
 note = Note
 reserved-lede = Only the registry can register reserved names. Blocked names can’t be registered.
-reserved-more = Showing the first { $n } names in .{ $zone }. To list all of them, run: { $command }
 reserved-none = No reserved or blocked names.
+reserved-search = Name or note
+reserved-names-hint = Enter 1 to 1,000 names of one TLD, one per line.
+reserved-several-tlds = The list has names below both { $one } and { $other }. Enter the names of one TLD.
+reserved-file = Or upload a list
+reserved-file-hint = A text file, CSV or Excel workbook of up to 1 MiB.
+reserved-zone-hint = For names that you enter without their TLD.
 mark-reserved = reserved
 mark-blocked = blocked
 mark-token = requires an allocation token
@@ -41,7 +71,7 @@ mark-free-blocked = no longer blocked
 
 ## Drafts
 
-drafts-lede = Proposed policy changes. They take effect once a second user approves them.
+drafts-lede = Proposed policy changes. Applying one needs approval if another user can give it.
 drafts-none = No drafts. Start one from a TLD’s page:
 draft-title = Draft
 draft-open = not submitted
@@ -72,6 +102,10 @@ see-changes = Review changes
 change-prices = Change prices
 prices-that-change = Price changes
 rules-that-change = Policy changes
+rules-of-new-tld = Settings that differ from the defaults
+rule-applies-later = From now on. Periods that are running keep their dates.
+rule-applies-expiry = At the next expiry. Domains affected: { $count }
+rule-applies-locks = At once. Domains locked or unlocked: { $count }
 price-of = Price
 price-from = Effective from
 price-was = Current
@@ -81,7 +115,7 @@ not-offered = not offered
 at-once = immediately
 new-prices-title = New prices for .{ $zone }
 new-prices-lede = Current prices apply until the new ones take effect.
-price-from-hint = Increases can take effect from { $date }. Reductions can start today.
+price-from-hint = Increases from { $date } keep the notice period. Reductions can start today.
 price-classes = Available classes: { $all }
 price-whom = Applies to
 price-whom-hint = A registrar’s client ID or group:NAME. Leave empty for all registrars.
@@ -103,6 +137,14 @@ promotion-group = Registrar group
 promotion-group-hint = Leave empty for all registrars.
 promotion-limit = Limit
 promotion-limit-hint = Total number of uses. Leave empty for no limit.
+promotion-uses = Limit: { $n }
+promotion-uses-each = Limit per registrar: { $n }
+promotion-scheduled = scheduled
+promotion-active = active
+promotion-ended = ended
+promotion-end = End promotions
+promotion-end-select = Select active or scheduled promotions of one TLD.
+promotion-end-text = Once this is applied, registrars no longer get: { $names }. Earlier discounts stay.
 promotion = Promotion
 percent-off = { $n }% off
 from-day = from { $date }

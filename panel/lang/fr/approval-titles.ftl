@@ -63,6 +63,7 @@ will-api-token-create = Créer un jeton d’API pour un bureau ({ $name })
 will-application-decide = Attribuer { $name } au prix de l’enchère
 will-auction-allocate = Attribuer les noms d’une enchère
 will-bulk-start = Lancer une action groupée
+will-mass-change-close = Clore l’alarme de { $name }
 will-approval-settings-set = Modifier les paramètres de la double approbation
 will-bank-assign = Affecter l’opération bancaire { $name }
 will-bank-import = Importer un relevé bancaire

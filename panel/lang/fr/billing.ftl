@@ -28,6 +28,7 @@ billing-top-up-limits = Saisissez un montant de { $min } à { $max }.
 billing-top-up-round = Cette fraction ne peut pas être payée par carte. Saisissez un montant arrondi.
 billing-top-up-failed = Votre paiement a échoué. Réessayez, ou payez par virement.
 billing-top-up-unavailable = Le paiement par carte est indisponible. Réessayez plus tard, ou payez par virement.
+billing-top-up-refused = Les paiements par carte ne fonctionneront qu’une fois le compte Stripe du registre corrigé. Rien n’a été débité. Prévenez le registre, ou payez par virement. Cause : { $cause }
 billing-top-up-review = Vous payez { $amount } sur la page de Stripe. Le montant est crédité dès que Stripe le confirme.
 billing-top-up-continue = Continuer vers Stripe
 billing-top-up-pending = Votre paiement n’est pas encore confirmé. Il sera crédité ensuite ; ne payez pas une seconde fois.
@@ -143,14 +144,14 @@ billing-ignore-title = Ne provient pas d’un bureau d’enregistrement ?
 billing-ignore-hint = Rien n’est comptabilisé, et le nom et le texte du payeur sont effacés. Vous pourrez encore l’affecter plus tard.
 billing-close = Clôturer un mois
 billing-close-title = Clôturer { $month }
-billing-close-lede = Vérifiez les brouillons. Rien n’est émis avant votre confirmation.
+billing-close-lede = Vérifiez les brouillons. Ils sont émis à votre confirmation, ou automatiquement le jour de facturation s’il est défini.
 billing-close-nothing = Tous les mois écoulés sont facturés.
 billing-drafts = Brouillons
 billing-issue = { $n ->
     [one] Émettre { $n } document
    *[other] Émettre { $n } documents
 }
-billing-issue-hint = Ils sont envoyés par e-mail aux bureaux d’enregistrement et ne peuvent plus être modifiés.
+billing-issue-hint = Ils sont envoyés aux bureaux d’enregistrement qui ont une adresse e-mail et ne peuvent plus être modifiés.
 billing-issued = { $n ->
     [one] { $n } document a été émis.
    *[other] { $n } documents ont été émis.

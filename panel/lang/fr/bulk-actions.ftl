@@ -21,6 +21,17 @@ bulk-none = Aucune action groupée récente.
 bulk-list-note = Cette liste présente les actions groupées récentes. Le journal d’audit conserve toutes les modifications.
 bulk-running = En cours
 bulk-completed = Terminée
+bulk-cancelled = Interrompue
+bulk-cancel = Interrompre cette action
+bulk-cancel-text = Ce qu’elle a modifié reste modifié. Elle procède champ par champ : un domaine restauré peut donc encore avoir les mauvais serveurs de noms.
+bulk-left-name-taken = Un autre hôte porte son ancien nom, et ses domaines y sont déplacés. Supprimez-le s’il est inutile.
+bulk-left-transfer-ended = Son transfert a été refusé ou annulé. Le bureau entrant doit le redemander.
+bulk-left-authinfo-cleared = Son code d’autorisation a été effacé. Définissez-en un nouveau si nécessaire.
+undo-excluded-names = Noms à exclure
+undo-excluded-names-hint = Domaines, hôtes et contacts qui restent inchangés, un par ligne.
+undo-other-pages = Les groupes des autres pages sont aussi annulés. Pour en conserver, saisissez leurs noms ci-dessous.
+undo-larger-groups = Groupes plus grands
+undo-smaller-groups = Groupes plus petits
 bulk-progress = { $done } sur { $total } traitées
 bulk-fees = Frais
 bulk-left = Sans modification
@@ -84,8 +95,8 @@ undo-examples = Exemples
 undo-group-kept = exclu
 undo-group-undone = inclus
 undo-more-groups = { $n ->
-    [one] { $n } groupe plus petit est aussi annulé. Réduisez la sélection pour le voir.
-   *[other] { $n } groupes plus petits sont aussi annulés. Réduisez la sélection pour les voir.
+    [one] { $n } groupe plus petit est aussi annulé.
+   *[other] { $n } groupes plus petits sont aussi annulés.
 }
 undo-charge-fees = Facturer les frais habituels, par exemple pour les restaurations
 undo-none-selected = Sélectionnez au moins un groupe.

@@ -142,7 +142,7 @@ abuse-about-hold = Les domaines quittent la zone jusqu’à la levée de la mesu
 abuse-about-lock = Les domaines restent résolus, mais ne peuvent être ni modifiés, ni transférés, ni supprimés.
 abuse-about-redirect = Verrouille les domaines et remplace leurs serveurs de noms et enregistrements DS jusqu’à la clôture. Pour une suspension URS ou un sinkhole.
 abuse-about-transfer = Transfère les domaines à un autre bureau d’enregistrement ou titulaire. Il faut un second utilisateur, et c’est irréversible.
-abuse-about-delete = Supprime les domaines sans période de rédemption. Il faut un second utilisateur, et c’est irréversible.
+abuse-about-delete = Supprime les domaines sans période de rédemption. Il faut un second utilisateur. Le registre ne peut les restaurer que jusqu’à leur libération.
 abuse-about-lift = Annule une mesure de ce dossier. Les statuts ayant d’autres causes demeurent.
 abuse-about-add = Les mesures antérieures ne s’appliquent pas aux nouveaux domaines.
 abuse-about-deadline = L’échéance des bureaux d’enregistrement si le dossier est chez eux, sinon celle du registre.
@@ -231,7 +231,7 @@ abuse-report-mailed = Indiquez ce numéro si vous nous contactez à ce sujet. Vo
 
 registry-lock = Verrou de registre
 registry-lock-of = Verrou de registre de { $name }
-registry-lock-lede = Un domaine verrouillé, ses hôtes et son titulaire ne peuvent changer qu’après confirmation d’un contact de verrouillage.
+registry-lock-lede = Le bureau d’enregistrement ne peut modifier un domaine verrouillé, son titulaire et ses propres hôtes associés qu’après confirmation d’un contact de verrouillage.
 registry-lock-none = Aucun domaine n’a de verrou de registre. Demandez-en un sur la page du domaine.
 registry-lock-off = Désactivé
 registry-lock-requested = Demandé

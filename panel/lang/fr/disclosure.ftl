@@ -191,9 +191,9 @@ fewer-than-5 = moins de 5
 ## What a registrant sees
 
 log-page = Vos données
-log-lede = Nous ne divulguons de données non publiques que sur une base légale. Voici tous ceux qui ont reçu les vôtres.
+log-lede = Nous ne divulguons de données non publiques que sur une base légale. Les divulgations confidentielles apparaissent ici plus tard.
 log-title = Qui a reçu vos données
-log-none = Personne n’a reçu vos données non publiques.
+log-none = Aucune divulgation à afficher.
 objection-title = Quelqu’un demande vos données
 objection-asked = Demandeur : { $who }. Nom : { $name }. Base légale : { $ground }. Données demandées : { $fields }.
 objection-text = Que devons-nous savoir avant de décider ?

@@ -23,6 +23,8 @@ hidden = masqué
 changed = modifié
 reason = Motif
 reason-hint = Communiqué au bureau d’enregistrement et inscrit au journal d’audit.
+reason-audit-hint = Inscrit au journal d’audit.
+reason-all-hint = Communiqué à tous les bureaux d’enregistrement et inscrit au journal d’audit.
 see-the-plan = Continuer
 nothing-changes-yet = Vous pourrez tout vérifier à l’étape suivante.
 
@@ -78,6 +80,7 @@ menu-registrars = Bureaux d’enregistrement
 menu-zones = TLD
 menu-reserved = Noms réservés
 menu-prices = Tarifs
+menu-promotions = Promotions
 menu-account = Solde
 menu-invoices = Factures
 menu-cluster = Cluster

@@ -19,19 +19,49 @@ value = Valeur
 rules-in-short = Résumé de la politique
 rules-title = Modifier la politique de .{ $zone }
 brief-register = Enregistrement
-brief-register-text = Les domaines sont enregistrés pour { $least } à { $most } ans. Un domaine supprimé sous { $days } jours est remboursé.
+brief-register-text = Les domaines sont enregistrés pour { $least } à { $most } ans.
+brief-register-fixed = { $most ->
+    [one] Les domaines sont enregistrés pour { $most } an.
+   *[other] Les domaines sont enregistrés pour { $most } ans.
+}
+brief-refund = { $days ->
+    [one] Une suppression sous { $days } jour donne lieu à un remboursement.
+   *[other] Une suppression sous { $days } jours donne lieu à un remboursement.
+}
+brief-expiry-renew = Les domaines sont renouvelés automatiquement pour un an.
+brief-expiry-hold = Les domaines ne sont pas renouvelés automatiquement.
+tld-transfer-flat = Il n’ajoute aucune année et coûte le prix du transfert.
+tld-transfer-free = Il n’ajoute aucune année et il est gratuit.
+tld-life = Cycle de vie d’un domaine
+tld-life-when = Quand
+tld-life-dns = Dans le DNS
+tld-life-cost = Coût pour le garder
+tld-life-after-expiry = { $n ->
+    [0] À l’expiration
+    [one] { $n } jour après l’expiration
+   *[other] { $n } jours après l’expiration
+}
+tld-life-after-deletion = { $n ->
+    [0] À la suppression
+    [one] { $n } jour après la suppression
+   *[other] { $n } jours après la suppression
+}
+tld-life-any-registrar = tout bureau peut le restaurer avec le code de transfert
+tld-life-cancel = si son bureau l’a résilié
+tld-life-drop-hour = Les domaines sont libérés au prochain passage à { $time } UTC.
 brief-expiry = Expiration
-brief-expiry-renew = Les domaines sont renouvelés automatiquement pour un an. Le renouvellement est remboursé en cas de suppression sous { $days } jours.
-brief-expiry-hold = Un domaine expiré n’est plus résolu. Il peut encore être renouvelé pendant { $days } jours.
 brief-transfer = Transfert
 brief-transfer-text = Le bureau sortant a { $days } jours pour répondre.
-brief-delete = Suppression
-brief-delete-text = Un domaine supprimé peut être restauré pendant { $days } jours. Il est libéré { $wait } jours plus tard.
 kind = Type
 note = Note
 reserved-lede = Seul le registre peut enregistrer les noms réservés. Les noms bloqués ne peuvent pas l’être.
-reserved-more = Affichage des { $n } premiers noms de .{ $zone }. Pour tout lister, exécutez : { $command }
 reserved-none = Aucun nom réservé ou bloqué.
+reserved-search = Nom ou note
+reserved-names-hint = Saisissez de 1 à 1 000 noms d’un même TLD, un par ligne.
+reserved-several-tlds = La liste contient des noms sous { $one } et sous { $other }. Saisissez les noms d’un seul TLD.
+reserved-file = Ou importer une liste
+reserved-file-hint = Fichier texte, CSV ou classeur Excel de 1 Mio au plus.
+reserved-zone-hint = Pour les noms saisis sans leur TLD.
 mark-reserved = réservé
 mark-blocked = bloqué
 mark-token = exige un jeton d’attribution
@@ -41,7 +71,7 @@ mark-free-blocked = n’est plus bloqué
 
 ## Drafts
 
-drafts-lede = Modifications de politique proposées. Elles prennent effet après approbation d’un second utilisateur.
+drafts-lede = Modifications de politique proposées. Elles nécessitent une approbation si un autre utilisateur peut la donner.
 drafts-none = Aucun brouillon. Créez-en un depuis la page d’un TLD :
 draft-title = Brouillon
 draft-open = non soumis
@@ -72,6 +102,10 @@ see-changes = Vérifier les modifications
 change-prices = Modifier les tarifs
 prices-that-change = Modifications de tarifs
 rules-that-change = Modifications de la politique
+rules-of-new-tld = Paramètres différents des valeurs par défaut
+rule-applies-later = Dès maintenant. Les délais en cours gardent leurs dates.
+rule-applies-expiry = À la prochaine expiration. Domaines concernés : { $count }
+rule-applies-locks = Aussitôt. Domaines verrouillés ou déverrouillés : { $count }
 price-of = Tarif
 price-from = À partir du
 price-was = Actuel
@@ -81,7 +115,7 @@ not-offered = non proposé
 at-once = immédiatement
 new-prices-title = Nouveaux tarifs de .{ $zone }
 new-prices-lede = Les tarifs actuels s’appliquent jusqu’à l’entrée en vigueur des nouveaux.
-price-from-hint = Les hausses sont possibles à partir du { $date }, les baisses dès aujourd’hui.
+price-from-hint = Les hausses à partir du { $date } respectent le préavis. Les baisses sont possibles dès aujourd’hui.
 price-classes = Classes disponibles : { $all }
 price-whom = S’applique à
 price-whom-hint = Identifiant d’un bureau ou group:NOM. Laissez vide pour tous les bureaux.
@@ -103,6 +137,14 @@ promotion-group = Groupe de bureaux
 promotion-group-hint = Laissez vide pour tous les bureaux.
 promotion-limit = Limite
 promotion-limit-hint = Nombre total d’utilisations. Laissez vide pour ne pas limiter.
+promotion-uses = Limite : { $n }
+promotion-uses-each = Limite par bureau d’enregistrement : { $n }
+promotion-scheduled = planifiée
+promotion-active = active
+promotion-ended = terminée
+promotion-end = Terminer les promotions
+promotion-end-select = Sélectionnez des promotions actives ou planifiées d’un même TLD.
+promotion-end-text = Ensuite, les bureaux d’enregistrement ne bénéficient plus de : { $names }. Les remises passées restent acquises.
 promotion = Promotion
 percent-off = { $n } % de remise
 from-day = à partir du { $date }

@@ -8,6 +8,16 @@ own-data-link-invalid = Ce lien est invalide ou a expiré. Demandez-en un nouvea
 own-data-corrections = Pour corriger vos données, renouveler ou transférer un domaine, contactez votre bureau d’enregistrement.
 own-data-contact = Coordonnées
 own-data-no-domains = Aucun domaine n’est enregistré avec ces coordonnées.
+own-code-title = Code de transfert
+own-code-button = Obtenir un nouveau code
+own-code-hint = Avec ce code, un autre bureau peut reprendre le domaine. L’ancien code cesse de fonctionner et votre bureau est informé.
+own-code-text = Ne donnez ce code qu’à votre nouveau bureau. Il ne s’affiche qu’une fois.
+own-code-valid = { $n ->
+    [one] Il est valable { $n } jour.
+   *[other] Il est valable { $n } jours.
+}
+own-code-locked = Votre bureau a verrouillé le domaine contre les transferts. Demandez-lui de lever le verrou.
+own-code-domain-invalid = Vous ne pouvez pas obtenir de code ici pour ce domaine. Demandez à votre bureau.
 own-data-more-domains = Cette liste est incomplète. Votre bureau d’enregistrement connaît tous vos domaines.
 key-registrant-page = Les titulaires peuvent consulter leurs données
 key-loss-warnings = Avertir les titulaires avant la perte d’un domaine

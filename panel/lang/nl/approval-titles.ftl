@@ -63,6 +63,7 @@ will-api-token-create = API-token voor een registrar aanmaken ({ $name })
 will-application-decide = { $name } toewijzen tegen de veilingprijs
 will-auction-allocate = Namen van een veiling toewijzen
 will-bulk-start = Een bulkactie starten
+will-mass-change-close = Sluit het alarm voor { $name }
 will-approval-settings-set = Instellingen van het vierogenprincipe wijzigen
 will-bank-assign = Banktransactie { $name } toewijzen
 will-bank-import = Bankafschrift importeren

@@ -28,6 +28,7 @@ billing-top-up-limits = Voer een bedrag van { $min } tot { $max } in.
 billing-top-up-round = Dit deelbedrag kan niet met een kaart worden betaald. Voer een ronder bedrag in.
 billing-top-up-failed = Uw betaling is mislukt. Probeer het opnieuw, of betaal per overschrijving.
 billing-top-up-unavailable = Kaartbetalingen zijn niet beschikbaar. Probeer het later opnieuw, of betaal per overschrijving.
+billing-top-up-refused = Kaartbetalingen werken pas als de registry haar Stripe-account corrigeert. Er is niets afgeschreven. Meld het de registry, of betaal per overboeking. Oorzaak: { $cause }
 billing-top-up-review = U betaalt { $amount } op de pagina van Stripe. Het bedrag wordt bijgeschreven zodra Stripe het bevestigt.
 billing-top-up-continue = Verder naar Stripe
 billing-top-up-pending = Uw betaling is nog niet bevestigd. Daarna wordt ze bijgeschreven; betaal niet opnieuw.
@@ -143,14 +144,14 @@ billing-ignore-title = Niet van een registrar?
 billing-ignore-hint = Er wordt niets geboekt, en de naam en tekst van de betaler worden gewist. U kunt de betaling later nog toewijzen.
 billing-close = Maand afsluiten
 billing-close-title = { $month } afsluiten
-billing-close-lede = Controleer de concepten. Er wordt pas iets uitgegeven als u bevestigt.
+billing-close-lede = Controleer de concepten. Ze worden uitgegeven als u bevestigt, of automatisch op de factuurdag als die is ingesteld.
 billing-close-nothing = Alle afgelopen maanden zijn gefactureerd.
 billing-drafts = Concepten
 billing-issue = { $n ->
     [one] { $n } document uitgeven
    *[other] { $n } documenten uitgeven
 }
-billing-issue-hint = Ze worden naar de registrars gemaild en kunnen daarna niet meer worden gewijzigd.
+billing-issue-hint = Ze worden gemaild naar registrars met een e-mailadres en kunnen daarna niet meer worden gewijzigd.
 billing-issued = { $n ->
     [one] { $n } document is uitgegeven.
    *[other] { $n } documenten zijn uitgegeven.

@@ -21,6 +21,17 @@ bulk-none = Geen recente bulkacties.
 bulk-list-note = Deze lijst toont recente bulkacties. Het auditlog bewaart alle wijzigingen.
 bulk-running = Bezig
 bulk-completed = Voltooid
+bulk-cancelled = Afgebroken
+bulk-cancel = Deze actie afbreken
+bulk-cancel-text = Wat al is gewijzigd, blijft gewijzigd. De actie werkt veld voor veld, dus een hersteld domein kan nog de verkeerde nameservers hebben.
+bulk-left-name-taken = Een andere host heeft de vroegere naam, en de domeinen gaan daarheen. Verwijder de host als die niet nodig is.
+bulk-left-transfer-ended = De verhuizing is geweigerd of geannuleerd. De nieuwe registrar moet die opnieuw aanvragen.
+bulk-left-authinfo-cleared = De verhuiscode is gewist. Stel zo nodig een nieuwe in.
+undo-excluded-names = Uit te sluiten namen
+undo-excluded-names-hint = Domeinen, hosts en contacten die ongewijzigd blijven, één per regel.
+undo-other-pages = De groepen op andere pagina’s worden ook ongedaan gemaakt. Voer hieronder namen in om er enkele te behouden.
+undo-larger-groups = Grotere groepen
+undo-smaller-groups = Kleinere groepen
 bulk-progress = { $done } van { $total } verwerkt
 bulk-fees = Kosten
 bulk-left = Ongewijzigd
@@ -84,8 +95,8 @@ undo-examples = Voorbeelden
 undo-group-kept = uitgesloten
 undo-group-undone = inbegrepen
 undo-more-groups = { $n ->
-    [one] { $n } kleinere groep wordt ook ongedaan gemaakt. Beperk de selectie om die te zien.
-   *[other] { $n } kleinere groepen worden ook ongedaan gemaakt. Beperk de selectie om die te zien.
+    [one] { $n } kleinere groep wordt ook ongedaan gemaakt.
+   *[other] { $n } kleinere groepen worden ook ongedaan gemaakt.
 }
 undo-charge-fees = De gebruikelijke kosten rekenen, zoals voor herstel
 undo-none-selected = Selecteer minstens één groep.

@@ -142,7 +142,7 @@ abuse-about-hold = De domeinen verlaten de zone totdat u de maatregel intrekt of
 abuse-about-lock = De domeinen blijven bereikbaar, maar kunnen niet worden gewijzigd, verhuisd of opgeheven.
 abuse-about-redirect = Vergrendelt de domeinen en vervangt hun nameservers en DS-records totdat de zaak sluit. Voor een URS-opschorting of een sinkhole.
 abuse-about-transfer = Verhuist de domeinen naar een andere registrar of houder. Dit vereist een tweede gebruiker en is onomkeerbaar.
-abuse-about-delete = Heft de domeinen op zonder quarantaine. Dit vereist een tweede gebruiker en is onomkeerbaar.
+abuse-about-delete = Heft de domeinen op zonder quarantaine. Dit vereist een tweede gebruiker. De registry kan ze alleen herstellen totdat ze vrijkomen.
 abuse-about-lift = Draait één maatregel van deze zaak terug. Statussen met andere oorzaken blijven.
 abuse-about-add = Eerdere maatregelen gelden niet voor de nieuwe domeinen.
 abuse-about-deadline = De termijn van de registrars als de zaak bij hen ligt, anders die van de registry.
@@ -231,7 +231,7 @@ abuse-report-mailed = Noem dit nummer als u contact opneemt over de melding. U o
 
 registry-lock = Registry lock
 registry-lock-of = Registry lock van { $name }
-registry-lock-lede = Een vergrendeld domein, zijn hosts en zijn houder kunnen alleen wijzigen nadat een lockcontact dat bevestigt.
+registry-lock-lede = De registrar kan een vergrendeld domein, de houder en de eigen hosts daarvan alleen wijzigen nadat een lockcontact dat bevestigt.
 registry-lock-none = Geen domein heeft een registry lock. Vraag er een aan op de pagina van het domein.
 registry-lock-off = Uit
 registry-lock-requested = Aangevraagd

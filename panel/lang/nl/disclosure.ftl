@@ -191,9 +191,9 @@ fewer-than-5 = minder dan 5
 ## What a registrant sees
 
 log-page = Uw gegevens
-log-lede = We verstrekken niet-openbare gegevens alleen met een rechtsgrond. Hier staat iedereen die uw gegevens heeft ontvangen.
+log-lede = We verstrekken niet-openbare gegevens alleen met een rechtsgrond. Vertrouwelijke verstrekkingen verschijnen hier later.
 log-title = Wie uw gegevens heeft ontvangen
-log-none = Niemand heeft uw niet-openbare gegevens ontvangen.
+log-none = Er zijn geen verstrekkingen om te tonen.
 objection-title = Iemand heeft uw gegevens opgevraagd
 objection-asked = Aanvrager: { $who }. Naam: { $name }. Rechtsgrond: { $ground }. Gevraagde gegevens: { $fields }.
 objection-text = Wat moeten we weten voordat we beslissen?

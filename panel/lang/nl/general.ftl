@@ -23,6 +23,8 @@ hidden = verborgen
 changed = gewijzigd
 reason = Reden
 reason-hint = Wordt met de registrar gedeeld en in het auditlog vastgelegd.
+reason-audit-hint = Wordt in het auditlog vastgelegd.
+reason-all-hint = Wordt met alle registrars gedeeld en in het auditlog vastgelegd.
 see-the-plan = Doorgaan
 nothing-changes-yet = Op de volgende pagina kunt u alles controleren.
 
@@ -75,6 +77,7 @@ menu-registrars = Registrars
 menu-zones = TLD’s
 menu-reserved = Gereserveerde namen
 menu-prices = Prijzen
+menu-promotions = Acties
 menu-account = Saldo
 menu-invoices = Facturen
 menu-cluster = Cluster

@@ -19,19 +19,49 @@ value = Waarde
 rules-in-short = Samenvatting van het beleid
 rules-title = Beleid van .{ $zone } bewerken
 brief-register = Registratie
-brief-register-text = Domeinen worden voor { $least } tot { $most } jaar geregistreerd. Bij verwijderen binnen { $days } dagen volgt terugbetaling.
+brief-register-text = Domeinen worden voor { $least } tot { $most } jaar geregistreerd.
+brief-register-fixed = { $most ->
+    [one] Domeinen worden voor { $most } jaar geregistreerd.
+   *[other] Domeinen worden voor { $most } jaar geregistreerd.
+}
+brief-refund = { $days ->
+    [one] Bij verwijderen binnen { $days } dag volgt terugbetaling.
+   *[other] Bij verwijderen binnen { $days } dagen volgt terugbetaling.
+}
+brief-expiry-renew = Domeinen worden automatisch met een jaar verlengd.
+brief-expiry-hold = Domeinen worden niet automatisch verlengd.
+tld-transfer-flat = De verhuizing voegt geen jaar toe en kost de verhuisprijs.
+tld-transfer-free = De verhuizing voegt geen jaar toe en is gratis.
+tld-life = Levenscyclus van een domein
+tld-life-when = Wanneer
+tld-life-dns = In het DNS
+tld-life-cost = Kosten om het te houden
+tld-life-after-expiry = { $n ->
+    [0] Bij verlopen
+    [one] { $n } dag na verlopen
+   *[other] { $n } dagen na verlopen
+}
+tld-life-after-deletion = { $n ->
+    [0] Bij verwijdering
+    [one] { $n } dag na verwijdering
+   *[other] { $n } dagen na verwijdering
+}
+tld-life-any-registrar = elke registrar kan het herstellen met de verhuiscode
+tld-life-cancel = als de registrar het heeft opgezegd
+tld-life-drop-hour = Domeinen komen vrij op het eerstvolgende tijdstip { $time } UTC.
 brief-expiry = Verlopen
-brief-expiry-renew = Domeinen worden automatisch met een jaar verlengd. Bij verwijderen binnen { $days } dagen wordt de verlenging terugbetaald.
-brief-expiry-hold = Een verlopen domein werkt niet meer. Het kan nog { $days } dagen worden verlengd.
 brief-transfer = Verhuizing
 brief-transfer-text = De huidige registrar heeft { $days } dagen om te reageren.
-brief-delete = Verwijdering
-brief-delete-text = Een verwijderd domein kan { $days } dagen worden hersteld. { $wait } dagen daarna wordt het vrijgegeven.
 kind = Type
 note = Notitie
 reserved-lede = Alleen de registry kan gereserveerde namen registreren. Geblokkeerde namen kunnen niet worden geregistreerd.
-reserved-more = De eerste { $n } namen in .{ $zone } worden getoond. Voor de hele lijst: { $command }
 reserved-none = Geen gereserveerde of geblokkeerde namen.
+reserved-search = Naam of notitie
+reserved-names-hint = Voer 1 tot 1.000 namen van één TLD in, één per regel.
+reserved-several-tlds = De lijst bevat namen onder { $one } en onder { $other }. Voer de namen van één TLD in.
+reserved-file = Of upload een lijst
+reserved-file-hint = Een tekstbestand, CSV of Excel-werkmap van hoogstens 1 MiB.
+reserved-zone-hint = Voor namen die u zonder TLD invoert.
 mark-reserved = gereserveerd
 mark-blocked = geblokkeerd
 mark-token = vereist een toewijzingstoken
@@ -41,7 +71,7 @@ mark-free-blocked = niet meer geblokkeerd
 
 ## Drafts
 
-drafts-lede = Voorgestelde beleidswijzigingen. Ze gaan in zodra een tweede gebruiker ze goedkeurt.
+drafts-lede = Voorgestelde beleidswijzigingen. Goedkeuring is nodig als een andere gebruiker die kan geven.
 drafts-none = Geen concepten. Begin er een op de pagina van een TLD:
 draft-title = Concept
 draft-open = niet ingediend
@@ -72,6 +102,10 @@ see-changes = Wijzigingen controleren
 change-prices = Prijzen wijzigen
 prices-that-change = Prijswijzigingen
 rules-that-change = Beleidswijzigingen
+rules-of-new-tld = Instellingen die van de standaard afwijken
+rule-applies-later = Vanaf nu. Lopende termijnen houden hun datums.
+rule-applies-expiry = Bij de volgende vervaldatum. Betrokken domeinen: { $count }
+rule-applies-locks = Direct. Vergrendelde of ontgrendelde domeinen: { $count }
 price-of = Prijs
 price-from = Geldig vanaf
 price-was = Huidig
@@ -81,7 +115,7 @@ not-offered = niet aangeboden
 at-once = direct
 new-prices-title = Nieuwe prijzen voor .{ $zone }
 new-prices-lede = De huidige prijzen gelden tot de nieuwe ingaan.
-price-from-hint = Verhogingen kunnen ingaan vanaf { $date }, verlagingen vanaf vandaag.
+price-from-hint = Verhogingen vanaf { $date } voldoen aan de aankondigingstermijn. Verlagingen kunnen vandaag ingaan.
 price-classes = Beschikbare klassen: { $all }
 price-whom = Geldt voor
 price-whom-hint = Client-ID van een registrar of group:NAAM. Laat leeg voor alle registrars.
@@ -103,6 +137,14 @@ promotion-group = Registrargroep
 promotion-group-hint = Laat leeg voor alle registrars.
 promotion-limit = Limiet
 promotion-limit-hint = Totaal aantal keer te gebruiken. Laat leeg voor onbeperkt.
+promotion-uses = Limiet: { $n }
+promotion-uses-each = Limiet per registrar: { $n }
+promotion-scheduled = gepland
+promotion-active = actief
+promotion-ended = beëindigd
+promotion-end = Acties beëindigen
+promotion-end-select = Selecteer actieve of geplande acties van één TLD.
+promotion-end-text = Daarna krijgen registrars niet meer: { $names }. Eerdere kortingen blijven staan.
 promotion = Actie
 percent-off = { $n }% korting
 from-day = vanaf { $date }

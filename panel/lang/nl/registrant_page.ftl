@@ -8,6 +8,16 @@ own-data-link-invalid = Deze link is ongeldig of verlopen. Vraag een nieuwe aan.
 own-data-corrections = Neem contact op met uw registrar om uw gegevens te corrigeren of een domein te verlengen of te verhuizen.
 own-data-contact = Contactgegevens
 own-data-no-domains = Met deze gegevens is geen domein geregistreerd.
+own-code-title = Verhuiscode
+own-code-button = Nieuwe code opvragen
+own-code-hint = Met de code kan een andere registrar het domein overnemen. Een eerdere code vervalt en uw registrar krijgt bericht.
+own-code-text = Geef deze code alleen aan uw nieuwe registrar. De code wordt maar één keer getoond.
+own-code-valid = { $n ->
+    [one] De code is { $n } dag geldig.
+   *[other] De code is { $n } dagen geldig.
+}
+own-code-locked = Uw registrar heeft het domein vergrendeld tegen verhuizing. Vraag of de vergrendeling eraf kan.
+own-code-domain-invalid = Voor dit domein kunt u hier geen code krijgen. Vraag het uw registrar.
 own-data-more-domains = Deze lijst is onvolledig. Uw registrar kent al uw domeinen.
 key-registrant-page = Houders kunnen hun gegevens inzien
 key-loss-warnings = Houders waarschuwen voordat zij een domein kwijtraken

@@ -280,9 +280,7 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
                 bulk_preview::confirm_page(&ctx, ticket, Alert::new(Severity::Ok, ctx.t("batch-proved")))?;
             Ok(PageResponse::PageWithCookie { page: Box::new(page), cookie })
         }
-        (_, ticket) => {
-            Ok(PageResponse::PageWithCookie { page: Box::new(preview::reopen(&ctx, ticket).await?), cookie })
-        }
+        (_, ticket) => preview::resume(&ctx, ticket, cookie).await,
     }
 }
 

@@ -21,8 +21,9 @@ use registry::Timestamp;
 type Source = fn(&RequestContext, &mut Inbox<'_>) -> Result<(), PageError>;
 
 const SOURCES: &[Source] = &[
-    crate::pages::journal::tasks,
+    crate::pages::mass_changes::tasks,
     approvals::tasks,
+    approvals::outdated_tasks,
     crate::pages::registrar_freeze::tasks,
     cases::tasks,
     disclosure_queue::tasks,

@@ -18,8 +18,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let own = registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?;
         page.blocks.extend(registrar_activity::login_alert(&ctx, id, &own.handle).await.map(Block::Alert));
         if own.suspended.is_some() {
-            let id = if own.is_frozen() { "frozen-own" } else { "suspended-own" };
-            page = page.block(Alert::new(Severity::Error, ctx.t(id)));
+            page = page.block(Alert::new(Severity::Error, ctx.t("suspended-own")));
         }
         let register = Button::new("/domains/new", ctx.t("register-names")).icon("plus");
         page = page.button(routes::can_open(&ctx, "/domains/new").then_some(register));

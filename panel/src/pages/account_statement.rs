@@ -1,7 +1,11 @@
 //! A registrar's account statement: the balance, the sums of a month, and its ledger entries by day.
 
 use super::{
-    billing::{payment_details, top_up},
+    billing::{
+        payment_details,
+        statement_entries::{self, EntrySubject},
+        top_up,
+    },
     domains::unicode,
     invoices, registrars,
 };
@@ -196,6 +200,12 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
     }
 
     let found = load_statement(ctx, owner.id, currency)?;
+    if let Ok(count) = ctx.query.get("count").parse() {
+        let page = page.breadcrumb(format!("{}?in={currency}", owner.path), ctx.t("menu-account"));
+        let entries = found.map(|found| found.entries).unwrap_or_default();
+        return Ok(group_page(ctx, page, currency, &entries, count)?.into());
+    }
+
     let limit = ctx.t_args("account-limit", &[("amount", format_amount(currency, account.limit).into())]);
     page = page
         .subtitle(ctx.t_args("account-of", &[("name", owner.registrar.profile.name.as_str().into())]))
@@ -225,7 +235,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
     let title = month_name(ctx, found.month);
     page.blocks.insert(0, letterhead(ctx, owner, currency, &title)?);
     let mut list = Card::new("entries", ctx.t_args("entries-of", &[("month", title.clone().into())]))
-        .section(daily_table(ctx, currency, &found)?);
+        .section(daily_table(ctx, &owner.path, currency, &found)?);
     if let Some(older) = found.older {
         let rest = if found.is_day_cut { "&day=rest" } else { "" };
         list = list.footer(Inline::link(cursor_url(&owner.path, currency, older) + rest, ctx.t("older")));
@@ -299,9 +309,9 @@ fn group_label(ctx: &RequestContext, kind: LedgerEntryKind, is_credit: bool) -> 
 struct DayGroup {
     name: String,
     tld: TldId,
+    newest: EventKey,
     number: u64,
     units: i64,
-    balance: i64,
 }
 
 fn tld_names(ctx: &RequestContext) -> Result<BTreeMap<TldId, DomainName>, PageError> {
@@ -309,7 +319,12 @@ fn tld_names(ctx: &RequestContext) -> Result<BTreeMap<TldId, DomainName>, PageEr
 }
 
 /// The sums of each day, newest first.
-fn daily_table(ctx: &RequestContext, currency: Currency, found: &Statement) -> Result<Table, PageError> {
+fn daily_table(
+    ctx: &RequestContext,
+    path: &str,
+    currency: Currency,
+    found: &Statement,
+) -> Result<Table, PageError> {
     let tlds = tld_names(ctx)?;
     let columns = vec![
         Column::key(ctx.t("entry")),
@@ -319,23 +334,26 @@ fn daily_table(ctx: &RequestContext, currency: Currency, found: &Statement) -> R
     ];
     let mut table = Table::new(ctx.t("entries"), columns);
 
+    // The entries of several groups interleave, so the ledger's own balances would not add up from row to row.
+    let mut balance = found.entries.first().map_or(0, |newest| newest.entry.balance);
     let mut began_earlier = ctx.query.get("day") == "rest";
     let mut days = found.entries.chunk_by(is_same_day).peekable();
     while let Some(day) = days.next() {
         let mut groups: Vec<DayGroup> = Vec::new();
-        for PostedEntry { entry, .. } in day {
+        for PostedEntry { key, entry, .. } in day {
             let name = entry_label(ctx, entry);
             let found = groups.iter_mut().find(|group| group.name == name && group.tld == entry.tld);
             if let Some(group) = found {
                 group.number += 1;
                 group.units += entry.money.units;
             } else {
-                let tld = entry.tld;
-                let units = entry.money.units;
-
-                // Entries come newest first, so a group's first entry has its final balance.
-                let balance = entry.balance;
-                groups.push(DayGroup { name, tld, number: 1, units, balance });
+                groups.push(DayGroup {
+                    name,
+                    tld: entry.tld,
+                    newest: *key,
+                    number: 1,
+                    units: entry.money.units,
+                });
             }
         }
 
@@ -356,15 +374,36 @@ fn daily_table(ctx: &RequestContext, currency: Currency, found: &Statement) -> R
 
         for group in groups {
             let tld = tlds.get(&group.tld).map(|name| Inline::Muted(format!(".{}", unicode(name))));
+            let entries = format!("{}&count={}", cursor_url(path, currency, group.newest), group.number);
             table.push(vec![
-                Cell::from(Line::from(group.name).and(tld)),
+                Cell::from(Line::from(Inline::link(entries, group.name)).and(tld)),
                 format_count(group.number).into(),
                 format_signed(currency, group.units).into(),
-                format_amount(currency, group.balance).into(),
+                format_amount(currency, balance).into(),
             ]);
+            balance -= group.units;
         }
     }
     Ok(table)
+}
+
+/// One row of the statement: the first entry, and the next ones of its group.
+fn group_page(
+    ctx: &RequestContext,
+    page: Page,
+    currency: Currency,
+    entries: &[PostedEntry],
+    count: usize,
+) -> Result<Page, PageError> {
+    let first =
+        entries.first().filter(|it| it.entry.money.currency == currency).ok_or(PageError::NotFound)?;
+    let label = entry_label(ctx, &first.entry);
+    let day = entries.iter().take_while(|it| is_same_day(it, first));
+    let group = day.filter(|it| it.entry.tld == first.entry.tld && entry_label(ctx, &it.entry) == label);
+
+    let title = format!("{label}, {}", ctx.texts.date(first.at()));
+    let table = statement_entries::table(ctx, title.clone(), group.take(count))?;
+    Ok(Page { title, ..page }.block(Card::untitled().section(table)))
 }
 
 /// A summary of the month, from the opening to the closing balance.
@@ -392,7 +431,7 @@ fn summary_table(ctx: &RequestContext, currency: Currency, month: &MonthSums, ca
 
 /// All entries of the month as CSV, also those that don't fit on a page.
 fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> PageResult {
-    const HEAD: [&str; 17] = [
+    const HEAD: [&str; 19] = [
         "time",
         "entry",
         "object",
@@ -410,6 +449,8 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
         "list price",
         "charge",
         "invoice",
+        "domain",
+        "reason",
     ];
 
     let id = owner.id;
@@ -429,7 +470,7 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
         for posted in billing::entries(&ctx.view, id, currency, from) {
             let posted = posted?;
             let invoice = invoices.find(&ctx.view, &posted)?;
-            if Month::of(posted.at()) != month || !rows.add(csv_row(ctx, &tlds, &posted, invoice)) {
+            if Month::of(posted.at()) != month || !rows.add(csv_row(ctx, &tlds, &posted, invoice)?) {
                 break;
             }
         }
@@ -442,15 +483,16 @@ fn csv_row(
     tlds: &BTreeMap<TldId, DomainName>,
     posted: &PostedEntry,
     invoice: Option<InvoiceNumber>,
-) -> CsvRow {
+) -> Result<CsvRow, PageError> {
     let entry = &posted.entry;
+    let EntrySubject { domain, reason } = EntrySubject::of(ctx, posted)?;
     let currency = entry.money.currency;
     let (from, until) = entry.period.map(|(from, until)| (from.date(), until.date())).unwrap_or_default();
 
     let cells = [
         posted.at().to_string(),
         entry_label(ctx, entry),
-        view::unicode_name(&posted.row.object).into_owned(),
+        if domain.is_empty() { view::unicode_name(&posted.row.object).into_owned() } else { domain.clone() },
         tlds.get(&entry.tld).map(unicode).unwrap_or_default(),
         entry.years.to_string(),
         from,
@@ -465,8 +507,10 @@ fn csv_row(
         currency.format_amount(entry.list_price),
         entry.charge_at(posted.key).map(|key| key.to_string()).unwrap_or_default(),
         invoice.map(|number| number.to_string()).unwrap_or_default(),
+        domain,
+        reason,
     ];
-    cells.map(Into::into).to_vec()
+    Ok(cells.map(Into::into).to_vec())
 }
 
 /// Adds the forms for payments and for the credit limit, for staff who may use them, or the registrar's top-up.

@@ -3,12 +3,13 @@
 use super::{
     approval_settings, cases,
     domains::{actor_label, link_if_visible},
+    outdated_requests::{self, is_own, path},
 };
 use crate::{
     bulk_preview::{self, BulkProposal},
     command_title,
     components::{
-        Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape,
+        Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity, Shape,
         Table,
     },
     effect_cards,
@@ -22,7 +23,7 @@ use crate::{
 };
 use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
-    Command, Outcome,
+    Command,
     audit::history::{self, field_text},
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
     bulk::BulkWork,
@@ -38,8 +39,11 @@ form! {
     }
 }
 
-fn status(ctx: &RequestContext, approval: &Approval) -> Inline {
+fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inline {
     match &approval.decision {
+        None if is_outdated && approval.is_pending(ctx.state_time()) => {
+            Inline::warning(ctx.t("approval-outdated"))
+        }
         Some(decision) if decision.is_approved => Inline::ok(ctx.t("approved")),
         Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("refused")),
         None if approval.is_pending(ctx.state_time()) => {
@@ -73,18 +77,41 @@ fn is_same_batch(one: &Approval, other: &Approval) -> bool {
         && one.author == other.author
 }
 
-/// The pending requests, newest first. One stands for its whole batch, and its object says how many more there are.
-fn pending_groups(ctx: &RequestContext) -> Result<Vec<(u64, Approval)>, PageError> {
+/// A request, which may stand for its whole batch. Its object then says how many more there are.
+struct Request {
+    number: u64,
+    approval: Approval,
+    /// Whether it is pending, but nothing of it can be approved.
+    is_outdated: bool,
+}
+
+/// The pending requests that `is_wanted`, newest first.
+fn pending_groups(
+    ctx: &RequestContext,
+    is_wanted: impl Fn(&Approval) -> Result<bool, PageError>,
+) -> Result<Vec<Request>, PageError> {
     let all = approval::pending(&ctx.view, ctx.state_time())?;
-    let first = |group: &[(u64, Approval)]| {
+    let mut groups = Vec::new();
+    for group in all.chunk_by(|one, other| is_same_batch(&one.1, &other.1)) {
         let (number, mut approval) = group[0].clone();
+        if !is_wanted(&approval)? {
+            continue;
+        }
         if group.len() > 1 {
             let args = [("name", approval.object.clone().into()), ("n", (group.len() as u64 - 1).into())];
             approval.object = ctx.t_args("approval-and-more", &args);
         }
-        (number, approval)
-    };
-    Ok(all.chunk_by(|one, other| is_same_batch(&one.1, &other.1)).map(first).collect())
+
+        let mut current = None;
+        for (number, _) in group {
+            if outdated_requests::obstacle(ctx, *number)?.is_none() {
+                current = Some(*number);
+                break;
+            }
+        }
+        groups.push(Request { number: current.unwrap_or(number), approval, is_outdated: current.is_none() });
+    }
+    Ok(groups)
 }
 
 /// The pending requests that can be decided on together with this one, oldest first.
@@ -100,22 +127,20 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::new(ctx.t("who")).secondary(),
         Column::new(ctx.t("asked-on")).secondary(),
     ];
-    let row = |(number, approval): &(u64, Approval)| {
+    let row = |Request { number, approval, is_outdated }: &Request| {
         let (by, _) = field_text::actor(&ctx.view, &approval.author)?;
         Ok::<_, PageError>(vec![
-            Cell::from(Inline::object_link(format!("/approvals/{number}"), title(&ctx, approval))),
-            status(&ctx, approval).into(),
+            Cell::from(Inline::object_link(path(*number), title(&ctx, approval))),
+            status(&ctx, approval, *is_outdated).into(),
             actor_label(&ctx, &by).into(),
             ctx.texts.date_time(approval.requested).into(),
         ])
     };
 
-    let mut all = pending_groups(&ctx)?;
-    all.extend(
-        approval::newest(&ctx.view, None, ROWS)?
-            .into_iter()
-            .filter(|(_, history_page)| !history_page.is_pending(ctx.state_time())),
-    );
+    let mut all = pending_groups(&ctx, |_| Ok(true))?;
+    let newest = approval::newest(&ctx.view, None, ROWS)?.into_iter();
+    let earlier = newest.filter(|(_, approval)| !approval.is_pending(ctx.state_time()));
+    all.extend(earlier.map(|(number, approval)| Request { number, approval, is_outdated: false }));
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
 
     let text = ctx.t("menu-approvals");
@@ -153,9 +178,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &by)));
     }
 
+    let obstacle = outdated_requests::obstacle(&ctx, number)?.filter(|_| approval.planned.is_some());
     let mut page = Page::new("approvals", title(&ctx, &approval))
         .breadcrumb("/approvals", ctx.t("menu-approvals"))
-        .status(status(&ctx, &approval))
+        .status(status(&ctx, &approval, obstacle.is_some()))
         .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
 
     if !approval.summary.is_empty() {
@@ -165,39 +191,55 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let Some(command) = &approval.planned else { return Ok(page.into()) };
-    let now = ctx.panel.services.backend.now();
-    let preview = history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
-    if let Outcome::Refused(refusal) = &preview.outcome {
-        page = page.block(preview::refusal_alert(&ctx, refusal));
-    }
-    page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
-
     let mut forms = Vec::new();
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
-    let decisions = [
-        ("grant", Command::ApprovalGrant(ApprovalGrant::new(number))),
-        ("refuse", Command::ApprovalReject(ApprovalReject::new(number))),
-    ];
-    for (word, decision) in decisions {
-        if preview::check(&ctx, &decision).is_ok() {
-            let form = Form {
-                action: format!("/approvals/{number}"),
-                fields: DecisionForm::fields(&ctx, word, together),
-                button: ctx.t(&format!("approval-{word}")),
-                is_primary: word == "grant",
-                destructive: word == "refuse",
-                hint: ctx.t(&format!("approval-{word}-hint")),
-                ..Form::default()
-            };
-            forms.push(Section::Form(form));
-        }
+    if let Some(refusal) = obstacle {
+        let outdated = outdated_requests::describe(&ctx, number, &approval, command, &refusal).await?;
+        page = page.alert(outdated.alert);
+        page.blocks.extend(outdated.blocks);
+        forms.extend(outdated.form);
+    } else {
+        let now = ctx.panel.services.backend.now();
+        let preview =
+            history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
+        page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
+        forms.extend(grant_forms(&ctx, number, &approval, together).await?);
     }
 
+    if preview::check(&ctx, &Command::ApprovalReject(ApprovalReject::new(number))).is_ok() {
+        let id = if is_own(&ctx, &approval) { "approval-withdraw" } else { "approval-refuse" };
+        let form = Form::new(path(number), DecisionForm::fields(&ctx, "refuse", together), ctx.t(id));
+        forms.push(form.destructive(true).hint(ctx.t("approval-refuse-hint")));
+    }
     if !forms.is_empty() {
-        let card = forms.into_iter().fold(Card::new("decide", ctx.t("your-decision")), Card::section);
-        page = page.block(Block::Card(card));
+        page = page.block(forms.into_iter().fold(Card::new("decide", ctx.t("your-decision")), Card::section));
     }
     Ok(page.into())
+}
+
+/// The button that approves what the page shows. Those of a whole batch are collected at the click, so a review follows.
+async fn grant_forms(
+    ctx: &RequestContext,
+    number: u64,
+    approval: &Approval,
+    together: u64,
+) -> Result<Vec<Form>, PageError> {
+    if preview::check(ctx, &Command::ApprovalGrant(ApprovalGrant::new(number))).is_err() {
+        return Ok(Vec::new());
+    }
+    let dialog = Dialog::new(title(ctx, approval), ctx.t("approval-grant"), path(number));
+    let grant = preview::inline_form(ctx, prepare_decision(ctx, "grant", number).await?, dialog)?;
+
+    let mut forms = Vec::from_iter(grant.map(|form| form.hint(ctx.t("approval-grant-hint"))));
+    if together > 1 {
+        let fields = vec![Field::hidden("say", "grant"), Field::hidden("all", "yes")];
+        forms.push(Form::new(
+            path(number),
+            fields,
+            ctx.t_args("approval-grant-all", &[("n", together.into())]),
+        ));
+    }
+    Ok(forms)
 }
 
 async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Result<Prepared, PageError> {
@@ -211,9 +253,12 @@ async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Resu
 pub async fn decide(ctx: RequestContext) -> PageResult {
     let (number, approval) = find(&ctx)?;
     let input = DecisionForm::parse(&ctx)?;
+    if input.say == "again" {
+        return outdated_requests::send_again(&ctx, number, &approval, title(&ctx, &approval)).await;
+    }
     let word = if input.say == "grant" { "grant" } else { "refuse" };
     let title = title(&ctx, &approval);
-    let to = format!("/approvals/{number}");
+    let to = path(number);
 
     if input.all {
         let all = pending_in_batch(&ctx, &approval)?;
@@ -234,8 +279,12 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
         return bulk_preview::preview(&ctx, batch).await;
     }
 
-    let dialog = Dialog::new(title, ctx.t(&format!("approval-{word}")), to).destructive(word == "refuse");
-    preview::propose(&ctx, prepare_decision(&ctx, word, number).await?, dialog, None).await
+    let decision = prepare_decision(&ctx, word, number).await?;
+    if word == "refuse" {
+        let page = Page::new("approvals", title).button(Button::new(&to, ctx.t("back")));
+        return preview::execute(&ctx, decision, &to, page).await;
+    }
+    preview::propose(&ctx, decision, Dialog::new(title, ctx.t("approval-grant"), to), None).await
 }
 
 /// The requests that this user can approve.
@@ -243,31 +292,50 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     if !ctx.is_staff() {
         return Ok(());
     }
-    let mut all = Vec::new();
-    for (number, approval) in pending_groups(ctx)? {
-        if approval.awaits(&ctx.view, &ctx.current_user()?.user, ctx.state_time())? {
-            // Hijacked domains stay hijacked until then.
-            let is_undo = matches!(approval.planned.as_deref(), Some(Command::BulkStart(it)) if matches!(it.work, BulkWork::Undo { .. }));
-            all.push((if is_undo { Due::Now } else { Due::At(approval.until) }, (number, approval)));
-        }
-    }
+    let user = &ctx.current_user()?.user;
+    let requests = pending_groups(ctx, |approval| Ok(approval.awaits(&ctx.view, user, ctx.state_time())?))?;
+    let due = |approval: &Approval| match approval.planned.as_deref() {
+        // Hijacked domains stay hijacked until then.
+        Some(Command::BulkStart(it)) if matches!(it.work, BulkWork::Undo { .. }) => Due::Now,
+        _ => Due::At(approval.until),
+    };
+    let all = requests.into_iter().filter(|it| !it.is_outdated).map(|it| (due(&it.approval), it));
+
     let kind = TaskKind { key: "approval", icon: "checks", tab: "approvals", list: "/approvals" };
-    inbox.add(kind, all, |(number, approval)| {
+    inbox.add(kind, all, |Request { number, approval, .. }| {
         let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
         let by = ctx.t_args("inbox-requested-by", &[("name", actor_label(ctx, &by).into())]);
         let details = if reason.is_empty() { by } else { format!("{reason} · {by}") };
-        Ok(Task::new(title(ctx, &approval), format!("/approvals/{number}"), details))
+        Ok(Task::new(title(ctx, &approval), path(number), details))
     })
 }
 
-/// The user's own requests.
+/// The user's own requests that nobody can approve any more.
+pub fn outdated_tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    let kind = TaskKind { key: "outdated", icon: "checks", tab: "approvals", list: "/approvals" };
+    if ctx.is_staff() { add_own(ctx, inbox, kind, true) } else { Ok(()) }
+}
+
+/// The user's own requests that wait for a colleague.
 pub fn waiting(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
-    let name = ctx.current_user()?.user.name.as_str();
-    let own =
-        pending_groups(ctx)?.into_iter().filter(|(_, approval)| approval.author.user_name() == Some(name));
-    let kind = TaskKind { key: "colleague", icon: "checks", tab: "waiting", list: "/approvals" };
-    inbox.add(kind, own.map(|it| (Due::At(it.1.until), it)), |(number, approval)| {
+    add_own(
+        ctx,
+        inbox,
+        TaskKind { key: "colleague", icon: "checks", tab: "waiting", list: "/approvals" },
+        false,
+    )
+}
+
+fn add_own(
+    ctx: &RequestContext,
+    inbox: &mut Inbox<'_>,
+    kind: TaskKind,
+    is_outdated: bool,
+) -> Result<(), PageError> {
+    let own = pending_groups(ctx, |approval| Ok(is_own(ctx, approval)))?.into_iter();
+    let all = own.filter(|it| it.is_outdated == is_outdated).map(|it| (Due::At(it.approval.until), it));
+    inbox.add(kind, all, |Request { number, approval, .. }| {
         let (_, reason) = field_text::actor(&ctx.view, &approval.author)?;
-        Ok(Task::new(title(ctx, &approval), format!("/approvals/{number}"), reason))
+        Ok(Task::new(title(ctx, &approval), path(number), reason))
     })
 }

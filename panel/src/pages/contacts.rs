@@ -222,7 +222,7 @@ async fn export(ctx: RequestContext, text: String) -> PageResult {
 }
 
 /// The public part in a line.
-fn public_summary(contact: &Contact) -> Line {
+pub(super) fn public_summary(contact: &Contact) -> Line {
     let postal = contact.public.preferred();
     let parts = postal.map(|p| [p.name.clone(), p.org.clone(), p.city.clone(), Some(p.country.clone())]);
     let parts: Vec<String> = parts.into_iter().flatten().flatten().collect();

@@ -4,7 +4,6 @@ use super::domains::{actor_label, link_if_visible};
 use crate::{
     components::{Button, Card, Cell, Column, Inline, Line, List, Page, Severity, Table},
     csv_export, field_changes, history,
-    inbox::{Due, Inbox, Task, TaskKind},
     list_query::ListQuery,
     page_error::PageError,
     page_response::PageResult,
@@ -17,12 +16,11 @@ use registry::{
     Actor, DomainName, Outcome, RuleError,
     audit::{
         history::{self as changes, ObjectKind, field_text},
-        mass_changes,
         selection::{ChangeType, changed_objects},
     },
     domain,
     engine::journal::{JournalKey, JournalRow},
-    registrar,
+    host, registrar,
     view::{self, paged_lists},
 };
 use std::collections::BTreeSet;
@@ -164,10 +162,16 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return export(ctx, query).await;
     }
 
-    let page = Page::new("journal", ctx.t("menu-journal"))
+    let alarm = super::mass_changes::selected(&ctx)?;
+    // What is left after an undo are the changes that staff have chosen to keep.
+    let is_resolved = alarm.as_ref().is_some_and(|it| it.closed.is_some() || !it.undos.is_empty());
+    let mut page = Page::new("journal", ctx.t("menu-journal"))
         .button(super::registrar_freeze::selection_button(&ctx)?)
-        .button(super::bulk_actions::undo::selection_button(&ctx))
+        .button(if is_resolved { None } else { super::bulk_actions::undo::selection_button(&ctx) })
         .button(Button::export(query.url(&[("as", "csv")])));
+    if let Some(alarm) = alarm {
+        page = page.block(ctx.blocking(move |ctx| super::mass_changes::card(ctx, &alarm)).await?);
+    }
     let (list, earlier) = ctx.blocking(move |ctx| entries(ctx, &query)).await?;
     Ok(earlier.into_iter().fold(page.block(list), |page, card| page.block(card)).into())
 }
@@ -256,24 +260,7 @@ fn add_selection_chips(ctx: &RequestContext, list: &mut List) -> Result<(), Page
     Ok(())
 }
 
-/// The alarms for mass changes. A registrar's users see its own.
-pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
-    if !can_open(ctx, "/journal") {
-        return Ok(());
-    }
-    let kind = TaskKind { key: "mass-change", icon: "alert", tab: "journal", list: "/journal" };
-    for (id, alarm) in mass_changes::recent(&ctx.view, ctx.registrar(), ctx.state_time())? {
-        let Some(found) = registrar::by_id(&ctx.view, id)? else { continue };
-        let time = ctx.texts.date_time(alarm.since);
-        let count = u64::from(alarm.delegations);
-        let details = ctx.t_args("journal-mass-change", &[("time", time.into()), ("count", count.into())]);
-        let href = format!("/{}", mass_changes::changes_path(&found.handle, alarm.since));
-        inbox.add_one(kind, Due::Now, Task::new(found.profile.name, href, details));
-    }
-    Ok(())
-}
-
-/// Links a domain to its page. For staff, one that is gone leads to its history.
+/// Links a domain to its page. For staff, a domain or a host that is gone leads to its history.
 fn domain_link(ctx: &RequestContext, name: &str, row: &JournalRow) -> Result<Inline, PageError> {
     if ctx.is_staff()
         && can_open(ctx, "/domains/{name}/history")
@@ -282,6 +269,14 @@ fn domain_link(ctx: &RequestContext, name: &str, row: &JournalRow) -> Result<Inl
         && domain::by_name(&ctx.view, &parsed)?.is_none()
     {
         return Ok(Inline::link(format!("/domains/{name}/history"), view::unicode_name(name).to_string()));
+    }
+    if ctx.is_staff()
+        && can_open(ctx, "/hosts/{name}/history")
+        && changed_objects(row).contains_key(&(ObjectKind::Host, name))
+        && let Ok(parsed) = DomainName::parse(name)
+        && host::by_name(&ctx.view, &parsed)?.is_none()
+    {
+        return Ok(Inline::link(format!("/hosts/{name}/history"), view::unicode_name(name).to_string()));
     }
     Ok(link_if_visible(ctx, name))
 }

@@ -1,8 +1,10 @@
 //! Domains that wait for the approval of staff, and the forms that decide about them.
 
-use super::{domains, registrar_link};
+use super::{contacts, domains, registrar_link};
 use crate::{
-    components::{Button, Card, Cell, Column, Form, Inline, Line, Page, Table},
+    components::{
+        Alert, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Table,
+    },
     forms::{Text, form},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
@@ -11,9 +13,11 @@ use crate::{
     request_context::RequestContext,
     routes,
 };
-use operations::{ApproveCreate, ListPendingCreates, PendingCreateView, Query, RejectCreate};
+use operations::{ApproveCreate, ListPendingCreates, PendingCreateView, Query, RejectCreate, RevealContact};
 use registry::{
     DomainName,
+    auth::Permission,
+    contact::{self, Contact, ContactData},
     domain::{self, Domain},
     tld, view,
 };
@@ -44,7 +48,7 @@ pub fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Vec<
 }
 
 fn may_decide(ctx: &RequestContext) -> bool {
-    ctx.is_staff() && ctx.has_permission(registry::auth::Permission::DomainWrite)
+    ctx.is_staff() && ctx.has_permission(Permission::DomainWrite)
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
@@ -67,7 +71,7 @@ fn row(ctx: &RequestContext, pending: &PendingCreateView) -> Vec<Cell> {
     let name = &pending.name;
     let deadline = pending.deadline.0;
     let registrant = match &pending.registrant {
-        Some(handle) => Inline::link(super::contacts::path(handle), handle.as_str()),
+        Some(handle) => Inline::link(contacts::path(handle), handle.as_str()),
         None => Inline::Muted("–".into()),
     };
     let mut cells = vec![
@@ -102,6 +106,13 @@ impl Decision {
         }
     }
 
+    /// The registrant of the domain, while it waits.
+    fn applicant(&self, ctx: &RequestContext) -> Result<Option<Contact>, PageError> {
+        let waiting = domain::by_name(&ctx.view, &self.name)?.filter(|it| it.pending_create().is_some());
+        let id = waiting.and_then(|it| it.registrant);
+        Ok(id.map(|id| contact::load_linked(&ctx.view, id)).transpose()?)
+    }
+
     fn word(&self) -> &'static str {
         if self.approve { "approve" } else { "reject" }
     }
@@ -112,6 +123,10 @@ impl Decision {
 }
 
 pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    page_with(ctx, None)
+}
+
+fn page_with(ctx: &RequestContext, applicant: Option<&ContactData>) -> Result<Page, PageError> {
     let decision = Decision::from_path(ctx)?;
     let word = decision.word();
     let name = domains::unicode(&decision.name);
@@ -119,7 +134,44 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let form = Form::review(ctx, decision.path(), DecisionForm::fields(ctx, decision.approve))
         .hint(ctx.t(&format!("pending-create-{word}-hint")))
         .back(ctx, PATH);
-    Ok(Page::new("pending-creates", title).breadcrumb(PATH, ctx.t("menu-pending-creates")).form(form))
+    let mut page = Page::new("pending-creates", title).breadcrumb(PATH, ctx.t("menu-pending-creates"));
+    page.blocks.extend(applicant_card(ctx, &decision, applicant)?.map(Into::into));
+    Ok(page.form(form))
+}
+
+/// Personal data is shown only on request, because the journal records who reads it.
+fn applicant_card(
+    ctx: &RequestContext,
+    decision: &Decision,
+    data: Option<&ContactData>,
+) -> Result<Option<Card>, PageError> {
+    let Some(applicant) = decision.applicant(ctx)? else { return Ok(None) };
+    let handle = Inline::link(contacts::path(&applicant.handle), applicant.handle.as_str());
+    let mut properties = vec![Property::new(ctx.t("pending-create-registrant"), handle)];
+    match data {
+        Some(data) => properties.extend(contacts::data_properties(ctx, data)),
+        None => properties.push(Property::new(ctx.t("public-part"), contacts::public_summary(&applicant))),
+    }
+
+    let card =
+        Card::new("applicant", ctx.t("pending-create-applicant")).section(Section::Properties(properties));
+    if data.is_some() || !ctx.has_permission(Permission::ContactReveal) {
+        return Ok(Some(card));
+    }
+    Ok(Some(card.section(Form::new(
+        format!("{}/applicant", decision.path()),
+        Vec::new(),
+        ctx.t("look-button"),
+    ))))
+}
+
+pub async fn reveal_applicant(ctx: RequestContext) -> PageResult {
+    let decision = Decision::from_path(&ctx)?;
+    let applicant = decision.applicant(&ctx)?.ok_or(PageError::NotFound)?;
+    let data = contacts::unseal(&ctx, &applicant)?;
+    let reason = format!("decision about the registration of {}", decision.name);
+    ctx.execute(RevealContact { handle: applicant.handle, reason }).await??;
+    Ok(page_with(&ctx, Some(&data))?.alert(Alert::new(Severity::Info, ctx.t("look-noted"))).into())
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {

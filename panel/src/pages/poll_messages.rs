@@ -58,7 +58,11 @@ fn topic(message: &PollMessage) -> &'static str {
         TransferRequested { .. } | TransferEnded { .. } | RegistrarMoved { .. } => "transfers",
         Registrant { .. } | Case { .. } | RegistryLock { .. } => "compliance",
         BalanceLow { .. } | PricesChange { .. } | FeeThresholdLowered { .. } => "billing",
-        Maintenance { .. } | Notice { .. } | CredentialChanged { .. } | TldPaused { .. } => "notices",
+        Maintenance { .. }
+        | Notice { .. }
+        | CredentialChanged { .. }
+        | TldPaused { .. }
+        | RemovalsWithheld { .. } => "notices",
         _ => "domains",
     }
 }
@@ -91,6 +95,8 @@ fn subject(ctx: &RequestContext, message: &PollMessage) -> Inline {
         | DomainCreateDecided { name, .. }
         | DnssecProblem { name, .. } => domains::link_if_visible(ctx, name),
         DomainExpired { domain, .. }
+        | DomainExpiredInZone { domain, .. }
+        | AuthInfoIssued { domain, .. }
         | DomainAutoDeleted { domain, .. }
         | DomainAutoPurged { domain }
         | NameServerLost { domain, .. }
@@ -115,7 +121,7 @@ fn subject(ctx: &RequestContext, message: &PollMessage) -> Inline {
         HostRenamed { .. } | HostOperated { .. } | HostAutoPurged { .. } => page("/hosts", "menu-hosts"),
         RegistrarMoved { .. } => page("/domains", "menu-domains"),
         Maintenance { .. } | Notice { .. } => page("/notices", "menu-notices"),
-        TldPaused { .. } => page("/zones", "menu-zones"),
+        TldPaused { .. } | RemovalsWithheld { .. } => page("/zones", "menu-zones"),
         BalanceLow { .. } => page("/account", "menu-account"),
         PricesChange { .. } | FeeThresholdLowered { .. } => page("/prices", "menu-prices"),
     }

@@ -96,6 +96,8 @@ impl Sentence<'_> {
             }
             TransferEnded { transfer, cause } => self.transfer_ended(transfer, *cause),
             DomainExpired { domain, until } => self.domain(&domain.name).date("date", *until).finish("expired"),
+            DomainExpiredInZone { domain, until } => self.domain(&domain.name).date("date", *until).finish("expired-in-zone"),
+            AuthInfoIssued { domain, .. } => self.domain(&domain.name).finish("authinfo-issued"),
             DomainAutoDeleted { domain, gone: true, .. } => self.domain(&domain.name).finish("lapsed"),
             DomainAutoDeleted { domain, until, .. } => {
                 self.domain(&domain.name).deadline("poll-restore-until", *until).finish("being-deleted")
@@ -171,6 +173,10 @@ impl Sentence<'_> {
                 .date("date", *until)
                 .followed_by([ctx.t("tld-pause-text")])
                 .finish(if *is_outage { "tld-paused-outage" } else { "tld-paused" }),
+            RemovalsWithheld { tld, names, is_released } => self
+                .name(tld)
+                .with("count", names.to_string())
+                .finish(if *is_released { "removals-released" } else { "removals-withheld" }),
             Notice { text } => text.clone(),
         }
     }
@@ -191,6 +197,7 @@ impl Sentence<'_> {
             TransferEndCause::Expiry => Some("poll-cause-expiry"),
             TransferEndCause::Unverified => Some("poll-cause-unverified"),
             TransferEndCause::Variant => Some("poll-cause-variant"),
+            TransferEndCause::Redemption => Some("poll-cause-redemption"),
         };
         let cause = cause.map(|id| self.ctx.t(id));
         let id = match transfer.status {

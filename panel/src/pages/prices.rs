@@ -159,21 +159,25 @@ fn promotions_table(ctx: &RequestContext, policy: &Policy, buyer: Option<&Buyer>
     (!rows.is_empty()).then(|| Table::new(ctx.t("promotion"), columns).with_rows(rows))
 }
 
-fn format_discount(ctx: &RequestContext, discount: &Discount) -> String {
+pub(super) fn format_discount(ctx: &RequestContext, discount: &Discount) -> String {
     match discount {
         Discount::Percent(percent) => ctx.t_args("percent-off", &[("n", i64::from(*percent).into())]),
         Discount::Price(prices) => format_amounts(prices),
     }
 }
 
-/// Names who gets a price, unless everybody does.
 fn scope_label(ctx: &RequestContext, scope: &PriceScope) -> Option<Inline> {
+    scope_text(ctx, scope).map(Inline::Muted)
+}
+
+/// Names who gets a price, unless everybody does.
+pub(super) fn scope_text(ctx: &RequestContext, scope: &PriceScope) -> Option<String> {
     let (id, name) = match scope {
         PriceScope::Everybody => return None,
         PriceScope::Group(group) => ("price-group", group),
         PriceScope::Registrar(handle) => ("price-registrar", handle),
     };
-    Some(Inline::Muted(ctx.t_args(id, &[("name", (&**name).into())])))
+    Some(ctx.t_args(id, &[("name", (&**name).into())]))
 }
 
 fn applies_to(buyer: &Buyer, scope: &PriceScope) -> bool {

@@ -8,17 +8,21 @@ use super::{
     domains,
 };
 use crate::{
-    components::{Card, Cell, Column, Form, Inline, Line, Page, Section, Table},
+    components::{Alert, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Table},
     forms::{Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
+    preview,
     request_context::RequestContext,
 };
 use registry::{
-    Command, ContactId, Freshness, RegistrarId,
-    domain::{self, NameCondition},
+    Command, ContactId, DomainName, Freshness, RegistrarId,
+    domain::{self, AuthInfoIssue, NameCondition},
+    engine::feature_level,
     mail::registrant_link::{LinkedRegistrant, RegistrantLink, RegistrantLinkRequest},
-    tld, view,
+    tld::{self, NameLocation},
+    types::{authinfo::NewAuthInfo, epp_status::Status},
+    view,
 };
 use std::collections::BTreeSet;
 
@@ -28,6 +32,12 @@ const DOMAINS_MAX: usize = 1000;
 form! {
     struct LinkForm {
         domain: Text = "contact-form-domain" => required(),
+    }
+}
+
+form! {
+    struct AuthInfoForm(ctx, names: &[DomainName]) {
+        domain: Text = "contact-form-domain" => select(names.iter().map(|name| (name.to_string(), domains::unicode(name)))),
     }
 }
 
@@ -57,21 +67,74 @@ pub async fn send_link(ctx: RequestContext) -> PageResult {
 
 /// Changes nothing, because mail filters open links too.
 pub async fn show(mut ctx: RequestContext) -> PageResult {
-    let throttle = &ctx.panel.memory.link_throttle;
-    throttle.ensure_unblocked(ctx.peer)?;
+    let Some(registrant) = open_link(&mut ctx).await? else { return invalid_link(&ctx) };
+    Ok(ctx.blocking(move |ctx| data_page(ctx, &registrant)).await?.into())
+}
+
+/// Gives a domain of the link's registrant a new authInfo, and shows it once.
+pub async fn issue_authinfo(mut ctx: RequestContext) -> PageResult {
+    let Some(registrant) = open_link(&mut ctx).await? else { return invalid_link(&ctx) };
+    let page =
+        |title: String| Page::new("", title).wide().button(Button::new(link_path(&ctx), ctx.t("back")));
+    let failure = |alert| PageResponse::InvalidForm(Box::new(page(ctx.t("own-code-title")).alert(alert)));
+
+    let found = resolve_domain(&ctx, &AuthInfoForm::parse(&ctx)?.domain)?;
+    let found = found.filter(|(_, tld)| tld.policy.registrant_authinfo);
+    let domain =
+        found.as_ref().map(|(name, _)| domain::find_effective(&ctx.view, name)).transpose()?.flatten();
+    let Some(((name, tld), domain)) = found.zip(domain.filter(|it| it.registrant == Some(registrant.id)))
+    else {
+        return Ok(failure(Alert::new(Severity::Error, ctx.t("own-code-domain-invalid"))));
+    };
+
+    ctx.panel.memory.registrant_link_throttle.ensure_admitted(ctx.peer)?;
+    let code = domains::new_authinfo(&ctx);
+    let level = feature_level::current(&ctx.view)?;
+    let authinfo = NewAuthInfo::new(&ctx.panel.services.keys, level, ctx.panel.random_bytes(), &code);
+    let issue = AuthInfoIssue {
+        name: name.clone(),
+        registrant: registrant.id,
+        serial: registrant.contact.verification.serials.address,
+        authinfo: authinfo.map_err(|_| PageError::Busy)?,
+    };
+    if let Err(refusal) = submit(&ctx, Command::AuthInfoIssue(Box::new(issue))).await? {
+        return Ok(failure(preview::refusal_alert(&ctx, &refusal)));
+    }
+
+    let mut lines = vec![Line::from(Inline::Code(code)), ctx.t("own-code-text").into()];
+    if tld.policy.authinfo_days > 0 {
+        lines.push(ctx.t_args("own-code-valid", &[("n", i64::from(tld.policy.authinfo_days).into())]).into());
+    }
+    if domain.statuses.has(Status::ClientTransferProhibited) && !domain.stage.is_deleted() {
+        lines.push(ctx.t("own-code-locked").into());
+    }
+    let card = Card::new("code", domains::unicode(&name)).section(Section::Paragraphs(lines));
+    Ok(page(ctx.t("own-code-title")).block(card).into())
+}
+
+/// `None`: the link in the path is not valid.
+async fn open_link(ctx: &mut RequestContext) -> Result<Option<LinkedRegistrant>, PageError> {
+    ctx.panel.memory.link_throttle.ensure_unblocked(ctx.peer)?;
 
     // A change of the address must end the link on every node at once.
     let services = &ctx.panel.services;
     ctx.view = services.backend.view(Freshness::Linearizable).await?;
-    let form = form_page(&ctx)?;
+    if !is_enabled(ctx) {
+        return Err(PageError::NotFound);
+    }
     let now = services.backend.now().max(ctx.state_time());
     let opened =
         RegistrantLink::parse(ctx.path.get("link")).map(|link| link.open(&ctx.view, &services.keys, now));
-    let Some(registrant) = opened.transpose()?.flatten() else {
-        throttle.record_failure(ctx.peer);
-        return Ok(PageResponse::form_error(form, ctx.t("own-data-link-invalid")));
-    };
-    Ok(ctx.blocking(move |ctx| data_page(ctx, &registrant)).await?.into())
+    Ok(opened.transpose()?.flatten())
+}
+
+fn invalid_link(ctx: &RequestContext) -> PageResult {
+    ctx.panel.memory.link_throttle.record_failure(ctx.peer);
+    Ok(PageResponse::form_error(form_page(ctx)?, ctx.t("own-data-link-invalid")))
+}
+
+fn link_path(ctx: &RequestContext) -> String {
+    format!("/registrant/{}", ctx.path.get("link"))
 }
 
 fn data_page(ctx: &RequestContext, registrant: &LinkedRegistrant) -> Result<Page, PageError> {
@@ -81,26 +144,33 @@ fn data_page(ctx: &RequestContext, registrant: &LinkedRegistrant) -> Result<Page
 
     // After a transfer, a domain can have another registrar than its registrant's contact.
     let mut sponsors = BTreeSet::from([registrant.contact.sponsor]);
-    let domains = domains_card(ctx, registrant.id, &mut sponsors)?;
+    let mut with_codes = Vec::new();
+    let domains = domains_card(ctx, registrant.id, &mut sponsors, &mut with_codes)?;
     let mut registrars = Card::new("registrar", ctx.t("registrar"));
     for id in sponsors {
         registrars = registrars.section(Section::Properties(registrar_properties(ctx, id)?));
     }
 
-    Ok(Page::new("", ctx.t("own-data-title"))
+    let mut page = Page::new("", ctx.t("own-data-title"))
         .wide()
         .subtitle(ctx.t("own-data-corrections"))
         .block(data)
-        .block(domains)
-        .block(registrars)
-        .block(disclosures_card(ctx, &[registrant.id])?))
+        .block(domains);
+    if !with_codes.is_empty() {
+        let form =
+            Form::new(link_path(ctx), AuthInfoForm::fields(ctx, &with_codes), ctx.t("own-code-button"));
+        page =
+            page.block(Card::new("code", ctx.t("own-code-title")).section(form.hint(ctx.t("own-code-hint"))));
+    }
+    Ok(page.block(registrars).block(disclosures_card(ctx, &[registrant.id])?))
 }
 
-/// Adds the domains' registrars to `sponsors`.
+/// Adds the domains' registrars to `sponsors`, and those whose TLD gives registrants an authInfo to `with_codes`.
 fn domains_card(
     ctx: &RequestContext,
     id: ContactId,
     sponsors: &mut BTreeSet<RegistrarId>,
+    with_codes: &mut Vec<DomainName>,
 ) -> Result<Card, PageError> {
     let title = ctx.t("menu-domains");
     let mut columns = vec![Column::key(ctx.t("name"))];
@@ -117,6 +187,10 @@ fn domains_card(
             && let Some(public) = view::domain(&ctx.view, &ctx.panel.cache, &name)?
         {
             sponsors.insert(found.sponsor);
+            if matches!(tld::locate(&ctx.view, &name)?, NameLocation::Registrable { tld, .. } if tld.policy.registrant_authinfo)
+            {
+                with_codes.push(name.clone());
+            }
             let state = domain::name_state(&ctx.view, &name)?;
 
             // Who has requested a transfer is not public.
@@ -138,6 +212,6 @@ fn domains_card(
     if names.next().is_none() {
         return Ok(card);
     }
-    let next = format!("/registrant/{}?skip={}", ctx.path.get("link"), skip + DOMAINS_MAX);
+    let next = format!("{}?skip={}", link_path(ctx), skip + DOMAINS_MAX);
     Ok(card.footer(ctx.t("own-data-more-domains")).footer(Inline::link(next, ctx.t("list-next"))))
 }

@@ -65,9 +65,6 @@ pub fn selection_button(ctx: &RequestContext) -> Result<Option<Button>, PageErro
 
 pub fn banner(ctx: &RequestContext, registrar: &Registrar, freeze: &Suspension) -> Banner {
     let since = ctx.t_args("frozen-since", &[("date", ctx.texts.date_time(freeze.since).into())]);
-    if !ctx.is_staff() {
-        return Banner::new(Severity::Error, since, ctx.t("frozen-own"));
-    }
     let lift = Button::new(format!("{}/unfreeze", path(&registrar.handle)), ctx.t("registrar-unfreeze"));
     let text = if freeze.note.is_empty() { ctx.t("frozen-text") } else { freeze.note.clone() };
     Banner::new(Severity::Error, since, text).button(may_freeze(ctx).then_some(lift))

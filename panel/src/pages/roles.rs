@@ -63,7 +63,7 @@ pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     ];
     let row = |(word, role): &(String, Role)| {
         let permissions = auth::permissions(&ctx.view, *role)?;
-        let is_default = permissions == role.permissions();
+        let is_default = auth::changed_role(&ctx.view, word)?.is_none();
         let state =
             if is_default { Inline::Muted(ctx.t("role-usual")) } else { Inline::Text(ctx.t("role-changed")) };
         Ok::<_, PageError>(vec![
@@ -94,7 +94,7 @@ fn checkboxes(ctx: &RequestContext, role: Option<Role>) -> Result<Vec<Field>, Pa
         let field = forms::field::<Checkbox>(ctx, permission.as_str(), "");
         field.label(permission_label(ctx, *permission)).value(value).build()
     };
-    Ok(Permission::ALL.iter().filter(is_applicable).map(checkbox).collect())
+    Ok(auth::known_permissions(&ctx.view)?.iter().filter(is_applicable).map(checkbox).collect())
 }
 
 fn form(ctx: &RequestContext, role: Option<(&str, Role)>) -> Result<Form, PageError> {
@@ -144,10 +144,12 @@ pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
 
 async fn propose(ctx: &RequestContext, name: String, is_staff: bool, page: Page) -> PageResult {
     let is_checked = |name| matches!(forms::read::<Optional>(ctx, name, "", None), Ok(Some(_)));
-    let permissions = Permission::ALL.iter().copied().filter(|it| is_checked(it.as_str())).collect();
+    let permissions =
+        Permission::ALL.iter().filter(|it| is_checked(it.as_str())).map(ToString::to_string).collect();
     let title = ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]);
     let dialog = Dialog::new(title, ctx.t("save"), path(&name));
-    let request = SetRole { name, is_staff, permissions, reason: ReasonForm::parse(ctx)?.reason };
+    let request =
+        SetRole { name, for_registrars: !is_staff, permissions, reason: ReasonForm::parse(ctx)?.reason };
     preview::propose(ctx, request, dialog, Some(page)).await
 }
 

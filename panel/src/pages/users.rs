@@ -82,10 +82,15 @@ fn status(ctx: &RequestContext, user: &User) -> Result<Inline, PageError> {
     })
 }
 
+fn role(ctx: &RequestContext, user: &User) -> Result<Line, PageError> {
+    let mark = user.program.is_some().then(|| Inline::Muted(ctx.t("user-program")));
+    Ok(Line::from(roles::label(ctx, user.role)?).and(mark))
+}
+
 /// The name, the role and the state.
 fn cells(ctx: &RequestContext, user: &User) -> Result<Vec<Cell>, PageError> {
     let name = Inline::object_link(path(&user.name), user.name.as_str());
-    Ok(vec![name.into(), roles::label(ctx, user.role)?.into(), status(ctx, user)?.into()])
+    Ok(vec![name.into(), role(ctx, user)?.into(), status(ctx, user)?.into()])
 }
 
 pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
@@ -173,7 +178,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let mut properties = vec![
         Property::new(ctx.t("works-for"), works_for),
-        Property::new(ctx.t("role"), roles::label(&ctx, user.role)?),
+        Property::new(ctx.t("role"), role(&ctx, &user)?),
         Property::new(ctx.t("accounts-email"), email_state(&ctx, &user.name, &found)),
         Property::new(ctx.t("accounts-passkeys"), found.passkeys.len().to_string()),
         Property::new(ctx.t("accounts-recovery-codes"), found.recovery_codes.len().to_string()),

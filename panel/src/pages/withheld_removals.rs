@@ -3,7 +3,7 @@
 use super::{domains, registrars, tlds};
 use crate::{
     components::{Card, Cell, Column, Form, Inline, Line, Page, Table},
-    forms::{Reason, Text, form},
+    forms::{Optional, Options, Reason, Text, form},
     i18n::format_count,
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
@@ -12,7 +12,7 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::{DecideZone, PublicationDecision};
+use operations::{DecideZone, PublicationDecision, ReleaseRemovals};
 use registry::{
     DomainName, registrar, view,
     zone::{self, PublishedZone, RemovalSource},
@@ -22,9 +22,10 @@ pub const ROUTE: &str = "/zones/{zone}/withheld";
 const NAMES_LISTED_MAX: usize = 50;
 
 form! {
-    struct DecisionForm(ctx, approves: bool) {
+    struct DecisionForm(ctx, approves: bool, sources: Options) {
         approve: Text => hidden(approves),
-        reason: Reason => hint("reason-hint").value(""),
+        source: Optional = "withheld-source" => only_if(sources.len() > 2).select(sources),
+        reason: Reason => hint("reason-audit-hint").value(""),
     }
 }
 
@@ -48,6 +49,20 @@ fn source_label(ctx: &RequestContext, source: RemovalSource) -> Result<String, P
 /// Each source with the number of its removals.
 fn sources(ctx: &RequestContext, zone: &PublishedZone) -> Result<Vec<(String, u64)>, PageError> {
     zone.withheld().map(|(source, count)| Ok((source_label(ctx, source)?, count))).collect()
+}
+
+/// All sources together, and then each by itself.
+fn source_options(ctx: &RequestContext, zone: &PublishedZone) -> Result<Options, PageError> {
+    let mut options = vec![(String::new(), ctx.t("withheld-all-sources"))];
+    for (source, _) in zone.withheld() {
+        let value = match source {
+            RemovalSource::Staff => "staff".to_owned(),
+            RemovalSource::System => "system".to_owned(),
+            RemovalSource::Registrar(id) => format!("registrar:{}", registrar::handle_of(&ctx.view, id)?),
+        };
+        options.push((value, source_label(ctx, source)?));
+    }
+    Ok(options)
 }
 
 /// One page of the names. Their states say which can still be restored.
@@ -90,8 +105,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     for (approves, card, id) in [(true, "approve", "approve-form"), (false, "discard", "discard-form")] {
         let prefix = text_prefix(approves);
         let action = format!("{}/withheld", tlds::path(&name));
-        let fields =
-            DecisionForm::fields(&ctx, approves).into_iter().map(|field| field.in_form(id)).collect();
+        let sources = if approves { source_options(&ctx, &zone)? } else { Options::new() };
+        let fields = DecisionForm::fields(&ctx, approves, sources);
+        let fields = fields.into_iter().map(|field| field.in_form(id)).collect();
         let form = Form { id, ..Form::review(&ctx, action, fields) };
         page =
             page.block(Card::new(card, ctx.t(prefix)).hint(ctx.t(&format!("{prefix}-text"))).section(form));
@@ -101,12 +117,21 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
     let (name, _) = tlds::find(&ctx)?;
-    let DecisionForm { approve, reason } = DecisionForm::parse(&ctx)?;
+    let DecisionForm { approve, source, reason } = DecisionForm::parse(&ctx)?;
     let approves = approve == "true";
     let prefix = text_prefix(approves);
     let dialog = Dialog::new(title(&ctx, &name), ctx.t(prefix), format!("{}/withheld", tlds::path(&name)))
         .explain(ctx.t(&format!("{prefix}-text")))
         .destructive(approves);
+    if approves && let Some(source) = source {
+        return preview::propose(
+            &ctx,
+            ReleaseRemovals { zone: name.to_string(), source, reason },
+            dialog,
+            None,
+        )
+        .await;
+    }
     let decision = if approves { PublicationDecision::Approve } else { PublicationDecision::Discard };
     preview::propose(&ctx, DecideZone { zone: name.to_string(), decision, reason }, dialog, None).await
 }

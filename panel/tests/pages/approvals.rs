@@ -54,7 +54,7 @@ async fn overruling_a_registrar_needs_approval() {
         assert!(sent.location.starts_with("/approvals/"), "{path}: {}", sent.text);
         let page = harness.get(user_name, &sent.location).await;
         assert_has(&page, &["id=\"change-0", expected]);
-        assert!(!page.text.contains("value=\"grant\""), "authors can't approve");
+        assert!(!page.text.contains("name=\"ticket\""), "authors can't approve");
     }
     assert!(
         submit_and_confirm(&harness, user_name, "/domains/alpha-name.test/hold", &[])

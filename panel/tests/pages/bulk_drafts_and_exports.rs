@@ -125,7 +125,7 @@ async fn a_draft_keeps_the_work_of_two_users() {
     let late = add("1").await;
     assert!(late.status == 422 && late.text.contains("2026-04-01"), "the form keeps its text: {}", late.text);
     let draft = harness.get("administrator", &begun.location).await;
-    for text in ["redemption_days", "landrush"] {
+    for text in ["Redemption period", "landrush"] {
         assert!(draft.text.contains(text), "{text} is missing in {}", draft.text);
     }
 }
@@ -271,7 +271,7 @@ async fn author_and_approver_see_the_warnings_about_a_policy() {
     let saved = harness.post("administrator", "/zones/example/rules", &fields).await;
     assert_eq!(saved.status, 303, "{}", saved.text);
     let draft = harness.get("administrator", &saved.location).await;
-    assert!(draft.text.contains(WARNING) && draft.text.contains("the next expiry of"), "{}", draft.text);
+    assert!(draft.text.contains(WARNING) && draft.text.contains("Domains affected: 2"), "{}", draft.text);
     let sent = confirm(&harness, "administrator", &draft).await;
     let approval = harness.get("finance", &sent.location).await;
     assert!(sent.location.starts_with("/approvals/") && approval.text.contains(WARNING), "{}", approval.text);

@@ -142,6 +142,20 @@ async fn a_registrar_swaps_one_server_in_its_portfolio_and_undoes_that() {
 }
 
 #[tokio::test]
+async fn a_registrar_cancels_its_job_and_nobody_else() {
+    let harness = harness().await;
+    submit(&harness, USER, SERVER_FORM, &[("remove", OLD), ("add", "ns.new.example.net")]).await;
+    let url = "/bulk-actions/1/cancel";
+    assert_has(&harness.get(USER, "/bulk-actions/1").await, &[url]);
+    assert_eq!(harness.get("beta-owner", url).await.status, 404);
+
+    crate::bulk_drafts_and_exports::confirm(&harness, USER, &harness.get(USER, url).await).await;
+    let page = harness.get(USER, "/bulk-actions/1").await;
+    assert!(page.text.contains("Cancelled") && !page.text.contains(url), "{}", page.text);
+    assert_eq!(servers(&harness, "one.example"), [KEPT, OLD]);
+}
+
+#[tokio::test]
 async fn replacing_a_contact_says_what_a_new_registrant_causes() {
     let harness = Harness::new();
     let new = harness.add_contact("buyer", "alpha");

@@ -21,7 +21,7 @@ fn balance(harness: &Harness) -> i64 {
 }
 
 /// A year in `shop` costs 12.00, and nothing renews automatically. Alpha has three domains there.
-fn with_shop() -> Harness {
+pub fn with_shop() -> Harness {
     let harness = Harness::new();
     let read = operations::read_policy(
         r#"zone = "shop"

@@ -551,6 +551,7 @@ pub fn add_user(name: &str, role: Role, registrar: Option<&str>) -> Command {
         language: auth::sign_in::BROWSER_LANGUAGE.into(),
         password: None,
         totp_secret: None,
+        is_program: false,
     }))
 }
 

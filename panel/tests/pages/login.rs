@@ -136,6 +136,33 @@ async fn login_never_redirects_to_another_site() {
 }
 
 #[tokio::test]
+async fn an_approval_is_granted_with_the_second_factor() {
+    let harness = Harness::new();
+    with_password(&harness, "finance");
+    // A new password ends the old sessions.
+    harness.log_in("finance", 99);
+    crate::cases::confirm(
+        &harness,
+        "administrator",
+        "/reserved",
+        &[("name", "nic.test"), ("kind", "blocked")],
+    )
+    .await;
+    harness.advance(6 * 60_000);
+    let is_pending = || auth::approval::by_number(&harness.view(), 1).unwrap().decision.is_none();
+
+    let ticket = hidden_field(&harness.get("finance", "/approvals/1").await, "ticket");
+    let asked = harness.post("finance", "/apply", &[("ticket", &ticket)]).await;
+    assert!(asked.text.contains("action=\"/prove\"") && is_pending());
+    harness.post("finance", "/prove", &[("ticket", &ticket), ("code", "000000")]).await;
+    assert!(is_pending());
+
+    let code = TotpSecret::new([9; 20]).code(wall_clock());
+    let done = harness.post("finance", "/prove", &[("ticket", &ticket), ("code", &code)]).await;
+    assert!(done.location.starts_with("/approvals/1") && !is_pending(), "{}", done.text);
+}
+
+#[tokio::test]
 async fn staff_need_step_up_for_bulk_actions() {
     let harness = Harness::new();
     with_password(&harness, "abuse");

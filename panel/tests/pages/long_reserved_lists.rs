@@ -43,8 +43,10 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
         assert_eq!(page.contains(text), is_shown, "{text} in {page}");
     }
     harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(number)));
-    let page = harness.get("administrator", "/reserved").await.text;
-    for (text, is_shown) in [("a-0499.test", true), ("a-0500", false), ("first 500 names in .test", true)] {
+    let page = harness.get("administrator", "/reserved?q=a-19&from=a-1949.test").await.text;
+    for (text, is_shown) in
+        [("a-1950.test", true), ("a-1974.test<", true), (">a-1975", false), (">a-1949", false)]
+    {
         assert_eq!(page.contains(text), is_shown, "{text} in {page}");
     }
 }

@@ -33,7 +33,8 @@ async fn an_empty_registry_leads_to_its_first_domain() {
         cases::confirm(&harness, STAFF, path, fields).await;
         assert!(!is_left(path).await, "{path}");
     };
-    complete("/new-tld", &[("name", "live"), ("data", "minimum"), REASON]).await;
+    let draft = harness.post(STAFF, "/new-tld", &[("name", "live"), ("data", "minimum"), REASON]).await;
+    confirm(&harness, STAFF, &harness.get(STAFF, &draft.location).await).await;
     complete("/registrars/new", &[("name", "Alpha"), ("handle", "alpha"), REASON]).await;
     let order = [("names", "first.live"), ("sponsor", "alpha"), ("years", "10"), REASON];
     let refused = harness.post(STAFF, "/domains/new", &order).await;

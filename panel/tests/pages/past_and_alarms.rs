@@ -2,7 +2,7 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has, assert_lacks},
+    harness::{Harness, assert_has, assert_lacks, hidden_field},
 };
 use registry::{
     Actor, Command, DAY_MS,
@@ -52,6 +52,13 @@ async fn a_mass_change_is_in_the_inbox_of_staff_and_of_its_registrar() {
     assert!(!harness.get("beta-owner", "/").await.text.contains(task));
     assert!(!harness.get("beta-owner", &link).await.text.contains("ns1.alpha-dns.example"));
     assert_eq!(harness.get("administrator", "/journal?since=soon").await.status, 422);
+
+    assert_lacks(&harness.get("alpha-owner", &link).await, &["/alarms/close"]);
+    let since = hidden_field(&harness.get("administrator", &link).await, "since");
+    let fields = [("registrar", "alpha"), ("since", &since), ("reason", "it was planned")];
+    confirm(&harness, "administrator", &harness.post("administrator", "/alarms/close", &fields).await).await;
+    assert_lacks(&harness.get("administrator", "/").await, &[task]);
+    assert_has(&harness.get("administrator", &link).await, &["Closed"]);
 }
 
 #[tokio::test]

@@ -107,3 +107,32 @@ async fn a_new_address_ends_a_link_even_on_a_node_that_is_behind() {
     assert_refused(&harness, &path).await;
     assert!(harness.get("", &link(&harness)).await.text.contains("Person of new"));
 }
+
+#[tokio::test]
+async fn only_a_post_behind_the_link_replaces_the_transfer_code() {
+    let harness = Harness::new();
+    turn_on(&harness);
+    let path = link(&harness);
+    let ask = async |path: &str, domain: &str| harness.post("", path, &[("domain", domain)]).await;
+    assert_eq!(ask(&path, "alpha-name.test").await.status, 422, "the policy doesn't allow it");
+
+    harness.change_policy("test", |old| Policy { registrant_authinfo: true, ..old });
+    let before = harness.domain("alpha-name.test").authinfo;
+    assert!(harness.get("", &path).await.text.contains("Get a new code"));
+    for (path, domain) in [
+        ("/registrant", "alpha-name.test"),
+        (&format!("{path}0"), "alpha-name.test"),
+        (&path, "beta-name.test"),
+    ] {
+        assert!(!ask(path, domain).await.text.contains("only to your new registrar"));
+    }
+    assert_eq!(harness.domain("alpha-name.test").authinfo, before);
+
+    for _ in 0..2 {
+        let page = ask(&path, "alpha-name.test").await;
+        let stored = harness.domain("alpha-name.test").authinfo;
+        let is_code =
+            |word| registry::types::authinfo::matches(&harness.keys, stored.as_ref(), word).unwrap();
+        assert!(page.text.split(['<', '>']).any(is_code), "{}", page.text);
+    }
+}

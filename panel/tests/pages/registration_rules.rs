@@ -72,6 +72,11 @@ async fn a_registrar_applies_and_staff_approve() {
     assert!(page.contains(&approve) && page.contains("id=\"idn"), "{page}");
     let unexplained = harness.post("administrator", &format!("/pending-creates/{NAME}/reject"), &[]).await;
     assert_eq!(unexplained.status, 422, "{}", unexplained.text);
+    assert_lacks(&harness.get("administrator", &approve).await, &["Street"]);
+    assert_has(
+        &harness.post("administrator", &format!("{approve}/applicant"), &[]).await,
+        &["Applicant", "12345678"],
+    );
     confirm(&harness, "administrator", &harness.post("administrator", &approve, &[]).await).await;
     assert!(!is_pending());
 }

@@ -62,8 +62,9 @@ async fn approve(harness: &Harness, earlier: &[u64]) -> Result<(), String> {
     let number =
         pending(harness).into_iter().find(|number| !earlier.contains(number)).ok_or("no approval waits")?;
     let path = format!("/approvals/{number}");
-    let pending = expect(harness.get("second", &path).await, "value=\"grant\"")?.text;
-    complete(harness, "second", &path, &[("say", "grant")]).await?;
+    let pending = expect(harness.get("second", &path).await, "name=\"ticket\"")?;
+    expect(confirm(harness, "second", &pending).await, "")?;
+    let pending = pending.text;
     let found = approval::by_number(&harness.view(), number).unwrap();
 
     // The audit log's label says that something has happened, so it is no title for a request.
@@ -100,6 +101,11 @@ async fn every_form_that_needs_approval_is_completed() {
         let (user, rest) = line.split_once(' ').unwrap();
         let (path, fields) = rest.split_once(' ').unwrap_or((rest, ""));
         let fields: Vec<_> = fields.split('&').filter_map(|pair| pair.split_once('=')).collect();
+
+        if user == "discard" {
+            assert_eq!(harness.post("administrator", path, &[]).await.status, 303, "{line}");
+            continue;
+        }
 
         let earlier = pending(&harness);
         let mut result =

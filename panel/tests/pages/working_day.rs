@@ -107,20 +107,16 @@ async fn staff_register_a_name_create_a_tld_and_change_access() {
     assert!(harness.find_domain("ministry.test").is_none(), "a second user must approve it");
     complete(&harness, "administrator", "/approvals/1", &[("say", "grant")]).await;
     assert_eq!(harness.get("beta-owner", "/domains/ministry.test").await.status, 200);
-    for (path, fields) in [
-        (
-            "/new-tld",
-            &[("name", ".kelp"), ("data", "maximum"), ("contacts", "tech"), ("reason", "launch")][..],
-        ),
-        ("/registrars/beta/access", &[("networks", "192.0.2.0/24"), ("reason", "ticket 9")]),
-    ] {
-        let page = complete(&harness, "administrator", path, fields).await;
-        assert!(
-            page.text.contains(if path == "/new-tld" { "kelp" } else { "192.0.2.0/24" }),
-            "{}",
-            page.text
-        );
-    }
+    let fields = [("name", ".kelp"), ("data", "maximum"), ("contacts", "tech"), ("reason", "launch")];
+    let draft = harness.post("administrator", "/new-tld", &fields).await;
+    assert!(harness.get("administrator", &draft.location).await.text.contains("Create .kelp"));
+    let fields = [("networks", "192.0.2.0/24"), ("reason", "ticket 9")];
+    assert!(
+        complete(&harness, "administrator", "/registrars/beta/access", &fields)
+            .await
+            .text
+            .contains("192.0.2.0/24")
+    );
 }
 
 #[tokio::test]

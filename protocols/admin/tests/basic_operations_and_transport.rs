@@ -32,6 +32,7 @@ fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
         roid_suffix: "TEST".into(),
         adopt_hosts: false,
         closed: false,
+        example: None,
     }
 }
 

@@ -43,9 +43,11 @@ const WITHOUT_COMMAND: [&str; 10] = [
 ];
 
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
-/// that all answer, a published delegation, a confirmed registry lock, a defect, or a bank statement. `duty/set-sftp` needs OpenPGP
+/// that all answer, a published delegation, a confirmed registry lock, an alarm, a defect, or a bank statement. `duty/set-sftp` needs OpenPGP
 /// keys, and has the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 10] = [
+const NOT_REACHED: [&str; 12] = [
+    "alarm/close",
+    "zone/release",
     "data/repair",
     "delegation/check",
     "registry-lock/override",
@@ -97,6 +99,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "money/pay" | "money/book" => vec![money],
         "token/remove" => vec![json!({"id": fixture.token})],
         "disclosure/propose" => vec![json!({"number": fixture.disclosure})],
+        "role/reset" => vec![json!({"name": "support"})],
         "person/add" => vec![json!({"role": "auditor"})],
         "person/invite" => vec![json!({"name": "nina", "role": "auditor"})],
         "privacy/request" => vec![json!({"contacts": ["ada-1"], "reason": "test"})],

@@ -203,9 +203,9 @@ case-unanswered =
     .subject = Fall { $case }: Ein Registrar hat nicht rechtzeitig geantwortet
     .text = Der Fall liegt wieder bei der Registry. Siehe `namingo-admin case show { $case }`.
 mass-change =
-    .subject = Ungewöhnlich viele Ihrer Delegierungen wurden geändert
+    .subject = Ungewöhnlich viele Ihrer Domains wurden geändert
     .text =
-        Über Ihr Konto wurden innerhalb einer Stunde ungewöhnlich viele Delegierungen umgeleitet oder entfernt. Falls das nicht beabsichtigt war, wurde vielleicht ein Passwort oder API-Token gestohlen: Frieren Sie Ihr Konto im Control Panel ein und wenden Sie sich an die Registry, die die Änderungen rückgängig machen kann.
+        Innerhalb einer Stunde wurden ungewöhnlich viele Ihrer Domains geändert oder zum Transfer angefordert. Falls das nicht beabsichtigt war, wurde vielleicht ein Passwort oder API-Token gestohlen: Frieren Sie Ihr Konto im Control Panel ein und wenden Sie sich an die Registry, die die Änderungen rückgängig machen kann.
 
         Sie stehen in Ihrem Audit-Log:
 balance =
@@ -285,9 +285,9 @@ letters-dropped =
     .text =
         Für den Inhaber { $holder } warten zu viele Nachrichten, daher werden neue verworfen. Möglicherweise versucht jemand, das Postfach zu überfluten. Siehe `namingo-admin verification show { $quoted }`.
 mass-change-alert =
-    .subject = { $registrar } hat ungewöhnlich viele Delegierungen umgeleitet oder entfernt
+    .subject = Ungewöhnlich viele Domains von { $registrar } wurden geändert
     .text =
-        Der Registrar { $registrar } hat innerhalb einer Stunde { $names } Delegierungen umgeleitet oder entfernt und tut das vielleicht noch. Fragen Sie nach, ob das beabsichtigt ist. Falls nicht, frieren Sie den Registrar ein und machen Sie die Änderungen rückgängig.
+        Innerhalb einer Stunde gab es { $names } gleichartige Änderungen oder Transferanfragen für Domains des Registrars { $registrar }, und weitere können folgen. Fragen Sie nach, ob das beabsichtigt ist. Falls nicht, frieren Sie den Registrar ein und machen Sie die Änderungen rückgängig.
 
         Sie stehen im Audit-Log:
 service-silent =

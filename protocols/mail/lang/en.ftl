@@ -210,9 +210,9 @@ case-unanswered =
     .subject = Case { $case }: a registrar did not answer in time
     .text = The case is back with staff. See `namingo-admin case show { $case }`.
 mass-change =
-    .subject = Unusually many of your delegations were changed
+    .subject = Unusually many of your domains were changed
     .text =
-        Your account has redirected or removed unusually many delegations within an hour. If you did not intend this, a password or an API token may be stolen: freeze your account in the control panel, and contact the registry, which can undo the changes.
+        Within an hour, unusually many of your domains were changed or requested for transfer. If you did not intend this, a password or an API token may be stolen: freeze your account in the control panel, and contact the registry, which can undo the changes.
 
         Your audit log lists them:
 balance =
@@ -263,9 +263,9 @@ letters-dropped =
     .text =
         Too many messages are queued for the registrant { $holder }, so new ones are dropped. Someone may be trying to flood this mailbox. See `namingo-admin verification show { $quoted }`.
 mass-change-alert =
-    .subject = { $registrar } has redirected or removed unusually many delegations
+    .subject = Unusually many domains of { $registrar } were changed
     .text =
-        The registrar { $registrar } has redirected or removed { $names } delegations within an hour, and may still be doing so. Ask it whether this is intended. If not, freeze the registrar and undo the changes.
+        Within an hour, there were { $names } changes or transfer requests of one kind for domains of the registrar { $registrar }, and more may follow. Ask it whether this is intended. If not, freeze the registrar and undo the changes.
 
         The audit log lists them:
 service-silent =

@@ -203,9 +203,9 @@ case-unanswered =
     .subject = Dossier { $case } : un bureau d’enregistrement n’a pas répondu à temps
     .text = Le dossier revient au registre. Voir `namingo-admin case show { $case }`.
 mass-change =
-    .subject = Un nombre inhabituel de vos délégations a été modifié
+    .subject = Un nombre inhabituel de vos domaines a été modifié
     .text =
-        Votre compte a redirigé ou supprimé un nombre inhabituel de délégations en une heure. Si ce n’était pas voulu, un mot de passe ou un jeton d’API a peut-être été volé. Gelez votre compte dans le panneau de contrôle et contactez le registre, qui peut annuler les modifications.
+        En une heure, un nombre inhabituel de vos domaines a été modifié ou a fait l’objet d’une demande de transfert. Si ce n’était pas voulu, un mot de passe ou un jeton d’API a peut-être été volé. Gelez votre compte dans le panneau de contrôle et contactez le registre, qui peut annuler les modifications.
 
         Elles figurent dans votre journal d’audit.
 balance =
@@ -285,9 +285,9 @@ letters-dropped =
     .text =
         Trop de messages sont en attente pour le titulaire { $holder } : les nouveaux sont abandonnés. Quelqu'un tente peut-être de saturer cette boîte. Voir `namingo-admin verification show { $quoted }`.
 mass-change-alert =
-    .subject = { $registrar } a redirigé ou supprimé un nombre inhabituel de délégations
+    .subject = Un nombre inhabituel de domaines de { $registrar } a été modifié
     .text =
-        Le bureau d’enregistrement { $registrar } a redirigé ou supprimé { $names } délégations en une heure, et continue peut-être. Demandez-lui si c’est voulu. Sinon, gelez son compte et annulez les modifications.
+        En une heure, les domaines du bureau d’enregistrement { $registrar } ont fait l’objet de { $names } modifications ou demandes de transfert du même type, et d’autres peuvent suivre. Demandez-lui si c’est voulu. Sinon, gelez son compte et annulez les modifications.
 
         Elles figurent dans le journal d’audit.
 service-silent =

@@ -203,9 +203,9 @@ case-unanswered =
     .subject = Zaak { $case }: een registrar heeft niet op tijd geantwoord
     .text = De zaak ligt weer bij de registry. Zie `namingo-admin case show { $case }`.
 mass-change =
-    .subject = Ongewoon veel van uw delegaties zijn gewijzigd
+    .subject = Ongewoon veel van uw domeinen zijn gewijzigd
     .text =
-        Via uw account zijn binnen een uur ongewoon veel delegaties omgeleid of verwijderd. Was dat niet de bedoeling, dan is mogelijk een wachtwoord of API-token gestolen: bevries uw account in het controlepaneel en neem contact op met de registry, die de wijzigingen ongedaan kan maken.
+        Binnen een uur zijn ongewoon veel van uw domeinen gewijzigd of voor verhuizing aangevraagd. Was dat niet de bedoeling, dan is mogelijk een wachtwoord of API-token gestolen: bevries uw account in het controlepaneel en neem contact op met de registry, die de wijzigingen ongedaan kan maken.
 
         Ze staan in uw auditlog:
 balance =
@@ -285,9 +285,9 @@ letters-dropped =
     .text =
         Er staan te veel berichten klaar voor de houder { $holder }, dus nieuwe vervallen. Mogelijk probeert iemand deze mailbox te overspoelen. Zie `namingo-admin verification show { $quoted }`.
 mass-change-alert =
-    .subject = { $registrar } heeft ongewoon veel delegaties omgeleid of verwijderd
+    .subject = Ongewoon veel domeinen van { $registrar } zijn gewijzigd
     .text =
-        De registrar { $registrar } heeft binnen een uur { $names } delegaties omgeleid of verwijderd, en doet dat mogelijk nog steeds. Vraag na of dat de bedoeling is. Zo niet, bevries dan de registrar en maak de wijzigingen ongedaan.
+        Binnen een uur waren er { $names } gelijksoortige wijzigingen of verhuisverzoeken voor domeinen van de registrar { $registrar }, en er kunnen er meer volgen. Vraag na of dat de bedoeling is. Zo niet, bevries dan de registrar en maak de wijzigingen ongedaan.
 
         Ze staan in het auditlog:
 service-silent =

@@ -152,7 +152,7 @@ pub(crate) async fn respond<B: Backend>(
         backend.submit(collect, Actor::System, svtrids.next()).await?;
 
         if let Some(registrant) = &mut domain.registrant {
-            registrant.disclose(data, fields);
+            std::sync::Arc::make_mut(registrant).disclose(data, fields);
         }
         let remark =
             format!("Request {number} discloses: {fields}. The code for the link in your e-mail is {code}.");

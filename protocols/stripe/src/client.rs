@@ -8,7 +8,11 @@ use crate::{
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method, trust};
 use registry::billing::Money;
 use serde::de::DeserializeOwned;
-use std::time::Duration;
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, PoisonError},
+    time::Duration,
+};
 
 /// The version of the library that the tests check the requests against.
 const API_VERSION: &str = "2026-12-16.endive";
@@ -35,6 +39,16 @@ pub enum StripeError {
         "the Stripe account has more than {PAGES_MAX}00 {0} in a year; use a separate account for top-ups"
     )]
     TooMany(&'static str),
+}
+
+impl StripeError {
+    /// Whether the same request will fail again until somebody changes the key or the account.
+    pub fn is_lasting(&self) -> bool {
+        matches!(
+            self,
+            StripeError::Status { status: 400..=404, .. } | StripeError::Mode | StripeError::NoCheckoutPage
+        )
+    }
 }
 
 impl From<HttpError> for StripeError {
@@ -66,6 +80,7 @@ pub struct Stripe {
     key: String,
     /// The smallest and the largest amount in each currency.
     pub limits: Vec<(Money, Money)>,
+    refusals: Mutex<BTreeMap<String, String>>,
 }
 
 impl Stripe {
@@ -76,7 +91,28 @@ impl Stripe {
             tls: Some(trust::client_config().map_err(|error| StripeError::Http(error.to_string()))?),
             user_agent: Some("namingo"),
         })?;
-        Ok(Stripe { client, url: url.trim_end_matches('/').to_owned(), key, limits })
+        Ok(Stripe {
+            client,
+            url: url.trim_end_matches('/').to_owned(),
+            key,
+            limits,
+            refusals: Mutex::default(),
+        })
+    }
+
+    /// The lasting refusals, by what was refused. Each stays until such a request succeeds.
+    pub fn refusals(&self) -> BTreeMap<String, String> {
+        self.refusals.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    fn record<T>(&self, request: &str, result: Result<T, StripeError>) -> Result<T, StripeError> {
+        let mut refusals = self.refusals.lock().unwrap_or_else(PoisonError::into_inner);
+        match &result {
+            Ok(_) => drop(refusals.remove(request)),
+            Err(error) if error.is_lasting() => drop(refusals.insert(request.to_owned(), error.to_string())),
+            Err(_) => {}
+        }
+        result
     }
 
     /// Returns the URL of Stripe's payment page. The payer returns to `account_url`, whose query gets `checkout=ID`.
@@ -89,7 +125,7 @@ impl Stripe {
     ) -> Result<String, StripeError> {
         let amount = to_stripe(money).ok_or(StripeError::Amount(money))?;
         let title = format!("Top-up for {registrar}");
-        let parameters: [(&str, &str); 12] = [
+        let parameters: [(&str, &str); 13] = [
             ("mode", "payment"),
             ("line_items[0][quantity]", "1"),
             ("line_items[0][price_data][unit_amount]", &amount.to_string()),
@@ -97,6 +133,8 @@ impl Stripe {
             ("line_items[0][price_data][product_data][name]", &title),
             // The payment must be in the currency of the registrar's account.
             ("adaptive_pricing[enabled]", "false"),
+            // Some accounts make Stripe the seller by default. It would demand a tax code, and add taxes.
+            ("managed_payments[enabled]", "false"),
             ("payment_intent_data[description]", &title),
             (&format!("payment_intent_data[metadata][{REGISTRY_KEY}]"), &merchant.name),
             (&format!("payment_intent_data[metadata][{REGISTRAR_KEY}]"), registrar),
@@ -105,11 +143,14 @@ impl Stripe {
             ("expand[0]", "payment_intent"),
         ];
 
-        let session: Session = self.call(Method::POST, "checkout/sessions", &parameters).await?;
-        if session.livemode != merchant.is_live {
-            return Err(StripeError::Mode);
-        }
-        session.url.filter(|url| url.starts_with("https://")).ok_or(StripeError::NoCheckoutPage)
+        let session = self.call::<Session>(Method::POST, "checkout/sessions", &parameters).await;
+        let url = session.and_then(|session| {
+            if session.livemode != merchant.is_live {
+                return Err(StripeError::Mode);
+            }
+            session.url.filter(|url| url.starts_with("https://")).ok_or(StripeError::NoCheckoutPage)
+        });
+        self.record("checkout", url)
     }
 
     /// `None` if `id`, which comes from a browser, is not of a top-up at this registry.
@@ -174,7 +215,7 @@ impl Stripe {
             let mut parameters = [filter, &[("limit", "100")]].concat();
             parameters.extend(last.as_deref().map(|last| ("starting_after", last)));
 
-            let page: List<T> = self.call(Method::GET, path, &parameters).await?;
+            let page: List<T> = self.record(path, self.call(Method::GET, path, &parameters).await)?;
             all.extend(page.data);
             if !page.has_more {
                 all.reverse();

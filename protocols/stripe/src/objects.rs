@@ -55,6 +55,8 @@ pub struct BalanceTransaction {
     /// Without fees, in the currency of the Stripe account.
     pub amount: i64,
     pub currency: String,
+    /// The payment's smallest units, times this, are those of `amount`.
+    pub exchange_rate: Option<f64>,
 }
 
 #[derive(Deserialize)]

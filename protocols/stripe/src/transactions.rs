@@ -2,13 +2,17 @@
 
 use crate::{
     amounts::from_stripe,
-    objects::{Dispute, PaymentIntent, Refund},
+    objects::{BalanceTransaction, Dispute, PaymentIntent, Refund},
 };
 use registry::{
-    Command, Timestamp,
+    Timestamp,
     audit::daily_usage_counts::{day_of, day_start},
-    billing::{BankBooking, RecordPayment},
-    engine::tables::{BANK_REFERENCE, JOURNAL, PAYMENT},
+    billing::{BankBooking, CardPayment},
+    crypto::{
+        seal::{NONCE_BYTES, RepositoryKeys, SealError},
+        sealed_values,
+    },
+    engine::tables::JOURNAL,
     sandbox,
     tld::repository_settings::Repository,
 };
@@ -16,6 +20,8 @@ use storage::{Read, StorageError};
 
 pub(crate) const REGISTRY_KEY: &str = "namingo_registry";
 pub(crate) const REGISTRAR_KEY: &str = "namingo_registrar";
+/// Without an exchange rate, returned funds count as whole if they differ from the withdrawn ones by at most this share.
+const RATE_CHANGE_MAX: f64 = 0.03;
 
 /// Which payments of a Stripe account belong to this registry.
 pub struct Merchant {
@@ -36,6 +42,8 @@ pub struct Transaction {
     payment: BankBooking,
     /// For the failure of a refund: the refund.
     cancels: Option<BankBooking>,
+    /// Whether it is a part of disputed funds that Stripe has converted, so that its amount is not exact.
+    is_estimate: bool,
 }
 
 fn booking(reference: String, created_s: i64, amount: i64, currency: &str) -> Option<BankBooking> {
@@ -43,28 +51,54 @@ fn booking(reference: String, created_s: i64, amount: i64, currency: &str) -> Op
     Some(BankBooking { day, money: from_stripe(amount, currency)?, reference })
 }
 
-/// Whether it is posted, or staff have got it.
-fn is_known(db: &impl Read, booking: &BankBooking) -> Result<bool, StorageError> {
-    let posted = (booking.money.currency, booking.reference.clone());
-    Ok(db.has(&PAYMENT, &posted)? || db.has(&BANK_REFERENCE, &booking.key())?)
+/// What a movement of disputed funds is in the payment's currency, and whether that is an estimate. Stripe converts into
+/// the account's currency, but the ledger has the payment's.
+#[allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, reason = "amounts are far below 2^53")]
+fn disputed_amount(dispute: &Dispute, moved: &BalanceTransaction) -> Option<(i64, bool)> {
+    if moved.currency == dispute.currency {
+        return Some((moved.amount, false));
+    }
+
+    let disputed = dispute.amount as f64;
+    let (rate, tolerance) = if let Some(rate) = moved.exchange_rate.filter(|rate| *rate > 0.0) {
+        // Stripe rounds to the smallest unit of the account's currency.
+        (rate, 1.0 + 1.0 / rate)
+    } else {
+        let withdrawn = dispute.balance_transactions.iter().find(|it| it.amount < 0).unwrap_or(moved);
+        ((withdrawn.amount as f64).abs() / disputed, disputed * RATE_CHANGE_MAX)
+    };
+
+    let estimate = moved.amount as f64 / rate;
+    if (estimate.abs() - disputed).abs() <= tolerance {
+        return Some((dispute.amount.checked_mul(moved.amount.signum())?, false));
+    }
+    Some(((estimate.abs().round().max(1.0) * estimate.signum()) as i64, true))
 }
 
 impl Transaction {
     /// Whether it is still to be posted. A refund that failed before it was seen needs no entries.
     pub fn is_missing(&self, db: &impl Read) -> Result<bool, StorageError> {
-        let is_due = self.cancels.as_ref().map_or(Ok(true), |refund| is_known(db, refund))?;
-        Ok(is_due && !is_known(db, &self.booking)?)
+        let is_due = self.cancels.as_ref().map_or(Ok(true), |refund| refund.is_known(db))?;
+        Ok(is_due && !self.booking.is_known(db)?)
     }
 
-    /// Whether staff got the payment. They may have assigned it to another account, so they get its reversals too.
-    pub fn needs_staff(&self, db: &impl Read) -> Result<bool, StorageError> {
-        let has_staff = |booking: &BankBooking| db.has(&BANK_REFERENCE, &booking.key());
-        Ok(has_staff(&self.payment)? || self.cancels.as_ref().map_or(Ok(false), has_staff)?)
-    }
-
-    pub fn command(&self) -> Command {
-        let BankBooking { money, reference, .. } = self.booking.clone();
-        Command::RecordPayment(RecordPayment { registrar: self.registrar.clone(), money, reference })
+    pub fn to_card_payment(
+        &self,
+        keys: RepositoryKeys<'_>,
+        nonce: [u8; NONCE_BYTES],
+    ) -> Result<CardPayment, SealError> {
+        let booking = self.booking.clone();
+        let mut text = format!("Stripe\nTop-up for {}: {}", self.registrar.escape_debug(), booking.reference);
+        if self.is_estimate {
+            text += ". Only a part of the disputed funds moved. The amount is estimated: compare it with Stripe's.";
+        }
+        Ok(CardPayment {
+            registrar: self.registrar.clone(),
+            details: sealed_values::seal(keys, &booking.sealed_key(), nonce, text.as_bytes())?,
+            booking,
+            earlier: [Some(&self.payment), self.cancels.as_ref()].into_iter().flatten().cloned().collect(),
+            is_estimate: self.is_estimate,
+        })
     }
 
     fn reversal(&self, booking: BankBooking) -> Transaction {
@@ -90,7 +124,7 @@ impl Merchant {
     pub(crate) fn payment(&self, intent: &PaymentIntent) -> Option<Transaction> {
         let registrar = self.registrar(intent).filter(|_| intent.status == "succeeded")?.clone();
         let booking = booking(intent.id.clone(), intent.created, intent.amount_received, &intent.currency)?;
-        Some(Transaction { registrar, payment: booking.clone(), booking, cancels: None })
+        Some(Transaction { registrar, payment: booking.clone(), booking, cancels: None, is_estimate: false })
     }
 
     /// The payment, which may be older than the refund's period, and then the refund or its failure.
@@ -113,13 +147,37 @@ impl Merchant {
         let payment = self.payment(dispute.payment_intent.as_ref()?)?;
         let mut all = vec![payment.clone()];
         for moved in dispute.balance_transactions.iter().filter(|moved| moved.amount != 0) {
-            // Stripe converts into the account's currency, but the ledger has the payment's.
-            let is_converted = moved.currency != dispute.currency;
-            let amount =
-                if is_converted { dispute.amount.checked_mul(moved.amount.signum())? } else { moved.amount };
+            let (amount, is_estimate) = disputed_amount(dispute, moved)?;
             let reference = format!("{} {}", dispute.id, moved.id);
-            all.push(payment.reversal(booking(reference, moved.created, amount, &dispute.currency)?));
+            let booking = booking(reference, moved.created, amount, &dispute.currency)?;
+            all.push(Transaction { is_estimate, ..payment.reversal(booking) });
         }
         Some(all)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn only_a_part_of_converted_funds_is_an_estimate() {
+        for (returned, rate, expected) in [
+            (110_000, None, (100_000, false)),
+            (108_000, None, (100_000, false)),
+            (11_000, None, (10_000, true)),
+            (120_001, Some(1.2), (100_000, false)),
+            (108_000, Some(1.1), (98_182, true)),
+        ] {
+            let moved = |amount: i64, rate: Option<f64>| json!({ "id": "txn", "created": 1, "amount": amount, "currency": "usd", "exchange_rate": rate });
+            let all = [moved(-110_000, None), moved(returned, rate)];
+            let dispute =
+                json!({ "id": "dp", "amount": 100_000, "currency": "eur", "balance_transactions": all });
+            let dispute: Dispute = serde_json::from_value(dispute).unwrap();
+            let amounts =
+                Vec::from_iter(dispute.balance_transactions.iter().map(|it| disputed_amount(&dispute, it)));
+            assert_eq!(amounts, [Some((-100_000, false)), Some(expected)], "{returned}");
+        }
     }
 }

@@ -4,6 +4,7 @@
 
 use super::{Permission, Role};
 use crate::{
+    Feature,
     audit::history::field_text,
     engine::{
         outcome::Reply,
@@ -18,6 +19,8 @@ use storage::{Read, StorageError};
 
 /// How many custom roles there can be.
 pub const ROLES_MAX: usize = 100;
+/// It is stored like a custom role, and has the number after the built-in ones.
+const BOUNCES: Role = Role::Custom { number: 12, is_staff: true };
 
 record! {
     /// A role with its own set of permissions.
@@ -42,8 +45,28 @@ pub fn changed_role(db: &impl Read, name: &str) -> Result<Option<RoleSet>, Stora
     role_by_name(db, name)?.map_or(Ok(None), |role| db.get(&ROLE, &role.number()))
 }
 
+/// The permissions that exist at the cluster's feature level.
+pub fn known_permissions(db: &impl Read) -> Result<Vec<Permission>, StorageError> {
+    let has_bounces = Feature::BouncePermission.is_on(db)?;
+    Ok(Permission::ALL.into_iter().filter(|it| has_bounces || *it != Permission::MailBounce).collect())
+}
+
+/// Adds the role for the program that reports bounces, unless a custom role has its name.
+pub(crate) fn add_bounces_role(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+    let name = "bounces".to_owned();
+    if role_by_name(ctx, &name)?.is_none() {
+        let permissions = vec![Permission::MailBounce.to_string()];
+        let mut new = RoleSet { name: name.clone(), role: BOUNCES, permissions, row: ctx.row };
+        ctx.save(&ROLE, &BOUNCES.number(), &name, None, Some(&mut new))?;
+    }
+    Ok(())
+}
+
 /// What users with this role may do now.
 pub fn permissions(db: &impl Read, role: Role) -> Result<Vec<Permission>, StorageError> {
+    if role == Role::Administrator {
+        return known_permissions(db);
+    }
     let own = db.get(&ROLE, &role.number())?;
     Ok(own.map_or_else(|| role.permissions().to_vec(), |set| set.permissions()))
 }
@@ -107,7 +130,7 @@ impl Rule for RoleChange {
             ctx.save(&ROLE, &role.number(), &self.name, Some(&old), None)?;
             return Ok(Reply::Ok);
         };
-        let permissions = self.parse_permissions(role, words)?;
+        let permissions = self.parse_permissions(&known_permissions(ctx)?, role, words)?;
         if known.is_some() && self::permissions(ctx, role)? == permissions {
             return Err(Refusal::NothingToDo.into());
         }
@@ -142,10 +165,16 @@ impl RoleChange {
     }
 
     /// The permissions in their usual order, each once.
-    fn parse_permissions(&self, role: Role, words: &[String]) -> Result<Vec<Permission>, Refusal> {
+    fn parse_permissions(
+        &self,
+        known: &[Permission],
+        role: Role,
+        words: &[String],
+    ) -> Result<Vec<Permission>, Refusal> {
         let mut found = Vec::new();
         for word in words {
             let permission = Permission::parse(word)
+                .filter(|permission| known.contains(permission))
                 .ok_or_else(|| self.invalid(format!("can't have {word}: there is no such permission")))?;
             if !role.is_staff() && !permission.is_for_registrars() {
                 return Err(self.invalid(format!("can't have {word}: that is for the registry's people")));

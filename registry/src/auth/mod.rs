@@ -21,9 +21,10 @@ mod user_update;
 
 pub(crate) use approval::when_required::has_colleague_with;
 pub use approval::when_required::{has_approver, requires_approval};
+pub(crate) use custom_roles::add_bounces_role;
 pub use custom_roles::{
-    ROLES_MAX, RoleChange, RoleSet, RoleSetPrevious, changed_role, permissions, role_by_name, role_name,
-    roles,
+    ROLES_MAX, RoleChange, RoleSet, RoleSetPrevious, changed_role, known_permissions, permissions,
+    role_by_name, role_name, roles,
 };
 pub(crate) use panel_session::end_sessions_of_registrar;
 pub use panel_session::{
@@ -83,6 +84,9 @@ record! {
         unix_users: Vec<String> => "Unix users" field_text::texts,
         /// The language of the control panel, as `en`.
         language: String => "language" field_text::text,
+        /// Since when it is marked as a program's account, which approves nothing and counts as no colleague.
+        #[serde(with = "storage::Since::<6>")]
+        program: Option<Timestamp> where Option::is_some => "program since" field_text::optional,
     }
     secret {
         password: Option<Sealed> => "password",
@@ -132,6 +136,18 @@ pub fn user_by_name(db: &impl Read, name: &str) -> Result<Option<User>, StorageE
 /// A user who has access.
 pub fn active_user(db: &impl Read, name: &str, at: Timestamp) -> Result<Option<User>, StorageError> {
     Ok(user_by_name(db, name)?.filter(|user| user.is_active(at)))
+}
+
+/// Checks that the second of two users is a person.
+///
+/// # Errors
+/// [`Refusal::ProgramCannotApprove`]
+pub(crate) fn ensure_not_program(db: &impl Read, by: &Actor) -> Result<(), RuleError> {
+    let user = by.user_name().map(|name| user_by_name(db, name)).transpose()?.flatten();
+    match user {
+        Some(User { program: Some(_), name, .. }) => Err(Refusal::ProgramCannotApprove { name }.into()),
+        _ => Ok(()),
+    }
 }
 
 /// The user who owns a certificate, if it is still accepted.

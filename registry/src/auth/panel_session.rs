@@ -79,8 +79,12 @@ pub fn session(
     at: Timestamp,
 ) -> Result<Option<(User, PanelSession)>, StorageError> {
     let Some(session) = db.get(&SESSION, token)? else { return Ok(None) };
-    let user = active_user(db, &session.user, at)?.filter(|user| session.is_active(user, at));
-    Ok(user.map(|user| (user, session)))
+    let Some(user) = active_user(db, &session.user, at)?.filter(|user| session.is_active(user, at)) else {
+        return Ok(None);
+    };
+    // Below feature level 6, a freeze leaves the rows of sessions.
+    let is_frozen = user.registrar.map_or(Ok(false), |id| crate::registrar::is_frozen(db, id))?;
+    Ok((!is_frozen).then_some((user, session)))
 }
 
 /// The sessions of a user, with the hashes of their tokens.

@@ -59,6 +59,8 @@ words! {
         DisclosurePropose = "disclosure.propose",
         /// Decides as the second user, and opens accounts for requesters.
         DisclosureApprove = "disclosure.approve",
+        /// Reports mail that has bounced. `cluster.operate` includes it.
+        MailBounce = "mail.bounce",
     }
 }
 

@@ -3,7 +3,7 @@
 //!
 //! Commands of the registry itself, of registrars over EPP, and of a node's owner need no permission.
 
-use super::{Permission, active_user, api_token, custom_roles};
+use super::{Permission, active_user, api_token, custom_roles, user_by_name};
 use crate::{
     Feature,
     domain::DomainUpdate,
@@ -40,7 +40,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::SandboxRequest(_)
         | Command::SandboxPoll(_)
         | Command::SandboxBalance(_) => Some(DomainWrite),
-        Command::RegistryLockAct(_) | Command::BulkStart(_) => Some(DomainWrite),
+        Command::RegistryLockAct(_) | Command::BulkStart(_) | Command::BulkCancel(_) => Some(DomainWrite),
         Command::BulkStep(_) => Some(ClusterOperate),
         Command::DomainUpdate(update) if is_hold(update) => Some(DomainHold),
         Command::DomainCreate(_)
@@ -65,7 +65,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::ContactTransfer(_) => Some(ContactWrite),
         Command::ContactReveal(_) | Command::ContactSearch(_) => Some(ContactReveal),
         Command::MaintenanceSet(_) | Command::MaintenanceCancel(_) => Some(ClusterOperate),
-        Command::NoticeSend(_) => Some(RegistrarManage),
+        Command::NoticeSend(_) | Command::MassChangeClose(_) => Some(RegistrarManage),
         Command::RegistrarPassword(_) => Some(RegistrarAccess),
         Command::CdsOptOut(_) => Some(RegistrarAccess),
         Command::ApiTokenCreate(_) | Command::ApiTokenRevoke(_) => Some(RegistrarAccess),
@@ -108,6 +108,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::DraftSave(_)
         | Command::DraftDrop(_) => Some(RulesDraft),
         Command::BankImport(_)
+        | Command::CardPayment(_)
         | Command::BankAssign(_)
         | Command::BankAccept(_)
         | Command::InvoiceRemind(_)
@@ -205,6 +206,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::DisclosureObjection(_)
         | Command::RegistrantMessage(_)
         | Command::RegistrantLinkRequest(_)
+        | Command::AuthInfoIssue(_)
         | Command::DisclosureCollect(_) => None,
         Command::SessionBegin(_) | Command::SessionTouch(_) | Command::SessionStepUp(_) => None,
         Command::Conditional(conditional) => required_permission(&conditional.command, by),
@@ -268,6 +270,12 @@ pub(super) fn required_permissions(
         && !Feature::FinanceSetsBillingProfile.is_on(db)?
     {
         return Ok(vec![Permission::RegistrarManage]);
+    }
+    if matches!(requested, Command::MailBounced(_))
+        && let Some(user) = by.user_name().map(|name| user_by_name(db, name)).transpose()?.flatten()
+        && user.has_permission(db, Permission::MailBounce)?
+    {
+        return Ok(vec![Permission::MailBounce]);
     }
     if let Command::RegistrarOnboard(onboard) = requested {
         let mut all = vec![Permission::RegistrarManage, Permission::RegistrarAccess, Permission::UserManage];

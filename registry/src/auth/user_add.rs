@@ -33,6 +33,8 @@ pub struct UserAdd {
     pub language: String,
     pub password: Option<Sealed>,
     pub totp_secret: Option<Sealed>,
+    #[serde(with = "storage::Since::<6>")]
+    pub is_program: bool,
 }
 
 impl Rule for UserAdd {
@@ -77,10 +79,14 @@ impl Rule for UserAdd {
             certificates: Vec::new(),
             unix_users: Vec::new(),
             language: self.language.clone(),
+            program: None,
             password: self.password.clone(),
             totp_secret: self.totp_secret.clone(),
             row: ctx.row,
         };
+        if self.is_program {
+            super::user_update::mark_as_program(ctx, &mut new, true)?;
+        }
         if let Some(certificate) = self.certificate {
             super::user_update::add_certificate(ctx, &mut new, certificate)?;
         }

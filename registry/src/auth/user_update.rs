@@ -28,6 +28,8 @@ pub struct UserUpdate {
     pub withdraw_certificate: Option<[u8; 32]>,
     pub add_unix_user: Option<String>,
     pub remove_unix_user: Option<String>,
+    #[serde(with = "storage::Since::<6>")]
+    pub is_program: Option<bool>,
 }
 
 impl UserUpdate {
@@ -64,6 +66,9 @@ impl Rule for UserUpdate {
             validate_language(language)?;
             new.language.clone_from(language);
         }
+        if let Some(is_program) = self.is_program {
+            mark_as_program(ctx, &mut new, is_program)?;
+        }
 
         if let Some(gone) = self.withdraw_certificate {
             let position = new.certificates.iter().position(|c| c.fingerprint == gone);
@@ -97,6 +102,18 @@ fn ensure_staff(user: &User, field: &str) -> Result<(), Refusal> {
         None => Ok(()),
         Some(_) => Err(invalid(field, "people of registrars use the control panel")),
     }
+}
+
+pub(super) fn mark_as_program(
+    ctx: &RuleContext<'_>,
+    user: &mut User,
+    is_program: bool,
+) -> Result<(), Refusal> {
+    if user.registrar.is_some() {
+        return Err(invalid("program", "a registrar's programs use API tokens"));
+    }
+    user.program = is_program.then(|| user.program.unwrap_or(ctx.at));
+    Ok(())
 }
 
 pub(super) fn add_certificate(

@@ -49,6 +49,7 @@ pub use crate::billing::{
             BankState, BankTransaction, Imbalance, NewBankTransaction, bank_transaction, bank_transactions,
             unassigned_count,
         },
+        card_payment::CardPayment,
         open_invoices::{
             BillingTotals, InvoiceStatus, Receivable, open_amount, receivables, revenue_since, totals,
             unpaid_invoices,
@@ -65,7 +66,7 @@ pub use crate::billing::{
             Buyer, Price, PricePart, PriceRow, PriceScope, PricedCommand, PricingContext, STANDARD,
         },
         promotions_and_launch_phases::{
-            Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, SUNRISE, phase_at,
+            Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, PromotionStatus, SUNRISE, phase_at,
         },
         quote::{Order, PricedBy, Quote, account_in},
     },

@@ -1,10 +1,16 @@
 //! Turns an item of a plan into the ordinary command that brings it about.
 
-use super::{BulkAction, BulkChange, BulkPosition, LeftReason, plan::Target};
+use super::{
+    BulkAction, BulkChange, BulkField, BulkPosition, LeftReason,
+    plan::{Server, Target},
+};
 use crate::{
-    Actor, Command, ContactId, DomainName, HostId, RuleError, Timestamp,
-    audit::history::{ObjectKind, host_name_before},
-    contact::{self, ContactRole, ContactTransfer, ContactUpdate, IdentityCheck, UpdatedContactData},
+    Actor, Command, DomainName, RegistrarId, RuleError,
+    audit::history::ObjectKind,
+    contact::{
+        self, Contact, ContactCreate, ContactData, ContactRole, ContactTransfer, ContactUpdate,
+        IdentityCheck, PreparedContact, UpdatedContactData,
+    },
     crypto::seal::{Keys, NONCE_BYTES, SealError},
     domain::{
         self, Domain, DomainAddRem, DomainDelete, DomainPrevious, DomainRestore, DomainTransfer,
@@ -12,11 +18,11 @@ use crate::{
     },
     engine::{
         journal::JournalKey,
-        tables::{CONTACT, FORMER_CONTACT, HOST},
+        tables::{CONTACT, HOST},
     },
-    host::{self, HostAddRem, HostCreate, HostUpdate},
+    host::{self, Host, HostAddRem, HostCreate, HostUpdate},
     registrar,
-    retention::former_data::VersionKey,
+    retention::former_data::{self, VersionKey},
     tld::{self, DnssecInterface, HostModel, repository_settings},
     types::{
         authinfo::{AuthProof, NewAuthInfo},
@@ -24,7 +30,7 @@ use crate::{
     },
 };
 use std::net::IpAddr;
-use storage::{Read, StorageError, View};
+use storage::{Read, StorageError};
 
 /// Why a job can't be planned now.
 #[derive(Debug, thiserror::Error)]
@@ -56,7 +62,6 @@ impl From<SealError> for PlanError {
 pub(super) struct CommandBuilder<'b, R> {
     /// The state on which the command will run. In a review it is a draft with the earlier items.
     pub db: &'b R,
-    pub view: &'b View,
     pub author: &'b Actor,
     pub reason: &'b str,
     pub keys: &'b Keys,
@@ -64,26 +69,72 @@ pub(super) struct CommandBuilder<'b, R> {
 }
 
 impl<R: Read> CommandBuilder<'_, R> {
+    /// `None`: the object is as it should be.
     pub fn action(
         &self,
         position: &BulkPosition,
         target: &Target,
         revision: Option<JournalKey>,
-    ) -> Result<BulkAction, PlanError> {
-        let former = if let Target::ContactData(key) = target { Some(*key) } else { None };
-        let mut command = match (self.command(position, target), target) {
-            (Ok(Some(command)), _) => command,
-            (Ok(None), Target::Leave(reason)) => return Ok(BulkAction::Leave(*reason)),
-            (Ok(None), Target::ContactData(_)) => return Ok(BulkAction::Leave(LeftReason::NoFormerData)),
-            (Ok(None), _) => return Ok(BulkAction::Leave(LeftReason::Gone)),
-            // One record that can't be decrypted must not stop the job.
-            (Err(PlanError::Seal(SealError::Broken { .. })), _) => {
-                return Ok(BulkAction::Leave(LeftReason::Failed));
+    ) -> Result<Option<BulkAction>, PlanError> {
+        let built = self.remaining(position, target).and_then(|remaining| {
+            remaining.map(|target| Ok((self.command(position, &target)?, target))).transpose()
+        });
+        let reason = match built {
+            Ok(None) => return Ok(None),
+            Ok(Some((Some(mut command), target))) => {
+                IdentityCheck::attach(self.db, self.keys, &mut command)?;
+                let former = match target {
+                    Target::ContactData(key) | Target::FormerContact { key, .. } => Some(key),
+                    _ => None,
+                };
+                return Ok(Some(BulkAction::Change(BulkChange {
+                    command: Box::new(command),
+                    revision,
+                    former,
+                })));
             }
-            (Err(error), _) => return Err(error),
+            Ok(Some((None, Target::Leave(reason)))) => reason,
+            Ok(Some((None, Target::ContactData(_) | Target::FormerContact { .. }))) => {
+                LeftReason::NoFormerData
+            }
+            Ok(Some((None, _))) => LeftReason::Gone,
+            // One record that can't be decrypted must not stop the job.
+            Err(PlanError::Seal(SealError::Broken { .. })) => LeftReason::Failed,
+            Err(error) => return Err(error),
         };
-        IdentityCheck::attach(self.db, self.keys, &mut command)?;
-        Ok(BulkAction::Change(BulkChange { command: Box::new(command), revision, former }))
+        Ok(Some(BulkAction::Leave(reason)))
+    }
+
+    /// What is left to do of a target that depends on which object has its name by now.
+    fn remaining(&self, position: &BulkPosition, target: &Target) -> Result<Option<Target>, PlanError> {
+        let name = &position.object;
+        Ok(match target.clone() {
+            Target::FormerHost { sponsor, addresses, overwrites } => match self.present_host(name)? {
+                None => Some(Target::NewHost { sponsor, addresses }),
+                Some(host) if host.has_addresses(&addresses) => None,
+                Some(_) if overwrites => {
+                    Some(Target::Host { name: name.clone(), addresses, add: Vec::new() })
+                }
+                Some(_) => Some(Target::Leave(LeftReason::ChangedSince)),
+            },
+            Target::FormerContact { key, .. } => {
+                match (self.present_contact(name)?, self.former_data(key)?) {
+                    (Some((_, present)), Some((_, former))) if present == former => None,
+                    (Some(_), _) => Some(Target::ContactData(key)),
+                    (None, _) => Some(target.clone()),
+                }
+            }
+            Target::Statuses { mut add, rem } if position.field == BulkField::StatusesRemoved => {
+                let has = match position.kind {
+                    ObjectKind::Host => self.present_host(name)?.map(|host| host.statuses),
+                    ObjectKind::Contact => contact::by_handle(self.db, name)?.map(|(_, it)| it.statuses),
+                    _ => None,
+                };
+                add.retain(|status| !has.is_some_and(|has| has.has(*status)));
+                (!add.is_empty()).then_some(Target::Statuses { add, rem })
+            }
+            other => Some(other),
+        })
     }
 
     /// `None`: the item is left, or something that it needs is gone.
@@ -124,36 +175,28 @@ impl<R: Read> CommandBuilder<'_, R> {
                 Some(of_domain(DomainUpdate { add, rem, ..DomainUpdate::default() }))
             }
             Target::ClearAuthInfo => {
-                // An empty value has no salt and no strength.
-                let authinfo = Some(NewAuthInfo::for_import(self.keys, Default::default(), "")?);
+                let authinfo = Some(self.no_authinfo()?);
                 Some(match is_contact {
                     true => of_contact(ContactUpdate { authinfo, ..ContactUpdate::default() }),
                     false => of_domain(DomainUpdate { authinfo, ..DomainUpdate::default() }),
                 })
             }
             Target::Host { name: former, addresses, add } => self.host(name, former, addresses, add)?,
-            Target::NewHost { sponsor, addresses } => {
-                let sponsor =
-                    self.author.is_operator().then(|| registrar::handle_of(self.db, *sponsor)).transpose()?;
-                Some(Command::HostCreate(Box::new(HostCreate {
-                    name,
-                    addresses: addresses.clone(),
-                    sponsor,
-                })))
+            Target::NewHost { sponsor, addresses } | Target::FormerHost { sponsor, addresses, .. } => {
+                let create =
+                    HostCreate { name, addresses: addresses.clone(), sponsor: self.sponsor(*sponsor)? };
+                Some(Command::HostCreate(Box::new(create)))
             }
             Target::ContactData(key) => self
-                .former_data(*key)?
+                .updated_data(&name, *key)?
                 .map(|data| of_contact(ContactUpdate { data: Some(data), ..Default::default() })),
-            Target::Registrant(id) => {
-                let handle = id.map_or(Ok(Some(String::new())), |id| self.handle(id))?;
-                handle.map(|handle| {
-                    of_domain(DomainUpdate { registrant: Some(handle), ..DomainUpdate::default() })
-                })
+            Target::FormerContact { key, sponsor } => self.new_contact(*key, *sponsor)?,
+            Target::Registrant(handle) => {
+                let registrant = Some(handle.clone().unwrap_or_default());
+                Some(of_domain(DomainUpdate { registrant, ..DomainUpdate::default() }))
             }
             Target::Contacts(contacts) => self.contacts(&name, contacts)?.map(of_domain),
-            Target::Delegation { values, named_at } => {
-                self.delegation(&name, values, *named_at)?.map(of_domain)
-            }
+            Target::Delegation { values, hosts } => self.delegation(&name, values, hosts)?.map(of_domain),
             Target::Update(update) => Some(Command::DomainUpdate(update.clone())),
         })
     }
@@ -180,40 +223,70 @@ impl<R: Read> CommandBuilder<'_, R> {
         addresses: &[IpAddr],
         statuses: &[Status],
     ) -> Result<Option<Command>, PlanError> {
-        let Ok(parsed) = DomainName::parse(&name) else { return Ok(None) };
-        let Some((_, now)) = host::by_name(self.db, &parsed)? else { return Ok(None) };
+        let Some(now) = self.present_host(&name)? else { return Ok(None) };
         let new_name = (former != name).then(|| former.to_owned());
         let add = HostAddRem { addresses: addresses.to_vec(), statuses: words(statuses) };
         let rem = HostAddRem { addresses: now.addresses, statuses: Vec::new() };
         Ok(Some(Command::HostUpdate(Box::new(HostUpdate { name, add, rem, new_name }))))
     }
 
-    /// A version that is only kept for a mail or for a case doesn't count.
-    fn former_data(&self, key: VersionKey) -> Result<Option<UpdatedContactData>, PlanError> {
+    fn present_host(&self, name: &str) -> Result<Option<Host>, StorageError> {
+        let Ok(name) = DomainName::parse(name) else { return Ok(None) };
+        Ok(host::by_name(self.db, &name)?.map(|(_, host)| host))
+    }
+
+    /// Only staff name the sponsor of a new object.
+    fn sponsor(&self, id: RegistrarId) -> Result<Option<String>, StorageError> {
+        self.author.is_operator().then(|| registrar::handle_of(self.db, id)).transpose()
+    }
+
+    fn present_contact(&self, handle: &str) -> Result<Option<(Contact, ContactData)>, PlanError> {
+        let Some((_, contact)) = contact::by_handle(self.db, handle)? else { return Ok(None) };
         let repository = repository_settings::load(self.db)?;
-        let days = repository.settings.retention.former_contact_days;
-        let now = Timestamp(self.db.header().state_time);
-        let version =
-            self.db.get(&FORMER_CONTACT, &key)?.filter(|it| days > 0 && now < it.ended.plus_days(days));
-        let (Some(version), Some(contact)) = (version, self.db.get(&CONTACT, &key.0)?) else {
+        let data = contact::open(self.keys, &repository.name, &contact.handle, &contact.sealed)?;
+        Ok(Some((contact, data)))
+    }
+
+    /// With the contact's handle.
+    fn former_data(&self, key: VersionKey) -> Result<Option<(String, ContactData)>, PlanError> {
+        let Some(version) = former_data::restorable(self.db, key)? else { return Ok(None) };
+        let repository = repository_settings::load(self.db)?;
+        let data = contact::open(self.keys, &repository.name, &version.handle, &version.sealed)?;
+        Ok(Some((version.handle, data)))
+    }
+
+    fn updated_data(&self, handle: &str, key: VersionKey) -> Result<Option<UpdatedContactData>, PlanError> {
+        let Some(((contact, present), (_, former))) =
+            self.present_contact(handle)?.zip(self.former_data(key)?)
+        else {
             return Ok(None);
         };
-
-        let former = contact::open(self.keys, &repository.name, &version.handle, &version.sealed)?;
-        let current = contact::open(self.keys, &repository.name, &contact.handle, &contact.sealed)?;
+        let repository = repository_settings::load(self.db)?;
         Ok(Some(UpdatedContactData::new(
             self.keys,
             &repository,
             &contact,
-            &current,
+            &present,
             former,
             true,
             self.nonce,
         )?))
     }
 
-    fn handle(&self, id: ContactId) -> Result<Option<String>, StorageError> {
-        Ok(self.db.get(&CONTACT, &id)?.map(|contact| contact.handle))
+    fn new_contact(&self, key: VersionKey, sponsor: RegistrarId) -> Result<Option<Command>, PlanError> {
+        let Some((handle, data)) = self.former_data(key)? else { return Ok(None) };
+        let repository = repository_settings::load(self.db)?;
+        let data = PreparedContact::new(self.keys, &repository, &handle, (self.nonce)(), &data)?;
+        let create = ContactCreate::new(handle, data, self.no_authinfo()?);
+        Ok(Some(Command::ContactCreate(Box::new(ContactCreate {
+            sponsor: self.sponsor(sponsor)?,
+            ..create
+        }))))
+    }
+
+    /// An empty value has no salt and no strength.
+    fn no_authinfo(&self) -> Result<NewAuthInfo, SealError> {
+        NewAuthInfo::for_import(self.keys, Default::default(), "")
     }
 
     fn domain(&self, name: &str) -> Result<Option<(DomainName, Domain)>, StorageError> {
@@ -224,33 +297,34 @@ impl<R: Read> CommandBuilder<'_, R> {
     fn contacts(
         &self,
         name: &str,
-        target: &[(ContactRole, ContactId)],
+        target: &[(ContactRole, String)],
     ) -> Result<Option<DomainUpdate>, PlanError> {
         let Some((_, now)) = self.domain(name)? else { return Ok(None) };
+        let mut present = Vec::new();
+        for (role, id) in &now.contacts {
+            present.extend(self.db.get(&CONTACT, id)?.map(|contact| (*role, contact.handle)));
+        }
+
         let mut update = DomainUpdate::default();
-        for (role, id) in now.contacts.iter().filter(|link| !target.contains(link)) {
-            update.rem.contacts.extend(self.handle(*id)?.map(|handle| (*role, handle)));
-        }
-        for (role, id) in target.iter().filter(|link| !now.contacts.contains(link)) {
-            let Some(handle) = self.handle(*id)? else { return Ok(None) };
-            update.add.contacts.push((*role, handle));
-        }
+        update.add.contacts = target.iter().filter(|link| !present.contains(link)).cloned().collect();
+        update.rem.contacts = present.into_iter().filter(|link| !target.contains(link)).collect();
         Ok(Some(update))
     }
 
-    /// A deleted host was created again with a former name, and a new number.
-    fn host_name(&self, id: HostId, named_at: [JournalKey; 2]) -> Result<String, StorageError> {
-        if let Some(host) = self.db.get(&HOST, &id)? {
-            return Ok(host.name.to_string());
+    /// Each name once. `None`: one of the hosts is gone.
+    fn host_names(&self, hosts: &[Server]) -> Result<Option<Vec<String>>, StorageError> {
+        let mut names = Vec::new();
+        for server in hosts {
+            let name = match server {
+                Server::Object(id) => self.db.get(&HOST, id)?.map(|host| host.name.to_string()),
+                Server::Named(name) => self.present_host(name)?.map(|host| host.name.to_string()),
+            };
+            let Some(name) = name else { return Ok(None) };
+            if !names.contains(&name) {
+                names.push(name);
+            }
         }
-        let [first, second] = named_at;
-        if let Some(name) =
-            host_name_before(self.view, id, first)?.and_then(|name| DomainName::parse(&name).ok())
-            && host::by_name(self.db, &name)?.is_some()
-        {
-            return Ok(name.to_string());
-        }
-        Ok(host_name_before(self.view, id, second)?.unwrap_or_default())
+        Ok(Some(names))
     }
 
     /// Replaces all servers and all DNSSEC data in one update.
@@ -258,25 +332,25 @@ impl<R: Read> CommandBuilder<'_, R> {
         &self,
         name: &str,
         target: &DomainPrevious,
-        named_at: [JournalKey; 2],
+        hosts: &[Server],
     ) -> Result<Option<DomainUpdate>, PlanError> {
         let Some((name, now)) = self.domain(name)? else { return Ok(None) };
         let tld = tld::for_domain(self.db, &name)?;
-        let servers = |hosts: &[HostId], attributes: &[HostAttribute]| -> Result<NameServers, StorageError> {
+        let servers = |hosts: &[Server], attributes: &[HostAttribute]| -> Result<_, StorageError> {
             if tld.policy.hosts == HostModel::Attributes {
                 let all = attributes.iter().map(|server| (server.name.to_string(), server.addresses.clone()));
-                return Ok(NameServers::Attributes(all.collect()));
+                return Ok(Some(NameServers::Attributes(all.collect())));
             }
-            let names = hosts.iter().map(|id| self.host_name(*id, named_at));
-            Ok(NameServers::Objects(names.collect::<Result<_, _>>()?))
+            Ok(self.host_names(hosts)?.map(NameServers::Objects))
         };
 
+        let present = Vec::from_iter(now.hosts.iter().copied().map(Server::Object));
+        let rem = servers(&present, &now.attributes)?;
+        let add = servers(hosts, target.attributes.as_deref().unwrap_or_default())?;
+        let Some((rem, add)) = rem.zip(add) else { return Ok(None) };
         let mut update = DomainUpdate::default();
-        update.rem.hosts = servers(&now.hosts, &now.attributes)?;
-        update.add.hosts = servers(
-            target.hosts.as_deref().unwrap_or_default(),
-            target.attributes.as_deref().unwrap_or_default(),
-        )?;
+        update.rem.hosts = rem;
+        update.add.hosts = add;
 
         let ds = target.ds.clone().unwrap_or_default();
         let keys = target.keys.clone().unwrap_or_default();

@@ -4,6 +4,7 @@
 //! sends the plan in batches ([`BulkStep`]). Each change is an ordinary command in the author's name, with a journal row
 //! of its own. The record has a cursor, so any leader can plan again and continue.
 
+mod cancel;
 mod commands;
 mod plan;
 mod portfolio;
@@ -13,8 +14,9 @@ mod start;
 mod step;
 mod undo;
 
+pub use cancel::BulkCancel;
 pub use commands::PlanError;
-pub use review::{ChangeGroup, PlanReview, ReviewedItem, review, unknown_group};
+pub use review::{ChangeGroup, PlanReview, ReviewedItem, groups, review, unknown_exclusion};
 pub use runner::BulkRunner;
 pub use start::{BulkStart, BulkWork, Portfolio, RUNNING_MAX};
 pub(crate) use step::run_step;
@@ -81,6 +83,9 @@ words! {
         Refused = "refused" => "the rules refuse it; remove the cause, and start again",
         Failed = "failed" => "it met an internal error; run `namingo-admin data check`",
         Unconfirmed = "unconfirmed" => "the data is back, but the former e-mail address counts only once its owner confirms it",
+        NameTaken = "name_taken" => "another host has its former name, and its domains move there; delete it if nobody wants it",
+        TransferEnded = "transfer_ended" => "its transfer was rejected or cancelled; the gaining registrar must request it again",
+        AuthInfoCleared = "authinfo_cleared" => "its authInfo was cleared, and the former one is not kept; set a new one if it is needed",
     }
     /// What happened, and what to do instead.
     pub fn advice;
@@ -111,6 +116,8 @@ pub struct BulkJob {
     pub left: u64,
     /// How many items the leader expects in all; `None` before the first batch.
     pub total: Option<u64>,
+    #[serde(with = "storage::Since::<6>")]
+    pub is_cancelled: bool,
 }
 
 impl Record for BulkJob {}
@@ -150,4 +157,23 @@ pub fn by_number(db: &impl Read, number: u64) -> Result<Option<BulkJob>, Storage
 /// The numbers of the jobs that are not finished, those of staff first.
 pub fn running(db: &impl Read) -> Result<Vec<u64>, StorageError> {
     db.keys(&BULK_RUNNING, ..).map(|key| key.map(|(_, number)| number)).collect()
+}
+
+/// The undos of a registrar's changes that began at `since` or later, the newest first.
+pub fn undos_since(
+    db: &impl Read,
+    registrar: RegistrarId,
+    since: Timestamp,
+) -> Result<Vec<(u64, BulkJob)>, StorageError> {
+    let mut all = Vec::new();
+    for row in db.range_rev(&BULK_JOB, ..) {
+        let (number, job) = row?;
+        if job.started < since {
+            break;
+        }
+        if job.order.work.kind() == BulkKind::Undo && job.order.work.registrar() == Some(registrar) {
+            all.push((number, job));
+        }
+    }
+    Ok(all)
 }

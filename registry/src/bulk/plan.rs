@@ -1,8 +1,11 @@
 //! The plan of a bulk job: for each field of each object, the value that it should get, or why it is left.
 
-use super::{BulkField, BulkPosition, BulkStart, BulkWork, LeftReason, PlanError, portfolio, undo};
+use super::{
+    BulkField, BulkPosition, BulkStart, BulkWork, LeftReason, PlanError, portfolio,
+    undo::{self, HostOutlook, UndoScopes},
+};
 use crate::{
-    ContactId, RegistrarId,
+    Actor, HostId, RegistrarId,
     audit::history::{ChangedObject, ObjectKind},
     contact::ContactRole,
     domain::{DomainPrevious, DomainUpdate},
@@ -13,12 +16,13 @@ use crate::{
 use ring::digest::{SHA256, digest};
 use serde::Serialize;
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    cell::RefCell,
+    collections::{BTreeMap, btree_map::Entry},
     net::IpAddr,
 };
 use storage::{View, codec};
 
-/// What an item should bring about. Hosts and contacts have their numbers, since earlier items may rename them.
+/// What an item should bring about. It is turned into a command on the state that the earlier items have left.
 #[derive(Clone, Debug)]
 pub(super) enum Target {
     Leave(LeftReason),
@@ -42,16 +46,43 @@ pub(super) enum Target {
         sponsor: RegistrarId,
         addresses: Vec<IpAddr>,
     },
+    /// A host has this name. One that exists gets the addresses only if `overwrites`.
+    FormerHost {
+        sponsor: RegistrarId,
+        addresses: Vec<IpAddr>,
+        overwrites: bool,
+    },
     /// A reference, never a copy, so that an erasure wins.
     ContactData(VersionKey),
-    Registrant(Option<ContactId>),
-    Contacts(Vec<(ContactRole, ContactId)>),
-    /// Former servers, DS records and keys. A deleted host goes by the name that it had before one of these rows.
+    /// A contact has this handle and this data.
+    FormerContact {
+        key: VersionKey,
+        sponsor: RegistrarId,
+    },
+    Registrant(Option<String>),
+    Contacts(Vec<(ContactRole, String)>),
+    /// The former host attributes, DS records and keys, and what stands for the former host objects.
     Delegation {
         values: Box<DomainPrevious>,
-        named_at: [JournalKey; 2],
+        hosts: Vec<Server>,
     },
     Update(Box<DomainUpdate>),
+}
+
+impl Target {
+    /// Whether it wins if several objects have had the same name, and so have items at the same position.
+    fn has_priority(&self) -> bool {
+        matches!(self, Target::FormerHost { overwrites: true, .. } | Target::FormerContact { .. })
+    }
+}
+
+/// A name server that a domain should get.
+#[derive(Clone, Debug)]
+pub(super) enum Server {
+    /// This host, which an earlier item may rename.
+    Object(HostId),
+    /// Whichever host has this name by then.
+    Named(String),
 }
 
 /// The changes that gave a field the same new value.
@@ -81,7 +112,8 @@ pub(super) struct ObjectPlan {
     /// The name that its items have.
     pub name: String,
     pub items: BTreeMap<BulkPosition, Target>,
-    pub groups: BTreeSet<Group>,
+    /// The groups of its selected changes, and whether those are all undone already.
+    pub groups: BTreeMap<Group, bool>,
 }
 
 impl ObjectPlan {
@@ -90,7 +122,7 @@ impl ObjectPlan {
             kind: object.kind,
             name: object.name.clone(),
             items: BTreeMap::new(),
-            groups: BTreeSet::new(),
+            groups: BTreeMap::new(),
         }
     }
 
@@ -98,6 +130,10 @@ impl ObjectPlan {
         let is_change = !matches!(target, Target::Leave(_));
         let position = BulkPosition { field, kind: self.kind, object: self.name.clone(), is_change };
         self.items.entry(position).or_insert(target);
+    }
+
+    pub fn note(&mut self, group: Group, is_undone: bool) {
+        *self.groups.entry(group).or_insert(true) &= is_undone;
     }
 
     pub fn leave(&mut self, field: BulkField, reason: LeftReason) {
@@ -109,48 +145,69 @@ impl ObjectPlan {
 pub(super) struct Planner<'p> {
     pub view: &'p View,
     pub order: &'p BulkStart,
-    /// No earlier journal row matters.
+    /// Whose job it is; `None`: staff's.
+    pub registrar: Option<RegistrarId>,
+    /// No earlier journal row is selected.
     pub since: JournalKey,
+    /// `None` for other work than an undo.
+    scopes: Option<UndoScopes>,
+    /// Many domains share a host.
+    pub outlooks: RefCell<BTreeMap<HostId, HostOutlook>>,
 }
 
 /// All items of a job, each with the object that it was planned for.
 pub(super) type Plan = BTreeMap<BulkPosition, (ChangedObject, Target)>;
 
 impl<'p> Planner<'p> {
-    pub fn new(view: &'p View, order: &'p BulkStart) -> Result<Planner<'p>, PlanError> {
+    pub fn new(view: &'p View, order: &'p BulkStart, author: &Actor) -> Result<Planner<'p>, PlanError> {
         let since = match &order.work {
             BulkWork::Undo { selection, .. } => selection.first_key(view)?,
             _ => (order.reviewed.saturating_add(1), 0),
         };
-        Ok(Planner { view, order, since })
+        let scopes = UndoScopes::load(view, order)?;
+        Ok(Planner {
+            view,
+            order,
+            registrar: author.registrar(),
+            since,
+            scopes,
+            outlooks: RefCell::default(),
+        })
     }
 
-    /// `on_group` gets each group of each object, with the object's name.
-    pub fn plan_all(&self, mut on_group: impl FnMut(Group, &str)) -> Result<Plan, PlanError> {
-        let objects = match &self.order.work {
-            BulkWork::Undo { selection, .. } => undo::objects(self, selection)?,
-            BulkWork::Restore { portfolio }
-            | BulkWork::NameServer { portfolio, .. }
-            | BulkWork::Contact { portfolio, .. } => portfolio::objects(self, portfolio)?,
+    /// `on_object` gets each object with its groups.
+    pub fn plan_all(
+        &self,
+        mut on_object: impl FnMut(&ChangedObject, BTreeMap<Group, bool>),
+    ) -> Result<Plan, PlanError> {
+        let objects = match (&self.scopes, self.order.work.portfolio()) {
+            (Some(scopes), _) => undo::objects(self, scopes)?,
+            (None, Some(portfolio)) => portfolio::objects(self, portfolio)?,
+            (None, None) => return Ok(Plan::new()),
         };
 
         let mut all = Plan::new();
         for object in objects {
             let plan = self.plan(&object)?;
-            plan.groups.into_iter().for_each(|group| on_group(group, &object.name));
+            on_object(&object, plan.groups);
             for (position, target) in plan.items {
-                all.entry(position).or_insert_with(|| (object.clone(), target));
+                match all.entry(position) {
+                    Entry::Vacant(free) => drop(free.insert((object.clone(), target))),
+                    Entry::Occupied(mut taken) if target.has_priority() && !taken.get().1.has_priority() => {
+                        taken.insert((object.clone(), target));
+                    }
+                    Entry::Occupied(_) => {}
+                }
             }
         }
         Ok(all)
     }
 
     pub fn plan(&self, object: &ChangedObject) -> Result<ObjectPlan, PlanError> {
-        match &self.order.work {
-            BulkWork::Undo { selection, excluded } => undo::plan(self, selection, excluded, object),
-            BulkWork::Restore { portfolio }
-            | BulkWork::NameServer { portfolio, .. }
-            | BulkWork::Contact { portfolio, .. } => portfolio::plan(self, portfolio, object),
+        match (&self.scopes, self.order.work.portfolio()) {
+            (Some(scopes), _) => undo::plan(self, scopes, object),
+            (None, Some(portfolio)) => portfolio::plan(self, portfolio, object),
+            (None, None) => Ok(ObjectPlan::new(object)),
         }
     }
 }

@@ -3,12 +3,13 @@
 use super::{
     BulkAction, BulkField, BulkKind, BulkResult, BulkStart, BulkWork, LeftReason, PlanError,
     commands::CommandBuilder,
-    plan::{Group, Planner},
+    plan::{Group, Plan, Planner},
     step::Execution,
     unfinished,
 };
 use crate::{
-    Actor, Command, ContactId, HostId, RegistrarId, Timestamp,
+    Actor, Command, ContactId, DomainName, HostId, RegistrarId, Timestamp,
+    audit::history::{DomainLoss, losses},
     billing::{Currency, Money},
     crypto::seal::{Keys, NONCE_BYTES},
     domain::{self, NameServers},
@@ -26,7 +27,7 @@ use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
 };
-use storage::{Read, StorageError, View};
+use storage::{Read, StorageError, Tx, View};
 
 /// How many objects of a group are named.
 const EXAMPLES_MAX: usize = 3;
@@ -45,6 +46,8 @@ pub struct PlanReview {
     pub verifications: u64,
     /// How many domains get other name servers, and keep their DS records.
     pub signed: u64,
+    /// The delegated domains that would leave the zone.
+    pub undelegated: BTreeSet<DomainName>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +56,9 @@ pub struct ChangeGroup {
     pub key: u64,
     pub field: BulkField,
     pub value: Vec<String>,
+    /// How many objects still have these changes, and how many an earlier undo has put back.
     pub objects: u64,
+    pub undone: u64,
     pub examples: Vec<String>,
     pub is_excluded: bool,
 }
@@ -73,21 +78,9 @@ pub fn review(
     keys: &Keys,
     at: Timestamp,
 ) -> Result<PlanReview, PlanError> {
-    let mut members: BTreeMap<Group, (u64, Vec<String>)> = BTreeMap::new();
-    let plan = Planner::new(view, order)?.plan_all(|group, name| {
-        let (count, examples) = members.entry(group).or_default();
-        *count += 1;
-        examples.extend((examples.len() < EXAMPLES_MAX).then(|| name.to_owned()));
-    })?;
-
-    let mut review = PlanReview::default();
-    for (group, (objects, examples)) in members {
-        let key = group.key();
-        let is_excluded = matches!(&order.work, BulkWork::Undo { excluded, .. } if excluded.contains(&key));
-        let value = group_value(view, &group)?;
-        review.groups.push(ChangeGroup { key, field: group.field, value, objects, examples, is_excluded });
-    }
-    review.groups.sort_by_key(|group| Reverse(group.objects));
+    let (plan, mut groups) = plan_with_groups(view, order, author)?;
+    groups.retain(|group| group.objects > 0);
+    let mut review = PlanReview { groups, ..PlanReview::default() };
 
     let (mut tx, _) = apply::begin_dry_run(view, at)?;
     let at = Timestamp(tx.header().state_time);
@@ -95,10 +88,11 @@ pub fn review(
     for ((position, (_, target)), index) in plan.into_iter().zip(view.header().index + 1..) {
         // Nothing that is sealed here leaves the draft.
         let nonce: fn() -> [u8; NONCE_BYTES] = || [0; NONCE_BYTES];
-        let builder = CommandBuilder { db: &tx, view, author, reason: &order.reason, keys, nonce };
+        let builder = CommandBuilder { db: &tx, author, reason: &order.reason, keys, nonce };
         let change = match builder.action(&position, &target, None)? {
-            BulkAction::Change(change) => change,
-            BulkAction::Leave(reason) => {
+            None => continue,
+            Some(BulkAction::Change(change)) => change,
+            Some(BulkAction::Leave(reason)) => {
                 let result = BulkResult { position, left: Some(reason), refusal: None };
                 review.items.push(ReviewedItem { result, value: Vec::new() });
                 continue;
@@ -127,27 +121,76 @@ pub fn review(
     Ok(review)
 }
 
-/// A key that an undo leaves out, although its selection has no such group.
-pub fn unknown_group(view: &View, order: &BulkStart) -> Result<Option<u64>, PlanError> {
-    let BulkWork::Undo { excluded, .. } = &order.work else { return Ok(None) };
-    let mut unknown: BTreeSet<u64> = excluded.iter().copied().collect();
-    Planner::new(view, order)?.plan_all(|group, _| {
-        unknown.remove(&group.key());
+/// The selected changes of an undo by their new value, also those that are undone already. The largest group is first.
+pub fn groups(view: &View, order: &BulkStart, author: &Actor) -> Result<Vec<ChangeGroup>, PlanError> {
+    Ok(plan_with_groups(view, order, author)?.1)
+}
+
+fn plan_with_groups(
+    view: &View,
+    order: &BulkStart,
+    author: &Actor,
+) -> Result<(Plan, Vec<ChangeGroup>), PlanError> {
+    let mut members: BTreeMap<Group, (u64, u64, Vec<String>)> = BTreeMap::new();
+    let plan = Planner::new(view, order, author)?.plan_all(|object, groups| {
+        for (group, is_undone) in groups {
+            let (objects, undone, examples) = members.entry(group).or_default();
+            *(if is_undone { undone } else { objects }) += 1;
+            examples.extend((examples.len() < EXAMPLES_MAX).then(|| object.name.clone()));
+        }
     })?;
-    Ok(unknown.first().copied())
+
+    let mut groups = Vec::new();
+    for (group, (objects, undone, examples)) in members {
+        let key = group.key();
+        let is_excluded = matches!(&order.work, BulkWork::Undo { excluded, .. } if excluded.contains(&key));
+        let value = group_value(view, &group)?;
+        groups.push(ChangeGroup { key, field: group.field, value, objects, undone, examples, is_excluded });
+    }
+    groups.sort_by_key(|group| Reverse(group.objects + group.undone));
+    Ok((plan, groups))
+}
+
+/// A group's key, in hexadecimal, or a name that an undo leaves out, although its selection has no such thing.
+pub fn unknown_exclusion(
+    view: &View,
+    order: &BulkStart,
+    author: &Actor,
+) -> Result<Option<String>, PlanError> {
+    let BulkWork::Undo { excluded, .. } = &order.work else { return Ok(None) };
+    let keys = excluded.iter().map(|key| format!("{key:016x}"));
+    let names = order.excluded_names.iter().map(|name| name.to_ascii_lowercase());
+    let mut unknown: BTreeSet<String> = keys.chain(names).collect();
+
+    // A name that is left out has no groups.
+    let whole = BulkStart { excluded_names: Vec::new(), ..order.clone() };
+    Planner::new(view, &whole, author)?.plan_all(|object, groups| {
+        unknown.remove(&object.name);
+        for group in groups.keys() {
+            unknown.remove(&format!("{:016x}", group.key()));
+        }
+    })?;
+    Ok(unknown.pop_first())
 }
 
 impl PlanReview {
     /// Adds the effects of one change.
     fn count(
         &mut self,
-        db: &impl Read,
+        db: &Tx,
         order: &BulkStart,
         events: &[Event],
         fees: &mut BTreeMap<Currency, i64>,
     ) -> Result<(), StorageError> {
         let mut verifies = false;
         for event in events {
+            // A later change of the job can bring a domain back into the zone.
+            if let Event::Delegation { name } = event {
+                self.undelegated.remove(name);
+            }
+            let left = losses(db, event)?.into_iter().filter(|(_, loss)| *loss == DomainLoss::Delegation);
+            self.undelegated.extend(left.map(|(name, _)| name));
+
             match event {
                 Event::LedgerEntry(entry) => {
                     *fees.entry(entry.money.currency).or_default() -= entry.money.units;

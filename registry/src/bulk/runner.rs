@@ -33,7 +33,7 @@ impl BulkRunner {
     /// Plans the job. This reads all of its changes or domains, so it can take long.
     pub fn new(view: &View, number: u64) -> Result<BulkRunner, PlanError> {
         let plan = match by_number(view, number)? {
-            Some(job) => Planner::new(view, &job.order)?.plan_all(|_, _| {})?,
+            Some(job) => Planner::new(view, &job.order, &job.author)?.plan_all(|_, _| {})?,
             None => Plan::new(),
         };
         Ok(BulkRunner { number, plan, planned_at: view.header().index, first: None })
@@ -54,9 +54,9 @@ impl BulkRunner {
             self.plan.remove(cursor);
         }
 
-        let planner = Planner::new(view, &job.order)?;
+        let planner = Planner::new(view, &job.order, &job.author)?;
         let builder =
-            CommandBuilder { db: view, view, author: &job.author, reason: &job.order.reason, keys, nonce };
+            CommandBuilder { db: view, author: &job.author, reason: &job.order.reason, keys, nonce };
         let mut items: Vec<BulkItem> = Vec::new();
         let mut obsolete = Vec::new();
         for (position, (object, target)) in &self.plan {
@@ -70,13 +70,8 @@ impl BulkRunner {
             let is_current = !position.is_change || revision.is_some_and(|row| row.0 <= self.planned_at);
             let target =
                 if is_current { Some(target.clone()) } else { plan_again(&planner, object, position)? };
-            match target {
-                Some(target) => {
-                    items.push(BulkItem {
-                        position: position.clone(),
-                        action: builder.action(position, &target, revision)?,
-                    });
-                }
+            match target.map(|target| builder.action(position, &target, revision)).transpose()?.flatten() {
+                Some(action) => items.push(BulkItem { position: position.clone(), action }),
                 None => obsolete.push(position.clone()),
             }
         }

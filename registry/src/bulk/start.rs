@@ -2,7 +2,7 @@
 
 use super::{BulkJob, BulkKind};
 use crate::{
-    DomainName, Refusal, RegistrarId, Reply, RuleError,
+    DomainName, Feature, Refusal, RegistrarId, Reply, RuleError,
     audit::selection::ChangeSelection,
     engine::{
         rule_and_context::{Rule, RuleContext},
@@ -10,7 +10,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// How many jobs of staff, and of each registrar, can run at a time.
 pub const RUNNING_MAX: u8 = 5;
@@ -23,6 +23,13 @@ pub struct BulkStart {
     pub waives_fees: bool,
     /// It is also the report of each restore.
     pub reason: String,
+    /// Whether an undo is planned as of [`crate::Feature::ConvergingUndo`]. That can do more, so an order from before keeps
+    /// the planning that was reviewed.
+    #[serde(with = "storage::Since::<6>")]
+    pub is_converging: bool,
+    /// The domains, hosts and contacts that an undo leaves as they are.
+    #[serde(with = "storage::Since::<6>")]
+    pub excluded_names: Vec<String>,
 }
 
 /// The order is replicated: append only.
@@ -68,18 +75,38 @@ impl BulkWork {
         }
     }
 
+    /// `None` for an undo.
+    pub fn portfolio(&self) -> Option<&Portfolio> {
+        match self {
+            BulkWork::Undo { .. } => None,
+            BulkWork::Restore { portfolio }
+            | BulkWork::NameServer { portfolio, .. }
+            | BulkWork::Contact { portfolio, .. } => Some(portfolio),
+        }
+    }
+
     /// The registrar whose changes or domains it is about.
     pub fn registrar(&self) -> Option<RegistrarId> {
         match self {
             BulkWork::Undo { selection, .. } => selection.registrar,
-            BulkWork::Restore { portfolio }
-            | BulkWork::NameServer { portfolio, .. }
-            | BulkWork::Contact { portfolio, .. } => portfolio.registrar,
+            _ => self.portfolio()?.registrar,
         }
     }
 }
 
 impl BulkStart {
+    /// An order at the usual prices, planned in the newest way that the cluster's feature level has.
+    pub fn new(db: &impl Read, work: BulkWork, reviewed: u64) -> Result<BulkStart, StorageError> {
+        Ok(BulkStart {
+            is_converging: work.kind() == BulkKind::Undo && Feature::ConvergingUndo.is_on(db)?,
+            work,
+            reviewed,
+            waives_fees: false,
+            reason: String::new(),
+            excluded_names: Vec::new(),
+        })
+    }
+
     /// Checks that a registrar orders only work on its own domains or on one of its bulk actions, at the usual prices.
     ///
     /// # Errors
@@ -128,6 +155,7 @@ impl Rule for BulkStart {
             changed: 0,
             left: 0,
             total: None,
+            is_cancelled: false,
         };
         ctx.insert(&BULK_JOB, &number, &job)?;
         ctx.add(&BULK_RUNNING, &(owner, number))?;

@@ -58,8 +58,9 @@ impl BulkStep {
 }
 
 impl BulkItem {
-    /// Whether a job of this kind can have planned it.
-    fn fits(&self, kind: BulkKind) -> bool {
+    /// Whether a job with this order can have planned it.
+    fn fits(&self, order: &BulkStart) -> bool {
+        let kind = order.work.kind();
         let BulkAction::Change(change) = &self.action else { return true };
         let ends_transfer =
             |op| kind == BulkKind::Undo && matches!(op, TransferOp::Reject | TransferOp::Cancel);
@@ -70,6 +71,7 @@ impl BulkItem {
             Command::DomainDelete(_) | Command::HostUpdate(_) | Command::ContactUpdate(_) => {
                 kind == BulkKind::Undo
             }
+            Command::ContactCreate(_) => kind == BulkKind::Undo && order.is_converging,
             Command::DomainTransfer(transfer) => ends_transfer(transfer.op),
             Command::ContactTransfer(transfer) => ends_transfer(transfer.op),
             _ => false,
@@ -89,8 +91,7 @@ impl Rule for BulkStep {
         }
         let job =
             by_number(ctx, self.job)?.filter(|job| job.finished.is_none()).ok_or(RuleError::Superseded)?;
-        let kind = job.order.work.kind();
-        if self.items.len() > BulkStep::ITEMS_MAX || !self.items.iter().all(|item| item.fits(kind)) {
+        if self.items.len() > BulkStep::ITEMS_MAX || !self.items.iter().all(|item| item.fits(&job.order)) {
             return Err(Refusal::NotOperator.into());
         }
 
@@ -194,6 +195,7 @@ impl BulkChange {
             }
 
             ctx.is_staff_undo = author.is_operator() && order.work.kind() == BulkKind::Undo;
+            ctx.undoes_deletion = order.is_converging && order.work.kind() == BulkKind::Undo;
             ctx.terms.waives_fee = order.waives_fees;
             let reply = rule.apply(ctx)?;
             billing::post_charges(ctx, rule, reply)

@@ -4,6 +4,7 @@
 //! node does that, and puts the result into the command as an [`IdentityCheck`].
 
 use super::{Contact, PublicContact, by_handle, load_linked, open};
+use crate::verification::Claim;
 use crate::{
     Command, ContactId, DomainName, ObjectId, Refusal, RuleError,
     billing::Purchase,
@@ -15,7 +16,7 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, StorageError, codec};
 use words::words;
 
@@ -71,7 +72,10 @@ impl IdentityCheck {
                 | Command::ApplicationUpdate(_)
                 | Command::CommandWithTerms(_)
         );
-        let requires = |policy: &Policy| policy.registrant_identity.is_required();
+        let is_contact_update = matches!(command, Command::ContactUpdate(_));
+        let requires = |policy: &Policy| {
+            policy.registrant_identity.is_required() || policy.approval_covers_registrant && is_contact_update
+        };
         Ok(concerns_registrant && tld::any_policy(db, requires)?)
     }
 
@@ -101,6 +105,12 @@ impl IdentityCheck {
                 if let Some(data) = update.data.as_mut().filter(|data| data.changes_identity) {
                     data.identity = IdentityCheck::new(db, keys, &update.handle, &data.data.sealed)?;
                 }
+                if let Some(data) = &mut update.data
+                    && tld::any_policy(db, |policy| policy.approval_covers_registrant)?
+                {
+                    data.changes_organization =
+                        changes_organization(db, keys, &update.handle, &data.data.sealed)?;
+                }
             }
             _ => {}
         }
@@ -123,6 +133,43 @@ impl IdentityCheck {
             patterns.map(|pattern| (pattern.to_string(), pattern.matches(&identity.number))).collect();
         Ok(Some(IdentityCheck { data: fingerprint(sealed), patterns }))
     }
+}
+
+/// `None`: there is no such contact, or this node can't open it.
+fn changes_organization(
+    db: &impl Read,
+    keys: &Keys,
+    handle: &str,
+    new: &Sealed,
+) -> Result<Option<bool>, RuleError> {
+    let Some((_, old)) = by_handle(db, handle)? else { return Ok(None) };
+    let repository = repository_settings::load(db)?.name;
+    let organizations = |sealed| {
+        let data = open(keys, &repository, &old.handle, sealed).ok()?;
+        Some(BTreeSet::from_iter(data.postal.into_iter().filter_map(|postal| postal.org)))
+    };
+    Ok(organizations(&old.sealed).zip(organizations(new)).map(|(old, new)| old != new))
+}
+
+/// Checks that an update doesn't turn a registrant that staff have approved into somebody else.
+pub(super) fn ensure_same_if_approved(
+    db: &impl Read,
+    id: ContactId,
+    old: &Contact,
+    update: &super::UpdatedContactData,
+) -> Result<(), RuleError> {
+    let tlds = db.cached(TLD.meta(), TldCache::load)?;
+    for (tld_name, _) in tlds.names().filter(|(_, tld)| tld.policy.approval_covers_registrant) {
+        if !is_registrant_in(db, id, &tld_name)? {
+            continue;
+        }
+        // The node has prepared the command before the policy changed.
+        let changes_organization = update.changes_organization.ok_or(RuleError::Superseded)?;
+        if changes_organization || update.changes_identity || update.changed.has(Claim::Name) {
+            return Err(Refusal::RegistrantApproved { object: old.handle.clone() }.into());
+        }
+    }
+    Ok(())
 }
 
 /// Checks that a contact may become the registrant of a domain in a TLD.

@@ -64,6 +64,9 @@ pub struct UpdatedContactData {
     /// Set by [`IdentityCheck::attach`].
     #[serde(with = "storage::Since::<3>")]
     pub identity: Option<IdentityCheck>,
+    /// Set by [`IdentityCheck::attach`], if a TLD's approval covers the registrant.
+    #[serde(with = "storage::Since::<6>")]
+    pub changes_organization: Option<bool>,
 }
 
 /// The e-mail address of an update, compared with those that the contact has.
@@ -138,6 +141,7 @@ impl UpdatedContactData {
             refuted,
             changes_identity: old.identity != new.identity,
             identity: None,
+            changes_organization: None,
         })
     }
 }
@@ -207,6 +211,9 @@ impl Rule for ContactUpdate {
                 return Err(Refusal::ContactInvalid { fault: *error }.into());
             }
             identity_number::ensure_still_eligible(ctx, id, &old, data)?;
+            if ctx.by.registrar().is_some() {
+                identity_number::ensure_same_if_approved(ctx, id, &old, data)?;
+            }
             self.apply_data(ctx, data, &mut new)?;
         }
 

@@ -135,6 +135,7 @@ impl Rule for DisclosureApprove {
         if ctx.by.user_name().is_none_or(|name| *name == *proposal.by) {
             return Err(Refusal::TwoUsersRequired.into());
         }
+        auth::ensure_not_program(ctx, ctx.by)?;
         let mut new = old.clone();
         let deciders = vec![proposal.by, decider_name(ctx.by)];
         decide(ctx, self.number, &mut new, proposal.fields, self.copy.as_ref(), deciders)?;

@@ -29,6 +29,11 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use storage::Read;
 
+/// The journal's name for the expiry of a domain that stays in the zone.
+pub(crate) const EXPIRE_IN_ZONE_TASK: &str = "expire_in_zone";
+/// The journal's name for the deletion of a domain that its registrar has cancelled.
+pub(crate) const DELETE_AT_EXPIRY_TASK: &str = "delete_at_expiry";
+
 /// The stage of a domain's lifecycle, and when it ends. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DomainStage {
@@ -112,6 +117,15 @@ impl Domain {
             || self.open_graces(at).any(|grace| grace.service == BillableService::Create)
     }
 
+    /// Whether its registrar has cancelled it for the end of its term. Some set `clientRenewProhibited` as part of an
+    /// ordinary lock, so any prohibition of deletes wins.
+    pub fn is_cancelled(&self, policy: &Policy) -> bool {
+        policy.delete_at_expiry
+            && self.statuses.has(Status::ClientRenewProhibited)
+            && !self.statuses.iter().any(Status::prohibits_delete)
+            && !self.stage.is_deleted()
+    }
+
     pub fn is_due(&self, at: Timestamp) -> bool {
         self.next_task().is_some_and(|next| next.at <= at)
     }
@@ -156,10 +170,12 @@ pub(crate) fn run_task(
             purge(ctx, name, old).map(|()| "create_deadline")
         }
         (DomainStage::Active, _) if super::is_exempt(ctx, name)? => renew_exempt(ctx, name, old, &tld),
-        (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),
-        (DomainStage::Active, AtExpiry::Hold) | (DomainStage::Expired { .. }, _) => {
-            expire(ctx, name, old, &tld)
+        (DomainStage::Active | DomainStage::Expired { .. }, AtExpiry::Renew)
+            if !old.is_cancelled(&tld.policy) =>
+        {
+            auto_renew(ctx, name, old, &tld)
         }
+        (DomainStage::Active | DomainStage::Expired { .. }, _) => expire(ctx, name, old, &tld),
         (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, DeletedBy::Scheduler),
         (DomainStage::PendingRestore { deleted_by, .. }, _) => {
             auto_delete(ctx, name, old, &tld, deleted_by.clone())
@@ -247,6 +263,15 @@ fn expire(
     old: &Domain,
     tld: &Tld,
 ) -> Result<&'static str, RuleError> {
+    let is_cancelled = old.is_cancelled(&tld.policy);
+    if old.stage == DomainStage::Active && tld.policy.expired_zone_days > 0 && !is_cancelled {
+        let until = tld.defer(ctx.at.plus_days(tld.policy.expired_zone_days));
+        let mut new = Domain { stage: DomainStage::Expired { until }, ..old.clone() };
+        write(ctx, name, Some(old), Some(&mut new))?;
+        let domain = new.state(ctx, name, tld, ctx.at)?;
+        ctx.notify(old.sponsor, PollMessage::DomainExpiredInZone { domain, until });
+        return Ok(EXPIRE_IN_ZONE_TASK);
+    }
     if let Some(until) = tld.paused_until(ctx.at) {
         write(
             ctx,
@@ -255,6 +280,17 @@ fn expire(
             Some(&mut Domain { stage: DomainStage::Expired { until }, ..old.clone() }),
         )?;
         return Ok(tld::DEFER_TASK);
+    }
+
+    if is_cancelled {
+        // Registrars cancel the names of customers who are leaving, so a transfer that was requested in time decides first.
+        if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.requested < old.expiry) {
+            let stage = DomainStage::Expired { until: transfer.action };
+            write(ctx, name, Some(old), Some(&mut Domain { stage, ..old.clone() }))?;
+            return Ok(tld::DEFER_TASK);
+        }
+        let task = auto_delete(ctx, name, old, tld, DeletedBy::Scheduler)?;
+        return Ok(if task == "auto_delete" { DELETE_AT_EXPIRY_TASK } else { task });
     }
 
     let wait = tld.policy.expired_hold_days;

@@ -40,6 +40,8 @@ words! {
         SuspensionPending = "suspension_pending",
         /// Staff review the registrant's evidence.
         InReview = "in_review",
+        /// Its registrar has cancelled it for the end of its term.
+        Cancelled = "cancelled",
         Expiring = "expiring",
         NoNameServers = "no_name_servers",
         /// A status prohibits updates.
@@ -63,6 +65,8 @@ pub enum NextEvent {
     /// It is exempt from expiry.
     RenewedFree,
     Expires,
+    /// Its registrar has cancelled it.
+    DeletedAtExpiry,
     /// It has expired earlier.
     LeavesZone,
     CreateRejected,
@@ -103,6 +107,7 @@ pub fn name_state(db: &View, name: &DomainName) -> Result<NameState, StorageErro
     let case = verification::case_affecting(db, name, &domain, &tld.policy)?;
     let at_expiry = match tld.policy.at_expiry {
         _ if is_exempt(db, name)? => NextEvent::RenewedFree,
+        _ if domain.is_cancelled(&tld.policy) => NextEvent::DeletedAtExpiry,
         AtExpiry::Renew => NextEvent::Renewed,
         AtExpiry::Hold => NextEvent::Expires,
     };
@@ -110,6 +115,14 @@ pub fn name_state(db: &View, name: &DomainName) -> Result<NameState, StorageErro
     let warns_until = view::state_time(db).plus_ms(EXPIRY_WARNING_MS);
     let mut conditions =
         own_conditions(&domain, at_expiry == NextEvent::Expires && domain.expiry < warns_until);
+    if at_expiry == NextEvent::DeletedAtExpiry {
+        let end = match domain.stage {
+            DomainStage::Expired { until } | DomainStage::OnHold { until } => until,
+            _ => tld.defer(domain.expiry),
+        };
+        conditions.retain(|(condition, _)| *condition != NameCondition::ExpiredInZone);
+        conditions.push((NameCondition::Cancelled, Some(end)));
+    }
     match &case {
         Some(case) => conditions.extend(case_conditions(case, &domain)),
         // A domain that is pending restore stays out of the zone, but the case's deadline doesn't apply to it.
@@ -163,7 +176,9 @@ fn own_conditions(domain: &Domain, expires_soon: bool) -> Vec<(NameCondition, Op
 }
 
 fn case_conditions(case: &VerificationCase, domain: &Domain) -> Vec<(NameCondition, Option<Timestamp>)> {
-    let deadline = (!case.needs_staff()).then_some(case.deadline());
+    // A verification case deletes no domain that the registry has locked.
+    let is_kept = case.is_suspended() && domain.statuses.has(Status::ServerDeleteProhibited);
+    let deadline = (!case.needs_staff() && !is_kept).then_some(case.deadline());
     let own = match () {
         () if case.is_suspended() => Some(NameCondition::Suspended),
         () if case.suspends(domain) => Some(NameCondition::AwaitsVerification),
@@ -186,11 +201,15 @@ fn next_of_domain(
     let event = match domain.stage {
         _ if task.kind == TaskKind::Transfer && is_approved => NextEvent::TransferApproved,
         _ if task.kind == TaskKind::Transfer => NextEvent::TransferRejected,
-        DomainStage::Active if at_expiry == NextEvent::Expires && tld.paused_until(task.at).is_some() => {
-            return Some((tld.defer(task.at), NextEvent::LeavesZone));
+        DomainStage::Active if at_expiry == NextEvent::Expires => {
+            let leaves = tld.defer(task.at.plus_days(tld.policy.expired_zone_days));
+            return Some((leaves, if leaves == task.at { at_expiry } else { NextEvent::LeavesZone }));
         }
-        DomainStage::Active => at_expiry,
-        DomainStage::Expired { .. } => NextEvent::LeavesZone,
+        DomainStage::Active if at_expiry == NextEvent::DeletedAtExpiry => {
+            return Some((tld.defer(task.at), at_expiry));
+        }
+        DomainStage::Expired { .. } if at_expiry == NextEvent::Expires => NextEvent::LeavesZone,
+        DomainStage::Active | DomainStage::Expired { .. } => at_expiry,
         DomainStage::PendingCreate(_) => NextEvent::CreateRejected,
         DomainStage::OnHold { .. } => NextEvent::DeletedAfterExpiry,
         DomainStage::PendingRestore { .. } => NextEvent::RestoreLapses,

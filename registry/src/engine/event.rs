@@ -114,7 +114,7 @@ pub enum StaffAlert {
     CaseDeadline { case: u64, category: crate::cases::Category, due: Timestamp },
     /// A registrar did not answer a referral in time.
     CaseUnanswered { case: u64 },
-    /// A registrar has redirected or removed unusually many delegations.
+    /// A registrar's domains change or leave unusually fast. `delegations` counts the changes.
     MassChange { registrar: String, since: Timestamp, delegations: u32 },
 }
 

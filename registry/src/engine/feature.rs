@@ -218,6 +218,19 @@ features! {
          goes.";
     TldPauses = 6, "A pause of a TLD moves its harmful deadlines. The sandbox has a sample of its poll message.";
     RestoreUntilPurge = 6, "Staff can restore a domain that is pending delete.";
+    ConvergingUndo = 6,
+        "A new undo passes earlier undos and changes that cancel out. It brings back deleted contacts, servers whose name \
+         is taken, and the years and charges that a deletion took back.";
+    CompleteFreeze = 6,
+        "A freeze ends the registrar's sessions, and stops DS automation and the confirmation of what was requested before.";
+    MassChangeIncidents = 6,
+        "The alarm for mass changes also counts DNSSEC data, authInfo, registrants and transfers. It stays open until \
+         staff close it.";
+    CctldRules = 6, "The sandbox has samples of the poll messages for a name that expires in the zone, and for a registrant's authInfo.";
+    AtomicCardPayments = 6, "One command posts a card payment or hands it to staff, so that it can't be both.";
+    NewTldDrafts = 6, "A draft can describe a TLD that doesn't exist yet.";
+    BouncePermission = 6, "The permission `mail.bounce` and the role `bounces` exist.";
+    WithheldRemovalNotices = 6, "A registrar gets a poll message when its removals are withheld, and when they are released.";
 }
 
 impl Feature {

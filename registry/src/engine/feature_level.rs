@@ -19,6 +19,7 @@ use crate::{
         tables::LEVEL,
     },
     reports::Figure,
+    zone::{ZoneDecide, ZoneDecision},
 };
 use serde::{Deserialize, Serialize, Serializer};
 use std::sync::OnceLock;
@@ -36,6 +37,9 @@ fn required_level(command: &Command) -> u8 {
         Command::DestinationSet(set) if set.channel == Channel::Tmdb => Feature::TmdbAccounts.level(),
         Command::DestinationRemove(remove) if remove.channel == Channel::Tmdb => {
             Feature::TmdbAccounts.level()
+        }
+        Command::ZoneDecide(ZoneDecide { decision: ZoneDecision::Release(_), .. }) => {
+            Feature::WithheldRemovalNotices.level()
         }
         Command::FiguresCount(count)
             if count.rows.values().any(|row| row.get(Figure::DeletedBeforeExpiry) != 0) =>
@@ -119,6 +123,10 @@ impl Rule for LevelRaise {
         }
         if begins(Feature::SizeIndexes) {
             crate::indexes::start(ctx)?;
+        }
+
+        if begins(Feature::BouncePermission) {
+            crate::auth::add_bounces_role(ctx)?;
         }
 
         match ctx.get(&LEVEL, &0)? {

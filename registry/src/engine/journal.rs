@@ -65,6 +65,15 @@ pub struct JournalRow {
 
 impl Record for JournalRow {}
 
+/// The first fields of a [`JournalRow`], in its order.
+#[derive(Deserialize)]
+struct JournalRowStart {
+    at: Timestamp,
+    due: Option<Timestamp>,
+    issued: Timestamp,
+    svtrid: SvTrid,
+}
+
 impl JournalRow {
     /// The fields that changed, with their old values, in words. Fields of objects other than the row's own are
     /// prefixed with the object. Hosts have their present names.
@@ -420,12 +429,12 @@ pub fn rebuild(tx: &mut Tx) -> Result<usize, StorageError> {
 }
 
 /// The commands whose outcomes are remembered now, newest first. The search ends at the first row that is too old: no
-/// remembered command can be before it.
+/// remembered command can be before it. After a mass renewal it passes millions of rows, so it decodes little of each.
 fn tail(db: &impl Read) -> Result<Vec<(SvTrid, Timestamp, JournalKey)>, StorageError> {
     let now = Timestamp(db.header().state_time);
     let mut found = Vec::new();
-    for item in db.range_rev(&JOURNAL, ..) {
-        let (key, row) = item?;
+    for item in db.first_fields_rev(&JOURNAL, ..) {
+        let (key, row): (JournalKey, JournalRowStart) = item?;
         if row.at.plus_ms(EXPIRES_MS + OUTCOME_RETENTION_MS) < now {
             break;
         }

@@ -588,6 +588,14 @@ refusals! {
     DeletedByCase { name: String, case: u64 } =>
         "deleted_by_case", 2304, None,
         "{name} was deleted by case {case}; to restore it anyway, name that case with --overrule-case";
+    ProgramCannotApprove { name: String } =>
+        "program_cannot_approve", 2201, None, "{name} is a program's account, which can't approve anything; ask a colleague";
+    RegistrantApproved { object: String } =>
+        "registrant_approved", 2306, None,
+        "{object}: the registry approves registrants in this TLD, so only it can replace or rename one; ask the registry";
+    RecentRegistrantChange { days: u16 } =>
+        "recent_registrant_change", 2304, None,
+        "the registrant or its e-mail address has changed in the last {days} days; ask the registrar for a transfer code";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -85,6 +85,8 @@ pub struct RuleContext<'t> {
     /// Whether the command is part of staff's undo. It may then change client statuses and rename a shared host, but
     /// can't pass a lock.
     pub(crate) is_staff_undo: bool,
+    /// Whether a restore also reverses what the deletion did to the years and the ledger.
+    pub(crate) undoes_deletion: bool,
     /// The number of the bulk action that the request names.
     pub(crate) bulk: Option<u64>,
 }
@@ -112,6 +114,7 @@ impl<'t> RuleContext<'t> {
             bulk: None,
             objects_changed: 0,
             is_staff_undo: false,
+            undoes_deletion: false,
         }
     }
 
@@ -186,6 +189,7 @@ impl<'t> RuleContext<'t> {
             bulk: self.bulk,
             objects_changed: 0,
             is_staff_undo: false,
+            undoes_deletion: false,
         };
 
         let result = rule(&mut ctx);

@@ -8,7 +8,7 @@ use crate::{
     indexes,
     tld::{self, HostModel},
 };
-use std::{collections::BTreeSet, fmt, ops::Bound};
+use std::{cmp::Reverse, collections::BTreeSet, fmt, ops::Bound};
 use storage::{Read, StorageError};
 
 /// How many links are read. A domain may use several of the hosts, so their counts can't be added.
@@ -45,6 +45,20 @@ pub fn dependents(db: &impl Read, name: &DomainName) -> Result<Dependents, Stora
         }
     }
     Ok(found)
+}
+
+/// Those of `names` that others depend on, the one with the most dependents first.
+pub fn with_dependents<'n>(
+    db: &impl Read,
+    names: impl IntoIterator<Item = &'n DomainName>,
+) -> Result<Vec<(&'n DomainName, Dependents)>, StorageError> {
+    let mut all = Vec::new();
+    for name in BTreeSet::from_iter(names) {
+        all.push((name, dependents(db, name)?));
+    }
+    all.retain(|(_, dependents)| dependents.domains > 0);
+    all.sort_by_key(|(_, dependents)| Reverse(dependents.domains));
+    Ok(all)
 }
 
 /// The registrable names with name servers below them. Only they can have dependents.

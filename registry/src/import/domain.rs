@@ -281,9 +281,13 @@ impl ImportedDomain {
             return DomainStage::PendingDelete { until: release, deleted_by };
         }
 
+        let leaves_zone = self.expiry.plus_days(policy.expired_zone_days);
+        if self.expiry <= at && at < leaves_zone {
+            return DomainStage::Expired { until: leaves_zone };
+        }
         if self.expiry <= at && policy.at_expiry == AtExpiry::Hold && policy.expired_hold_days > 0 {
             // nobody needs a message that it expired: that was some time ago
-            let until = self.expiry.plus_ms(i64::from(policy.expired_hold_days) * DAY_MS);
+            let until = leaves_zone.plus_ms(i64::from(policy.expired_hold_days) * DAY_MS);
             // The old registry has not deleted it, so its hold isn't over.
             let until =
                 Some(until).filter(|until| !Feature::ImportRestartsPeriods.is_on_at(level) || *until > at);

@@ -32,6 +32,8 @@ pub use phase::{CLAIMS, PhaseKind, PhaseName, ensure_phase};
 pub use registration::LaunchRegistration;
 pub(crate) use registration::{forget_registration, record_registration, report_approved};
 pub use release::{CLAIMS_DAYS, FormerLabelRules, ReleaseClaims, release_needs_claims};
-pub(crate) use release::{has_recent_release, record_policy_change, record_release};
+pub(crate) use release::{
+    has_recent_release, record_policy_change, record_release, record_released_own_names,
+};
 pub use signed_mark::{MarkError, SignedMark, ValidatorCertificate};
 pub use update_and_delete::{ApplicationDelete, ApplicationUpdate};

@@ -12,7 +12,7 @@ use crate::{
         tables::{FORMER_LABEL_RULES, LABEL_CLAIMS, LABEL_ENTRY, RELEASE_CLAIMS},
     },
     idn,
-    tld::{self, LabelLength, LabelPattern, Policy, Tld},
+    tld::{self, DnsPolicy, LabelLength, LabelPattern, Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -155,7 +155,7 @@ fn is_withheld(
     let LabelLength(min, max) = tld.policy.label_length;
     Ok(!(usize::from(min)..=usize::from(max)).contains(&length)
         || tld.policy.idn_only && unicode.is_none()
-        || tld.policy.dns.has_records_in(name.as_str().as_bytes())
+        || tld::is_own_name(db, tld, name)?
         || tld::entry_with_variants(db, tld, label, variants)?.is_some_and(|entry| entry.kind.is_some()))
 }
 
@@ -186,6 +186,26 @@ pub(crate) fn record_release(
     extend_tld_claims(ctx, tld.id, until)
 }
 
+/// Begins the claims of the names that the `dns` key of `zone` mentions no longer. They may be in other TLDs.
+pub(crate) fn record_released_own_names(
+    ctx: &mut RuleContext<'_>,
+    zone: &DomainName,
+    old: &DnsPolicy,
+    new: &DnsPolicy,
+) -> Result<(), StorageError> {
+    if !Feature::OwnNamesReserved.is_on(ctx)? {
+        return Ok(());
+    }
+    let kept = tld::own_names(ctx, zone, new)?;
+    for name in tld::own_names(ctx, zone, old)?.difference(&kept) {
+        let Some(parent) = name.suffixes().find(|it| name.is_child_of(it)) else { continue };
+        if let Some(tld) = tld::by_name(ctx, &parent)? {
+            record_release(ctx, tld.id, name.label(), ctx.at)?;
+        }
+    }
+    Ok(())
+}
+
 /// Begins the claims of the names that a new policy releases.
 pub(crate) fn record_policy_change(
     ctx: &mut RuleContext<'_>,
@@ -193,6 +213,7 @@ pub(crate) fn record_policy_change(
     old: &Tld,
     new: &Policy,
 ) -> Result<(), StorageError> {
+    record_released_own_names(ctx, name, &old.policy.dns, &new.dns)?;
     let at = ctx.at;
     if !applies(ctx, old, new, at)? {
         return Ok(());

@@ -149,6 +149,25 @@ pub enum PollMessage {
         until: Timestamp,
         is_outage: bool,
     },
+    /// Only text: a zone's guard withholds so many of the registrar's holds and deletions, or staff have released them.
+    RemovalsWithheld {
+        tld: String,
+        #[serde(with = "storage::Since::<6>")]
+        names: u64,
+        is_released: bool,
+    },
+    /// `infData`, changePoll `custom`: it has expired, and leaves the zone at `until`.
+    DomainExpiredInZone {
+        domain: Box<DomainState>,
+        #[serde(with = "storage::Since::<6>")]
+        until: Timestamp,
+    },
+    /// `infData`, changePoll `update`: its registrant has got a new authInfo, which is valid before `until`.
+    AuthInfoIssued {
+        domain: Box<DomainState>,
+        #[serde(with = "storage::Since::<6>")]
+        until: Timestamp,
+    },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -202,6 +221,8 @@ pub enum TransferEndCause {
     Unverified,
     /// A variant of the domain was transferred.
     Variant,
+    /// The gaining registrar has restored the deleted domain.
+    Redemption,
 }
 
 impl fmt::Display for TransferEndCause {
@@ -215,6 +236,7 @@ impl fmt::Display for TransferEndCause {
             TransferEndCause::Delete => "the registry deleted it",
             TransferEndCause::Expiry => "it expired and was not renewed in time",
             TransferEndCause::Variant => "it follows its variant",
+            TransferEndCause::Redemption => "the transfer has restored it from redemption",
             TransferEndCause::Unverified => "it is deleted because its registrant was not verified in time",
         })
     }
@@ -235,7 +257,13 @@ impl fmt::Display for PollMessage {
             }
             PollMessage::TransferEnded { transfer, cause } => ended(f, transfer, *cause),
             PollMessage::DomainExpired { domain, until } => {
-                write!(f, "{} expired and is out of the zone; renew it before {until}", domain.name)
+                write!(f, "{} expired and is on hold; renew it before {until}", domain.name)
+            }
+            PollMessage::DomainExpiredInZone { domain, until } => {
+                write!(f, "{} expired and leaves the zone on {until}; renew it before then", domain.name)
+            }
+            PollMessage::AuthInfoIssued { domain, .. } => {
+                write!(f, "the registrant of {} got a new authInfo from the registry", domain.name)
             }
             PollMessage::DomainAutoDeleted { domain, gone: true, .. } => {
                 write!(f, "{} was not renewed or verified in time and is deleted", domain.name)
@@ -306,6 +334,9 @@ impl fmt::Display for PollMessage {
             PollMessage::Application(message) => message.fmt(f),
             PollMessage::CredentialChanged { kind, name } => credential_changed(f, *kind, name),
             PollMessage::TldPaused { tld, until, is_outage } => tld_paused(f, tld, *until, *is_outage),
+            PollMessage::RemovalsWithheld { tld, names, is_released } => {
+                withheld(f, tld, *names, *is_released)
+            }
             PollMessage::DsChanged { domain, ds } => ds_changed(f, &domain.name, ds),
             PollMessage::DnssecProblem { name, findings } => dnssec_problem(f, name, findings),
             PollMessage::Case { case, notice } => write!(f, "{case}: {notice}"),
@@ -371,7 +402,7 @@ impl AffectedDomains<'_> {
             }
             RegistrantEvent::Held => write!(
                 f,
-                "out of the zone: {self}; the registrant {registrant} has not proved: {wanted}; without that the names are \
+                "suspended: {self}; the registrant {registrant} has not proved: {wanted}; without that the names are \
                  deleted on {delete}"
             ),
             RegistrantEvent::Failed => write!(
@@ -408,6 +439,7 @@ fn credential_changed(f: &mut fmt::Formatter<'_>, kind: CredentialKind, name: &s
         CredentialKind::Network => f.write_str("changed your allowed networks"),
         CredentialKind::Token => write!(f, "created the API token {name} for you"),
         CredentialKind::User => write!(f, "changed the access of your user {name}"),
+        CredentialKind::Webhook => write!(f, "changed your webhook endpoint {name}"),
     }?;
     f.write_str("; tell the registry if you didn't ask for this")
 }
@@ -418,6 +450,20 @@ fn tld_paused(f: &mut fmt::Formatter<'_>, tld: &str, until: Timestamp, is_outage
         f,
         "{cause}deadlines in {tld} are paused until {until}: no deadline suspends, deletes, releases or transfers a \
          domain before then; expiry dates and automatic renewals are unchanged"
+    )
+}
+
+fn withheld(f: &mut fmt::Formatter<'_>, tld: &str, names: u64, is_released: bool) -> fmt::Result {
+    if is_released {
+        return write!(
+            f,
+            "the registry released your withheld holds and deletions in {tld}; domains that leave the zone: {names}"
+        );
+    }
+    write!(
+        f,
+        "you removed unusually many domains from the zone {tld}, so they still resolve until the registry releases your \
+         holds and deletions; further ones may wait too; withheld so far: {names}"
     )
 }
 

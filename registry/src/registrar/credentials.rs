@@ -11,6 +11,7 @@ use crate::{
         rule_and_context::RuleContext,
     },
     poll::message::PollMessage,
+    webhook,
 };
 use data_encoding::HEXUPPER;
 use serde::{Deserialize, Serialize};
@@ -31,13 +32,15 @@ words! {
         Network = "network",
         Token = "token",
         User = "user",
+        Webhook = "webhook",
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Credential {
     pub kind: CredentialKind,
-    /// A certificate's fingerprint, a network, or the name of a token or a user. It is empty for the password.
+    /// A certificate's fingerprint, a network, the name of a token or a user, or a webhook's ID and server. It is empty for
+    /// the password.
     pub name: String,
     pub expires: Option<Timestamp>,
     /// `None`: too many changes have followed it.
@@ -96,6 +99,11 @@ pub fn credentials(
     for user in auth::users_of_tenant(view, Some(id))? {
         let made = user_origin(view, &user)?;
         add(CredentialKind::User, user.name, user.until, made)?;
+    }
+    // Only the registrar can make one.
+    for endpoint in webhook::of_registrar(view, id)? {
+        let name = format!("{} {}", webhook::id_text(endpoint.id), webhook::origin(&endpoint.url));
+        add(CredentialKind::Webhook, name, None, Some((Actor::Registrar(id), endpoint.created)))?;
     }
     Ok(all)
 }

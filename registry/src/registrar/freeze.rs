@@ -1,14 +1,15 @@
 //! Freezes a registrar whose credentials may be stolen, and lifts the freeze.
 //!
-//! A freeze is a suspension that also stops outgoing transfers, because a thief may have set authInfo. It is urgent, so
-//! one user orders it. Lifting it removes a protection, and needs approval.
+//! A freeze is a suspension that also stops outgoing transfers, because a thief may have set authInfo. It ends the
+//! sessions of the registrar's users, and what waits for a link or for CDS records. It is urgent, so one user orders it.
+//! Lifting it removes a protection, and needs approval.
 
 use super::{
     CredentialKind, Registrar, Suspension, by_id, handle_of, is_suspended, load_as_operator, load_own,
     notify_of_staff_change, suspend::validate_note, write,
 };
 use crate::{
-    RegistrarId,
+    Feature, RegistrarId,
     auth::{self, api_token},
     crypto::seal::Sealed,
     engine::{
@@ -59,6 +60,22 @@ pub(crate) fn ensure_not_frozen(db: &impl Read, registrar: RegistrarId) -> Resul
     Ok(())
 }
 
+/// Whether a freeze keeps others from completing what the registrar has begun. They may be the thief.
+pub(crate) fn is_stopped_by_freeze(db: &impl Read, registrar: RegistrarId) -> Result<bool, StorageError> {
+    Ok(is_frozen(db, registrar)? && Feature::CompleteFreeze.is_on(db)?)
+}
+
+/// # Errors
+/// [`Refusal::Frozen`], if [`is_stopped_by_freeze`].
+pub(crate) fn ensure_confirmable(db: &impl Read, registrar: Option<RegistrarId>) -> Result<(), RuleError> {
+    match registrar {
+        Some(id) if is_stopped_by_freeze(db, id)? => {
+            Err(Refusal::Frozen { registrar: handle_of(db, id)? }.into())
+        }
+        _ => Ok(()),
+    }
+}
+
 impl Rule for RegistrarFreeze {
     fn object(&self) -> String {
         self.handle.clone()
@@ -78,6 +95,9 @@ impl Rule for RegistrarFreeze {
         let suspended = Some(Suspension { since, note, is_freeze: true });
         let mut new = Registrar { suspended, updated: Some(ctx.at), ..old.clone() };
         write(ctx, id, Some(&old), &mut new)?;
+        if Feature::CompleteFreeze.is_on(ctx)? {
+            auth::end_sessions_of_registrar(ctx, id)?;
+        }
         if !old.is_frozen() {
             mail::to_registrar_at_once(ctx, id, MailNoticeKind::Freeze { is_lifted: false })?;
         }

@@ -82,6 +82,9 @@ impl Rule for RegistryLockAct {
                 let is_valid = *ctx.by == Actor::System && new.contacts.contains(contact);
                 let pending = new.request.take().filter(|it| is_valid && it.number == *request);
                 let mut pending = pending.ok_or(Refusal::LinkInvalid)?;
+                if *confirms {
+                    crate::registrar::ensure_confirmable(ctx, pending.by.registrar())?;
+                }
 
                 // A contact who confirms twice must count only once.
                 pending.confirmed.retain(|other| other != contact);
@@ -99,6 +102,7 @@ impl Rule for RegistryLockAct {
             LockAction::Override { request } => {
                 ctx.by.ensure_operator()?;
                 ctx.by.ensure_reason()?;
+                crate::auth::ensure_not_program(ctx, ctx.by)?;
                 let pending = new.request.take().filter(|it| it.number == *request);
                 let pending = pending.ok_or_else(|| self.refuse("this request no longer waits"))?;
                 // a node's owner has no name, so nobody could tell whether it is a second user

@@ -136,15 +136,19 @@ impl<'v> JournalCounter<'v> {
         Payment { service, years, .. }: Payment,
     ) -> Result<Option<(Figure, Timestamp)>, StorageError> {
         let Some(policy) = self.policy_at(domain, key)? else { return Ok(None) };
+        let is_flat = years == 0;
         let years = years.clamp(1, YEARS_MAX);
         let (figure, grace_days) = match service {
             BillableService::Create => (Figure::Adds(years), policy.add_grace_days),
             // the years that a restore adds have no grace period
-            BillableService::Renew if matches!(reply(row), Some(Reply::DomainRestored { .. })) => {
+            BillableService::Renew
+                if matches!(reply(row), Some(Reply::DomainRestored { .. } | Reply::DomainTransferred(_))) =>
+            {
                 (Figure::Renews(years), 0)
             }
             BillableService::Renew => (Figure::Renews(years), policy.renew_grace_days),
             BillableService::AutoRenew => (Figure::Renews(years), policy.auto_renew_grace_days),
+            BillableService::Transfer if is_flat => (Figure::TransfersGained, 0),
             BillableService::Transfer => (Figure::TransfersGained, policy.transfer_grace_days),
             BillableService::Restore => return Ok(None),
         };
@@ -168,7 +172,11 @@ impl<'v> JournalCounter<'v> {
         let at = effective(row);
         if transfer.status.is_approval() {
             self.add(name, at, losing, Figure::TransfersLost, 1);
-            // a transfer that adds no year has no charge and no grace period
+            let is_restore = |event: &Event| matches!(event, Event::Charge(paid) if paid.service == BillableService::Restore);
+            if row.events.iter().any(is_restore) {
+                self.add(name, at, gaining, Figure::Restored, 1);
+            }
+            // a free transfer has no charge and no grace period
             let is_charge = |event: &Event| matches!(event, Event::Charge(paid) if paid.service == BillableService::Transfer);
             if !row.events.iter().any(is_charge) {
                 self.add(name, at, gaining, Figure::TransfersGained, 1);

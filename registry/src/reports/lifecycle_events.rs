@@ -297,7 +297,7 @@ fn kind_after_stage(row: &JournalRow, was: &DomainStage) -> Option<LifecycleEven
     }
     let stays = charges(row).next().is_some() || [SHIFT_TASK, "domain_exempt"].contains(&&*row.command);
     match was {
-        _ if &*row.command == crate::tld::DEFER_TASK => None,
+        _ if [crate::tld::DEFER_TASK, crate::domain::EXPIRE_IN_ZONE_TASK].contains(&&*row.command) => None,
         DomainStage::Active | DomainStage::Expired { .. } if &*row.command == "expire" => {
             Some(LifecycleEventKind::Expire)
         }

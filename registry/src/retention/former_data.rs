@@ -8,6 +8,7 @@ use crate::{
     crypto::seal::{NONCE_BYTES, RepositoryKeys, SealError, Sealed},
     engine::{
         event::Event,
+        journal::JournalKey,
         record_with_history::RecordChange,
         rule_and_context::RuleContext,
         tables::{FORMER_CONTACT, FORMER_CONTACT_END},
@@ -119,6 +120,32 @@ pub(super) fn erase(
 ) -> Result<(), StorageError> {
     ctx.remove(&FORMER_CONTACT, &key, old)?;
     ctx.remove_key(&FORMER_CONTACT_END, &(old.ended.0, key))
+}
+
+/// A version that an undo may bring back. One that is only kept for a mail or for a case doesn't count.
+pub(crate) fn restorable(db: &impl Read, key: VersionKey) -> Result<Option<FormerVersion>, StorageError> {
+    let days = RetentionSettings::load(db)?.former_contact_days;
+    let now = Timestamp(db.header().state_time);
+    Ok(db.get(&FORMER_CONTACT, &key)?.filter(|it| days > 0 && now < it.ended.plus_days(days)))
+}
+
+/// The contact with this handle whose data the journal row `row` replaced or deleted at `at`, if that version is kept.
+pub(crate) fn contact_replaced_in(
+    db: &impl Read,
+    at: Timestamp,
+    row: JournalKey,
+    handle: &str,
+) -> Result<Option<ContactId>, StorageError> {
+    let first = |at: Timestamp| (at.0, (ContactId(0), 0, 0));
+    for item in db.keys(&FORMER_CONTACT_END, first(at)..first(at.plus_ms(1))) {
+        let (_, key) = item?;
+        if (key.1, key.2) == row
+            && db.get(&FORMER_CONTACT, &key)?.is_some_and(|it| it.handle.eq_ignore_ascii_case(handle))
+        {
+            return Ok(Some(key.0));
+        }
+    }
+    Ok(None)
 }
 
 /// The versions whose time is over at `at`, oldest first, at most `limit`.

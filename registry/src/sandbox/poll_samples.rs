@@ -62,6 +62,14 @@ impl Rule for SandboxPoll {
         if !Feature::TldPauses.is_on(ctx)? {
             messages.retain(|message| !matches!(message, PollMessage::TldPaused { .. }));
         }
+        if !Feature::WithheldRemovalNotices.is_on(ctx)? {
+            messages.retain(|message| !matches!(message, PollMessage::RemovalsWithheld { .. }));
+        }
+        if !Feature::CctldRules.is_on(ctx)? {
+            messages.retain(|it| {
+                !matches!(it, PollMessage::DomainExpiredInZone { .. } | PollMessage::AuthInfoIssued { .. })
+            });
+        }
         messages.retain(|message| self.kind.as_deref().is_none_or(|kind| kind == sample_kind(message)));
         if messages.is_empty() {
             return Err(SandboxError::SampleKind.into());
@@ -171,6 +179,11 @@ samples! { it;
     "credential_changed": CredentialChanged { .. } =>
         CredentialChanged { kind: CredentialKind::Token, name: "sample-token".into() },
     "tld_paused": TldPaused { .. } => TldPaused { tld: "example".into(), until: it.at.plus_days(7), is_outage: false },
+    "removals_withheld": RemovalsWithheld { .. } =>
+        RemovalsWithheld { tld: "example".into(), names: 21, is_released: false },
+    "domain_expired_in_zone": DomainExpiredInZone { .. } =>
+        DomainExpiredInZone { domain: it.domain(), until: it.at.plus_days(30) },
+    "authinfo_issued": AuthInfoIssued { .. } => AuthInfoIssued { domain: it.domain(), until: it.at.plus_days(14) },
 }
 
 fn euros(amount: i64) -> Money {

@@ -65,6 +65,7 @@ impl Rule for TldDelete {
         zone::remove(ctx, &name)?;
 
         ctx.save(&TLD, &name, &name, Some(&old), None)?;
+        crate::launch::record_released_own_names(ctx, &name, &old.policy.dns, &Default::default())?;
         Ok(Reply::Ok)
     }
 }

@@ -65,6 +65,12 @@ impl Timestamp {
             .map_or(Timestamp::LAST, |z| Timestamp(z.timestamp().as_millisecond()).min(Timestamp::LAST))
     }
 
+    /// The instant a length of time earlier, according to the calendar in UTC. `None`: that is before all dates.
+    pub fn before(self, span: TimeSpan) -> Option<Timestamp> {
+        let zoned = self.jiff().to_zoned_datetime(TimeZone::UTC).checked_sub(span.0).ok()?;
+        Some(Timestamp(zoned.timestamp().as_millisecond())).filter(|at| at.0 >= FIRST_MS)
+    }
+
     /// The calendar date in UTC, as EPP's `curExpDate` writes it: `2026-11-24`.
     pub fn date(self) -> String {
         self.jiff().to_zoned_datetime(TimeZone::UTC).date().to_string()

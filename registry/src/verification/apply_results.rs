@@ -188,7 +188,10 @@ impl Rule for RegistrantResponse {
 
         let mut new = old.clone();
         match self.answer {
-            LinkResponse::Confirm if is_pending => new.end_email_change(ctx, true),
+            LinkResponse::Confirm if is_pending => {
+                crate::registrar::ensure_confirmable(ctx, Some(old.sponsor))?;
+                new.end_email_change(ctx, true);
+            }
             LinkResponse::Deny if is_pending => new.end_email_change(ctx, false),
             LinkResponse::Stop if is_current && old.pending_email.is_some() => {
                 new.end_email_change(ctx, false);

@@ -1,26 +1,32 @@
-//! Decoded rows that many responses need and that rarely change: TLDs, the repository, registrars, and for each
-//! registrar its access rules and its message queue.
+//! Decoded rows that many responses need and that rarely change: TLDs, the repository, shared hosts and contacts,
+//! registrars, and for each registrar its access rules and its message queue.
 
-use super::public_registrar::{self, PublicRegistrar};
+use super::{
+    NameServerView, PublicDomainContact,
+    public_registrar::{self, PublicRegistrar},
+};
 use crate::{
     DomainName, RegistrarId, RuleError, Timestamp,
     audit::history,
     engine::{
         scheduler,
-        tables::{DUE, DUE_HEAD, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
+        tables::{CONTACT_ROID, DUE, DUE_HEAD, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
     },
     poll::queue,
     registrar::{AccessRules, access},
     tld::{Policy, Tld, TldCache, repository_settings, repository_settings::Repository},
 };
 use std::sync::Arc;
-use storage::{RevisionCache, StorageError, View};
+use storage::{RevisionCache, SharedRowCache, StorageError, View};
 
 /// How many TLDs are cached with their earlier policies, and how many of those.
 const TLDS: usize = 64;
 const POLICIES_MAX: usize = 200;
 /// How many registrars are cached.
 const REGISTRARS: usize = 1024;
+/// How many hosts and contacts are cached. Each takes about 300 bytes.
+const HOSTS: usize = 8192;
+const CONTACTS: usize = 32_768;
 
 /// A cache for the views of one store, one per server. Its results always match the view.
 pub struct ViewCache {
@@ -31,6 +37,8 @@ pub struct ViewCache {
     poll_head: RevisionCache<Option<PollHead>>,
     policies: RevisionCache<PolicyHistory>,
     das: RevisionCache<DasInputs>,
+    pub(super) name_servers: SharedRowCache<NameServerView>,
+    pub(super) contacts: SharedRowCache<PublicDomainContact>,
 }
 
 /// What every batch of DAS queries needs. It is one entry, because a batch often has only one query.
@@ -64,6 +72,8 @@ impl Default for ViewCache {
             poll_head: RevisionCache::new(&[POLL_QUEUE.meta()], REGISTRARS),
             policies: RevisionCache::new(&[TLD.meta()], TLDS),
             das: RevisionCache::new(&[TLD.meta(), DUE.meta(), DUE_HEAD.meta()], 1),
+            name_servers: SharedRowCache::new(&[REPOSITORY.meta()], HOSTS),
+            contacts: SharedRowCache::new(&[REPOSITORY.meta(), CONTACT_ROID.meta()], CONTACTS),
         }
     }
 }

@@ -17,7 +17,9 @@ const AHEAD_DAYS: u16 = 30;
 /// # Errors
 /// There is no such registrar.
 pub fn freeze_expiries(db: &View, handle: &str) -> Result<Vec<DomainItem>, RuleError> {
-    let tlds = tld::all(db)?.into_iter().filter(|(_, tld)| tld.policy.at_expiry != AtExpiry::Renew);
+    let tlds = tld::all(db)?
+        .into_iter()
+        .filter(|(_, tld)| tld.policy.at_expiry != AtExpiry::Renew || tld.policy.delete_at_expiry);
     let tlds: BTreeSet<DomainName> = tlds.map(|(name, _)| name).collect();
     let mut found = Vec::new();
     if tlds.is_empty() {
@@ -34,9 +36,7 @@ pub fn freeze_expiries(db: &View, handle: &str) -> Result<Vec<DomainItem>, RuleE
     loop {
         let page = domains_by_expiry(db, &cache, &filter, from.as_deref(), DOMAINS_MAX)?;
         for item in page.domains {
-            if item.name.parent().is_some_and(|tld| tlds.contains(&tld))
-                && !domain::is_exempt(db, &item.name)?
-            {
+            if item.name.parent().is_some_and(|tld| tlds.contains(&tld)) && !is_renewed(db, &item.name)? {
                 found.push(item);
             }
         }
@@ -46,4 +46,10 @@ pub fn freeze_expiries(db: &View, handle: &str) -> Result<Vec<DomainItem>, RuleE
             return Ok(found);
         }
     }
+}
+
+fn is_renewed(db: &View, name: &DomainName) -> Result<bool, RuleError> {
+    let policy = &tld::for_domain(db, name)?.policy;
+    let is_cancelled = domain::by_name(db, name)?.is_some_and(|it| it.is_cancelled(policy));
+    Ok(policy.at_expiry == AtExpiry::Renew && !is_cancelled || domain::is_exempt(db, name)?)
 }

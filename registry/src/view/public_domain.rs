@@ -5,7 +5,10 @@ use crate::{
     ContactId, DomainName, HostId, RuleError, Timestamp, contact,
     contact::{Contact, ContactRole, DiscloseItem, PublicContact},
     domain::{Domain, HostAttribute, find_effective},
-    engine::defect,
+    engine::{
+        defect,
+        tables::{CONTACT, HOST},
+    },
     host, idn,
     tld::{DnssecInterface, Policy, RegistrableRef},
     types::{
@@ -33,11 +36,11 @@ pub struct PublicDomain {
     /// When the sponsor last changed.
     pub transferred: Option<Timestamp>,
     pub expiry: Timestamp,
-    pub registrant: Option<PublicDomainContact>,
+    pub registrant: Option<Arc<PublicDomainContact>>,
     /// Whether anybody can write to the registrant through the registry.
     pub has_contact_form: bool,
-    pub contacts: Vec<(ContactRole, PublicDomainContact)>,
-    pub name_servers: Vec<NameServerView>,
+    pub contacts: Vec<(ContactRole, Arc<PublicDomainContact>)>,
+    pub name_servers: Vec<Arc<NameServerView>>,
     pub ds: Vec<Ds>,
     /// The keys from which the DS records were computed, in a TLD that accepts keys.
     pub keys: Vec<DnsKey>,
@@ -90,7 +93,8 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
     let Some(domain) = find_effective(db, name)? else { return Ok(None) };
 
     let suffix = &cache.repository(db)?.roid_suffix;
-    let registrant = domain.registrant.map(|id| contact_view(db, name, suffix, id, &tld.policy.publish));
+    let linked = LinkedObjects { db, cache, name, suffix };
+    let registrant = domain.registrant.map(|id| linked.contact(id, &tld.policy.publish));
     Ok(Some(PublicDomain {
         name: name.clone(),
         roid: roid::domain(&domain, tld),
@@ -103,8 +107,8 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         expiry: domain.expiry,
         registrant: registrant.transpose()?.flatten(),
         has_contact_form: tld.policy.contact_form && domain.registrant.is_some(),
-        contacts: contacts(db, name, suffix, &domain)?,
-        name_servers: name_servers(db, name, suffix, &domain)?,
+        contacts: linked.contacts(&domain)?,
+        name_servers: linked.name_servers(&domain)?,
         variants: if tld.policy.idn.is_empty() {
             Vec::new()
         } else {
@@ -133,30 +137,58 @@ pub(super) fn statuses(
     Ok(words)
 }
 
-fn contacts(
-    db: &impl Read,
-    name: &DomainName,
-    suffix: &str,
-    domain: &Domain,
-) -> Result<Vec<(ContactRole, PublicDomainContact)>, StorageError> {
-    let mut all = Vec::new();
-    for (role, id) in &domain.contacts {
-        all.extend(contact_view(db, name, suffix, *id, &BTreeSet::new())?.map(|contact| (*role, contact)));
-    }
-    Ok(all)
+/// Reads the contacts and hosts of one domain. One that is missing is reported as a defect, and left out.
+struct LinkedObjects<'a> {
+    db: &'a View,
+    cache: &'a ViewCache,
+    name: &'a DomainName,
+    suffix: &'a str,
 }
 
-/// `publish`: of a registrant that is a legal entity, the TLD may publish more than its registrar discloses.
-/// `None` if the contact is missing.
-fn contact_view(
-    db: &impl Read,
-    name: &DomainName,
-    suffix: &str,
-    id: ContactId,
-    publish: &BTreeSet<Claim>,
-) -> Result<Option<PublicDomainContact>, StorageError> {
-    let found = defect::contain(db, defect::READ, name, contact::load_linked(db, id))?;
-    found.map(|found| view_of(db, suffix, id, &found, publish)).transpose()
+impl LinkedObjects<'_> {
+    fn contacts(
+        &self,
+        domain: &Domain,
+    ) -> Result<Vec<(ContactRole, Arc<PublicDomainContact>)>, StorageError> {
+        let mut all = Vec::with_capacity(domain.contacts.len());
+        for (role, id) in &domain.contacts {
+            all.extend(self.contact(*id, &BTreeSet::new())?.map(|contact| (*role, contact)));
+        }
+        Ok(all)
+    }
+
+    /// `publish`: of a registrant that is a legal entity, the TLD may publish more than its registrar discloses.
+    fn contact(
+        &self,
+        id: ContactId,
+        publish: &BTreeSet<Claim>,
+    ) -> Result<Option<Arc<PublicDomainContact>>, StorageError> {
+        let load = || view_of(self.db, self.suffix, id, &contact::load_linked(self.db, id)?, publish);
+        // The cache has what every TLD and role may show.
+        let found = if publish.is_empty() {
+            self.cache.contacts.get(self.db, &CONTACT, &id, id.0, load)
+        } else {
+            load().map(Arc::new)
+        };
+        defect::contain(self.db, defect::READ, self.name, found)
+    }
+
+    fn name_servers(&self, domain: &Domain) -> Result<Vec<Arc<NameServerView>>, StorageError> {
+        let mut all = Vec::with_capacity(domain.hosts.len() + domain.attributes.len());
+        for id in &domain.hosts {
+            let load = || name_server(self.db, self.suffix, *id);
+            let found = self.cache.name_servers.get(self.db, &HOST, id, id.0, load);
+            all.extend(defect::contain(self.db, defect::READ, self.name, found)?);
+        }
+        for HostAttribute { name, addresses } in &domain.attributes {
+            all.push(Arc::new(NameServerView {
+                name: name.clone(),
+                object: None,
+                addresses: addresses.clone(),
+            }));
+        }
+        Ok(all)
+    }
 }
 
 pub(super) fn view_of(
@@ -171,20 +203,6 @@ pub(super) fn view_of(
     let is_named = public.postal.iter().any(|p| p.name.is_some() || p.org.is_some());
     let is_queryable = is_named && contact::is_found_by_roid(db, id, contact)?;
     Ok(PublicDomainContact { roid: Some(roid).filter(|_| is_named), is_queryable, public })
-}
-
-fn name_servers(
-    db: &impl Read,
-    name: &DomainName,
-    suffix: &str,
-    domain: &Domain,
-) -> Result<Vec<NameServerView>, StorageError> {
-    let own = |HostAttribute { name, addresses }: &HostAttribute| {
-        Ok(NameServerView { name: name.clone(), object: None, addresses: addresses.clone() })
-    };
-    let object =
-        |id: &HostId| defect::contain(db, defect::READ, name, name_server(db, suffix, *id)).transpose();
-    domain.hosts.iter().filter_map(object).chain(domain.attributes.iter().map(own)).collect()
 }
 
 /// The host is always `linked`, because this domain uses it.

@@ -12,6 +12,7 @@ mod sealed_url;
 pub(crate) use manage::remove_all;
 pub use manage::{WebhookCreate, WebhookDelete, WebhookRetry, WebhookRotate, WebhookTest};
 pub use record::{AttemptReport, WebhookRecord, WebhooksSkip};
+pub(crate) use sealed_url::origin;
 pub use sealed_url::{SealedUrl, WebhookSealUrl};
 
 use crate::{

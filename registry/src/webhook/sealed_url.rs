@@ -17,7 +17,7 @@ pub struct SealedUrl {
 }
 
 /// A URL up to its path: `https://hooks.example:8443/`. Endpoints have no user name or password in theirs.
-fn origin(url: &str) -> String {
+pub(crate) fn origin(url: &str) -> String {
     let end = url.match_indices(['/', '?', '#']).nth(2).map_or(url.len(), |(at, _)| at);
     format!("{}/", &url[..end])
 }

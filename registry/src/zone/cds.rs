@@ -229,7 +229,9 @@ impl CdsApply {
             Some(CdsPolicy::Off) | None => false,
         };
         let is_current = domain.row == self.row && domain.delegation().is_some();
-        Ok((is_allowed && is_current && !has_opted_out(db, domain.sponsor)?).then_some(domain))
+        let is_stopped =
+            has_opted_out(db, domain.sponsor)? || registrar::is_stopped_by_freeze(db, domain.sponsor)?;
+        Ok((is_allowed && is_current && !is_stopped).then_some(domain))
     }
 }
 

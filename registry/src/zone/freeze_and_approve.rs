@@ -1,6 +1,9 @@
 //! The operator's decisions about the publication of a zone.
 
-use super::{PublicationHold, PublishedZone, ZoneCheckFailure, publish::write, soa_serial};
+use super::{
+    PublicationHold, PublishedZone, RemovalSource, ZoneCheckFailure, publish::write,
+    removal_guard::notify_registrars, soa_serial,
+};
 use crate::{
     DomainName,
     engine::{
@@ -34,6 +37,17 @@ pub enum ZoneDecision {
     Discard,
     /// The next serial must be higher than this one, which a secondary has from before a restore.
     RaiseSerial(u32),
+    /// The removals of this source that are withheld now are correct. Those of others stay withheld.
+    Release(RemovalSource),
+}
+
+impl ZoneDecision {
+    /// The sources whose withheld removals it publishes, each with their number.
+    pub fn released(self, zone: &PublishedZone) -> impl Iterator<Item = (RemovalSource, u64)> {
+        zone.withheld().filter(move |(source, _)| {
+            self == ZoneDecision::Approve || self == ZoneDecision::Release(*source)
+        })
+    }
 }
 
 impl Rule for ZoneDecide {
@@ -66,7 +80,14 @@ impl Rule for ZoneDecide {
             }
             (ZoneDecision::Discard, Some(_)) => new.held = None,
             (ZoneDecision::RaiseSerial(min), _) => self.raise(&mut new, min, ctx)?,
+            (ZoneDecision::Release(_), _) if self.decision.released(&old).next().is_none() => {
+                return Err(self.refuse("no removal of this source is withheld").into());
+            }
+            (ZoneDecision::Release(source), _) => {
+                new.guard.released.insert(source, ctx.row);
+            }
         }
+        notify_registrars(ctx, &name, self.decision.released(&old), true)?;
         if matches!(self.decision, ZoneDecision::Approve | ZoneDecision::Discard) {
             new.guard.recheck_at(ctx.row);
         }

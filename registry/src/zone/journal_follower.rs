@@ -127,10 +127,10 @@ impl ZoneFollower {
             let is_built_whole = zone.is_none_or(|zone| zone.serial.is_none() || zone.is_next_at_once);
             let awaits_inner = is_built_whole && has_inner_zone_to_open(view, name, &policies)?;
             let done = if pending.is_done(&names) && !reads_on && !awaits_inner { self.read } else { None };
-            let upto = done.filter(|_| pending.waiting_names.is_empty());
+            let upto = if pending.waiting_names.is_empty() { done } else { None };
             // Without the cursor, only an approval or a version that is built whole has an end to announce.
             let needs_end = is_built_whole || zone.is_some_and(|zone| zone.approved.is_some());
-            let unblocked_upto = done.filter(|_| upto.is_none() && needs_end);
+            let unblocked_upto = if upto.is_none() && needs_end { done } else { None };
             if needs_publish(view, name, tld, zone, &names, upto.or(unblocked_upto))? {
                 pending.sent_upto = upto.filter(|upto| zone.is_some_and(|zone| zone.cursor < *upto));
                 step.publish.push(ZonePublish { zone: name.clone(), names, upto, blocked, unblocked_upto });
@@ -249,7 +249,7 @@ impl PendingWork {
 
     /// Adds the withheld names once after each decision about them.
     fn add_withheld(&mut self, view: &View, zone: &PublishedZone) -> Result<(), StorageError> {
-        if self.rechecked == zone.guard.recheck {
+        if self.rechecked == zone.guard.last_decision() {
             return Ok(());
         }
         if zone.guard.withheld.values().sum::<u64>() > WAITING_MAX as u64 / 2 {
@@ -259,7 +259,7 @@ impl PendingWork {
                 self.names.insert(key?.1);
             }
         }
-        self.rechecked = zone.guard.recheck;
+        self.rechecked = zone.guard.last_decision();
         Ok(())
     }
 

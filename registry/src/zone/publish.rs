@@ -4,7 +4,7 @@ use super::{
     PublicationHold, PublishedZone, RecordsChange, ZoneDiff, ZoneNode,
     next_version::{NodeChange, ZoneDraft},
     publication_checks,
-    removal_guard::GuardDecision,
+    removal_guard::{GuardDecision, notify_registrars},
     soa_serial, sort_key,
 };
 use crate::{
@@ -121,6 +121,8 @@ impl Rule for ZonePublish {
             ctx.emit(Event::Delegation { name: self.zone.clone() });
         }
 
+        let newly_withheld = new.withheld().filter(|(source, _)| !was.guard.withheld.contains_key(source));
+        notify_registrars(ctx, &self.zone, newly_withheld, false)?;
         decision.write_rows(ctx, tld.id)?;
         write_nodes(ctx, &self.zone, tld.id, nodes)?;
         write(ctx, &self.zone, old.as_ref(), &new)?;

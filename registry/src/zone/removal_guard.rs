@@ -18,6 +18,7 @@ use crate::{
         rule_and_context::RuleContext,
         tables::{TLD, ZONE_WITHHELD},
     },
+    poll::message::PollMessage,
     tld::{Policy, TldCache},
 };
 use serde::{Deserialize, Serialize};
@@ -38,6 +39,9 @@ pub struct RemovalGuard {
     pub(super) recheck: JournalKey,
     /// Staff's removals up to this journal row were approved in advance.
     pub(super) staff_approved: JournalKey,
+    /// For each source, the journal row that last released its withheld removals.
+    #[serde(with = "storage::Since::<6>")]
+    pub(super) released: BTreeMap<RemovalSource, JournalKey>,
 }
 
 impl RemovalGuard {
@@ -46,6 +50,15 @@ impl RemovalGuard {
         if !self.withheld.is_empty() {
             self.recheck = row;
         }
+    }
+
+    /// The journal row of staff's last decision about withheld removals.
+    pub(super) fn last_decision(&self) -> JournalKey {
+        self.released.values().copied().fold(self.recheck, JournalKey::max)
+    }
+
+    fn has_released(&self, removal: &WithheldRemoval) -> bool {
+        self.released.get(&removal.source).is_some_and(|row| removal.checked < *row)
     }
 
     fn release(&mut self, source: RemovalSource) {
@@ -127,6 +140,7 @@ impl WithheldRemoval {
         name: &DomainName,
     ) -> Result<bool, StorageError> {
         Ok(self.checked > zone.guard.recheck
+            && !zone.guard.has_released(self)
             && self.is_current(db, origin, name)?
             && !reused_names::leads_to_stranger(db, origin, zone, name)?)
     }
@@ -151,6 +165,23 @@ pub fn withheld_after(
     let from = after.map_or(Bound::Included(all.start), |name| Bound::Excluded((zone.id, name.clone())));
     let rows = db.range(&ZONE_WITHHELD, (from, Bound::Excluded(all.end))).take(limit);
     rows.map(|row| row.map(|((_, name), removal)| (name, removal.source))).collect()
+}
+
+/// Tells the registrars among `sources` how many of their removals are withheld, or released.
+pub(super) fn notify_registrars(
+    ctx: &mut RuleContext<'_>,
+    zone: &DomainName,
+    sources: impl Iterator<Item = (RemovalSource, u64)>,
+    is_released: bool,
+) -> Result<(), StorageError> {
+    for (source, names) in sources {
+        if let RemovalSource::Registrar(id) = source
+            && Feature::WithheldRemovalNotices.is_on(ctx)?
+        {
+            ctx.notify(id, PollMessage::RemovalsWithheld { tld: zone.to_string(), names, is_released });
+        }
+    }
+    Ok(())
 }
 
 /// What the guard decides about one batch.
@@ -204,7 +235,10 @@ impl GuardDecision {
             let removal = classify(ctx, name, policy)?;
             let is_approved =
                 removal.source == RemovalSource::Staff && removal.changed <= zone.guard.staff_approved;
+            let is_released =
+                old.as_ref().is_some_and(|old| old.source == removal.source && zone.guard.has_released(old));
             if is_approved
+                || is_released
                 || draft.must_wait(name)?
                 || reused_names::leads_to_stranger(ctx, draft.zone, zone, name)?
             {

@@ -126,7 +126,10 @@ fn the_zone_and_queries_show_a_domain_without_its_missing_name_server() {
 
     let cache = ViewCache::default();
     let public = view::domain(&view, &cache, &name("shop.example")).unwrap().unwrap();
-    assert_eq!(Vec::from_iter(public.name_servers.into_iter().map(|server| server.name)), [name(EXTERNAL)]);
+    assert_eq!(
+        Vec::from_iter(public.name_servers.into_iter().map(|server| server.name.clone())),
+        [name(EXTERNAL)]
+    );
     let (shop, found, visibility) = info::find(&view, &ALPHA, "shop.example").unwrap();
     let shown = info::info(&view, &cache, shop, found, visibility, info::HostsFilter::All).unwrap();
     assert_eq!(shown.hosts, [name(EXTERNAL)]);

@@ -371,6 +371,10 @@ pinned! { commands Command {
     BulkStart = crate::bulk_jobs::undo_all_of_alpha(1),
     BulkStep = crate::bulk_jobs::last_step(1),
     TldPause = crate::pause::pause("test", T),
+    BulkCancel = crate::bulk_jobs::cancel(1),
+    MassChangeClose = crate::mass_changes::close("alpha", T),
+    AuthInfoIssue = crate::cctld::issue_for("a.test", registry::ContactId(1), 0),
+    CardPayment = crate::card_payments::top_up("pi_1", "100.00"),
 } }
 
 pinned! { number_series NumberSeries {
@@ -421,6 +425,7 @@ pinned! { decisions ZoneDecision {
     Approve,
     Discard,
     RaiseSerial = ZoneDecision::RaiseSerial(0),
+    Release = ZoneDecision::Release(registry::zone::RemovalSource::Staff),
 } }
 
 pinned! { concerns ZoneCheckFailure {
@@ -538,6 +543,9 @@ pinned! { poll_message PollMessage {
     Application = launch::message(),
     CredentialChanged = PollMessage::CredentialChanged { kind: CredentialKind::Token, name: String::new() },
     TldPaused = PollMessage::TldPaused { tld: String::new(), until: T, is_outage: false },
+    RemovalsWithheld = PollMessage::RemovalsWithheld { tld: String::new(), names: 1, is_released: false },
+    DomainExpiredInZone = PollMessage::DomainExpiredInZone { domain: state(), until: T },
+    AuthInfoIssued = PollMessage::AuthInfoIssued { domain: state(), until: T },
 } }
 
 pinned! { operations OperatorAction {

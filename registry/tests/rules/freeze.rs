@@ -2,6 +2,8 @@
 
 use crate::{
     api_tokens::{ALPHA_ID, new_actor},
+    cases::{people, request_lock, respond},
+    delegations::cds,
     fixture::*,
     refusals::{
         Case,
@@ -10,14 +12,15 @@ use crate::{
     users_and_sessions::{add, begin, grant, registrar_user, request, staff},
 };
 use registry::{
-    Actor, Command, Refusal, Reply,
+    Actor, Command, Outcome, Refusal, Reply,
     auth::{self, Role, api_token},
     contact::{self, ContactCreate, ContactTransfer},
     domain::{self, DomainCreate, TransferOp, TransferStatus},
     engine::event::Event,
     mail::MailNoticeKind,
     registrar::{self, RegistrarFreeze, RegistrarUnfreeze},
-    tld::{AtExpiry, Policy},
+    registry_lock::NewLockChange,
+    tld::{AtExpiry, CdsPolicy, Policy},
     view,
 };
 use storage::View;
@@ -158,7 +161,7 @@ fn one_user_freezes_and_two_lift_it() {
         assert_eq!(alpha.suspended, None);
         assert_eq!(alpha.password != password("alpha"), replaces);
         assert_eq!(api_token::of_registrar(&view, ALPHA_ID).unwrap().is_empty(), replaces);
-        assert_eq!(auth::sessions(&view, "eve").unwrap().is_empty(), replaces);
+        assert!(auth::sessions(&view, "eve").unwrap().is_empty());
         assert_eq!(mails(&fixture), [false, true].map(|is_lifted| MailNoticeKind::Freeze { is_lifted }));
     }
 }
@@ -179,4 +182,43 @@ fn only_domains_that_nothing_renews_in_time_are_listed() {
         let listed = view::freeze_expiries(&fixture.view(), "alpha").unwrap();
         assert_eq!(Vec::from_iter(listed.into_iter().map(|item| item.name)), expected);
     }
+}
+
+#[test]
+fn a_session_ends_with_the_freeze_at_any_level() {
+    for level in [5, 6] {
+        let fixture = Fixture::at_level(level);
+        fixture.operate(add("eve", Role::Engineer));
+        fixture.done(&registrar_user("eve"), begin("eve", 1, 1));
+        let is_open = || auth::session(&fixture.view(), &[1; 32], fixture.now()).unwrap().is_some();
+        assert!(is_open());
+        fixture.operate(freeze("alpha"));
+        assert!(!is_open(), "level {level}");
+    }
+}
+
+#[test]
+fn a_freeze_stops_confirmations_and_ds_automation_but_no_renewal() {
+    let fixture = Fixture::new().with_contacts();
+    fixture.operate(set_policy(
+        &fixture,
+        "example",
+        Policy { cds: CdsPolicy::Bootstrap, ..Policy::default() },
+    ));
+    fixture.operate(add("olga", Role::Owner));
+    fixture.done(&ALPHA, create_host("ns.x.invalid", &[]));
+    fixture.done(&ALPHA, create_delegated("a.example", &["ns.x.invalid"]));
+    fixture.done(&ALPHA, create(thick("a.test")));
+    fixture.done(&registrar_user("olga"), request_lock("a.test", NewLockChange::Lock(people(1))));
+    let before = fixture.stored_domain("a.example");
+    fixture.operate(freeze("alpha"));
+
+    let confirmation = respond(&fixture, "a.test", 0, true);
+    assert_eq!(fixture.refused(&Actor::System, confirmation), Refusal::Frozen { registrar: "alpha".into() });
+    let records = fixture.run(&Actor::System, cds("a.example", before.row, &[666], 1));
+    assert!(!matches!(records, Outcome::Done(_)), "{records:?}");
+
+    fixture.advance(366 * DAY);
+    fixture.tick(100);
+    assert_eq!(fixture.stored_domain("a.example").expiry, before.expiry.plus_years(1));
 }

@@ -14,11 +14,13 @@ use registry::{
         self, Role, UserUpdate,
         api_token::{self, ApiTokenCreate, ApiTokenRevoke},
     },
+    billing::Money,
     cluster::lost_changes::{self, LostChange},
-    contact,
+    contact::{self, ContactData, Disclose, DiscloseItem},
     engine::tables::FORMER_CONTACT,
     registrar::{self, AcceptedCertificate, AccessChange},
     retention::data_subject::SubjectErase,
+    tld::ReservationType,
 };
 use storage::Read;
 
@@ -68,6 +70,13 @@ impl Restore {
             format!("{result} {}: {}", change.kind, change.object)
         };
         lost.unwrap().listed.into_iter().map(line).collect()
+    }
+
+    /// Like [`Restore::repeat`], without the decisions and settings, which the journal adds.
+    fn repeat_protections(&self) -> Vec<String> {
+        let mut lines = self.repeat();
+        lines.retain(|line| !line.starts_with("listed decision") && !line.starts_with("listed setting"));
+        lines
     }
 }
 
@@ -129,7 +138,7 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
     ]);
 
     assert_eq!(
-        restore.repeat(),
+        restore.repeat_protections(),
         [
             "repeated revocation: sessions of user ada",
             "repeated revocation: role administrator of user bob",
@@ -161,7 +170,7 @@ fn an_earlier_end_of_a_certificate_is_repeated() {
     restore.lose_all([accept(ending)]);
 
     let line = format!("repeated revocation: certificate 0101010101010101… after {until} of registrar alpha");
-    assert_eq!(restore.repeat(), [line]);
+    assert_eq!(restore.repeat_protections(), [line]);
     let (_, alpha) = registrar::by_handle(&restore.restored.view(), "alpha").unwrap().unwrap();
     assert_eq!(alpha.certificates, [ending]);
 }
@@ -175,7 +184,7 @@ fn an_approved_password_is_listed() {
     });
     let number = request_as_ada(&restore.lost, new_password("bob"));
     assert!(matches!(restore.lose(&staff("bob"), grant(number)), Outcome::Done(_)));
-    assert_eq!(restore.repeat(), ["listed password: credentials of user bob"]);
+    assert_eq!(restore.repeat_protections(), ["listed password: credentials of user bob"]);
 }
 
 /// Erases a contact with all its former versions.
@@ -210,7 +219,10 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
     let former = SubjectErase { contacts: Vec::new(), ..erase(&restore.lost, "reg-1") };
     restore.lose_all([Command::SubjectErase(Box::new(former))]);
 
-    assert_eq!(restore.repeat(), ["repeated erasure: contact idle", "refused erasure: contact reg-1"]);
+    assert_eq!(
+        restore.repeat_protections(),
+        ["repeated erasure: contact idle", "refused erasure: contact reg-1"]
+    );
     let view = restore.restored.view();
     assert!(contact::by_handle(&view, "idle").unwrap().is_none());
     assert_eq!(view.row_keys(&FORMER_CONTACT, ..).count(), 0);
@@ -220,5 +232,63 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
 fn an_approval_setting_that_was_turned_on_is_repeated() {
     let mut restore = Restore::after(|fixture| drop(fixture.operate(set_approval(None, Some(true)))));
     restore.lose_all([set_approval(Some(true), Some(false))]);
-    assert_eq!(restore.repeat(), ["repeated revocation: approval settings registrar_access=on"]);
+    assert_eq!(restore.repeat_protections(), ["repeated revocation: approval settings registrar_access=on"]);
+}
+
+#[test]
+fn money_privacy_and_staffs_decisions_are_listed() {
+    let money = Money::parse("777.00 EUR").unwrap();
+    let disclose = Some(Disclose { show: true, items: vec![DiscloseItem::Email] });
+    let mut restore = Restore::after(|fixture| {
+        fixture.operate(set_account("alpha", money.currency, None));
+        fixture.done(&ALPHA, create(domain("a.example")));
+        let public = ContactData { disclose: disclose.clone(), ..contact_data() };
+        fixture.done(&ALPHA, update_contact(fixture, "reg-1", &public));
+    });
+
+    // The registrar's own file has its changes, but nobody else would learn of the address.
+    restore.lose(&ALPHA, create(domain("b.example")));
+    restore.lose(&ALPHA, update_contact(&restore.lost, "reg-1", &contact_data()));
+    restore.lose_all([
+        record_payment("alpha", money, "bank 1"),
+        edit_contact("adm-1", |it| it.add = vec!["serverUpdateProhibited".into()]),
+        reserve_label("bank", ReservationType::Blocked),
+        move_domain("a.example", "beta"),
+    ]);
+
+    let lines = restore.repeat();
+    let expected = [
+        "listed money: payment of 777.00 EUR for alpha",
+        "listed privacy: contact reg-1 publishes data that was withdrawn",
+        "listed decision: contact_update adm-1 by",
+        "listed decision: domain_move a.example by",
+        "listed setting: mark_name bank.example by",
+    ];
+    assert_eq!(lines.len(), expected.len(), "{lines:?}");
+    assert!(lines.iter().zip(expected).all(|(line, start)| line.starts_with(start)), "{lines:?}");
+}
+
+#[test]
+fn a_replaced_or_deleted_contact_with_public_data_is_listed() {
+    let disclose = Some(Disclose { show: true, items: vec![DiscloseItem::Email] });
+    let mut restore = Restore::after(|fixture| {
+        fixture.operate(add("bob", Role::Administrator));
+        fixture.done(&ALPHA, create(thick("a.test")));
+        fixture.done(
+            &ALPHA,
+            update_contact(fixture, "reg-1", &ContactData { disclose: disclose.clone(), ..contact_data() }),
+        );
+    });
+    restore.lose(&ALPHA, edit_domain("a.test", |it| it.registrant = Some("adm-1".into())));
+    restore.lose(&ALPHA, Command::ContactDelete(contact::ContactDelete { handle: "reg-1".into() }));
+    restore.lose_all([update("bob", UserUpdate { is_program: Some(true), ..Default::default() })]);
+
+    assert_eq!(
+        restore.repeat()[..3],
+        [
+            "repeated revocation: the right to approve of user bob",
+            "listed privacy: domain a.test publishes its former contact reg-1",
+            "listed privacy: contact reg-1 publishes data that was withdrawn or replaced",
+        ]
+    );
 }

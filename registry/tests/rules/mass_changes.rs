@@ -1,17 +1,20 @@
-//! Tests the alarm for a registrar that redirects or removes unusually many delegations.
+//! Tests the alarm for a registrar whose domains change or leave unusually fast.
 
 use crate::{
     fixture::*,
     refusals::domain_lifecycle::{delete, statuses, update},
 };
 use registry::{
-    Actor, Command, MINUTE_MS,
-    audit::{mass_changes, selection::ChangeSelection},
-    domain::{DomainAddRem, DomainUpdate},
+    Actor, Command, MINUTE_MS, Outcome, Refusal, StampedRequest, Timestamp,
+    audit::{
+        mass_changes::{self, AlarmKind, FLOOR, MassChangeClose},
+        selection::ChangeSelection,
+    },
+    domain::{DomainAddRem, DomainUpdate, SecDns, SecDnsUpdate},
     engine::{event::Event, tables::JOURNAL},
     mail::MailNoticeKind,
 };
-use storage::Read;
+use storage::{Read, View};
 
 const GOOD: &str = "ns.good.invalid";
 const EVIL: &str = "ns.evil.invalid";
@@ -44,6 +47,26 @@ fn redirect(n: u32) -> Command {
     swap_servers(&label(n), &[GOOD], &[EVIL])
 }
 
+pub fn close(registrar: &str, since: Timestamp) -> Command {
+    Command::MassChangeClose(MassChangeClose { registrar: registrar.into(), since })
+}
+
+/// A state with an alarm, and the request that has then closed it.
+pub fn closing_sample() -> (View, StampedRequest) {
+    let fixture = with_names(Fixture::new(), FLOOR);
+    (0..FLOOR).for_each(|n| drop(fixture.done(&ALPHA, redirect(n))));
+    let view = fixture.view();
+    let request = fixture.request(&operator().with_reason("planned"), close("alpha", fixture.now()));
+    assert!(matches!(fixture.send(&request), Outcome::Done(_)));
+    (view, StampedRequest { at: fixture.now(), request })
+}
+
+/// The counts of alpha's open alarms.
+fn open_counts(fixture: &Fixture) -> Vec<(AlarmKind, u32)> {
+    let open = mass_changes::open(&fixture.view(), ALPHA.registrar(), fixture.now()).unwrap();
+    open.iter().flat_map(|(_, alarm)| alarm.counts()).collect()
+}
+
 /// How often staff were told. The registrar must have got as many mails.
 fn alarms(fixture: &Fixture) -> usize {
     let view = fixture.view();
@@ -67,13 +90,13 @@ fn ninety_four_redirections_in_an_hour_raise_one_alarm_in_any_zone() {
 
         let view = fixture.view();
         let shown = mass_changes::recent(&view, None, fixture.now()).unwrap();
-        let [(id, alarm)] = shown[..] else { panic!("{shown:?}") };
-        assert_eq!((Actor::Registrar(id), alarm.since, alarm.delegations), (ALPHA, began, 94));
+        let [(id, ref alarm)] = shown[..] else { panic!("{shown:?}") };
+        assert_eq!((Actor::Registrar(id), alarm.since), (ALPHA, began));
+        assert_eq!(open_counts(&fixture), [(AlarmKind::Servers, 94)]);
         let linked = ChangeSelection { registrar: Some(id), since: Some(alarm.since), ..Default::default() };
         assert_eq!(linked.walk(&view, None, 1000).unwrap().changes.len(), 94);
 
         assert!(mass_changes::recent(&view, BETA.registrar(), fixture.now()).unwrap().is_empty());
-        assert!(mass_changes::recent(&view, None, fixture.now().plus_days(3)).unwrap().is_empty());
     }
 }
 
@@ -100,8 +123,8 @@ fn a_host_counts_by_its_domains_and_a_usual_rate_raises_the_limit() {
 
 #[test]
 fn deletions_holds_and_removed_servers_count_together() {
-    let fixture = with_names(Fixture::new(), mass_changes::FLOOR);
-    for n in 0..mass_changes::FLOOR {
+    let fixture = with_names(Fixture::new(), FLOOR);
+    for n in 0..FLOOR {
         assert_eq!(alarms(&fixture), 0);
         let command = match n % 3 {
             0 => delete(&label(n)),
@@ -125,4 +148,63 @@ fn slow_changes_staff_and_an_earlier_level_raise_none() {
         }
         assert_eq!(alarms(&fixture), 0, "{by:?}");
     }
+}
+
+#[test]
+fn each_kind_has_its_own_peak_and_a_transfer_counts_against_the_loser() {
+    let fixture = with_names(Fixture::new(), FLOOR);
+    let each = |by: &Actor, command: &dyn Fn(&str) -> Command| {
+        (0..FLOOR).for_each(|n| drop(fixture.done(by, command(&label(n)))));
+        fixture.advance(DAY);
+    };
+    // After three days, new authInfo is routine for this registrar.
+    for _ in 0..4 {
+        each(&ALPHA, &|name| edit_domain(name, |it| it.authinfo = Some(strong())));
+    }
+    let signing = SecDnsUpdate { add: SecDns { ds: vec![ds(1)], ..SecDns::default() }, ..Default::default() };
+    each(&ALPHA, &|name| edit_domain(name, |it| it.secdns = Some(signing.clone())));
+    each(&BETA, &request_transfer);
+
+    let kinds =
+        [[AlarmKind::AuthInfo; 3].as_slice(), &[AlarmKind::Dnssec, AlarmKind::TransfersAway]].concat();
+    assert_eq!(open_counts(&fixture), Vec::from_iter(kinds.into_iter().map(|kind| (kind, FLOOR))));
+}
+
+#[test]
+fn new_registrants_count() {
+    let fixture = Fixture::new().with_contacts();
+    for n in 0..FLOOR {
+        fixture.done(&ALPHA, create(thick(&format!("n{n}.test"))));
+        fixture.done(&ALPHA, edit_domain(&format!("n{n}.test"), |it| it.registrant = Some("tec-1".into())));
+    }
+    assert_eq!(open_counts(&fixture), [(AlarmKind::Registrants, FLOOR)]);
+}
+
+#[test]
+fn new_servers_of_a_domain_count_for_those_that_use_its_hosts() {
+    let fixture = with_names(Fixture::new(), 1);
+    fixture.done(&ALPHA, create_host("ns.name0.example", &["208.77.190.196"]));
+    for n in 0..FLOOR {
+        fixture.done(&BETA, create_delegated(&format!("customer{n}.example"), &["ns.name0.example"]));
+    }
+    fixture.done(&ALPHA, redirect(0));
+    assert_eq!(open_counts(&fixture), [(AlarmKind::Servers, FLOOR + 1)]);
+}
+
+#[test]
+fn an_alarm_is_open_until_staff_close_it_and_a_later_burst_raises_another() {
+    let fixture = with_names(Fixture::new(), 3 * FLOOR);
+    let staff = operator().with_reason("it was planned");
+    let began = fixture.now();
+    (0..FLOOR).for_each(|n| drop(fixture.done(&ALPHA, redirect(n))));
+    assert_eq!(mass_changes::open(&fixture.view(), None, began.plus_days(100)).unwrap().len(), 1);
+
+    assert_eq!(fixture.refused(&ALPHA, close("alpha", began)), Refusal::NotOperator);
+    fixture.done(&staff, close("alpha", began));
+    assert_eq!(fixture.refused(&staff, close("alpha", began)).reason(), "not_found");
+    fixture.done(&ALPHA, redirect(FLOOR));
+    assert_eq!(open_counts(&fixture), []);
+
+    (FLOOR + 1..3 * FLOOR).for_each(|n| drop(fixture.done(&ALPHA, redirect(n))));
+    assert_eq!((alarms(&fixture), open_counts(&fixture)), (2, vec![(AlarmKind::Servers, 2 * FLOOR)]));
 }

@@ -396,6 +396,11 @@ fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (
         {
             (Actor::System, step)
         }
+        kind if kind % 16 == 3
+            && let Some(&job) = registry::bulk::running(view).unwrap().first() =>
+        {
+            (operator().with_reason("a mistake"), crate::bulk_jobs::cancel(job))
+        }
         13 if object < 4 => {
             (operator().with_reason("a theft"), crate::bulk_jobs::undo_all_of_alpha(view.header().index))
         }

@@ -200,9 +200,9 @@ fn domain_lifecycle() {
     assert_eq!(written(domain_lifecycle::statuses("a.example", &["clientHold"], &[]), &ALPHA), 2);
     assert_eq!(written(domain_lifecycle::statuses("a.example", &[], &["clientHold"]), &ALPHA), 2);
     // includes a message to the other registrar, the start of its queue, three keys of the pending transfer, the
-    // reference to the gaining registrar, and that registrar's first key in the history
+    // reference to the gaining registrar, that registrar's first key in the history, and the count for the alarm
     let ask = |op| domain_lifecycle::transfer("a.example", op, domain_lifecycle::valid_proof(), None);
-    assert_eq!(written(ask(TransferOp::Request), &BETA), 11);
+    assert_eq!(written(ask(TransferOp::Request), &BETA), 12);
     // the keys by sponsor and by expiry change, too, and so does the reference
     assert_eq!(written(ask(TransferOp::Approve), &ALPHA), 15);
     assert_eq!(written(domain_lifecycle::delete("a.example"), &BETA), 6);

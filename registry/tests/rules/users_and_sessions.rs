@@ -44,6 +44,7 @@ pub fn new_user(name: &str, role: Role) -> UserAdd {
         language: "en".into(),
         password: Some(password(name)),
         totp_secret: None,
+        is_program: false,
     }
 }
 

@@ -8,11 +8,14 @@ use crate::{
 use registry::{
     Actor, Command, RegistrarId,
     domain::{DomainCreate, DomainUpdate, NameCondition, RestoreOp, name_state},
+    engine::{event::Event, tables::JOURNAL},
     integrity,
+    poll::message::PollMessage,
     tld::{AtExpiry, DataModel, HostModel, Percent, Policy, TldCreate},
     zone::{self, DnsState, PublishedZone, RemovalSource, ZoneDecision, ZoneFollower},
 };
 use std::ops::Range;
+use storage::Read;
 
 const OF_ALPHA: RemovalSource = RemovalSource::Registrar(RegistrarId(3));
 
@@ -202,4 +205,31 @@ fn a_hold_comes_before_a_deadline_and_a_frozen_zone_keeps_the_name() {
     let expiry = Some(START.plus_years(1));
     assert_eq!(state.conditions, [(NameCondition::ServerHold, None), (NameCondition::Expiring, expiry)]);
     assert_eq!((state.dns.state, state.dns.is_paused), (DnsState::Leaving, true));
+}
+
+#[test]
+fn a_registrar_is_told_and_staff_release_one_source() {
+    let (fixture, mut follower) = start(60);
+    let notices = || {
+        let notice = |event| match event {
+            Event::Notice { to, message: PollMessage::RemovalsWithheld { names, is_released, .. } } => {
+                Some((to, names, is_released))
+            }
+            _ => None,
+        };
+        Vec::from_iter(
+            fixture.view().range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events).filter_map(notice),
+        )
+    };
+    hold_by_alpha(&fixture, 0..30);
+    (30..60).for_each(|n| hold_by_staff(&fixture, &format!("n{n}.example")));
+    publish(&fixture, &mut follower);
+    assert_eq!(notices(), [(RegistrarId(3), 30, false)]);
+
+    let release = || decide("example", ZoneDecision::Release(OF_ALPHA));
+    fixture.operate(release());
+    publish(&fixture, &mut follower);
+    assert_eq!(withheld(&fixture), [(RemovalSource::Staff, 30)]);
+    assert_eq!(notices()[1..], [(RegistrarId(3), 30, true)]);
+    assert_eq!(fixture.refused(&operator(), release()).reason(), "zone_state");
 }

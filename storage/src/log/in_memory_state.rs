@@ -136,6 +136,11 @@ impl LogState {
         self.failed.is_none() && self.durable_jobs > 0
     }
 
+    /// The index of the first entry in memory, and the size of all that are.
+    pub(super) fn tail_extent(&self) -> (u64, usize) {
+        (self.tail_start, self.tail_bytes)
+    }
+
     /// Splits a range into the part to read from the file and the entries in memory.
     pub(super) fn locate(&self, r: &Range<u64>) -> (Range<u64>, Vec<Arc<[u8]>>) {
         let from = r.start.max(self.first);

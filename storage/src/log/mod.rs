@@ -57,6 +57,8 @@ pub struct LogOptions {
     /// Bytes of entries kept in memory; older ones are read from the file. Entries that are not yet durable always stay
     /// in memory.
     pub tail_bytes: usize,
+    /// If more bytes than this wait for the writer or for a reader, the log's user should append no more.
+    pub backlog_bytes: usize,
     /// If more bytes than this wait for the writer, the disk has stalled, and appends are refused.
     pub queue_bytes: usize,
     /// A segment is full at this many bytes. A purge frees whole segments.
@@ -74,6 +76,7 @@ impl Default for LogOptions {
     fn default() -> LogOptions {
         LogOptions {
             tail_bytes: 64 << 20,
+            backlog_bytes: 64 << 20,
             queue_bytes: 128 << 20,
             segment_bytes: 32 << 20,
             records_end: false,
@@ -214,6 +217,18 @@ impl Log {
     /// The number of queued jobs and their bytes.
     pub fn queued(&self) -> (usize, usize) {
         lock(&self.state).queued()
+    }
+
+    /// Whether more than [`LogOptions::backlog_bytes`] wait for the writer.
+    pub fn is_writer_behind(&self) -> bool {
+        self.queued().1 > self.options.backlog_bytes
+    }
+
+    /// Whether so much was appended after the entry at `index` that it has left the memory.
+    pub fn is_reader_behind(&self, index: u64) -> bool {
+        // After a start nothing is in memory, however short the log is.
+        let (start, bytes) = lock(&self.state).tail_extent();
+        index < start && bytes > self.options.backlog_bytes / 2
     }
 
     /// Whether [`Log::write_step`] has something to do.

@@ -29,7 +29,10 @@ use redb::{
     WriteTransaction,
 };
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::sync::{
+    Arc,
+    atomic::{AtomicU64, Ordering},
+};
 
 /// The state file's name in the data directory.
 pub const STATE_FILE: &str = "state.redb";
@@ -75,6 +78,8 @@ type Definition = TableDefinition<'static, &'static [u8], &'static [u8]>;
 /// before it.
 pub(crate) struct StateFile {
     tables: Vec<Option<FileTable>>,
+    /// No other value of this process has the same one.
+    pub(crate) generation: u64,
     pub(crate) layout: Layout,
     pub(crate) header: StateHeader,
     pub(crate) catalog: Arc<TableCatalog>,
@@ -214,13 +219,16 @@ impl StateFile {
     /// # Errors
     /// `StorageError::Newer` if a newer release wrote it. Errors of the disk.
     pub(crate) fn open(db: Arc<Database>, catalog: Arc<TableCatalog>) -> Result<StateFile, StorageError> {
+        static NEXT_GENERATION: AtomicU64 = AtomicU64::new(0);
+
         let r = db.begin_read()?;
         let header = codec::decode_record(&read_metadata(&r, HEADER_KEY)?)
             .map_err(|e| e.with_row("_facts", b"header"))?;
         let layout = Layout::of_file(&r)?;
         let tables =
             catalog.metas().iter().map(|meta| open_table(&db, &r, meta, layout)).collect::<Result<_, _>>()?;
-        Ok(StateFile { tables, layout, header, catalog, db })
+        let generation = NEXT_GENERATION.fetch_add(1, Ordering::Relaxed);
+        Ok(StateFile { tables, generation, layout, header, catalog, db })
     }
 
     /// The table of a slot; `None` if the file has no rows of it.

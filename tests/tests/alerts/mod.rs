@@ -10,6 +10,7 @@ mod disks;
 mod dnssec;
 mod duties;
 mod external_services;
+mod mass_changes;
 mod partitions;
 mod pending_creates;
 pub mod prometheus_harness;
@@ -27,6 +28,7 @@ const TESTS: &[&str] = &[
     include_str!("../doctor/data_and_users.rs"),
     include_str!("../fleet/states.rs"),
     include_str!("thresholds.rs"),
+    include_str!("mass_changes.rs"),
     include_str!("partitions.rs"),
     include_str!("pending_creates.rs"),
     include_str!("consensus.rs"),

@@ -115,6 +115,30 @@ impl TopUps {
         self.expect(&["dp_1 txn_2 20.00"]);
     }
 
+    fn a_lasting_refusal_is_reported_until_it_ends(&mut self) {
+        let doctor = |run: &TopUps| run.registry.admin(1, &["doctor"]).1;
+        self.mock.state().is_read_only = true;
+        let (status, page) = self.post_form("amount=40&currency=EUR");
+        assert!(status == 422 && page.contains("refused by the mock"), "{page}");
+        assert!(doctor(self).contains("refused by the mock"));
+
+        self.mock.state().is_read_only = false;
+        self.start(40);
+        assert!(!doctor(self).contains("refused by the mock"));
+    }
+
+    fn a_partly_won_dispute_waits_for_staff(&mut self) {
+        let moved = |id: &str, amount: i64| json!({ "object": "balance_transaction", "id": id, "amount": amount, "currency": "usd", "created": 1_800_000_000 });
+        self.mock.add(json!({
+            "object": "dispute", "id": "dp_2", "amount": 10_000, "currency": "eur", "payment_intent": "pi_10000",
+            "balance_transactions": [moved("txn_3", -11_000), moved("txn_4", 1100)],
+        }));
+        self.expect(&["dp_2 txn_3 -100.00"]);
+        let waiting = || self.registry.admin(1, &["billing", "transactions", "--unassigned"]).1;
+        self.registry.wait_until("the returned part waits", || waiting().contains("10.00 EUR"));
+        self.expect(&[]);
+    }
+
     fn other_payments_post_nothing(&self) {
         let ours = self.mock.state().objects[0]["metadata"].clone();
         let foreign = json!({ "namingo_registry": "other", "namingo_registrar": "alpha" });
@@ -162,6 +186,7 @@ fn each_amount_of_a_top_up_is_posted_once() {
     run.expect(&["pi_2000 20.00"]);
     run.reversals_post_once();
     run.other_payments_post_nothing();
+    run.a_partly_won_dispute_waits_for_staff();
 
     let registry = &run.registry;
     registry.wait_until("node 2 leads", || {
@@ -174,6 +199,13 @@ fn each_amount_of_a_top_up_is_posted_once() {
     run.expect(&["pi_3000 30.00"]);
     run.mock.wait_for_requests(&run.registry, "disputes", 2);
     run.expect(&[]);
+
+    // A restart ends the limit on requests to Stripe.
+    assert!(run.registry.stop());
+    run.registry.restart(3, 0);
+    run.alpha = Client::new(&run.registry);
+    run.alpha.log_in("alpha");
+    run.a_lasting_refusal_is_reported_until_it_ends();
 
     check_against_stripes_library(&run.registry, &run.mock);
 }

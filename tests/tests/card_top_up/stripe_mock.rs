@@ -26,6 +26,8 @@ pub struct State {
     pub requests: Vec<Value>,
     /// Whether requests for lists fail.
     pub lists_fail: bool,
+    /// Whether the key may only read.
+    pub is_read_only: bool,
 }
 
 impl StripeMock {
@@ -99,7 +101,12 @@ impl StripeMock {
 
     fn answer(&self, path: &str, form: &BTreeMap<String, String>) -> Result<Value, u16> {
         if path == "/v1/checkout/sessions" {
-            return Ok(self.create_session(form));
+            // Managed Payments are this account's default, and need a tax code.
+            if form.get("managed_payments[enabled]").is_none_or(|value| value != "false") {
+                return Err(400);
+            }
+            let is_read_only = self.state().is_read_only;
+            return if is_read_only { Err(403) } else { Ok(self.create_session(form)) };
         }
 
         let state = self.state();

@@ -8,7 +8,7 @@ use serde::de::{
 
 pub const TIME: &str = "2027-03-01T12:00:00.000Z";
 /// The strings that are offered, until a type accepts one.
-pub const STRINGS: [&str; 5] = ["some text", TIME, "1d", "192.0.2.1:53", "192.0.2.1"];
+pub const STRINGS: [&str; 6] = ["some text", TIME, "1d", "192.0.2.1:53", "192.0.2.1", "1"];
 /// How many examples of a type with enums are built. Each has other variants.
 const ROUNDS: u64 = 400;
 

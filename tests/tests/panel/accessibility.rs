@@ -46,6 +46,7 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/roles/new",
             "/bulk",
             "/registrars/alpha/update",
+            "/promotions",
             "/reserved",
             "/cluster",
             "/cluster/drill?kind=kill-leader",

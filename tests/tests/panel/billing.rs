@@ -97,7 +97,7 @@ async fn compare_invoice_with_statement(browser: &Browser) {
     assert!(browser.steps() <= 3);
     let charges: Vec<_> = statement.lines().filter(|line| line.contains(",-12.00,")).collect();
     assert_eq!(charges.len(), 3, "{statement}");
-    let is_explained = |line: &&str| line.contains(",price 1,12.00,") && line.ends_with(",2027-000001");
+    let is_explained = |line: &&str| line.contains(",price 1,12.00,") && line.contains(",2027-000001,");
     assert!(charges.iter().all(is_explained), "{statement}");
     browser.follow("Invoices").await;
     browser.follow("2027-000001").await;

@@ -336,8 +336,6 @@ impl Browser {
         self.open("/approvals").await;
         self.follow(request).await;
         self.press("Approve").await;
-        self.wait_for_text("Nothing has changed yet").await;
-        self.press("Approve").await;
         self.wait_for_done().await;
     }
 

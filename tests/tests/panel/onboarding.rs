@@ -157,7 +157,6 @@ async fn accredit(browser: &Browser) -> (u32, u32) {
     browser.click("nav a[href='/approvals']").await;
     browser.click("a[href='/approvals/1']").await;
     assert!(browser.contains("olga@names.example").await, "the approver sees where the link goes");
-    browser.click("form:has([value='grant']) button").await;
     browser.click("form[action='/apply'] button").await;
     let colleague = browser.steps();
     browser.open("/people/olga").await;

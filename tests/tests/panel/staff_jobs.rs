@@ -1,4 +1,4 @@
-//! Three jobs of staff, each from its first click to its effect. The second user has no scripts.
+//! Jobs of staff, each from its first click to its effect. The second user has no scripts.
 
 use crate::panel::browser_driver::Browser;
 use std::fs;
@@ -45,6 +45,45 @@ async fn staff_move_a_domain_chase_an_invoice_and_carry_out_a_court_order() {
         };
         staff.wait_until(subject, has_arrived).await;
     }
+}
+
+#[tokio::test]
+async fn two_administrators_open_a_priced_tld_with_one_approval() {
+    let registry = TestCluster::start(1, 0);
+    let Some(staff) = Browser::start(&registry, true).await else { return };
+    let Some(colleague) = Browser::start(&registry, false).await else { return };
+    admin(&registry, "billing account alpha EUR --limit 500.00");
+    staff.log_in("staff").await;
+    colleague.log_in("colleague").await;
+
+    staff.open("/new-tld").await;
+    staff.fill("name", "kelp").await;
+    staff.fill("reason", "the launch").await;
+    staff.press("Continue").await;
+    let prices = [("currency", "EUR"), ("create", "9"), ("renew", "9"), ("transfer", "9"), ("restore", "40")];
+    for (step, fields) in [
+        ("Set prices", &prices[..]),
+        ("name servers", &[("dns_servers", "a.dns.invalid\nb.dns.invalid")]),
+        ("Open TLD", &[("registrars", "all")]),
+    ] {
+        staff.follow(step).await;
+        for (name, value) in fields {
+            staff.fill(name, value).await;
+        }
+        staff.click("main form button.go").await;
+    }
+    staff.press("Send for approval").await;
+    colleague.approve("Create the TLD .kelp").await;
+
+    assert_eq!(
+        tests::admin_cli::admin_json(&registry, "approval list --all").as_array().map(Vec::len),
+        Some(1)
+    );
+    tests::text::assert_has(
+        &admin(&registry, "tld export kelp"),
+        &["b.dns.invalid", "40.00", "registrars = \"all\""],
+    );
+    tests::text::assert_has(&admin(&registry, "domain check shop.kelp --registrar alpha"), &["yes"]);
 }
 
 async fn remind_and_credit(registry: &TestCluster, staff: &Browser, colleague: &Browser) {

@@ -2,7 +2,7 @@
 
 use crate::{
     panel::{browser_driver::Browser, http_client::Client},
-    runbooks::cluster_harness::commands,
+    runbooks::guides::steps,
 };
 use serde_json::{Value, json};
 use std::{
@@ -20,6 +20,9 @@ use tests::{
 
 /// How many domains are hijacked, unless `NAMINGO_HIJACKED` says otherwise. It is enough for the alarm.
 const HIJACKED: usize = 60;
+/// The start of the incident and the key of the registrar's own changes, as `docs/how-to/undo.md` shows them.
+const SHOWN_SINCE: &str = "2026-12-31T02:48:19.601Z";
+const SHOWN_KEY: &str = "5a402e3a5d28880a";
 const CLICKS_MAX: u32 = 12;
 /// The link of the alarm in the inbox.
 const ALARM: &str = "main [data-task=mass-change] a.btn[href^='/journal?registrar=alpha']";
@@ -189,8 +192,6 @@ async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
     assert_eq!(browser.hrefs("main [data-task=approval] a.btn").await.len(), 1);
     browser.click("main [data-task=approval] a.btn").await;
     browser.press("Approve").await;
-    browser.wait_for_text("Nothing has changed yet").await;
-    browser.press("Approve").await;
     let clicks = browser.steps();
     println!("{count} domains: {clicks} clicks");
     assert!(clicks <= CLICKS_MAX, "{clicks} clicks");
@@ -207,6 +208,7 @@ async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
 #[test]
 fn the_runbooks_commands_undo_the_demonstrations_incident() {
     let registry = TestCluster::demo_with_incident();
+    registry.wait_logged("Ctrl-C");
     let mut client = Client::new(&registry);
     client.log_in("staff");
     let links = client.get("/").links();
@@ -216,10 +218,10 @@ fn the_runbooks_commands_undo_the_demonstrations_incident() {
     wait_until!(zone().contains("ns1.thief.invalid"), "the thief's servers are not published");
 
     let mut honest_group = String::new();
-    for line in commands("After a stolen password") {
-        let line = line.replace("namingo-admin ", "").replace("alpha", "northwind");
-        let output =
-            admin(&registry, &line.replace("2027-03-11T12:00:00Z", since).replace("KEY", &honest_group));
+    for step in steps("After a stolen password") {
+        let line = step.command.replace("namingo-admin ", "");
+        let output = admin(&registry, &line.replace(SHOWN_SINCE, since).replace(SHOWN_KEY, &honest_group));
+        step.check(&output);
         if line.starts_with("undo review") {
             let row = output.lines().find(|row| row.contains("ns1.new-hoster.invalid"));
             let key = row.and_then(|row| row.split(' ').next());

@@ -1,6 +1,9 @@
 //! Runs the project's example cluster on separate ports, with the commands in the documentation.
 
-use crate::runbooks::s3_mock::{LOCATION, S3Mock};
+use crate::runbooks::{
+    guides::{Step, steps},
+    s3_mock::{LOCATION, S3Mock},
+};
 use config::ClusterFile;
 use std::{
     fs,
@@ -15,23 +18,6 @@ use tests::{
     test_cluster::is_ready,
     wait_until,
 };
-
-/// Returns the commands below a heading of the how-to guides, one per line.
-pub fn commands(heading: &str) -> Vec<String> {
-    let guides = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/how-to");
-    let read = |name: &str| format!("\n{}", fs::read_to_string(guides.join(name)).unwrap());
-    let pages =
-        ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md", "undo.md"].map(read).concat();
-    let below = |level: &str| {
-        let (_, rest) = pages.split_once(&format!("\n{level} {heading}\n"))?;
-        rest.split("\n# ").next()?.split(&format!("\n{level} ")).next()
-    };
-    let section = below("##").or_else(|| below("#")).unwrap_or_else(|| panic!("no {heading}"));
-    let code: Vec<&str> = section.lines().filter_map(|line| line.strip_prefix("    ")).collect();
-    let found: Vec<String> = code.join("\n").replace("\\\n", "").lines().map(str::to_owned).collect();
-    assert!(!found.is_empty(), "{heading} has no commands");
-    found
-}
 
 /// Adapts a command for the Debian package to the example cluster.
 fn localize(command: &str) -> String {
@@ -108,12 +94,28 @@ impl Deployment {
         self.example.dir.path().join(name)
     }
 
-    /// Runs the commands below a heading and returns their output. Starts the nodes that they say to start.
+    /// Runs the commands below a heading, checks their samples, and returns their output. Starts the nodes that they
+    /// say to start.
     pub fn follow(&mut self, heading: &str) -> Vec<String> {
-        commands(heading).iter().map(|command| self.run_printed(command)).collect()
+        steps(heading).iter().map(|step| self.run_step(step)).collect()
     }
 
-    /// The same for one command of a page.
+    fn run_step(&mut self, step: &Step) -> String {
+        // The cluster may take a moment to notice a failure.
+        if step.shows_state() {
+            return self.repeat(step);
+        }
+        let output = self.run_printed(&step.command);
+        step.check(&output);
+        output
+    }
+
+    /// Repeats a command of a page; see [`Step::repeat`].
+    pub fn repeat(&self, step: &Step) -> String {
+        step.repeat(|| self.shell(&localize(&step.command)))
+    }
+
+    /// Runs one command of a page, and starts the nodes that it says to start.
     pub fn run_printed(&mut self, command: &str) -> String {
         let output = self.run(&localize(command));
         self.start_printed(&output);

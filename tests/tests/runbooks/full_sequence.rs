@@ -76,6 +76,8 @@ fn backed_up(deployment: &mut Deployment, config: &str, load: WriteLoad) -> Vec<
 #[test]
 fn runbooks_work_in_sequence_and_lose_no_domain() {
     let mut deployment = Deployment::bootstrap();
+    // The guide lists two backups.
+    deployment.run(&format!("{ADMIN} backup create"));
     let load = WriteLoad::start(&deployment, "cluster.toml", &[1, 3], "first");
     load.wait_for(20);
     replace_a_lost_node(&mut deployment);

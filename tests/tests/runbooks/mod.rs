@@ -1,9 +1,13 @@
-//! Tests the emergencies in `docs/how-to` with exactly the commands on those pages.
+//! Tests the emergencies in `docs/how-to` with exactly the commands on those pages, and compares their output.
 
 pub mod cluster_harness;
+mod failures;
 mod full_sequence;
+pub mod guides;
 mod released_programs;
+mod rolling_upgrade;
 pub mod s3_mock;
+mod samples;
 mod write_load;
 
 use cluster_harness::Deployment;
@@ -25,7 +29,7 @@ fn members(deployment: &mut Deployment) -> Vec<String> {
 }
 
 #[test]
-fn runbooks_for_stolen_key_wrong_clock_drill_and_node_replacement() {
+fn runbooks_for_stolen_key_frozen_zone_drill_and_node_replacement() {
     let mut deployment = Deployment::bootstrap_with_bucket();
     if deployment.bucket.is_some() {
         deployment.run("namingo-admin --data-dir data/cluster backup create");
@@ -34,7 +38,9 @@ fn runbooks_for_stolen_key_wrong_clock_drill_and_node_replacement() {
         deployment.run("namingo-admin --data-dir data/cluster drill restore");
     }
     deployment.publish();
-    deployment.follow("Runbooks");
+    deployment.follow("A node's state differs");
+    deployment.follow("A disk is slow");
+    deployment.follow("A zone is broken");
     deployment.follow("Drills");
     let page = fs::read_to_string(deployment.path("drill.html")).unwrap();
     assert!(page.contains("another node leads (") && page.contains("<svg"), "{page}");

@@ -1,9 +1,6 @@
 //! Runbooks that begin with the real programs of an earlier release. `tests/scripts/build-old-version` builds those.
 
-use super::{
-    ADMIN,
-    cluster_harness::{Deployment, commands},
-};
+use super::{ADMIN, cluster_harness::Deployment, guides::steps};
 use registry::Timestamp;
 use std::fs;
 use tests::{
@@ -64,7 +61,8 @@ fn a_cluster_of_0_4_0_that_a_broken_link_has_stopped_serves_again() {
     VOTERS.into_iter().for_each(|node| deployment.kill(node));
 
     let mut output = String::new();
-    for command in commands("A defect has stopped the voters of 0.4.0") {
+    for step in steps("A defect has stopped the voters of 0.4.0") {
+        let command = step.command;
         if command.starts_with("sudo apt install ") {
             deployment.example.programs = this_release();
         } else if command.starts_with("sudo systemctl start ") {

@@ -13,12 +13,12 @@ use std::{
 };
 use storage::STATE_FILE;
 use tests::{
-    test_cluster::{TestCluster, das, http},
+    test_cluster::{TestCluster, das, http, on_new_and_restored},
     text::assert_has,
 };
 
 fn data_file(registry: &TestCluster, node: u64, name: &str) -> PathBuf {
-    registry.data_dir.join(format!("node-{node}/main/{name}"))
+    registry.node_dir(node).join("main").join(name)
 }
 
 /// Changes a byte in a page of the domains, in place. The node must have flushed them, and must not be flushing.
@@ -96,6 +96,25 @@ fn a_damaged_node_repairs_itself_once_a_day() {
         let message = registry.start_failing_node(1);
         assert_has(&message, &["second damage within a day", "replace-node 1"]);
     }
+}
+
+#[test]
+fn voters_get_a_lost_or_damaged_state_file_back() {
+    on_new_and_restored(3, |mut registry| {
+        registry.session(1, "alpha").register("quartz.example");
+        for node in [1, 3] {
+            registry.terminate_node(node);
+            fs::remove_file(data_file(&registry, node, STATE_FILE)).unwrap();
+            registry.start_node(node);
+            registry.session(node, "alpha").register(&format!("after{node}.example"));
+        }
+
+        registry.terminate_node(2);
+        damage_domains(&registry, 2);
+        registry.spawn_node(2);
+        wait_repaired(&registry, 2);
+        assert_eq!(registry.equal_members(1).0, 3);
+    });
 }
 
 #[test]

@@ -10,12 +10,11 @@ use std::{
 };
 use tests::{
     epp_session::Session,
-    example_cluster::{earlier_release, is_built},
+    example_cluster::{LAST_RELEASE, earlier_release, is_built},
     test_cluster::{THIS_RELEASE, TestCluster, program},
     write_load::{WriteLoad, verify},
 };
 
-const LAST_RELEASE: &str = "0.5.0";
 /// On a busy machine, the election timeout may come first. A request for votes that a peer can't read fails each time.
 const ATTEMPTS: usize = 5;
 

@@ -11,7 +11,7 @@ mod webhook_urls;
 use registry::engine::feature_level::NEWEST;
 use std::time::Duration;
 use tests::{
-    test_cluster::{NEXT_RELEASE, THIS_RELEASE, TestCluster},
+    test_cluster::{NEXT_RELEASE, THIS_RELEASE, TestCluster, on_new_and_restored},
     wait_within,
     write_load::{WriteLoad, verify},
 };
@@ -73,6 +73,21 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
     );
     registry.start_node(3);
     assert_equal(&registry, 4);
+}
+
+#[test]
+fn a_restored_cluster_upgrades_under_writes_like_a_new_one() {
+    on_new_and_restored(3, |mut registry| {
+        let load = WriteLoad::with_pause(&registry, 3, "upgraded", Duration::from_millis(50));
+        for node in 1..=3 {
+            registry.change_release(node, NEXT_RELEASE);
+            load.wait_for(5, &registry);
+        }
+        registry.wait_until("the level is raised", || registry.admin(1, &["cluster", "upgrade", "--yes"]).0);
+        let (done, output) = use_new_feature(&registry, 2);
+        assert!(done, "{output}");
+        verify(&registry, &load.stop());
+    });
 }
 
 #[test]

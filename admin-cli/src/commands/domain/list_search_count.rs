@@ -1,13 +1,18 @@
 //! `namingo-admin domain list`, `search` and `count`.
 
-use crate::output::{
-    list::ListOptions,
-    output_and_error::{CliError, CommandOutput},
+use crate::{
+    input::time_spans,
+    output::{
+        list::ListOptions,
+        output_and_error::{CliError, CommandOutput},
+    },
 };
 use admin::Client;
 use clap::Args;
-use operations::{CountDomains, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains};
-use registry::{DomainName, view::to_unicode};
+use operations::{
+    CountDomains, DateTime, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains,
+};
+use registry::{DomainName, types::time::TimeSpan, view::to_unicode};
 
 /// How many domains are listed without `--limit`.
 const LIMIT_DEFAULT: u32 = 100;
@@ -17,6 +22,10 @@ const LIMIT_DEFAULT: u32 = 100;
 pub struct ListArgs {
     #[command(flatten)]
     filter: DomainCriteria,
+    /// That expire within this span from now [default: 30d]
+    #[arg(long, value_name = "SPAN", num_args = 0..=1, default_missing_value = "30d")]
+    #[arg(conflicts_with_all = ["expires_from", "expires_before"])]
+    expiring: Option<TimeSpan>,
     /// Start at this name
     #[arg(long, value_name = "NAME")]
     from: Option<String>,
@@ -44,7 +53,13 @@ impl ListArgs {
     }
 
     async fn run_with_name(self, client: &Client, name: Option<String>) -> Result<CommandOutput, CliError> {
-        let filter = DomainCriteria { name, ..self.filter };
+        let mut filter = DomainCriteria { name, ..self.filter };
+        if let Some(span) = self.expiring {
+            let now = time_spans::registry_time(Some(client)).await;
+            filter.expires_from = Some(DateTime(now));
+            filter.expires_before = Some(DateTime(now.after(span)));
+        }
+
         // `--limit` alone keeps the hint that names `--from`.
         let limit = self.options.limit.unwrap_or(LIMIT_DEFAULT) as usize;
         let options = ListOptions { limit: None, ..self.options };

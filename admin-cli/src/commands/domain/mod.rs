@@ -7,7 +7,7 @@ mod pending_creates;
 use crate::{
     commands::object_history::{AsOfArgs, ObjectArgs, show_as_of},
     output::{
-        columns::KeyValues,
+        columns::{KeyValues, columns, or_dash},
         list::{ListArgs, ListOptions},
         output_and_error::{CliError, CommandOutput},
     },
@@ -17,12 +17,12 @@ use admin::Client;
 use clap::{ArgGroup, Args, Subcommand};
 use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, render_change, update};
 use operations::{
-    ApproveCreate, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview,
-    DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions, ListPendingCreates, MoveDomain,
-    NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption, SetPriceClass,
-    ShowDomain, StatusPreset, UpdateDomain,
+    ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
+    DeletePreview, DomainAvailability, DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions,
+    ListPendingCreates, MoveDomain, NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain,
+    SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
 };
-use registry::view::both_forms;
+use registry::{host::Dependents, view::both_forms};
 
 #[derive(Debug, Subcommand)]
 pub enum DomainCommand {
@@ -35,9 +35,15 @@ pub enum DomainCommand {
     /// Show everything about a domain: its state, and what happens next.
     #[command(after_long_help = "Example:\n  namingo-admin domain show example.test")]
     Show(AsOfArgs<ShowDomain>),
+    /// Check whether names can be registered.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin domain check shop.example bank.example\n  \
+        namingo-admin domain check nic.example --registrar alpha")]
+    Check(CheckDomains),
     /// List domains by name: all, or those that match the filters.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain list --registrar alpha --expires-before 2027-04-01\n  \
+        namingo-admin domain list --expiring 14d\n  \
         namingo-admin domain list --tld example --status serverHold")]
     List(list_search_count::ListArgs),
     /// Find domains by a part of their names.
@@ -188,6 +194,7 @@ impl DomainCommand {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
+            DomainCommand::Check(request) => check(&client, &request).await,
             DomainCommand::List(list) => list.run(&client).await,
             DomainCommand::Search(search) => search.run(&client).await,
             DomainCommand::Count(count) => count.run(&client).await,
@@ -237,6 +244,15 @@ impl DomainCommand {
     }
 }
 
+async fn check(client: &Client, request: &CheckDomains) -> Result<CommandOutput, CliError> {
+    let all = client.call(request).await?;
+    let row = |it: &DomainAvailability| {
+        let answer = if it.available { "yes" } else { "no" };
+        [both_forms(&it.name).into_owned(), answer.to_owned(), or_dash(it.reason.as_ref())]
+    };
+    CommandOutput::new(&all, columns(["NAME", "AVAILABLE", "REASON"], &Vec::from_iter(all.iter().map(row))))
+}
+
 async fn list_exemptions(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
     let mut all = client.call(&ListExpiryExemptions {}).await?;
     let row = |it: &ExemptDomainView| [options.name(&it.name), it.registrar.clone(), it.expiry.to_string()];
@@ -278,7 +294,10 @@ fn render(d: &DomainView) -> String {
         .with_each("contact", d.contacts.iter().map(|link| format!("{} {}", link.role, link.handle)))
         .with_each("name server", &d.name_servers)
         .with_each("subordinate", &d.subordinate_hosts)
-        .with_optional("dependent domains", d.dependents)
+        .with_optional(
+            "dependent domains",
+            d.dependents.map(|domains| Dependents { domains, is_partial: d.dependents_partial }),
+        )
         .with_each("DS", &d.ds)
         .with("authInfo", if d.authinfo_set { "set" } else { "unset" })
         .with("created", &render_time_and_actor(d.created, d.creator.as_deref()))
@@ -328,7 +347,13 @@ fn render_delete_preview(delete: &DeletePreview) -> String {
     if let Some(reason) = &delete.refused {
         return format!("refused: {reason}");
     }
-    let then = if delete.frees { "the name is free at once" } else { "it can be restored for a time" };
+    let then = if delete.frees {
+        "the name is free at once"
+    } else if delete.skips_redemption {
+        "its registrar can't restore it"
+    } else {
+        "it can be restored for a time"
+    };
     let years = |refund: &RefundView| match refund.years {
         1 => format!("{} of 1 year", refund.what),
         years => format!("{} of {years} years", refund.what),

@@ -48,7 +48,23 @@ impl Setup {
         }
 
         let file = ClusterFile::parse(Path::new("cluster.toml"), &draft);
-        file.map(|file| file.to_string()).map_err(|error| CliError::Usage(error.without_position()))
+        let mut file = file.map_err(|error| CliError::Usage(error.without_position()))?;
+        self.fit_to_machine(&mut file);
+        Ok(file.to_string())
+    }
+
+    /// Sets `memory_mib` for this machine's node, if it needs that. `join` does the same on the other machines.
+    fn fit_to_machine(&self, file: &mut ClusterFile) {
+        let Some(machine_mib) = config::machine_memory_mib() else { return };
+        let is_own_address = |ip| std::net::UdpSocket::bind((ip, 0)).is_ok();
+        for (id, (_, host)) in (1..).zip(self.machines()) {
+            if let Some(memory_mib) = file.memory_mib_for(id, machine_mib)
+                && (self.options.start || host.resolve().into_iter().any(is_own_address))
+                && let Some(section) = file.nodes.get_mut(&id)
+            {
+                section.placement.memory_mib = Some(memory_mib);
+            }
+        }
     }
 
     pub(super) fn panel_url(&self) -> String {
@@ -130,11 +146,10 @@ impl Setup {
         let parent =
             "\n# The outer zone takes this zone's DS records from its signer.\nparent_ds = \"cds\"\n";
 
+        let usual = if self.options.gtld { include_str!("gtld.txt") } else { include_str!("cctld.txt") };
+
         include_str!("policy.txt")
-            .replace(
-                "{rules}",
-                if self.options.gtld { include_str!("gtld.txt") } else { include_str!("cctld.txt") },
-            )
+            .replace("{rules}", self.options.example.map_or(usual, operations::PolicyExample::text))
             .replace("{parent}", if *zone == self.tld { "" } else { parent })
             .replace("{zone}", zone.as_str())
             .replace("{roid_suffix}", &self.roid_suffix(zone))

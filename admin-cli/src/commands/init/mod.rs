@@ -37,6 +37,9 @@ pub struct InitArgs {
     /// The TLD has a contract with ICANN [default: it is a ccTLD]
     #[arg(long)]
     gtld: bool,
+    /// Start its policy from an example: nl, cz, ke or gtld
+    #[arg(long, value_name = "NAME")]
+    example: Option<operations::PolicyExample>,
     /// A zone inside the TLD that also takes registrations, such as com.example
     #[arg(long, value_name = "ZONE", value_delimiter = ',', value_parser = name)]
     second_level: Vec<DomainName>,

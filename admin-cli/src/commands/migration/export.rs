@@ -17,7 +17,7 @@ const NEVER_EXPORTED: [&str; 4] = [
     "authInfo, registrars' credentials, users and allocation tokens",
     "policies, prices and IDN tables, which `tld export` writes",
     "accounts, the ledger and invoices",
-    "history, poll messages, evidence, closed cases, disclosure requests and the reasons for server statuses",
+    "history, poll messages, evidence, closed cases, disclosure requests, the reasons for server statuses, and who deleted a domain",
 ];
 
 /// Write all objects of your TLDs to files: to migrate away, as evidence, or as an escrow deposit.

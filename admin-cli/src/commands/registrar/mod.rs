@@ -57,6 +57,9 @@ pub enum RegistrarCommand {
     /// Show a registrar.
     #[command(after_long_help = "Example:\n  namingo-admin registrar show alpha")]
     Show(ShowRegistrar),
+    /// List the balances and the available credit of one registrar, or of all.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar balance alpha")]
+    Balance(ListArgs<operations::ListAccounts>),
     /// Show who changed a registrar, when and why, with the earlier values.
     #[command(after_long_help = "Example:\n  namingo-admin registrar history alpha")]
     History(ObjectArgs),
@@ -161,6 +164,7 @@ impl RegistrarCommand {
             RegistrarCommand::List(options) => list(&client, &options).await,
             RegistrarCommand::History(args) => args.run(&client, HistoryObjectKind::Registrar).await,
             RegistrarCommand::Credentials(args) => credentials(&client, &args).await,
+            RegistrarCommand::Balance(args) => super::billing::lists::accounts(&client, &args).await,
             RegistrarCommand::Show(request) => {
                 let reply = client.call(&request).await?;
                 let expiring = reply.suspended.as_ref().map(|it| freeze::render_expiring(&it.expiring));

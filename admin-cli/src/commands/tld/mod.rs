@@ -42,7 +42,8 @@ pub enum TldCommand {
     /// Without --closed, the TLD is open at once, and its names are free until it has prices.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld create example --minimum-data\n  \
-        namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
+        namingo-admin tld create test --require admin,tech --roid-suffix TEST\n  \
+        namingo-admin tld create invalid --example nl --closed")]
     Create(CreateTldArgs),
     /// Delete a TLD that has no domains and no ledger entries.
     ///
@@ -150,6 +151,9 @@ pub struct CreateTldArgs {
     /// Admit no registrar yet, like `registrars = []` in a policy file. `tld show` lists the steps that open it
     #[arg(long)]
     closed: bool,
+    /// Start from an example policy: nl, cz, ke or gtld. It has no prices
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["minimum_data", "require"])]
+    example: Option<operations::PolicyExample>,
 }
 
 #[derive(Debug, Args)]
@@ -223,7 +227,9 @@ impl CreateTldArgs {
             name: self.tld,
             adopt_hosts: self.adopt_hosts,
             closed: self.closed,
-        };
+            example: None,
+        }
+        .with_example(self.example);
 
         let receipt = client.call(&create).await?;
 
@@ -243,9 +249,10 @@ impl CreateTldArgs {
             false => policy::render_warnings(&[OPEN_AND_FREE.to_owned()]),
         };
         let name = both_forms(&create.name);
+        let about = self.example.map(|example| example.description() + "\n").unwrap_or_default();
         CommandOutput::new(
             &receipt,
-            format!("the TLD {name} is created (svTRID {})\n{state}", receipt.svtrid),
+            format!("the TLD {name} is created (svTRID {})\n{about}{state}", receipt.svtrid),
         )
     }
 }

@@ -325,6 +325,7 @@ fn render_notes(plan: &PolicyPlan) -> String {
     let mut notes: String = plan.contacts.iter().map(|notice| format!("Contacts: {notice}\n")).collect();
     notes.extend(plan.idn_tables.iter().map(|counts| format!("IDN table {counts}\n")));
     notes += &render_launch(plan);
+    notes += &render_life(plan);
     notes + &render_warnings(&plan.thoughts)
 }
 
@@ -345,6 +346,19 @@ fn render_launch(plan: &PolicyPlan) -> String {
         "\nLaunch:\n{}\n",
         columns(["FROM", "PHASE", "RULES"], &Vec::from_iter(plan.launch.iter().map(row)))
     )
+}
+
+fn render_life(plan: &PolicyPlan) -> String {
+    if plan.life.is_empty() {
+        return String::new();
+    }
+    let row = |step: &operations::LifeStepView| {
+        let in_zone = if step.in_zone { "yes" } else { "no" };
+        let cost = step.cost.clone().unwrap_or_else(|| "-".into());
+        [step.after.to_string(), step.day.to_string(), in_zone.to_owned(), cost, step.rules.clone()]
+    };
+    let rows = Vec::from_iter(plan.life.iter().map(row));
+    format!("\nLife of a name:\n{}\n", columns(["AFTER", "DAY", "IN ZONE", "TO KEEP IT", "STATE"], &rows))
 }
 
 fn render_changes(plan: &PolicyPlan) -> String {

@@ -101,7 +101,7 @@ async fn a_lost_revocation_is_listed_and_repeated_on_request() {
 
     let dry_run =
         harness.restore_with("dry", RestoreOptions { is_dry_run: true, ..plain }).await.loss.unwrap();
-    assert_eq!((dry_run.changes.len(), dry_run.events["alpha"], dry_run.incomplete), (1, 1, None));
+    assert_eq!((dry_run.changes.len(), dry_run.events["alpha"], dry_run.incomplete), (2, 1, None));
     assert!(!harness.path("dry").exists());
 
     for (name, repeats_revocations, expected, tokens) in

@@ -8,6 +8,7 @@ pub(crate) mod https;
 pub(crate) mod limits;
 mod listen_addresses;
 pub(crate) mod mail_and_verification_service;
+pub(crate) mod memory;
 pub(crate) mod network_access;
 pub(crate) mod node_address;
 pub(crate) mod role_and_election_profile;

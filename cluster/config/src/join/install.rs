@@ -13,7 +13,7 @@ use crate::{
         PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync_dir, write_new,
     },
     bounded_read::read_text,
-    paths, spare_copies,
+    machine_memory_mib, paths, spare_copies,
 };
 use rcgen::{CertificateParams, KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls::{
@@ -104,7 +104,8 @@ fn install(
     grant: &JoinGrant,
     is_only_node: bool,
 ) -> Result<JoinedNode, JoinError> {
-    let file = ClusterFile::parse(config, &grant.config)?;
+    let text = fitted_to_machine(config, &grant.config, node)?;
+    let file = ClusterFile::parse(config, &text)?;
     if ClusterFile::load(config).is_ok_and(|old| old.name != file.name) {
         return Err(JoinError::OtherCluster(config.to_owned()));
     }
@@ -123,7 +124,7 @@ fn install(
     let bundle = NodeBundle::load(&dir, node)?;
 
     let mut written = vec![config.to_owned()];
-    replace(config, &grant.config, PUBLIC)?;
+    replace(config, &text, PUBLIC)?;
     for name in files_of_role(&file, node) {
         let Some(text) = grant.secrets.get(name) else { continue };
         let path = file.resolve(Path::new(name));
@@ -141,6 +142,25 @@ fn install(
         .backup_directory()
         .filter(|backups| is_further_voter && !backups.join(bundle.cluster_id()).exists());
     Ok(JoinedNode { file, written, unshared_backups })
+}
+
+/// Adds `memory_mib` to the node's section if this machine is too small. The text keeps its comments, and a figure that
+/// the operator has set.
+fn fitted_to_machine(config: &Path, text: &str, node: u64) -> Result<String, JoinError> {
+    let file = ClusterFile::parse(config, text)?;
+    let is_unset = file.nodes.get(&node).is_some_and(|section| section.placement.memory_mib.is_none());
+    let memory_mib = machine_memory_mib().and_then(|machine_mib| file.memory_mib_for(node, machine_mib));
+    let Some(memory_mib) = memory_mib.filter(|_| is_unset) else { return Ok(text.to_owned()) };
+
+    let heading = format!("[node.{node}]");
+    let mut fitted = String::new();
+    for line in text.lines() {
+        fitted += &format!("{line}\n");
+        if line.trim_start().starts_with(&heading) {
+            fitted += &format!("memory_mib = {memory_mib}\n");
+        }
+    }
+    Ok(fitted)
 }
 
 fn write_bundle(dir: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Result<(), JoinError> {

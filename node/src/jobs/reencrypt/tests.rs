@@ -85,6 +85,7 @@ impl Fixture {
             language: "en".into(),
             password: Some(password),
             totp_secret: Some(codes),
+            is_program: false,
         })));
         fixture
     }

@@ -209,5 +209,8 @@ fn describe_scope(scope: ChangeScope, names: u64) -> String {
         ChangeScope::Later => "for what begins later".to_owned(),
         ChangeScope::NextExpiry => format!("at once: the next expiry of {names}"),
         ChangeScope::Locks => format!("at once: {names} locked or free again"),
+        ChangeScope::Cancellations => {
+            format!("at once: the next expiry of {names} with clientRenewProhibited")
+        }
     }
 }

@@ -1,13 +1,11 @@
 //! Drafts of a TLD's policy, and putting one in force. Only the panel offers them.
 
-use crate::{
-    ApiError, CommandDetails, Context, Mutation, Prepared, context::scan, tld::create_show_delete::find_tld,
-};
+use crate::{ApiError, Context, Mutation, Prepared, context::scan, tld::create_show_delete::find_tld};
 use registry::{
     Command, DomainName,
-    tld::{self, DraftDrop, DraftKey, DraftSave, Policy, PolicySet, Tld},
+    tld::{self, DraftDrop, DraftKey, DraftSave, Policy, PolicySet, Tld, TldCreate},
 };
-use storage::Read;
+use storage::{Read, View};
 
 /// Saves a draft. Nothing changes for the TLD.
 #[derive(Clone, Debug)]
@@ -46,16 +44,6 @@ pub struct ReplacePolicy {
     pub reason: String,
 }
 
-impl ReplacePolicy {
-    /// What the policy would change, even if it would be refused or the user may not set it.
-    pub async fn describe(self, context: &Context) -> Result<CommandDetails, ApiError> {
-        let view = context.view().await?;
-        let (name, old) = find_tld(&view, &self.tld)?;
-        let command = Command::PolicySet(set_command(&name, &old, self.policy, view.header().index));
-        CommandDetails::new(context, view, command, Vec::new()).await
-    }
-}
-
 impl Mutation for ReplacePolicy {
     /// Some changes scan all domains first, to check that each meets the new policy.
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
@@ -70,6 +58,36 @@ impl Mutation for ReplacePolicy {
             Ok(Prepared::with_optional_reason(Command::PolicySet(set), self.reason))
         })
         .await
+    }
+}
+
+/// Puts a draft in force: it replaces the policy of its TLD, or creates the TLD.
+#[derive(Clone, Debug)]
+pub struct ApplyDraft {
+    pub change: ReplacePolicy,
+    /// Set if the TLD doesn't exist yet.
+    pub roid_suffix: Option<String>,
+}
+
+impl ApplyDraft {
+    /// The command without its checks, to describe it even if it would be refused or the user may not issue it.
+    pub fn to_command(&self, view: &View) -> Result<Command, ApiError> {
+        let ReplacePolicy { tld, policy, .. } = self.change.clone();
+        if let Some(roid_suffix) = self.roid_suffix.clone() {
+            return Ok(Command::TldCreate(Box::new(TldCreate { name: tld, roid_suffix, policy })));
+        }
+        let (name, old) = find_tld(view, &tld)?;
+        Ok(Command::PolicySet(set_command(&name, &old, policy, view.header().index)))
+    }
+}
+
+impl Mutation for ApplyDraft {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        if self.roid_suffix.is_none() {
+            return self.change.prepare(context).await;
+        }
+        let command = self.to_command(&context.view().await?)?;
+        Ok(Prepared::with_optional_reason(command, self.change.reason))
     }
 }
 

@@ -6,6 +6,7 @@ use super::{
     label_list_diff::ListDiff,
     label_rule_conflicts,
     launch_timeline::{self, LaunchPeriod},
+    life_timeline::{self, LifeStepView},
     premium_and_reserved_lists::{LabelChanges, PolicyLists},
     stage_long_lists, state_conflicts,
 };
@@ -101,6 +102,7 @@ impl Workflow for ApplyPolicy {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[allow(clippy::large_enum_variant, reason = "there is one for each request")]
 pub enum PolicyPlanned {
     /// The errors in the files; of each file the first 1,000.
     Mistakes(Vec<FileDiagnostic>),
@@ -151,6 +153,9 @@ pub struct PolicyPlan {
     /// The timeline of a launch, from now on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub launch: Vec<LaunchPeriod>,
+    /// What happens to a name after its expiry, and after its deletion.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub life: Vec<LifeStepView>,
 }
 
 /// What the author of a policy and its approver both read.
@@ -291,6 +296,7 @@ fn compare(
         contacts,
         idn_tables,
         launch: launch_timeline::periods(&file.policy, at),
+        life: life_timeline::steps(&file.policy, at),
         needs,
     };
     Ok(Ok(PolicyDraft { plan, policy, entries, upload, tables: tables.uploads }))
@@ -350,6 +356,14 @@ pub(crate) fn describe(
         new_roid_suffix(command),
         at,
     )?);
+    if let Some(old) =
+        DomainName::parse(name).ok().map(|name| tld::by_name(view, &name)).transpose()?.flatten()
+    {
+        let (_, early) = change_warnings::price_notices(view, &old.policy, policy)?;
+        description.warnings.extend(early.map(|early| format!("This waives the notice period: {early}.")));
+    }
+    let defaults = Policy::for_new_tld(feature_level::current(view)?);
+    description.warnings.extend(change_warnings::lasting_authinfo(policy, &defaults));
     description.warnings.extend(change_warnings::missing_mail(context, policy));
     Ok(description)
 }
@@ -390,6 +404,7 @@ fn describe_policy(
         change_warnings::open_periods(new, at),
         change_warnings::unknown_phases(new, at),
         launch_timeline::warnings(old, new, at),
+        life_timeline::warnings(old, new, feature_level::current(view)?),
         change_warnings::publication(view, &zone, old, new)?,
         change_warnings::registered_own_names(view, &zone, old, new)?,
         Vec::from_iter(change_warnings::binding_prices(old, new)),

@@ -22,7 +22,7 @@ const ERRORS_MAX: usize = 50;
 form! {
     struct AuctionForm {
         file: File = "attachment-file" => hint("auction-file-hint"),
-        reason: Text => hint("application-reason"),
+        reason: Text => hint("reason-audit-hint"),
     }
 }
 

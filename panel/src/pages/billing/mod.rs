@@ -9,6 +9,7 @@ pub mod payments;
 pub mod reminder;
 pub mod seller;
 mod statement_columns;
+pub mod statement_entries;
 pub mod tasks;
 pub mod top_up;
 

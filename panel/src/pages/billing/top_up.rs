@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Actor, Refusal,
+    Actor, Command, Feature,
     billing::{Currency, Money},
     view::paged_lists,
 };
@@ -78,7 +78,12 @@ pub async fn start(ctx: &RequestContext, handle: &str, form: Page) -> Result<Pag
         Err(StripeError::Amount(_)) => return Err(form.error_at("amount", ctx.t("billing-top-up-round"))),
         Err(error) => {
             tracing::error!(%error, "a top-up could not be started");
-            return Ok(PageResponse::form_error(form, ctx.t("billing-top-up-unavailable")));
+            let text = if error.is_lasting() {
+                ctx.t_args("billing-top-up-refused", &[("cause", error.to_string().into())])
+            } else {
+                ctx.t("billing-top-up-unavailable")
+            };
+            return Ok(PageResponse::form_error(form, text));
         }
     };
 
@@ -103,20 +108,29 @@ pub async fn finish(ctx: &RequestContext, handle: &str, session: &str) -> Result
     if checkout.has_failed {
         return Ok(Alert::new(Severity::Error, ctx.t("billing-top-up-failed")));
     }
-    let Some(payment) = checkout.payment else { return Ok(pending) };
+    let Some(transaction) = checkout.payment else { return Ok(pending) };
 
-    // The job hands what can't be posted to staff.
     let view = ctx.latest_view().await;
-    if payment.needs_staff(&view)? {
-        return Ok(pending);
-    }
-    if payment.is_missing(&view)? {
-        let posted = ctx.submit(payment.command(), Actor::System).await;
-        if !matches!(posted, Ok(Ok(_) | Err(Refusal::Exists { .. }))) {
+    if transaction.is_missing(&view)? {
+        let repository = ctx.panel.cache.repository(&view)?;
+        let keys = ctx.panel.services.keys.for_repository(&repository.name);
+        let payment =
+            transaction.to_card_payment(keys, ctx.panel.random_bytes()).map_err(PageError::internal)?;
+        // Below that level, the job hands what can't be posted to staff.
+        let command = if Feature::AtomicCardPayments.is_on(&view)? {
+            Command::CardPayment(Box::new(payment))
+        } else {
+            Command::RecordPayment(payment.to_payment())
+        };
+        if ctx.submit(command, Actor::System).await.is_err() {
             return Ok(pending);
         }
     }
-    let Money { units, currency } = payment.booking.money;
+    if !transaction.booking.is_posted(&ctx.latest_view().await)? {
+        return Ok(pending);
+    }
+
+    let Money { units, currency } = transaction.booking.money;
     let text = ctx.t_args("billing-top-up-done", &[("amount", format_money(currency, units).into())]);
     Ok(Alert::new(Severity::Ok, text))
 }

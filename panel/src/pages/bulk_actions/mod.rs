@@ -38,12 +38,13 @@ pub fn is_enabled(ctx: &RequestContext) -> bool {
 }
 
 /// The text of a word. `pattern` gives its id, as `bulk-kind-{}`.
-fn label(ctx: &RequestContext, pattern: &str, word: &str) -> String {
+pub(super) fn label(ctx: &RequestContext, pattern: &str, word: &str) -> String {
     ctx.texts.find(&pattern.replace("{}", &word.replace('_', "-")), &[]).unwrap_or_else(|| word.to_owned())
 }
 
 fn status(ctx: &RequestContext, job: &BulkJobView) -> Inline {
     match job.finished {
+        Some(_) if job.cancelled => Inline::warning(ctx.t("bulk-cancelled")),
         Some(_) => Inline::ok(ctx.t("bulk-completed")),
         None => Inline::Status(Severity::Info, Shape::Half, ctx.t("bulk-running")),
     }

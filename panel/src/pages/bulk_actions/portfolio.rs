@@ -130,7 +130,13 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     };
 
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
-    let request = ReviewBulkJob { work: work.clone(), waive_fees: free, reviewed: None, limit: None };
+    let request = ReviewBulkJob {
+        work: work.clone(),
+        waive_fees: free,
+        reviewed: None,
+        limit: None,
+        skip_groups: None,
+    };
     let plan = match request.run(&latest.operation_context()?).await {
         Ok(plan) => plan,
         Err(error) => {

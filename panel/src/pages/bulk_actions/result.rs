@@ -2,16 +2,18 @@
 
 use super::{PATH, label, path, review, status, undo};
 use crate::{
-    components::{Block, Button, Card, Inline, Page, Property, Section, Stat},
+    components::{Alert, Block, Button, Card, Inline, Page, Property, Section, Severity, Stat},
     csv_export,
     history::actor_label,
     i18n::format_count,
     page_error::PageError,
-    page_response::PageResult,
+    page_response::{PageResponse, PageResult},
     pages::registrar_link,
+    preview::{self, Dialog},
     request_context::RequestContext,
+    routes::can_open,
 };
-use operations::{BulkJobDetails, BulkJobView, Query, ShowBulkJob, bulk_job_items};
+use operations::{BulkJobDetails, BulkJobView, CancelBulkJob, Query, ShowBulkJob, bulk_job_items};
 
 /// How many of the objects that were left the page lists.
 const LISTED_MAX: usize = 100;
@@ -42,6 +44,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let stats = Block::Stats(vec![changed, review::count(&ctx, "bulk-left", job.left)]);
     let mut blocks = vec![stats, about_card(&ctx, &job).into()];
 
+    if job.cancelled {
+        blocks.insert(0, Alert::new(Severity::Warn, ctx.t("bulk-cancel-text")).into());
+    }
     if !items.is_empty() {
         let table = review::items_table(&ctx, &items, |_| Inline::ok(ctx.t("done")));
         let card = Card::new("left", ctx.t("bulk-left")).section(table);
@@ -49,10 +54,27 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     // The status and the buttons are among the blocks, so that they are refreshed with the figures.
-    Ok(Page::new("bulk-actions", title(&ctx, &job))
+    let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
+    let mut page = Page::new("bulk-actions", title(&ctx, &job))
+        .subtitle(review::title(&ctx, &order.work))
         .breadcrumb(PATH, ctx.t("menu-bulk-actions"))
-        .block(Block::Live(blocks))
-        .into())
+        .block(Block::Live(blocks));
+    page.blocks.extend(review::selection_card(&ctx, &order).map(Block::Card));
+    Ok(page.into())
+}
+
+/// A cancellation is urgent, so its review has no form before it.
+pub async fn cancel(ctx: RequestContext) -> PageResult {
+    let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
+    let request = ShowBulkJob { number, only_left: true, after: None, limit: Some(1) };
+    let job = request.run(&ctx.operation_context()?).await?.job;
+    if job.finished.is_some() {
+        return Ok(PageResponse::Redirect(path(number)));
+    }
+    let dialog = Dialog::new(title(&ctx, &job), ctx.t("bulk-cancel"), path(number))
+        .explain(ctx.t("bulk-cancel-text"))
+        .destructive(true);
+    preview::propose(&ctx, CancelBulkJob { number, reason: String::new() }, dialog, None).await
 }
 
 fn about_card(ctx: &RequestContext, job: &BulkJobView) -> Card {
@@ -70,6 +92,9 @@ fn about_card(ctx: &RequestContext, job: &BulkJobView) -> Card {
 
     let mut buttons = vec![Button::export(format!("{}?as=csv", path(job.number)))];
     buttons.extend(undo::button(ctx, job.number).filter(|_| can_undo(job)));
+    if job.finished.is_none() && can_open(ctx, "/bulk-actions/{id}/cancel") {
+        buttons.push(Button::new(format!("{}/cancel", path(job.number)), ctx.t("bulk-cancel")).destructive());
+    }
     Card::new("about", ctx.t("details"))
         .section(Section::Properties(properties.into_iter().flatten().collect()))
         .section(Section::Buttons(buttons))

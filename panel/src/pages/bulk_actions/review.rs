@@ -6,11 +6,12 @@ use crate::{
     i18n::{format_count, group_digits},
     refusal_messages::refusal_message,
     request_context::RequestContext,
+    review_warnings,
 };
 use operations::{BulkGroupView, BulkItemView, BulkReview};
 use registry::{
     audit::selection::ChangeType,
-    bulk::{BulkField, BulkKind, BulkWork},
+    bulk::{BulkField, BulkKind, BulkStart, BulkWork},
     registrar,
     view::unicode_name,
 };
@@ -33,8 +34,8 @@ pub fn title(ctx: &RequestContext, work: &BulkWork) -> String {
 }
 
 /// Which changes an undo has selected, in the words of the audit log's filters. The title has the registrar.
-pub fn selection_card(ctx: &RequestContext, work: &BulkWork) -> Option<Card> {
-    let BulkWork::Undo { selection, .. } = work else { return None };
+pub fn selection_card(ctx: &RequestContext, order: &BulkStart) -> Option<Card> {
+    let BulkWork::Undo { selection, .. } = &order.work else { return None };
     let kind = |kind: &ChangeType| label(ctx, "journal-change-{}", kind.as_str());
     let kinds: Vec<String> = selection.kinds.iter().map(kind).collect();
     let filters = [
@@ -44,6 +45,7 @@ pub fn selection_card(ctx: &RequestContext, work: &BulkWork) -> Option<Card> {
         ("journal-token", selection.token.clone()),
         ("journal-bulk", selection.bulk.map(|number| number.to_string())),
         ("journal-change", (!kinds.is_empty()).then(|| kinds.join(", "))),
+        ("undo-excluded-names", (!order.excluded_names.is_empty()).then(|| order.excluded_names.join(", "))),
     ];
 
     let property = |(id, value): (&str, Option<String>)| Some(Property::new(ctx.t(id), value?));
@@ -74,6 +76,13 @@ pub(super) fn summary(ctx: &RequestContext, review: &BulkReview) -> Vec<Block> {
     let alert =
         |(id, n): (&str, u64)| Block::Alert(Alert::new(Severity::Warn, ctx.t_args(id, &[("n", n.into())])));
     let mut all: Vec<Block> = warnings.into_iter().filter(|(_, n)| *n > 0).map(alert).collect();
+    if review.undelegated > 0 {
+        let first: Vec<&str> = review.undelegated_examples.iter().map(String::as_str).collect();
+        let names =
+            review_warnings::list(ctx, &first, usize::try_from(review.undelegated).unwrap_or(usize::MAX));
+        let text = ctx.t_args("review-stops-working", &[("names", names.into())]);
+        all.insert(0, Alert::new(Severity::Warn, text).into());
+    }
 
     let mut stats = vec![count(ctx, "what-changes", review.changes), count(ctx, "bulk-left", review.left)];
     let fee = |amount: &String| Stat::new(ctx.t("bulk-fees"), group_digits(amount), String::new());

@@ -2,8 +2,8 @@
 
 use super::{PATH, is_enabled, label, review};
 use crate::{
-    components::{Alert, Block, Button, Form, Inline, Page, Severity},
-    forms::{Checkbox, Choices, Number, OrShow, StaffReason, form},
+    components::{Alert, Block, Button, Form, Inline, Line, Page, Severity},
+    forms::{Checkbox, Choices, Number, Optional, OrShow, StaffReason, form},
     list_query::ListQuery,
     page_error::PageError,
     page_response::PageResult,
@@ -15,7 +15,9 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::{BulkGroupView, BulkReview, BulkWorkSpec, Query, ReviewBulkJob, StartBulkJob};
+use operations::{
+    BULK_GROUPS_MAX, BulkGroupView, BulkReview, BulkWorkSpec, Query, ReviewBulkJob, StartBulkJob,
+};
 
 const FORM: &str = "undo";
 
@@ -25,6 +27,7 @@ form! {
         reviewed: Number<u64> => hidden(position),
         /// The table of groups has its checkboxes.
         group: Choices => only_if(false),
+        names: Optional = "undo-excluded-names" => rows(2).hint("undo-excluded-names-hint"),
         fees: Checkbox = "undo-charge-fees" => only_if(may_waive_fees(ctx)),
         reason: StaffReason => hint("reason-hint"),
     }
@@ -56,15 +59,33 @@ fn has_selection(ctx: &RequestContext) -> bool {
     SELECTION.iter().any(|name| !ctx.query.get(name).is_empty() && (ctx.is_staff() || *name == "bulk"))
 }
 
-fn work(ctx: &RequestContext, excluded_groups: Vec<String>) -> Result<BulkWorkSpec, PageError> {
-    Ok(BulkWorkSpec::Undo { changes: journal::selection(ctx, &ctx.query)?, excluded_groups })
+fn work(ctx: &RequestContext, excluded_groups: Vec<String>, names: &str) -> Result<BulkWorkSpec, PageError> {
+    let excluded_names =
+        names.split([' ', ',', '\r', '\n']).filter(|it| !it.is_empty()).map(str::to_owned).collect();
+    Ok(BulkWorkSpec::Undo { changes: journal::selection(ctx, &ctx.query)?, excluded_groups, excluded_names })
+}
+
+/// How many groups are on earlier pages.
+fn skipped_groups(ctx: &RequestContext) -> usize {
+    ctx.query.get("skip").parse().unwrap_or(0)
+}
+
+fn page_url(ctx: &RequestContext, skipped: usize) -> String {
+    let url = query(ctx).url(&[]);
+    if skipped == 0 { url } else { format!("{url}&skip={skipped}") }
 }
 
 /// The plan for the whole selection. A form that was sent gets the one that its user saw.
 async fn plan(ctx: &RequestContext) -> Result<BulkReview, PageError> {
     let reviewed = UndoForm::parse(ctx).ok().map(|sent| sent.reviewed);
     let waive_fees = may_waive_fees(ctx) && !ctx.form.has("fees");
-    let request = ReviewBulkJob { work: work(ctx, Vec::new())?, waive_fees, reviewed, limit: None };
+    let request = ReviewBulkJob {
+        work: work(ctx, Vec::new(), "")?,
+        waive_fees,
+        reviewed,
+        limit: None,
+        skip_groups: Some(skipped_groups(ctx)),
+    };
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     Ok(request.run(&latest.operation_context()?).await?)
 }
@@ -90,14 +111,24 @@ fn page(ctx: &RequestContext, plan: &BulkReview) -> Page {
 
     let mut page = frame(ctx).subtitle(Inline::Code(query.describe()));
     page.blocks.extend(review::summary(ctx, plan));
-    let groups = review::groups_card(ctx, plan, checkbox).map(|card| card.hint(ctx.t("undo-groups-hint")));
+    let skipped = skipped_groups(ctx);
+    let mut groups =
+        review::groups_card(ctx, plan, checkbox).map(|card| card.hint(ctx.t("undo-groups-hint")));
+    if skipped > 0 || plan.more_groups > 0 {
+        let link = |skip: usize, id: &str| Inline::link(page_url(ctx, skip), ctx.t(id));
+        let previous =
+            (skipped > 0).then(|| link(skipped.saturating_sub(BULK_GROUPS_MAX), "undo-larger-groups"));
+        let next = (plan.more_groups > 0).then(|| link(skipped + BULK_GROUPS_MAX, "undo-smaller-groups"));
+        groups =
+            groups.map(|card| card.footer(Line::from(ctx.t("undo-other-pages")).and(previous).and(next)));
+    }
     let cards = [groups, review::left_card(ctx, plan), review::items_card(ctx, plan)];
     page.blocks.extend(cards.into_iter().flatten().map(Block::Card));
     if plan.changes == 0 {
         return page.alert(Alert::new(Severity::Info, ctx.t("bulk-nothing")));
     }
 
-    let form = Form::review(ctx, query.url(&[]), UndoForm::fields(ctx, plan.reviewed));
+    let form = Form::review(ctx, page_url(ctx, skipped), UndoForm::fields(ctx, plan.reviewed));
     page.form(Form { id: FORM, ..form.hint(ctx.t("nothing-changes-yet")) })
 }
 
@@ -115,13 +146,14 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     }
     let plan = plan(&ctx).await?;
     let page = page(&ctx, &plan);
-    let UndoForm { reviewed, group, fees, reason } = UndoForm::parse(&ctx).or_show(&page)?;
-    if group.is_empty() && !plan.groups.is_empty() {
+    let UndoForm { reviewed, group, names, fees, reason } = UndoForm::parse(&ctx).or_show(&page)?;
+    let is_only_page = plan.more_groups == 0 && skipped_groups(&ctx) == 0;
+    if group.is_empty() && !plan.groups.is_empty() && is_only_page {
         return Err(page.error_at("group", ctx.t("undo-none-selected")));
     }
 
     let excluded = plan.groups.into_iter().map(|it| it.key).filter(|key| !group.contains(key));
-    let work = work(&ctx, excluded.collect())?;
+    let work = work(&ctx, excluded.collect(), &names.unwrap_or_default())?;
     let request = StartBulkJob { work, waive_fees: may_waive_fees(&ctx) && !fees, reviewed, reason };
     let dialog = Dialog::new(page.title.clone(), ctx.t("undo"), PATH).back(query(&ctx).url(&[]));
     preview::propose(&ctx, request, dialog, Some(page)).await

@@ -58,11 +58,14 @@ pub(super) enum DomainAction {
     Lock,
     Unlock,
     Statuses,
+    DeleteAtExpiry,
+    /// Takes that back.
+    Keep,
     Delete,
 }
 
 /// Each action with its name in paths and text ids, and its icon.
-pub(super) const ACTIONS: [(DomainAction, &str, &str); 13] = [
+pub(super) const ACTIONS: [(DomainAction, &str, &str); 15] = [
     (DomainAction::Restore, "restore", "undo"),
     (DomainAction::Approve, "approve", "checks"),
     (DomainAction::Reject, "reject", "x"),
@@ -75,12 +78,17 @@ pub(super) const ACTIONS: [(DomainAction, &str, &str); 13] = [
     (DomainAction::Lock, "lock", "lock"),
     (DomainAction::Unlock, "unlock", "lock"),
     (DomainAction::Statuses, "statuses", "checks"),
+    (DomainAction::DeleteAtExpiry, "delete-at-expiry", "clock"),
+    (DomainAction::Keep, "keep", "undo"),
     (DomainAction::Delete, "delete", "trash"),
 ];
 
 impl DomainAction {
     pub(super) fn is_destructive(self) -> bool {
-        matches!(self, DomainAction::Delete | DomainAction::Hold | DomainAction::Reject)
+        matches!(
+            self,
+            DomainAction::Delete | DomainAction::DeleteAtExpiry | DomainAction::Hold | DomainAction::Reject
+        )
     }
 }
 
@@ -136,7 +144,7 @@ form! {
     }
 }
 
-fn new_authinfo(ctx: &RequestContext) -> String {
+pub fn new_authinfo(ctx: &RequestContext) -> String {
     let bytes: [u8; 32] = ctx.panel.random_bytes();
     let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
     bytes[..AUTHINFO_LEN].iter().map(character).collect()
@@ -167,6 +175,7 @@ async fn check(
     domain: &Domain,
 ) -> Result<(), PageError> {
     let is_set = match action {
+        DomainAction::DeleteAtExpiry => domain.statuses.has(Status::ClientRenewProhibited),
         DomainAction::Hold => domain.statuses.has(hold_status(ctx)),
         DomainAction::Lock => lock_statuses(ctx).iter().all(|status| domain.statuses.has(*status)),
         _ => false,
@@ -206,6 +215,25 @@ fn is_offered(checked: &Result<(), PageError>) -> bool {
     )
 }
 
+/// Only a registrar cancels a domain, and only where the status has that meaning.
+fn ensure_cancellable(
+    ctx: &RequestContext,
+    action: DomainAction,
+    name: &DomainName,
+    domain: &Domain,
+) -> Result<(), PageError> {
+    let policy = &tld_of(ctx, name)?.policy;
+    let is_possible = match action {
+        DomainAction::Keep => domain.is_cancelled(policy),
+        _ => Domain { statuses: domain.statuses.with(Status::ClientRenewProhibited), ..domain.clone() }
+            .is_cancelled(policy),
+    };
+    if ctx.is_staff() || !is_possible {
+        return Err(PageError::Invalid(ctx.t("act-delete-at-expiry-impossible")));
+    }
+    Ok(())
+}
+
 fn hold_status(ctx: &RequestContext) -> Status {
     if ctx.is_staff() { Status::ServerHold } else { Status::ClientHold }
 }
@@ -235,6 +263,10 @@ pub(super) async fn prepare(
     let words =
         |statuses: &[Status]| statuses.iter().map(|status| status.as_str().to_owned()).collect::<Vec<_>>();
 
+    if matches!(action, DomainAction::DeleteAtExpiry | DomainAction::Keep) {
+        ensure_cancellable(ctx, action, name, domain)?;
+    }
+    let cancellation = || words(&[Status::ClientRenewProhibited]);
     let hold = Some(StatusPreset::Hold);
     let lock = Some(StatusPreset::Lock);
     let update = match action {
@@ -249,6 +281,8 @@ pub(super) async fn prepare(
         DomainAction::Unlock if ctx.is_staff() => {
             UpdateDomain { remove: words(&lock_statuses(ctx)), measure: lock, ..unchanged }
         }
+        DomainAction::DeleteAtExpiry => UpdateDomain { add: cancellation(), ..unchanged },
+        DomainAction::Keep => UpdateDomain { remove: cancellation(), ..unchanged },
         DomainAction::Lock => UpdateDomain { add: words(&part_of_lock(ctx, domain, false)), ..unchanged },
         DomainAction::Unlock => UpdateDomain { remove: words(&part_of_lock(ctx, domain, true)), ..unchanged },
         DomainAction::Statuses => {
@@ -431,6 +465,8 @@ fn stored_fields(
                 status_switches::field(ctx, status_switches::OF_DOMAIN, switched_on(ctx, name, domain)?);
             return Ok(vec![if ctx.is_staff() {
                 field.hint(ctx.t("abuse-own-statuses-hint"))
+            } else if tld_of(ctx, name)?.policy.delete_at_expiry {
+                field.hint(ctx.t("statuses-delete-at-expiry-hint"))
             } else {
                 field
             }]);

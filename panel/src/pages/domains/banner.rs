@@ -49,6 +49,7 @@ pub(super) fn most_urgent(
     };
     Ok(Some(match condition {
         NameCondition::ServerHold | NameCondition::ClientHold => banner.button(button(DomainAction::Release)),
+        NameCondition::Cancelled => banner.button(button(DomainAction::Keep)),
         NameCondition::PendingTransfer => {
             banner.button(button(DomainAction::Approve)).button(button(DomainAction::Reject))
         }
@@ -134,6 +135,7 @@ fn wording(
         NameCondition::Unverified => ("unverified", Severity::Warn),
         NameCondition::SuspensionPending => ("throttled", Severity::Warn),
         NameCondition::InReview => ("review", Severity::Info),
+        NameCondition::Cancelled => ("cancelled", Severity::Warn),
         NameCondition::Expiring => ("expiring", Severity::Warn),
         NameCondition::Unregistered | NameCondition::NoNameServers | NameCondition::Locked => return None,
     })

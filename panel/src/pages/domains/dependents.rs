@@ -80,7 +80,6 @@ fn visible(ctx: &RequestContext) -> Result<Vec<AtRisk>, PageError> {
         }
     }
     all.sort_by_key(|it| std::cmp::Reverse(it.dependents.domains));
-    all.truncate(COUNTED_MAX);
     Ok(all)
 }
 
@@ -92,7 +91,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     }
 
     let kind = TaskKind { key: "dependents", icon: "flag", tab: "domains", list: PATH };
-    inbox.add(kind, visible(ctx)?.into_iter().map(|it| (Due::At(it.deadline), it)), |it| {
+    inbox.add(kind, visible(ctx)?.into_iter().take(COUNTED_MAX).map(|it| (Due::At(it.deadline), it)), |it| {
         let details = ctx.t_args("inbox-dependents-text", &[("count", count(it.dependents).into())]);
         Ok(Task::new(unicode(&it.name), path(it.name.as_str()), details))
     })
@@ -106,7 +105,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::new(ctx.t("dependents-deadline")),
         Column::number(ctx.t("dependents")),
     ];
-    let table = Table::new(title.clone(), columns).with_rows(visible(&ctx)?.iter().map(|it| {
+    let all = visible(&ctx)?;
+    let table = Table::new(title.clone(), columns).with_rows(all.iter().take(COUNTED_MAX).map(|it| {
         vec![
             Cell::from(Inline::object_link(path(it.name.as_str()), unicode(&it.name))),
             status_in_list(&ctx, &it.name).into(),
@@ -114,6 +114,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             count(it.dependents).into(),
         ]
     }));
-    let card = Card::untitled().section(table.or_text(ctx.t("dependents-none-at-risk")));
+    let mut card = Card::untitled().section(table.or_text(ctx.t("dependents-none-at-risk")));
+    if all.len() > COUNTED_MAX {
+        card = card.footer(ctx.t_args("dependents-more", &[("n", COUNTED_MAX.into())]));
+    }
     Ok(Page::new("domains", title).block(card).into())
 }

@@ -7,7 +7,7 @@ use crate::{
 };
 use registry::{
     DAY_MS, Timestamp,
-    domain::{DomainStage, NameCondition, NameState},
+    domain::{DomainStage, NameCondition, NameState, NextEvent},
     tld::AtExpiry,
 };
 
@@ -16,6 +16,21 @@ fn days_ms(number: u16) -> i64 {
 }
 
 pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Card {
+    let mut card = Card::new("life", ctx.t("life-cycle"));
+    let is_verifying = state.case.as_ref().is_some_and(|case| !case.needs_staff());
+    if is_verifying && found.domain.stage == DomainStage::Active {
+        card = card.hint(ctx.t("object-if-unverified"));
+    }
+    if let Some(grace) = found.domain.open_graces(ctx.state_time()).next_back() {
+        card = card.footer(ctx.t_args("object-grace", &[("date", ctx.texts.date_time(grace.until).into())]));
+        if grace.service == registry::engine::event::BillableService::Create {
+            card = card.footer(ctx.t("add-grace-limit"));
+        }
+    }
+    card.section(Section::Lifecycle(stages(ctx, found, state)))
+}
+
+fn stages(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Vec<Stage> {
     let domain = &found.domain;
     let policy = &found.tld.policy;
     let texts = ctx.texts;
@@ -37,14 +52,13 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
         _ => on("past", id, end.plus_ms(-days_ms(days))),
     };
     let hold_end = |start: Timestamp| found.tld.defer(start).plus_ms(days_ms(policy.expired_hold_days));
+    let deleted = if policy.redemption_days > 0 { "restorable" } else { "deleted" };
 
     let mut all = vec![on("past", "registered", domain.created)];
     all.extend(domain.transferred.map(|at| on("past", "transferred", at)));
-    let mut card = Card::new("life", ctx.t("life-cycle"));
     let running = state.case.as_ref().filter(|case| !case.needs_staff());
     match (&domain.stage, running) {
         (DomainStage::Active, Some(case)) => {
-            card = card.hint(ctx.t("object-if-unverified"));
             all.extend(match case.delete {
                 Some(delete) => [on("here", "suspended", case.hold), on("risk", "deleted", delete)],
                 None if case.suspends(domain) => {
@@ -54,16 +68,27 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
             });
             all.extend(case.delete.is_none().then(|| stage("next", "deleted", String::new())));
         }
+        (DomainStage::Active | DomainStage::Expired { .. }, _)
+            if let Some((end, NextEvent::DeletedAtExpiry)) = state.next =>
+        {
+            let free = policy.release_time(found.tld.defer(end.plus_days(policy.redemption_days)));
+            all.extend([until("active", end), on("risk", "deleted", end), on("next", "free", free)]);
+        }
+        (DomainStage::Expired { until: end }, _) if policy.at_expiry == AtExpiry::Renew => {
+            all.extend([until("expired", *end), on("next", "renewed", *end)]);
+        }
         (DomainStage::Active, None) if policy.at_expiry == AtExpiry::Renew || found.is_exempt => {
             all.extend([until("active", domain.expiry), on("next", "renewed", domain.expiry)]);
         }
-        (DomainStage::Active, None) => all.extend([
-            until("active", domain.expiry),
-            on("next", "expired", domain.expiry),
-            on("next", "restorable", found.tld.defer(hold_end(domain.expiry))),
-        ]),
+        (DomainStage::Active, None) => {
+            let leaves = found.tld.defer(domain.expiry.plus_days(policy.expired_zone_days));
+            all.extend([until("active", domain.expiry), on("next", "expired", domain.expiry)]);
+            all.extend((leaves > domain.expiry).then(|| on("next", "suspended", leaves)));
+            all.push(on("next", deleted, found.tld.defer(hold_end(leaves))));
+        }
         (DomainStage::Expired { until: end }, _) => {
-            all.extend([until("expired", *end), on("risk", "restorable", hold_end(*end))]);
+            all.extend([until("expired", *end), on("risk", "suspended", *end)]);
+            all.push(on("next", deleted, hold_end(*end)));
         }
         (DomainStage::PendingCreate(pending), _) => {
             all = vec![on("past", "requested", domain.created), until("approval", pending.until), active()];
@@ -72,7 +97,7 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
             all.push(stage("here", "expired", String::new()));
         }
         (DomainStage::OnHold { until: end }, _) => {
-            all.extend([until("expired", *end), on("risk", "restorable", *end)]);
+            all.extend([until("expired", *end), on("risk", deleted, *end)]);
         }
         (DomainStage::Redemption { until: end, .. }, _) => all.extend([
             began("deleted", *end, policy.redemption_days),
@@ -95,9 +120,5 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
             ]);
         }
     }
-
-    if let Some(grace) = domain.open_graces(ctx.state_time()).next_back() {
-        card = card.footer(ctx.t_args("object-grace", &[("date", texts.date_time(grace.until).into())]));
-    }
-    card.section(Section::Lifecycle(all))
+    all
 }

@@ -23,7 +23,7 @@ mod show;
 mod state_labels;
 
 pub use crate::history::actor_label;
-pub use actions::{form, submit};
+pub use actions::{form, new_authinfo, submit};
 pub use banner::explanations;
 pub use bulk::{form as bulk_form, pick_all_matches, submit as bulk_submit};
 pub use create::{new, register};

@@ -28,6 +28,7 @@ pub fn status(ctx: &RequestContext, state: &NameState) -> Inline {
         NameCondition::Unverified | NameCondition::SuspensionPending | NameCondition::InReview => {
             Some((Severity::Warn, Shape::Triangle, "state-unverified"))
         }
+        NameCondition::Cancelled => Some((Severity::Warn, Shape::Triangle, "state-delete-at-expiry")),
         // The expiry is always shown beside it.
         NameCondition::Expiring => None,
         NameCondition::NoNameServers => Some((Severity::Idle, Shape::Ring, "state-inactive")),

@@ -103,7 +103,7 @@ pub async fn save(ctx: RequestContext) -> PageResult {
     policy.phases.sort_by_key(|row| row.from);
 
     // Errors such as an overlap are shown here, where they can be corrected.
-    if let Err(errors) = with_overrides(base.tld_name.as_str(), &policy, |_| None) {
+    if let Err(errors) = with_overrides(base.tld.name.as_str(), &policy, |_| None) {
         return Ok(PageResponse::form_error(page, errors.join("; ")));
     }
     base.save(&ctx, &policy, page).await

@@ -9,10 +9,11 @@ use crate::{
     preview,
     request_context::RequestContext,
 };
-use operations::{Mutation, SaveDraft};
+use operations::{ApplyDraft, Mutation, ReplacePolicy, SaveDraft};
 use registry::{
     DomainName, Outcome, Reply as RegistryReply,
-    tld::{self, DraftKey, Policy, PolicyDraft, Tld},
+    engine::feature_level,
+    tld::{self, DraftKey, KEYS, Policy, PolicyDraft},
 };
 
 /// Errors that a page lists at a time.
@@ -38,10 +39,38 @@ pub fn with_overrides(
     }
 }
 
-/// The policy as the draft would have it.
-pub fn merge(tld: &Tld, draft: &PolicyDraft) -> Result<Policy, Vec<String>> {
-    let value = |key: &str| draft.keys.iter().find(|own| own.key == key).map(|own| own.value.clone());
-    with_overrides(&draft.tld, &tld.policy, value)
+pub fn value_of(keys: &[DraftKey], key: &str) -> Option<String> {
+    keys.iter().find(|own| own.key == key).map(|own| own.value.clone())
+}
+
+/// The TLD that a draft changes or creates.
+pub struct DraftTld {
+    pub name: DomainName,
+    /// The policy in force, or the defaults of a new TLD.
+    pub policy: Policy,
+    /// Set if the TLD doesn't exist yet.
+    pub roid_suffix: Option<String>,
+}
+
+impl DraftTld {
+    pub fn find(ctx: &RequestContext, name: &str, keys: &[DraftKey]) -> Result<DraftTld, PageError> {
+        let name = DomainName::parse(name).map_err(|_| PageError::NotFound)?;
+        if let Some(tld) = tld::by_name(&ctx.view, &name)? {
+            return Ok(DraftTld { name, policy: tld.policy, roid_suffix: None });
+        }
+        let roid_suffix = Some(value_of(keys, DraftKey::ROID_SUFFIX).ok_or(PageError::NotFound)?);
+        Ok(DraftTld { name, policy: Policy::for_new_tld(feature_level::current(&ctx.view)?), roid_suffix })
+    }
+
+    /// The policy with a draft's values.
+    pub fn merge(&self, keys: &[DraftKey]) -> Result<Policy, Vec<String>> {
+        with_overrides(self.name.as_str(), &self.policy, |key| value_of(keys, key))
+    }
+
+    pub fn request(&self, policy: Policy, reason: String) -> ApplyDraft {
+        let change = ReplacePolicy { tld: self.name.to_string(), policy, reason };
+        ApplyDraft { change, roid_suffix: self.roid_suffix.clone() }
+    }
 }
 
 form! {
@@ -58,8 +87,7 @@ form! {
 
 /// The draft that a form continues, if any, and the policy with its values.
 pub struct DraftEditor {
-    pub tld_name: DomainName,
-    pub tld: Tld,
+    pub tld: DraftTld,
     pub draft: Option<(u64, PolicyDraft)>,
     pub policy: Policy,
     sent: DraftForm,
@@ -68,7 +96,6 @@ pub struct DraftEditor {
 impl DraftEditor {
     /// Reads the TLD from the path and the draft's number from `draft`.
     pub fn from_request(ctx: &RequestContext) -> Result<DraftEditor, PageError> {
-        let (tld_name, tld) = super::tlds::find(ctx)?;
         let sent = DraftForm::parse(ctx)?;
         let number = sent.draft.clone().or_else(|| ctx.query.non_empty("draft"));
         let draft = match number {
@@ -78,10 +105,18 @@ impl DraftEditor {
             }
             None => None,
         };
-        let draft = draft.filter(|(_, draft)| draft.tld == tld_name.as_str());
-        let own = draft.as_ref().and_then(|(_, draft)| merge(&tld, draft).ok());
+        let name = ctx.path.get("zone");
+        let draft = draft.filter(|(_, draft)| draft.tld.eq_ignore_ascii_case(name));
+
+        let tld = DraftTld::find(ctx, name, draft.as_ref().map_or(&[], |(_, draft)| &draft.keys))?;
+        let own = draft.as_ref().and_then(|(_, draft)| tld.merge(&draft.keys).ok());
         let policy = own.unwrap_or_else(|| tld.policy.clone());
-        Ok(DraftEditor { tld_name, tld, draft, policy, sent })
+        Ok(DraftEditor { tld, draft, policy, sent })
+    }
+
+    /// The page to return to: the draft's, or else the TLD's.
+    pub fn back(&self) -> String {
+        self.draft.as_ref().map_or_else(|| super::tlds::path(&self.tld.name), |(number, _)| path(*number))
     }
 
     pub fn is_renamed(&self) -> bool {
@@ -92,39 +127,41 @@ impl DraftEditor {
     pub fn form(&self, ctx: &RequestContext, word: &str, mut fields: Vec<Field>) -> Form {
         let (number, saved) = self.draft.as_ref().map(|(number, draft)| (*number, draft)).unzip();
         fields.extend(DraftForm::fields(ctx, number, saved));
-        let action = format!("{}/{word}", super::tlds::path(&self.tld_name));
+        let action = format!("{}/{word}", super::tlds::path(&self.tld.name));
         Form::new(action, fields, ctx.t("see-changes")).hint(ctx.t("nothing-changes-yet"))
     }
 
     /// That form, on a page below the TLD's. `title` is the id of a text.
     pub fn page(&self, ctx: &RequestContext, word: &str, title: &str, fields: Vec<Field>) -> Page {
-        let tld_path = super::tlds::path(&self.tld_name);
-        Page::new("zones", ctx.t_args(title, &[("zone", self.tld_name.to_string().into())]))
+        let tld_path = self.back();
+        Page::new("zones", ctx.t_args(title, &[("zone", self.tld.name.to_string().into())]))
             .breadcrumb("/zones", ctx.t("menu-zones"))
-            .breadcrumb(&tld_path, format!(".{}", self.tld_name))
+            .breadcrumb(&tld_path, format!(".{}", self.tld.name))
             .form(self.form(ctx, word, fields).back(ctx, tld_path))
     }
 
     /// Saves the values in which a policy differs from the current one, and redirects to the draft's page.
     pub async fn save(self, ctx: &RequestContext, policy: &Policy, form: Page) -> PageResult {
         let refused = |alert| Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
-        let now = self.tld.policy.pairs();
-        let earlier = |key: &str| self.draft.as_ref()?.1.keys.iter().find(|own| own.key == key).cloned();
-        let changed = policy.pairs().into_iter().filter_map(|(key, value)| {
-            let (_, current) = now.iter().find(|(name, _)| *name == key)?;
+        let earlier: &[DraftKey] = self.draft.as_ref().map_or(&[], |(_, draft)| &draft.keys);
+        let mut keys = DraftKey::between(&self.tld.policy, policy);
 
-            // A key keeps the value that the draft first saw, so that a colleague's change shows as a conflict.
-            let was = earlier(key).map_or_else(|| current.clone(), |own| own.was);
-            (value != *current).then(|| DraftKey { key: key.to_owned(), was, value })
-        });
-        let keys: Vec<DraftKey> = changed.collect();
+        // A key keeps the value that the draft first saw, so that a colleague's change shows as a conflict.
+        for key in &mut keys {
+            if let Some(own) = earlier.iter().find(|own| own.key == key.key) {
+                key.was.clone_from(&own.was);
+            }
+        }
+        if self.tld.roid_suffix.is_some() {
+            keys.extend(earlier.iter().filter(|own| KEYS.iter().all(|key| key.name != own.key)).cloned());
+        }
         if keys.is_empty() {
             return refused(Alert::new(Severity::Warn, ctx.t("draft-same")));
         }
 
         let version = self.sent.version.parse().ok();
         let based_on = self.draft.as_ref().map(|(number, draft)| (*number, version.unwrap_or(draft.version)));
-        let save = SaveDraft { based_on, tld: self.tld_name.to_string(), title: self.sent.title, keys };
+        let save = SaveDraft { based_on, tld: self.tld.name.to_string(), title: self.sent.title, keys };
 
         let by = ctx.current_user()?.user.actor("");
         let services = &ctx.panel.services;

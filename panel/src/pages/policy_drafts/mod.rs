@@ -4,17 +4,15 @@
 mod launch_form;
 mod merge_and_save;
 mod policy_form;
-mod price_diff;
 mod price_form;
 mod promotion_and_phase_forms;
 
 pub use launch_form::{form as launch_form, save as save_launch};
 pub use policy_form::{form as policy_form, save as save_policy};
-pub use price_diff::price_changes;
 pub use price_form::{form as price_form, save as save_prices};
 pub use promotion_and_phase_forms::{add_phase, add_promotion, phase_form, promotion_form};
 
-use super::tlds;
+use super::{domains::unicode, tlds};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Severity, Shape, Table,
@@ -26,13 +24,17 @@ use crate::{
     preview::{self, Dialog},
     request_context::RequestContext,
 };
-use merge_and_save::merge;
-use operations::{DiscardDraft, Mutation, ReplacePolicy};
+use merge_and_save::{DraftTld, value_of};
+use operations::{ApplyDraft, CommandDetails, DiscardDraft, Mutation};
 use registry::{
     Command, DomainName,
+    audit::history,
     auth::{Permission, approval},
-    tld::{self, DraftKey, Policy, PolicyDraft, Tld},
+    tld::{self, DraftKey, Policy, PolicyDraft, PolicySet},
 };
+
+/// How many versions of a TLD are searched for the one that a request was based on.
+const VERSIONS_MAX: usize = 100;
 
 fn path(number: u64) -> String {
     format!("/drafts/{number}")
@@ -58,24 +60,19 @@ impl DraftStatus {
     }
 }
 
-fn draft_status(ctx: &RequestContext, draft: &PolicyDraft, tld: &Tld) -> Result<DraftStatus, PageError> {
-    let Ok(policy) = merge(tld, draft) else { return Ok(DraftStatus::Open) };
-    if policy == tld.policy {
+fn draft_status(ctx: &RequestContext, draft: &PolicyDraft, tld: &DraftTld) -> Result<DraftStatus, PageError> {
+    let Ok(policy) = tld.merge(&draft.keys) else { return Ok(DraftStatus::Open) };
+    if policy == tld.policy && tld.roid_suffix.is_none() {
         return Ok(DraftStatus::InForce);
     }
     let is_this = |command: &Command| match command {
         Command::PolicySet(set) => set.tld == draft.tld && set.policy == policy,
+        Command::TldCreate(create) => create.name == draft.tld && create.policy == policy,
         _ => false,
     };
     let waiting = approval::pending(&ctx.view, ctx.state_time())?;
     let found = waiting.into_iter().find(|(_, waits)| waits.planned.as_deref().is_some_and(is_this));
     Ok(found.map_or(DraftStatus::Open, |(number, _)| DraftStatus::AwaitsApproval(number)))
-}
-
-fn draft_tld(ctx: &RequestContext, draft: &PolicyDraft) -> Result<(DomainName, Tld), PageError> {
-    let name = DomainName::parse(&draft.tld).map_err(|_| PageError::NotFound)?;
-    let tld = tld::by_name(&ctx.view, &name)?.ok_or(PageError::NotFound)?;
-    Ok((name, tld))
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
@@ -87,7 +84,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::new(ctx.t("changed-on")).tertiary(),
     ];
     let row = |(number, draft): &(u64, PolicyDraft)| {
-        let (_, tld) = draft_tld(&ctx, draft)?;
+        let tld = DraftTld::find(&ctx, &draft.tld, &draft.keys)?;
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(*number), draft.title.as_str())),
             format!(".{}", draft.tld).into(),
@@ -111,22 +108,23 @@ fn find(ctx: &RequestContext) -> Result<(u64, PolicyDraft), PageError> {
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (number, draft) = find(&ctx)?;
-    let (name, tld) = draft_tld(&ctx, &draft)?;
+    let tld = DraftTld::find(&ctx, &draft.tld, &draft.keys)?;
+    let name = &tld.name;
+    let is_new = tld.roid_suffix.is_some();
     let about = |page: Page| {
-        page.breadcrumb("/drafts", ctx.t("menu-drafts"))
-            .breadcrumb(tlds::path(&name), format!(".{name}"))
-            .subtitle(ctx.t_args(
-                "draft-saved",
-                &[
-                    ("name", draft.editor.as_str().into()),
-                    ("date", ctx.texts.date_time(draft.changed).into()),
-                ],
-            ))
+        let saved =
+            [("name", draft.editor.as_str().into()), ("date", ctx.texts.date_time(draft.changed).into())];
+        let page =
+            page.breadcrumb("/drafts", ctx.t("menu-drafts")).subtitle(ctx.t_args("draft-saved", &saved));
+        if is_new {
+            return page.subtitle(ctx.t_args("tld-create-title", &[("name", unicode(name).into())]));
+        }
+        page.breadcrumb(tlds::path(name), format!(".{name}"))
     };
     let plain = || about(Page::new("drafts", draft.title.clone()));
-    let end = |page: Page| with_discard_form(&ctx, number, with_edit_buttons(&ctx, page, &name, number));
+    let end = |page: Page| with_discard_form(&ctx, number, with_edit_buttons(&ctx, page, name, number));
 
-    let policy = match merge(&tld, &draft) {
+    let policy = match tld.merge(&draft.keys) {
         Ok(policy) => policy,
         Err(errors) => {
             let alerts = errors.into_iter().map(|message| Alert::new(Severity::Error, message));
@@ -134,7 +132,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         }
     };
 
-    let replace = ReplacePolicy { tld: draft.tld.clone(), policy, reason: draft.title.clone() };
+    let request = tld.request(policy, draft.title.clone());
     let state = draft_status(&ctx, &draft, &tld)?;
     let with_status = || plain().status(state.to_inline(&ctx));
     match &state {
@@ -145,41 +143,90 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         DraftStatus::AwaitsApproval(approval) => {
             let link = Inline::link(format!("/approvals/{approval}"), ctx.t("draft-see-approval"));
             let alert = Alert::new(Severity::Warn, Line::from(ctx.t("draft-waits-text")).and(link));
-            let page = with_status().block(alert);
-            return Ok(with_differences(&ctx, page, &tld, replace).await?.into());
+            return Ok(with_differences(&ctx, with_status().block(alert), &request).await?.into());
+        }
+        DraftStatus::Open if !ctx.has_permission(Permission::RulesDraft) => {
+            return Ok(with_differences(&ctx, with_status(), &request).await?.into());
         }
         DraftStatus::Open => {}
     }
 
-    let conflicts = conflicts_card(&ctx, &tld.policy, &draft);
-    if !ctx.has_permission(Permission::RulesDraft) {
-        return Ok(with_differences(&ctx, with_status(), &tld, replace).await?.into());
+    let policy = &request.change.policy;
+    let mut first = Vec::from_iter(conflicts_card(&ctx, &tld.policy, &draft.keys).map(Block::Card));
+    let mut dialog =
+        Dialog::new(draft.title.clone(), ctx.t("put-in-force"), path(number)).back(tlds::path(name));
+    if is_new {
+        let example = value_of(&draft.keys, tlds::EXAMPLE_KEY);
+        let text = example.and_then(|example| ctx.texts.find(&format!("tld-example-{example}-text"), &[]));
+        first.extend(text.map(|text| Alert::new(Severity::Info, text).into()));
+        first.push(tlds::draft_checklist(&ctx, name, policy, number)?.into());
+
+        dialog = Dialog::new(draft.title.clone(), ctx.t("tld-create"), tlds::path(name)).back("/drafts");
+        if !policy.admits_nobody() && !policy.is_priced() {
+            dialog = dialog.acknowledge(ctx.t("tld-open-free-acknowledgement"));
+        }
     }
 
-    let prepared = replace.clone().prepare(&ctx.operation_context()?).await;
-    let dialog =
-        Dialog::new(draft.title.clone(), ctx.t("put-in-force"), path(number)).back(tlds::path(&name));
-    let page = match preview::build(&ctx, prepared, dialog).await? {
+    let prepared = request.clone().prepare(&ctx.operation_context()?).await;
+    let mut page = match preview::build(&ctx, prepared, dialog).await? {
         Ok(mut page) => {
-            page.blocks.splice(..0, conflicts.map(Block::Card));
+            let before_buttons = page.blocks.len().saturating_sub(1);
+            page.blocks.insert(before_buttons, tlds::life_card::card(&ctx, policy).into());
             about(Page { menu_key: "drafts", ..page })
         }
-        Err(alert) => with_differences(&ctx, plain().block(alert), &tld, replace).await?,
+        Err(alert) => with_differences(&ctx, plain().block(alert), &request).await?,
     };
+    page.blocks.splice(..0, first);
     Ok(end(page).into())
 }
 
-/// Adds what a draft changes to a page that has no preview.
+/// What a draft changes, for a page that has no preview.
+pub async fn differences(ctx: &RequestContext, request: &ApplyDraft) -> Result<Vec<Block>, PageError> {
+    let command = request.to_command(&ctx.view)?;
+    let details =
+        CommandDetails::new(&ctx.operation_context()?, ctx.view.clone(), command.clone(), Vec::new()).await?;
+    effect_cards::detail_blocks(ctx, &command, &details)
+}
+
 async fn with_differences(
     ctx: &RequestContext,
     mut page: Page,
-    tld: &Tld,
-    replace: ReplacePolicy,
+    request: &ApplyDraft,
 ) -> Result<Page, PageError> {
-    let prices = price_diff::price_card(ctx, &tld.policy, &replace.policy)?;
-    let details = replace.describe(&ctx.operation_context()?).await?;
-    page.blocks.extend(effect_cards::detail_blocks(ctx, &details, prices));
-    Ok(page)
+    page.blocks.extend(differences(ctx, request).await?);
+    Ok(page.block(tlds::life_card::card(ctx, &request.change.policy)))
+}
+
+/// The keys that an earlier request has changed, on today's policy.
+pub struct Rebased {
+    pub request: ApplyDraft,
+    /// The keys among them that somebody else has changed since.
+    pub conflicts: Option<Card>,
+}
+
+/// `None`: the TLD is gone, or the values no longer fit together.
+pub fn rebase(ctx: &RequestContext, set: &PolicySet) -> Result<Option<Rebased>, PageError> {
+    let Ok(name) = DomainName::parse(&set.tld) else { return Ok(None) };
+    let Some(stored) = tld::by_name(&ctx.view, &name)? else { return Ok(None) };
+    let tld = DraftTld { name, policy: stored.policy.clone(), roid_suffix: None };
+
+    let versions = history::versions(&ctx.view, &set.tld, Some(stored), VERSIONS_MAX)?;
+    let base = versions.into_iter().find(|version| version.key == set.revision);
+    let Some(mut base) = base.and_then(|version| version.values?.policy) else { return Ok(None) };
+
+    // Promotions are one key, but new ones don't conflict with those of a colleague.
+    let mut requested = set.policy.clone();
+    if let Some(added) = set.policy.promotion.strip_prefix(base.promotion.as_slice()) {
+        base.promotion.clone_from(&tld.policy.promotion);
+        requested.promotion.clone_from(&tld.policy.promotion);
+        requested.promotion.extend(added.iter().filter(|it| !tld.policy.promotion.contains(it)).cloned());
+    }
+
+    let keys = DraftKey::between(&base, &requested);
+    Ok(tld.merge(&keys).ok().map(|policy| Rebased {
+        request: tld.request(policy, String::new()),
+        conflicts: conflicts_card(ctx, &tld.policy, &keys),
+    }))
 }
 
 /// The forms that change the draft.
@@ -208,12 +255,11 @@ fn with_discard_form(ctx: &RequestContext, number: u64, page: Page) -> Page {
 }
 
 /// Keys that a colleague changed after this draft did, with the original value, theirs and the draft's.
-fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) -> Option<Card> {
+fn conflicts_card(ctx: &RequestContext, policy: &Policy, keys: &[DraftKey]) -> Option<Card> {
     let now = policy.pairs();
     let theirs =
         |key: &DraftKey| now.iter().find(|(name, _)| *name == key.key).map(|(_, value)| value.clone());
-    let changed: Vec<_> = draft
-        .keys
+    let changed: Vec<_> = keys
         .iter()
         .filter_map(|key| Some((key, theirs(key)?)))
         .filter(|(key, theirs)| *theirs != key.was && *theirs != key.value)
@@ -227,7 +273,7 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
     let columns = vec![Column::key(rule), Column::new(was), Column::new(theirs), Column::new(yours)];
     let rows = changed.into_iter().map(|(key, theirs)| {
         vec![
-            Cell::from(Inline::Code(key.key.clone())),
+            Cell::from(crate::field_changes::field_label(ctx, &key.key)),
             Inline::Muted(key.was.clone()).into(),
             theirs.into(),
             Inline::Strong(key.value.clone()).into(),
@@ -241,6 +287,7 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
 
 pub async fn discard(ctx: RequestContext) -> PageResult {
     let (number, draft) = find(&ctx)?;
-    let to = format!("/zones/{}", draft.tld);
+    let is_new = value_of(&draft.keys, DraftKey::ROID_SUFFIX).is_some();
+    let to = if is_new { "/drafts".to_owned() } else { format!("/zones/{}", draft.tld) };
     preview::execute(&ctx, DiscardDraft { number }, &to, Page::new("drafts", draft.title)).await
 }

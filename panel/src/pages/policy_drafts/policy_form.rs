@@ -7,7 +7,7 @@ use super::{
 use crate::{
     components::{Alert, Field, FieldKind, Page, Severity},
     edit_form,
-    forms::{self, Email, Lines, Text, form},
+    forms::{self, Email, Lines, Optional, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::{Params, RequestContext},
@@ -144,7 +144,20 @@ fn submitted(edits: &Params, form: &Params, name: &str) -> Option<String> {
     })
 }
 
+form! {
+    /// A step of a checklist opens the form with only its own key.
+    struct OnlyForm {
+        only: Optional => label(String::new()).kind(FieldKind::Hidden).or_query(),
+    }
+}
+
 fn stored_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
+    let only = OnlyForm::parse(ctx).ok().and_then(|form| form.only).or_else(|| ctx.query.non_empty("only"));
+    let mut keys = KEYS.iter().zip(base.policy.pairs());
+    if let Some((key, (_, value))) = keys.find(|(key, _)| only.as_deref() == Some(key.name)) {
+        return [fields(ctx, key, value, &base.policy), OnlyForm::fields(ctx)].concat();
+    }
+
     let mut all = Vec::new();
     let mut advanced = Vec::new();
     for (group, _) in GROUPS {
@@ -184,7 +197,7 @@ pub async fn save(mut ctx: RequestContext) -> PageResult {
     }
 
     let form = edit_form::with_stored(&ctx.form, &stored);
-    match with_overrides(base.tld_name.as_str(), &base.policy, |key| submitted(&ctx.form, &form, key)) {
+    match with_overrides(base.tld.name.as_str(), &base.policy, |key| submitted(&ctx.form, &form, key)) {
         Ok(policy) => base.save(&ctx, &policy, page).await,
         Err(errors) => {
             let alerts = errors.into_iter().rev().map(|message| Alert::new(Severity::Error, message));

@@ -110,10 +110,13 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
     let mut fields =
         RowForm::fields(ctx, &base.policy.currencies, &classes.join(", "), earliest_start(ctx, base));
     fields.extend(edit_form::fields(ctx, price_fields(ctx, base)));
-    Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld_name.to_string().into())]))
+    Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld.name.to_string().into())]))
         .breadcrumb("/prices", ctx.t("menu-prices"))
         .subtitle(ctx.t("new-prices-lede"))
-        .form(base.form(ctx, "prices", fields).back(ctx, "/prices"))
+        .form(
+            base.form(ctx, "prices", fields)
+                .back(ctx, if base.draft.is_some() { base.back() } else { "/prices".into() }),
+        )
 }
 
 fn class_name(ctx: &RequestContext) -> &str {

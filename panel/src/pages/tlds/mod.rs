@@ -2,14 +2,15 @@
 
 mod create;
 mod dns_card;
+pub mod life_card;
 pub mod pause;
 pub mod policy_keys;
 mod price_outlook;
 mod setup;
 mod state;
 
-pub use create::{create, page as create_page};
-pub use setup::{first_steps, open};
+pub use create::{EXAMPLE_KEY, create, page as create_page};
+pub use setup::{draft_checklist, first_steps, open};
 pub use state::timeline;
 
 use super::domains;
@@ -117,6 +118,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let mut main = Vec::from_iter(setup::checklist(&ctx, &name, &tld.policy)?.map(Block::Card));
     main.extend(price_outlook::cards(&ctx, &tld.policy)?.into_iter().map(Block::Card));
+    main.push(life_card::card(&ctx, &tld.policy).into());
     main.push(dns_card::card(&ctx, &name, &tld.policy)?.into());
     let summary = Card::new("short", ctx.t("rules-in-short"))
         .header_end(Inline::link(object.tab_url("policy"), ctx.t("search-show-all")))
@@ -190,18 +192,20 @@ pub fn publication_status(
 fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)> {
     let (min, max) = policy.create_years;
     let days = |days: u16| i64::from(days).into();
-    let renews = matches!(policy.at_expiry, tld::AtExpiry::Renew);
-    let expiry = match renews {
-        true => ctx.t_args("brief-expiry-renew", &[("days", days(policy.auto_renew_grace_days))]),
-        false => ctx.t_args("brief-expiry-hold", &[("days", days(policy.expired_hold_days))]),
+    let with_refund = |text: String, grace_days: u16| match grace_days {
+        0 => text,
+        n => format!("{text} {}", ctx.t_args("brief-refund", &[("days", days(n))])),
     };
-
-    let create = [
-        ("least", i64::from(min).into()),
-        ("most", i64::from(max).into()),
-        ("days", days(policy.add_grace_days)),
-    ];
-    let delete = [("days", days(policy.redemption_days)), ("wait", days(policy.pending_delete_days))];
+    let expiry = match policy.at_expiry {
+        tld::AtExpiry::Renew => with_refund(ctx.t("brief-expiry-renew"), policy.auto_renew_grace_days),
+        tld::AtExpiry::Hold => ctx.t("brief-expiry-hold"),
+    };
+    let years = [("least", i64::from(min).into()), ("most", i64::from(max).into())];
+    let create = ctx.t_args(if min == max { "brief-register-fixed" } else { "brief-register-text" }, &years);
+    let mut create = with_refund(create, policy.add_grace_days);
+    if policy.add_grace_days > 0 {
+        create = format!("{create} {}", ctx.t("add-grace-limit"));
+    }
 
     let approves = policy.transfer_unanswered == tld::UnansweredTransfer::Approve;
     let transfer = match policy.transfer_pending_days {
@@ -211,7 +215,11 @@ fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)
             format!("{} {unanswered}", ctx.t_args("brief-transfer-text", &[("days", days(n))]))
         }
     };
-    let adds = ctx.t_args("tld-transfer-adds", &[("n", i64::from(policy.transfer_years).into())]);
+    let adds = match policy.transfer_years {
+        0 if policy.transfer_flat_fee => ctx.t("tld-transfer-flat"),
+        0 => ctx.t("tld-transfer-free"),
+        n => ctx.t_args("tld-transfer-adds", &[("n", i64::from(n).into())]),
+    };
 
     let contacts = match policy.data {
         tld::DataModel::Minimum => "tld-contacts-minimum",
@@ -220,11 +228,10 @@ fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)
     };
 
     [
-        ("brief-register", ctx.t_args("brief-register-text", &create)),
+        ("brief-register", create),
         ("menu-contacts", ctx.t(contacts)),
         ("brief-expiry", expiry),
         ("brief-transfer", format!("{transfer} {adds}")),
-        ("brief-delete", ctx.t_args("brief-delete-text", &delete)),
     ]
     .map(|(title, text)| (ctx.t(title), text))
     .into()

@@ -16,7 +16,7 @@ use registry::{DomainName, auth::Permission, tld::Tld};
 form! {
     struct PauseForm(ctx) {
         until: Time = "tld-pause-until" => hint("tld-pause-until-hint"),
-        reason: Reason => hint("reason-hint").value(""),
+        reason: Reason => hint("reason-all-hint").value(""),
     }
 }
 

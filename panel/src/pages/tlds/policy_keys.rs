@@ -30,15 +30,26 @@ pub const GROUPS: &[(&str, &[&str])] = &[
             "registrant_countries",
             "registrant_identity",
             "pending_create",
+            "approval_",
         ],
     ),
     ("names", &["label_", "patterns", "idn", "variants"]),
     (
         "expiry",
-        &["at_expiry", "expired_", "redemption_", "restore_", "pending_delete", "drop_", "loss_", "outage_"],
+        &[
+            "at_expiry",
+            "expired_",
+            "delete_at_",
+            "redemption_",
+            "restore_",
+            "pending_delete",
+            "drop_",
+            "loss_",
+            "outage_",
+        ],
     ),
     ("grace", &["add_grace", "auto_renew_grace", "renew_grace", "transfer_grace", "agp_"]),
-    ("transfers", &["transfer_", "authinfo_", "lock_after"]),
+    ("transfers", &["transfer_", "authinfo_", "lock_after", "registrant_authinfo"]),
     ("billing", &["currencies", "notice_days", "fee_", "token_", "registry_lock", "early_access"]),
     ("dns", &["dns", "cds", "delegation", "parent_ds"]),
     ("verification", &["verify", "risk", "home"]),
@@ -119,6 +130,12 @@ pub fn words(value: &str) -> Vec<&str> {
     items.filter(|item| !item.is_empty()).collect()
 }
 
+/// A key's value in words.
+pub fn describe_in(ctx: &RequestContext, key: &PolicyKey, policy: &Policy) -> Line {
+    let value = policy.pairs().into_iter().find(|(name, _)| *name == key.name).map(|(_, value)| value);
+    describe(ctx, key, &value.unwrap_or_default(), policy)
+}
+
 fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy) -> Line {
     let with_unit = |id: &str, n: i64| ctx.t_args(id, &[("n", n.into())]);
     let text = match (key.name, kind(key), value.parse::<i64>()) {
@@ -171,7 +188,7 @@ fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy)
 fn is_idle(key: &str, policy: &Policy) -> bool {
     let needs_verification = key.starts_with("verify_") || key == "risk" || key == "home";
     (needs_verification && policy.verify.is_empty())
-        || (key == "expired_hold_days" && policy.at_expiry == registry::tld::AtExpiry::Renew)
+        || (key.starts_with("expired_") && policy.at_expiry == registry::tld::AtExpiry::Renew)
 }
 
 /// A card for each group, with the keys that the user may read.

@@ -14,7 +14,7 @@ use crate::{
 };
 use operations::ReplacePolicy;
 use registry::{
-    DomainName,
+    Command, DomainName,
     auth::{self, Permission, User},
     registrar,
     tld::{self, AdmittedRegistrars, Policy, SetupStep},
@@ -47,8 +47,29 @@ fn item(ctx: &RequestContext, key: &str, is_done: bool, href: Option<String>) ->
     CheckItem { severity: Severity::Neutral, shape: Shape::Ring, title, text }
 }
 
-fn tld_items(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<Vec<CheckItem>, PageError> {
+/// The pending requests for a TLD's policy, each with the steps that it leaves.
+fn requests(ctx: &RequestContext, name: &DomainName) -> Result<Vec<(u64, Vec<SetupStep>)>, PageError> {
+    let mut all = Vec::new();
+    for (number, approval) in auth::approval::pending(&ctx.view, ctx.state_time())? {
+        if let Some(Command::PolicySet(set)) = approval.planned.as_deref()
+            && set.tld == name.as_str()
+        {
+            all.push((number, set.policy.steps_left(&ctx.view)?));
+        }
+    }
+    Ok(all)
+}
+
+/// `draft` is set for a TLD that doesn't exist yet.
+fn tld_items(
+    ctx: &RequestContext,
+    name: &DomainName,
+    policy: &Policy,
+    draft: Option<u64>,
+) -> Result<Vec<CheckItem>, PageError> {
     let left = policy.steps_left(&ctx.view)?;
+    let requests = requests(ctx, name)?;
+    let in_draft = |sign: char| draft.map(|number| format!("{sign}draft={number}")).unwrap_or_default();
     let own = path(name);
     let account = match registrar::all(&ctx.view)?.as_slice() {
         [(_, only)] => format!("{}/account", registrars::path(&only.handle)),
@@ -56,12 +77,24 @@ fn tld_items(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result
     };
     let step_item = |step: SetupStep| {
         let (route, href) = match step {
-            SetupStep::Prices => ("/zones/{zone}/prices", format!("{own}/prices")),
-            SetupStep::NameServers => ("/zones/{zone}/rules", format!("{own}/rules#dns_servers")),
+            SetupStep::Prices => ("/zones/{zone}/prices", format!("{own}/prices{}", in_draft('?'))),
+            SetupStep::NameServers => {
+                ("/zones/{zone}/rules", format!("{own}/rules?only=dns{}", in_draft('&')))
+            }
             SetupStep::Registrar => ("/registrars/new", "/registrars/new".to_owned()),
             SetupStep::Account => ("/registrars/{handle}/credit", account.clone()),
+            SetupStep::Open if draft.is_some() => {
+                ("/zones/{zone}/rules", format!("{own}/rules?only=registrars{}", in_draft('&')))
+            }
             SetupStep::Open => ("/zones/{zone}/rules", format!("{own}?form=open")),
         };
+        let request = requests.iter().find(|(_, leaves)| left.contains(&step) && !leaves.contains(&step));
+        if let Some((number, _)) = request {
+            let link = Inline::link(format!("/approvals/{number}"), ctx.t("draft-see-approval"));
+            let text = Line::from(ctx.t("setup-requested")).and(link);
+            let waiting = item(ctx, step.as_str(), false, None);
+            return CheckItem { severity: Severity::Warn, shape: Shape::Half, text, ..waiting };
+        }
         item(ctx, step.as_str(), !left.contains(&step), can_open(ctx, route).then_some(href))
     };
     Ok(SetupStep::ALL.map(step_item).into())
@@ -79,7 +112,18 @@ pub fn checklist(
     let launch = can_open(ctx, "/zones/{zone}/launch")
         .then(|| Inline::link(format!("{}/launch", path(name)), ctx.t("draft-add-launch")));
     let card = Card::new("setup", ctx.t("setup-title")).header_end(launch);
-    Ok(Some(card.section(Section::Checks(tld_items(ctx, name, policy)?))))
+    Ok(Some(card.section(Section::Checks(tld_items(ctx, name, policy, None)?))))
+}
+
+/// The same steps in the draft of a new TLD.
+pub fn draft_checklist(
+    ctx: &RequestContext,
+    name: &DomainName,
+    policy: &Policy,
+    draft: u64,
+) -> Result<Card, PageError> {
+    let card = Card::new("setup", ctx.t("setup-title")).hint(ctx.t("setup-draft-hint"));
+    Ok(card.section(Section::Checks(tld_items(ctx, name, policy, Some(draft))?)))
 }
 
 /// The way to the first domain, for those who can create a TLD. `None` once the registry has a domain.
@@ -95,7 +139,7 @@ pub fn first_steps(ctx: &RequestContext) -> Result<Option<Card>, PageError> {
     let mut items = Vec::from_iter(approver_item(ctx)?);
     items.push(item(ctx, "tld", oldest.is_some(), Some("/new-tld".to_owned())));
     match oldest {
-        Some((name, tld)) => items.extend(tld_items(ctx, name, &tld.policy)?),
+        Some((name, tld)) => items.extend(tld_items(ctx, name, &tld.policy, None)?),
         None => items.extend(SetupStep::ALL.map(|step| item(ctx, step.as_str(), false, None))),
     }
 

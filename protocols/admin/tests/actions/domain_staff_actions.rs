@@ -71,7 +71,10 @@ async fn actions_require_a_reason() {
 async fn delete_matches_its_preview() {
     let node = start().await;
     let refunds = vec![RefundView { what: "create".into(), years: 1 }];
-    assert_eq!(show(&node).await.life.delete_now, DeletePreview { refused: None, frees: true, refunds });
+    assert_eq!(
+        show(&node).await.life.delete_now,
+        DeletePreview { skips_redemption: false, refused: None, frees: true, refunds }
+    );
     let delete = json!({"name": "shop.example", "reason": "a test"});
     assert_eq!(node.request::<DeleteDomain>(delete.clone()).await.domain, None);
 
@@ -79,7 +82,10 @@ async fn delete_matches_its_preview() {
     node.advance_ms(6 * DAY_MS);
     node.register("other.example").await;
     let now = show(&node).await;
-    assert_eq!(now.life.delete_now, DeletePreview { refused: None, frees: false, refunds: vec![] });
+    assert_eq!(
+        now.life.delete_now,
+        DeletePreview { skips_redemption: false, refused: None, frees: false, refunds: vec![] }
+    );
     assert_eq!(now.life.next.unwrap().what, "it is renewed for a year");
     let deleted = node.request::<DeleteDomain>(delete).await.domain.unwrap();
     assert_eq!(

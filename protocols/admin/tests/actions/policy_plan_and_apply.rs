@@ -21,6 +21,7 @@ async fn start() -> Node {
         roid_suffix,
         adopt_hosts: false,
         closed: false,
+        example: None,
     };
     node.client.call(&create).await.unwrap();
     node.create_registrars(&["alpha"]).await;

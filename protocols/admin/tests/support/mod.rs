@@ -222,6 +222,7 @@ impl Node {
             language: "en".into(),
             password: None,
             totp_secret: None,
+            is_program: false,
         };
         let svtrid = SvTrid { node: 8, boot: 8, seq: u64::from(fingerprint[0]) };
         let outcome = self.backend.run(Command::UserAdd(Box::new(add)), Actor::System, svtrid).unwrap();

@@ -68,7 +68,7 @@ fn query(
     let found = transfer::query(ctx.view, &ctx.actor(), name, &proof)?;
     let response = ResponseBody::with_data(move |w| render(w, &found));
     Ok(match pending_transfer(ctx.view, ctx.client.id, name)? {
-        Some((years, fees)) => fee::extend("domain:transfer", Some(years), fees, response),
+        Some((years, fees)) => fee::extend("domain:transfer", (years > 0).then_some(years), fees, response),
         None => response,
     })
 }

@@ -25,6 +25,8 @@ struct Change {
 fn change(event: &PollMessage) -> Option<Change> {
     let (before, operation, op) = match event {
         PollMessage::DomainExpired { .. } => (false, "custom", Some("expire")),
+        PollMessage::DomainExpiredInZone { .. } => (false, "custom", Some("expireInZone")),
+        PollMessage::AuthInfoIssued { .. } => (false, "update", None),
         PollMessage::DomainAutoDeleted { gone, .. } => (*gone, "autoDelete", gone.then_some("purge")),
         PollMessage::DomainAutoPurged { .. } | PollMessage::HostAutoPurged { .. } => {
             (true, "autoPurge", None)
@@ -65,6 +67,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::Maintenance { .. }
         | PollMessage::Notice { .. }
         | PollMessage::TldPaused { .. }
+        | PollMessage::RemovalsWithheld { .. }
         | PollMessage::DnssecProblem { .. }
         | PollMessage::Application(_)
         | PollMessage::FeeThresholdLowered { .. } => return None,

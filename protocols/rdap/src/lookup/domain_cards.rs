@@ -143,7 +143,7 @@ impl Cards<'_> {
             let detail = (!addresses.is_empty()).then(|| addresses.join(", "));
             Value { detail, ..Value::text(unicode_name(server.name.as_str())) }
         };
-        let items: Vec<Value> = self.domain.name_servers.iter().map(item).collect();
+        let items: Vec<Value> = self.domain.name_servers.iter().map(|server| item(server)).collect();
         Card {
             note: items.is_empty().then(|| self.texts.get("name-servers-none")),
             items,

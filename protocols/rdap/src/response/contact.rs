@@ -5,7 +5,10 @@ use registry::{
     view::{PublicDomain, PublicDomainContact, PublicEntity},
 };
 
-use super::ResponseContext;
+use super::{
+    ResponseContext,
+    json_template::{append, append_escaped, append_optional, encode_onto},
+};
 use crate::{
     object::{Address, Entity, JCard},
     query_string::percent_encode,
@@ -42,10 +45,10 @@ impl Role {
 /// Selects the contacts for the answer. ICANN's profile covers the registrant and the technical contact, so both appear
 /// even if redacted. It has no redactions for the other roles, so those appear only if they disclose who they are.
 pub(crate) fn visible(domain: &PublicDomain) -> Vec<(Role, &PublicDomainContact)> {
-    let registrant = domain.registrant.iter().map(|found| (Role::Registrant, found));
+    let registrant = domain.registrant.iter().map(|found| (Role::Registrant, &**found));
     let others =
         domain.contacts.iter().filter(|(role, found)| *role == ContactRole::Tech || found.roid.is_some());
-    registrant.chain(others.map(|(role, found)| (Role::Contact(*role), found))).collect()
+    registrant.chain(others.map(|(role, found)| (Role::Contact(*role), &**found))).collect()
 }
 
 /// The roles of a contact in its domains, the registrant first.
@@ -74,6 +77,38 @@ impl ResponseContext<'_> {
             events: Vec::new(),
             links: Vec::from_iter(handle.map(|handle| self.inner_self("entity", &percent_encode(handle)))),
         }
+    }
+
+    /// Writes what [`ResponseContext::contact`] returns, with the address of a contact form. It spares a domain's
+    /// response the allocations of an [`Entity`].
+    pub(super) fn write_contact(
+        &self,
+        out: &mut Vec<u8>,
+        role: Role,
+        contact: &PublicDomainContact,
+        form: Option<&str>,
+    ) {
+        append(out, [r#"{"objectClassName":"entity""#]);
+        if let Some(roid) = &contact.roid {
+            append(out, [r#","handle":""#]);
+            append_escaped(out, roid);
+            out.push(b'"');
+        }
+
+        let mut card = card(contact);
+        if let Some(form) = form {
+            card.contact_uri(form);
+        }
+        append(out, [r#","roles":[""#, role.as_str(), r#""],"vcardArray":"#]);
+        encode_onto(out, &card);
+
+        let handle = contact.roid.as_deref().filter(|_| contact.is_queryable);
+        append_optional(
+            out,
+            "links",
+            handle.map(|handle| [self.inner_self("entity", &percent_encode(handle))]),
+        );
+        out.push(b'}');
     }
 
     pub(super) fn standalone_contact<'b>(&'b self, entity: &'b PublicEntity) -> Entity<'b> {

@@ -96,11 +96,8 @@ impl ResponseContext<'_> {
     fn write_end(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, at: Timestamp) {
         for (role, found) in &visible.contacts {
             out.push(b',');
-            let mut entity = self.contact(vec![role.as_str()], found);
-            if let (contact::Role::Registrant, Some(form)) = (role, &visible.contact_form) {
-                entity.vcard_array.contact_uri(form);
-            }
-            encode_onto(out, &entity);
+            let form = visible.contact_form.as_deref().filter(|_| *role == contact::Role::Registrant);
+            self.write_contact(out, *role, found, form);
         }
         out.push(b']');
 

@@ -53,6 +53,12 @@ struct Tld {
     /// The years that a transfer adds by default.
     transfer_years: u8,
     auto_renew: bool,
+    /// Whether a domain with `clientRenewProhibited` is deleted at its expiry, unless a status prohibits deletes.
+    delete_at_expiry: bool,
+    /// How long an expired domain stays in the zone, without `auto_renew`.
+    expired_zone_days: u16,
+    /// Whether a transfer can restore a deleted domain, at the price of a restore.
+    transfer_in_redemption: bool,
     add_grace_days: u16,
     renew_grace_days: u16,
     auto_renew_grace_days: u16,
@@ -99,6 +105,9 @@ impl Tld {
             max_years: policy.max_years,
             transfer_years: policy.transfer_years,
             auto_renew: policy.at_expiry == AtExpiry::Renew,
+            delete_at_expiry: policy.delete_at_expiry,
+            expired_zone_days: policy.expired_zone_days,
+            transfer_in_redemption: policy.transfer_in_redemption,
             add_grace_days: policy.add_grace_days,
             renew_grace_days: policy.renew_grace_days,
             auto_renew_grace_days: policy.auto_renew_grace_days,
@@ -161,7 +170,7 @@ async fn prices(call: Arc<Call>, _: Empty) -> Answer<Page<PriceClass>> {
             create: price(BillableService::Create, policy.create_years.0)?,
             renew: price(BillableService::Renew, 1)?,
             transfer: match policy.transfer_years {
-                0 => Some(Amount::new(0, currency)),
+                0 if !policy.transfer_flat_fee => Some(Amount::new(0, currency)),
                 years => price(BillableService::Transfer, years)?,
             },
             restore: price(BillableService::Restore, 0)?,

@@ -234,7 +234,11 @@ pub fn host_name_before(view: &View, id: HostId, key: JournalKey) -> Result<Opti
 
 /// The host that had this number, if it was deleted in the row `since` or later. `None` also if it ended before
 /// [`crate::Feature::HostEnds`], and another host has ended with the same name since.
-fn deleted_host(view: &View, id: HostId, since: JournalKey) -> Result<Option<ChangedObject>, StorageError> {
+pub(crate) fn deleted_host(
+    view: &View,
+    id: HostId,
+    since: JournalKey,
+) -> Result<Option<ChangedObject>, StorageError> {
     let Some(name) = view.get(&FORMER_NAME, &id.0)? else { return Ok(None) };
     let ends = match view.get(&HOST_END, &id)? {
         Some(row) => vec![row],

@@ -197,7 +197,7 @@ impl PreviewDraft {
     }
 }
 
-fn losses(after: &Tx, event: &Event) -> Result<Vec<(DomainName, DomainLoss)>, StorageError> {
+pub(crate) fn losses(after: &Tx, event: &Event) -> Result<Vec<(DomainName, DomainLoss)>, StorageError> {
     let (Event::Delegation { name } | Event::Domain { name, .. }) = event else { return Ok(Vec::new()) };
     let now = domain::by_name(after, name)?;
     let losses = match (event, now) {
@@ -247,13 +247,33 @@ fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageEr
             diff_record::<auth::User>(after, name, change, auth::user_by_name(after, name)?)?
         }
         Event::RoleSet { name, change } => {
-            diff_record::<auth::RoleSet>(after, name, change, auth::changed_role(after, name)?)?
+            let now = auth::changed_role(after, name)?;
+            with_default_permissions(after, diff_record::<auth::RoleSet>(after, name, change, now)?)?
         }
         Event::Tld { name, change } => {
             diff_record::<tld::Tld>(after, name, change, tld::by_name(after, name)?)?
         }
         _ => return Ok(None),
     }))
+}
+
+/// A built-in role without a row has its default permissions, so its row neither creates nor deletes it.
+fn with_default_permissions(db: &Tx, mut diff: ObjectDiff) -> Result<ObjectDiff, StorageError> {
+    let Some(role) = auth::Role::ALL.into_iter().find(|role| role.as_str() == diff.name) else {
+        return Ok(diff);
+    };
+    let permissions = role.permissions().iter().map(ToString::to_string).collect();
+    let default = auth::RoleSet { name: diff.name.clone(), role, permissions, row: (0, 0) };
+
+    for (field, text) in default.snapshot().fields(db)? {
+        let Some(change) = diff.changes.iter_mut().find(|change| change.field == field) else { continue };
+        match diff.change_kind {
+            ChangeKind::Created => change.before = text,
+            ChangeKind::Deleted => change.after = text,
+            ChangeKind::Changed => {}
+        }
+    }
+    Ok(ObjectDiff { change_kind: ChangeKind::Changed, ..diff })
 }
 
 fn diff_record<R: RecordWithHistory>(

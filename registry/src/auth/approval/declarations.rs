@@ -273,7 +273,8 @@ pub(crate) fn user_update(update: &UserUpdate, query: &ApprovalQuery<'_, impl Re
     let changes_access = update.role.is_some()
         || update.until.is_some()
         || update.add_certificate.is_some()
-        || update.add_unix_user.is_some();
+        || update.add_unix_user.is_some()
+        || update.is_program.is_some();
     match user_by_name(query.db, &update.name)? {
         Some(user) if user.registrar.is_none() => critical_if(changes_access),
         Some(user) if widens_access(query.db, &user, update)? => registrar_access(update, query),

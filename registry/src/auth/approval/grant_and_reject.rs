@@ -65,6 +65,7 @@ impl Rule for ApprovalGrant {
         if is_author {
             return Err(Refusal::ApprovalRequired.into());
         }
+        auth::ensure_not_program(ctx, ctx.by)?;
 
         let rule = command.rule().ok_or(Refusal::NothingToDo)?;
         let stale = || invalid(self.number, "was planned on what has changed since: plan it again");

@@ -82,7 +82,9 @@ impl Approval {
 
     /// Whether a staff member can grant it: it is another user's, and they may issue its command themselves.
     pub fn awaits(&self, db: &impl Read, user: &super::User, at: Timestamp) -> Result<bool, StorageError> {
-        let is_colleague = user.registrar.is_none() && self.author.user_name() != Some(user.name.as_str());
+        let is_colleague = user.registrar.is_none()
+            && user.program.is_none()
+            && self.author.user_name() != Some(user.name.as_str());
         let Some(command) =
             self.planned.as_deref().filter(|_| is_colleague && user.is_active(at) && self.is_pending(at))
         else {

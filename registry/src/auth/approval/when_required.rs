@@ -82,7 +82,7 @@ pub fn has_approver(
     has_colleague_with(db, by, &required_permissions(db, command, by)?, at)
 }
 
-/// Whether another of the registry's users is active and has all these permissions.
+/// Whether another of the registry's users is active, is no program, and has all these permissions.
 pub(crate) fn has_colleague_with(
     db: &impl Read,
     by: &Actor,
@@ -95,7 +95,10 @@ pub(crate) fn has_colleague_with(
         // whoever has neither accepted the invitation nor another credential can't approve anything yet
         let is_absent =
             other.credential_keys().is_empty() && crate::auth::sign_in::is_invited(db, &other.name)?;
-        if !is_absent && needed.iter().all(|permission| granted.contains(permission)) {
+        if !is_absent
+            && other.program.is_none()
+            && needed.iter().all(|permission| granted.contains(permission))
+        {
             return Ok(true);
         }
     }

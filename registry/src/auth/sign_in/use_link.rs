@@ -84,6 +84,7 @@ impl Rule for UserLinkUse {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_node(ctx)?;
         let old = active_user(ctx, &self.name, ctx.at)?.ok_or(Refusal::LinkInvalid)?;
+        crate::registrar::ensure_confirmable(ctx, old.registrar)?;
 
         let mut user = old.clone();
         let mut sign_in = load(ctx, &self.name)?;

@@ -4,6 +4,7 @@ pub(super) mod accept_statement;
 pub(crate) mod bank_account;
 pub(super) mod bank_csv_format;
 pub(crate) mod bank_transaction;
+pub(super) mod card_payment;
 pub(crate) mod open_invoices;
 pub(crate) mod payment_reference;
 pub(crate) mod reminder;

@@ -159,7 +159,9 @@ pub fn pending_transfer(
 ) -> Result<Option<(u8, FeeData)>, RuleError> {
     let name = CommandField::Object.parse_name(text)?;
     let Some(domain) = domain::find_effective(view, &name)? else { return Ok(None) };
-    let Some(transfer) = domain.pending_transfer().filter(|transfer| transfer.years > 0) else {
+    let Some(transfer) =
+        domain.pending_transfer().filter(|it| it.years > 0 || domain.transfer_quote.is_some())
+    else {
         return Ok(None);
     };
 
@@ -167,12 +169,13 @@ pub fn pending_transfer(
     let bill = |currency, lines| (transfer.years, FeeData { currency, lines, account: None });
     if registrar == transfer.gaining {
         return Ok(domain.transfer_quote.as_ref().map(|held| {
-            let fee = line(LedgerEntryKind::Transfer, held.money, tld.policy.transfer_grace_days);
+            let grace_days = if transfer.years > 0 { tld.policy.transfer_grace_days } else { 0 };
+            let fee = line(LedgerEntryKind::Transfer, held.money, grace_days);
             bill(held.money.currency, vec![FeeLine { is_delayed: true, ..fee }])
         }));
     }
 
-    if registrar != transfer.losing {
+    if registrar != transfer.losing || transfer.years == 0 {
         return Ok(None);
     }
 
@@ -226,7 +229,10 @@ impl PricedDomain<'_> {
                 phase.as_deref(),
             )?,
             FeeCommand::Transfer => match refusal_as_reason(transfer::years(view, query.period, policy))? {
-                Ok(0) => CommandFee::default(),
+                Ok(_) if self.domain.is_some_and(|it| it.is_transferable_in_redemption(policy)) => {
+                    self.restore(view, at, phase.as_deref())?
+                }
+                Ok(0) if !policy.transfer_flat_fee => CommandFee::default(),
                 years => self.priced(view, BillableService::Transfer, years, at, phase.as_deref())?,
             },
             FeeCommand::Restore => self.restore(view, at, phase.as_deref())?,
@@ -305,8 +311,8 @@ impl PricedDomain<'_> {
                     BillableService::Create => policy.add_grace_days,
                     BillableService::Renew => policy.renew_grace_days,
                     BillableService::AutoRenew => policy.auto_renew_grace_days,
-                    BillableService::Transfer => policy.transfer_grace_days,
-                    BillableService::Restore => 0,
+                    BillableService::Transfer if years > 0 => policy.transfer_grace_days,
+                    BillableService::Transfer | BillableService::Restore => 0,
                 };
                 let lines = vec![line(service.into(), quote.money, grace_days)];
                 Ok(CommandFee {

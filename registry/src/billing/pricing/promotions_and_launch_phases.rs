@@ -38,7 +38,26 @@ pub enum Discount {
 
 impl Record for Promotion {}
 
+words::words! {
+    pub enum PromotionStatus {
+        Scheduled = "scheduled",
+        Active = "active",
+        Ended = "ended",
+    }
+}
+
 impl Promotion {
+    /// By its dates. An active one may have reached its limit.
+    pub fn status(&self, at: Timestamp) -> PromotionStatus {
+        if at < self.from {
+            PromotionStatus::Scheduled
+        } else if at < self.until {
+            PromotionStatus::Active
+        } else {
+            PromotionStatus::Ended
+        }
+    }
+
     pub(super) fn is_for(&self, class: &str) -> bool {
         self.classes.iter().any(|known| **known == *class)
     }

@@ -77,6 +77,10 @@ fn of_user(restored: &View, lost: &View, old: &User, new: &User) -> Result<Vec<L
         let update = UserUpdate { until: Some(Some(until)), ..UserUpdate::default() };
         found.push(revocation(format!("access after {until}"), update));
     }
+    if new.program.is_some() && old.program.is_none() {
+        let update = UserUpdate { is_program: Some(true), ..UserUpdate::default() };
+        found.push(revocation("the right to approve".into(), update));
+    }
 
     let had = auth::permissions(restored, old.role)?;
     let has = auth::permissions(lost, new.role)?;

@@ -1,5 +1,5 @@
 //! Changes that only their command describes. The lost state has no trace of what was revoked or erased, and a new
-//! sealing key changes every stored password too. The journal won't do: its row for an approval doesn't name the command.
+//! sealing key changes every stored password too.
 
 use super::{LostChange, LostKind};
 use crate::{

@@ -1,13 +1,14 @@
-//! The protections that a restore to an earlier moment takes back: revocations, passwords, suspensions, holds and
-//! erasures.
+//! What a restore to an earlier moment takes back: protections, money, privacy, decisions and settings.
 //!
 //! Two states are compared. The *restored* one is that of the chosen moment. The *lost* one has the rest of the log
-//! too. Only what concerns an object of the restored state counts. No rule depends on this module.
+//! too. A protection counts only for an object of the restored state. No rule depends on this module.
 
 mod access;
 mod commands;
+mod declared;
 
 pub use commands::{has_succeeded, is_examined, of_command};
+pub use declared::Loss;
 
 use crate::{
     Command, DomainName, RegistrarId,
@@ -19,15 +20,15 @@ use crate::{
     },
     types::epp_status::Status,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, StorageError, View};
 use words::words;
 
-/// How many holds are listed. A mistake that is worth a restore can concern every domain.
-pub const HOLDS_MAX: usize = 10_000;
+/// How many changes of each kind the journal adds to the list. A mistake that is worth a restore can concern every domain.
+pub const LISTED_MAX: usize = 10_000;
 
 words! {
-    /// What kind of protection is lost.
+    /// What is lost.
     pub enum LostKind {
         Revocation = "revocation",
         Password = "password",
@@ -35,6 +36,11 @@ words! {
         /// A hold or a lock of a domain.
         Hold = "hold",
         Erasure = "erasure",
+        Money = "money",
+        /// Data that is public again, a disclosure, or the record of who read personal data.
+        Privacy = "privacy",
+        Decision = "decision",
+        Setting = "setting",
     }
 }
 
@@ -63,8 +69,8 @@ impl LostChange {
 pub struct LostChanges {
     /// By kind, and then in the order in which they can be repeated.
     pub listed: Vec<LostChange>,
-    /// The holds beyond [`HOLDS_MAX`].
-    pub unlisted_holds: usize,
+    /// How many of each kind are beyond [`LISTED_MAX`].
+    pub unlisted: BTreeMap<LostKind, usize>,
     /// The last invoice and the last credit note, if the restored state lacks them.
     pub last_invoices: Vec<InvoiceNumber>,
 }
@@ -83,14 +89,24 @@ pub fn compare(
     }
     all.listed.extend(suspended_registrants(restored, lost)?);
 
-    let mut holds = Vec::new();
+    let mut counts: BTreeMap<LostKind, usize> = BTreeMap::new();
     for item in lost.range(&JOURNAL, (restored.header().index + 1, 0)..) {
         let (key, row) = item?;
-        holds.extend(new_holds(restored, lost, key, &row)?);
-        all.unlisted_holds += holds.len().saturating_sub(HOLDS_MAX);
-        holds.truncate(HOLDS_MAX);
+        let of_row = [
+            new_holds(restored, lost, key, &row)?,
+            declared::disclosed_again(restored, lost, key, &row)?,
+            declared::of_row(lost, &row)?,
+        ];
+        for change in of_row.into_iter().flatten() {
+            let count = counts.entry(change.kind).or_default();
+            *count += 1;
+            if *count <= LISTED_MAX {
+                all.listed.push(change);
+            } else {
+                *all.unlisted.entry(change.kind).or_default() += 1;
+            }
+        }
     }
-    all.listed.extend(holds);
     all.listed.sort_by_key(|change| change.kind);
 
     for is_credit in [false, true] {

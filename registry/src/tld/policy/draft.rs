@@ -1,16 +1,17 @@
 //! Drafts: changes of a TLD's policy that users work on before they propose them. A draft changes nothing. When it is
-//! ready, its values become a [`crate::tld::PolicySet`], which a second user approves.
+//! ready, its values become a [`crate::tld::PolicySet`] or a [`crate::tld::TldCreate`], which a second user approves.
 //!
 //! Values are text, as policy files write them, so that a half-finished draft can be kept.
 
 use crate::{
     engine::{
+        feature::Feature,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
         tables::DRAFT,
     },
-    tld::by_name,
+    tld::{Policy, by_name},
     types::time::{DAY_MS, Timestamp},
 };
 use serde::{Deserialize, Serialize};
@@ -50,6 +51,18 @@ pub struct DraftKey {
     pub value: String,
 }
 
+impl DraftKey {
+    /// Only the draft of a new TLD has this key.
+    pub const ROID_SUFFIX: &str = "roid_suffix";
+
+    /// The keys in which two policies differ.
+    pub fn between(old: &Policy, new: &Policy) -> Vec<DraftKey> {
+        let pairs = old.pairs().into_iter().zip(new.pairs());
+        let changed = pairs.filter(|((_, was), (_, value))| was != value);
+        changed.map(|((key, was), (_, value))| DraftKey { key: key.to_owned(), was, value }).collect()
+    }
+}
+
 /// # Errors
 /// There is no such draft.
 pub fn draft(db: &impl Read, number: u64) -> Result<PolicyDraft, RuleError> {
@@ -86,7 +99,10 @@ impl Rule for DraftSave {
         ctx.by.ensure_operator()?;
         let tld_name = CommandField::Object.parse_name(&self.tld)?;
         let missing = || Refusal::NotFound { about: CommandField::Object, object: tld_name.to_string() };
-        by_name(ctx, &tld_name)?.ok_or_else(missing)?;
+        let is_new_tld = self.keys.iter().any(|key| key.key == DraftKey::ROID_SUFFIX);
+        if !(is_new_tld && Feature::NewTldDrafts.is_on(ctx)?) {
+            by_name(ctx, &tld_name)?.ok_or_else(missing)?;
+        }
 
         let invalid = |reason: String| Refusal::DraftInvalid { reason };
         if self.title.trim().is_empty() || self.title.chars().count() > TITLE_MAX {

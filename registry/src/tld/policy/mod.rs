@@ -13,6 +13,7 @@ pub(crate) mod icann_price_rules;
 pub(crate) mod label_settings;
 pub(crate) mod later_keys;
 pub(crate) mod launch_settings;
+pub(crate) mod life_timeline;
 pub(crate) mod price_changes;
 pub(crate) mod price_list_gaps;
 pub(crate) mod price_validation;
@@ -262,6 +263,18 @@ policy! {
     loss_warnings: bool = false, Later, "storage::Since::<4>";
     /// an outage of this many hours pauses the TLD's harmful deadlines for seven days; 0: none does
     outage_pause_hours: u32 = 0, None, "storage::Since::<6>";
+    /// with at_expiry = "hold": days in which an expired domain stays in the DNS, before its hold
+    expired_zone_days: u16 = 0, Later, "storage::Since::<6>";
+    /// true: a domain with clientRenewProhibited is deleted at its expiry, unless a status prohibits deletes
+    delete_at_expiry: bool = false, Cancellations, "storage::Since::<6>";
+    /// true: a transfer restores a deleted domain for the gaining registrar, at once and at the price of a restore
+    transfer_in_redemption: bool = false, None, "storage::Since::<6>";
+    /// true: a transfer that adds no year costs the transfer price of one year
+    transfer_flat_fee: bool = false, Later, "storage::Since::<6>";
+    /// true: only staff can give a domain another registrant, and registrars can't rename a registrant
+    approval_covers_registrant: bool = false, None, "storage::Since::<6>";
+    /// true: registrants can get a new authInfo (transfer code) on their page
+    registrant_authinfo: bool = false, None, "storage::Since::<6>";
 }
 
 impl Policy {
@@ -308,6 +321,8 @@ pub enum ChangeScope {
     NextExpiry,
     /// Names whose lock begins or ends because of the change.
     Locks,
+    /// Names that the change schedules for deletion at their expiry, or no longer does.
+    Cancellations,
 }
 
 impl ChangeScope {
@@ -317,6 +332,7 @@ impl ChangeScope {
             ChangeScope::None | ChangeScope::Later => false,
             ChangeScope::NextExpiry => name.expiry > at,
             ChangeScope::Locks => name.is_locked(old, at) != name.is_locked(new, at),
+            ChangeScope::Cancellations => name.is_cancelled(old) != name.is_cancelled(new),
         }
     }
 }

@@ -86,7 +86,7 @@ impl Policy {
     fn needed(&self) -> impl Iterator<Item = PricedCommand> + '_ {
         PricedCommand::ALL.into_iter().filter(|command| match command {
             PricedCommand::Create | PricedCommand::Renew => true,
-            PricedCommand::Transfer => self.transfer_years_max > 0,
+            PricedCommand::Transfer => self.transfer_years_max > 0 || self.transfer_flat_fee,
             PricedCommand::Restore => self.redemption_days > 0,
         })
     }

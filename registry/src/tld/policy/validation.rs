@@ -48,7 +48,7 @@ impl Policy {
             must: must.into(),
         };
         let mut errors: Vec<_> = impossible.map(|(key, form)| error(key, key, form)).collect();
-        let rules = self.contradictions().into_iter().chain(self.breaches());
+        let rules = self.contradictions().into_iter().chain(self.idle_keys()).chain(self.breaches());
         let broken = rules.filter(|(is_wrong, ..)| *is_wrong);
         errors.extend(broken.map(|(_, key, conflicts_with, must)| error(key, conflicts_with, must)));
         errors.extend(self.price_errors());
@@ -101,7 +101,10 @@ impl Policy {
                 "be 0, since at_expiry = \"renew\" holds no name",
             ),
             (
-                holds && self.expired_hold_days == 0 && self.redemption_days == 0,
+                holds
+                    && self.expired_zone_days == 0
+                    && self.expired_hold_days == 0
+                    && self.redemption_days == 0,
                 "at_expiry",
                 "redemption_days",
                 "come with expired_hold_days or redemption_days: a name would be lost in the second of its expiry",
@@ -130,6 +133,48 @@ impl Policy {
                 "transfer_unanswered",
                 "transfer_pending_days",
                 "be \"approve\", since transfer_pending_days = 0 leaves no time to answer",
+            ),
+        ]
+    }
+
+    /// The same for keys that need another one.
+    fn idle_keys(&self) -> [(bool, &'static str, &'static str, &'static str); 6] {
+        [
+            (
+                self.expired_zone_days > 0 && self.at_expiry == AtExpiry::Renew,
+                "expired_zone_days",
+                "at_expiry",
+                "be 0, since at_expiry = \"renew\" lets no name expire",
+            ),
+            (
+                self.delete_at_expiry && self.redemption_days == 0,
+                "delete_at_expiry",
+                "redemption_days",
+                "be false, since nobody could take back a mistaken cancellation with redemption_days = 0",
+            ),
+            (
+                self.transfer_in_redemption && self.redemption_days == 0,
+                "transfer_in_redemption",
+                "redemption_days",
+                "be false, since nothing can be restored with redemption_days = 0",
+            ),
+            (
+                self.approval_covers_registrant && self.pending_create_days == 0,
+                "approval_covers_registrant",
+                "pending_create_days",
+                "be false, since staff approve nothing with pending_create_days = 0",
+            ),
+            (
+                self.approval_covers_registrant && self.data != DataModel::Maximum,
+                "approval_covers_registrant",
+                "data",
+                "come with data = \"maximum\", so that every domain keeps a registrant",
+            ),
+            (
+                self.registrant_authinfo && !self.registrant_page,
+                "registrant_authinfo",
+                "registrant_page",
+                "come with registrant_page = true",
             ),
         ]
     }

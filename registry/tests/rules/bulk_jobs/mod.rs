@@ -1,5 +1,7 @@
 //! Bulk jobs: what they share, and the changes to a portfolio.
 
+mod random_undo;
+mod second_undo;
 mod undo;
 
 use crate::{
@@ -15,7 +17,7 @@ use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, Reply,
     audit::selection::ChangeSelection,
     billing::{self, Currency},
-    bulk::{self, BulkResult, BulkRunner, BulkStart, BulkStep, BulkWork, PlanReview, Portfolio},
+    bulk::{self, BulkCancel, BulkResult, BulkRunner, BulkStart, BulkStep, BulkWork, PlanReview, Portfolio},
     contact,
     domain::{DomainAddRem, DomainCreate, DomainUpdate, SecDns},
     engine::tables::{BULK_RESULT, CONTACT, DOMAIN, HOST},
@@ -65,11 +67,6 @@ fn swap(name: &str, from: &str, to: &str) -> Command {
     update(DomainUpdate { name: name.into(), rem: part(from), add: part(to), ..DomainUpdate::default() })
 }
 
-/// A host keeps its identity if `x.` is put before its name.
-fn identity(name: &str) -> String {
-    name.trim_start_matches("x.").to_owned()
-}
-
 /// Each field that an undo covers, by its object and the beginning of its word in the results.
 fn state(fixture: &Fixture) -> BTreeMap<(String, &'static str), String> {
     let view = fixture.view();
@@ -77,7 +74,7 @@ fn state(fixture: &Fixture) -> BTreeMap<(String, &'static str), String> {
         |all: Statuses| format!("{:?}", Vec::from_iter(all.iter().filter(|it| it.is_client_status())));
     let mut all = BTreeMap::new();
     for (name, mut it) in view.range(&DOMAIN, ..).map(Result::unwrap) {
-        let host_name = |id| identity(host::load_linked(&view, id).unwrap().name.as_str());
+        let host_name = |id| host::load_linked(&view, id).unwrap().name.to_string();
         let mut servers: Vec<String> = it.hosts.iter().copied().map(host_name).collect();
         servers.sort();
         it.ds.sort();
@@ -95,8 +92,8 @@ fn state(fixture: &Fixture) -> BTreeMap<(String, &'static str), String> {
     }
     for (_, mut it) in view.range(&HOST, ..).map(Result::unwrap) {
         it.addresses.sort();
-        all.insert((identity(it.name.as_str()), "host"), format!("{} {:?}", it.name, it.addresses));
-        all.insert((identity(it.name.as_str()), "statuses"), client(it.statuses));
+        all.insert((it.name.to_string(), "host"), format!("{} {:?}", it.name, it.addresses));
+        all.insert((it.name.to_string(), "statuses"), client(it.statuses));
     }
     for (_, it) in view.range(&CONTACT, ..).map(Result::unwrap) {
         let data = contact::open(&keys(), "main", &it.handle, &it.sealed).unwrap();
@@ -119,12 +116,8 @@ fn balance(fixture: &Fixture) -> i64 {
 }
 
 fn order(fixture: &Fixture, work: BulkWork) -> BulkStart {
-    BulkStart {
-        work,
-        reviewed: fixture.view().header().index,
-        waives_fees: false,
-        reason: "a mistake".into(),
-    }
+    let view = fixture.view();
+    BulkStart { reason: "a mistake".into(), ..BulkStart::new(&view, work, view.header().index).unwrap() }
 }
 
 fn undo_of(selection: ChangeSelection) -> BulkWork {
@@ -189,7 +182,19 @@ pub fn undo_all_of_alpha(reviewed: u64) -> Command {
         reviewed,
         waives_fees: false,
         reason: String::new(),
+        is_converging: false,
+        excluded_names: Vec::new(),
     })
+}
+
+/// Staff undo what alpha has done. Returns what is left.
+pub fn undo_alpha_since(fixture: &Fixture, since: registry::Timestamp) -> Vec<String> {
+    let selection = ChangeSelection { since: Some(since), ..ChangeSelection::default() };
+    run(fixture, &staff(), order(fixture, undo_of(selection))).1
+}
+
+pub fn cancel(job: u64) -> Command {
+    Command::BulkCancel(BulkCancel { job })
 }
 
 pub fn last_step(job: u64) -> Command {
@@ -308,4 +313,23 @@ fn a_suspension_stops_the_registrars_job() {
     );
     assert_eq!(state(&fixture), before);
     assert_eq!(fixture.run(&Actor::System, last_step(1)), Outcome::Superseded);
+}
+
+#[test]
+fn a_cancelled_job_changes_nothing_further() {
+    let fixture = registry();
+    let before = state(&fixture);
+    let work = BulkWork::NameServer { portfolio: portfolio(), remove: None, add: Some(name(EVIL)) };
+    fixture.done(&ALPHA, start(order(&fixture, work.clone())));
+    let on_its_way = next_step(&fixture.view()).unwrap();
+
+    assert_eq!(fixture.refused(&BETA, cancel(1)).reason(), "not_found");
+    fixture.done(&ALPHA, cancel(1));
+    assert_eq!(fixture.run(&Actor::System, on_its_way), Outcome::Superseded);
+    assert_eq!(fixture.refused(&staff(), cancel(1)), Refusal::NothingToDo);
+    assert_eq!((state(&fixture), next_step(&fixture.view())), (before, None));
+
+    fixture.done(&staff(), start(order(&fixture, work)));
+    assert_eq!(fixture.refused(&ALPHA, cancel(2)).reason(), "not_found", "the job is staff's");
+    fixture.done(&staff(), cancel(2));
 }

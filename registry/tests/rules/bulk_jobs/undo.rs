@@ -15,8 +15,7 @@ use crate::{
     users_and_sessions,
 };
 use registry::{
-    billing::Reconciliation,
-    bulk::{BulkAction, BulkField},
+    bulk::BulkAction,
     cases::{Category, Measure},
     contact::{ContactData, ContactRole, ContactTransfer},
     domain::{SecDnsUpdate, TransferOp},
@@ -27,21 +26,20 @@ use registry::{
     types::authinfo::AuthProof,
     verification::Claim,
 };
-use test_support::Rng;
 
-const EVIL_GLUE: &str = "208.77.190.66";
+pub(super) const EVIL_GLUE: &str = "208.77.190.66";
 
 /// Undoes all that alpha has done since the objects were made.
-fn undo(fixture: &Fixture) -> BulkStart {
+pub(super) fn undo(fixture: &Fixture) -> BulkStart {
     order(fixture, undo_of(ChangeSelection { since: Some(START.plus_ms(DAY)), ..ChangeSelection::default() }))
 }
 
-fn set_ds(name: &str, tag: u16) -> Command {
+pub(super) fn set_ds(name: &str, tag: u16) -> Command {
     let add = SecDns { ds: vec![ds(tag)], ..SecDns::default() };
     edit_domain(name, |it| it.secdns = Some(SecDnsUpdate { rem_all: true, add, ..SecDnsUpdate::default() }))
 }
 
-fn change_host(name: &str, new_name: Option<&str>, rem: &[&str], add: &[&str]) -> Command {
+pub(super) fn change_host(name: &str, new_name: Option<&str>, rem: &[&str], add: &[&str]) -> Command {
     // What is no address is a status.
     let part = |words: &[&str]| HostAddRem {
         addresses: words.iter().filter_map(|word| word.parse().ok()).collect(),
@@ -51,11 +49,18 @@ fn change_host(name: &str, new_name: Option<&str>, rem: &[&str], add: &[&str]) -
     Command::HostUpdate(Box::new(HostUpdate { name: name.into(), new_name, rem: part(rem), add: part(add) }))
 }
 
-fn delete_host(name: &str) -> Command {
+pub(super) fn delete_host(name: &str) -> Command {
     Command::HostDelete(HostDelete { name: name.into() })
 }
 
-fn extend(fixture: &Fixture, text: &str) -> Command {
+pub(super) fn accept_cds(fixture: &Fixture) {
+    for tld in ["example", "test"] {
+        let old = fixture.stored_tld(tld).policy;
+        fixture.operate(set_policy(fixture, tld, Policy { cds: CdsPolicy::Bootstrap, ..old }));
+    }
+}
+
+pub(super) fn extend(fixture: &Fixture, text: &str) -> Command {
     let found = registry::domain::by_name(&fixture.view(), &name(text)).unwrap();
     renew(text, &found.map_or(START, |domain| domain.expiry).date(), 1)
 }
@@ -122,7 +127,10 @@ fn an_honest_group_stays_and_is_what_a_later_theft_goes_back_to() {
 
     let BulkWork::Undo { excluded, .. } = &mut order.work else { unreachable!() };
     excluded.extend([groups[0].key, 7]);
-    assert_eq!(bulk::unknown_group(&fixture.view(), &order).unwrap(), Some(7));
+    assert_eq!(
+        bulk::unknown_exclusion(&fixture.view(), &order, &staff()).unwrap(),
+        Some("0000000000000007".into())
+    );
     assert_eq!(run(&fixture, &staff(), order).1, ["b.test delegation changed_since"]);
     assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS1, NS1, NS0, NS1].map(on));
 }
@@ -149,7 +157,7 @@ fn what_cannot_be_undone_is_listed() {
         "b.test transfer transferred",
         "new.test creation created",
         "a.example expiry renewed",
-        "a.test expiry lost_years",
+        "a.test expiry renewed",
     ];
     assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, expected);
     assert_eq!(delegation(&fixture, "a.example"), on(NS0), "a renewal is no conflict");
@@ -244,8 +252,7 @@ fn server_statuses_and_cases_hold() {
 #[test]
 fn ds_records_that_the_thiefs_servers_brought_go_with_them() {
     let fixture = registry();
-    let old = fixture.stored_tld("test").policy;
-    fixture.operate(set_policy(&fixture, "test", Policy { cds: CdsPolicy::Bootstrap, ..old }));
+    accept_cds(&fixture);
     fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
     let row = fixture.stored_domain("a.test").row;
     fixture.done(&Actor::System, cds("a.test", row, &[666], 1));
@@ -293,92 +300,4 @@ fn a_batch_counts_once_and_only_for_the_state_that_it_was_planned_on() {
 
     assert_eq!(left(&finish(&fixture, 1)), ["b.example delegation changed_since"]);
     assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS0, NS1, NS0, NS0].map(on));
-}
-
-/// A change, and whether staff can make it too.
-fn random_change(fixture: &Fixture, rng: &mut Rng) -> (Command, bool) {
-    let view = fixture.view();
-    let hosts: Vec<String> = view.range(&HOST, ..).map(|row| row.unwrap().1.name.to_string()).collect();
-    let domain = *rng.choose(&DOMAINS);
-    let host = rng.choose(&hosts).as_str();
-    let handle = *rng.choose(&["reg-1", "adm-1", "tec-1"]);
-    let status = [*rng.choose(&["clientHold", "clientUpdateProhibited", "clientTransferProhibited"])];
-    let tech = vec![(ContactRole::Tech, handle.to_owned())];
-    match rng.below(19) {
-        0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), true),
-        3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), true),
-        4 => (set_ds(domain, *rng.choose(&[1, 2, 3])), true),
-        5 => (edit_domain(domain, |it| it.registrant = Some(handle.into())), true),
-        6 => (edit_domain(domain, |it| it.add.contacts = tech), true),
-        7 => (update_contact(fixture, handle, &named(rng.choose::<&str>(&["Ada", "Bea", "Cy"]))), true),
-        8 => (change_host(host, None, &[], &[EVIL_GLUE]), true),
-        9 => (change_host(host, Some(&format!("x.{host}")), &[], &[]), false),
-        10 => (change_host(host, None, &[], &["clientUpdateProhibited"]), false),
-        11 => (delete_host(host), false),
-        12 => (statuses(domain, &status, &[]), false),
-        13 => (statuses(domain, &[], &status), false),
-        14 => (delete(domain), false),
-        15 => (extend(fixture, domain), true),
-        16 => (transfer(domain, TransferOp::Approve, AuthProof::Missing, None), false),
-        _ => (edit_domain(domain, |it| it.authinfo = Some(strong())), false),
-    }
-}
-
-#[test]
-fn after_random_changes_each_field_is_as_before_or_listed() {
-    let mut undone = 0;
-    let mut listed = 0;
-    for seed in test_support::seeds(40) {
-        let mut rng = Rng::new(seed);
-        let fixture = registry();
-        let mut expected = state(&fixture);
-        for _ in 0..40 {
-            let (command, is_for_staff) = random_change(&fixture, &mut rng);
-            if !(is_for_staff && rng.permille(200)) {
-                fixture.run(&ALPHA, command);
-                if rng.permille(200) {
-                    fixture.run(
-                        &BETA,
-                        transfer(rng.choose::<&str>(&DOMAINS), TransferOp::Request, valid_proof(), None),
-                    );
-                }
-                continue;
-            }
-            // What somebody else sets must stay.
-            let before = state(&fixture);
-            fixture.run(&staff(), command);
-            expected
-                .extend(state(&fixture).into_iter().filter(|(key, value)| before.get(key) != Some(value)));
-        }
-
-        let changed = state(&fixture);
-        let (number, _) =
-            run(&fixture, &staff(), BulkStart { waives_fees: rng.permille(500), ..undo(&fixture) });
-        let results = finish(&fixture, number);
-        let now = state(&fixture);
-        for (key, value) in &expected {
-            let explains = |it: &BulkResult| {
-                let field = it.position.field;
-                let is_whole =
-                    field == BulkField::HostDeletion || it.left == Some(bulk::LeftReason::Transferred);
-                it.left.is_some()
-                    && identity(&it.position.object) == key.0
-                    && (is_whole || field.as_str().starts_with(key.1))
-            };
-            let is_as_before = now.get(key) == Some(value);
-            assert!(
-                is_as_before || results.iter().any(explains),
-                "seed {seed}: {key:?} was {value}, is {:?}",
-                now.get(key)
-            );
-            undone += usize::from(is_as_before && changed.get(key) != Some(value));
-            listed += usize::from(!is_as_before);
-        }
-        assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), NOTHING, "seed {seed}");
-        assert_consistent(&fixture.view());
-    }
-    test_support::assert_reached(
-        listed > 0 && undone > listed,
-        "fields that are undone, and fewer that are listed",
-    );
 }

@@ -74,11 +74,11 @@ fn measure(number: u64, measure: Measure) -> Command {
     act(number, CaseAction::Measure(order(measure)))
 }
 
-fn close(number: u64) -> Command {
+pub fn close(number: u64) -> Command {
     act(number, CaseAction::Close { outcome: registry::cases::CaseOutcome::Resolved })
 }
 
-fn redirect(server: &str) -> Measure {
+pub fn redirect(server: &str) -> Measure {
     Measure::Redirect { servers: vec![server.into()], ds: vec![ds(99)] }
 }
 

@@ -32,4 +32,4 @@ pinned! { staff Staff {
     Owner = Staff::Owner("root at node 1".into()),
 } }
 
-pinned! { credential_kinds CredentialKind { Password, Certificate, Network, Token, User } }
+pinned! { credential_kinds CredentialKind { Password, Certificate, Network, Token, User, Webhook } }

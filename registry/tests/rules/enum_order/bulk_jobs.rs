@@ -2,6 +2,7 @@
 
 use registry::{
     Command,
+    audit::mass_changes::AlarmKind,
     bulk::{BulkAction, BulkChange, BulkField, BulkWork, LeftReason, Portfolio},
 };
 
@@ -27,6 +28,10 @@ fn fields_and_reasons_keep_their_order() {
     assert_eq!(
         LeftReason::ALL.map(LeftReason::as_str).join(" "),
         "changed_since transferred created renewed lost_years restored gone server_status no_former_data refused \
-         failed unconfirmed"
+         failed unconfirmed name_taken transfer_ended authinfo_cleared"
+    );
+    assert_eq!(
+        AlarmKind::ALL.map(AlarmKind::as_str).join(" "),
+        "servers dnssec authinfo registrants transfers_away"
     );
 }

@@ -6,7 +6,7 @@ use registry::{
 };
 
 pinned! { causes TransferEndCause {
-    Registrar, Deadline, NoWait, Operator, Lock, Delete, Expiry, Unverified, Variant,
+    Registrar, Deadline, NoWait, Operator, Lock, Delete, Expiry, Unverified, Variant, Redemption,
 } }
 
 pinned! { transfer_statuses TransferStatus {

@@ -139,3 +139,28 @@ fn a_release_gets_no_claims_without_the_contract_or_before_its_level() {
         assert!(!needs_notice(&fixture, LISTED), "level {level}");
     }
 }
+
+#[test]
+fn a_name_that_the_dns_key_of_another_tld_releases_gets_its_90_days() {
+    for is_deleted in [false, true] {
+        let fixture = with_list("");
+        let set_records = |records: &[&str]| {
+            let records = records.iter().map(ToString::to_string).collect();
+            let dns = tld::DnsPolicy { records, ..crate::zone_publication::dns("test") };
+            fixture.operate(set_policy(
+                &fixture,
+                "test",
+                tld::Policy { dns, ..fixture.stored_tld("test").policy },
+            ));
+        };
+        set_records(&["@ MX 10 mx.famous.example."]);
+        go_to(&fixture, 100);
+
+        if is_deleted {
+            fixture.operate(Command::TldDelete(tld::TldDelete { name: "test".into() }));
+        } else {
+            set_records(&[]);
+        }
+        assert_released(&fixture, "famous");
+    }
+}

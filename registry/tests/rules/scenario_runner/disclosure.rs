@@ -166,6 +166,7 @@ pub fn open(fixture: &Fixture, accounts: &Accounts) {
             language: "en".into(),
             password: Some(password(name)),
             totp_secret: None,
+            is_program: false,
         };
         fixture.operate(Command::UserAdd(Box::new(user)));
     }

@@ -378,6 +378,9 @@ fn element(poll_message: &PollMessage) -> String {
         | PollMessage::Maintenance { .. }
         | PollMessage::Notice { .. }
         | PollMessage::TldPaused { .. }
+        | PollMessage::RemovalsWithheld { .. }
+        | PollMessage::DomainExpiredInZone { .. }
+        | PollMessage::AuthInfoIssued { .. }
         | PollMessage::DnssecProblem { .. }
         | PollMessage::WebhookDisabled { .. }
         | PollMessage::CredentialChanged { .. }

@@ -137,6 +137,7 @@ impl StartArgs {
                 // this opens an import in the same command
                 adopt_hosts: true,
                 closed: false,
+                example: None,
             });
         }
         creates.sort_by_key(|create| create.name.len());

@@ -122,6 +122,8 @@ pub struct Placement {
     pub prefer_leader: bool,
     /// The host of `raft` is a router's address, which this machine doesn't have.
     pub behind_nat: bool,
+    /// The limit for the node's caches, buffers and connections together.
+    pub memory_mib: Option<u32>,
 }
 
 /// The most characters in a node's label.

@@ -79,6 +79,7 @@ const NODE: &[&str] = &[
     "label",
     "prefer_leader",
     "behind_nat",
+    "memory_mib",
 ];
 
 /// The line of every key, for errors that are found after parsing.
@@ -226,6 +227,7 @@ fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
             label: section.optional_text("label")?.map(str::to_owned),
             prefer_leader: section.flag("prefer_leader")?.unwrap_or(false),
             behind_nat: section.flag("behind_nat")?.unwrap_or(false),
+            memory_mib: section.integer_in("memory_mib", &crate::config::memory::MEMORY_MIB)?,
         },
     };
     node.apply_nat();

@@ -123,6 +123,9 @@ fn section(f: &mut Formatter<'_>, id: u64, node: &NodeSection) -> fmt::Result {
     if node.placement.behind_nat {
         key(f, "behind_nat", "true", "the address of raft is a router's")?;
     }
+    if let Some(memory_mib) = node.placement.memory_mib {
+        key(f, "memory_mib", &memory_mib.to_string(), "the most memory that this node takes")?;
+    }
     for (name, address) in node.addresses.named() {
         key(f, name, &quoted(&address.to_string()), purpose(name))?;
     }

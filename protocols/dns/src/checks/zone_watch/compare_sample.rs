@@ -108,7 +108,9 @@ impl ZoneWatch {
         let mut names: BTreeSet<DomainName> = memory.mismatches.values().map(|it| it.name.clone()).collect();
         let mut settled = None;
         let view = store.view();
-        if let Some(published) = zone::by_name(&view, &zone.name)?.filter(|_| !servers.is_empty()) {
+        if !servers.is_empty()
+            && let Some(published) = zone::by_name(&view, &zone.name)?
+        {
             let mut random_below = |end: usize| usize::from(random_id()) % end;
             names.extend(zone::sample_delegations(&view, &zone.name, &published, SAMPLE, &mut random_below)?);
             settled = memory.settled_serial(&published, state_time(&view));

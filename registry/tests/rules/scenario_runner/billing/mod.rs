@@ -137,6 +137,7 @@ impl Runner<'_> {
                 language: "en".into(),
                 password: Some(password(who)),
                 totp_secret: None,
+                is_program: false,
             })));
         }
         for handle in REGISTRARS {

@@ -7,21 +7,9 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Command, DomainName,
     billing::Money,
-    tld::{self, BuyerSegment, Policy, PriceChange, PriceComparison},
+    tld::{BuyerSegment, Policy, PriceChange, PriceComparison},
 };
-
-/// The prices that a command changes, if it replaces a policy.
-pub fn price_changes(ctx: &RequestContext, command: &Command) -> Result<Option<Card>, PageError> {
-    let (name, new) = match command {
-        Command::PolicySet(set) => (set.tld.as_str(), &set.policy),
-        Command::PolicyApply(apply) => apply.policy.parts(),
-        _ => return Ok(None),
-    };
-    let Ok(name) = DomainName::parse(name) else { return Ok(None) };
-    tld::by_name(&ctx.view, &name)?.map_or(Ok(None), |old| price_card(ctx, &old.policy, new))
-}
 
 pub fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option<Card>, PageError> {
     let prices: Vec<(BuyerSegment, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())

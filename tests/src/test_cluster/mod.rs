@@ -3,6 +3,10 @@
 //!
 //! Each registry has its own range of ports, reserved by a lock file, so that tests can run in parallel.
 
+mod restored;
+
+pub use restored::on_new_and_restored;
+
 use crate::{
     epp_session,
     permit::Permit,
@@ -108,6 +112,8 @@ pub struct TestCluster {
     manual_nodes: Vec<(u64, Process)>,
     voters: u64,
     nodes: u64,
+    /// What a node's ID exceeds its number in the tests by. A restore gives the nodes new IDs.
+    id_offset: u64,
     /// The program of `dev`, and of each node that is not in `programs`.
     default_program: PathBuf,
     /// The programs of nodes that run another release.
@@ -216,6 +222,7 @@ impl TestCluster {
             manual_nodes: Vec::new(),
             voters,
             nodes: voters + edges,
+            id_offset: 0,
             default_program: program(THIS_RELEASE),
             programs: BTreeMap::new(),
             logging,
@@ -268,6 +275,15 @@ impl TestCluster {
         let step = u16::try_from(position).expect("a small number of nodes") * 100;
         // EPP of a fourth node would be past the end of the range.
         self.ports.at(7000 + (base + step) % 1000)
+    }
+
+    /// The ID that a node has in its cluster.
+    pub fn id(&self, node: u64) -> u64 {
+        node + self.id_offset
+    }
+
+    pub fn node_dir(&self, node: u64) -> PathBuf {
+        self.data_dir.join(format!("node-{}", self.id(node)))
     }
 
     pub fn nodes(&self) -> impl Iterator<Item = u64> + use<> {
@@ -344,7 +360,7 @@ impl TestCluster {
             let Ok(line) = fs::read(format!("/proc/{pid}/cmdline")) else { return false };
             let words: Vec<&[u8]> = line.split(|b| *b == 0).collect();
             words.contains(&config.as_os_str().as_encoded_bytes())
-                && words.windows(2).any(|w| w[0] == b"--id" && w[1] == node.to_string().as_bytes())
+                && words.windows(2).any(|w| w[0] == b"--id" && w[1] == self.id(node).to_string().as_bytes())
         };
         let all =
             fs::read_dir("/proc").expect("/proc").filter_map(|e| e.ok()?.file_name().to_str()?.parse().ok());
@@ -398,7 +414,7 @@ impl TestCluster {
 
     /// Runs a node that must refuse to start. Returns its message, without log lines.
     pub fn refusal(&self, node: u64) -> String {
-        let mut command = run_command(THIS_RELEASE, &self.data_dir.join("cluster.toml"), node);
+        let mut command = run_command(THIS_RELEASE, &self.data_dir.join("cluster.toml"), self.id(node));
         let ended = command.env("RUST_LOG", "off").output().expect("namingo-node starts");
         assert!(!ended.status.success(), "node {node} started");
         String::from_utf8_lossy(&ended.stderr).into_owned()
@@ -447,7 +463,8 @@ impl TestCluster {
     }
 
     fn spawn(&mut self, node: u64, environment: &[(&str, &str)], log: Stdio) {
-        let mut command = run_program(self.program_of(node), &self.data_dir.join("cluster.toml"), node);
+        let mut command =
+            run_program(self.program_of(node), &self.data_dir.join("cluster.toml"), self.id(node));
         command.env("NAMINGO_JOB_SPEEDUP", self.speedup).envs(environment.iter().copied()).stderr(log);
         self.manual_nodes.push((node, Process::spawn(&mut command)));
     }
@@ -509,7 +526,7 @@ impl TestCluster {
 
     /// Runs `namingo-admin` on this registry. Returns whether it succeeded, and its output.
     pub fn admin(&self, node: u64, arguments: &[&str]) -> (bool, String) {
-        self.run_admin(node, &["--node", &node.to_string()], arguments)
+        self.run_admin(node, &["--node", &self.id(node).to_string()], arguments)
     }
 
     /// Runs `namingo-admin` as if from another machine, with the certificate in `own`.

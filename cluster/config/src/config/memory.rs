@@ -1,0 +1,132 @@
+//! Divides a node's memory among its caches, buffers and connections. None of this changes the result of a rule.
+
+use super::{
+    file::{ClusterFile, NodeSection},
+    limits::LimitsConfig,
+};
+use std::ops::RangeInclusive;
+
+/// The values of `memory_mib`.
+pub(crate) const MEMORY_MIB: RangeInclusive<u32> = 256..=1 << 20;
+
+const MIB: u64 = 1 << 20;
+/// What no setting limits: the program, its threads, checksums of pages, shared rows, and the jobs' own buffers.
+const BASE_BYTES: u64 = 128 * MIB;
+const MEMTABLE_BYTES: u64 = 128 * MIB;
+/// The active memtable, the one that is flushed, the flush's sorted copy, and one that a long reader keeps.
+const MEMTABLES: u64 = 4;
+const LOG_BYTES: u64 = 64 * MIB;
+const ROW_CACHE_BYTES: u64 = 16 * MIB;
+/// The tables whose row caches can fill up.
+const ROW_CACHES: u64 = 5;
+const OUTCOMES_BYTES: u64 = 512 * MIB;
+/// With TLS and full buffers.
+const CONNECTION_BYTES: u64 = 46 << 10;
+/// The page cache shrinks first, down to this fraction of the memory. The operating system caches the file too.
+const PAGE_CACHE_DIVISOR: u64 = 16;
+
+/// The limits of one node. Sizes are in bytes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MemoryBudget {
+    /// The page cache of the state file. A snapshot that is being received has a second one.
+    pub page_cache: u64,
+    /// The size at which a memtable is flushed.
+    pub memtable: u64,
+    /// Fingerprints for DAS.
+    pub fingerprints: u64,
+    /// The newest entries of the log. As much again may wait for the disk or for apply.
+    pub log: u64,
+    /// The writer's cache of one table's rows.
+    pub row_cache: u64,
+    /// The remembered outcomes of commands, above which a leader lets registrars wait.
+    pub outcomes: u64,
+    pub limits: LimitsConfig,
+}
+
+impl ClusterFile {
+    /// The limits of a node: those of this file, lowered until they fit its `memory_mib`.
+    pub fn memory_budget(&self, node: u64) -> MemoryBudget {
+        let configured = self.configured_budget();
+        let Some(section) = self.nodes.get(&node) else { return configured };
+        let Some(memory_mib) = section.placement.memory_mib else { return configured };
+
+        let memory = u64::from(memory_mib) * MIB;
+        let available = memory.saturating_sub(BASE_BYTES);
+        let others = configured.bytes_without_page_cache(section);
+        let page_cache = (available.saturating_sub(others) / 2).max(memory / PAGE_CACHE_DIVISOR);
+        let page_cache = page_cache.min(configured.page_cache);
+
+        let left = available.saturating_sub(2 * page_cache);
+        MemoryBudget { page_cache, ..configured.scaled(left.min(others), others) }
+    }
+
+    /// The most memory that a node takes with this file, in MiB.
+    pub fn memory_needed_mib(&self, node: u64) -> u64 {
+        let budget = self.memory_budget(node);
+        let others = self.nodes.get(&node).map_or(0, |section| budget.bytes_without_page_cache(section));
+        (BASE_BYTES + 2 * budget.page_cache + others).div_ceil(MIB)
+    }
+
+    /// The `memory_mib` that a node needs on a machine of this size, or `None` if it fits already. A quarter is left for
+    /// the operating system, its cache of files, and `namingo-admin`.
+    pub fn memory_mib_for(&self, node: u64, machine_mib: u64) -> Option<u32> {
+        if self.memory_needed_mib(node) <= machine_mib {
+            return None;
+        }
+        let share = u32::try_from(machine_mib / 4 * 3).unwrap_or(u32::MAX);
+        Some(share.clamp(*MEMORY_MIB.start(), *MEMORY_MIB.end()))
+    }
+
+    fn configured_budget(&self) -> MemoryBudget {
+        MemoryBudget {
+            page_cache: u64::from(self.state_cache_mib) * MIB,
+            memtable: MEMTABLE_BYTES,
+            fingerprints: u64::from(self.das_memory_mib) * MIB,
+            log: LOG_BYTES,
+            row_cache: ROW_CACHE_BYTES,
+            outcomes: OUTCOMES_BYTES,
+            limits: self.limits.clone(),
+        }
+    }
+}
+
+impl MemoryBudget {
+    fn bytes_without_page_cache(&self, section: &NodeSection) -> u64 {
+        let limits = &self.limits;
+        let connections = section.listeners().map(|(service, _)| match service {
+            "epp" | "panel" => limits.epp.service.connections,
+            "whois" => limits.whois.connections,
+            "das" => limits.das.connections,
+            "rdap" | "rdap_https" | "acme_http" => limits.rdap.connections,
+            _ => 0,
+        });
+        let connections: u64 = connections.map(u64::from).sum();
+        let frames = section.addresses.epp.map_or(0, |_| u64::from(limits.epp.frames_mib) * MIB);
+
+        let storage = MEMTABLES * self.memtable + 2 * self.log + ROW_CACHES * self.row_cache;
+        storage + self.fingerprints + self.outcomes + connections * CONNECTION_BYTES + frames
+    }
+
+    /// Everything but the page cache, times `part / whole`. `part` is at most `whole`.
+    fn scaled(mut self, part: u64, whole: u64) -> MemoryBudget {
+        let scale = |value: u64| (u128::from(value) * u128::from(part) / u128::from(whole)) as u64;
+        for size in [
+            &mut self.memtable,
+            &mut self.fingerprints,
+            &mut self.log,
+            &mut self.row_cache,
+            &mut self.outcomes,
+        ] {
+            *size = scale(*size);
+        }
+
+        let scale_count = |count: u32| (scale(count.into()) as u32).max(1);
+        let LimitsConfig { epp, whois, das, rdap, .. } = &mut self.limits;
+        epp.frames_mib = scale_count(epp.frames_mib);
+        for service in [&mut epp.service, whois, das, rdap] {
+            service.connections = scale_count(service.connections);
+            service.connections_per_source = scale_count(service.connections_per_source);
+        }
+        self
+    }
+}

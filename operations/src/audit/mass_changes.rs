@@ -1,0 +1,100 @@
+//! The alarms for mass changes.
+
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use clap::Args;
+use registry::{
+    Command, CommandField, Refusal, RegistrarId,
+    audit::mass_changes::{self, MassChange, MassChangeClose},
+    bulk, registrar,
+    view::state_time,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use storage::{StorageError, View};
+
+/// Lists the open alarms for mass changes, and those that were closed in the last three days.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListAlarms {}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AlarmView {
+    /// The clID.
+    pub registrar: String,
+    /// The first change that it counts. An undo selects from here on.
+    pub since: DateTime,
+    /// How many changes it has of each kind: `servers`, `dnssec`, `authinfo`, `registrants` and `transfers_away`.
+    pub changes: BTreeMap<String, u32>,
+    /// The numbers of the undos that have run to their end since then, and whose period has the alarm's changes.
+    pub undos: Vec<u64>,
+    /// Absent while it is open.
+    pub closed: Option<DateTime>,
+}
+
+impl AlarmView {
+    pub fn new(view: &View, id: RegistrarId, alarm: &MassChange) -> Result<AlarmView, StorageError> {
+        let mut undos = bulk::undos_since(view, id, alarm.last)?;
+        undos.retain(|(_, job)| {
+            let bulk::BulkWork::Undo { selection, .. } = &job.order.work else { return false };
+            let overlaps = selection.since.is_none_or(|since| since <= alarm.last)
+                && selection.until.is_none_or(|until| alarm.since < until);
+            overlaps && job.finished.is_some() && !job.is_cancelled
+        });
+        Ok(AlarmView {
+            registrar: registrar::handle_of(view, id)?,
+            since: DateTime(alarm.since),
+            changes: alarm.counts().map(|(kind, count)| (kind.to_string(), count)).collect(),
+            undos: undos.into_iter().map(|(number, _)| number).collect(),
+            closed: alarm.closed.map(DateTime),
+        })
+    }
+}
+
+impl Query for ListAlarms {
+    async fn run(self, context: &Context) -> Result<Vec<AlarmView>, ApiError> {
+        let view = context.view().await?;
+        let all = mass_changes::recent(&view, context.actor().registrar(), state_time(&view))?;
+        Ok(all.iter().map(|(id, alarm)| AlarmView::new(&view, *id, alarm)).collect::<Result<_, _>>()?)
+    }
+}
+
+/// Closes an alarm for mass changes. A later burst raises a new one.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CloseAlarm {
+    /// The registrar's clID
+    #[arg(value_name = "CLID")]
+    pub registrar: String,
+    /// When the alarm began, if the registrar has several open ones
+    #[serde(default)]
+    #[arg(long, value_name = "TIME")]
+    pub since: Option<DateTime>,
+    /// What you found, kept in the journal
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+}
+
+impl Mutation for CloseAlarm {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let since = match self.since {
+            Some(since) => since,
+            None => only_open_alarm(&context.view().await?, &self.registrar)?,
+        };
+        let close = MassChangeClose { registrar: self.registrar, since: since.0 };
+        Ok(Prepared::with_reason(Command::MassChangeClose(close), self.reason))
+    }
+}
+
+fn only_open_alarm(view: &View, handle: &str) -> Result<DateTime, ApiError> {
+    let missing = |object: String| Refusal::NotFound { about: CommandField::Object, object };
+    let (id, _) = registrar::by_handle(view, handle)?.ok_or_else(|| missing(handle.into()))?;
+    match &mass_changes::open(view, Some(id), state_time(view))?[..] {
+        [] => Err(missing(format!("an open alarm of {handle}")).into()),
+        [(_, alarm)] => Ok(DateTime(alarm.since)),
+        _ => Err(ApiError::bad_request(
+            "since",
+            format!("{handle} has several open alarms; say when this one began"),
+        )),
+    }
+}

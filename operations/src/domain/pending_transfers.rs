@@ -1,0 +1,57 @@
+//! Lists the transfers that wait for an answer.
+
+use crate::{ApiError, Context, DateTime, Query, billing::registrar_id, context::scan};
+use clap::Args;
+use registry::{registrar, view::paged_lists};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// How many pending transfers are listed.
+pub const TRANSFERS_LISTED_MAX: usize = 10_000;
+
+/// Lists the pending transfers of domains, earliest deadline first; at most 10,000.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct ListTransfers {
+    /// Only those from or to this registrar
+    #[arg(long, value_name = "CLID")]
+    pub registrar: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TransferListItem {
+    pub name: String,
+    /// The clIDs of the losing and the gaining registrar.
+    pub from: String,
+    pub to: String,
+    pub requested: DateTime,
+    pub deadline: DateTime,
+    /// Its `trStatus` after the deadline, if nobody answers.
+    pub unanswered: String,
+}
+
+impl Query for ListTransfers {
+    async fn run(self, context: &Context) -> Result<Vec<TransferListItem>, ApiError> {
+        let own = context.actor().registrar();
+        scan(context.view().await?, move |view| {
+            let chosen = self.registrar.filter(|_| own.is_none());
+            let party = own.or(chosen.map(|handle| registrar_id(view, &handle)).transpose()?);
+
+            let mut all = Vec::new();
+            for item in paged_lists::transfers(view, party).take(TRANSFERS_LISTED_MAX) {
+                let (name, domain) = item?;
+                let Some(transfer) = domain.pending_transfer() else { continue };
+                all.push(TransferListItem {
+                    name: name.to_string(),
+                    from: registrar::handle_of(view, transfer.losing)?,
+                    to: registrar::handle_of(view, transfer.gaining)?,
+                    requested: DateTime(transfer.requested),
+                    deadline: DateTime(transfer.action),
+                    unanswered: transfer.unanswered.as_str().to_owned(),
+                });
+            }
+            Ok(all)
+        })
+        .await
+    }
+}

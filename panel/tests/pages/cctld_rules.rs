@@ -1,0 +1,38 @@
+//! A TLD that starts from an example, its timeline, and deletion at expiry.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has, assert_lacks},
+};
+use registry::tld::Policy;
+
+#[tokio::test]
+async fn a_new_tld_starts_from_an_example_and_shows_its_timeline() {
+    let harness = Harness::new();
+    let fields = [("name", "land"), ("example", "nl"), ("data", "minimum"), ("reason", "a new TLD")];
+    let draft = harness.post("administrator", "/new-tld", &fields).await;
+    let review = harness.get("administrator", &draft.location).await;
+    assert_has(&review, &["not SIDN’s own policy"]);
+    let sent = confirm(&harness, "administrator", &review).await;
+    confirm(&harness, "finance", &harness.get("finance", &sent.location).await).await;
+
+    let page = harness.get("administrator", "/zones/land").await;
+    assert_has(&page, &["40 days after deletion", "any registrar can restore it", "registered for 1 year."]);
+    assert_lacks(&page, &["0 days.", "within 0"]);
+}
+
+#[tokio::test]
+async fn a_registrar_cancels_a_domain_and_takes_that_back() {
+    let harness = Harness::with_old_domains(&["one.example"]);
+    let user = "alpha-engineer";
+    let path = "/domains/one.example";
+    assert_lacks(&harness.get(user, path).await, &["delete-at-expiry"]);
+
+    harness.change_policy("example", |old| Policy { delete_at_expiry: true, ..old });
+    for (action, is_cancelled) in [("delete-at-expiry", true), ("keep", false)] {
+        let action = format!("{path}/{action}");
+        assert_has(&harness.get(user, path).await, &[&action]);
+        confirm(&harness, user, &harness.post(user, &action, &[]).await).await;
+        assert_eq!(harness.get(user, path).await.text.contains("has cancelled it"), is_cancelled);
+    }
+}

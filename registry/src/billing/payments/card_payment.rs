@@ -1,0 +1,102 @@
+//! A movement of money that the card provider reports. One command posts it or hands it to staff, so it counts once,
+//! whoever reports it and in whichever order.
+
+use super::bank_transaction::{BankBooking, BankImport, NewBankTransaction};
+use crate::{
+    billing::RecordPayment,
+    crypto::seal::Sealed,
+    engine::{
+        actor::Actor,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+        tables::{BANK_REFERENCE, PAYMENT},
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CardPayment {
+    /// The clID.
+    pub registrar: String,
+    pub booking: BankBooking,
+    /// The payment and the refund that it reverses or returns.
+    pub earlier: Vec<BankBooking>,
+    /// Whether its amount is only estimated.
+    pub is_estimate: bool,
+    /// What staff read if they get it.
+    pub details: Sealed,
+}
+
+impl BankBooking {
+    /// Whether the ledger has a payment with its reference.
+    pub fn is_posted(&self, db: &impl Read) -> Result<bool, StorageError> {
+        db.has(&PAYMENT, &(self.money.currency, self.reference.clone()))
+    }
+
+    /// Whether it is posted, or staff have got it.
+    pub fn is_known(&self, db: &impl Read) -> Result<bool, StorageError> {
+        Ok(self.is_posted(db)? || db.has(&BANK_REFERENCE, &self.key())?)
+    }
+}
+
+impl CardPayment {
+    /// Staff may have assigned an earlier movement to another account, so they get its reversals too.
+    pub fn needs_staff(&self, db: &impl Read) -> Result<bool, StorageError> {
+        for booking in &self.earlier {
+            if db.has(&BANK_REFERENCE, &booking.key())? {
+                return Ok(true);
+            }
+        }
+        Ok(self.is_estimate)
+    }
+
+    pub fn to_payment(&self) -> RecordPayment {
+        let BankBooking { money, reference, .. } = self.booking.clone();
+        RecordPayment { registrar: self.registrar.clone(), money, reference }
+    }
+
+    /// It waits for staff like a bank transaction that names no registrar.
+    pub fn to_unassigned(&self) -> BankImport {
+        let transaction = NewBankTransaction {
+            booking: self.booking.clone(),
+            payer: None,
+            details: self.details.clone(),
+            is_duplicate: false,
+            replaces: None,
+            imbalance: None,
+        };
+        BankImport { transactions: vec![transaction], ..BankImport::default() }
+    }
+}
+
+impl Rule for CardPayment {
+    fn object(&self) -> String {
+        self.registrar.clone()
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [Some(self.details.epoch), None]
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        if *ctx.by != Actor::System {
+            return Err(Refusal::NotOperator.into());
+        }
+        if self.booking.is_known(ctx)? {
+            return Err(Refusal::Exists { object: format!("the payment {}", self.booking.reference) }.into());
+        }
+
+        if !self.needs_staff(ctx)? {
+            match self.to_payment().apply(ctx) {
+                Err(RuleError::Refused(_)) => {
+                    ctx.events.clear();
+                    ctx.undo();
+                }
+                result => return result,
+            }
+        }
+        self.to_unassigned().apply(ctx)
+    }
+}

@@ -1,0 +1,100 @@
+//! Which changes an undo takes back, and which ones earlier undos did.
+
+use crate::{
+    Actor,
+    audit::{history::ObjectChange, selection::ChangeSelection},
+    bulk::{BulkField, BulkStart, BulkWork, plan::Group},
+    engine::{journal::JournalKey, tables::BULK_JOB},
+};
+use std::collections::BTreeMap;
+use storage::{Read, StorageError, View};
+
+/// The changes that one undo has selected.
+pub(in crate::bulk) struct UndoScope {
+    /// Closed at the reviewed state.
+    pub(super) selection: ChangeSelection,
+    excluded_groups: Vec<u64>,
+    excluded_names: Vec<String>,
+    /// Whether it has got past the hosts and contacts. A job that was cancelled before may have had a wrong selection.
+    pub(super) has_run: bool,
+}
+
+impl UndoScope {
+    /// `None` for other work than an undo.
+    fn of(order: &BulkStart) -> Option<UndoScope> {
+        let BulkWork::Undo { selection, excluded } = &order.work else { return None };
+        let last_index = Some(order.reviewed.min(selection.last_index.unwrap_or(u64::MAX)));
+        Some(UndoScope {
+            selection: ChangeSelection { last_index, ..selection.clone() },
+            excluded_groups: excluded.clone(),
+            excluded_names: order.excluded_names.clone(),
+            has_run: false,
+        })
+    }
+
+    pub(super) fn excludes(&self, name: &str) -> bool {
+        self.excluded_names.iter().any(|excluded| excluded.eq_ignore_ascii_case(name))
+    }
+
+    pub(super) fn includes(&self, group: &Group) -> bool {
+        self.excluded_groups.is_empty() || !self.excluded_groups.contains(&group.key())
+    }
+}
+
+/// The scope of an undo, with those of the undos that have run on the same history.
+pub(in crate::bulk) struct UndoScopes {
+    pub(super) own: UndoScope,
+    /// By the numbers of their jobs. Only those that began before the review count, so that no plan grows after it.
+    pub(super) earlier: BTreeMap<u64, UndoScope>,
+    /// No earlier journal row is in any of them.
+    pub(super) first_row: JournalKey,
+    /// The jobs that began after the review, such as this one.
+    later: Vec<u64>,
+}
+
+impl UndoScopes {
+    /// `None` for other work than an undo.
+    pub(in crate::bulk) fn load(view: &View, order: &BulkStart) -> Result<Option<UndoScopes>, StorageError> {
+        let Some(own) = UndoScope::of(order) else { return Ok(None) };
+        let first_row = own.selection.first_key(view)?;
+        let mut scopes = UndoScopes { own, earlier: BTreeMap::new(), first_row, later: Vec::new() };
+
+        for row in view.range_rev(&BULK_JOB, ..) {
+            let (number, job) = row?;
+            if job.row < scopes.first_row {
+                break;
+            }
+            let Some(scope) = UndoScope::of(&job.order) else { continue };
+            if job.row.0 > order.reviewed {
+                scopes.later.push(number);
+            } else if order.is_converging {
+                let is_complete = job.finished.is_some() && !job.is_cancelled;
+                let has_run = is_complete || job.cursor.is_some_and(|last| last.field >= BulkField::Host);
+                scopes.first_row = scopes.first_row.min(scope.selection.first_key(view)?);
+                scopes.earlier.insert(number, UndoScope { has_run, ..scope });
+            }
+        }
+        Ok(Some(scopes))
+    }
+
+    /// Whether `scope` selects a change of the object `name`. What the registry did by itself, such as an expiry, is never
+    /// undone. Staff's undo is undone only by its number, because that brings a thief's changes back.
+    pub(super) fn selects(&self, scope: &UndoScope, name: &str, change: &ObjectChange) -> bool {
+        let is_staff_undo = change.row.by.is_operator() && self.earlier_job(change).is_some();
+        change.row.by != Actor::System
+            && (!is_staff_undo || scope.selection.bulk.is_some())
+            && scope.selection.matches(change)
+            && !scope.excludes(name)
+    }
+
+    /// The earlier undo that made a change.
+    pub(super) fn earlier_job(&self, change: &ObjectChange) -> Option<u64> {
+        change.row.bulk.filter(|number| self.earlier.contains_key(number))
+    }
+
+    /// Whether any undo made a change.
+    pub(super) fn is_undo(&self, change: &ObjectChange) -> bool {
+        self.earlier_job(change).is_some()
+            || change.row.bulk.is_some_and(|number| self.later.contains(&number))
+    }
+}

@@ -1,0 +1,140 @@
+//! A new authInfo that the registrant gets from the registry, without the registrar.
+
+use super::{Domain, DomainStage, find, prohibited_actions::status_prohibits, write};
+use crate::{
+    Actor, ContactId, DomainName, Refusal, Reply, RuleError, Timestamp,
+    contact::{self, Contact},
+    engine::{
+        journal::{JournalKey, JournalRow},
+        record_with_history::{RecordChange, RecordWithHistory},
+        rule_and_context::{Rule, RuleContext},
+        tables::{CONTACT, JOURNAL},
+    },
+    poll::message::PollMessage,
+    registrar, registry_lock, tld,
+    types::{authinfo::NewAuthInfo, epp_status::Status},
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// For so long after a change of the registrant or its address, the new one gets no code. It may be a thief's.
+pub const RECENT_CHANGE_DAYS: u16 = 14;
+/// How many recent changes of an object are examined. One with more counts as changed.
+const CHANGES_MAX: usize = 200;
+
+/// The node that served the registrant's page issues it, after it has checked the link and generated the code.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AuthInfoIssue {
+    pub name: DomainName,
+    pub registrant: ContactId,
+    /// Of the e-mail address that got the link.
+    pub serial: u32,
+    pub authinfo: NewAuthInfo,
+}
+
+impl Rule for AuthInfoIssue {
+    fn object(&self) -> String {
+        self.name.to_string()
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [self.authinfo.epoch(), None]
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        if *ctx.by != Actor::System {
+            return Err(Refusal::NotOperator.into());
+        }
+        let name = &self.name;
+        let old = find(ctx, name)?
+            .filter(|it| it.registrant == Some(self.registrant))
+            .ok_or(Refusal::LinkInvalid)?;
+        let tld = tld::for_domain(ctx, name)?;
+        let registrant = contact::load_linked(ctx, self.registrant)?;
+        if !tld.policy.registrant_authinfo || registrant.verification.serials.address != self.serial {
+            return Err(Refusal::LinkInvalid.into());
+        }
+
+        registrar::ensure_not_frozen(ctx, old.sponsor)?;
+        if let Some(status) = prohibition(ctx, name, &old)? {
+            return Err(status_prohibits(name, status).into());
+        }
+        if has_recent_change(ctx, name, &old, &registrant)? {
+            return Err(Refusal::RecentRegistrantChange { days: RECENT_CHANGE_DAYS }.into());
+        }
+
+        let until = tld.policy.authinfo_until(ctx.at);
+        let authinfo = self.authinfo.accepted(&[tld.policy.min_strength()], until)?;
+        let mut new = Domain { authinfo, updated: Some(ctx.at), ..old.clone() };
+        write(ctx, name, Some(&old), Some(&mut new))?;
+        let domain = new.state(ctx, name, &tld, ctx.at)?;
+        ctx.notify(old.sponsor, PollMessage::AuthInfoIssued { domain, until });
+        Ok(Reply::Ok)
+    }
+}
+
+/// The registrar's own locks are none: the code must not depend on it.
+fn prohibition(
+    db: &impl Read,
+    name: &DomainName,
+    domain: &Domain,
+) -> Result<Option<&'static str>, StorageError> {
+    let locks = [Status::ServerTransferProhibited, Status::ServerUpdateProhibited];
+    if let Some(lock) = locks.into_iter().find(|lock| domain.statuses.has(*lock)) {
+        return Ok(Some(lock.as_str()));
+    }
+    Ok(match domain.stage {
+        // A registry lock counts while it is open, too.
+        _ if registry_lock::by_name(db, name)?.is_some() => Some(Status::ServerTransferProhibited.as_str()),
+        _ if domain.pending_transfer().is_some() => Some("pendingTransfer"),
+        DomainStage::PendingCreate(_) => Some("pendingCreate"),
+        DomainStage::Redemption { deleted_by: super::DeletedBy::Operator, .. }
+        | DomainStage::PendingRestore { .. }
+        | DomainStage::PendingDelete { .. } => Some("pendingDelete"),
+        _ => None,
+    })
+}
+
+fn has_recent_change(
+    ctx: &RuleContext<'_>,
+    name: &DomainName,
+    domain: &Domain,
+    registrant: &Contact,
+) -> Result<bool, StorageError> {
+    let since = ctx.at.plus_ms(-super::lifecycle::days(RECENT_CHANGE_DAYS));
+    let has_new_address = |contact: &Contact| {
+        let serial = contact.verification.serials.address;
+        has_changed::<Contact>(ctx, &contact::fold_handle(&contact.handle), contact.row, since, |_, was| {
+            Ok(was.verification.as_ref().is_some_and(|was| was.serials.address != serial))
+        })
+    };
+    let has_new_registrant = has_changed::<Domain>(ctx, name.as_str(), domain.row, since, |row, was| {
+        let Some(former) = was.registrant else { return Ok(false) };
+        // A copy after a transfer is the same person, but lacks the history of its original.
+        let original = former.filter(|_| &*row.command == "contacts_copy").map(|id| ctx.get(&CONTACT, &id));
+        original.transpose()?.flatten().map_or(Ok(true), |original| has_new_address(&original))
+    })?;
+    Ok(has_new_registrant || has_new_address(registrant)?)
+}
+
+/// Whether an object has had such an update after `since`. `key` is the row of its last change.
+fn has_changed<R: RecordWithHistory>(
+    db: &impl Read,
+    name: &str,
+    mut key: JournalKey,
+    since: Timestamp,
+    is_relevant: impl Fn(&JournalRow, &R::Previous) -> Result<bool, StorageError>,
+) -> Result<bool, StorageError> {
+    for _ in 0..CHANGES_MAX {
+        let Some(row) = db.get(&JOURNAL, &key)?.filter(|row| row.at > since) else { return Ok(false) };
+        // A row may change an object more than once. Its first change names the row before.
+        for change in row.events.iter().rev().filter_map(|event| R::change(event, name)) {
+            let RecordChange::Updated { was, before } = change else { return Ok(false) };
+            if is_relevant(&row, was)? {
+                return Ok(true);
+            }
+            key = *before;
+        }
+    }
+    Ok(true)
+}

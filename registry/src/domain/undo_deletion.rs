@@ -1,0 +1,94 @@
+//! Reverses what a deletion did besides deleting: it refunded the open grace periods, and took their years back.
+
+use super::{Domain, DomainPrevious, DomainStage, GracePeriod};
+use crate::{
+    DAY_MS, DomainName, Timestamp,
+    billing::{BillableItem, Charged, Money, PricedBy, Quote},
+    engine::{
+        event::Event,
+        journal::JournalKey,
+        record_with_history::{RecordChange, RecordWithHistory},
+        rule_and_context::RuleContext,
+        tables::JOURNAL,
+    },
+    tld::Tld,
+};
+use storage::{Read, StorageError};
+
+/// How many changes of a deleted domain are searched for its deletion.
+const CHANGES_MAX: usize = 20;
+
+impl Domain {
+    /// Gives a deleted domain its years back, at the price that was refunded. Returns the stage in which it had expired,
+    /// if that would still last.
+    pub(super) fn reverse_deletion(
+        &mut self,
+        ctx: &mut RuleContext<'_>,
+        name: &DomainName,
+        tld: &Tld,
+    ) -> Result<Option<DomainStage>, StorageError> {
+        let Some((deleted, was)) = find_deletion(ctx, name, self.row)? else { return Ok(None) };
+        for grace in was.graces.into_iter().flatten().filter(|grace| grace.until > deleted) {
+            self.charge_again(ctx, tld, &grace)?;
+        }
+        self.expiry = was.expiry.unwrap_or(self.expiry);
+
+        let lasts = |stage: &DomainStage| matches!(stage, DomainStage::OnHold { until } | DomainStage::Expired { until } if *until > ctx.at);
+        Ok(was.stage.filter(lasts))
+    }
+
+    fn charge_again(
+        &mut self,
+        ctx: &mut RuleContext<'_>,
+        tld: &Tld,
+        grace: &GracePeriod,
+    ) -> Result<(), StorageError> {
+        let agreed = grace.refundable.map(|money| former_quote(ctx, grace, money)).transpose()?;
+        let open_ms = (grace.until.0 - ctx.at.0).max(0);
+        let Charged { charge, refundable } = ctx.charge(&BillableItem {
+            tld,
+            class: self.class.as_deref(),
+            registrar: self.sponsor,
+            service: grace.service,
+            years: grace.years,
+            grace_days: u16::try_from((open_ms + DAY_MS - 1) / DAY_MS).unwrap_or(u16::MAX),
+            period: Some((grace.before, grace.after)),
+            agreed: Some(agreed),
+        })?;
+        if open_ms > 0 {
+            self.graces.push(GracePeriod { charge, refundable, ..grace.clone() });
+        }
+        Ok(())
+    }
+}
+
+/// When a domain was deleted, and the values that this replaced. `key` is the row of its last change.
+fn find_deletion(
+    db: &impl Read,
+    name: &DomainName,
+    mut key: JournalKey,
+) -> Result<Option<(Timestamp, DomainPrevious)>, StorageError> {
+    for _ in 0..CHANGES_MAX {
+        let Some(row) = db.get(&JOURNAL, &key)? else { break };
+        let change = row.events.iter().find_map(|event| Domain::change(event, name.as_str()));
+        let Some(RecordChange::Updated { was, before }) = change else { break };
+        if was.stage.as_ref().is_some_and(|stage| !stage.is_deleted()) {
+            return Ok(Some((row.due.unwrap_or(row.at), (**was).clone())));
+        }
+        key = *before;
+    }
+    Ok(None)
+}
+
+/// The refunded amount, with the reason for the price that the first charge had.
+fn former_quote(db: &impl Read, grace: &GracePeriod, money: Money) -> Result<Quote, StorageError> {
+    let events = db.get(&JOURNAL, &grace.charge.row)?.map(|row| row.events).unwrap_or_default();
+    let first = events.into_iter().find_map(|event| match event {
+        Event::LedgerEntry(entry) if entry.charge == Some(grace.charge) => {
+            Some((entry.list_price, entry.priced_by))
+        }
+        _ => None,
+    });
+    let (list_price, priced_by) = first.unwrap_or((money.units, PricedBy::Nothing));
+    Ok(Quote { money, list_price, priced_by, is_standard: true, token: None })
+}

@@ -1,0 +1,291 @@
+//! Undo after random histories. All that alpha does is a thief's work. Staff and beta are honest.
+
+use super::{undo::*, *};
+use crate::{
+    delegations::cds,
+    determinism::assert_consistent,
+    refusals::domain_lifecycle::{transfer, valid_proof},
+    retention::named,
+};
+use registry::{
+    Timestamp,
+    billing::Reconciliation,
+    bulk::{BulkField, LeftReason},
+    contact::ContactRole,
+    domain::TransferOp,
+    types::authinfo::AuthProof,
+};
+use std::collections::BTreeSet;
+use test_support::Rng;
+
+type Key = (String, &'static str);
+
+/// The thief renames a host by putting this before its name.
+const RENAMED: &str = "x.";
+
+/// The name that a host had before the thief renamed it. In a list of servers, this is done for each.
+fn honest(text: &str) -> String {
+    text.replace(RENAMED, "")
+}
+
+/// The servers of a delegation, by name, and its DS records.
+fn parts(delegation: &str) -> (BTreeSet<String>, &str) {
+    let (servers, ds) = delegation.split_once("] ").unwrap();
+    (servers.split('"').skip(1).step_by(2).map(str::to_owned).collect(), ds)
+}
+
+/// A registry, and what an undo of everything should make of it.
+struct History {
+    fixture: Fixture,
+    rng: Rng,
+    began: Timestamp,
+    /// For each field its last honest value. Earlier ones follow, if honest changes since then have cancelled out.
+    expected: BTreeMap<Key, Vec<String>>,
+    /// For each field, the values before its honest changes since the thief's last, each with what was expected then.
+    honest_runs: BTreeMap<Key, Vec<(String, Vec<String>)>>,
+    stolen: BTreeSet<Key>,
+    /// The fields that somebody honest has changed after the thief.
+    changed_since: BTreeSet<Key>,
+    transferred: BTreeSet<String>,
+    trace: Vec<String>,
+}
+
+impl History {
+    fn new(seed: u64) -> History {
+        let fixture = registry();
+        accept_cds(&fixture);
+        History {
+            rng: Rng::new(seed),
+            began: fixture.now(),
+            expected: state(&fixture).into_iter().map(|(key, value)| (key, vec![value])).collect(),
+            honest_runs: BTreeMap::new(),
+            stolen: BTreeSet::new(),
+            changed_since: BTreeSet::new(),
+            transferred: BTreeSet::new(),
+            trace: vec![format!("seed {seed}")],
+            fixture,
+        }
+    }
+
+    /// A change, and whether staff can make it too.
+    fn random_change(&mut self) -> (Command, bool) {
+        let History { fixture, rng, .. } = self;
+        let view = fixture.view();
+        let hosts: Vec<String> = view.range(&HOST, ..).map(|row| row.unwrap().1.name.to_string()).collect();
+        let domain = *rng.choose(&DOMAINS);
+        let host = rng.choose(&hosts).as_str();
+        let handle = *rng.choose(&["reg-1", "adm-1", "tec-1"]);
+        let status = [*rng.choose(&["clientHold", "clientUpdateProhibited", "clientTransferProhibited"])];
+        let tech = vec![(ContactRole::Tech, handle.to_owned())];
+        match rng.below(19) {
+            0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), true),
+            3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), true),
+            4 => (set_ds(domain, *rng.choose(&[1, 2, 3])), true),
+            5 => (edit_domain(domain, |it| it.registrant = Some(handle.into())), true),
+            6 => (edit_domain(domain, |it| it.add.contacts = tech), true),
+            7 => (update_contact(fixture, handle, &named(rng.choose::<&str>(&["Ada", "Bea", "Cy"]))), true),
+            8 => (change_host(host, None, &[], &[EVIL_GLUE]), !host.starts_with(RENAMED)),
+            9 => (change_host(host, Some(&format!("{RENAMED}{host}")), &[], &[]), false),
+            10 => (change_host(host, None, &[], &["clientUpdateProhibited"]), false),
+            11 => (delete_host(host), false),
+            12 => (statuses(domain, &status, &[]), false),
+            13 => (statuses(domain, &[], &status), false),
+            14 => (delete(domain), false),
+            15 => (extend(fixture, domain), true),
+            16 => (transfer(domain, TransferOp::Approve, AuthProof::Missing, None), false),
+            _ => (edit_domain(domain, |it| it.authinfo = Some(strong())), false),
+        }
+    }
+
+    /// Runs `change`, and notes what it does to the fields.
+    fn observe(&mut self, is_honest: bool, change: impl FnOnce(&Fixture)) {
+        let before = state(&self.fixture);
+        change(&self.fixture);
+        let after = state(&self.fixture);
+
+        let keys: BTreeSet<&Key> = before.keys().chain(after.keys()).collect();
+        for key in keys.into_iter().filter(|key| before.get(*key) != after.get(*key)) {
+            let who = if is_honest { "honest" } else { "other" };
+            self.trace.push(format!("{who} {key:?}: {:?} to {:?}", before.get(key), after.get(key)));
+            if key.1 == "transfer" && after.get(key).is_some_and(|now| !now.starts_with("3 ")) {
+                self.transferred.insert(key.0.clone());
+            }
+            if is_honest {
+                self.expect(key, before.get(key).cloned().unwrap_or_default(), &after[key]);
+            } else {
+                self.stolen.insert(key.clone());
+            }
+        }
+    }
+
+    fn expect(&mut self, key: &Key, before: String, after: &str) {
+        if self.stolen.contains(key) {
+            self.changed_since.insert(key.clone());
+        }
+        let run = self.honest_runs.entry(key.clone()).or_default();
+        let cancelled = run.iter().filter(|(value, _)| honest(value) == honest(after));
+        let mut values = vec![honest(after)];
+        values.extend(cancelled.flat_map(|(_, expected)| expected.clone()));
+        run.push((before, self.expected.insert(key.clone(), values).unwrap_or_default()));
+    }
+
+    fn run(&mut self, by: &Actor, is_honest: bool, command: Command) {
+        self.observe(is_honest, |fixture| drop(fixture.run(by, command)));
+    }
+
+    /// The name servers publish CDS records: honest ones if the thief has never touched them, else the thief's.
+    fn publish_cds(&mut self, inception: u32) {
+        let domain = *self.rng.choose(&DOMAINS);
+        let key = (domain.to_owned(), "delegation");
+        let now = state(&self.fixture);
+        let Some((servers, _)) = now.get(&key).map(|value| parts(value)) else { return };
+        let hosts = Vec::from_iter(servers.iter().map(|name| (name.clone(), "host")));
+
+        let is_untouched = hosts.iter().chain([&key]).all(|key| !self.stolen.contains(key));
+        let is_redirected = self.expected[&key].iter().all(|value| parts(value).0 != servers)
+            && !self.changed_since.contains(&key);
+        if is_untouched || is_redirected {
+            let tag = 100 + u16::try_from(inception).unwrap();
+            let command = cds(domain, self.fixture.stored_domain(domain).row, &[tag], inception);
+            self.run(&Actor::System, is_untouched, command);
+        }
+    }
+
+    /// Staff undo the latest changes, or begin to undo all and cancel that.
+    fn undo_in_part(&mut self) {
+        let since = Some(self.fixture.now().plus_ms(-SECOND * i64::try_from(self.rng.below(15)).unwrap()));
+        let is_cancelled = self.rng.permille(400);
+        let items = usize::try_from(self.rng.below(5)).unwrap();
+        self.trace.push(format!("undo since {since:?}, cancelled: {is_cancelled}"));
+        self.observe(false, |fixture| {
+            if !is_cancelled {
+                let since = since.max(Some(START.plus_ms(DAY)));
+                run(
+                    fixture,
+                    &staff(),
+                    order(fixture, undo_of(ChangeSelection { since, ..Default::default() })),
+                );
+                return;
+            }
+            let Reply::BulkStarted { number } = fixture.done(&staff(), start(undo(fixture))) else {
+                panic!()
+            };
+            if let Some(Command::BulkStep(mut step)) = next_step(&fixture.view()) {
+                step.items.truncate(items);
+                step.remaining += 1;
+                fixture.run(&Actor::System, Command::BulkStep(step));
+            }
+            fixture.run(&staff(), cancel(number));
+        });
+    }
+
+    fn step(&mut self, number: u32) {
+        self.fixture.advance(SECOND);
+        let domain = *self.rng.choose(&DOMAINS);
+        match self.rng.below(24) {
+            0..3 => self.run(&BETA, false, transfer(domain, TransferOp::Request, valid_proof(), None)),
+            3 => {
+                let name = *self.rng.choose(&[NS0, NS1]);
+                if host::by_name(&self.fixture.view(), &crate::fixture::name(name)).unwrap().is_none() {
+                    self.run(&BETA, true, create_host(name, &[]));
+                }
+            }
+            4 => self.observe(false, |fixture| {
+                fixture.advance(9 * DAY);
+                fixture.tick(100);
+            }),
+            5 | 6 => self.publish_cds(number),
+            7 => self.undo_in_part(),
+            _ => {
+                let (command, is_for_staff) = self.random_change();
+                let is_honest = is_for_staff && self.rng.permille(200);
+                self.run(&if is_honest { staff() } else { ALPHA }, is_honest, command);
+            }
+        }
+    }
+
+    /// Whether a listed result is about this field, and its reason is true.
+    fn explains(&self, result: &BulkResult, key: &Key, now: &BTreeMap<Key, String>) -> bool {
+        let object = honest(&result.position.object);
+        let field = result.position.field;
+        let is_whole = field == BulkField::HostDeletion
+            || matches!(result.left, Some(LeftReason::Transferred | LeftReason::Gone));
+        let is_own =
+            object == key.0 && (is_whole || field.as_str().starts_with(key.1) || field == BulkField::Host);
+        let is_its_server = key.1 == "delegation"
+            && matches!(field, BulkField::Host | BulkField::HostDeletion)
+            && result.left != Some(LeftReason::NameTaken)
+            && self.expected[key].iter().any(|value| parts(value).0.contains(&object));
+        let is_true =
+            |field: &'static str| now.get(&(object.clone(), field)).is_some_and(|it| it.ends_with("true"));
+        let elapsed_days = (self.fixture.now().0 - self.began.0) / DAY;
+
+        (is_own || is_its_server)
+            && match result.left {
+                Some(LeftReason::ChangedSince) => {
+                    self.changed_since.iter().any(|it| it.0 == object && field.as_str().starts_with(it.1))
+                }
+                Some(LeftReason::Transferred) => self.transferred.contains(&object),
+                Some(LeftReason::Gone) => {
+                    DOMAINS.iter().any(|it| !now.contains_key(&((*it).into(), "deletion")))
+                }
+                Some(LeftReason::NoFormerData) => elapsed_days >= 30,
+                Some(LeftReason::NameTaken) => now.contains_key(&(object.clone(), "host")),
+                Some(LeftReason::Refused) => {
+                    is_true("deletion") || is_true("transfer") || !self.transferred.is_empty()
+                }
+                _ => false,
+            }
+    }
+}
+
+#[test]
+fn after_random_changes_each_field_is_as_before_or_listed() {
+    let mut undone = 0;
+    let mut listed = 0;
+    let mut failures = Vec::new();
+    for seed in test_support::seeds(40) {
+        let mut history = History::new(seed);
+        (1..=50).for_each(|number| history.step(number));
+        let fixture = &history.fixture;
+        let changed = state(fixture);
+        let full = || BulkStart { waives_fees: seed % 2 == 0, ..undo(fixture) };
+        let results = finish(fixture, run(fixture, &staff(), full()).0);
+
+        let now = state(fixture);
+        let mut wrong = Vec::new();
+        for (key, values) in &history.expected {
+            let is_same = |value: &String| match now.get(key) {
+                Some(now) if key.1 == "delegation" => parts(now) == parts(value),
+                now => now == Some(value),
+            };
+            let is_as_before = values.iter().any(is_same);
+            if !is_as_before && !results.iter().any(|result| history.explains(result, key, &now)) {
+                wrong.push(format!("{key:?} should be {values:?}, is {:?}", now.get(key)));
+            }
+            undone += usize::from(is_as_before && changed.get(key) != now.get(key));
+            listed += usize::from(!is_as_before);
+        }
+
+        let again = finish(fixture, run(fixture, &staff(), full()).0);
+        let changes = again.iter().filter(|result| result.left.is_none());
+        wrong.extend(changes.map(|result| format!("the second undo changes {:?}", result.position)));
+        if !wrong.is_empty() {
+            failures.push([history.trace.clone(), left(&results), wrong].concat().join("\n"));
+        }
+        assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), NOTHING, "seed {seed}");
+        assert_consistent(&fixture.view());
+    }
+
+    failures.sort_by_key(String::len);
+    assert!(
+        failures.is_empty(),
+        "{} seeds fail. The shortest:\n\n{}",
+        failures.len(),
+        failures[..failures.len().min(8)].join("\n\n")
+    );
+    test_support::assert_reached(
+        listed > 0 && undone > listed,
+        "fields that are undone, and fewer that are listed",
+    );
+}

@@ -1,0 +1,161 @@
+//! An undo converges: after earlier undos, after changes that cancel out, and for what came through a host or a contact.
+
+use super::{undo::*, *};
+use crate::{
+    cases::{close, new_case, open_case, redirect},
+    delegations::cds,
+    determinism::assert_consistent,
+    refusals::domain_lifecycle::{transfer, valid_proof},
+};
+use registry::{
+    billing::Reconciliation, cases::Category, contact::ContactDelete, domain::TransferOp,
+    types::authinfo::AuthProof,
+};
+
+/// Undoes everything twice. The second time must change nothing. Returns what the first has left.
+#[track_caller]
+fn undo_twice(fixture: &Fixture) -> Vec<String> {
+    let (_, left) = run(fixture, &staff(), undo(fixture));
+    let again = review(fixture, &staff(), &undo(fixture)).items;
+    assert!(again.iter().all(|item| item.result.left.is_some()), "{again:?}");
+    assert_consistent(&fixture.view());
+    left
+}
+
+#[test]
+fn an_undo_of_the_last_change_blocks_none_of_both() {
+    let fixture = registry();
+    let before = state(&fixture);
+    fixture.done(&ALPHA, set_ds("a.test", 666));
+    fixture.advance(SECOND);
+    let second = undo_of(ChangeSelection { since: Some(fixture.now()), ..ChangeSelection::default() });
+    fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
+
+    run(&fixture, &staff(), order(&fixture, second));
+    assert_eq!(undo_twice(&fixture), NOTHING);
+    assert_eq!(state(&fixture), before);
+}
+
+#[test]
+fn changes_that_cancel_out_block_nothing_unless_they_choose_again() {
+    let fixture = registry();
+    for name in ["a.test", "b.test"] {
+        fixture.done(&ALPHA, swap(name, NS0, EVIL));
+    }
+    fixture.done(&staff(), open_case(new_case(Category::Phishing, &["a.test"], Some(redirect(NS1)))));
+    fixture.done(&staff(), close(1));
+    fixture.done(&staff(), swap("b.test", EVIL, NS0));
+    fixture.done(&staff(), swap("b.test", NS0, EVIL));
+
+    assert_eq!(undo_twice(&fixture), ["b.test delegation changed_since"]);
+    assert_eq!(["a.test", "b.test"].map(|name| delegation(&fixture, name)), [NS0, EVIL].map(on));
+}
+
+#[test]
+fn domains_get_their_former_servers_whoever_took_the_hosts_name() {
+    let fixture = registry();
+    fixture.done(&ALPHA, rename_host(NS0, "ns.thief.invalid"));
+    fixture.done(&BETA, create_host(NS0, &[]));
+    fixture.done(&BETA, create_delegated("late.example", &[NS0]));
+
+    assert_eq!(undo_twice(&fixture), ["ns.thief.invalid host name_taken"]);
+    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS0; 4].map(on));
+}
+
+#[test]
+fn ds_records_that_came_through_a_renamed_host_are_removed() {
+    let fixture = registry();
+    accept_cds(&fixture);
+    let before = state(&fixture);
+    fixture.done(&ALPHA, rename_host(NS0, "ns.thief.invalid"));
+    fixture.done(&Actor::System, cds("a.test", fixture.stored_domain("a.test").row, &[666], 1));
+
+    assert_eq!(undo_twice(&fixture), NOTHING);
+    assert_eq!(state(&fixture), before);
+}
+
+#[test]
+fn a_transfer_with_the_registrants_authinfo_is_listed() {
+    let fixture = registry();
+    fixture.done(&ALPHA, edit_contact("reg-1", |it| it.authinfo = Some(strong())));
+    fixture.done(&BETA, request_transfer("a.test"));
+    fixture.done(&BETA, request_transfer("b.test"));
+    fixture.done(&ALPHA, transfer("b.test", TransferOp::Approve, AuthProof::Missing, None));
+    fixture.advance(6 * DAY);
+    fixture.tick(100);
+    assert_eq!(undo_twice(&fixture), ["a.test transfer transferred", "b.test transfer transferred"]);
+}
+
+#[test]
+fn a_deletion_and_its_undo_without_fees_cost_nothing_and_gain_nothing() {
+    let fixture = registry();
+    fixture.advance(300 * DAY);
+    fixture.tick(100);
+    let books = || (balance(&fixture), fixture.stored_domain("b.example").expiry);
+    let before = books();
+
+    // The grace period of the automatic renewal lasts, also after the first undo.
+    for _ in 0..2 {
+        fixture.advance(SECOND);
+        let selection = ChangeSelection { since: Some(fixture.now()), ..ChangeSelection::default() };
+        fixture.done(&ALPHA, delete("b.example"));
+        assert_eq!(balance(&fixture), before.0 + 950);
+        let free = BulkStart { waives_fees: true, ..order(&fixture, undo_of(selection)) };
+        assert_eq!(run(&fixture, &staff(), free).1, NOTHING);
+        assert_eq!(books(), before);
+    }
+    assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), NOTHING);
+}
+
+#[test]
+fn a_deleted_registrant_is_put_back() {
+    let fixture = registry();
+    for name in ["a.test", "b.test"] {
+        fixture.done(&ALPHA, edit_domain(name, |it| it.registrant = Some("tec-1".into())));
+    }
+    fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "reg-1".into() }));
+
+    assert_eq!(undo_twice(&fixture), NOTHING);
+    let (id, _) = contact::by_handle(&fixture.view(), "reg-1").unwrap().unwrap();
+    assert_eq!(["a.test", "b.test"].map(|name| fixture.stored_domain(name).registrant), [Some(id); 2]);
+    assert_eq!(state(&fixture)[&("reg-1".into(), "contact_data")], contact_data().postal[0].name);
+}
+
+#[test]
+fn a_name_that_is_left_out_stays_deleted() {
+    let fixture = registry();
+    let names = ["a.test", "b.test"];
+    for name in names {
+        fixture.done(&ALPHA, delete(name));
+    }
+    let without = |name: &str| BulkStart { excluded_names: vec![name.into()], ..undo(&fixture) };
+    let unknown = bulk::unknown_exclusion(&fixture.view(), &without("typo.test"), &staff()).unwrap();
+    assert_eq!(unknown.as_deref(), Some("typo.test"));
+
+    assert_eq!(run(&fixture, &staff(), without("B.test")).1, NOTHING);
+    assert_eq!(names.map(|name| fixture.stored_domain(name).stage.is_deleted()), [false, true]);
+}
+
+#[test]
+fn an_order_from_before_level_6_keeps_the_plan_that_was_reviewed() {
+    let fixture = registry();
+    fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
+    fixture.done(&staff(), swap("a.test", EVIL, NS1));
+    fixture.done(&staff(), swap("a.test", NS1, EVIL));
+    let old = BulkStart { is_converging: false, ..undo(&fixture) };
+    assert_eq!(run(&fixture, &staff(), old).1, ["a.test delegation changed_since"]);
+    assert_eq!(undo_twice(&fixture), NOTHING);
+}
+
+#[test]
+fn a_rejected_transfer_and_a_cleared_authinfo_are_listed() {
+    let fixture = registry();
+    for name in ["a.test", "b.test"] {
+        fixture.done(&staff(), edit_domain(name, |it| it.authinfo = Some(strong())));
+    }
+    fixture.done(&BETA, transfer("a.test", TransferOp::Request, valid_proof(), None));
+    fixture.done(&ALPHA, transfer("a.test", TransferOp::Reject, AuthProof::Wrong, None));
+    fixture.done(&ALPHA, edit_domain("b.test", |it| it.authinfo = Some(unset())));
+
+    assert_eq!(undo_twice(&fixture), ["a.test transfer transfer_ended", "b.test authinfo authinfo_cleared"]);
+}
