@@ -127,6 +127,9 @@ impl Rule for RegistrarUnfreeze {
             api_token::revoke_all(ctx, id)?;
             auth::end_sessions_of_registrar(ctx, id)?;
             notify_of_staff_change(ctx, id, CredentialKind::Password, "")?;
+        } else if Feature::CompleteFreeze.is_on(ctx)? {
+            // A freeze from before feature level 6 has left their rows, so they would work again.
+            auth::end_sessions_of_registrar(ctx, id)?;
         }
         mail::to_registrar_at_once(ctx, id, MailNoticeKind::Freeze { is_lifted: true })?;
         Ok(Reply::Ok)

@@ -222,3 +222,16 @@ fn a_freeze_stops_confirmations_and_ds_automation_but_no_renewal() {
     fixture.tick(100);
     assert_eq!(fixture.stored_domain("a.example").expiry, before.expiry.plus_years(1));
 }
+
+#[test]
+fn no_session_returns_when_a_freeze_from_before_the_upgrade_is_lifted() {
+    let fixture = Fixture::at_level(5);
+    fixture.operate(add("eve", Role::Engineer));
+    fixture.done(&registrar_user("eve"), begin("eve", 1, 1));
+    fixture.operate(freeze("alpha"));
+    assert_eq!(auth::sessions(&fixture.view(), "eve").unwrap().len(), 1);
+
+    fixture.operate(raise_level(6));
+    fixture.operate(unfreeze("alpha", false));
+    assert!(auth::sessions(&fixture.view(), "eve").unwrap().is_empty());
+}
