@@ -4,8 +4,12 @@ use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, RegistrarId,
-    audit::mass_changes::{self, MassChange, MassChangeClose},
-    bulk, registrar,
+    audit::{
+        mass_changes::{self, MassChange, MassChangeClose},
+        selection::ChangeSelection,
+    },
+    bulk::{self, BulkJob, BulkWork},
+    registrar,
     view::state_time,
 };
 use schemars::JsonSchema;
@@ -34,21 +38,37 @@ pub struct AlarmView {
 
 impl AlarmView {
     pub fn new(view: &View, id: RegistrarId, alarm: &MassChange) -> Result<AlarmView, StorageError> {
-        let mut undos = bulk::undos_since(view, id, alarm.last)?;
-        undos.retain(|(_, job)| {
-            let bulk::BulkWork::Undo { selection, .. } = &job.order.work else { return false };
-            let overlaps = selection.since.is_none_or(|since| since <= alarm.last)
-                && selection.until.is_none_or(|until| alarm.since < until);
-            overlaps && job.finished.is_some() && !job.is_cancelled
-        });
+        let mut undos = Vec::new();
+        for (number, job) in bulk::undos_since(view, id, alarm.last)? {
+            if has_undone(view, &job, alarm)? {
+                undos.push(number);
+            }
+        }
         Ok(AlarmView {
             registrar: registrar::handle_of(view, id)?,
             since: DateTime(alarm.since),
             changes: alarm.counts().map(|(kind, count)| (kind.to_string(), count)).collect(),
-            undos: undos.into_iter().map(|(number, _)| number).collect(),
+            undos,
             closed: alarm.closed.map(DateTime),
         })
     }
+}
+
+fn has_undone(view: &View, job: &BulkJob, alarm: &MassChange) -> Result<bool, StorageError> {
+    let BulkWork::Undo { selection, .. } = &job.order.work else { return Ok(false) };
+    let overlaps = selection.since.is_none_or(|since| since <= alarm.last)
+        && selection.until.is_none_or(|until| alarm.since < until);
+    if !overlaps || job.finished.is_none() || job.is_cancelled || job.changed == 0 {
+        return Ok(false);
+    }
+    if selection.bulk.is_none() {
+        return Ok(true);
+    }
+
+    // A bulk action is selected without a period, so it may have nothing to do with the alarm.
+    let latest =
+        ChangeSelection { since: Some(alarm.last), until: Some(alarm.last.plus_ms(1)), ..selection.clone() };
+    Ok(!latest.walk(view, None, 1)?.changes.is_empty())
 }
 
 impl Query for ListAlarms {

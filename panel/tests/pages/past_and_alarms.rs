@@ -6,7 +6,8 @@ use crate::{
 };
 use registry::{
     Actor, Command, DAY_MS,
-    audit::mass_changes::FLOOR,
+    audit::{mass_changes::FLOOR, selection::ChangeSelection},
+    bulk::{self, BulkRunner, BulkStart, BulkWork},
     contact::ContactDelete,
     domain::{DomainAddRem, DomainDelete, DomainUpdate, NameServers},
     host::HostUpdate,
@@ -61,15 +62,59 @@ async fn a_mass_change_is_in_the_inbox_of_staff_and_of_its_registrar() {
     assert_has(&harness.get("administrator", &link).await, &["Closed"]);
 }
 
+/// Runs an undo of alpha's changes to its end. Returns how many changes it has made.
+fn undo(harness: &Harness, by: &Actor, selection: ChangeSelection) -> u64 {
+    let selection = ChangeSelection { registrar: alpha(harness).registrar(), ..selection };
+    let work = BulkWork::Undo { selection, excluded: Vec::new() };
+    let order = BulkStart::new(&harness.view(), work, harness.index()).unwrap();
+    harness.run_ok(by, Command::BulkStart(Box::new(order)));
+
+    let number = bulk::running(&harness.view()).unwrap()[0];
+    let mut runner = BulkRunner::new(&harness.view(), number).unwrap();
+    while let Some(step) = runner.next_step(&harness.view(), &harness.keys, || [4; 12]).unwrap() {
+        harness.run_ok(&Actor::System, Command::BulkStep(Box::new(step)));
+    }
+    bulk::by_number(&harness.view(), number).unwrap().unwrap().changed
+}
+
+#[tokio::test]
+async fn only_an_undo_of_its_changes_makes_an_alarm_less_urgent() {
+    let harness = Harness::new();
+    for n in 0..FLOOR {
+        delegate(&harness, &format!("name{n}.example"));
+    }
+    let hold = hold_in_bulk(&harness).await;
+    harness.advance(1000);
+    rename_host(&harness);
+    let task = "Check unusually many changes by";
+
+    let unrelated = ChangeSelection { bulk: Some(hold), ..ChangeSelection::default() };
+    assert_eq!(undo(&harness, &alpha(&harness), unrelated), 1);
+    assert_has(&harness.get("alpha-owner", "/").await, &[task]);
+
+    let staff = Actor::operator("root").with_reason("stolen password");
+    let all = ChangeSelection { since: Some(harness.now()), ..ChangeSelection::default() };
+    assert_eq!(undo(&harness, &staff, ChangeSelection { token: Some("unused".into()), ..all.clone() }), 0);
+    assert_has(&harness.get("alpha-owner", "/").await, &[task]);
+
+    undo(&harness, &staff, all);
+    assert_lacks(&harness.get("alpha-owner", "/").await, &[task]);
+}
+
+/// Returns the number of the bulk action, as the audit log shows it.
+async fn hold_in_bulk(harness: &Harness) -> u64 {
+    let preview =
+        harness.post("alpha-engineer", "/bulk", &[("names", "alpha-name.test"), ("act", "hold")]).await;
+    confirm(harness, "alpha-engineer", &preview).await;
+    let log = harness.get("administrator", "/journal?registrar=alpha&change=statuses").await.text;
+    let (_, rest) = log.split_once("/journal?bulk=").unwrap();
+    String::from_iter(rest.chars().take_while(char::is_ascii_digit)).parse().unwrap()
+}
+
 #[tokio::test]
 async fn the_audit_log_finds_a_bulk_action_by_its_number() {
     let harness = Harness::new();
-    let preview =
-        harness.post("alpha-engineer", "/bulk", &[("names", "alpha-name.test"), ("act", "hold")]).await;
-    confirm(&harness, "alpha-engineer", &preview).await;
-    let log = harness.get("administrator", "/journal?registrar=alpha&change=statuses").await.text;
-    let (_, rest) = log.split_once("/journal?bulk=").unwrap();
-    let number: String = rest.chars().take_while(char::is_ascii_digit).collect();
+    let number = hold_in_bulk(&harness).await;
     let csv = harness.get("administrator", &format!("/journal?bulk={number}&as=csv")).await.text;
     assert!(csv.lines().count() == 2 && csv.contains("alpha-name.test"), "{csv}");
 }
