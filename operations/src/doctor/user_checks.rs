@@ -100,8 +100,7 @@ fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
         let Some(account) = user.unix_users.iter().find(|it| SHARED_UNIX_USERS.contains(&it.as_str())) else {
             continue;
         };
-        let only_reports = auth::permissions(view, user.role)?.iter().all(|it| *it == Permission::MailBounce);
-        if only_reports && user.program.is_some() {
+        if only_reports_bounces(view, user.role)? && user.program.is_some() {
             continue;
         }
 
@@ -111,16 +110,35 @@ fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
         let message = format!(
             "Every process of the Unix user {account} acts as {name}, with the role {role}{approves}."
         );
-        let command = format!("namingo-admin user update {name} --role bounces --program true");
-        let finding = Programs.warning(name, message);
-        found.push(match Feature::BouncePermission.is_on(view)? {
-            true => finding
-                .with_step("If it only reports bounces, give it the role for that.")
-                .with_command(command),
-            false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
-        });
+        found.push(with_bounces_remedy(view, Programs.warning(name, message), name)?);
     }
     Ok(found)
+}
+
+fn only_reports_bounces(view: &View, role: Role) -> Result<bool, StorageError> {
+    Ok(auth::permissions(view, role)?.iter().all(|it| *it == Permission::MailBounce))
+}
+
+fn with_bounces_remedy(
+    view: &View,
+    finding: DoctorFinding,
+    user: &str,
+) -> Result<DoctorFinding, StorageError> {
+    let command = format!("namingo-admin user update {user} --role bounces --program true");
+    if !Feature::BouncePermission.is_on(view)? {
+        return Ok(finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")));
+    }
+
+    // The upgrade leaves a custom role of this name as it is.
+    if let Some(role) = auth::role_by_name(view, "bounces")?
+        && !only_reports_bounces(view, role)?
+    {
+        return Ok(finding.with_step(format!(
+            "The role bounces can do more than report them. If none of its users needs that, run \
+             `namingo-admin role set bounces --permission mail.bounce --reason TEXT`, and then `{command}`."
+        )));
+    }
+    Ok(finding.with_step("If it only reports bounces, give it the role for that.").with_command(command))
 }
 
 fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {

@@ -235,3 +235,15 @@ fn the_bundle_has_no_secrets_and_an_archive_that_ended_is_reported() {
     assert!(registry.stop());
     assert!(admin(&registry, 1, &format!("{bundle}-2")).contains("doctor.json is left out"));
 }
+
+#[test]
+fn the_finding_about_a_shared_unix_user_goes_with_its_remedies() {
+    let registry = TestCluster::start(1, 0);
+    admin(&registry, 1, "role set bounces --permission cluster.operate --reason test");
+    admin(&registry, 1, "user add mailer --role operator --no-panel");
+    admin(&registry, 1, "user unix-user add mailer nobody");
+
+    apply_remedy(&registry, "warning programs:mailer: can do more than report", &[("TEXT", "test")]);
+    apply_remedy(&registry, "warning programs:mailer: give it the role", &[]);
+    expect(&registry, &["ok programs"]);
+}
