@@ -4,7 +4,12 @@ use crate::{
     run_cli::{RunOutput, run, run_ok},
     support::{Certificates, Node},
 };
-use registry::auth::Role;
+use registry::{
+    Actor, Command, Outcome, SvTrid,
+    auth::Role,
+    domain::{DomainAddRem, DomainUpdate},
+    registrar,
+};
 use std::fs;
 
 /// The user `operator`, who has the colleague `bob`.
@@ -94,4 +99,52 @@ async fn payments_wait_under_their_setting_and_so_does_turning_it_off() {
         &["0 payments are posted", "2 wait"],
     );
     assert_has(&operator.run("approval settings --payments false", 4).await, &["approval 3"]);
+}
+
+#[tokio::test]
+async fn a_role_is_set_after_its_approval_and_reset() {
+    let node = Node::start().await;
+    let operator = Administrator::of(&node).await;
+    let default = as_root(&node, "role show support").await;
+
+    operator.run("role set support --permission mail.bounce --reason test", 4).await;
+    assert_eq!(as_root(&node, "role show support").await, default);
+    as_root(&node, "approval approve 1").await;
+    assert_has(&as_root(&node, "role show support").await, &["mail.bounce"]);
+
+    as_root(&node, "role reset support --reason test").await;
+    assert_eq!(as_root(&node, "role show support").await, default);
+}
+
+#[tokio::test]
+async fn an_undo_is_reviewed_in_pages_approved_with_its_selection_and_cancelled() {
+    let node = Node::start().await;
+    as_root(&node, "tld create example --minimum-data").await;
+    node.create_registrars(&["alpha"]).await;
+    let (alpha, _) = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();
+    for (seq, name, status) in [(1, "one.example", "clientHold"), (2, "two.example", "clientRenewProhibited")]
+    {
+        node.register(name).await;
+        let add = DomainAddRem { statuses: vec![status.into()], ..DomainAddRem::default() };
+        let update = Box::new(DomainUpdate { name: name.into(), add, ..DomainUpdate::default() });
+        let svtrid = SvTrid { node: 7, boot: 7, seq };
+        let outcome =
+            node.backend.run(Command::DomainUpdate(update), Actor::Registrar(alpha), svtrid).unwrap();
+        assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
+    }
+    let operator = Administrator::of(&node).await;
+    let selection =
+        format!("--registrar alpha --since 2027-01-01 --reviewed {}", node.backend.store().applied());
+
+    let page = as_root(&node, &format!("undo review {selection} --skip-groups 1 --items 0")).await;
+    assert!(page.contains("two.example") && !page.contains("one.example"), "{page}");
+
+    operator.run(&format!("undo start {selection} --exclude-name one.example --reason theft"), 4).await;
+    assert_has(
+        &as_root(&node, "approval show 1").await,
+        &["by the registrar alpha, since 2027-01-01", "leave out one.example"],
+    );
+    as_root(&node, "approval approve 1").await;
+    operator.run("undo cancel 1", 0).await;
+    assert_has(&as_root(&node, "undo list").await, &["cancelled"]);
 }

@@ -20,3 +20,21 @@ pub(super) fn optional<'de, D: Deserializer<'de>>(from: D) -> Result<Option<u64>
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::SelectChanges;
+    use serde_json::{Value, json};
+
+    #[test]
+    fn a_number_and_its_digits_select_the_same_bulk_action() {
+        let parse = |bulk: Value| serde_json::from_value::<SelectChanges>(json!({"bulk": bulk})).ok();
+        let number = 359_719_080_131_575_346_u64;
+        for value in [json!(number), json!(number.to_string())] {
+            assert_eq!(parse(value).and_then(|it| it.bulk), Some(number));
+        }
+        for value in [json!("soon"), json!(-1), json!(3.6e17)] {
+            assert_eq!(parse(value), None);
+        }
+    }
+}

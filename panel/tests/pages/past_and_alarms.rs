@@ -10,7 +10,7 @@ use registry::{
     bulk::{self, BulkRunner, BulkStart, BulkWork},
     contact::ContactDelete,
     domain::{DomainAddRem, DomainDelete, DomainUpdate, NameServers},
-    host::HostUpdate,
+    host::{HostCreate, HostDelete, HostUpdate},
 };
 
 fn alpha(harness: &Harness) -> Actor {
@@ -162,4 +162,20 @@ async fn past_personal_data_needs_a_reason_and_leaves_an_audit_entry() {
     harness.run_ok(&alpha(&harness), Command::ContactDelete(ContactDelete { handle }));
     let page = reveal("ticket 6").await;
     assert!(page.status == 200 && !page.text.contains("Person of"), "{}", page.text);
+}
+
+#[tokio::test]
+async fn the_audit_log_leads_to_the_history_of_a_deleted_host() {
+    let harness = Harness::new();
+    let name = "ns.gone.example.net";
+    let create = HostCreate { name: name.into(), addresses: Vec::new(), sponsor: None };
+    harness.run_ok(&alpha(&harness), Command::HostCreate(Box::new(create)));
+    harness.run_ok(&alpha(&harness), Command::HostDelete(HostDelete { name: name.into() }));
+
+    let path = format!("/hosts/{name}/history");
+    assert_has(&harness.get("administrator", "/journal?registrar=alpha").await, &[path.as_str()]);
+    for user_name in ["administrator", "alpha-owner"] {
+        assert_has(&harness.get(user_name, &path).await, &["Deleted"]);
+    }
+    assert_eq!(harness.get("beta-owner", &path).await.status, 404);
 }

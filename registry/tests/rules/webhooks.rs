@@ -14,6 +14,7 @@ use registry::{
         event::EventKey,
         tables::{INVOICE, JOURNAL, SEALED_VALUE},
     },
+    registrar::{self, CredentialKind},
     types::authinfo::AuthProof,
     webhook::{event::RegistrarEvent, *},
 };
@@ -333,4 +334,15 @@ fn a_waiting_delivery_never_makes_room() {
     let endpoint = stored(&fixture);
     assert!(!endpoint.has_room());
     assert_eq!((endpoint.deliveries.len(), endpoint.deliveries[0].event.row.0), (DELIVERIES_MAX, 102));
+}
+
+#[test]
+fn the_credentials_of_a_registrar_have_its_endpoints_without_their_paths() {
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, add_sealed(1));
+    let view = fixture.view();
+    let alpha = registrar::by_id(&view, ALPHA_ID).unwrap().unwrap();
+    let all = registrar::credentials(&view, ALPHA_ID, &alpha).unwrap();
+    let listed = all.iter().find(|it| it.kind == CredentialKind::Webhook).unwrap();
+    assert!(listed.name.ends_with(" https://hooks.example/"), "{listed:?}");
 }
