@@ -264,8 +264,11 @@ fn expire(
     tld: &Tld,
 ) -> Result<&'static str, RuleError> {
     let is_cancelled = old.is_cancelled(&tld.policy);
-    if old.stage == DomainStage::Active && tld.policy.expired_zone_days > 0 && !is_cancelled {
-        let until = tld.defer(ctx.at.plus_days(tld.policy.expired_zone_days));
+    // A cancellation can end after the expiry, in a pause or by a transfer. The domain then gets the rest of its days.
+    let expired = if old.stage == DomainStage::Active { ctx.at } else { old.expiry.min(ctx.at) };
+    let leaves_zone = expired.plus_days(tld.policy.expired_zone_days);
+    if leaves_zone > ctx.at && !is_cancelled {
+        let until = tld.defer(leaves_zone);
         let mut new = Domain { stage: DomainStage::Expired { until }, ..old.clone() };
         write(ctx, name, Some(old), Some(&mut new))?;
         let domain = new.state(ctx, name, tld, ctx.at)?;

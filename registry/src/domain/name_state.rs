@@ -208,7 +208,10 @@ fn next_of_domain(
         DomainStage::Active if at_expiry == NextEvent::DeletedAtExpiry => {
             return Some((tld.defer(task.at), at_expiry));
         }
-        DomainStage::Expired { .. } if at_expiry == NextEvent::Expires => NextEvent::LeavesZone,
+        DomainStage::Expired { .. } if at_expiry == NextEvent::Expires => {
+            let leaves = domain.expiry.plus_days(tld.policy.expired_zone_days);
+            return Some((tld.defer(leaves.max(task.at)), NextEvent::LeavesZone));
+        }
         DomainStage::Active | DomainStage::Expired { .. } => at_expiry,
         DomainStage::PendingCreate(_) => NextEvent::CreateRejected,
         DomainStage::OnHold { .. } => NextEvent::DeletedAfterExpiry,

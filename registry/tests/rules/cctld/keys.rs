@@ -321,3 +321,28 @@ fn a_registrant_gets_no_code_after_a_new_address_or_in_a_dispute() {
     fixture.done(&staff(), open_case(new_case(Category::Udrp, &[NAME], Some(Measure::Lock))));
     assert_eq!(refusal(), "status_prohibits");
 }
+
+#[test]
+fn a_name_whose_cancellation_ends_after_the_expiry_keeps_its_days_in_the_zone() {
+    for is_transferred in [false, true] {
+        let fixture = with_name(&format!("{IN_ZONE}\n{QUARANTINE}\ntransfer_years = 0"));
+        fixture.done(&ALPHA, statuses(NAME, &CANCELLED, &[]));
+        run_until(&fixture, day(362));
+        if is_transferred {
+            fixture.done(&BETA, take_over(NAME));
+            run_until(&fixture, day(368));
+        } else {
+            fixture.done(&staff(), pause("test", day(367)));
+            run_until(&fixture, day(366));
+            fixture.done(&ALPHA, statuses(NAME, &[], &CANCELLED));
+        }
+
+        assert_eq!(next_event(&fixture), Some((day(375), NextEvent::LeavesZone)));
+        assert_changes(&fixture, NAME, day(375), ["expired", "on_hold"]);
+        let announced = fixture.events().into_iter().filter_map(|event| match event {
+            Event::Notice { message: PollMessage::DomainExpiredInZone { until, .. }, .. } => Some(until),
+            _ => None,
+        });
+        assert_eq!(Vec::from_iter(announced), [day(375)]);
+    }
+}
