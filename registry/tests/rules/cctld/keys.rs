@@ -193,6 +193,13 @@ fn a_transfer_out_of_redemption_costs_what_the_check_quotes() {
             (BETA.registrar(), DomainStage::Active, None)
         );
         assert_eq!([paid(&fixture, &ALPHA), paid(&fixture, &BETA)], [1000, expected]);
+        let announced = fixture.events().into_iter().filter_map(|event| match event {
+            Event::Notice { message: PollMessage::TransferEnded { transfer, .. }, .. } => {
+                Some(transfer.expiry)
+            }
+            _ => None,
+        });
+        assert_eq!(Vec::from_iter(announced), [(deleted == 360).then_some(day(730)); 2]);
         assert_sound(&fixture);
     }
 }
