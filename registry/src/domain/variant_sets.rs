@@ -95,7 +95,12 @@ pub(super) fn ensure_transferable(
             return Err(Refusal::PendingTransfer { name: variant.to_string() }.into());
         }
         let pending = other.pending_create().map(|_| "pendingCreate");
-        if let Some(status) = pending.or(transfer::prohibition(other.statuses).map(Status::as_str)) {
+        let mut statuses = other.statuses;
+        // Nobody could remove this status, so the whole set would stay in redemption.
+        if domain.stage.is_deleted() && other.stage.is_deleted() {
+            statuses = statuses.without(Status::ClientTransferProhibited);
+        }
+        if let Some(status) = pending.or(transfer::prohibition(statuses).map(Status::as_str)) {
             return Err(status_prohibits(&variant, status).into());
         }
     }

@@ -4,6 +4,7 @@ use super::*;
 use crate::{
     bulk_jobs::undo_alpha_since,
     cases::{new_case, open_case},
+    idn_variants::{ascii, set_tables},
     pause::pause,
     refusals::{Case, domain_lifecycle::restore},
     registration_rules::decide,
@@ -352,4 +353,23 @@ fn a_name_whose_cancellation_ends_after_the_expiry_keeps_its_days_in_the_zone() 
         });
         assert_eq!(Vec::from_iter(announced), [day(375)]);
     }
+}
+
+#[test]
+fn the_client_lock_of_a_deleted_variant_keeps_no_name_in_redemption() {
+    let fixture = registry_with(policy_of(QUARANTINE));
+    set_tables(&fixture, "test", &["de"], |policy| {
+        policy.variants = registry::tld::VariantPolicy::Registrant
+    });
+    let [original, variant] = ["straße.test", "strasse.test"].map(ascii);
+    register(&fixture, &original);
+    register(&fixture, &variant);
+    fixture.done(&ALPHA, statuses(&variant, &["clientTransferProhibited"], &[]));
+    fixture.done(&ALPHA, delete(&original));
+    assert_eq!(fixture.refused(&BETA, take_over(&original)).reason(), "status_prohibits");
+
+    fixture.done(&ALPHA, delete(&variant));
+    fixture.done(&BETA, take_over(&original));
+    fixture.done(&BETA, restore(&variant, RestoreOp::Report));
+    assert_sound(&fixture);
 }
