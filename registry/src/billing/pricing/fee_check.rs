@@ -255,6 +255,7 @@ impl PricedDomain<'_> {
             Ok(years) => years,
             Err(error) => return Ok(refused(&error.to_string())),
         };
+        let period = Some(years).filter(|years| *years > 0);
 
         let token = match (self.client.token, service) {
             (Some(token), BillableService::Create | BillableService::Transfer) => {
@@ -284,7 +285,7 @@ impl PricedDomain<'_> {
                         None
                     }
                     Err(RuleError::Refused(no)) => {
-                        return Ok(CommandFee { years: Some(years), ..refused(&no.to_string()) });
+                        return Ok(CommandFee { years: period, ..refused(&no.to_string()) });
                     }
                     Err(stop) => return Err(stop),
                 }
@@ -303,7 +304,6 @@ impl PricedDomain<'_> {
             discount: token.as_ref().and_then(|token| token.terms.discount.as_ref()),
         };
 
-        let period = Some(years).filter(|years| *years > 0);
         match order.quote_in(view, self.currency) {
             Ok(quote) => {
                 let policy = &self.tld.policy;

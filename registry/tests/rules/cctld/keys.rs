@@ -373,3 +373,15 @@ fn the_client_lock_of_a_deleted_variant_keeps_no_name_in_redemption() {
     fixture.done(&BETA, restore(&variant, RestoreOp::Report));
     assert_sound(&fixture);
 }
+
+/// EPP's schema has no period of 0 years.
+#[test]
+fn the_check_of_a_flat_fee_names_no_period_even_with_a_wrong_token() {
+    let fixture = with_name("transfer_years = 0\ntransfer_flat_fee = true");
+    let token = Some(billing::TokenHash::new("unknown"));
+    let client = FeeClient { registrar: BETA.registrar().unwrap(), currency: None, token };
+    let query = FeeQuery { command: FeeCommand::Transfer, period: None, phase: None };
+    let fees = check_fees(&fixture.view(), &client, NAME, &[query]).unwrap();
+    assert!(!fees.is_complete());
+    assert_eq!(fees.fees[0].years, None);
+}
