@@ -3,6 +3,7 @@
 use super::{Domain, DomainStage, find, prohibited_actions::status_prohibits, write};
 use crate::{
     Actor, ContactId, DomainName, Refusal, Reply, RuleError, Timestamp,
+    cases::{self, CaseState, Category},
     contact::{self, Contact},
     engine::{
         journal::{JournalKey, JournalRow},
@@ -21,6 +22,8 @@ use storage::{Read, StorageError};
 pub const RECENT_CHANGE_DAYS: u16 = 14;
 /// How many recent changes of an object are examined. One with more counts as changed.
 const CHANGES_MAX: usize = 200;
+/// How many of a name's newest cases are examined.
+const CASES_MAX: usize = 200;
 
 /// The node that served the registrant's page issues it, after it has checked the link and generated the code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,6 +89,7 @@ fn prohibition(
     Ok(match domain.stage {
         // A registry lock counts while it is open, too.
         _ if registry_lock::by_name(db, name)?.is_some() => Some(Status::ServerTransferProhibited.as_str()),
+        _ if is_disputed(db, name, domain)? => Some(Status::ServerTransferProhibited.as_str()),
         _ if domain.pending_transfer().is_some() => Some("pendingTransfer"),
         DomainStage::PendingCreate(_) => Some("pendingCreate"),
         DomainStage::Redemption { deleted_by: super::DeletedBy::Operator, .. }
@@ -93,6 +97,20 @@ fn prohibition(
         | DomainStage::PendingDelete { .. } => Some("pendingDelete"),
         _ => None,
     })
+}
+
+/// A dispute counts without a measure too, because under the UDRP it is the registrar that locks the domain.
+fn is_disputed(db: &impl Read, name: &DomainName, domain: &Domain) -> Result<bool, StorageError> {
+    for number in cases::of_domain(db, name).take(CASES_MAX) {
+        if let Some(case) = cases::by_number(db, number?)?
+            && matches!(case.category, Category::Udrp | Category::Urs | Category::Dispute)
+            && case.state != CaseState::Closed
+            && case.domains.iter().any(|it| it.id == domain.id)
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 fn has_recent_change(

@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     bulk_jobs::undo_alpha_since,
-    cases::{new_case, open_case},
+    cases::{close, new_case, open_case},
     idn_variants::{ascii, set_tables},
     pause::pause,
     refusals::{Case, domain_lifecycle::restore},
@@ -384,4 +384,15 @@ fn the_check_of_a_flat_fee_names_no_period_even_with_a_wrong_token() {
     let fees = check_fees(&fixture.view(), &client, NAME, &[query]).unwrap();
     assert!(!fees.is_complete());
     assert_eq!(fees.fees[0].years, None);
+}
+
+#[test]
+fn an_open_dispute_prevents_a_code_without_a_lock_but_a_report_of_abuse_does_not() {
+    let fixture = with_name(QUARANTINE);
+    fixture.done(&staff(), open_case(new_case(Category::Udrp, &[NAME], None)));
+    assert_eq!(fixture.refused(&Actor::System, issue(&fixture, NAME)).reason(), "status_prohibits");
+
+    fixture.done(&staff(), close(1));
+    fixture.done(&staff(), open_case(new_case(Category::Spam, &[NAME], None)));
+    fixture.done(&Actor::System, issue(&fixture, NAME));
 }
