@@ -54,9 +54,11 @@ impl Policy {
             return Vec::new();
         }
         let buyer = Buyer::default();
-        let price = |command| self.pricing(*self.currencies.first()?, &buyer, at).total(STANDARD, command, 1);
-        let renewal = price(PricedCommand::Renew);
-        let mut restore = price(PricedCommand::Restore);
+        let price = |command, years| {
+            self.pricing(*self.currencies.first()?, &buyer, at).total(STANDARD, command, years)
+        };
+        let renewal = price(PricedCommand::Renew, 1);
+        let mut restore = price(PricedCommand::Restore, 1);
 
         let mut periods = Vec::new();
         if start == LifeStart::Expiry {
@@ -67,8 +69,11 @@ impl Policy {
             periods.push((LifeStage::OnHold, self.expired_hold_days, renewal));
         }
         if start != LifeStart::Deletion {
-            // The restore of an expired name also buys a year.
-            restore = restore.zip(renewal).map(|(fee, year)| Money { units: fee.units + year.units, ..fee });
+            // The restore of an expired name also buys each year that has begun.
+            let expired_days: u32 = periods.iter().map(|(_, days, _)| u32::from(*days)).sum();
+            let missing = price(PricedCommand::Renew, if expired_days < 365 { 1 } else { 2 });
+            restore =
+                restore.zip(missing).map(|(fee, years)| Money { units: fee.units + years.units, ..fee });
         }
         periods.push((LifeStage::Redemption, self.redemption_days, restore));
         periods.push((LifeStage::PendingDelete, self.pending_delete_days, None));

@@ -70,3 +70,16 @@ fn each_stage_begins_on_its_day_and_a_rescue_costs_what_it_says() {
     }
     test_support::assert_reached(seen.len() == LifeStage::ALL.len(), "every stage");
 }
+
+#[test]
+fn a_restore_more_than_a_year_after_the_expiry_buys_two_years() {
+    let policy = policy_of(
+        "at_expiry = 'hold'\nauto_renew_grace_days = 0\nexpired_zone_days = 30\nexpired_hold_days = 360",
+    );
+    let redemption = policy.life(LifeStart::Expiry, START)[2];
+    let fixture = registry_with(policy);
+    register(&fixture, NAME);
+    run_until(&fixture, day(365 + redemption.day));
+    fixture.done(&ALPHA, restore(NAME, RestoreOp::Report));
+    assert_eq!([redemption.cost.unwrap().units, paid(&fixture, &ALPHA) - 1000], [4000 + 2 * 800; 2]);
+}
