@@ -3,8 +3,12 @@
 use crate::{
     bulk_drafts_and_exports::confirm,
     harness::{Harness, assert_has, assert_lacks},
+    two_users::price,
 };
-use registry::tld::Policy;
+use registry::{
+    billing::{Price, PriceRow},
+    tld::Policy,
+};
 
 #[tokio::test]
 async fn a_new_tld_starts_from_an_example_and_shows_its_timeline() {
@@ -34,5 +38,25 @@ async fn a_registrar_cancels_a_domain_and_takes_that_back() {
         assert_has(&harness.get(user, path).await, &[&action]);
         confirm(&harness, user, &harness.post(user, &action, &[]).await).await;
         assert_eq!(harness.get(user, path).await.text.contains("has cancelled it"), is_cancelled);
+    }
+}
+
+#[tokio::test]
+async fn a_tld_lists_the_price_of_a_transfer_only_if_it_is_charged() {
+    for transfer_flat_fee in [false, true] {
+        let harness = Harness::new();
+        let row = PriceRow { transfer: Some(Price::Year(73_519)), ..price("standard", 1000) };
+        let policy = Policy {
+            currencies: vec![row.currency],
+            price: vec![row],
+            transfer_years: 0,
+            transfer_flat_fee,
+            ..Policy::default()
+        };
+        harness.create_tld("shop", policy);
+        let page = harness.get("administrator", "/zones/shop").await;
+        let (_, card) = page.text.split_once("id=\"prices-EUR").unwrap();
+        let (table, _) = card.split_once("</table>").unwrap();
+        assert_eq!(table.contains("735.19"), transfer_flat_fee, "{table}");
     }
 }

@@ -27,7 +27,10 @@ fn buyer(ctx: &RequestContext) -> Result<Buyer, PageError> {
 fn prices_at(policy: &Policy, buyer: &Buyer, currency: Currency, at: Timestamp) -> [Option<i64>; 4] {
     let phase = phase_at(&policy.phases, at).map(|phase| &*phase.phase);
     let pricing = PricingContext { rows: &policy.price, currency, buyer, phase, at };
-    PricedCommand::ALL.map(|command| pricing.total(STANDARD, command, 1).map(|money| money.units))
+    PricedCommand::ALL.map(|command| match command {
+        PricedCommand::Transfer if policy.transfer_years == 0 && !policy.transfer_flat_fee => Some(0),
+        _ => pricing.total(STANDARD, command, 1).map(|money| money.units),
+    })
 }
 
 /// When the user's standard prices change next.
