@@ -182,3 +182,18 @@ fn a_request_ends_with_a_transfer_and_their_number_is_limited() {
         Refusal::LinkInvalid
     );
 }
+
+#[test]
+fn a_registrant_gets_no_code_even_while_the_lock_is_open() {
+    let fixture = locked();
+    let mut policy = fixture.stored_tld("test").policy;
+    policy.registrant_page = true;
+    policy.registrant_authinfo = true;
+    fixture.operate(set_policy(&fixture, "test", policy));
+    let refusal = || fixture.refused(&Actor::System, crate::cctld::issue(&fixture, "a.test")).reason();
+    assert_eq!(refusal(), "status_prohibits");
+
+    fixture.done(&user(), request_lock("a.test", NewLockChange::Unlock { minutes: 60 }));
+    fixture.done(&Actor::System, respond(&fixture, "a.test", 0, true));
+    assert_eq!(refusal(), "status_prohibits");
+}

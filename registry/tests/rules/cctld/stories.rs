@@ -1,7 +1,7 @@
 //! Two years with each example policy. The dates are from the registries' published rules, and the prices are examples.
 //! Names are registered on 1 January 2026, so they expire on day 365, and after a renewal on day 730.
 
-use super::{keys::issue, *};
+use super::*;
 use crate::{refusals::domain_lifecycle::restore, registration_rules::decide};
 use registry::domain::RestoreOp;
 
