@@ -38,6 +38,12 @@ pub(crate) struct RowCounter {
 }
 
 impl RowCounter {
+    /// A counter, and the lines that it reports. Dropping them stops the work, also on a blocking thread.
+    pub(crate) fn with_lines() -> (RowCounter, Chunks) {
+        let (lines, chunks) = mpsc::channel(1);
+        (RowCounter { rows: AtomicUsize::new(0), lines: Some(lines) }, chunks)
+    }
+
     /// Fails once the client has left, so that the work ends.
     pub(crate) fn add(&self, rows: usize) -> Result<(), ApiError> {
         let Some(lines) = &self.lines else { return Ok(()) };
@@ -78,8 +84,7 @@ mod tests {
 
     #[test]
     fn rows_are_reported_until_the_client_leaves() {
-        let (lines, mut chunks) = mpsc::channel(1);
-        let counter = RowCounter { rows: AtomicUsize::new(0), lines: Some(lines) };
+        let (counter, mut chunks) = RowCounter::with_lines();
         counter.add(ROWS_PER_LINE - 1).unwrap();
         assert!(chunks.try_recv().is_err());
 

@@ -107,7 +107,8 @@ impl ShowDataSubject {
 
 impl Workflow for ShowDataSubject {
     async fn execute(self, context: &Context) -> Result<Vec<SubjectRecord>, ApiError> {
-        self.show(context, RowCounter::default()).await
+        let (counter, _stop_on_drop) = RowCounter::with_lines();
+        self.show(context, counter).await
     }
 }
 
@@ -120,7 +121,8 @@ impl Stream for StreamDataSubject {
 
 impl Mutation for EraseDataSubject {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        self.subject.erasure(context, RowCounter::default()).await
+        let (counter, _stop_on_drop) = RowCounter::with_lines();
+        self.subject.erasure(context, counter).await
     }
 }
 

@@ -31,7 +31,15 @@ const SEARCH_WAIT: Duration = Duration::from_secs(20);
 /// How long a search waits for its user's next request. Its subject and its result are personal data.
 const SEARCH_KEPT: Duration = Duration::from_secs(15 * 60);
 
-type Search<T> = JoinHandle<Result<T, ApiError>>;
+/// A running search. It stops when it is replaced or abandoned.
+pub struct Search<T>(JoinHandle<Result<T, ApiError>>);
+
+impl<T> Drop for Search<T> {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
 /// Each user's search that has outlasted its request, and until when it is kept.
 pub type Searches<T> = Arc<Mutex<HashMap<String, (ShowDataSubject, Search<T>, Instant)>>>;
 
@@ -155,12 +163,12 @@ async fn wait_for<T: Send + 'static>(
     user: &str,
     continues: bool,
     subject: ShowDataSubject,
-    start: impl FnOnce(ShowDataSubject) -> Search<T>,
+    start: impl FnOnce(ShowDataSubject) -> JoinHandle<Result<T, ApiError>>,
 ) -> Result<Option<Result<T, ApiError>>, PageError> {
     let lock = || searches.lock().unwrap_or_else(PoisonError::into_inner);
     let last = lock().remove(user).filter(|(last, ..)| continues && *last == subject);
-    let mut search = last.map_or_else(|| start(subject.clone()), |(_, search, _)| search);
-    let Ok(ended) = timeout(SEARCH_WAIT, &mut search).await else {
+    let mut search = last.map_or_else(|| Search(start(subject.clone())), |(_, search, _)| search);
+    let Ok(ended) = timeout(SEARCH_WAIT, &mut search.0).await else {
         let until = Instant::now() + SEARCH_KEPT;
         lock().insert(user.to_owned(), (subject, search, until));
         let searches = Arc::clone(searches);
@@ -310,6 +318,19 @@ pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_replaced_search_is_stopped() {
+        let searches = Searches::<u8>::default();
+        let mut tasks = Vec::new();
+        for _ in 0..2 {
+            let task = tokio::spawn(std::future::pending::<Result<u8, ApiError>>());
+            tasks.push(task.abort_handle());
+            let found = wait_for(&searches, "ada", false, ShowDataSubject::default(), |_| task).await;
+            assert!(matches!(found, Ok(None)));
+        }
+        assert!(tasks[0].is_finished() && !tasks[1].is_finished());
+    }
 
     #[tokio::test(start_paused = true)]
     async fn a_long_search_is_continued_only_by_its_user_and_for_its_subject() {
