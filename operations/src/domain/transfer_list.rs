@@ -100,6 +100,7 @@ fn read_table(table: TableReader<'_>) -> Result<Vec<TransferLine>, TransferListE
 
 fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferListError> {
     let mut all = Vec::new();
+    let mut table_separator = None;
     for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim)).skip(skipped)
     {
         if line.is_empty() || line.starts_with('#') {
@@ -110,6 +111,7 @@ fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferL
         let (name, rest) = line.split_at(end.ok_or(TransferListError::Unreadable(number))?);
         let name = name.trim_matches('"');
         if all.is_empty() && TITLES.iter().any(|title| same_word(title, name)) {
+            table_separator = wide_header_separator(line);
             continue;
         }
 
@@ -117,9 +119,18 @@ fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferL
             Some(cell) => unquoted(cell.trim()),
             None => rest.trim().to_owned(),
         };
+        // The header doesn't tell which of the cells is the code, and a wrong one would count as a guess.
+        if table_separator.is_some_and(|separator: char| code.contains(separator)) {
+            return Err(TransferListError::Unreadable(number));
+        }
         all.push(transfer_line(number, name, code)?);
     }
     Ok(all)
+}
+
+/// The separator of a header with more than two columns.
+fn wide_header_separator(header: &str) -> Option<char> {
+    [',', ';', '\t'].into_iter().find(|separator| header.matches(*separator).count() > 1)
 }
 
 fn unquoted(cell: &str) -> String {
@@ -139,6 +150,8 @@ mod tests {
             ("a.test ,aB", ",aB"),
             ("a.test, b.test", "b.test"),
             ("Domain,Code\na.test,aB,c", "aB,c"),
+            ("Domain,Secret\na.test,aB,c", "aB,c"),
+            ("Domain,Secret,Note\na.test,aB", "aB"),
             ("domainName,authInfo\na.test,aB", "aB"),
             ("Domain,Transfer code,Holder\na.test,aB,Ann", "aB"),
             ("Domain,Transfer code,\na.test,aB,", "aB"),
@@ -149,6 +162,13 @@ mod tests {
             let all = parse_transfer_list(line).unwrap();
             let read: Vec<_> = all.iter().map(|it| (it.name.as_str(), it.code.expose())).collect();
             assert_eq!(read, [("a.test", code)], "{line}");
+        }
+    }
+
+    #[test]
+    fn further_cells_never_become_part_of_a_code() {
+        for text in ["Domain,Secret,Holder\na.test,aB,Ann", "Domain;Token;Password\na.test;aB;cD"] {
+            assert_eq!(parse_transfer_list(text).unwrap_err(), TransferListError::Unreadable(2), "{text}");
         }
     }
 
