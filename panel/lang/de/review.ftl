@@ -102,3 +102,4 @@ batch-applied-for = { $n } von { $all } Domains beantragt. Über Anträge wird n
 batch-pending = { $n } von { $all } Domains angefordert und noch ausstehend.
 outcome-registered = registriert
 outcome-applied-for = beantragt
+approval-grant-job-hint = Die Aktion startet sofort und läuft im Hintergrund. Ihr Ergebnis nennt, was sie nicht ändern konnte.

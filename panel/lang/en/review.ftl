@@ -102,3 +102,4 @@ batch-applied-for = { $n } of { $all } domains applied for. Applications are dec
 batch-pending = { $n } of { $all } domains requested, and still waiting.
 outcome-registered = registered
 outcome-applied-for = applied for
+approval-grant-job-hint = The action starts immediately and runs in the background. Its result lists what it couldn’t change.

@@ -102,3 +102,4 @@ batch-applied-for = Domaines demandés : { $n } sur { $all }. Les demandes sont 
 batch-pending = Domaines encore en attente : { $n } sur { $all }.
 outcome-registered = enregistré
 outcome-applied-for = demandé
+approval-grant-job-hint = L’action démarre immédiatement et s’exécute en arrière-plan. Son résultat indique ce qu’elle n’a pas pu modifier.

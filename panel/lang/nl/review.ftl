@@ -102,3 +102,4 @@ batch-applied-for = { $n } van { $all } domeinen aangevraagd. Over aanvragen wor
 batch-pending = { $n } van { $all } domeinen ingediend en nog in afwachting.
 outcome-registered = geregistreerd
 outcome-applied-for = aangevraagd
+approval-grant-job-hint = De actie start direct en loopt op de achtergrond. Het resultaat toont wat niet kon worden gewijzigd.
