@@ -93,7 +93,7 @@ async fn staff_undo_a_selection_but_for_honest_and_unseen_changes() {
 
     assert_has(
         &harness.get("second", "/approvals/1").await,
-        &["a.thief.example.net", "left out", "From (UTC)"],
+        &["a.thief.example.net", "left out", "From (UTC)", "runs in the background"],
     );
     approve(&harness).await;
     assert_has(&harness.get(STAFF, "/bulk-actions/1").await, &["Running", "data-live"]);
@@ -139,6 +139,17 @@ async fn a_registrar_swaps_one_server_in_its_portfolio_and_undoes_that() {
     undo(&harness, USER, "/undo?bulk=1", &form, "honest").await;
     run_job(&harness, 2);
     assert!(NAMES.iter().all(|name| servers(&harness, name) == [KEPT, OLD]));
+}
+
+#[tokio::test]
+async fn removing_the_last_name_server_names_the_domains_that_stop_working() {
+    let harness = harness().await;
+    set_servers(&harness, "one.example", OLD).await;
+    let review = harness.post(USER, SERVER_FORM, &[("remove", OLD)]).await;
+    assert_has(&review, &["stop working for one.example."]);
+
+    confirm(&harness, USER, &review).await;
+    assert_has(&harness.get(USER, "/bulk-actions/1").await, &["− ns.old.example.net"]);
 }
 
 #[tokio::test]
