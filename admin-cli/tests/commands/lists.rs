@@ -85,6 +85,7 @@ async fn guessed_commands_work_or_name_the_right_one() {
     let node = start().await;
     let file = r#"zone = "shop"
         currencies = ["EUR"]
+        promotion = [{ name = "spring", from = 2028-03-01T00:00:00Z, until = 2028-04-01T00:00:00Z, percent = 25 }]
         price = [{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#;
     let PolicyPlanned::Plan(plan) = node.request::<PlanPolicy>(json!({"file": file, "lists": {}})).await
     else {
@@ -102,6 +103,8 @@ async fn guessed_commands_work_or_name_the_right_one() {
         assert_eq!(run_ok(&node, guess).await.out, run_ok(&node, released).await.out);
     }
     for (guess, status, expected) in [
+        ("promotion list", 0, "scheduled"),
+        ("promotion show shop spring", 0, "25 %"),
         ("price list --format csv", 0, "\nshop,1,EUR,standard,all,,,,12.00,9.50,9.50,60.00\n"),
         ("price show shop 1 --json", 0, r#""create": "12.00""#),
         ("price show shop 2", 1, "2 is not found"),

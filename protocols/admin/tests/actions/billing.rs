@@ -71,6 +71,9 @@ async fn bills_a_month_from_payment_to_invoice() {
     let shown: Vec<_> = closed.invoices.iter().map(|i| format!("{} {} {}", i.number, i.net, i.tax)).collect();
     assert_eq!(shown, ["2027-000001 10.00 EUR 2.10 EUR"]);
     assert_eq!(node.request::<ListInvoices>(json!({})).await, closed.invoices);
+    assert_eq!(node.request::<ListInvoices>(json!({"registrar": "alpha"})).await, closed.invoices);
+    node.create_registrars(&["other"]).await;
+    assert!(node.request::<ListInvoices>(json!({"registrar": "other"})).await.is_empty());
     let document = node.request::<ShowInvoice>(json!({"number": "2027-000001"})).await;
     assert!(document.xml.contains("<cbc:InvoiceTypeCode>380</cbc:InvoiceTypeCode>"), "{}", document.xml);
     assert_eq!(node.request::<ReconcileLedger>(json!({})).await, Vec::<String>::new());

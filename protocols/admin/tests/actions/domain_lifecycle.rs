@@ -3,7 +3,7 @@
 //! A step has a date, a command, the state after it, and what the balances gained or lost.
 
 use crate::support::{KEYS, Node};
-use operations::{ListAccounts, ReconcileLedger, SetAccount, ShowDomain};
+use operations::{ListAccounts, ListTransfers, ReconcileLedger, SetAccount, ShowDomain};
 use registry::{
     Actor, Command, Outcome, SvTrid, Timestamp,
     billing::Money,
@@ -75,6 +75,13 @@ pub async fn run_in_each_tld(node: &Node) {
                 }
             }
             assert_eq!(output.join(", "), expected, "{name}: {step}");
+
+            for filter in [json!({}), json!({"registrar": "alpha"}), json!({"registrar": "beta"})] {
+                let pending = node.request::<ListTransfers>(filter).await;
+                let is_listed =
+                    pending.iter().any(|it| it.name == name && it.from == "alpha" && it.to == "beta");
+                assert_eq!(is_listed, expected.contains("pendingTransfer"), "{name}: {step}");
+            }
         }
     }
     assert_eq!(node.request::<ReconcileLedger>(json!({})).await, [""; 0]);
