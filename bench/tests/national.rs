@@ -29,6 +29,7 @@ fn a_lopsided_registry_answers_rightly_and_a_second_run_repeats_no_step() {
         "{report}"
     );
     assert!(report["edge"]["queries"].as_u64() > Some(0), "{report}");
+    assert!(report["edge"]["snapshots"].as_u64() > Some(0), "{report}");
     assert_eq!(report["start_after_kill_s"].as_object().unwrap().len(), 2);
 
     let (report, log) = run();

@@ -73,7 +73,7 @@ impl Edge {
     /// Compares the edge's digest with the voter's, and removes the edge. Returns its figures.
     pub fn finish(mut self, site: &mut Site) -> Result<Value, Box<dyn Error>> {
         let started = Instant::now();
-        while !site.try_admin("cluster status --digest --json")?.0 {
+        while !has_equal_digest(site)? {
             self.program.ensure_running()?;
             ensure_equal("the digests are equal in time", started.elapsed() < CATCH_UP_TIMEOUT, true)?;
             sleep(POLL_INTERVAL);
@@ -95,6 +95,17 @@ impl Edge {
         fs::remove_dir_all(&self.folder)?;
         Ok(figures)
     }
+}
+
+/// `false` while the edge's digest is unknown. The command succeeds then too, because it insists only on voters.
+fn has_equal_digest(site: &mut Site) -> Result<bool, Box<dyn Error>> {
+    let (_, output) = site.try_admin("cluster status --digest --json")?;
+    let report: Value = serde_json::from_reader(output).unwrap_or_default();
+    let edge = report["members"].as_array().into_iter().flatten().find(|member| member["id"] == NODE);
+    let digests = edge.and_then(|edge| edge["digest"].as_str()).zip(report["majority"].as_str());
+    let Some((found, expected)) = digests else { return Ok(false) };
+    ensure_equal("the edge's digest", found, expected)?;
+    Ok(true)
 }
 
 /// The edge gets a folder and a file of its own, because `dev` would refuse a file with another node.

@@ -130,6 +130,9 @@ impl Settings {
         let mut start = None;
         match name {
             "renewals" => {
+                if self.edge_memory_mib.is_some() {
+                    site = site.purge_log()?;
+                }
                 site.begin_step()?;
                 edge =
                     self.edge_memory_mib.map(|memory_mib| Edge::join(&mut site, memory_mib)).transpose()?;

@@ -25,6 +25,9 @@ use tests::epp_session::Session;
 const START: &str = "2027-03-01T12:00:00Z";
 /// How often a command's memory is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
+const PURGE_TIMEOUT: Duration = Duration::from_secs(300);
+const KEEP_LOG: &str = "log_keep_mib = 1024";
+const KEEP_NO_LOG: &str = "log_keep_mib = 0";
 
 pub struct Site {
     pub dev: DevCluster,
@@ -72,6 +75,27 @@ impl Site {
         let path = folder.join("cluster.toml");
         fs::write(&path, edit(fs::read_to_string(&path)?))?;
         Site::start(folder, port_offset, self.population)
+    }
+
+    /// Makes sure that the log has lost its beginning. Otherwise a new node would replay it, and get no snapshot.
+    pub fn purge_log(self) -> Result<Site, Box<dyn Error>> {
+        if self.is_log_purged()? {
+            return Ok(self);
+        }
+
+        let site = self.restart(|config| config.replace(KEEP_LOG, KEEP_NO_LOG))?;
+        let started = Instant::now();
+        while !site.is_log_purged()? {
+            super::ensure_equal("the log is purged in time", started.elapsed() < PURGE_TIMEOUT, true)?;
+            sleep(POLL_INTERVAL);
+        }
+        site.restart(|config| config.replace(KEEP_NO_LOG, KEEP_LOG))
+    }
+
+    fn is_log_purged(&self) -> Result<bool, Box<dyn Error>> {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        let purged = runtime.block_on(self.dev.endpoints.metric("namingo_raft_purged_index"))?;
+        Ok(purged.iter().any(|index| *index > 0.0))
     }
 
     /// Kills the node and starts it. Also returns the time from that start until it is ready.
