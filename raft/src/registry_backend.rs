@@ -33,6 +33,8 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(3);
 const RETRY: Duration = Duration::from_millis(20);
 /// The longest pause while the leader is overloaded. It doubles each time.
 const RETRY_MAX: Duration = Duration::from_millis(320);
+/// How long a tick waits for a flush. It is short, because nodes are ready only while entries come.
+const TICK_PAUSE_MAX: Duration = Duration::from_millis(500);
 /// The leader rejects commands from nodes whose clock differs by more than this.
 const CLOCK_MAX_MS: i64 = 10_000;
 /// How long the largest command travels at the lowest rate.
@@ -299,6 +301,14 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         }
     }
 
+    /// Keeps scheduled tasks in step with the flushes, so that a start after a crash has few to repeat.
+    async fn pace_tasks(&self) {
+        let until = C::now() + TICK_PAUSE_MAX;
+        while self.node.store.should_tasks_wait() && C::now() < until {
+            C::sleep(RETRY).await;
+        }
+    }
+
     /// Adds the time to a command and proposes it, if this node leads.
     pub(crate) async fn propose(
         &self,
@@ -314,6 +324,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             return SubmitResponse::ClockOff { by_ms };
         }
 
+        if matches!(command.command, Command::Tick { .. }) {
+            self.pace_tasks().await;
+        }
         let is_full = || {
             self.node.store.pressure() != WritePressure::Free
                 || self.eligibility.log_is_behind()

@@ -131,6 +131,7 @@ impl<C: TypeConfig> StateMachine<C> {
             self.progress.reached(last.index);
         }
 
+        self.store.count_tasks(outcomes.iter().flatten().map(task_count).sum());
         if self.store.should_freeze() {
             self.store.freeze();
         }
@@ -164,6 +165,10 @@ impl<C: TypeConfig> StateMachine<C> {
             snapshot: SnapshotHandle::Flushed(Arc::new(snapshot)),
         })
     }
+}
+
+fn task_count(outcome: &Outcome) -> usize {
+    if let Outcome::Done(Reply::Ticked { done, .. }) = outcome { *done as usize } else { 0 }
 }
 
 /// A registrar's command writes a few rows. One entry of the scheduler, an import or a bulk job writes thousands, and a

@@ -30,6 +30,25 @@ fn handles_are_send_and_sync() {
 }
 
 #[test]
+fn many_tasks_freeze_a_memtable_and_then_wait_for_its_flush() {
+    let store = open(&SimDisk::new(), StoreOptions { freeze_tasks: 10, ..options() }).unwrap();
+    store.begin().commit(1, Arc::default());
+    store.count_tasks(9);
+    assert!(!store.should_freeze());
+    store.count_tasks(1);
+    assert!(store.should_freeze() && store.freeze());
+    assert!(!store.should_tasks_wait());
+
+    store.begin().commit(2, Arc::default());
+    store.count_tasks(10);
+    assert!(store.should_tasks_wait());
+    assert_eq!(store.pressure(), WritePressure::Free);
+
+    store.flush(Some(u64::MAX)).unwrap();
+    assert!(!store.should_tasks_wait() && store.should_freeze());
+}
+
+#[test]
 fn freeze_by_rows_bytes_and_age() {
     let now = Arc::new(AtomicU64::new(0));
     let clock = now.clone();
