@@ -429,20 +429,40 @@ pub fn rebuild(tx: &mut Tx) -> Result<usize, StorageError> {
 }
 
 /// The commands whose outcomes are remembered now, newest first. The search ends at the first row that is too old: no
-/// remembered command can be before it. After a mass renewal it passes millions of rows, so it decodes little of each.
+/// remembered command can be before it. A mass renewal leaves millions of rows, so it skips the entries of ticks.
 fn tail(db: &impl Read) -> Result<Vec<(SvTrid, Timestamp, JournalKey)>, StorageError> {
     let now = Timestamp(db.header().state_time);
     let mut found = Vec::new();
-    for item in db.first_fields_rev(&JOURNAL, ..) {
-        let (key, row): (JournalKey, JournalRowStart) = item?;
+    let rows_before = |end: JournalKey| db.first_fields_rev::<_, _, JournalRowStart>(&JOURNAL, ..end);
+    let mut rows = rows_before((u64::MAX, u16::MAX));
+    let mut previous_index = None;
+    while let Some(item) = rows.next() {
+        let (key, row) = item?;
         if row.at.plus_ms(EXPIRES_MS + OUTCOME_RETENTION_MS) < now {
             break;
         }
         if row.due.is_none() && is_remembered(row.issued, now) {
             found.push((row.svtrid, row.issued, key));
         }
+
+        let (index, step) = key;
+        let ends_entry = previous_index.replace(index) != Some(index);
+        if ends_entry && row.due.is_some() && step >= SKIPPED_ROWS_MIN && has_only_tasks(db, index)? {
+            rows = rows_before((index, 0));
+        }
     }
     Ok(found)
+}
+
+/// Fewer rows are read faster than they are skipped.
+const SKIPPED_ROWS_MIN: u16 = 32;
+
+/// Whether an entry that ends with a task's row certainly has no command's row. Rows follow that of a command only in a
+/// sandbox and in a bulk step, and only the pauses after an outage precede that of a bulk step.
+fn has_only_tasks(db: &impl Read, index: u64) -> Result<bool, StorageError> {
+    let key: JournalKey = (index, 0);
+    let Some(first) = db.get(&JOURNAL, &key)? else { return Ok(false) };
+    Ok(first.due.is_some() && &*first.command != "outage_pause" && !crate::sandbox::is_sandbox(db)?)
 }
 
 /// The result of a search.

@@ -185,6 +185,24 @@ fn restart_rebuilds_remembered_outcomes() {
     verify_digest(&fixture.view()).unwrap();
 }
 
+#[test]
+fn a_start_finds_commands_between_long_ticks() {
+    let disk = SimDisk::new();
+    let fixture = bootstrapped_on(&disk);
+    for n in 0..100 {
+        fixture.done(&ALPHA, create(domain(&format!("old{n}.example"))));
+    }
+    fixture.advance(370 * DAY);
+    for name in ["a.example", "b.example"] {
+        fixture.done(&ALPHA, create(domain(name)));
+        let before = journalled(&fixture);
+        while journalled(&fixture) < before + 40 {
+            assert!(fixture.tick(50).0 > 0);
+        }
+    }
+    assert_eq!(remembered(&restart(fixture, &disk)), 2);
+}
+
 /// Rows of overdue tasks have effective times long ago. They must not end the search for recent commands.
 #[test]
 fn a_start_finds_commands_behind_overdue_work() {
