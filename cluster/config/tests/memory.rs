@@ -47,6 +47,12 @@ fn an_edge_of_512_mib_has_fingerprints_for_five_million_names() {
 }
 
 #[test]
+fn a_low_limit_for_one_client_stays() {
+    let file = parse(&format!("{VOTER}\nmemory_mib = 256\n[limits.epp]\nconnections_per_source = 10"));
+    assert_eq!(file.unwrap().memory_budget(2).limits.epp.service.connections_per_source, 10);
+}
+
+#[test]
 fn only_a_machine_that_is_too_small_gets_a_figure() {
     let file = parse(EDGE).unwrap();
     let figures = [8192, 1024, 200].map(|machine_mib| file.memory_mib_for(2, machine_mib));

@@ -22,6 +22,8 @@ const ROW_CACHES: u64 = 5;
 const OUTCOMES_BYTES: u64 = 512 * MIB;
 /// With TLS and full buffers.
 const CONNECTION_BYTES: u64 = 46 << 10;
+/// A client's limit shrinks with the service's, but not below this: a registrar needs several sessions.
+const PER_SOURCE_MIN: u32 = 16;
 /// The page cache shrinks first, down to this fraction of the memory. The operating system caches the file too.
 const PAGE_CACHE_DIVISOR: u64 = 16;
 
@@ -125,7 +127,9 @@ impl MemoryBudget {
         epp.frames_mib = scale_count(epp.frames_mib);
         for service in [&mut epp.service, whois, das, rdap] {
             service.connections = scale_count(service.connections);
-            service.connections_per_source = scale_count(service.connections_per_source);
+            let per_source = service.connections_per_source;
+            let floor = per_source.min(PER_SOURCE_MIN).min(service.connections);
+            service.connections_per_source = scale_count(per_source).max(floor);
         }
         self
     }
