@@ -127,6 +127,7 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
                 }
                 let row = writer.next_key();
                 writer.write_command(tx, request, subject, outcome.clone(), events)?;
+                // `journal::has_only_tasks` must know whatever writes rows after a command's.
                 crate::sandbox::follow_command(tx, &mut writer, row)?;
                 if let (Command::BulkStep(step), Outcome::Done(_)) = (command, &outcome) {
                     crate::bulk::run_step(tx, &mut writer, step)?;
