@@ -298,6 +298,7 @@ impl ContactUpdate {
                         until: ctx.at.plus_ms(i64::from(hours) * HOUR_MS),
                         cltrid: self.cltrid.clone(),
                         svtrid: ctx.svtrid,
+                        index: if crate::Feature::CompleteFreeze.is_on(ctx)? { ctx.row.0 } else { 0 },
                     },
                 }));
                 Claims::only(Claim::Email)

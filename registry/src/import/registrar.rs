@@ -64,6 +64,7 @@ impl ImportedRegistrar {
             billing: BillingProfile::default(),
             attests: false,
             status_tolerance: false,
+            freeze_index: None,
             row: ctx.row,
         };
 

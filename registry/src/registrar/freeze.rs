@@ -66,14 +66,29 @@ pub(crate) fn is_stopped_by_freeze(db: &impl Read, registrar: RegistrarId) -> Re
 }
 
 /// # Errors
-/// [`Refusal::Frozen`], if [`is_stopped_by_freeze`].
-pub(crate) fn ensure_confirmable(db: &impl Read, registrar: Option<RegistrarId>) -> Result<(), RuleError> {
-    match registrar {
-        Some(id) if is_stopped_by_freeze(db, id)? => {
-            Err(Refusal::Frozen { registrar: handle_of(db, id)? }.into())
-        }
-        _ => Ok(()),
+/// [`Refusal::Frozen`].
+pub(crate) fn ensure_not_stopped_by_freeze(db: &impl Read, registrar: RegistrarId) -> Result<(), RuleError> {
+    if is_stopped_by_freeze(db, registrar)? {
+        return Err(Refusal::Frozen { registrar: handle_of(db, registrar)? }.into());
     }
+    Ok(())
+}
+
+/// Checks a request that was made at the log index `requested`.
+///
+/// # Errors
+/// [`Refusal::Frozen`], if [`is_stopped_by_freeze`]. [`Refusal::LinkInvalid`], if a freeze has followed the request.
+pub(crate) fn ensure_confirmable(
+    db: &impl Read,
+    registrar: Option<RegistrarId>,
+    requested: u64,
+) -> Result<(), RuleError> {
+    let Some(id) = registrar else { return Ok(()) };
+    ensure_not_stopped_by_freeze(db, id)?;
+    if by_id(db, id)?.and_then(|found| found.freeze_index).is_some_and(|freeze| requested <= freeze) {
+        return Err(Refusal::LinkInvalid.into());
+    }
+    Ok(())
 }
 
 impl Rule for RegistrarFreeze {
@@ -94,6 +109,9 @@ impl Rule for RegistrarFreeze {
         let note = earlier.filter(|_| self.note.is_empty()).map_or(&self.note, |it| &it.note).clone();
         let suspended = Some(Suspension { since, note, is_freeze: true });
         let mut new = Registrar { suspended, updated: Some(ctx.at), ..old.clone() };
+        if !old.is_frozen() && Feature::CompleteFreeze.is_on(ctx)? {
+            new.freeze_index = Some(ctx.row.0);
+        }
         write(ctx, id, Some(&old), &mut new)?;
         if Feature::CompleteFreeze.is_on(ctx)? {
             auth::end_sessions_of_registrar(ctx, id)?;
@@ -122,6 +140,10 @@ impl Rule for RegistrarUnfreeze {
 
         let password = self.password.as_ref().unwrap_or(&old.password).clone();
         let mut new = Registrar { suspended: None, password, updated: Some(ctx.at), ..old.clone() };
+        if old.freeze_index.is_none() && Feature::CompleteFreeze.is_on(ctx)? {
+            // A freeze from before feature level 6 has left no index, but is no later than the last change.
+            new.freeze_index = Some(old.row.0);
+        }
         write(ctx, id, Some(&old), &mut new)?;
         if self.password.is_some() {
             api_token::revoke_all(ctx, id)?;

@@ -83,7 +83,7 @@ impl Rule for RegistryLockAct {
                 let pending = new.request.take().filter(|it| is_valid && it.number == *request);
                 let mut pending = pending.ok_or(Refusal::LinkInvalid)?;
                 if *confirms {
-                    crate::registrar::ensure_confirmable(ctx, pending.by.registrar())?;
+                    crate::registrar::ensure_confirmable(ctx, pending.by.registrar(), pending.number)?;
                 }
 
                 // A contact who confirms twice must count only once.
@@ -105,6 +105,7 @@ impl Rule for RegistryLockAct {
                 crate::auth::ensure_not_program(ctx, ctx.by)?;
                 let pending = new.request.take().filter(|it| it.number == *request);
                 let pending = pending.ok_or_else(|| self.refuse("this request no longer waits"))?;
+                crate::registrar::ensure_confirmable(ctx, pending.by.registrar(), pending.number)?;
                 // a node's owner has no name, so nobody could tell whether it is a second user
                 if pending
                     .by

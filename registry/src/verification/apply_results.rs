@@ -189,7 +189,8 @@ impl Rule for RegistrantResponse {
         let mut new = old.clone();
         match self.answer {
             LinkResponse::Confirm if is_pending => {
-                crate::registrar::ensure_confirmable(ctx, Some(old.sponsor))?;
+                let requested = old.pending_email.as_ref().map_or(0, |change| change.index);
+                crate::registrar::ensure_confirmable(ctx, Some(old.sponsor), requested)?;
                 new.end_email_change(ctx, true);
             }
             LinkResponse::Deny if is_pending => new.end_email_change(ctx, false),

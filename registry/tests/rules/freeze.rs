@@ -235,3 +235,30 @@ fn no_session_returns_when_a_freeze_from_before_the_upgrade_is_lifted() {
     fixture.operate(unfreeze("alpha", false));
     assert!(auth::sessions(&fixture.view(), "eve").unwrap().is_empty());
 }
+
+#[test]
+fn a_lock_request_from_before_a_freeze_is_never_confirmed() {
+    for (frozen_at, lifted_at) in [(5, 5), (5, 6), (6, 6)] {
+        let fixture = Fixture::at_level(frozen_at);
+        fixture.operate(add("olga", Role::Owner));
+        let ask = |name: &str| {
+            fixture.done(&ALPHA, create(domain(name)));
+            fixture.done(&registrar_user("olga"), request_lock(name, NewLockChange::Lock(people(1))));
+        };
+        ask("a.example");
+        fixture.operate(freeze("alpha"));
+        if lifted_at > frozen_at {
+            fixture.operate(raise_level(lifted_at));
+        }
+        fixture.operate(unfreeze("alpha", false));
+
+        let confirmation = respond(&fixture, "a.example", 0, true);
+        if lifted_at == 5 {
+            fixture.done(&Actor::System, confirmation);
+        } else {
+            assert_eq!(fixture.refused(&Actor::System, confirmation), Refusal::LinkInvalid);
+        }
+        ask("b.example");
+        fixture.done(&Actor::System, respond(&fixture, "b.example", 0, true));
+    }
+}

@@ -84,7 +84,10 @@ impl Rule for UserLinkUse {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_node(ctx)?;
         let old = active_user(ctx, &self.name, ctx.at)?.ok_or(Refusal::LinkInvalid)?;
-        crate::registrar::ensure_confirmable(ctx, old.registrar)?;
+        // A user outlasts a freeze, and so do the user's links.
+        if let Some(id) = old.registrar {
+            crate::registrar::ensure_not_stopped_by_freeze(ctx, id)?;
+        }
 
         let mut user = old.clone();
         let mut sign_in = load(ctx, &self.name)?;
