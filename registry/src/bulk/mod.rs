@@ -118,6 +118,9 @@ pub struct BulkJob {
     pub total: Option<u64>,
     #[serde(with = "storage::Since::<6>")]
     pub is_cancelled: bool,
+    /// The log index at which it reached the hosts. `None`: not yet, or before feature level 6.
+    #[serde(with = "storage::Since::<6>")]
+    pub hosts_index: Option<u64>,
 }
 
 impl Record for BulkJob {}
@@ -126,6 +129,11 @@ impl BulkJob {
     /// The second user, if one had to approve it.
     pub fn approver(&self, db: &impl Read) -> Result<Option<Actor>, StorageError> {
         Ok(db.get(&JOURNAL, &self.row)?.and_then(|row| row.approver))
+    }
+
+    fn has_reached_hosts(&self) -> bool {
+        let is_complete = self.finished.is_some() && !self.is_cancelled;
+        is_complete || self.cursor.as_ref().is_some_and(|last| last.field >= BulkField::Host)
     }
 
     /// Its key among the running jobs. Those of staff have no registrar.

@@ -156,6 +156,7 @@ impl Rule for BulkStart {
             left: 0,
             total: None,
             is_cancelled: false,
+            hosts_index: None,
         };
         ctx.insert(&BULK_JOB, &number, &job)?;
         ctx.add(&BULK_RUNNING, &(owner, number))?;

@@ -3,7 +3,7 @@
 
 use super::{BulkKind, BulkPosition, BulkResult, BulkStart, LeftReason, by_number, unfinished};
 use crate::{
-    Actor, Command, Outcome, Refusal, Reply, RuleError, billing,
+    Actor, Command, Feature, Outcome, Refusal, Reply, RuleError, billing,
     engine::{
         apply::{self, Attempt},
         conditional::current_row,
@@ -155,6 +155,9 @@ pub(crate) fn run_step(tx: &mut Tx, writer: &mut JournalWriter, step: &BulkStep)
         {
             tx.remove_key(&BULK_RUNNING, &key)?;
         }
+    }
+    if job.has_reached_hosts() && !old.has_reached_hosts() && Feature::ConvergingUndo.is_on(&*tx)? {
+        job.hosts_index = Some(tx.header().index);
     }
     tx.replace(&BULK_JOB, &step.job, &old, &job)?;
     tx.keep();

@@ -3,7 +3,7 @@
 use crate::{
     Actor,
     audit::{history::ObjectChange, selection::ChangeSelection},
-    bulk::{BulkField, BulkStart, BulkWork, plan::Group},
+    bulk::{BulkStart, BulkWork, plan::Group},
     engine::{journal::JournalKey, tables::BULK_JOB},
 };
 use std::collections::BTreeMap;
@@ -15,7 +15,7 @@ pub(in crate::bulk) struct UndoScope {
     pub(super) selection: ChangeSelection,
     excluded_groups: Vec<u64>,
     excluded_names: Vec<String>,
-    /// Whether it has got past the hosts and contacts. A job that was cancelled before may have had a wrong selection.
+    /// Whether it had reached the hosts at the review. A job that was cancelled before may have had a wrong selection.
     pub(super) has_run: bool,
 }
 
@@ -68,8 +68,8 @@ impl UndoScopes {
             if job.row.0 > order.reviewed {
                 scopes.later.push(number);
             } else if order.is_converging {
-                let is_complete = job.finished.is_some() && !job.is_cancelled;
-                let has_run = is_complete || job.cursor.is_some_and(|last| last.field >= BulkField::Host);
+                let has_run =
+                    job.has_reached_hosts() && job.hosts_index.is_none_or(|index| index <= order.reviewed);
                 scopes.first_row = scopes.first_row.min(scope.selection.first_key(view)?);
                 scopes.earlier.insert(number, UndoScope { has_run, ..scope });
             }

@@ -159,3 +159,22 @@ fn a_rejected_transfer_and_a_cleared_authinfo_are_listed() {
 
     assert_eq!(undo_twice(&fixture), ["a.test transfer transfer_ended", "b.test authinfo authinfo_cleared"]);
 }
+
+#[test]
+fn an_undo_gains_nothing_from_a_job_that_was_running_at_its_review() {
+    let fixture = registry();
+    let from_now = || ChangeSelection { since: Some(fixture.now()), ..ChangeSelection::default() };
+    for name in ["a.test", "b.test"] {
+        fixture.done(&ALPHA, edit_domain(name, |it| it.registrant = Some("tec-1".into())));
+    }
+    let updates = undo_of(ChangeSelection { last_index: Some(fixture.view().header().index), ..from_now() });
+    fixture.advance(SECOND);
+    fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "reg-1".into() }));
+    fixture.done(&staff(), start(order(&fixture, undo_of(from_now()))));
+
+    let reviewed = order(&fixture, updates.clone());
+    let items = review(&fixture, &staff(), &reviewed).items;
+    finish(&fixture, 1);
+    assert_eq!(review(&fixture, &staff(), &reviewed).items, items);
+    assert_ne!(review(&fixture, &staff(), &order(&fixture, updates)).items, items, "a new review has more");
+}
