@@ -10,8 +10,11 @@ use registry::{
         mass_changes::{self, AlarmKind, FLOOR, MassChangeClose},
         selection::ChangeSelection,
     },
-    domain::{DomainAddRem, DomainUpdate, SecDns, SecDnsUpdate},
-    engine::{event::Event, tables::JOURNAL},
+    domain::{DomainAddRem, DomainCreate, DomainUpdate, SecDns, SecDnsUpdate},
+    engine::{
+        event::Event,
+        tables::{DELEGATION_CHANGES, JOURNAL},
+    },
     mail::MailNoticeKind,
 };
 use storage::{Read, View};
@@ -207,4 +210,27 @@ fn an_alarm_is_open_until_staff_close_it_and_a_later_burst_raises_another() {
 
     (FLOOR + 1..3 * FLOOR).for_each(|n| drop(fixture.done(&ALPHA, redirect(n))));
     assert_eq!((alarms(&fixture), open_counts(&fixture)), (2, vec![(AlarmKind::Servers, 2 * FLOOR)]));
+}
+
+#[test]
+fn a_burst_of_another_kind_is_reported_during_an_alarm() {
+    for (level, expected) in [(5, 1), (6, 2)] {
+        let fixture = with_names(Fixture::at_level(level), 60);
+        (0..60).for_each(|n| drop(fixture.done(&ALPHA, redirect(n))));
+        fixture.advance(10 * MINUTE_MS);
+        for n in 0..60 {
+            fixture.done(&ALPHA, edit_domain(&label(n), |it| it.authinfo = Some(strong())));
+        }
+        assert_eq!((alarms(&fixture), open_counts(&fixture).len()), (expected, expected));
+    }
+}
+
+#[test]
+fn a_transfer_request_writes_no_count_at_an_earlier_level() {
+    for (level, rows) in [(5, 0), (6, 1)] {
+        let fixture = Fixture::at_level(level);
+        fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
+        fixture.done(&BETA, request_transfer("a.example"));
+        assert_eq!(fixture.view().range(&DELEGATION_CHANGES, ..).count(), rows);
+    }
 }

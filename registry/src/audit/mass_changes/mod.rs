@@ -73,6 +73,9 @@ pub struct MassChange {
     is_lasting: bool,
     #[serde(with = "storage::Since::<6>")]
     pub closed: Option<Timestamp>,
+    /// Like `last`, for each kind. Empty before feature level 6.
+    #[serde(with = "storage::Since::<6>")]
+    bursts: BTreeMap<AlarmKind, Timestamp>,
 }
 
 impl MassChange {
@@ -94,6 +97,15 @@ impl MassChange {
         [(AlarmKind::Servers, self.delegations)].into_iter().chain(others).filter(|(_, count)| *count > 0)
     }
 
+    /// Notes a change above the limit of its kind. Returns whether it is the first for an hour.
+    fn note_excess(&mut self, kind: AlarmKind, at: Timestamp) -> bool {
+        if self.bursts.is_empty() {
+            // Only servers raised an alarm before feature level 6.
+            self.bursts.insert(AlarmKind::Servers, self.last);
+        }
+        self.bursts.insert(kind, at).is_none_or(|last| last.plus_ms(HOUR_MS) <= at)
+    }
+
     fn count_mut(&mut self, kind: AlarmKind) -> &mut u32 {
         match kind {
             AlarmKind::Servers => &mut self.delegations,
@@ -103,7 +115,7 @@ impl MassChange {
 }
 
 impl DelegationChanges {
-    /// If these changes begin an alarm, returns the time of its first change and their number.
+    /// If these changes begin a burst of their kind, returns the time of its alarm and their number.
     fn add(
         &mut self,
         at: Timestamp,
@@ -119,10 +131,10 @@ impl DelegationChanges {
         if let Some(ongoing) = self.alarms.last_mut().filter(|it| it.closed.is_none() && it.is_ongoing(at)) {
             let sum = ongoing.count_mut(kind);
             *sum = sum.saturating_add(count);
-            if excess.is_some() {
-                ongoing.last = at;
-            }
-            return None;
+            let (_, in_hour) = excess?;
+            let is_new_burst = is_lasting && ongoing.note_excess(kind, at);
+            ongoing.last = at;
+            return is_new_burst.then_some((ongoing.since, in_hour));
         }
 
         let (since, in_hour) = excess?;
@@ -131,22 +143,28 @@ impl DelegationChanges {
         }
         let mut alarm = MassChange { since, last: at, is_lasting, ..MassChange::default() };
         *alarm.count_mut(kind) = in_hour;
+        if is_lasting {
+            alarm.bursts.insert(kind, at);
+        }
         self.alarms.push(alarm);
         excess
     }
 }
 
-/// Counts what a registrar's row did. Returns the events that raise the alarm, if this row begins one.
+/// Counts what a registrar's row did. Returns the events that raise the alarm, if this row begins a burst.
 pub(crate) fn count_row(tx: &mut Tx, row: &JournalRow) -> Result<Vec<Event>, StorageError> {
     let mut events = Vec::new();
     for (id, counts) in count::of_row(&*tx, row)? {
         let is_lasting = Feature::MassChangeIncidents.is_on(&*tx)?;
         let old = tx.get(&DELEGATION_CHANGES, &id)?;
         let mut new = old.clone().unwrap_or_default();
+        // One mail is enough for a row that begins bursts of several kinds.
+        let mut burst = None;
         for (kind, count) in counts {
-            if let Some((since, changes)) = new.add(row.at, kind, count, is_lasting) {
-                events.extend(alarm_events(&*tx, id, since, changes)?);
-            }
+            burst = burst.or(new.add(row.at, kind, count, is_lasting));
+        }
+        if let Some((since, changes)) = burst {
+            events.extend(alarm_events(&*tx, id, since, changes)?);
         }
         match &old {
             Some(old) => tx.replace(&DELEGATION_CHANGES, &id, old, &new)?,
@@ -166,7 +184,7 @@ fn alarm_events(
     let alert = StaffAlert::MassChange { registrar: found.handle, since, delegations: changes };
     let mut events = vec![Event::StaffAlert(Box::new(alert))];
     if found.profile.email.is_some() {
-        // It must not wait for the address's quota. There is at most one in an hour, unless staff close one.
+        // It must not wait for the address's quota. Each kind has at most one in an hour, unless staff close one.
         let notice = MailNotice::new(MailRecipient::Registrar { id }, MailNoticeKind::MassChange { since });
         events.push(Event::Mail(Box::new(Mail {
             address: ValueHash::of_registrar(id),
