@@ -71,6 +71,9 @@ impl Field {
     /// The name of the field with a list of authInfo codes. Neither a page nor the browser may show it again.
     pub const SECRET_LIST: &str = "codes";
 
+    /// The name of the buttons that send a form in order to show another page of it.
+    pub const PAGE: &str = "to-page";
+
     pub fn new(name: &'static str, label: String, value: impl Into<String>) -> Field {
         Field {
             name,
@@ -218,9 +221,11 @@ impl Form {
         Form { destructive, ..self }
     }
 
-    /// Enter presses a form's first button, which must not be that of a picker's search.
-    fn has_picker(&self) -> bool {
-        self.fields.iter().any(|field| matches!(field.kind, FieldKind::Picker { .. }))
+    /// Enter presses a form's first button, which must not be that of a picker's search or of another page.
+    fn needs_default_button(&self) -> bool {
+        self.fields
+            .iter()
+            .any(|field| matches!(field.kind, FieldKind::Picker { .. }) || field.name == Field::PAGE)
     }
 
     fn has_file(&self) -> bool {

@@ -9,7 +9,8 @@ use registry::{
     audit::history::ObjectKind,
     auth::{Role, STEP_UP_MS},
     bulk::{BulkAction, BulkField, BulkItem, BulkPosition, BulkRunner, BulkStep, LeftReason},
-    host,
+    domain::{DomainUpdate, NameServers},
+    host::{self, HostCreate},
 };
 
 const USER: &str = "alpha-engineer";
@@ -258,4 +259,42 @@ async fn the_result_file_is_streamed_with_all_rows() {
     assert!(!file.headers.contains_key("content-length"), "it was built before it was sent");
     let listed = file.text.lines().skip(1).map(|line| line.split(',').next().unwrap());
     assert!(listed.eq((0..count).map(name)), "{} lines", file.text.lines().count());
+}
+
+#[tokio::test]
+async fn groups_stay_excluded_while_staff_page_through_more_than_a_thousand() {
+    let harness = harness().await;
+    let url = format!("/undo?registrar=alpha&since={}&change=name_servers", harness.now());
+    let alpha = Actor::Registrar(harness.domain("one.example").sponsor);
+    let mut old = OLD.to_owned();
+    for n in 0..1010 {
+        let new = format!("ns{n}.thief.example.net");
+        let create = HostCreate { name: new.clone(), addresses: Vec::new(), sponsor: None };
+        harness.run_ok(&alpha, Command::HostCreate(Box::new(create)));
+        let mut update = DomainUpdate { name: "one.example".into(), ..DomainUpdate::default() };
+        update.rem.hosts = NameServers::Objects(vec![old]);
+        update.add.hosts = NameServers::Objects(vec![new.clone()]);
+        harness.run_ok(&alpha, Command::DomainUpdate(Box::new(update)));
+        old = new;
+    }
+
+    let without_first_group = async |url: &str, page: &TestResponse, last: (&str, &str)| {
+        let reviewed = hidden_field(page, "reviewed");
+        let excluded = hidden_field(page, "excluded");
+        let mut fields = vec![("reviewed", reviewed.as_str()), ("excluded", excluded.as_str()), last];
+        fields.extend(groups(page).into_iter().skip(1).map(|(key, _)| ("group", key)));
+        harness.post(STAFF, url, &fields).await
+    };
+    let first = harness.get(STAFF, &url).await;
+    let second = without_first_group(&url, &first, ("to-page", "1000")).await;
+    assert_eq!([groups(&first).len(), groups(&second).len()], [1000, 10]);
+    let again = without_first_group(&format!("{url}&skip=1000"), &second, ("to-page", "0")).await;
+    assert!(!groups(&again)[0].1.starts_with(" checked") && groups(&again)[1].1.starts_with(" checked"));
+
+    confirm(&harness, STAFF, &without_first_group(&url, &again, ("reason", "stolen password")).await).await;
+    approve(&harness).await;
+    let job = registry::bulk::by_number(&harness.view(), 1).unwrap().unwrap();
+    let registry::bulk::BulkWork::Undo { excluded, .. } = job.order.work else { panic!("it is no undo") };
+    let keys = [&first, &second].map(|page| u64::from_str_radix(groups(page)[0].0, 16).unwrap());
+    assert!(excluded.len() == 2 && keys.iter().all(|key| excluded.contains(key)), "{excluded:?}");
 }

@@ -2,7 +2,7 @@
 
 use super::{PATH, is_enabled, label, review};
 use crate::{
-    components::{Alert, Block, Button, Form, Inline, Line, Page, Severity},
+    components::{Alert, Block, Button, Field, FieldKind, Form, Inline, Line, Page, Severity},
     forms::{Checkbox, Choices, Number, Optional, OrShow, StaffReason, form},
     list_query::ListQuery,
     page_error::PageError,
@@ -18,8 +18,11 @@ use crate::{
 use operations::{
     BULK_GROUPS_MAX, BulkGroupView, BulkReview, BulkWorkSpec, Query, ReviewBulkJob, StartBulkJob,
 };
+use std::collections::BTreeSet;
 
 const FORM: &str = "undo";
+/// The hidden field that carries the keys of the excluded groups from page to page.
+const EXCLUDED: &str = "excluded";
 
 form! {
     struct UndoForm(ctx, position: u64) {
@@ -76,7 +79,7 @@ fn page_url(ctx: &RequestContext, skipped: usize) -> String {
 }
 
 /// The plan for the whole selection. A form that was sent gets the one that its user saw.
-async fn plan(ctx: &RequestContext) -> Result<BulkReview, PageError> {
+async fn plan(ctx: &RequestContext, skipped: usize) -> Result<BulkReview, PageError> {
     let reviewed = UndoForm::parse(ctx).ok().map(|sent| sent.reviewed);
     let waive_fees = may_waive_fees(ctx) && !ctx.form.has("fees");
     let request = ReviewBulkJob {
@@ -84,7 +87,7 @@ async fn plan(ctx: &RequestContext) -> Result<BulkReview, PageError> {
         waive_fees,
         reviewed,
         limit: None,
-        skip_groups: Some(skipped_groups(ctx)),
+        skip_groups: Some(skipped),
     };
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     Ok(request.run(&latest.operation_context()?).await?)
@@ -94,9 +97,30 @@ fn frame(ctx: &RequestContext) -> Page {
     Page::new("bulk-actions", ctx.t("bulk-kind-undo")).breadcrumb(PATH, ctx.t("menu-bulk-actions"))
 }
 
-fn page(ctx: &RequestContext, plan: &BulkReview) -> Page {
+/// The groups that the sent form leaves out. Its checkboxes decide only about the page that `plan` has.
+fn excluded_groups(ctx: &RequestContext, plan: &BulkReview) -> BTreeSet<String> {
+    let Ok(sent) = UndoForm::parse(ctx) else { return BTreeSet::new() };
+    let shown = plan.groups.iter().map(|group| group.key.clone());
+    let ticked = BTreeSet::from_iter(sent.group);
+    shown.chain(ctx.form.words(EXCLUDED)).filter(|key| !ticked.contains(key)).collect()
+}
+
+/// A link would lose what the user has chosen, so buttons send the form.
+fn paging_fields(ctx: &RequestContext, plan: &BulkReview, skipped: usize) -> Vec<Field> {
+    let button =
+        |skip: usize, id: &str| Field::new(Field::PAGE, ctx.t(id), skip.to_string()).kind(FieldKind::Submit);
+    let mut fields = Vec::new();
+    if skipped > 0 {
+        fields.push(button(skipped.saturating_sub(BULK_GROUPS_MAX), "undo-larger-groups"));
+    }
+    if plan.more_groups > 0 {
+        fields.push(button(skipped + BULK_GROUPS_MAX, "undo-smaller-groups"));
+    }
+    fields
+}
+
+fn page(ctx: &RequestContext, plan: &BulkReview, skipped: usize, excluded: &BTreeSet<String>) -> Page {
     let query = query(ctx);
-    let ticked = UndoForm::parse(ctx).ok().map(|sent| sent.group);
     let checkbox = |group: &BulkGroupView| Inline::Checkbox {
         form: FORM,
         name: "group",
@@ -106,21 +130,15 @@ fn page(ctx: &RequestContext, plan: &BulkReview) -> Page {
             label(ctx, "bulk-field-{}", group.field.as_str()),
             group.value.join(" ")
         )),
-        is_checked: ticked.as_ref().is_none_or(|keys| keys.contains(&group.key)),
+        is_checked: !excluded.contains(&group.key),
     };
 
     let mut page = frame(ctx).subtitle(Inline::Code(query.describe()));
     page.blocks.extend(review::summary(ctx, plan));
-    let skipped = skipped_groups(ctx);
     let mut groups =
         review::groups_card(ctx, plan, checkbox).map(|card| card.hint(ctx.t("undo-groups-hint")));
     if skipped > 0 || plan.more_groups > 0 {
-        let link = |skip: usize, id: &str| Inline::link(page_url(ctx, skip), ctx.t(id));
-        let previous =
-            (skipped > 0).then(|| link(skipped.saturating_sub(BULK_GROUPS_MAX), "undo-larger-groups"));
-        let next = (plan.more_groups > 0).then(|| link(skipped + BULK_GROUPS_MAX, "undo-smaller-groups"));
-        groups =
-            groups.map(|card| card.footer(Line::from(ctx.t("undo-other-pages")).and(previous).and(next)));
+        groups = groups.map(|card| card.footer(Line::from(ctx.t("undo-other-pages"))));
     }
     let cards = [groups, review::left_card(ctx, plan), review::items_card(ctx, plan)];
     page.blocks.extend(cards.into_iter().flatten().map(Block::Card));
@@ -128,7 +146,10 @@ fn page(ctx: &RequestContext, plan: &BulkReview) -> Page {
         return page.alert(Alert::new(Severity::Info, ctx.t("bulk-nothing")));
     }
 
-    let form = Form::review(ctx, page_url(ctx, skipped), UndoForm::fields(ctx, plan.reviewed));
+    let mut fields = paging_fields(ctx, plan, skipped);
+    fields.push(Field::hidden(EXCLUDED, Vec::from_iter(excluded.iter().map(String::as_str)).join(" ")));
+    fields.extend(UndoForm::fields(ctx, plan.reviewed));
+    let form = Form::review(ctx, page_url(ctx, skipped), fields);
     page.form(Form { id: FORM, ..form.hint(ctx.t("nothing-changes-yet")) })
 }
 
@@ -137,24 +158,31 @@ pub async fn form(ctx: RequestContext) -> PageResult {
         let hint = ctx.t(if ctx.is_staff() { "undo-select-changes" } else { "undo-select-action" });
         return Ok(frame(&ctx).block(Alert::new(Severity::Info, hint)).into());
     }
-    Ok(page(&ctx, &plan(&ctx).await?).into())
+    let skipped = skipped_groups(&ctx);
+    let plan = plan(&ctx, skipped).await?;
+    Ok(page(&ctx, &plan, skipped, &excluded_groups(&ctx, &plan)).into())
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     if !has_selection(&ctx) {
         return form(ctx).await;
     }
-    let plan = plan(&ctx).await?;
-    let page = page(&ctx, &plan);
+    let skipped = skipped_groups(&ctx);
+    let shown = plan(&ctx, skipped).await?;
+    let excluded = excluded_groups(&ctx, &shown);
+    if let Ok(skip) = ctx.form.get(Field::PAGE).parse::<usize>() {
+        return Ok(page(&ctx, &plan(&ctx, skip).await?, skip, &excluded).into());
+    }
+
+    let page = page(&ctx, &shown, skipped, &excluded);
     let UndoForm { reviewed, group, names, fees, reason } = UndoForm::parse(&ctx).or_show(&page)?;
-    let is_only_page = plan.more_groups == 0 && skipped_groups(&ctx) == 0;
-    if group.is_empty() && !plan.groups.is_empty() && is_only_page {
+    let is_only_page = shown.more_groups == 0 && skipped == 0;
+    if group.is_empty() && !shown.groups.is_empty() && is_only_page {
         return Err(page.error_at("group", ctx.t("undo-none-selected")));
     }
 
-    let excluded = plan.groups.into_iter().map(|it| it.key).filter(|key| !group.contains(key));
-    let work = work(&ctx, excluded.collect(), &names.unwrap_or_default())?;
+    let work = work(&ctx, Vec::from_iter(excluded), &names.unwrap_or_default())?;
     let request = StartBulkJob { work, waive_fees: may_waive_fees(&ctx) && !fees, reviewed, reason };
-    let dialog = Dialog::new(page.title.clone(), ctx.t("undo"), PATH).back(query(&ctx).url(&[]));
+    let dialog = Dialog::new(page.title.clone(), ctx.t("undo"), PATH).back(page_url(&ctx, skipped));
     preview::propose(&ctx, request, dialog, Some(page)).await
 }
