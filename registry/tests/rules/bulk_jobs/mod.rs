@@ -78,11 +78,14 @@ fn state(fixture: &Fixture) -> BTreeMap<(String, &'static str), String> {
         let mut servers: Vec<String> = it.hosts.iter().copied().map(host_name).collect();
         servers.sort();
         it.ds.sort();
-        it.contacts.sort();
+        // A contact that is put back has a new id.
+        let handle = |id| view.get(&CONTACT, &id).unwrap().unwrap().handle;
+        let mut contacts = Vec::from_iter(it.contacts.iter().map(|(role, id)| (*role, handle(*id))));
+        contacts.sort();
         let fields = [
             ("delegation", format!("{servers:?} {:?}", Vec::from_iter(it.ds.iter().map(|ds| ds.key_tag)))),
-            ("registrant", format!("{:?}", it.registrant)),
-            ("contacts", format!("{:?}", it.contacts)),
+            ("registrant", format!("{:?}", it.registrant.map(handle))),
+            ("contacts", format!("{contacts:?}")),
             ("statuses", client(it.statuses)),
             ("authinfo", it.authinfo.is_some().to_string()),
             ("transfer", format!("{} {}", it.sponsor, it.pending_transfer().is_some())),

@@ -11,7 +11,7 @@ use registry::{
     Timestamp,
     billing::Reconciliation,
     bulk::{BulkField, LeftReason},
-    contact::ContactRole,
+    contact::{ContactDelete, ContactRole},
     domain::TransferOp,
     types::authinfo::AuthProof,
 };
@@ -34,6 +34,11 @@ fn parts(delegation: &str) -> (BTreeSet<String>, &str) {
     (servers.split('"').skip(1).step_by(2).map(str::to_owned).collect(), ds)
 }
 
+/// The one of [`DOMAINS`] that has this name, or is superordinate to it.
+fn domain_of(name: &str) -> Option<&'static str> {
+    DOMAINS.into_iter().find(|domain| name == *domain || name.ends_with(&format!(".{domain}")))
+}
+
 /// A registry, and what an undo of everything should make of it.
 struct History {
     fixture: Fixture,
@@ -47,6 +52,7 @@ struct History {
     /// The fields that somebody honest has changed after the thief.
     changed_since: BTreeSet<Key>,
     transferred: BTreeSet<String>,
+    has_deleted_contact: bool,
     trace: Vec<String>,
 }
 
@@ -62,6 +68,7 @@ impl History {
             stolen: BTreeSet::new(),
             changed_since: BTreeSet::new(),
             transferred: BTreeSet::new(),
+            has_deleted_contact: false,
             trace: vec![format!("seed {seed}")],
             fixture,
         }
@@ -179,6 +186,15 @@ impl History {
         });
     }
 
+    /// Only an unused contact can be deleted, so the thief first replaces it.
+    fn delete_registrant(&mut self) {
+        for domain in ["a.test", "b.test"] {
+            self.run(&ALPHA, false, edit_domain(domain, |it| it.registrant = Some("tec-1".into())));
+        }
+        self.run(&ALPHA, false, Command::ContactDelete(ContactDelete { handle: "reg-1".into() }));
+        self.has_deleted_contact |= contact::by_handle(&self.fixture.view(), "reg-1").unwrap().is_none();
+    }
+
     fn step(&mut self, number: u32) {
         self.fixture.advance(SECOND);
         let domain = *self.rng.choose(&DOMAINS);
@@ -196,10 +212,57 @@ impl History {
             }),
             5 | 6 => self.publish_cds(number),
             7 => self.undo_in_part(),
+            8 => self.delete_registrant(),
             _ => {
                 let (command, is_for_staff) = self.random_change();
                 let is_honest = is_for_staff && self.rng.permille(200);
                 self.run(&if is_honest { staff() } else { ALPHA }, is_honest, command);
+            }
+        }
+    }
+
+    fn has_lost_former_data(&self) -> bool {
+        self.fixture.now() >= self.began.plus_days(30)
+    }
+
+    /// Whether the object is gone for good, or one that the field's honest value names.
+    fn is_gone(&self, object: &str, key: &Key, now: &BTreeMap<Key, String>) -> bool {
+        let is_purged =
+            |name: &str| domain_of(name).is_some_and(|it| !now.contains_key(&(it.to_owned(), "deletion")));
+        let is_contact_lost = self.has_deleted_contact
+            && (self.has_lost_former_data()
+                || self.changed_since.contains(&("reg-1".to_owned(), "contact_data")));
+        let names_lost_object = |value: &String| match key.1 {
+            "delegation" => parts(value).0.iter().any(|server| is_purged(server)),
+            "registrant" | "contacts" => is_contact_lost && value.contains("reg-1"),
+            _ => false,
+        };
+        is_purged(object) || self.expected[key].iter().any(names_lost_object)
+    }
+
+    /// Whether the cause that a refusal names is there.
+    fn has_cause(&self, refusal: &Refusal, object: &str, now: &BTreeMap<Key, String>) -> bool {
+        let has = |name: &str, field: &'static str| {
+            domain_of(name)
+                .and_then(|it| now.get(&(it.to_owned(), field)))
+                .is_some_and(|it| it.ends_with("true"))
+        };
+        let has_left = |name: &str| domain_of(name).is_some_and(|it| self.transferred.contains(it));
+        match refusal {
+            Refusal::StatusProhibits { name, status } => match status.as_str() {
+                "pendingDelete" | "redemptionPeriod" => has(name, "deletion"),
+                "pendingTransfer" => has(name, "transfer"),
+                _ => false,
+            },
+            Refusal::PendingTransfer { name } => has(name, "transfer"),
+            Refusal::SuperordinateMissing { domain } => has(domain, "deletion"),
+            Refusal::NotSponsor { object: other, .. } => has_left(object) || has_left(other),
+            Refusal::LinkedByOthers { object } => now.iter().any(|((domain, field), value)| {
+                matches!(*field, "registrant" | "contacts") && has_left(domain) && value.contains(object)
+            }),
+            // The price of a restore, and of a year that may come with it.
+            other => {
+                other.reason() == "no_funds" && has(object, "deletion") && balance(&self.fixture) < 6000 + 950
             }
         }
     }
@@ -209,16 +272,15 @@ impl History {
         let object = honest(&result.position.object);
         let field = result.position.field;
         let is_whole = field == BulkField::HostDeletion
-            || matches!(result.left, Some(LeftReason::Transferred | LeftReason::Gone));
+            || result.left == Some(LeftReason::Transferred)
+            || field == BulkField::Deletion
+                && matches!(result.left, Some(LeftReason::Gone | LeftReason::NoFormerData));
         let is_own =
             object == key.0 && (is_whole || field.as_str().starts_with(key.1) || field == BulkField::Host);
         let is_its_server = key.1 == "delegation"
             && matches!(field, BulkField::Host | BulkField::HostDeletion)
             && result.left != Some(LeftReason::NameTaken)
             && self.expected[key].iter().any(|value| parts(value).0.contains(&object));
-        let is_true =
-            |field: &'static str| now.get(&(object.clone(), field)).is_some_and(|it| it.ends_with("true"));
-        let elapsed_days = (self.fixture.now().0 - self.began.0) / DAY;
 
         (is_own || is_its_server)
             && match result.left {
@@ -226,13 +288,11 @@ impl History {
                     self.changed_since.iter().any(|it| it.0 == object && field.as_str().starts_with(it.1))
                 }
                 Some(LeftReason::Transferred) => self.transferred.contains(&object),
-                Some(LeftReason::Gone) => {
-                    DOMAINS.iter().any(|it| !now.contains_key(&((*it).into(), "deletion")))
-                }
-                Some(LeftReason::NoFormerData) => elapsed_days >= 30,
+                Some(LeftReason::Gone) => self.is_gone(&object, key, now),
+                Some(LeftReason::NoFormerData) => self.has_lost_former_data(),
                 Some(LeftReason::NameTaken) => now.contains_key(&(object.clone(), "host")),
                 Some(LeftReason::Refused) => {
-                    is_true("deletion") || is_true("transfer") || !self.transferred.is_empty()
+                    result.refusal.as_ref().is_some_and(|refusal| self.has_cause(refusal, &object, now))
                 }
                 _ => false,
             }
@@ -243,10 +303,12 @@ impl History {
 fn after_random_changes_each_field_is_as_before_or_listed() {
     let mut undone = 0;
     let mut listed = 0;
+    let mut has_deleted_contact = false;
     let mut failures = Vec::new();
     for seed in test_support::seeds(40) {
         let mut history = History::new(seed);
         (1..=50).for_each(|number| history.step(number));
+        has_deleted_contact |= history.has_deleted_contact;
         let fixture = &history.fixture;
         let changed = state(fixture);
         let full = || BulkStart { waives_fees: seed % 2 == 0, ..undo(fixture) };
@@ -284,6 +346,7 @@ fn after_random_changes_each_field_is_as_before_or_listed() {
         failures.len(),
         failures[..failures.len().min(8)].join("\n\n")
     );
+    test_support::assert_reached(has_deleted_contact, "a deleted contact");
     test_support::assert_reached(
         listed > 0 && undone > listed,
         "fields that are undone, and fewer that are listed",
