@@ -148,3 +148,18 @@ async fn an_undo_is_reviewed_in_pages_approved_with_its_selection_and_cancelled(
     operator.run("undo cancel 1", 0).await;
     assert_has(&as_root(&node, "undo list").await, &["cancelled"]);
 }
+
+#[tokio::test]
+async fn the_audit_log_has_a_large_bulk_number_as_a_string_too() {
+    let node = Node::start().await;
+    as_root(&node, "tld create example --minimum-data").await;
+    node.create_registrars(&["alpha"]).await;
+    node.register("one.example").await;
+    let (alpha, _) = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();
+    let add = DomainAddRem { statuses: vec!["clientHold".into()], ..DomainAddRem::default() };
+    let update = Box::new(DomainUpdate { name: "one.example".into(), add, ..DomainUpdate::default() });
+    let command = Command::DomainUpdate(update).in_bulk(Some(359_719_080_131_575_346));
+    node.backend.run(command, Actor::Registrar(alpha), SvTrid { node: 7, boot: 7, seq: 1 }).unwrap();
+
+    assert_has(&as_root(&node, "audit list --json").await, &[r#""bulk_str": "359719080131575346""#]);
+}

@@ -101,6 +101,8 @@ async fn purged_names_whose_removal_is_withheld_are_listed_and_explained() {
     let is_explained = shown.err.contains("its removal is withheld") && shown.err.contains("(not_found)");
     assert!(shown.status == 1 && is_explained, "{}", shown.err);
 
+    let out = run_ok(&node, &["zone", "approve", "example", "--dry-run"]).await;
+    assert!(out.contains("names out of the zone: 11 by staff"), "{out}");
     run_ok(&node, &["zone", "approve", "example"]).await;
     publish(&node, &trids);
     assert_eq!(run_ok(&node, &["zone", "withheld", "example"]).await, "No removal is withheld.\n");

@@ -4,11 +4,11 @@ pub use crate::scenario_runner::disclosure::{account, submit};
 use crate::{
     fixture::*,
     scenario_runner::disclosure::{decision, decision_on, newest, propose, staff_user, submit_as},
-    users_and_sessions::add,
+    users_and_sessions::{add, new_user},
 };
 use registry::{
     Actor, Command, ContactId, DisclosureId, Outcome, Refusal,
-    auth::Role,
+    auth::{Role, UserAdd},
     contact::ContactData,
     crypto::seal::NONCE_BYTES,
     disclosure,
@@ -204,6 +204,12 @@ fn approver_must_be_another_named_user() {
     for by in [staff_user("maria"), operator(), staff_user("maria").with_reason("another reason")] {
         assert_eq!(fixture.refused(&by, approve()), Refusal::TwoUsersRequired);
     }
+    let robot = UserAdd { is_program: true, ..new_user("robot", Role::DisclosureDesk) };
+    fixture.operate(Command::UserAdd(Box::new(robot)));
+    assert_eq!(
+        fixture.refused(&staff_user("robot"), approve()),
+        Refusal::ProgramCannotApprove { name: "robot".into() }
+    );
     // a newer proposal is another one, also for whoever has read the first
     let stale = approve();
     fixture.advance(SECOND);

@@ -292,3 +292,23 @@ fn a_replaced_or_deleted_contact_with_public_data_is_listed() {
         ]
     );
 }
+
+#[test]
+fn a_rejected_approval_is_listed_and_the_api_is_turned_off_again() {
+    let mut restore = Restore::after(|fixture| {
+        for name in ["ada", "bob"] {
+            fixture.operate(add(name, Role::Administrator));
+        }
+        assert_eq!(request_as_ada(fixture, new_password("bob")), 1);
+    });
+    restore.lose(&staff("ada"), Command::ApprovalReject(auth::approval::ApprovalReject::new(1)));
+    restore.lose_all([Command::ApiAccessSet(api_token::ApiAccessSet {
+        registrar: "alpha".into(),
+        is_refused: true,
+    })]);
+
+    let lines = restore.repeat();
+    for start in ["repeated revocation: API access of alpha", "listed decision: approval_refuse"] {
+        assert!(lines.iter().any(|line| line.starts_with(start)), "{lines:?}");
+    }
+}

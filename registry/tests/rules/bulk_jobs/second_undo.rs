@@ -9,7 +9,7 @@ use crate::{
 };
 use registry::{
     billing::Reconciliation, cases::Category, contact::ContactDelete, domain::TransferOp,
-    types::authinfo::AuthProof,
+    engine::tables::DELEGATION_CHANGES, types::authinfo::AuthProof,
 };
 
 /// Undoes everything twice. The second time must change nothing. Returns what the first has left.
@@ -177,4 +177,16 @@ fn an_undo_gains_nothing_from_a_job_that_was_running_at_its_review() {
     finish(&fixture, 1);
     assert_eq!(review(&fixture, &staff(), &reviewed).items, items);
     assert_ne!(review(&fixture, &staff(), &order(&fixture, updates)).items, items, "a new review has more");
+}
+
+#[test]
+fn a_registrars_own_undo_does_not_count_for_the_alarm() {
+    let fixture = registry();
+    let counts = || fixture.view().get(&DELEGATION_CHANGES, &ALPHA_ID).unwrap();
+    let work = BulkWork::NameServer { portfolio: portfolio(), remove: Some(name(NS0)), add: Some(name(NS1)) };
+    let (number, _) = run(&fixture, &ALPHA, order(&fixture, work));
+    let before = counts().expect("other bulk actions count");
+
+    run(&fixture, &ALPHA, undo_job(&fixture, number));
+    assert_eq!((delegation(&fixture, "a.test"), counts()), (on(NS0), Some(before)));
 }
