@@ -157,7 +157,7 @@ pub(crate) fn run_step(tx: &mut Tx, writer: &mut JournalWriter, step: &BulkStep)
         }
     }
     if job.has_reached_hosts() && !old.has_reached_hosts() && Feature::ConvergingUndo.is_on(&*tx)? {
-        job.hosts_index = Some(tx.header().index);
+        job.hosts_index = Some(writer.next_key().0);
     }
     tx.replace(&BULK_JOB, &step.job, &old, &job)?;
     tx.keep();
