@@ -6,7 +6,7 @@ use crate::{
     delegations::cds,
     determinism::assert_consistent,
     four_eyes_approval::{approve, with_staff},
-    freeze::freeze,
+    freeze::{freeze, unfreeze},
     refusals::{
         domain_lifecycle::{renew, transfer, valid_proof},
         registrant_verification::{attest, proof},
@@ -24,7 +24,7 @@ use registry::{
     poll::queue,
     tld::{CdsPolicy, Policy},
     types::authinfo::AuthProof,
-    verification::Claim,
+    verification::{Claim, LinkResponse, RegistrantResponse},
 };
 
 pub(super) const EVIL_GLUE: &str = "208.77.190.66";
@@ -300,4 +300,31 @@ fn a_batch_counts_once_and_only_for_the_state_that_it_was_planned_on() {
 
     assert_eq!(left(&finish(&fixture, 1)), ["b.example delegation changed_since"]);
     assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS0, NS1, NS0, NS0].map(on));
+}
+
+#[test]
+fn a_freeze_voids_the_thiefs_pending_address_but_not_that_of_the_undo() {
+    let fixture = registry();
+    let stolen = ContactData { email: "mallory@example.com".into(), ..contact_data() };
+    let verify =
+        |handle: &str| fixture.done(&staff(), attest(handle, vec![proof(Claim::Email, "link", &fixture)]));
+    let confirm = |handle: &str| {
+        let (_, found) = contact::by_handle(&fixture.view(), handle).unwrap().unwrap();
+        let address = found.pending_email.unwrap().data.hashes.get(Claim::Email);
+        Command::RegistrantResponse(RegistrantResponse {
+            handle: handle.into(),
+            address,
+            answer: LinkResponse::Confirm,
+        })
+    };
+    fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &stolen));
+    verify("reg-1");
+    verify("adm-1");
+    fixture.done(&ALPHA, update_contact(&fixture, "adm-1", &stolen));
+
+    fixture.operate(freeze("alpha"));
+    run(&fixture, &staff(), BulkStart { excluded_names: vec!["adm-1".into()], ..undo(&fixture) });
+    fixture.operate(unfreeze("alpha", false));
+    assert_eq!(fixture.refused(&Actor::System, confirm("adm-1")), Refusal::LinkInvalid);
+    fixture.done(&Actor::System, confirm("reg-1"));
 }
