@@ -81,6 +81,14 @@ pub enum DeletedBy {
     },
     Operator,
     Scheduler,
+    /// It was imported as deleted. No format says by whom, or why.
+    Unknown,
+}
+
+impl DeletedBy {
+    pub(super) fn may_be_staff(&self) -> bool {
+        matches!(self, DeletedBy::Operator | DeletedBy::Unknown)
+    }
 }
 
 /// Days in milliseconds.
@@ -202,7 +210,7 @@ pub(crate) fn run_task(
                     cltrid: cltrid.clone(),
                     svtrid: *svtrid,
                 },
-                DeletedBy::Operator | DeletedBy::Scheduler => {
+                DeletedBy::Operator | DeletedBy::Scheduler | DeletedBy::Unknown => {
                     PollMessage::DomainAutoPurged { domain: old.state(ctx, name, &tld, ctx.at)? }
                 }
             };

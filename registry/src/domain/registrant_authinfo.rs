@@ -86,15 +86,14 @@ fn prohibition(
     if let Some(lock) = locks.into_iter().find(|lock| domain.statuses.has(*lock)) {
         return Ok(Some(lock.as_str()));
     }
-    Ok(match domain.stage {
+    Ok(match &domain.stage {
         // A registry lock counts while it is open, too.
         _ if registry_lock::by_name(db, name)?.is_some() => Some(Status::ServerTransferProhibited.as_str()),
         _ if is_disputed(db, name, domain)? => Some(Status::ServerTransferProhibited.as_str()),
         _ if domain.pending_transfer().is_some() => Some("pendingTransfer"),
         DomainStage::PendingCreate(_) => Some("pendingCreate"),
-        DomainStage::Redemption { deleted_by: super::DeletedBy::Operator, .. }
-        | DomainStage::PendingRestore { .. }
-        | DomainStage::PendingDelete { .. } => Some("pendingDelete"),
+        DomainStage::Redemption { deleted_by, .. } if deleted_by.may_be_staff() => Some("pendingDelete"),
+        DomainStage::PendingRestore { .. } | DomainStage::PendingDelete { .. } => Some("pendingDelete"),
         _ => None,
     })
 }

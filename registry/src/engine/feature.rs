@@ -226,7 +226,9 @@ features! {
     MassChangeIncidents = 6,
         "The alarm for mass changes also counts DNSSEC data, authInfo, registrants and transfers. It stays open until \
          staff close it.";
-    CctldRules = 6, "The sandbox has samples of the poll messages for a name that expires in the zone, and for a registrant's authInfo.";
+    CctldRules = 6,
+        "The sandbox has samples of the poll messages for a name that expires in the zone, and for a registrant's authInfo. \
+         No transfer restores a domain that was imported as deleted.";
     AtomicCardPayments = 6, "One command posts a card payment or hands it to staff, so that it can't be both.";
     NewTldDrafts = 6, "A draft can describe a TLD that doesn't exist yet.";
     BouncePermission = 6, "The permission `mail.bounce` and the role `bounces` exist.";

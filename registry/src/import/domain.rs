@@ -250,7 +250,8 @@ impl ImportedDomain {
 
     fn stage(&self, tld: &Tld, resolved: &ResolvedProvenance, at: Timestamp, level: u8) -> DomainStage {
         let policy = &tld.policy;
-        let deleted_by = DeletedBy::Scheduler;
+        let deleted_by =
+            if Feature::CctldRules.is_on_at(level) { DeletedBy::Unknown } else { DeletedBy::Scheduler };
         let end = |until: Option<Timestamp>, days: u16| {
             // The last update may be long before the delete, so from level 3 on the period begins again.
             let since =

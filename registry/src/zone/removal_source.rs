@@ -137,6 +137,6 @@ fn deleter(stage: &DomainStage, sponsor: RegistrarId) -> Option<RemovalSource> {
     Some(match deleted_by {
         DeletedBy::Sponsor { .. } => RemovalSource::Registrar(sponsor),
         DeletedBy::Operator => RemovalSource::Staff,
-        DeletedBy::Scheduler => RemovalSource::System,
+        DeletedBy::Scheduler | DeletedBy::Unknown => RemovalSource::System,
     })
 }

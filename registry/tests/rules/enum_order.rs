@@ -572,6 +572,7 @@ pinned! { beginnings DeletedBy {
     Sponsor = DeletedBy::Sponsor { cltrid: None, svtrid: svtrid(1) },
     Operator,
     Scheduler,
+    Unknown,
 } }
 
 pinned! { evidence_items AuthProof {

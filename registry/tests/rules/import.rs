@@ -477,6 +477,9 @@ fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_after
     };
     let begun = || domain::DeletedBy::Scheduler;
     let whole = DomainStage::Redemption { until: START.plus_ms(30 * DAY), deleted_by: begun() };
+    assert_eq!(stages(Fixture::at_level(5)), [whole.clone(), whole]);
+    let whole =
+        DomainStage::Redemption { until: START.plus_ms(30 * DAY), deleted_by: domain::DeletedBy::Unknown };
     assert_eq!(stages(Fixture::new()), [whole.clone(), whole]);
     let updated = START.minus_years(1);
     let before = [

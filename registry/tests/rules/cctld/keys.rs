@@ -5,6 +5,7 @@ use crate::{
     bulk_jobs::undo_alpha_since,
     cases::{close, new_case, open_case},
     idn_variants::{ascii, set_tables},
+    import::{batch, begin, domain_of, end, imported_domain},
     pause::pause,
     refusals::{Case, domain_lifecycle::restore},
     registration_rules::decide,
@@ -16,6 +17,7 @@ use registry::{
     contact::{self, ContactData, IdentityCheck},
     domain::{AuthInfoIssue, NameCondition, NextEvent, RECENT_CHANGE_DAYS, RestoreOp},
     engine::event::Event,
+    import::ImportedDomain,
     poll::message::PollMessage,
 };
 use storage::View;
@@ -394,5 +396,25 @@ fn an_open_dispute_prevents_a_code_without_a_lock_but_a_report_of_abuse_does_not
 
     fixture.done(&staff(), close(1));
     fixture.done(&staff(), open_case(new_case(Category::Spam, &[NAME], None)));
+    fixture.done(&Actor::System, issue(&fixture, NAME));
+}
+
+#[test]
+fn no_transfer_restores_what_was_imported_as_deleted() {
+    let fixture = registry_with(policy_of(QUARANTINE));
+    let deleted = ImportedDomain {
+        is_deleted: true,
+        registrant: Some("reg-1".into()),
+        authinfo: strong(),
+        ..imported_domain(NAME)
+    };
+    for command in [begin(&["test"]), batch(0, vec![domain_of(deleted)]), end(1)] {
+        fixture.operate(command);
+    }
+    let expected = Refusal::StatusProhibits { name: NAME.into(), status: "pendingDelete".into() };
+    assert_eq!(fixture.refused(&BETA, take_over(NAME)), expected);
+    assert_eq!(fixture.refused(&Actor::System, issue(&fixture, NAME)), expected);
+
+    fixture.done(&ALPHA, restore(NAME, RestoreOp::Report));
     fixture.done(&Actor::System, issue(&fixture, NAME));
 }
