@@ -142,4 +142,6 @@ fn a_plan_shows_the_life_of_a_name_and_warns_of_keys_that_cancel_each_other() {
         &plan("example", "delete_at_expiry = true"),
         &["the next expiry of 1 name with clientRenewProhibited"],
     );
+    admin(&registry, "domain exempt cancelled.example --reason ours");
+    assert_has(&plan("example", "delete_at_expiry = true"), &["the next expiry of 0 names"]);
 }

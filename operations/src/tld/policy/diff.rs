@@ -4,6 +4,7 @@ use crate::ApiError;
 use registry::{
     DAY_MS, DomainName, Timestamp,
     billing::{Currency, Discount, Money, Promotion},
+    domain::is_exempt,
     tld::{self, BuyerSegment, ChangeScope, KEYS, Policy, PolicyKey, PriceChange, PriceComparison},
 };
 use schemars::JsonSchema;
@@ -57,9 +58,17 @@ pub(crate) fn with_affected_domains(
         // Each key is applied on its own, so that a domain counts only for the keys that affect it.
         let isolated: Vec<_> = changed.iter().map(|(key, _)| old.with(key.name, new)).collect();
         for item in tld::domains(view, tld) {
-            let (_, domain) = item?;
+            let (name, domain) = item?;
             for ((key, change), after) in changed.iter_mut().zip(&isolated) {
-                change.names += u64::from(key.affects.affects(&domain, old, after, at));
+                if !key.affects.affects(&domain, old, after, at) {
+                    continue;
+                }
+                // An exempt name is renewed whatever the policy says.
+                let is_about_expiry =
+                    matches!(key.affects, ChangeScope::NextExpiry | ChangeScope::Cancellations);
+                if !is_about_expiry || !is_exempt(view, &name)? {
+                    change.names += 1;
+                }
             }
         }
     }
