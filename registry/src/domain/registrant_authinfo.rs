@@ -59,8 +59,12 @@ impl Rule for AuthInfoIssue {
         }
 
         registrar::ensure_not_frozen(ctx, old.sponsor)?;
-        if let Some(status) = prohibition(ctx, name, &old)? {
+        if let Some(status) = prohibition(&old) {
             return Err(status_prohibits(name, status).into());
+        }
+        // A registry lock counts while it is open, too.
+        if registry_lock::by_name(ctx, name)?.is_some() || is_disputed(ctx, name, &old)? {
+            return Err(Refusal::LockedOrDisputed { name: name.to_string() }.into());
         }
         if has_recent_change(ctx, name, &old, &registrant)? {
             return Err(Refusal::RecentRegistrantChange { days: RECENT_CHANGE_DAYS }.into());
@@ -77,25 +81,18 @@ impl Rule for AuthInfoIssue {
 }
 
 /// The registrar's own locks are none: the code must not depend on it.
-fn prohibition(
-    db: &impl Read,
-    name: &DomainName,
-    domain: &Domain,
-) -> Result<Option<&'static str>, StorageError> {
+fn prohibition(domain: &Domain) -> Option<&'static str> {
     let locks = [Status::ServerTransferProhibited, Status::ServerUpdateProhibited];
     if let Some(lock) = locks.into_iter().find(|lock| domain.statuses.has(*lock)) {
-        return Ok(Some(lock.as_str()));
+        return Some(lock.as_str());
     }
-    Ok(match &domain.stage {
-        // A registry lock counts while it is open, too.
-        _ if registry_lock::by_name(db, name)?.is_some() => Some(Status::ServerTransferProhibited.as_str()),
-        _ if is_disputed(db, name, domain)? => Some(Status::ServerTransferProhibited.as_str()),
+    match &domain.stage {
         _ if domain.pending_transfer().is_some() => Some("pendingTransfer"),
         DomainStage::PendingCreate(_) => Some("pendingCreate"),
         DomainStage::Redemption { deleted_by, .. } if deleted_by.may_be_staff() => Some("pendingDelete"),
         DomainStage::PendingRestore { .. } | DomainStage::PendingDelete { .. } => Some("pendingDelete"),
         _ => None,
-    })
+    }
 }
 
 /// A dispute counts without a measure too, because under the UDRP it is the registrar that locks the domain.

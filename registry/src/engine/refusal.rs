@@ -596,6 +596,8 @@ refusals! {
     RecentRegistrantChange { days: u16 } =>
         "recent_registrant_change", 2304, None,
         "the registrant or its e-mail address has changed in the last {days} days; ask the registrar for a transfer code";
+    LockedOrDisputed { name: String } =>
+        "locked_or_disputed", 2304, None, "{name} has a registry lock or an open dispute; ask the registry";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -84,7 +84,13 @@ pub fn refusals() -> Vec<Case> {
     let rename = edit_registrant(&approved, |it| it.postal[0].name = "Somebody Else".into());
     let changed = with_name(QUARANTINE);
     changed.done(&ALPHA, edit_domain(NAME, |it| it.registrant = Some("tec-1".into())));
+    let disputed = with_name(QUARANTINE);
+    disputed.done(&staff(), open_case(new_case(Category::Udrp, &[NAME], None)));
     vec![
+        (
+            disputed.refused(&Actor::System, issue(&disputed, NAME)),
+            Refusal::LockedOrDisputed { name: NAME.into() },
+        ),
         (approved.refused(&ALPHA, rename), Refusal::RegistrantApproved { object: "reg-1".into() }),
         (
             changed.refused(&Actor::System, issue(&changed, NAME)),
@@ -392,7 +398,7 @@ fn the_check_of_a_flat_fee_names_no_period_even_with_a_wrong_token() {
 fn an_open_dispute_prevents_a_code_without_a_lock_but_a_report_of_abuse_does_not() {
     let fixture = with_name(QUARANTINE);
     fixture.done(&staff(), open_case(new_case(Category::Udrp, &[NAME], None)));
-    assert_eq!(fixture.refused(&Actor::System, issue(&fixture, NAME)).reason(), "status_prohibits");
+    assert_eq!(fixture.refused(&Actor::System, issue(&fixture, NAME)).reason(), "locked_or_disputed");
 
     fixture.done(&staff(), close(1));
     fixture.done(&staff(), open_case(new_case(Category::Spam, &[NAME], None)));
