@@ -1,9 +1,11 @@
 //! TLDs that start from the example policies, as registrars, the public and a migration see them.
 
 use epp_client::command_xml::object;
+use serde_json::Value;
 use std::fs;
 use tests::{
     admin_cli::{admin, admin_args},
+    api_client::ApiClient,
     epp_session::Session,
     test_cluster::{TestCluster, http, whois},
     text::assert_has,
@@ -144,4 +146,17 @@ fn a_plan_shows_the_life_of_a_name_and_warns_of_keys_that_cancel_each_other() {
     );
     admin(&registry, "domain exempt cancelled.example --reason ours");
     assert_has(&plan("example", "delete_at_expiry = true"), &["the next expiry of 0 names"]);
+}
+
+#[test]
+fn price_lists_have_the_price_of_a_transfer_only_if_it_is_charged() {
+    let registry = start("2027-03-01T12:00:00Z");
+    let api = ApiClient::new(&registry, 1, "alpha");
+    let price =
+        "[{ currency = 'EUR', create = '9.00', renew = '8.00', transfer = '7.35', restore = '40.00' }]";
+    for (tld, expected) in [("nl", "\"0.00\""), ("ke", "\"7.35\"")] {
+        registry.set_policy(tld, &[("currencies", "['EUR']"), ("price", price)]);
+        assert_has(&admin(&registry, &format!("price list {tld} --json")), &[expected]);
+        assert_has(&api.send(&format!("GET /tlds/{tld}/prices"), &Value::Null).body.to_string(), &[expected]);
+    }
 }

@@ -68,7 +68,7 @@ impl PriceCommand {
         };
         let mut all = Vec::new();
         for (tld, policy) in policies(&target.client()?, tld).await? {
-            all.extend(policy.price.iter().enumerate().map(|(at, row)| to_line(&tld, at + 1, row)));
+            all.extend(policy.price.iter().enumerate().map(|(at, row)| to_line(&tld, &policy, at + 1, row)));
         }
 
         let row = |line: &PriceLine| {
@@ -120,7 +120,7 @@ pub fn render_scope(scope: &PriceScope) -> String {
     }
 }
 
-fn to_line(tld: &str, number: usize, row: &PriceRow) -> PriceLine {
+fn to_line(tld: &str, policy: &Policy, number: usize, row: &PriceRow) -> PriceLine {
     let price = |command: PricedCommand| row.price(command).map(|price| render_price(row.currency, price));
     PriceLine {
         tld: tld.to_owned(),
@@ -133,7 +133,11 @@ fn to_line(tld: &str, number: usize, row: &PriceRow) -> PriceLine {
         until: row.until.map(|at| at.to_string()),
         create: price(PricedCommand::Create),
         renew: price(PricedCommand::Renew),
-        transfer: price(PricedCommand::Transfer),
+        transfer: if policy.charges_transfers() {
+            price(PricedCommand::Transfer)
+        } else {
+            Some(row.currency.format_amount(0))
+        },
         restore: price(PricedCommand::Restore),
     }
 }

@@ -113,4 +113,5 @@ price-period = { $years ->
     [one] { $amount } für { $years } Jahr
    *[other] { $amount } für { $years } Jahre
 }
+price-only-added-years = Kostenlos, mit Verlängerung { $price }
 price-as-standard = wie Standard

@@ -113,4 +113,5 @@ price-period = { $amount } for { $years ->
     [one] { $years } year
    *[other] { $years } years
 }
+price-only-added-years = Free, or with a renewal { $price }
 price-as-standard = same as standard

@@ -113,4 +113,5 @@ price-period = { $years ->
     [one] { $amount } pour { $years } an
    *[other] { $amount } pour { $years } ans
 }
+price-only-added-years = Gratuit, ou avec renouvellement { $price }
 price-as-standard = identique au standard

@@ -110,4 +110,5 @@ price-when = Geldig
 price-group = groep { $name }
 price-registrar = alleen { $name }
 price-period = { $amount } voor { $years } jaar
+price-only-added-years = Gratis, of met verlenging { $price }
 price-as-standard = gelijk aan standaard

@@ -73,7 +73,7 @@ pub fn price_card(
             Cell::from(name.and(scope_label(ctx, &row.whom))),
             cell(&row.create),
             cell(&row.renew),
-            cell(&row.transfer),
+            Cell::from(transfer_price(ctx, policy, row)),
             cell(&row.restore),
             validity(ctx, row).into(),
         ]
@@ -186,6 +186,18 @@ fn applies_to(buyer: &Buyer, scope: &PriceScope) -> bool {
         PriceScope::Group(group) => buyer.group.as_deref() == Some(group),
         PriceScope::Registrar(handle) => buyer.handle.eq_ignore_ascii_case(handle),
     }
+}
+
+/// Without a flat fee, a transfer costs only the years that it adds.
+fn transfer_price(ctx: &RequestContext, policy: &Policy, row: &PriceRow) -> Option<String> {
+    if !policy.charges_transfers() {
+        return Some(row.currency.format_amount(0));
+    }
+    let price = format_price(ctx, row.currency, row.transfer.as_ref()?);
+    if policy.transfer_years == 0 && !policy.transfer_flat_fee {
+        return Some(ctx.t_args("price-only-added-years", &[("price", price.into())]));
+    }
+    Some(price)
 }
 
 fn format_price(ctx: &RequestContext, currency: Currency, price: &Price) -> String {

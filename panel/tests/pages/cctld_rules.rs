@@ -60,3 +60,24 @@ async fn a_tld_lists_the_price_of_a_transfer_only_if_it_is_charged() {
         assert_eq!(table.contains("735.19"), transfer_flat_fee, "{table}");
     }
 }
+
+#[tokio::test]
+async fn the_price_list_says_when_a_transfer_is_free() {
+    for (transfer_years_max, transfer_flat_fee, expected) in
+        [(0, false, [false, false]), (1, false, [true, true]), (0, true, [true, false])]
+    {
+        let harness = Harness::new();
+        let row = PriceRow { transfer: Some(Price::Year(73_519)), ..price("standard", 1000) };
+        let policy = Policy {
+            currencies: vec![row.currency],
+            price: vec![row],
+            transfer_years: 0,
+            transfer_years_max,
+            transfer_flat_fee,
+            ..Policy::default()
+        };
+        harness.create_tld("shop", policy);
+        let page = harness.get("administrator", "/prices").await;
+        assert_eq!(["735.19", "Free, or with a renewal"].map(|text| page.text.contains(text)), expected);
+    }
+}

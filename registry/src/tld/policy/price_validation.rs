@@ -13,6 +13,11 @@ impl Policy {
         !self.currencies.is_empty()
     }
 
+    /// Whether any transfer can cost the price list's `transfer`.
+    pub fn charges_transfers(&self) -> bool {
+        self.transfer_years_max > 0 || self.transfer_flat_fee
+    }
+
     /// The prices for a buyer at an instant.
     pub fn pricing<'a>(&'a self, currency: Currency, buyer: &'a Buyer, at: Timestamp) -> PricingContext<'a> {
         let phase = phase_at(&self.phases, at).map(|phase| &*phase.phase);
@@ -86,7 +91,7 @@ impl Policy {
     fn needed(&self) -> impl Iterator<Item = PricedCommand> + '_ {
         PricedCommand::ALL.into_iter().filter(|command| match command {
             PricedCommand::Create | PricedCommand::Renew => true,
-            PricedCommand::Transfer => self.transfer_years_max > 0 || self.transfer_flat_fee,
+            PricedCommand::Transfer => self.charges_transfers(),
             PricedCommand::Restore => self.redemption_days > 0,
         })
     }
