@@ -1,7 +1,7 @@
 //! TLDs that start from the example policies, as registrars, the public and a migration see them.
 
 use epp_client::command_xml::object;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fs;
 use tests::{
     admin_cli::{admin, admin_args},
@@ -43,10 +43,24 @@ fn assert_public_view(registry: &TestCluster) {
     assert!(!whois(registry.at(1, 7043), "late.cz").unwrap().contains("Hold"));
     assert_has(&admin(registry, "domain show late.cz"), &["2028-03-31", "leaves the zone"]);
     assert_has(&rdap("gone.nl"), &["redemption period"]);
+    assert_has(&rdap("later.nl"), &["client renew prohibited"]);
+    for (name, status) in [("gone.nl", "redemptionPeriod"), ("later.nl", "clientRenewProhibited")] {
+        assert_has(&whois(registry.at(1, 7043), name).unwrap(), &[status]);
+    }
     assert_has(
         &admin(registry, "domain show later.nl"),
         &["2029-03-01", "unless its registrar removes clientRenewProhibited"],
     );
+}
+
+fn assert_rescued(registry: &TestCluster) {
+    let rdap = http(registry.at(1, 7080), "GET", "/domain/saved.nl").unwrap().1;
+    for text in [rdap, whois(registry.at(1, 7043), "saved.nl").unwrap()] {
+        assert_has(&text, &["2029-03-01"]);
+        for status in ["redemption", "renew prohibited", "RenewProhibited"] {
+            assert!(!text.contains(status), "{text}");
+        }
+    }
 }
 
 #[test]
@@ -86,6 +100,19 @@ fn expired_cancelled_and_rescued_names_are_right_everywhere() {
     let rescued = registry.session(1, "beta").expect(&request, 1000);
     assert_eq!(rescued.text("trStatus"), Some("serverApproved"));
     assert!(rescued.text("exDate").unwrap().starts_with("2029-03-01"));
+    assert_rescued(&registry);
+    registry.set_policy("nl", &[("dns", "{ servers = [\"a.x.invalid\", \"b.x.invalid\"] }")]);
+    registry.wait_until("only the deleted name is out of the zone", || {
+        let zone = registry.admin(1, &["zone", "export", "nl"]).1;
+        ["saved.nl.", "later.nl.", "gone.nl."].map(|name| zone.contains(name)) == [true, true, false]
+    });
+    for (name, expected) in [
+        ("late.cz", ["s=\"ok\"", "2028-03-01"]),
+        ("later.nl", ["clientRenewProhibited", "2029-03-01"]),
+        ("gone.nl", ["pendingDelete", "2028-03-01"]),
+    ] {
+        assert_has(&alpha.info(name).unwrap().xml, &expected);
+    }
 
     register(&mut alpha, "tax.ke", 1001);
     let rename = format!("<id>owner</id><chg>{}</chg>", postal.replace("Some One", "Somebody Else"));
@@ -103,6 +130,7 @@ fn expired_cancelled_and_rescued_names_are_right_everywhere() {
             admin(&new, &format!("import run {} --reason test", files.display()));
         }
         assert_public_view(&new);
+        assert_rescued(&new);
     }
 }
 
@@ -152,6 +180,7 @@ fn a_plan_shows_the_life_of_a_name_and_warns_of_keys_that_cancel_each_other() {
 fn price_lists_have_the_price_of_a_transfer_only_if_it_is_charged() {
     let registry = start("2027-03-01T12:00:00Z");
     let api = ApiClient::new(&registry, 1, "alpha");
+    admin(&registry, "money account alpha EUR --limit 18.00");
     let price =
         "[{ currency = 'EUR', create = '9.00', renew = '8.00', transfer = '7.35', restore = '40.00' }]";
     for (tld, expected) in [("nl", "\"0.00\""), ("ke", "\"7.35\"")] {
@@ -159,4 +188,26 @@ fn price_lists_have_the_price_of_a_transfer_only_if_it_is_charged() {
         assert_has(&admin(&registry, &format!("price list {tld} --json")), &[expected]);
         assert_has(&api.send(&format!("GET /tlds/{tld}/prices"), &Value::Null).body.to_string(), &[expected]);
     }
+}
+
+#[test]
+fn a_registrar_cancels_over_the_api_and_takes_that_back() {
+    let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
+    registry.set_policy("example", &[("delete_at_expiry", "true")]);
+    for name in ["gone.example", "kept.example"] {
+        registry.session(1, "alpha").register(name);
+    }
+    admin(&registry, "clock advance 360d");
+    let api = ApiClient::new(&registry, 1, "alpha");
+    let cancel = json!({ "statuses": ["clientRenewProhibited"] });
+    let keep = json!({ "statuses": [] });
+    for (name, body) in [("gone.example", &cancel), ("kept.example", &cancel), ("kept.example", &keep)] {
+        let response = api.send(&format!("PATCH /domains/{name}"), body);
+        assert_eq!(response.status, 200, "{response:?}");
+    }
+
+    admin(&registry, "clock advance 10d");
+    let show = |name: &str| api.send(&format!("GET /domains/{name}"), &Value::Null).body.to_string();
+    assert_has(&show("gone.example"), &["pendingDelete"]);
+    assert_has(&show("kept.example"), &["2029-03-01"]);
 }

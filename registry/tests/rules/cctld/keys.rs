@@ -15,7 +15,7 @@ use registry::{
     billing::pricing::fee_check::{FeeClient, FeeCommand, FeeQuery, check_fees},
     cases::{Category, Measure},
     contact::{self, ContactData, IdentityCheck},
-    domain::{AuthInfoIssue, NameCondition, NextEvent, RECENT_CHANGE_DAYS, RestoreOp},
+    domain::{AuthInfoIssue, DomainMove, NameCondition, NextEvent, RECENT_CHANGE_DAYS, RestoreOp},
     engine::event::Event,
     import::ImportedDomain,
     poll::message::PollMessage,
@@ -36,6 +36,12 @@ fn with_name(keys: &str) -> Fixture {
 
 fn next_event(fixture: &Fixture) -> Option<(Timestamp, NextEvent)> {
     name_state(&fixture.view(), &name(NAME)).unwrap().next
+}
+
+fn releases(fixture: &Fixture) -> Vec<Timestamp> {
+    let list =
+        registry::view::drop_list(&fixture.view(), &name("test"), &fixture.stored_tld("test")).unwrap();
+    list.iter().map(|it| it.release).collect()
 }
 
 /// What the fee check says that a transfer costs beta.
@@ -71,7 +77,7 @@ pub fn issue_sample() -> (View, StampedRequest) {
 }
 
 /// Changes the registrant's data as a node prepares that.
-fn edit_registrant(fixture: &Fixture, edit: impl FnOnce(&mut ContactData)) -> Command {
+pub fn edit_registrant(fixture: &Fixture, edit: impl FnOnce(&mut ContactData)) -> Command {
     let mut data = contact_data();
     edit(&mut data);
     let mut command = update_contact(fixture, "reg-1", &data);
@@ -208,7 +214,7 @@ fn a_transfer_out_of_redemption_costs_what_the_check_quotes() {
             }
             _ => None,
         });
-        assert_eq!(Vec::from_iter(announced), [(deleted == 360).then_some(day(730)); 2]);
+        assert_eq!(Vec::from_iter(announced), [(deleted == 360).then_some(day(730))]);
         assert_sound(&fixture);
     }
 }
@@ -367,7 +373,7 @@ fn a_name_whose_cancellation_ends_after_the_expiry_keeps_its_days_in_the_zone() 
 fn the_client_lock_of_a_deleted_variant_keeps_no_name_in_redemption() {
     let fixture = registry_with(policy_of(QUARANTINE));
     set_tables(&fixture, "test", &["de"], |policy| {
-        policy.variants = registry::tld::VariantPolicy::Registrant
+        policy.variants = registry::tld::VariantPolicy::Registrant;
     });
     let [original, variant] = ["straße.test", "strasse.test"].map(ascii);
     register(&fixture, &original);
@@ -423,4 +429,76 @@ fn no_transfer_restores_what_was_imported_as_deleted() {
 
     fixture.done(&ALPHA, restore(NAME, RestoreOp::Report));
     fixture.done(&Actor::System, issue(&fixture, NAME));
+}
+
+#[test]
+fn an_undo_lists_a_transfer_out_of_redemption_and_staff_can_move_the_name_back() {
+    let fixture = with_name(QUARANTINE);
+    run_until(&fixture, day(10));
+    fixture.done(&ALPHA, delete(NAME));
+    fixture.done(&BETA, take_over(NAME));
+    assert_eq!(undo_alpha_since(&fixture, day(9)), ["a.test transfer transferred"]);
+    assert_eq!(Some(fixture.stored_domain(NAME).sponsor), BETA.registrar());
+
+    fixture.done(&staff(), Command::DomainMove(DomainMove { name: NAME.into(), to: "alpha".into() }));
+    undo_alpha_since(&fixture, day(9));
+    assert_eq!(Some(fixture.stored_domain(NAME).sponsor), ALPHA.registrar());
+    assert_eq!(stage(&fixture, NAME), "active");
+    assert_eq!([paid(&fixture, &ALPHA), paid(&fixture, &BETA)], [1000, 4000]);
+    assert_sound(&fixture);
+}
+
+#[test]
+fn an_undo_returns_an_expired_name_to_the_zone_for_the_rest_of_its_days() {
+    let fixture = with_name(IN_ZONE);
+    run_until(&fixture, day(370));
+    fixture.done(&ALPHA, statuses(NAME, &["clientHold"], &[]));
+    assert_eq!(undo_alpha_since(&fixture, day(369)), [""; 0]);
+    assert!(releases(&fixture).is_empty());
+    assert_changes(&fixture, NAME, day(375), ["expired", "on_hold"]);
+}
+
+#[test]
+fn an_undo_takes_a_cancellation_back_and_keeps_the_registrants_code() {
+    let fixture = with_name(QUARANTINE);
+    run_until(&fixture, day(20));
+    fixture.done(&ALPHA, statuses(NAME, &CANCELLED, &[]));
+    fixture.done(&Actor::System, issue(&fixture, NAME));
+    assert_eq!(undo_alpha_since(&fixture, day(19)), [""; 0]);
+    assert_eq!(next_event(&fixture), Some((day(365), NextEvent::Renewed)));
+    fixture.done(&BETA, take_over(NAME));
+}
+
+#[test]
+fn a_cancelled_name_is_on_the_drop_list_from_its_deletion_until_a_transfer_in_a_pause() {
+    let fixture = with_name(QUARANTINE);
+    fixture.done(&ALPHA, statuses(NAME, &CANCELLED, &[]));
+    run_until(&fixture, day(364));
+    assert!(releases(&fixture).is_empty());
+    run_until(&fixture, day(390));
+    assert_eq!(releases(&fixture), [day(400)]);
+    let is_notice = |event: &Event| {
+        matches!(event, Event::Notice { message: PollMessage::DomainAutoDeleted { gone: false, .. }, .. })
+    };
+    assert!(fixture.events().iter().any(is_notice));
+
+    fixture.done(&staff(), pause("test", day(410)));
+    run_until(&fixture, day(405));
+    assert_eq!(releases(&fixture), [day(415)]);
+    fixture.done(&Actor::System, issue(&fixture, NAME));
+    fixture.done(&BETA, take_over(NAME));
+    assert_eq!(stage(&fixture, NAME), "active");
+    assert!(releases(&fixture).is_empty());
+    assert_sound(&fixture);
+}
+
+#[test]
+fn approval_covers_the_registrant_of_an_imported_name() {
+    let fixture = registry_with(policy_of(APPROVED));
+    let imported = ImportedDomain { registrant: Some("reg-1".into()), ..imported_domain(NAME) };
+    for command in [begin(&["test"]), batch(0, vec![domain_of(imported)]), end(1)] {
+        fixture.operate(command);
+    }
+    let rename = edit_registrant(&fixture, |it| it.postal[0].name = "Somebody Else".into());
+    assert_eq!(fixture.refused(&ALPHA, rename).reason(), "registrant_approved");
 }

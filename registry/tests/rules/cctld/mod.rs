@@ -4,7 +4,7 @@ mod keys;
 mod stories;
 mod timeline;
 
-pub use keys::{issue, issue_for, issue_sample, refusals};
+pub use keys::{edit_registrant, issue, issue_for, issue_sample, refusals};
 
 use crate::{
     charges_and_refunds::open,

@@ -285,3 +285,24 @@ fn a_registrar_that_leaves_gets_its_reserved_money_back() {
     while matches!(fixture.operate(move_all("alpha", "beta")), Reply::RegistrarMoved { more: true, .. }) {}
     assert_eq!((status(&fixture, id), funds(&fixture, &ALPHA)), (Rejected, (10_000, 0)));
 }
+
+#[test]
+fn a_registrar_cannot_replace_an_applicant_if_approval_covers_the_registrant() {
+    for is_covered in [false, true] {
+        let fixture = Fixture::new().with_contacts();
+        let keys = format!("pending_create_days = 5\napproval_covers_registrant = {is_covered}");
+        let policy = with_phases(fixture.stored_tld("test").policy, &landrush(), &keys);
+        fixture.operate(set_policy(&fixture, "test", policy));
+        let id = submit(&fixture, &ALPHA, launch_create(thick("shop.test"), application()));
+        let update = DomainUpdate { registrant: Some("tec-1".into()), ..DomainUpdate::default() };
+        let sale = change("shop.test", id, update);
+        if is_covered {
+            assert_eq!(fixture.refused(&ALPHA, sale).reason(), "registrant_approved");
+            let rename =
+                crate::cctld::edit_registrant(&fixture, |it| it.postal[0].name = "Somebody Else".into());
+            assert_eq!(fixture.refused(&ALPHA, rename).reason(), "registrant_approved");
+        } else {
+            fixture.done(&ALPHA, sale);
+        }
+    }
+}
