@@ -16,6 +16,7 @@ mod cctld_rules;
 mod certificate_upload;
 mod contact_reveal_and_cluster;
 mod delegations;
+mod dependents;
 mod developers;
 mod disclosure_requests;
 mod duties;

@@ -43,7 +43,7 @@ fn at_risk(ctx: &RequestContext, name: &DomainName) -> Result<Option<AtRisk>, Pa
     use NameCondition::*;
     let conditions = domain::name_state(&ctx.view, name)?.conditions;
     let is_threat = |condition: NameCondition| {
-        let is_expiry = matches!(condition, Expiring | ExpiredInZone | Expired);
+        let is_expiry = matches!(condition, Cancelled | Expiring | ExpiredInZone | Expired);
         let is_deletion = matches!(condition, Redemption | PendingRestore | PendingDelete);
         is_expiry || is_deletion || matches!(condition, Unverified | Suspended)
     };
