@@ -195,5 +195,5 @@ fn a_registrant_gets_no_code_even_while_the_lock_is_open() {
 
     fixture.done(&user(), request_lock("a.test", NewLockChange::Unlock { minutes: 60 }));
     fixture.done(&Actor::System, respond(&fixture, "a.test", 0, true));
-    assert_eq!(refusal(), "status_prohibits");
+    assert_eq!(refusal(), "locked_or_disputed");
 }
