@@ -4,7 +4,7 @@ use super::{JobError, Jobs};
 use crate::{fatal_error::FatalError, raft_startup::may_act_externally, random::random};
 use config::ClusterFile;
 use job::{JobProgress, JobSpec};
-use registry::{Actor, Command, Feature, Outcome, Refusal, tld::repository_settings};
+use registry::{Actor, Outcome, Refusal, tld::repository_settings};
 use std::{
     sync::Arc,
     time::{Duration, UNIX_EPOCH},
@@ -113,21 +113,15 @@ impl Jobs {
         let keys = self.key_ring.keys().for_repository(repository);
         let payment = transaction.to_card_payment(keys, random())?;
 
-        let command = if Feature::AtomicCardPayments.is_on(&self.cluster.store().view())? {
-            Command::CardPayment(Box::new(payment))
-        } else {
-            if !payment.needs_staff(&self.cluster.store().view())? {
-                match self.submit(Command::RecordPayment(payment.to_payment()), Actor::System).await? {
-                    Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => return Ok(()),
-                    Outcome::Refused(_) => {}
-                    other => return Err(other.into()),
-                }
+        let commands = payment.into_commands(&self.cluster.store().view())?;
+        let mut refused = None;
+        for command in commands {
+            match self.submit(command, Actor::System).await? {
+                Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => return Ok(()),
+                outcome @ Outcome::Refused(_) => refused = Some(outcome),
+                other => return Err(other.into()),
             }
-            Command::BankImport(Box::new(payment.to_unassigned()))
-        };
-        match self.submit(command, Actor::System).await? {
-            Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => Ok(()),
-            other => Err(other.into()),
         }
+        refused.map_or(Ok(()), |outcome| Err(outcome.into()))
     }
 }

@@ -2,19 +2,22 @@
 
 use crate::{fixture::*, month_end_invoices::euro};
 use registry::{
-    Actor, Command, Outcome, RegistrarId, StampedRequest,
-    billing::{self, AccountSet, BankAssign, BankBooking, CardPayment},
+    Actor, Command, Outcome, Refusal, RegistrarId, StampedRequest,
+    billing::{self, BankAssign, BankBooking, CardPayment},
     crypto::sealed_values,
+    engine::feature::Feature,
 };
 use storage::View;
 
-pub fn top_up(reference: &str, amount: &str) -> Command {
+fn payment(reference: &str, amount: &str) -> CardPayment {
     let booking = BankBooking { day: START, money: euro(amount), reference: reference.into() };
     let details =
         sealed_values::seal(keys().for_repository("main"), &booking.sealed_key(), [1; 12], b"text").unwrap();
-    let payment =
-        CardPayment { registrar: "alpha".into(), booking, earlier: Vec::new(), is_estimate: false, details };
-    Command::CardPayment(Box::new(payment))
+    CardPayment { registrar: "alpha".into(), booking, earlier: Vec::new(), is_estimate: false, details }
+}
+
+pub fn top_up(reference: &str, amount: &str) -> Command {
+    Command::CardPayment(Box::new(payment(reference, amount)))
 }
 
 /// A state, and the request that has then handed a payment to staff.
@@ -26,34 +29,76 @@ pub fn sample() -> (View, StampedRequest) {
     (view, StampedRequest { at: fixture.now(), request })
 }
 
-/// The job and the payer's return have both read that the payment is missing. Staff open the account before, between or
-/// after their commands.
-#[test]
-fn the_job_and_the_return_of_the_payer_count_once_in_every_order() {
-    let currency = euro("1.00").currency;
-    for opens_at in 0..3 {
-        let fixture = Fixture::new();
-        let mut done = 0;
-        for step in 0..3 {
-            if step == opens_at {
-                let open = AccountSet { registrar: "alpha".into(), currency, limit: None, warn: None };
-                fixture.operate(Command::AccountSet(open));
-            } else {
-                let outcome = fixture.run(&Actor::System, top_up("pi_1", "100.00"));
-                done += usize::from(matches!(outcome, Outcome::Done(_)));
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    Job,
+    Return,
+    OpenAccount,
+}
+
+/// The account opens and the payer returns just after the job has found no account.
+const HARMFUL_ORDER: [Step; 4] = [Step::Job, Step::OpenAccount, Step::Return, Step::Job];
+
+/// The job and the payer's return both choose their commands from a view that lacks the payment.
+fn race(level: u8, order: &[Step]) -> Fixture {
+    let fixture = Fixture::at_level(level);
+    let mut job = payment("pi_1", "100.00").into_commands(&fixture.view()).unwrap();
+    let payer = job[0].clone();
+    for step in order {
+        match step {
+            Step::OpenAccount => drop(fixture.operate(set_account("alpha", euro("1.00").currency, None))),
+            Step::Return => drop(fixture.run(&Actor::System, payer.clone())),
+            Step::Job if job.is_empty() => {}
+            Step::Job => {
+                let outcome = fixture.run(&Actor::System, job.remove(0));
+                if matches!(outcome, Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. })) {
+                    job.clear();
+                }
             }
         }
-
-        let waiting = billing::bank_transactions(&fixture.view(), true, u64::MAX, 10).unwrap();
-        assert_eq!((done, waiting.len()), (1, usize::from(opens_at > 0)), "{opens_at}");
-        for transaction in waiting {
-            let assign = BankAssign { transaction, registrar: Some("alpha".into()), invoices: Vec::new() };
-            fixture.operate(Command::BankAssign(assign));
-        }
-        assert_eq!(fixture.refused(&Actor::System, top_up("pi_1", "100.00")).reason(), "exists");
-        assert_eq!(
-            billing::account(&fixture.view(), RegistrarId(3), currency).unwrap().unwrap().balance,
-            10_000
-        );
     }
+    fixture
+}
+
+/// The balance in cents, and how many transactions wait.
+fn totals(fixture: &Fixture) -> (i64, usize) {
+    let view = fixture.view();
+    let account = billing::account(&view, RegistrarId(3), euro("1.00").currency).unwrap().unwrap();
+    (account.balance, billing::bank_transactions(&view, true, u64::MAX, 10).unwrap().len())
+}
+
+fn assign(registrar: Option<&str>) -> Command {
+    Command::BankAssign(BankAssign {
+        transaction: 1,
+        registrar: registrar.map(Into::into),
+        invoices: Vec::new(),
+    })
+}
+
+#[test]
+fn the_job_and_the_return_of_the_payer_count_once_in_every_order() {
+    for returns_at in 0..3 {
+        for opens_at in 0..4 {
+            let mut order = vec![Step::Job, Step::Job];
+            order.insert(returns_at, Step::Return);
+            order.insert(opens_at, Step::OpenAccount);
+            let fixture = race(Feature::AtomicCardPayments.level(), &order);
+
+            if opens_at > 0 {
+                assert_eq!(totals(&fixture), (0, 1), "{order:?}");
+                fixture.operate(assign(Some("alpha")));
+            }
+            assert_eq!(fixture.refused(&Actor::System, top_up("pi_1", "100.00")).reason(), "exists");
+            assert_eq!(totals(&fixture), (10_000, 0), "{order:?}");
+        }
+    }
+}
+
+/// It proves that `race` provokes the fault, and that old log entries keep their results.
+#[test]
+fn separate_commands_count_a_payment_twice() {
+    let fixture = race(Feature::AtomicCardPayments.level() - 1, &HARMFUL_ORDER);
+    assert_eq!(totals(&fixture), (10_000, 1));
+    fixture.operate(assign(Some("alpha")));
+    assert_eq!(totals(&fixture), (20_000, 0));
 }

@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Actor, Command, Feature,
+    Actor,
     billing::{Currency, Money},
     view::paged_lists,
 };
@@ -116,12 +116,8 @@ pub async fn finish(ctx: &RequestContext, handle: &str, session: &str) -> Result
         let keys = ctx.panel.services.keys.for_repository(&repository.name);
         let payment =
             transaction.to_card_payment(keys, ctx.panel.random_bytes()).map_err(PageError::internal)?;
-        // Below that level, the job hands what can't be posted to staff.
-        let command = if Feature::AtomicCardPayments.is_on(&view)? {
-            Command::CardPayment(Box::new(payment))
-        } else {
-            Command::RecordPayment(payment.to_payment())
-        };
+        // If the first command is refused, the job tries the others.
+        let Some(command) = payment.into_commands(&view)?.into_iter().next() else { return Ok(pending) };
         if ctx.submit(command, Actor::System).await.is_err() {
             return Ok(pending);
         }

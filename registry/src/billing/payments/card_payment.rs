@@ -7,6 +7,8 @@ use crate::{
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
+        command::Command,
+        feature::Feature,
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -42,6 +44,18 @@ impl BankBooking {
 }
 
 impl CardPayment {
+    /// The commands to try in turn, until one is done or finds that the payment exists.
+    pub fn into_commands(self, db: &impl Read) -> Result<Vec<Command>, StorageError> {
+        if Feature::AtomicCardPayments.is_on(db)? {
+            return Ok(vec![Command::CardPayment(Box::new(self))]);
+        }
+        let unassigned = Command::BankImport(Box::new(self.to_unassigned()));
+        if self.needs_staff(db)? {
+            return Ok(vec![unassigned]);
+        }
+        Ok(vec![Command::RecordPayment(self.to_payment()), unassigned])
+    }
+
     /// Staff may have assigned an earlier movement to another account, so they get its reversals too.
     pub fn needs_staff(&self, db: &impl Read) -> Result<bool, StorageError> {
         for booking in &self.earlier {
