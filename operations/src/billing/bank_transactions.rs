@@ -86,6 +86,9 @@ pub(super) fn to_view(
     found: &BankTransaction,
 ) -> Result<BankTransactionView, ApiError> {
     let (status, reason) = match found.state {
+        BankState::Unassigned if found.booking.is_posted_by_card(view)? => {
+            (BankTransactionStatus::PossibleDuplicate, Some(DoubtKind::Duplicate))
+        }
         BankState::Unassigned => (BankTransactionStatus::Unassigned, None),
         BankState::Unbalanced(..) => (BankTransactionStatus::Unassigned, Some(DoubtKind::Unbalanced)),
         BankState::PossibleDuplicate(_) => {
@@ -191,7 +194,13 @@ pub struct AssignTransaction {
 }
 
 impl Mutation for AssignTransaction {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        // The rule checks this only with `Feature::AtomicCardPayments`, and the duplicates arise without it.
+        let view = context.view().await?;
+        if let Some(found) = billing::bank_transaction(&view, self.transaction)? {
+            found.booking.ensure_assignable(&view)?;
+        }
+
         let invoices = self.invoices.iter().map(|text| parse_number(text)).collect::<Result<_, _>>()?;
         let assign =
             billing::BankAssign { transaction: self.transaction, registrar: Some(self.registrar), invoices };

@@ -102,3 +102,25 @@ fn separate_commands_count_a_payment_twice() {
     fixture.operate(assign(Some("alpha")));
     assert_eq!(totals(&fixture), (20_000, 0));
 }
+
+#[test]
+fn a_payment_that_is_posted_and_waiting_can_only_be_ignored() {
+    let level = Feature::AtomicCardPayments.level();
+    let fixture = race(level - 1, &HARMFUL_ORDER);
+    assert!(payment("pi_1", "100.00").booking.ensure_assignable(&fixture.view()).is_err());
+
+    fixture.operate(raise_level(level));
+    let refusal = fixture.refused(&operator(), assign(Some("alpha")));
+    assert!(refusal.to_string().contains("pi_1 is posted already"), "{refusal}");
+    fixture.operate(assign(None));
+    assert_eq!(fixture.refused(&operator(), assign(Some("alpha"))), refusal);
+    assert_eq!(totals(&fixture), (10_000, 0));
+}
+
+#[test]
+fn a_reference_that_staff_have_used_can_be_assigned() {
+    let fixture = race(Feature::AtomicCardPayments.level(), &[Step::Job, Step::OpenAccount]);
+    fixture.operate(record_payment("alpha", euro("100.00"), "pi_1"));
+    fixture.operate(assign(Some("alpha")));
+    assert_eq!(totals(&fixture), (20_000, 0));
+}

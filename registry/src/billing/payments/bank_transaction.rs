@@ -388,6 +388,9 @@ impl Rule for BankAssign {
             }
             (_, None) => BankState::Ignored,
             (_, Some(handle)) => {
+                if Feature::AtomicCardPayments.is_on(ctx)? {
+                    old.booking.ensure_assignable(ctx)?;
+                }
                 let registrar = account_owner(ctx, handle, old.booking.money.currency)?;
                 let payer = Payer { registrar, invoices: self.invoices.clone() };
                 post(ctx, number, &old.booking, &payer)?;

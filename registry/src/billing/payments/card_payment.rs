@@ -3,7 +3,10 @@
 
 use super::bank_transaction::{BankBooking, BankImport, NewBankTransaction};
 use crate::{
-    billing::RecordPayment,
+    billing::{
+        RecordPayment,
+        ledger::{entry::find_entry, payment::invalid},
+    },
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
@@ -35,6 +38,30 @@ impl BankBooking {
     /// Whether the ledger has a payment with its reference.
     pub fn is_posted(&self, db: &impl Read) -> Result<bool, StorageError> {
         db.has(&PAYMENT, &(self.money.currency, self.reference.clone()))
+    }
+
+    /// Whether a node has posted it as a card payment. Before [`Feature::AtomicCardPayments`], it could also reach staff.
+    pub fn is_posted_by_card(&self, db: &impl Read) -> Result<bool, StorageError> {
+        let Some(key) = db.get(&PAYMENT, &(self.money.currency, self.reference.clone()))? else {
+            return Ok(false);
+        };
+        // The reference alone proves nothing, because banks use one again.
+        Ok(find_entry(db, key)?.is_some_and(|posted| {
+            posted.row.by == Actor::System
+                && matches!(&*posted.row.command, "payment" | "card_payment")
+                && posted.entry.money == self.money
+        }))
+    }
+
+    /// # Errors
+    /// Assigning it would count a card payment twice.
+    pub fn ensure_assignable(&self, db: &impl Read) -> Result<(), RuleError> {
+        if self.is_posted_by_card(db)? {
+            let reason =
+                format!("the card payment {} is posted already; ignore this transaction", self.reference);
+            return Err(invalid("transaction", &reason));
+        }
+        Ok(())
     }
 
     /// Whether it is posted, or staff have got it.
