@@ -119,7 +119,8 @@ impl TopUps {
         let doctor = |run: &TopUps| run.registry.admin(1, &["doctor"]).1;
         self.mock.state().is_read_only = true;
         let (status, page) = self.post_form("amount=40&currency=EUR");
-        assert!(status == 422 && page.contains("refused by the mock"), "{page}");
+        assert!(status == 422 && page.contains("Stripe key lacks a permission"), "{page}");
+        assert!(!page.contains("refused by the mock"), "{page}");
         assert!(doctor(self).contains("refused by the mock"));
 
         self.mock.state().is_read_only = false;

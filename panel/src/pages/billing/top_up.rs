@@ -79,7 +79,7 @@ pub async fn start(ctx: &RequestContext, handle: &str, form: Page) -> Result<Pag
         Err(error) => {
             tracing::error!(%error, "a top-up could not be started");
             let text = if error.is_lasting() {
-                ctx.t_args("billing-top-up-refused", &[("cause", error.to_string().into())])
+                ctx.t_args("billing-top-up-refused", &[("cause", ctx.t(cause_id(&error)).into())])
             } else {
                 ctx.t("billing-top-up-unavailable")
             };
@@ -92,6 +92,15 @@ pub async fn start(ctx: &RequestContext, handle: &str, form: Page) -> Result<Pag
     let page = Page::new("account", ctx.t("billing-top-up")).breadcrumb(path, ctx.t("menu-account"));
     let pay = Button::new(url, ctx.t("billing-top-up-continue")).primary();
     Ok(page.button(pay).block(Alert::new(Severity::Info, text)).into())
+}
+
+/// Stripe's own message is only for staff, because it can name the account or a part of the key.
+fn cause_id(error: &StripeError) -> &'static str {
+    match error {
+        StripeError::Status { status: 401, .. } | StripeError::Mode => "billing-top-up-cause-key",
+        StripeError::Status { status: 403, .. } => "billing-top-up-cause-permission",
+        _ => "billing-top-up-cause-request",
+    }
 }
 
 /// Posts the payment of a payer who has returned. The URL proves nothing: only Stripe's answer counts.
