@@ -31,7 +31,9 @@ impl TransferCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let (request, options) = match self {
             TransferCommand::List(ListArgs { request, options }) => (request, options),
-            TransferCommand::Show { name } => (ListTransfers::default(), ListOptions::only(name)),
+            TransferCommand::Show { name } => {
+                (ListTransfers { registrar: None, name: Some(name.clone()) }, ListOptions::only(name))
+            }
         };
         let mut all = target.client()?.call(&request).await?;
 

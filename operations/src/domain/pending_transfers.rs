@@ -2,7 +2,7 @@
 
 use crate::{ApiError, Context, DateTime, Query, billing::registrar_id, context::scan};
 use clap::Args;
-use registry::{registrar, view::paged_lists};
+use registry::{CommandField, domain::find_effective, registrar, view::paged_lists};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +16,9 @@ pub struct ListTransfers {
     /// Only those from or to this registrar
     #[arg(long, value_name = "CLID")]
     pub registrar: Option<String>,
+    /// Only that of this domain
+    #[arg(skip)]
+    pub name: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -37,10 +40,21 @@ impl Query for ListTransfers {
             let chosen = self.registrar.filter(|_| own.is_none());
             let party = own.or(chosen.map(|handle| registrar_id(view, &handle)).transpose()?);
 
+            let domains = if let Some(name) = &self.name {
+                let name = CommandField::Object.parse_name(name)?;
+                Vec::from_iter(find_effective(view, &name)?.map(|domain| (name, domain)))
+            } else {
+                paged_lists::transfers(view, party)
+                    .take(TRANSFERS_LISTED_MAX)
+                    .collect::<Result<Vec<_>, _>>()?
+            };
+
             let mut all = Vec::new();
-            for item in paged_lists::transfers(view, party).take(TRANSFERS_LISTED_MAX) {
-                let (name, domain) = item?;
+            for (name, domain) in domains {
                 let Some(transfer) = domain.pending_transfer() else { continue };
+                if party.is_some_and(|id| id != transfer.losing && id != transfer.gaining) {
+                    continue;
+                }
                 all.push(TransferListItem {
                     name: name.to_string(),
                     from: registrar::handle_of(view, transfer.losing)?,

@@ -76,7 +76,14 @@ pub async fn run_in_each_tld(node: &Node) {
             }
             assert_eq!(output.join(", "), expected, "{name}: {step}");
 
-            for filter in [json!({}), json!({"registrar": "alpha"}), json!({"registrar": "beta"})] {
+            assert!(node.request::<ListTransfers>(json!({"name": format!("other-{name}")})).await.is_empty());
+            for filter in [
+                json!({}),
+                json!({"name": name}),
+                json!({"name": name, "registrar": "beta"}),
+                json!({"registrar": "alpha"}),
+                json!({"registrar": "beta"}),
+            ] {
                 let pending = node.request::<ListTransfers>(filter).await;
                 let is_listed =
                     pending.iter().any(|it| it.name == name && it.from == "alpha" && it.to == "beta");
