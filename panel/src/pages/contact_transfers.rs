@@ -36,7 +36,9 @@ pub fn banner(ctx: &RequestContext, contact: &Contact) -> Result<Option<Banner>,
     let gaining = registrars::name_of(ctx, &registrar::handle_of(&ctx.view, transfer.gaining)?);
     let when = ctx.texts.relative_time(ctx.state_time(), transfer.action);
     let title = ctx.t_args("banner-transfer", &[("detail", gaining.into()), ("when", when.into())]);
-    let text = ctx.t_args("banner-transfer-text", &[("date", ctx.texts.date_time(transfer.action).into())]);
+    let (status, _) = transfer.at_deadline(&ctx.view)?;
+    let id = if status.is_approval() { "banner-transfer-text" } else { "banner-transfer-lapse-text" };
+    let text = ctx.t_args(id, &[("date", ctx.texts.date_time(transfer.action).into())]);
 
     let button = |word: &str| {
         let to = format!("{}/{word}", contacts::path(&contact.handle));

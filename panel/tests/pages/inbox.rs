@@ -340,6 +340,15 @@ async fn the_sponsor_answers_a_contacts_transfer() {
         let (_, found) = harness.contact(&handle);
         assert_eq!(Some(found.sponsor), actor(&harness, sponsor).registrar());
     }
+
+    // A freeze cancels the transfer at its deadline.
+    let update = ContactUpdate { handle, authinfo: Some(authinfo), ..ContactUpdate::default() };
+    harness.run_ok(&actor(&harness, "beta-owner"), Command::ContactUpdate(Box::new(update)));
+    harness.run_ok(&actor(&harness, "alpha-owner"), Command::ContactTransfer(request));
+    let path = task(&harness, "beta-owner", "contact-transfer").await.unwrap();
+    let freeze = registry::registrar::RegistrarFreeze { handle: "beta".into(), note: String::new() };
+    harness.run_ok(&registry::Actor::operator("test"), Command::RegistrarFreeze(freeze));
+    assert_has(&harness.get("administrator", &path).await, &["The request expires on"]);
 }
 
 #[tokio::test]
