@@ -152,6 +152,9 @@ struct RestoreReport<'a> {
 struct VerifyReport {
     sound: Vec<BackupView>,
     until: Option<DateTime>,
+    /// The start and end of each period that the archived log lacks.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    gaps: Vec<[DateTime; 2]>,
     damage: Vec<String>,
     keys_checked: bool,
     warning: Option<String>,
@@ -320,6 +323,7 @@ async fn verify(
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
+        gaps: found.gaps.iter().map(|(from, to)| [DateTime(*from), DateTime(*to)]).collect(),
         damage: found.damage.iter().map(ToString::to_string).collect(),
         keys_checked: keys.is_some(),
         warning: found.until.and_then(|until| source.stale_archive(target, until, started)),
@@ -328,7 +332,12 @@ async fn verify(
     let mut text = notice + &render_table(&checked.sound);
     if let (Some(first), Some(until)) = (checked.sound.first(), checked.until) {
         let until = format!("\nAny second from {} to {until} can be restored.\n", first.time);
-        text.push_str(if checked.damage.is_empty() { &until } else { "" });
+        if checked.damage.is_empty() {
+            text.push_str(&until);
+            for [from, to] in &checked.gaps {
+                let _ = writeln!(text, "Except between {from} and {to}: that log is not archived.");
+            }
+        }
     }
     for damage in &checked.damage {
         let _ = writeln!(text, "DAMAGED: {damage}");

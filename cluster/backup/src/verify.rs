@@ -22,6 +22,8 @@ pub struct BackupVerification {
     pub intact: Vec<BackupManifest>,
     /// The latest instant that can be restored.
     pub until: Option<Timestamp>,
+    /// The periods before a backup that the archived log does not reach, oldest first. Only their ends can be restored.
+    pub gaps: Vec<(Timestamp, Timestamp)>,
     /// One error for each damaged file or backup, and for each missing key.
     pub damage: Vec<BackupError>,
 }
@@ -34,10 +36,15 @@ pub struct BackupVerification {
 pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<BackupVerification, BackupError> {
     let location = &catalog.location;
     let keys = keys.map(load_keys).transpose()?.map(Arc::new);
-    let mut found = BackupVerification { intact: Vec::new(), until: None, damage: catalog.damaged.clone() };
+    let mut found = BackupVerification {
+        intact: Vec::new(),
+        until: None,
+        gaps: Vec::new(),
+        damage: catalog.damaged.clone(),
+    };
 
     // Newest first: each backup must cover the log up to the next one that loads.
-    let mut end = u64::MAX;
+    let mut next: Option<&BackupManifest> = None;
     for backup in catalog.backups.iter().rev() {
         if let Some(Err(missing)) = keys.as_ref().map(|keys| ensure_keys_present(&backup.keys, keys)) {
             found.record(missing)?;
@@ -55,27 +62,32 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
             continue;
         }
 
+        let end = next.map_or(u64::MAX, |next| next.index);
         match verify_log(location, backup, end, store, keys.clone()).await {
-            Ok(until) => {
+            Ok((until, first_unread)) => {
+                if let Some(next) = next.filter(|next| first_unread < next.index && until < next.at()) {
+                    found.gaps.insert(0, (until, next.at()));
+                }
                 found.until = found.until.max(Some(until));
                 found.intact.insert(0, backup.clone());
             }
             Err(error) => found.record(error)?,
         }
-        end = backup.index;
+        next = Some(backup);
     }
 
     Ok(found)
 }
 
-/// Replays the log from `backup`, whose state is in `store`, up to the entry `end`. Returns the time that it reached.
+/// Replays the log from `backup`, whose state is in `store`, up to the entry `end`. Returns the time that it reached,
+/// and the first entry that it did not read.
 async fn verify_log(
     location: &BackupLocation,
     backup: &BackupManifest,
     end: u64,
     store: Arc<Store>,
     keys: Option<Arc<SealingKeys>>,
-) -> Result<Timestamp, BackupError> {
+) -> Result<(Timestamp, u64), BackupError> {
     let mut until = backup.at();
     let mut reader = ArchiveReader::open(location, backup.index + 1).await?;
     while reader.next <= end {
@@ -91,7 +103,7 @@ async fn verify_log(
     }
 
     spawn_blocking(move || verify_state(&store.view(), keys.as_deref())).await??;
-    Ok(until)
+    Ok((until, reader.next))
 }
 
 impl BackupVerification {

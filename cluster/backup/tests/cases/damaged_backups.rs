@@ -89,6 +89,22 @@ async fn fallback_reports_a_log_that_ends_early_and_refuses_one_with_a_gap() {
 }
 
 #[tokio::test]
+async fn verify_names_the_period_before_a_backup_that_the_log_does_not_reach() {
+    let mut harness = Harness::with_history().await;
+    let archived = verify(&harness.catalog().await, None).await.unwrap();
+    assert!(archived.gaps.is_empty(), "{:?}", archived.gaps);
+
+    harness.work(3);
+    let newest = harness.back_up().await;
+    let verified = verify(&harness.catalog().await, None).await.unwrap();
+    assert_eq!(verified.gaps, [(archived.until.unwrap(), newest.at())]);
+    assert_eq!((verified.until, verified.damage.len()), (Some(newest.at()), 0));
+
+    LogArchiver::begin(&harness.location(), 1, 16).append(&harness.after(15)).await.unwrap();
+    assert!(verify(&harness.catalog().await, None).await.unwrap().gaps.is_empty());
+}
+
+#[tokio::test]
 async fn verify_needs_a_key_that_only_the_log_introduces() {
     let mut harness = Harness::with_history().await;
     let fingerprint = KeyFingerprint([7; 8]);
