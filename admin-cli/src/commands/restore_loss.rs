@@ -89,10 +89,6 @@ impl<'a> RestoreLossReport<'a> {
 
     pub fn text(&self) -> String {
         let mut text = format!("This takes back all changes up to entry {} of {}.\n", self.index, self.time);
-        if let Some(reason) = self.incomplete {
-            let _ = writeln!(text, "WARNING: Later changes are lost too, and are not listed: {reason}.");
-        }
-
         if self.changes.is_empty() {
             text.push_str("They concern no protection, money or privacy, and no decision or setting.\n");
         } else {
@@ -101,6 +97,9 @@ impl<'a> RestoreLossReport<'a> {
         }
         for (kind, count) in &self.unlisted {
             let _ = writeln!(text, "Further changes of the kind {kind}, which are not listed: {count}");
+        }
+        if let Some(reason) = self.incomplete {
+            let _ = writeln!(text, "WARNING: Later changes are lost too, and are not listed: {reason}.");
         }
         for number in &self.next_invoice_numbers {
             let _ = writeln!(
@@ -119,5 +118,28 @@ impl<'a> RestoreLossReport<'a> {
             let _ = writeln!(text, "Lost events: {events}. Registrars concerned: {registrars}. {files}");
         }
         text + "\n"
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unexamined_changes_are_not_called_harmless() {
+        let events = BTreeMap::new();
+        let report = RestoreLossReport {
+            index: 12,
+            time: "2027-03-01T12:00:00.000Z".to_owned(),
+            incomplete: Some("the log ends"),
+            changes: Vec::new(),
+            unlisted_holds: 0,
+            unlisted: BTreeMap::new(),
+            next_invoice_numbers: Vec::new(),
+            events: &events,
+            events_dir: None,
+        };
+        let text = report.text();
+        assert!(text.ends_with("are not listed: the log ends.\n\n"), "{text}");
     }
 }
