@@ -124,7 +124,7 @@ impl UndoCommand {
                     &client.call(&request).await?,
                     &format!("job {} is cancelled", request.number),
                 )?;
-                output.text += "\nWhat it has changed stays changed. It ran field by field, so some objects may be half done.";
+                output.text += "What it has changed stays changed. It ran field by field, so some objects may be half done.\n";
                 Ok(output)
             }
             UndoCommand::Start { undo, reason, wait } => {
