@@ -129,13 +129,12 @@ fn describe_next(at: Timestamp, event: NextEvent, policy: &Policy) -> String {
         NextEvent::DeletedAfterExpiry => "it is deleted, if nobody renews it",
         NextEvent::RestoreLapses => "it is deleted again, if the restore's report has not come",
         NextEvent::RedemptionEnds if policy.drop_hour.0.is_some() => {
-            return format!("it can't be restored any more; it is free at {}", policy.release_time(at));
+            return format!("only staff can still restore it; it is free at {}", policy.release_time(at));
         }
         NextEvent::RedemptionEnds if policy.pending_delete_days > 0 => {
-            return format!(
-                "it can't be restored any more; it is free {} days later",
-                policy.pending_delete_days
-            );
+            let days = policy.pending_delete_days;
+            let unit = if days == 1 { "day" } else { "days" };
+            return format!("only staff can still restore it; it is free {days} {unit} later");
         }
         NextEvent::RedemptionEnds | NextEvent::Released => "it is free",
         NextEvent::Suspended => "it leaves the zone, unless its registrant is verified",

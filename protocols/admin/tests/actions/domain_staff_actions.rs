@@ -93,7 +93,7 @@ async fn delete_matches_its_preview() {
         (vec!["redemptionPeriod"], &["pendingDelete", "inactive"].map(String::from)[..])
     );
     let next = deleted.life.next.unwrap();
-    assert_eq!(next.what, "it can't be restored any more; it is free 5 days later");
+    assert_eq!(next.what, "only staff can still restore it; it is free 5 days later");
     assert_eq!(next.at, deleted.life.periods[0].until);
 }
 
