@@ -233,7 +233,8 @@ async fn drop_when_slow<C: TypeConfig, N: Network>(source: Weak<RepairSource<C, 
         let Some(open) = transfers.open.as_ref().filter(|open| open.number == number) else { return };
         let is_slow = !open.is_read && open.parts.as_ref().is_some_and(OutgoingParts::is_too_slow);
         if is_slow || C::now() - open.sent_at >= RESUME_TIMEOUT {
-            if !open.is_read {
+            // The stream marks its own end, so a receiver may never ask beyond the last part.
+            if !open.parts.as_ref().is_some_and(OutgoingParts::is_exhausted) {
                 tracing::warn!(to = open.to, "cancelled the transfer for a repair, because it is too slow");
             }
             transfers.open = None;

@@ -166,6 +166,11 @@ impl<C: TypeConfig> OutgoingParts<C> {
         Ok(Some(encoded))
     }
 
+    /// Whether the last part was taken.
+    pub(crate) fn is_exhausted(&self) -> bool {
+        self.queue.is_closed() && self.queue.is_empty()
+    }
+
     pub(crate) fn is_too_slow(&self) -> bool {
         let outage = self.longest_gap().min(RESUME_TIMEOUT);
         is_too_slow(self.bytes, (C::now() - self.began).saturating_sub(outage))
@@ -307,6 +312,18 @@ mod tests {
             assert_eq!(parts.next(|| 0).await.unwrap(), Some(vec![7]));
             assert_eq!(parts.is_too_slow(), is_slow, "after an outage of {outage_s} s");
         }
+    }
+
+    #[tokio::test]
+    async fn the_end_is_known_without_asking_for_another_part() {
+        let (sender, queue) = mpsc::channel(1);
+        let mut parts = OutgoingParts::<LiveConfig>::new(queue, Encoding::Deflate);
+        assert!(!parts.is_exhausted());
+        assert!(sender.try_send(Ok(Part { encoded: vec![7], length: 1 })).is_ok());
+        drop(sender);
+        assert!(!parts.is_exhausted());
+        assert_eq!(parts.next(|| 0).await.unwrap(), Some(vec![7]));
+        assert!(parts.is_exhausted());
     }
 
     #[test]
