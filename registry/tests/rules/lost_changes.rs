@@ -232,7 +232,22 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
 fn an_approval_setting_that_was_turned_on_is_repeated() {
     let mut restore = Restore::after(|fixture| drop(fixture.operate(set_approval(None, Some(true)))));
     restore.lose_all([set_approval(Some(true), Some(false))]);
-    assert_eq!(restore.repeat_protections(), ["repeated revocation: approval settings registrar_access=on"]);
+    let lines = restore.repeat();
+    assert_eq!(lines.len(), 2, "{lines:?}");
+    assert_eq!(lines[0], "repeated revocation: approval settings registrar_access=on");
+    assert!(lines[1].starts_with("listed setting: approval_settings_set payments=off by "), "{lines:?}");
+}
+
+#[test]
+fn a_lost_pause_is_listed_with_its_end() {
+    let mut restore = Restore::after(|_| ());
+    let until = registry::Timestamp(restore.lost.view().header().state_time).plus_days(7);
+    restore.lose_all([crate::pause::pause("example", until)]);
+    let lines = restore.repeat();
+    assert!(
+        lines[0].starts_with(&format!("listed decision: tld_pause example until {until} by ")),
+        "{lines:?}"
+    );
 }
 
 #[test]

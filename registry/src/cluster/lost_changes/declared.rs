@@ -4,6 +4,7 @@ use super::{LostChange, LostKind};
 use crate::{
     Actor, Command, Outcome,
     audit::history::field_text,
+    auth::approval,
     billing::LedgerEntryKind,
     contact::{self, PublicContact},
     domain::Domain,
@@ -13,6 +14,7 @@ use crate::{
         record_with_history::RecordChange,
         tables::{CONTACT, DOMAIN},
     },
+    poll::message::PollMessage,
     registrar,
 };
 use std::collections::BTreeSet;
@@ -32,7 +34,11 @@ pub enum Loss {
 }
 
 /// The lines for a lost journal row.
-pub(super) fn of_row(lost: &View, row: &JournalRow) -> Result<Vec<LostChange>, StorageError> {
+pub(super) fn of_row(
+    restored: &View,
+    lost: &View,
+    row: &JournalRow,
+) -> Result<Vec<LostChange>, StorageError> {
     let declared = Command::LOSSES.iter().find(|(name, _)| **name == *row.command);
     let kind = match declared {
         _ if !matches!(row.outcome, Outcome::Done(_)) => return Ok(Vec::new()),
@@ -54,14 +60,38 @@ pub(super) fn of_row(lost: &View, row: &JournalRow) -> Result<Vec<LostChange>, S
             ));
         }
     }
-    if found.is_empty() {
-        let mut object = format!("{} {}", row.command, row.object).trim_end().to_owned();
+    if found.is_empty()
+        && let Some(subject) = subject_of(restored, lost, row)?
+    {
+        let mut object = format!("{} {subject}", row.command).trim_end().to_owned();
         if row.by != Actor::System {
             object += &format!(" by {}", field_text::actor(lost, &row.by)?.0);
         }
         found.push(LostChange::new(kind, object));
     }
     Ok(found)
+}
+
+/// What to repeat a row's command with. `None` if the revocations cover all of it.
+fn subject_of(restored: &View, lost: &View, row: &JournalRow) -> Result<Option<String>, StorageError> {
+    if &*row.command == "approval_settings_set" {
+        let old = approval::settings(restored)?;
+        let new = approval::settings(lost)?;
+        let is_revocation = |word: &str| match word.split_once('=') {
+            Some(("registrar_access", _)) => new.registrar_access && !old.registrar_access,
+            Some(("payments", _)) => new.payments && !old.payments,
+            _ => false,
+        };
+        let rest: Vec<&str> = row.object.split_whitespace().filter(|word| !is_revocation(word)).collect();
+        return Ok((!rest.is_empty()).then(|| rest.join(" ")));
+    }
+
+    for event in &row.events {
+        if let Event::Broadcast { message: PollMessage::TldPaused { until, .. }, .. } = event {
+            return Ok(Some(format!("{} until {until}", row.object)));
+        }
+    }
+    Ok(Some(row.object.to_string()))
 }
 
 /// The contacts and domains of the restored state that show the public something that they no longer did in the end. They

@@ -95,7 +95,7 @@ pub fn compare(
         let of_row = [
             new_holds(restored, lost, key, &row)?,
             declared::disclosed_again(restored, lost, key, &row)?,
-            declared::of_row(lost, &row)?,
+            declared::of_row(restored, lost, &row)?,
         ];
         for change in of_row.into_iter().flatten() {
             let count = counts.entry(change.kind).or_default();
