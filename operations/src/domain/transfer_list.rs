@@ -103,11 +103,11 @@ fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferL
     let mut table_separator = None;
     for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim)).skip(skipped)
     {
-        if line.is_empty() || line.starts_with('#') {
+        if line.chars().all(is_separator) || line.starts_with('#') {
             continue;
         }
 
-        let end = line.find(|c: char| c.is_whitespace() || c == ',' || c == ';');
+        let end = line.find(is_separator);
         let (name, rest) = line.split_at(end.ok_or(TransferListError::Unreadable(number))?);
         let name = name.trim_matches('"');
         if all.is_empty() && TITLES.iter().any(|title| same_word(title, name)) {
@@ -126,6 +126,10 @@ fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferL
         all.push(transfer_line(number, name, code)?);
     }
     Ok(all)
+}
+
+fn is_separator(c: char) -> bool {
+    c.is_whitespace() || c == ',' || c == ';'
 }
 
 /// The separator of a header with more than two columns.
@@ -152,6 +156,8 @@ mod tests {
             ("Domain,Code\na.test,aB,c", "aB,c"),
             ("Domain,Secret\na.test,aB,c", "aB,c"),
             ("Domain,Secret,Note\na.test,aB", "aB"),
+            ("Domain,Code\na.test,aB\n,\n,\n", "aB"),
+            ("a.test;aB\n;", "aB"),
             ("domainName,authInfo\na.test,aB", "aB"),
             ("Domain,Transfer code,Holder\na.test,aB,Ann", "aB"),
             ("Domain,Transfer code,\na.test,aB,", "aB"),
