@@ -12,7 +12,18 @@ const ROWS_SEARCHED: usize = 5000;
 
 /// The message for the change in the query's `done`.
 pub fn from_query(ctx: &RequestContext) -> Option<Alert> {
-    Some(for_change(ctx, ctx.query.get("done").parse().ok()?))
+    let svtrid: SvTrid = ctx.query.get("done").parse().ok()?;
+    (!is_request_of_another_user(ctx, svtrid)).then(|| for_change(ctx, svtrid))
+}
+
+/// Authors send the address of their request to the colleague who is to approve it.
+fn is_request_of_another_user(ctx: &RequestContext, svtrid: SvTrid) -> bool {
+    let Some(current) = ctx.current_user.as_ref() else { return false };
+    let row = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED).ok().flatten();
+    row.is_some_and(|row| {
+        row.by.user_name() != Some(current.user.name.as_str())
+            && matches!(row.outcome, Outcome::Done(Reply::ApprovalRequested { .. }))
+    })
 }
 
 pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {

@@ -69,3 +69,12 @@ async fn selected_promotions_end_together() {
     let states = Vec::from_iter(left.iter().map(|it| (&*it.name, it.status(harness.now()).as_str())));
     assert_eq!(states, [("winter", "ended"), ("autumn", "scheduled")]);
 }
+
+#[tokio::test]
+async fn the_link_to_a_request_confirms_it_only_to_its_author() {
+    let harness = with_shop();
+    let review = harness.post(STAFF, "/reserved", &[("name", "new.shop"), ("kind", "reserved")]).await;
+    let sent = confirm(&harness, STAFF, &review).await;
+    assert_has(&harness.get(STAFF, &sent.location).await, &["Sent for approval"]);
+    assert_lacks(&harness.get("finance", &sent.location).await, &["Your change was saved"]);
+}
