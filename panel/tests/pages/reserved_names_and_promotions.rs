@@ -78,3 +78,9 @@ async fn the_link_to_a_request_confirms_it_only_to_its_author() {
     assert_has(&harness.get(STAFF, &sent.location).await, &["Sent for approval"]);
     assert_lacks(&harness.get("finance", &sent.location).await, &["Your change was saved"]);
 }
+
+#[tokio::test]
+async fn the_price_form_asks_for_the_price_of_one_restore() {
+    let harness = with_shop();
+    assert_has(&harness.get(STAFF, "/zones/shop/prices").await, &["Per year.", "Per restore."]);
+}

@@ -95,7 +95,7 @@ fn price_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
         let text = price.map(|money| money.currency.format_amount(money.units)).unwrap_or_default();
         forms::field::<Amount>(ctx, word, &format!("price-{word}"))
             .value(text)
-            .hint("price-year-hint")
+            .hint(if column == PricedCommand::Restore { "price-restore-hint" } else { "price-year-hint" })
             .build()
     });
     fields.collect()
