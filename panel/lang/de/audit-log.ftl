@@ -230,6 +230,7 @@ approval-outdated-author = Wer ihn gestellt hat, kann einen neuen senden.
 approval-outdated-resend = Unten stehen Ihre Änderungen, angewendet auf den aktuellen Stand.
 approval-outdated-redo = Nehmen Sie die Änderung bei Bedarf erneut vor, und ziehen Sie diesen Antrag zurück.
 approval-open-form = Formular öffnen
+approval-withdrawn = zurückgezogen
 approval-resend = Prüfen und erneut senden
 approval-summary = Was beantragt wurde
 approval-settings = Freigabe-Einstellungen

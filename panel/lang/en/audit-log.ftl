@@ -230,6 +230,7 @@ approval-outdated-author = Its author can send a new one.
 approval-outdated-resend = Below are your changes, applied to the current state.
 approval-outdated-redo = Make the change again if you still need it, and withdraw this request.
 approval-open-form = Open the form
+approval-withdrawn = withdrawn
 approval-resend = Review and send again
 approval-summary = What was requested
 approval-settings = Approval settings

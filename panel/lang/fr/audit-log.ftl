@@ -230,6 +230,7 @@ approval-outdated-author = Son auteur peut en envoyer une nouvelle.
 approval-outdated-resend = Voici vos modifications, appliquées à l’état actuel.
 approval-outdated-redo = Refaites la modification si nécessaire, puis retirez cette demande.
 approval-open-form = Ouvrir le formulaire
+approval-withdrawn = retirée
 approval-resend = Vérifier et renvoyer
 approval-summary = Ce qui a été demandé
 approval-settings = Paramètres d’approbation

@@ -230,6 +230,7 @@ approval-outdated-author = De aanvrager kan een nieuw verzoek sturen.
 approval-outdated-resend = Hieronder staan uw wijzigingen, toegepast op de huidige situatie.
 approval-outdated-redo = Voer de wijziging zo nodig opnieuw uit, en trek dit verzoek in.
 approval-open-form = Formulier openen
+approval-withdrawn = ingetrokken
 approval-resend = Controleren en opnieuw sturen
 approval-summary = Wat is aangevraagd
 approval-settings = Goedkeuringsinstellingen

@@ -45,6 +45,11 @@ fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inlin
             Inline::warning(ctx.t("approval-outdated"))
         }
         Some(decision) if decision.is_approved => Inline::ok(ctx.t("approved")),
+        Some(decision)
+            if decision.by.user_name().is_some_and(|name| approval.author.user_name() == Some(name)) =>
+        {
+            Inline::Status(Severity::Idle, Shape::Ring, ctx.t("approval-withdrawn"))
+        }
         Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("refused")),
         None if approval.is_pending(ctx.state_time()) => {
             Inline::Status(Severity::Warn, Shape::Half, ctx.t("waits"))

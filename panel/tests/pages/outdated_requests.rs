@@ -62,6 +62,7 @@ async fn a_second_request_for_a_tld_is_sent_again_and_keeps_the_first() {
 
     let review = harness.post(AUTHOR, "/approvals/2", &[("say", "again")]).await;
     assert!(confirm(&harness, AUTHOR, &review).await.location.starts_with("/approvals/3"));
+    assert!(harness.get(APPROVER, "/approvals").await.text.to_lowercase().contains("withdrawn"));
     assert_lacks(&harness.get(AUTHOR, "/").await, &["Your request is outdated"]);
     approve(&harness, 3).await;
     let policy = harness.tld("live").policy;
