@@ -17,6 +17,7 @@ use crate::{
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
+    policy_review,
     preview::{self, Dialog},
     request_context::RequestContext,
     routes,
@@ -190,7 +191,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
 
     if !approval.summary.is_empty() {
-        let lines = approval.summary.iter().cloned().map(Line::from).collect();
+        let in_words =
+            |line: &String| policy_review::summary_line(&ctx, line).unwrap_or_else(|| line.clone());
+        let lines = approval.summary.iter().map(in_words).map(Line::from).collect();
         page =
             page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
     }

@@ -68,6 +68,34 @@ pub fn blocks(
     Ok(prices.into_iter().chain(settings).map(Block::Card).collect())
 }
 
+/// A line of a decided request, in words if it is about a policy. The decision keeps only this text, which may be cut.
+pub fn summary_line(ctx: &RequestContext, line: &str) -> Option<String> {
+    let (name, values) = line.split_once(": ")?;
+    let label = if let Some(key) = KEYS.iter().find(|key| key.name == name) {
+        policy_keys::label(ctx, key)
+    } else {
+        // A price, such as `create EUR`.
+        let (command, rest) = name.split_once(' ')?;
+        rest.get(..3).filter(|currency| currency.bytes().all(|byte| byte.is_ascii_uppercase()))?;
+        format!("{} {rest}", ctx.texts.find(&format!("price-{command}"), &[])?)
+    };
+
+    let plain = |(at, part): (usize, &str)| {
+        let is_quoted = at % 2 == 1;
+        if is_quoted {
+            return part.to_owned();
+        }
+        let mut text = part.replace("[]", &ctx.t("none")).replace("{}", &ctx.t("none"));
+        for command in PricedCommand::ALL {
+            let word = command.as_str();
+            text = text.replace(&format!(" {word} = "), &format!(" {}: ", ctx.t(&format!("price-{word}"))));
+        }
+        let signs = [("{ ", "("), (" }", ")"), (" = ", ": "), (" -> ", " → "), ("_", " ")];
+        signs.into_iter().fold(text.replace(['[', ']'], ""), |text, (from, to)| text.replace(from, to))
+    };
+    Some(format!("{label}: {}", values.split('"').enumerate().map(plain).collect::<String>()))
+}
+
 fn change_rows(
     ctx: &RequestContext,
     change: &PolicyChange,

@@ -7,7 +7,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    billing::Money,
+    billing::{Money, STANDARD},
     tld::{BuyerSegment, Policy, PriceChange, PriceComparison},
 };
 
@@ -39,7 +39,7 @@ fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, Pri
 
     let row = |(kind, change): &(BuyerSegment, PriceChange)| {
         let scope = kind.registrar.as_deref().or(kind.group.as_deref());
-        let what = Line::from(change.describe()).and(Inline::Muted(kind.currency.to_string()));
+        let what = Line::from(label(ctx, change)).and(Inline::Muted(kind.currency.to_string()));
         let from =
             if change.from <= ctx.state_time() { ctx.t("at-once") } else { ctx.texts.date(change.from) };
         let difference = change.tenths_of_percent().map(format_percent).unwrap_or_default();
@@ -59,6 +59,18 @@ fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, Pri
     };
 
     Table::new(title, columns).with_rows(prices.iter().map(row))
+}
+
+/// `Registration, Price class gold, 3 years`
+fn label(ctx: &RequestContext, change: &PriceChange) -> String {
+    let mut parts = vec![ctx.t(&format!("price-{}", change.column.as_str()))];
+    if *change.class != *STANDARD {
+        parts.push(format!("{} {}", ctx.t("price-class"), change.class));
+    }
+    if change.years != 1 {
+        parts.push(ctx.t_args("years", &[("n", i64::from(change.years).into())]));
+    }
+    parts.join(", ")
 }
 
 /// `+7.4 %`
