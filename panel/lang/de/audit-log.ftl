@@ -231,6 +231,7 @@ approval-outdated-resend = Unten stehen Ihre Änderungen, angewendet auf den akt
 approval-outdated-redo = Nehmen Sie die Änderung bei Bedarf erneut vor, und ziehen Sie diesen Antrag zurück.
 approval-open-form = Formular öffnen
 approval-withdrawn = zurückgezogen
+approval-opens-to-all = Diese TLD wird für alle Registrare geöffnet.
 approval-resend = Prüfen und erneut senden
 approval-summary = Was beantragt wurde
 approval-settings = Freigabe-Einstellungen

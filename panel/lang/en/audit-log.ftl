@@ -231,6 +231,7 @@ approval-outdated-resend = Below are your changes, applied to the current state.
 approval-outdated-redo = Make the change again if you still need it, and withdraw this request.
 approval-open-form = Open the form
 approval-withdrawn = withdrawn
+approval-opens-to-all = This TLD opens to all registrars.
 approval-resend = Review and send again
 approval-summary = What was requested
 approval-settings = Approval settings

@@ -231,6 +231,7 @@ approval-outdated-resend = Voici vos modifications, appliquées à l’état act
 approval-outdated-redo = Refaites la modification si nécessaire, puis retirez cette demande.
 approval-open-form = Ouvrir le formulaire
 approval-withdrawn = retirée
+approval-opens-to-all = Ce TLD sera ouvert à tous les bureaux d’enregistrement.
 approval-resend = Vérifier et renvoyer
 approval-summary = Ce qui a été demandé
 approval-settings = Paramètres d’approbation

@@ -231,6 +231,7 @@ approval-outdated-resend = Hieronder staan uw wijzigingen, toegepast op de huidi
 approval-outdated-redo = Voer de wijziging zo nodig opnieuw uit, en trek dit verzoek in.
 approval-open-form = Formulier openen
 approval-withdrawn = ingetrokken
+approval-opens-to-all = Deze TLD gaat open voor alle registrars.
 approval-resend = Controleren en opnieuw sturen
 approval-summary = Wat is aangevraagd
 approval-settings = Goedkeuringsinstellingen

@@ -4,13 +4,14 @@ use super::{
     approval_settings, cases,
     domains::{actor_label, link_if_visible},
     outdated_requests::{self, is_own, path},
+    tlds::life_card,
 };
 use crate::{
     bulk_preview::{self, BulkProposal},
     command_title,
     components::{
-        Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity, Shape,
-        Table,
+        Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
     },
     effect_cards,
     forms::{Checkbox, Text, form},
@@ -28,6 +29,7 @@ use registry::{
     audit::history::{self, field_text},
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
     bulk::BulkWork,
+    tld::AdmittedRegistrars,
 };
 
 const ROWS: usize = 50;
@@ -211,6 +213,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let preview =
             history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
         page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
+        if let Some(policy) = policy_review::of_new_tld(&ctx, command)? {
+            if matches!(policy.registrars, AdmittedRegistrars::All) {
+                page = page.block(Alert::new(Severity::Info, ctx.t("approval-opens-to-all")));
+            }
+            page = page.block(life_card::card(&ctx, policy));
+        }
         forms.extend(grant_forms(&ctx, number, &approval, together).await?);
     }
 

@@ -30,23 +30,38 @@ struct ChangeRow {
     applies: String,
 }
 
+/// The name of a TLD, and the policy that a command gives it.
+fn proposed(command: &Command) -> Option<(&str, &Policy)> {
+    match command {
+        Command::PolicySet(set) => Some((set.tld.as_str(), &set.policy)),
+        Command::PolicyApply(apply) => Some(apply.policy.parts()),
+        Command::TldCreate(create) => Some((create.name.as_str(), &create.policy)),
+        _ => None,
+    }
+}
+
+fn stored_policy(ctx: &RequestContext, name: &str) -> Result<Option<Policy>, PageError> {
+    let Ok(name) = DomainName::parse(name) else { return Ok(None) };
+    Ok(tld::by_name(&ctx.view, &name)?.map(|tld| tld.policy))
+}
+
+/// The policy of the TLD that a command creates.
+pub fn of_new_tld<'c>(ctx: &RequestContext, command: &'c Command) -> Result<Option<&'c Policy>, PageError> {
+    let Some((name, policy)) = proposed(command) else { return Ok(None) };
+    Ok(stored_policy(ctx, name)?.is_none().then_some(policy))
+}
+
 /// The prices and the other settings that a command changes. `changes` are from its details.
 pub fn blocks(
     ctx: &RequestContext,
     command: &Command,
     changes: &[PolicyChange],
 ) -> Result<Vec<Block>, PageError> {
-    let (name, new) = match command {
-        Command::PolicySet(set) => (set.tld.as_str(), &set.policy),
-        Command::PolicyApply(apply) => apply.policy.parts(),
-        Command::TldCreate(create) => (create.name.as_str(), &create.policy),
-        _ => return Ok(Vec::new()),
-    };
-    let stored =
-        DomainName::parse(name).ok().map(|name| tld::by_name(&ctx.view, &name)).transpose()?.flatten();
+    let Some((name, new)) = proposed(command) else { return Ok(Vec::new()) };
+    let stored = stored_policy(ctx, name)?;
     let is_new = stored.is_none();
     let defaults = Policy::for_new_tld(feature_level::current(&ctx.view)?);
-    let old = stored.map_or(defaults, |tld| tld.policy);
+    let old = stored.unwrap_or(defaults);
     let prices = price_diff::price_card(ctx, &old, new)?;
 
     let mut rows = Vec::new();

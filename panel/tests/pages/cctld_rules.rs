@@ -18,7 +18,13 @@ async fn a_new_tld_starts_from_an_example_and_shows_its_timeline() {
     let review = harness.get("administrator", &draft.location).await;
     assert_has(&review, &["not SIDN’s own policy"]);
     let sent = confirm(&harness, "administrator", &review).await;
-    confirm(&harness, "finance", &harness.get("finance", &sent.location).await).await;
+    let request = harness.get("finance", &sent.location).await;
+    assert_has(&request, &["40 days after deletion"]);
+    confirm(&harness, "finance", &request).await;
+    assert_eq!(
+        request.text.contains("opens to all registrars"),
+        harness.tld("land").policy.registrars.admits("any")
+    );
 
     let page = harness.get("administrator", "/zones/land").await;
     assert_has(&page, &["40 days after deletion", "any registrar can restore it", "registered for 1 year."]);
@@ -72,6 +78,7 @@ async fn the_price_list_says_when_a_transfer_is_free() {
             currencies: vec![row.currency],
             price: vec![row],
             transfer_years: 0,
+            transfer_grace_days: 0,
             transfer_years_max,
             transfer_flat_fee,
             ..Policy::default()
