@@ -97,9 +97,9 @@ tax-outside = Im Land der Registry nicht steuerbar.
 
 ## Prices
 
-prices-lede = Pro Jahr, ohne Steuer.
+prices-lede = Pro Jahr bzw. pro Wiederherstellung, ohne Steuer.
 prices-none = Es sind keine Preise festgelegt, Domains sind kostenlos.
-prices-hint = pro Jahr, ohne Steuer
+prices-hint = pro Jahr bzw. pro Wiederherstellung, ohne Steuer
 price-class = Preisklasse
 price-standard = Standard
 price-create = Registrierung

@@ -97,9 +97,9 @@ tax-outside = Not taxable in the registry’s country.
 
 ## Prices
 
-prices-lede = Per year, excluding tax.
+prices-lede = Per year or per restore, excluding tax.
 prices-none = No prices are set, so domains are free.
-prices-hint = per year, excluding tax
+prices-hint = per year or per restore, excluding tax
 price-class = Price class
 price-standard = standard
 price-create = Registration

@@ -97,9 +97,9 @@ tax-outside = Non imposable dans le pays du registre.
 
 ## Prices
 
-prices-lede = Par an, hors taxes.
+prices-lede = Par an ou par restauration, hors taxes.
 prices-none = Aucun tarif n’est défini : les domaines sont gratuits.
-prices-hint = par an, hors taxes
+prices-hint = par an ou par restauration, hors taxes
 price-class = Classe tarifaire
 price-standard = standard
 price-create = Enregistrement

@@ -97,9 +97,9 @@ tax-outside = Niet belastbaar in het land van de registry.
 
 ## Prices
 
-prices-lede = Per jaar, exclusief btw.
+prices-lede = Per jaar of per herstel, exclusief btw.
 prices-none = Er zijn geen prijzen ingesteld, dus domeinen zijn gratis.
-prices-hint = per jaar, exclusief btw
+prices-hint = per jaar of per herstel, exclusief btw
 price-class = Prijsklasse
 price-standard = standaard
 price-create = Registratie
