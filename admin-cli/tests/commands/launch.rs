@@ -78,6 +78,9 @@ async fn a_plan_checks_the_periods_of_icann() {
     expect(&node, "tld plan shop.toml", 0, &["30 days' notice", "the first 90 days"]).await;
     write(&node, "shop.toml", &POLICY.replace("kind = \"landrush\"", "kind = \"auction\""));
     expect(&node, "tld plan shop.toml", 1, &["shop.toml:5", "none of: start-date-sunrise"]).await;
+
+    write(&node, "shop.toml", &format!("{POLICY}dns = {{ servers = ['a.dns.invalid', 'b.dns.invalid'] }}"));
+    expect(&node, "tld plan shop.toml", 0, &["dns see below see below", "b.dns.invalid"]).await;
 }
 
 #[tokio::test]

@@ -5,7 +5,7 @@ use crate::{
     input,
     input::table_file,
     output::{
-        columns::columns,
+        columns::{KeyValues, columns},
         list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
@@ -27,6 +27,8 @@ use std::{
 
 /// How many removed, changed and added rows of a list are printed, each.
 const ROWS_MAX: usize = 50;
+/// A table or list with more characters is printed below the changes, to keep their columns narrow.
+const CELL_WIDTH_MAX: usize = 40;
 /// How many errors of each file are printed.
 const ERRORS_MAX: usize = 20;
 
@@ -384,9 +386,20 @@ pub fn render_warnings(warnings: &[String]) -> String {
 
 /// One line for each change, then the rows that differ in each list.
 fn render_diff(heading: [&str; 4], changes: &[PolicyChange]) -> String {
-    let line =
-        |change: &PolicyChange| [&change.key, &change.old, &change.new, &change.effect].map(String::clone);
-    let mut text = columns(heading, &Vec::from_iter(changes.iter().map(line)));
+    let mut below = KeyValues::default();
+    let mut rows = Vec::new();
+    for change in changes {
+        let mut row = [&change.key, &change.old, &change.new, &change.effect].map(String::clone);
+        for (cell, title) in row.iter_mut().zip(heading) {
+            if cell.starts_with(['{', '[']) && cell.chars().count() > CELL_WIDTH_MAX {
+                let value = std::mem::replace(cell, "see below".to_owned());
+                below = below.with(&format!("{}, {}:", change.key, title.to_lowercase()), &value);
+            }
+        }
+        rows.push(row);
+    }
+
+    let mut text = columns(heading, &rows) + &below.text();
     for change in changes.iter().filter(|change| !change.rows.is_empty()) {
         text += &format!("{}:\n", change.key);
         for alike in change.rows.chunk_by(|one, next| one.get(..1) == next.get(..1)) {
