@@ -35,6 +35,7 @@ async fn daily_questions_have_answers() {
         ("domain check nic.example --registrar alpha", "nic.example no"),
         ("domain list --expiring", "shop.example"),
         ("registrar balance alpha", "50.00 EUR"),
+        ("registrar balance beta", "beta has no account."),
         ("transfer list", "No transfer is pending."),
         ("promotion list", "There are no promotions."),
     ] {

@@ -117,7 +117,12 @@ fn with_limit<R: clap::Args>(mut args: ListArgs<R>, default: usize) -> ListArgs<
 }
 
 pub async fn accounts(client: &Client, args: &ListArgs<ListAccounts>) -> Result<CommandOutput, CliError> {
-    args.options.show(client.call(&args.request).await?, ACCOUNT_HEADING, account_row)
+    let mut all = client.call(&args.request).await?;
+    let sentence = match &args.request.registrar {
+        Some(handle) => format!("{handle} has no account. Open one with `billing account`."),
+        None => "There are no accounts.".to_owned(),
+    };
+    args.options.cut(&mut all)?.rows(ACCOUNT_HEADING, &all, account_row).if_empty(&sentence).output(&all)
 }
 
 pub async fn invoices(client: &Client, args: ListArgs<ListInvoices>) -> Result<CommandOutput, CliError> {
