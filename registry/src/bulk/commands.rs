@@ -109,7 +109,7 @@ impl<R: Read> CommandBuilder<'_, R> {
     fn remaining(&self, position: &BulkPosition, target: &Target) -> Result<Option<Target>, PlanError> {
         let name = &position.object;
         Ok(match target.clone() {
-            Target::FormerHost { sponsor, addresses, overwrites } => match self.present_host(name)? {
+            Target::FormerHost { sponsor, addresses, overwrites, .. } => match self.present_host(name)? {
                 None => Some(Target::NewHost { sponsor, addresses }),
                 Some(host) if host.has_addresses(&addresses) => None,
                 Some(_) if overwrites => {
@@ -190,7 +190,7 @@ impl<R: Read> CommandBuilder<'_, R> {
             Target::ContactData(key) => self
                 .updated_data(&name, *key)?
                 .map(|data| of_contact(ContactUpdate { data: Some(data), ..Default::default() })),
-            Target::FormerContact { key, sponsor } => self.new_contact(*key, *sponsor)?,
+            Target::FormerContact { key, sponsor, .. } => self.new_contact(*key, *sponsor)?,
             Target::Registrant(handle) => {
                 let registrant = Some(handle.clone().unwrap_or_default());
                 Some(of_domain(DomainUpdate { registrant, ..DomainUpdate::default() }))

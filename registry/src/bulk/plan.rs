@@ -51,6 +51,7 @@ pub(super) enum Target {
         sponsor: RegistrarId,
         addresses: Vec<IpAddr>,
         overwrites: bool,
+        last_honest: Option<JournalKey>,
     },
     /// A reference, never a copy, so that an erasure wins.
     ContactData(VersionKey),
@@ -58,6 +59,7 @@ pub(super) enum Target {
     FormerContact {
         key: VersionKey,
         sponsor: RegistrarId,
+        last_honest: Option<JournalKey>,
     },
     Registrant(Option<String>),
     Contacts(Vec<(ContactRole, String)>),
@@ -70,9 +72,14 @@ pub(super) enum Target {
 }
 
 impl Target {
-    /// Whether it wins if several objects have had the same name, and so have items at the same position.
-    fn has_priority(&self) -> bool {
-        matches!(self, Target::FormerHost { overwrites: true, .. } | Target::FormerContact { .. })
+    /// Several objects may have had the same name, and so have items at the same position. The highest wins: one that
+    /// comes back, and of those the one with the latest honest change.
+    fn priority(&self) -> (bool, Option<JournalKey>) {
+        match self {
+            Target::FormerHost { overwrites: true, last_honest, .. }
+            | Target::FormerContact { last_honest, .. } => (true, *last_honest),
+            _ => (false, None),
+        }
     }
 }
 
@@ -193,7 +200,7 @@ impl<'p> Planner<'p> {
             for (position, target) in plan.items {
                 match all.entry(position) {
                     Entry::Vacant(free) => drop(free.insert((object.clone(), target))),
-                    Entry::Occupied(mut taken) if target.has_priority() && !taken.get().1.has_priority() => {
+                    Entry::Occupied(mut taken) if target.priority() > taken.get().1.priority() => {
                         taken.insert((object.clone(), target));
                     }
                     Entry::Occupied(_) => {}

@@ -17,6 +17,8 @@ use crate::{
 };
 use storage::Read;
 
+const DATA_CHANGES: [ChangeType; 2] = [ChangeType::Create, ChangeType::ContactData];
+
 /// The handle that a contact has after the undo. `None`: it is deleted, and doesn't come back.
 pub(super) fn future_handle(
     planner: &Planner<'_>,
@@ -85,7 +87,8 @@ impl Undo<'_> {
             return Ok(());
         }
 
-        self.plan.add(BulkField::ContactData, Target::FormerContact { key, sponsor });
+        let last_honest = self.last_honest(older, &DATA_CHANGES);
+        self.plan.add(BulkField::ContactData, Target::FormerContact { key, sponsor, last_honest });
         self.inherit_statuses(&self.contact_links(changes), last, |it| it.statuses, &other_changes);
         Ok(())
     }
@@ -113,7 +116,6 @@ impl Undo<'_> {
         let Some((_, present)) = contact::by_handle(self.planner.view, &self.object.name)? else {
             return Ok(true);
         };
-        Ok(present.sponsor == sponsor
-            && self.has_only_bad(changes, &[ChangeType::Create, ChangeType::ContactData]))
+        Ok(present.sponsor == sponsor && self.has_only_bad(changes, &DATA_CHANGES))
     }
 }

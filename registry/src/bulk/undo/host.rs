@@ -129,10 +129,14 @@ impl Undo<'_> {
         let links = self.host_links(&changes);
         let is_rename = |change: &&ObjectChange| change.kinds.contains(&ChangeType::HostName);
         let source = self.revert(&links, value, group);
-        // A narrower undo may have given it the name or the addresses of an earlier theft.
+
+        // A narrower undo may have given it the name or the addresses of an earlier theft. That is judged at the review,
+        // because this job may have repaired the host since.
+        let later = links.partition_point(|link| link.key.0 > self.planner.order.reviewed);
+        let honest = self.revert(&links[later..], value, group).map(|link| value(&link.before));
         let is_stolen = |link: &HostLink| {
             self.takes_back(link, &group)
-                || link.made_by.is_some() && source.is_some_and(|it| value(&it.before) != value(&link.after))
+                || link.made_by.is_some() && honest.as_ref().is_some_and(|it| *it != value(&link.after))
         };
         let moved = links.iter().filter(|link| moves(&link.kinds));
         let mut outlook = HostOutlook {
@@ -237,7 +241,10 @@ impl Undo<'_> {
 
         self.plan.name = name;
         let overwrites = is_replaceable && is_original;
-        self.plan.add(BulkField::HostDeletion, Target::FormerHost { sponsor, addresses, overwrites });
+        let last_honest =
+            if self.planner.order.is_converging { self.last_honest(changes, &kinds) } else { None };
+        let target = Target::FormerHost { sponsor, addresses, overwrites, last_honest };
+        self.plan.add(BulkField::HostDeletion, target);
         if overwrites {
             self.inherit_statuses(links, last, |it| it.statuses, &other_changes);
         }

@@ -25,6 +25,7 @@ use crate::{
     },
     engine::{
         event::Event,
+        journal::JournalKey,
         record_with_history::RecordChange,
         tables::{BULK_RESULT, DOMAIN, DOMAIN_HOST, DOMAIN_TRANSFER},
     },
@@ -207,9 +208,14 @@ impl<'u> Undo<'u> {
 
     /// Whether all changes of these kinds were bad or made by an undo, so that nobody honest has chosen a value.
     fn has_only_bad(&self, changes: &[ObjectChange], kinds: &[ChangeType]) -> bool {
+        !changes.is_empty() && self.last_honest(changes, kinds).is_none()
+    }
+
+    /// The latest change of these kinds that was neither bad nor made by an undo.
+    fn last_honest(&self, changes: &[ObjectChange], kinds: &[ChangeType]) -> Option<JournalKey> {
         let mut relevant =
             changes.iter().filter(|change| change.kinds.iter().any(|kind| kinds.contains(kind)));
-        !changes.is_empty() && relevant.all(|change| self.is_bad(change) || self.scopes.is_undo(change))
+        relevant.find(|change| !self.is_bad(change) && !self.scopes.is_undo(change)).map(|change| change.key)
     }
 
     fn present_object(&mut self, changes: &[ObjectChange]) -> Result<(), PlanError> {

@@ -6,6 +6,7 @@ use crate::{
     delegations::cds,
     determinism::assert_consistent,
     refusals::domain_lifecycle::{transfer, valid_proof},
+    retention::named,
 };
 use registry::{
     billing::Reconciliation, cases::Category, contact::ContactDelete, domain::TransferOp,
@@ -119,6 +120,54 @@ fn a_deleted_registrant_is_put_back() {
     let (id, _) = contact::by_handle(&fixture.view(), "reg-1").unwrap().unwrap();
     assert_eq!(["a.test", "b.test"].map(|name| fixture.stored_domain(name).registrant), [Some(id); 2]);
     assert_eq!(state(&fixture)[&("reg-1".into(), "contact_data")], contact_data().postal[0].name);
+}
+
+#[test]
+fn what_is_deleted_again_returns_with_the_changes_of_staff_in_between() {
+    let fixture = registry();
+    let host = "ns9.a.example";
+    let delete_both = || {
+        for name in ["a.test", "b.test"] {
+            fixture.done(&ALPHA, edit_domain(name, |it| it.registrant = Some("tec-1".into())));
+        }
+        fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "reg-1".into() }));
+        fixture.done(&ALPHA, delete_host(host));
+    };
+    let addresses = vec!["208.77.190.9".parse().unwrap()];
+    let created = registry::host::HostCreate { name: host.into(), addresses, sponsor: Some("alpha".into()) };
+    fixture.done(&staff(), Command::HostCreate(Box::new(created)));
+    delete_both();
+    assert_eq!(undo_twice(&fixture), NOTHING);
+
+    fixture.done(&staff(), update_contact(&fixture, "reg-1", &named("Cy")));
+    fixture.done(&staff(), change_host(host, None, &[], &["208.77.190.10"]));
+    let honest = state(&fixture);
+    delete_both();
+    assert_eq!(undo_twice(&fixture), NOTHING);
+    assert_eq!(state(&fixture), honest);
+}
+
+#[test]
+fn ds_records_that_came_after_a_narrower_undo_of_renames_are_removed() {
+    let fixture = registry();
+    accept_cds(&fixture);
+    let before = state(&fixture);
+    let publish = |tag, inception| {
+        let row = fixture.stored_domain("b.example").row;
+        fixture.done(&Actor::System, cds("b.example", row, &[tag], inception));
+    };
+    // The job removes this status first, and so plans the domain again after it has renamed the host.
+    fixture.done(&ALPHA, statuses("b.example", &["clientTransferProhibited"], &[]));
+    fixture.done(&ALPHA, change_host(NS0, Some("one.evil.invalid"), &[], &[]));
+    publish(101, 1);
+    fixture.advance(SECOND);
+    let second = undo_of(ChangeSelection { since: Some(fixture.now()), ..ChangeSelection::default() });
+    fixture.done(&ALPHA, change_host("one.evil.invalid", Some("two.evil.invalid"), &[], &[]));
+    run(&fixture, &staff(), order(&fixture, second));
+    publish(102, 2);
+
+    assert_eq!(undo_twice(&fixture), NOTHING);
+    assert_eq!(state(&fixture), before);
 }
 
 #[test]
