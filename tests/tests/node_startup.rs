@@ -11,6 +11,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
+    admin_cli::admin,
     epp_session::Session,
     example_cluster::ExampleCluster,
     process::Process,
@@ -335,4 +336,16 @@ fn process_1_of_a_container_stops_during_its_start() {
     let node = fs::read_to_string(children).unwrap().trim().parse().unwrap();
     kill_process(Pid::from_raw(node).unwrap(), Signal::TERM).unwrap();
     assert!(container.wait_for_exit().success());
+}
+
+#[test]
+fn dev_serves_again_after_its_example_domain_is_purged() {
+    let mut registry = TestCluster::start(1, 0);
+    // In the add grace period, a deletion purges at once.
+    admin(&registry, "domain delete example.test --reason test");
+    assert!(registry.stop());
+
+    registry.restart(1, 0);
+    let (exists, output) = registry.admin(1, &["domain", "show", "example.test"]);
+    assert!(!exists, "{output}");
 }

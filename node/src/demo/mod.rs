@@ -29,6 +29,7 @@ use command_log::CommandLog;
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Backend, Command, DomainName, Freshness, Outcome, Reply,
+    audit::history::{self, ObjectKind},
     crypto::{keys, seal::Keys},
     domain,
     tld::repository_settings::{self, Repository},
@@ -79,8 +80,10 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf
 pub async fn wait_until_seeded(jobs: &Jobs) {
     let has_domain = |view: View| {
         let Ok(repository) = repository_settings::load(&view) else { return false };
-        DomainName::parse(&domain_name(&repository.name))
-            .is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
+        let name = domain_name(&repository.name);
+        // A purged domain has only its history, and one from before histories were kept has none.
+        DomainName::parse(&name).is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
+            || history::history(&view, ObjectKind::Domain, &name, None, 1).is_ok()
     };
     while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {
         tokio::time::sleep(POLL_INTERVAL).await;
