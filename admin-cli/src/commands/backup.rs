@@ -14,7 +14,8 @@ use crate::{
     target_node::{CONFIG_HELP, TargetNode},
 };
 use backup::{
-    BackupLocation, BackupManifest, ClusterSelector, RestoreOptions, RestoredCluster, SelectedCluster,
+    BackupError, BackupLocation, BackupManifest, ClusterSelector, RestoreOptions, RestoredCluster,
+    SelectedCluster,
 };
 use clap::{Args, Subcommand};
 use config::{ClusterFile, InstalledService, NodeBundle, command_hint::quote};
@@ -339,8 +340,10 @@ async fn verify(
             }
         }
     }
-    for damage in &checked.damage {
-        let _ = writeln!(text, "DAMAGED: {damage}");
+    for damage in &found.damage {
+        // A missing key says nothing about the backup itself.
+        let mark = if matches!(damage, BackupError::Refused(_)) { "NOT VERIFIED" } else { "DAMAGED" };
+        let _ = writeln!(text, "{mark}: {damage}");
     }
     text.extend(checked.warning.iter().map(|warning| format!("WARNING: {warning}\n")));
     if !checked.keys_checked {

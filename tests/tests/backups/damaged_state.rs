@@ -31,7 +31,7 @@ fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
 
     shell.run("truncate -s 100 $(ls backup/*/state/*/part-00001 | tail -1)");
     let output = shell.try_run("namingo-admin backup verify").unwrap_err();
-    assert!(output.contains("part-00001 is damaged"), "{output}");
+    assert!(output.contains("DAMAGED: ") && output.contains("part-00001 is damaged"), "{output}");
 
     let restored = shell.restore("backup", &format!("--at {instant}"));
     assert_eq!(restored["digest"], digest);
