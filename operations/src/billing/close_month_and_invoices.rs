@@ -44,7 +44,8 @@ impl Workflow for CloseMonth {
         let known = rates.clone();
         let all =
             scan(context.view().await?, move |view| Ok(billing::prepare_month_end(view, month, &known)?))
-                .await?;
+                .await
+                .map_err(|error| explain_open_month(error, month))?;
 
         let is_draft = self.dry_run;
         let invoices = if is_draft {
@@ -223,6 +224,14 @@ pub struct InvoiceDocument {
     pub xml: String,
 }
 
+/// The refusal's own text fits only if it names an earlier month than the one to close.
+fn explain_open_month(mut error: ApiError, month: Month) -> ApiError {
+    if error.refusal.as_deref() == Some(&Refusal::MonthOpen { month: month.to_string() }) {
+        error.message = format!("{month} is not over yet; try again when it has ended in UTC");
+    }
+    error
+}
+
 async fn issue(context: &Context, closings: Vec<billing::MonthClose>) -> Result<Vec<Invoice>, ApiError> {
     let mut numbers = Vec::new();
     for closing in closings {
@@ -289,4 +298,19 @@ fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
 pub(super) fn parse_number(text: &str) -> Result<InvoiceNumber, ApiError> {
     let form = || ApiError::bad_request("number", format!("{text:?} is not an invoice number"));
     InvoiceNumber::parse(text).ok_or_else(form)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_earlier_month_must_be_closed_first() {
+        let december = parse_month("2026-12").unwrap();
+        let message = |open: &str| {
+            explain_open_month(Refusal::MonthOpen { month: open.into() }.into(), december).message
+        };
+        assert!(message("2026-12").starts_with("2026-12 is not over yet"));
+        assert!(message("2026-11").starts_with("close 2026-11 first"));
+    }
 }
