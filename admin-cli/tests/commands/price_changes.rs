@@ -41,5 +41,6 @@ async fn a_cheaper_class_shows_in_the_history() {
 async fn a_plan_says_what_a_lower_fee_over_needs() {
     let out = plan(&start().await, &format!("{POLICY}fee_over = {{ EUR = \"50.00\" }}")).await;
     assert!(out.contains("--reason, because fee_over falls to 50.00 EUR"), "{out}");
+    assert!(out.contains("tld apply example.toml --reason TEXT --plan "), "{out}");
     assert!(out.contains("1 registrar"), "{out}");
 }

@@ -318,7 +318,10 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     if !plan.needs.is_empty() {
         let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
     }
-    let apply = format!("namingo-admin tld apply {} --plan {}", command_hint::quote(file), plan.number);
+    let needs_reason = plan.needs.iter().any(|need| need.starts_with("--reason"));
+    let reason = if needs_reason { " --reason TEXT" } else { "" };
+    let apply =
+        format!("namingo-admin tld apply {}{reason} --plan {}", command_hint::quote(file), plan.number);
     format!("\n{}{about}\nTo do exactly this: {}\n", render_changes(plan), command_hint::complete(&apply))
 }
 
