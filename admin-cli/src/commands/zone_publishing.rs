@@ -309,7 +309,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     let servers: Vec<_> = zones.iter().flat_map(server).collect();
     if !servers.is_empty() {
         text.push('\n');
-        text.push_str(&columns(["ZONE", "PROVIDER", "SERVER", "SERIAL", "", "LAST ERROR"], &servers));
+        text.push_str(&columns(["ZONE", "PROVIDER", "SERVER", "SERIAL", "STATE", "LAST ERROR"], &servers));
     }
 
     for zone in &zones {
