@@ -53,7 +53,8 @@ fn exported_keys_can_be_imported() {
     let exported = export_keys(&node, &file).unwrap();
     assert_eq!(exported, before.fingerprints());
     assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
-    assert!(export_keys(&node, &file).is_err(), "nothing is overwritten");
+    let reason = export_keys(&node, &file).unwrap_err().to_string();
+    assert!(reason.ends_with("already exists; export to a new file"), "{reason}");
     assert_eq!(import_keys(&node, 1, &file).unwrap(), ImportedKeys { added: vec![], present: vec![1, 2] });
     fs::remove_file(node.join("keys/epoch-1.key")).unwrap();
     assert_eq!(import_keys(&node, 1, &file).unwrap(), ImportedKeys { added: vec![1], present: vec![2] });

@@ -54,6 +54,9 @@ pub fn export_keys(node_dir: &Path, file: &Path) -> Result<BTreeMap<u32, [u8; 8]
     if keys.is_empty() {
         return Err(BundleError::new(&node_dir.join(paths::KEYS), "has no sealing keys to export"));
     }
+    if file.exists() {
+        return Err(BundleError::new(file, "already exists; export to a new file"));
+    }
     let exported = |secret: &[u8; SECRET_LEN]| ExportedKey {
         fingerprint: HEXLOWER.encode(&fingerprint(secret)),
         secret: HEXLOWER.encode(secret),
