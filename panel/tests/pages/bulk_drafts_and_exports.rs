@@ -90,7 +90,7 @@ async fn price_is_drafted_previewed_and_approved() {
     let saved = harness.post(user_name, "/zones/example/prices", &fields).await;
     assert!(saved.status == 303 && saved.location.starts_with("/drafts/"), "{} {}", saved.status, saved.text);
     let draft = harness.get(user_name, &saved.location).await;
-    for text in ["renew", "9.50", "First prices"] {
+    for text in ["Renewal", "9.50", "First prices"] {
         assert!(draft.text.contains(text), "{text} is missing in {}", draft.text);
     }
     // finance may draft and approve, so a second user decides
