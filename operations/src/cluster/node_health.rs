@@ -105,15 +105,19 @@ impl ClusterStatus {
             let by_time =
                 times.map(|(newest, own)| u64::try_from(newest.0.0.saturating_sub(own.0.0)).unwrap_or(0));
             let by_age = member.age_ms().zip(youngest_ms).map(|(own, min)| own.saturating_sub(min));
+            // A node without any entry knows no members, and so refuses to report its health.
+            let is_empty = member.applied == Some(0);
             let behind_ms = match &member.health {
                 Some(health) if lacks_ages => by_age.max(health.lag_ms).max(by_time),
                 Some(health) => by_age.max(health.lag_ms),
+                None if is_empty => None,
                 None => by_time,
             };
             let is_behind = behind_ms.is_some_and(|ms| Duration::from_millis(ms) > LAG_MAX);
             let state = match member.health.as_ref().and_then(|health| health.state.known()) {
                 _ if !member.reachable => MemberState::Silent,
                 Some(MemberState::Serving) if is_behind => MemberState::Stuck,
+                None if is_empty => MemberState::Starting,
                 None if is_behind => MemberState::Behind,
                 reported => reported.unwrap_or(MemberState::Unknown),
             };
@@ -155,6 +159,22 @@ impl ClusterStatus {
 mod tests {
     use super::*;
     use registry::Timestamp;
+
+    #[test]
+    fn a_node_without_entries_is_starting_and_not_decades_behind() {
+        let node = |applied: u64, state_ms: i64| MemberStatus {
+            role: NodeRole::Voter.into(),
+            reachable: true,
+            applied: Some(applied),
+            state_time: Some(DateTime(Timestamp(state_ms))),
+            ..MemberStatus::default()
+        };
+        let members = vec![node(160, 1_800_000_000_000), node(0, 0)];
+
+        let status = ClusterStatus { members, ..ClusterStatus::default() }.assessed();
+        assert_eq!(status.members[1].state(), MemberState::Starting);
+        assert_eq!(status.members[1].behind_s, None);
+    }
 
     #[test]
     fn the_only_upgraded_voter_is_not_current_just_because_it_says_so() {
