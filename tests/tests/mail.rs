@@ -187,9 +187,9 @@ fn staff_and_the_registrar_get_a_link_to_mass_changes() {
     send("update", "host", &format!("{host}<host:chg><host:name>ns.evil.invalid</host:name></host:chg>"));
 
     for (address, subject) in [
-        ("staff@registry.example", "alpha has redirected or removed unusually many delegations"),
+        ("staff@registry.example", "Unusually many domains of alpha were changed"),
         // Alpha is Dutch.
-        ("desk@alpha.example", "Ongewoon veel van uw delegaties zijn gewijzigd"),
+        ("desk@alpha.example", "Ongewoon veel van uw domeinen zijn gewijzigd"),
     ] {
         // Long lines make it quoted-printable.
         let mail = mail_to(&server, address, || ()).replace("=\n", "").replace("=3D", "=");
