@@ -45,14 +45,16 @@ fn wait_for(what: &str, mut condition: impl FnMut() -> bool) -> Duration {
     began.elapsed()
 }
 
-/// Registers names while `work` runs, and prints the longest wait.
-fn with_writes(registry: &TestCluster, what: &str, work: impl FnOnce() + Send) {
+/// Registers names from when the clock shows `date` until `work` ends, at least one. Prints the longest wait.
+fn with_writes(registry: &TestCluster, what: &str, date: &str, work: impl FnOnce() + Send) {
     let mut session = registry.session(1, "beta");
     let mut longest = Duration::ZERO;
     let began = Instant::now();
     thread::scope(|scope| {
         let work = scope.spawn(work);
-        for n in (0..).take_while(|_| !work.is_finished()) {
+        // A command that is under way when the clock jumps expires. `clock advance` runs the tasks after the jump.
+        wait_for(date, || admin_json(registry, "clock show")["now"].as_str().unwrap().starts_with(date));
+        for n in (0..).take_while(|n| *n == 0 || !work.is_finished()) {
             let sent = Instant::now();
             assert_eq!(session.create(&format!("{what}-{n}.example")).unwrap().code, 1000);
             longest = longest.max(sent.elapsed());
@@ -80,7 +82,7 @@ fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
         wait_for(task, || admin(&registry, &format!("domain history {last}")).contains(task));
     };
 
-    with_writes(&registry, "pause", || {
+    with_writes(&registry, "pause", "2027-03-01", || {
         _ = admin(&registry, "tld pause isle --until 2027-03-21T12:00Z --reason flood");
     });
     assert!(admin(&registry, "tld show isle").contains("2027-03-21T12:00"));
@@ -88,12 +90,12 @@ fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
         registry.admin(1, &["tld", "pause", "isle", "--until", "2027-03-20", "--reason", "x"]);
     assert!(!is_done && output.contains("not shortened"), "{output}");
 
-    with_writes(&registry, "expiry", || advance("10d", "defer"));
+    with_writes(&registry, "expiry", "2027-03-11", || advance("10d", "defer"));
     assert!(show().contains("it leaves the zone, if nobody renews it"), "{}", show());
     assert_eq!(zone(&registry, "isle")["delegations"], count);
     assert!(!registry.session(1, "alpha").info(&last).unwrap().xml.contains("serverHold"));
 
-    with_writes(&registry, "end", || advance("10d", "expire"));
+    with_writes(&registry, "end", "2027-03-21", || advance("10d", "expire"));
     assert!(show().contains("it is deleted, if nobody renews it"), "{}", show());
 }
 
