@@ -503,7 +503,9 @@ fn small_machines_get_a_memory_limit_and_a_node_that_does_not_fit_says_so() {
     write("b/proc/meminfo", "MemTotal:        2097152 kB\n");
     nodes[1] = machines.spawn("b", "node run --id 2");
     machines.wait_ready(2);
-    assert!(machines.read("log").contains("Set `memory_mib = 1536` in [node.2]"));
+    // A separate thread writes the log.
+    machines
+        .wait_until("the warning", || machines.read("log").contains("Set `memory_mib = 1536` in [node.2]"));
 
     let report = machines.run("a", "admin doctor --data-dir data --json", 1, "memory:node-2");
     assert!(!report.contains("memory:node-1") && !report.contains("memory:node-3"), "{report}");
