@@ -6,9 +6,11 @@ mod readiness;
 pub mod recent_warnings;
 pub mod resources;
 mod serving;
+mod serving_query;
 mod validity;
 
 pub use drain::Drain;
 pub use readiness::Readiness;
-pub use serving::{NotServing, Replication, ServingQuery};
+pub use serving::{NotServing, Replication};
+pub use serving_query::ServingQuery;
 pub use validity::Validity;

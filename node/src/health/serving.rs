@@ -1,6 +1,6 @@
 //! `/servingz`: whether this node answers the public well. Unlike `/readyz`, it needs no leader.
 
-use super::{Readiness, Validity};
+use super::{Readiness, ServingQuery, Validity};
 use operations::{LAG_MAX, MemberState};
 use std::{
     sync::{PoisonError, atomic::Ordering},
@@ -99,26 +99,7 @@ impl Readiness {
     }
 }
 
-#[derive(Clone, Copy, Debug, Default)]
-pub struct ServingQuery {
-    pub max_age: Option<Duration>,
-    pub allows_degraded: bool,
-}
-
 impl ServingQuery {
-    /// `None` for an unknown parameter: a misspelt limit must not pass for none.
-    pub fn parse(text: &str) -> Option<ServingQuery> {
-        let mut query = ServingQuery::default();
-        for parameter in text.split('&').filter(|parameter| !parameter.is_empty()) {
-            match parameter.split_once('=')? {
-                ("max_age", seconds) => query.max_age = Some(Duration::from_secs(seconds.parse().ok()?)),
-                ("degraded", "allow") => query.allows_degraded = true,
-                _ => return None,
-            }
-        }
-        Some(query)
-    }
-
     /// Whether the check passes, and the reason.
     pub fn evaluate(self, result: Result<(), NotServing>) -> (bool, String) {
         match result {
