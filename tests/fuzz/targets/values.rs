@@ -1,8 +1,12 @@
 //! Reads a text as each kind of value that users type. What a parser returns must read the same again.
 #![no_main]
 
+#[allow(dead_code, reason = "the target needs only the parser")]
+#[path = "../../../node/src/health/serving_query.rs"]
+mod serving_query;
+
 use registry::{
-    AddressLine, EmailAddress, PhoneNumber,
+    AddressLine, EmailAddress, PhoneNumber, TimeSpan, Timestamp,
     mail::registrant_link::RegistrantLink,
     sandbox::Trigger,
     types::{pasted_record, url},
@@ -16,6 +20,12 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let Ok(text) = str::from_utf8(input) else { return };
     if let Ok(Trigger::Balance(money)) = Trigger::parse(text) {
         assert_eq!(Trigger::parse(&format!("balance={money}")), Ok(Trigger::Balance(money)));
+    }
+    let _ = serving_query::ServingQuery::parse(text);
+    drop(text.parse::<operations::PolicyExample>());
+    if let Ok(span) = text.parse::<TimeSpan>() {
+        let now = Timestamp(1_800_000_000_000);
+        assert!(now.before(span).is_none_or(|at| at <= now));
     }
     let name = view::pasted_name(text);
     assert_eq!(view::pasted_name(&name), name);
