@@ -59,6 +59,9 @@ fn prices(rng: &mut Rng) -> registry::tld::Policy {
     if rng.below(3) == 0 {
         text = text.replace("[\"EUR\", \"USD\"]", "[\"USD\", \"EUR\"]");
     }
+    if number < 2 {
+        text.push_str("transfer_years = 0\ntransfer_flat_fee = true\ntransfer_in_redemption = true\n");
+    }
     policy(&text.parse::<Table>().unwrap(), START)
 }
 
