@@ -16,6 +16,7 @@ use registry::{
         tables::{DELEGATION_CHANGES, JOURNAL},
     },
     mail::MailNoticeKind,
+    types::authinfo::NewAuthInfo,
 };
 use storage::{Read, View};
 
@@ -52,6 +53,20 @@ fn redirect(n: u32) -> Command {
 
 pub fn close(registrar: &str, since: Timestamp) -> Command {
     Command::MassChangeClose(MassChangeClose { registrar: registrar.into(), since })
+}
+
+/// For the random histories: closes alpha's alarm, or makes enough changes for one.
+pub fn random(view: &View) -> Vec<(Actor, Command)> {
+    let open = mass_changes::open(view, ALPHA.registrar(), registry::view::state_time(view)).unwrap();
+    if let Some((_, alarm)) = open.first() {
+        return vec![(operator().with_reason("planned"), close("alpha", alarm.since))];
+    }
+    let change = |n: u32| {
+        let salt = u128::from(n).to_be_bytes();
+        let authinfo = NewAuthInfo::for_import(&keys(), salt, "aB3$aB3$aB3$aB3$aB3$").unwrap();
+        (ALPHA, edit_domain("b.example", |it| it.authinfo = Some(authinfo)))
+    };
+    (0..FLOOR).map(change).collect()
 }
 
 /// A state with an alarm, and the request that has then closed it.

@@ -1,12 +1,12 @@
 //! Generates random histories of commands, for the tests of determinism, downtime and zone publication.
 
 use crate::{
-    cases, contact_copies::copying, disclosure, ds_automation, fixture::*, random_bank_commands,
+    cases, cctld, contact_copies::copying, disclosure, ds_automation, fixture::*, random_bank_commands,
     random_verification_commands, refusals::domain_lifecycle, sign_in, users_and_sessions, zone_publication,
 };
 use proptest::prelude::*;
 use registry::{
-    Actor, Command, DomainName, Request, StampedRequest,
+    Actor, Command, DomainName, Request, StampedRequest, Timestamp,
     contact::{ContactCreate, ContactDelete, ContactUpdate},
     domain::{self, DomainAddRem, DomainCreate, DomainMove, DomainUpdate, RestoreOp, TransferOp},
     engine::{
@@ -51,6 +51,10 @@ pub enum Event {
     },
     /// The next steps towards an overdue invoice.
     Invoice,
+    /// One of [`cctld::random::KEYS`], with the commands that it is about.
+    CctldKey(usize),
+    /// An alarm for mass changes begins or ends.
+    Alarm,
     /// An entry of the replication layer.
     Blank,
     /// Publishes zone changes.
@@ -73,6 +77,7 @@ pub fn event() -> impl Strategy<Value = Event> {
         1 => Just(Event::Blank),
         1 => (0..8usize).prop_map(|object| Event::Clearinghouse { object }),
         1 => Just(Event::Invoice),
+        1 => (1..cctld::random::KEYS.len()).prop_map(Event::CctldKey),
         3 => Just(Event::Publish),
     ]
 }
@@ -80,7 +85,9 @@ pub fn event() -> impl Strategy<Value = Event> {
 /// A history that favours a few neighbouring kinds of commands. Most commands succeed only after several related ones,
 /// which an even choice among all kinds rarely brings together.
 pub fn history(length: Range<usize>) -> impl Strategy<Value = Vec<Event>> {
-    let events = proptest::collection::vec((event(), any::<bool>()), length);
+    // An alarm takes many commands, and a pause after each outage keeps names from expiring. So both are rare.
+    let step = prop_oneof![300 => event(), 1 => Just(Event::Alarm), 1 => Just(Event::CctldKey(0))];
+    let events = proptest::collection::vec((step, any::<bool>()), length);
     (0..ALL_KINDS, 2..12usize, events).prop_map(|(first, count, events)| {
         let favour = |(event, is_favoured)| match event {
             Event::New { actor, command, object } if is_favoured => {
@@ -119,7 +126,8 @@ const FIRST_NOTICE: usize = FIRST_WEBHOOK + crate::webhooks::COMMAND_KINDS;
 const FIRST_CASE: usize = FIRST_NOTICE + crate::notices::COMMAND_KINDS;
 const FIRST_SIGN_IN: usize = FIRST_CASE + cases::random::COMMAND_KINDS;
 const FIRST_BANK: usize = FIRST_SIGN_IN + sign_in::COMMAND_KINDS;
-const FIRST_DS_AUTOMATION: usize = FIRST_BANK + random_bank_commands::COMMAND_KINDS;
+const CARD_PAYMENT: usize = FIRST_BANK + random_bank_commands::COMMAND_KINDS;
+const FIRST_DS_AUTOMATION: usize = CARD_PAYMENT + 1;
 const ALL_KINDS: usize = FIRST_DS_AUTOMATION + ds_automation::COMMAND_KINDS;
 
 /// A command that has a good chance of success on this state.
@@ -344,19 +352,9 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
             }
             Event::Tick { limit } => new(Actor::System, Command::Tick { limit: *limit }),
             Event::Ack { actor: a, message } => new(actor(*a), ack(*message)),
-            Event::Clearinghouse { object } => {
-                let (by, steps) = crate::clearinghouse::random(*object, now, &store.view());
-                for command in steps {
+            Event::Clearinghouse { .. } | Event::Invoice | Event::CctldKey(_) | Event::Alarm => {
+                for (by, command) in steps_of(event, now, &store.view()) {
                     seq += 1;
-                    let request = Request { svtrid: svtrid(seq), issued: now, by: by.clone(), command };
-                    push(Some(StampedRequest { at: now, request }));
-                }
-                continue;
-            }
-            Event::Invoice => {
-                for command in random_bank_commands::towards_reminder(&store.view()) {
-                    seq += 1;
-                    let by = operator().with_reason("support");
                     let request = Request { svtrid: svtrid(seq), issued: now, by, command };
                     push(Some(StampedRequest { at: now, request }));
                 }
@@ -383,6 +381,18 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
     log
 }
 
+/// The commands of an event that has several.
+fn steps_of(event: &Event, now: Timestamp, view: &View) -> Vec<(Actor, Command)> {
+    let (by, commands) = match event {
+        Event::CctldKey(key) => return cctld::random::steps(cctld::random::KEYS[*key], view),
+        Event::Alarm => return crate::mass_changes::random(view),
+        Event::Clearinghouse { object } => crate::clearinghouse::random(*object, now, view),
+        Event::Invoice => (operator().with_reason("support"), random_bank_commands::towards_reminder(view)),
+        _ => panic!("{event:?} has no steps"),
+    };
+    commands.into_iter().map(|command| (by.clone(), command)).collect()
+}
+
 /// A command of any module, and who sends it.
 fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (Actor, Command) {
     match kind {
@@ -404,6 +414,7 @@ fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (
         13 if object < 4 => {
             (operator().with_reason("a theft"), crate::bulk_jobs::undo_all_of_alpha(view.header().index))
         }
+        CARD_PAYMENT => (Actor::System, crate::card_payments::top_up(&format!("pi_{}", object % 3), "2.00")),
         kind if kind >= FIRST_DS_AUTOMATION => {
             ds_automation::random(kind - FIRST_DS_AUTOMATION, object, view)
         }

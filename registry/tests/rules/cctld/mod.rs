@@ -1,6 +1,7 @@
 //! The policy keys for ccTLDs.
 
 mod keys;
+pub mod random;
 mod stories;
 mod timeline;
 
