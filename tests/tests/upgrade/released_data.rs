@@ -122,6 +122,14 @@ const QUERIES: &str = "
     history host ns3.nic.example
     host list
     contact list --registrar alpha
+    tld show isle
+    tld export isle
+    tld export ke
+    domain show hoster.isle
+    domain show customer.isle
+    role show monitoring
+    user show bounces
+    transfer list
 ";
 
 fn lines(text: &str) -> impl Iterator<Item = &str> {
@@ -251,12 +259,24 @@ const COMMANDS: &str = r#"
     undo start --registrar gamma --reason stolen --wait
     registrar create iota --name Iota
     registrar freeze iota --note stolen
+    tld create ke --example ke
+    tld apply DIR/isle.toml --plan PLAN --reason opening
+    domain create hoster.isle --registrar alpha
+    domain create customer.isle --registrar beta --ns ns1.hoster.isle --ns ns2.hoster.isle
+    tld pause isle --until 2027-01-20T12:00:00Z --reason flood
+    role set monitoring --permission cluster.read --reason status
+    user add bounces --role bounces --program
     restore-hold raise-number 2027-000124
     approval settings --registrar-access true --payments true
     keys rotate
 "#;
 
-const FILES: [(&str, &str); 6] = [
+const FILES: [(&str, &str); 7] = [
+    (
+        "isle.toml",
+        "zone = 'isle'\nhosts = 'attributes'\ndelete_at_expiry = true\ntransfer_in_redemption = true\n\
+         registrant_page = true\nregistrant_authinfo = true",
+    ),
     (
         "brand.toml",
         "zone = 'brand'\ndrop_list = true\ndrop_hour = 14\nphases = [\n\
