@@ -1,6 +1,9 @@
 //! Tests that the cached parts of responses stay correct: a server that was asked repeatedly answers like a new one, whatever is
 //! written in between.
 
+#[path = "../../whois/tests/cached_responses/mod.rs"]
+mod cached_responses;
+
 use crate::support::{Server, seed, server_with};
 use registry::{
     Actor, Command, Outcome, Request, StampedRequest, Standalone, SvTridGenerator, Timestamp,
@@ -8,6 +11,10 @@ use registry::{
 };
 
 const QUERIED: [&str; 5] = ["example.test", "EXAMPLE.test.", "team.test", "plain.example", "free.example"];
+
+async fn look_up(server: &Server, class: &str, key: &str) -> String {
+    server.get(&format!("/{class}/{key}")).await.body
+}
 
 /// A registry, and a server that is queried between writes.
 struct Fixture {

@@ -3,12 +3,13 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod cached_responses;
 mod seed;
 
 use std::{path::Path, sync::Arc};
 
 use net::{QueryRates, Service, metrics::exposition};
-use registry::Standalone;
+use registry::Backend;
 use seed::server::Server;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -22,11 +23,11 @@ async fn server() -> Server {
     server_with(seed::repository()).await
 }
 
-async fn server_with(repository: Standalone) -> Server {
+async fn server_with(repository: impl Backend) -> Server {
     limited_server(repository, QueryRates::default()).await
 }
 
-async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
+async fn limited_server(repository: impl Backend, queries: QueryRates) -> Server {
     Server::start(Service::Whois, queries, |listener, metrics, shutdown| {
         let context = Arc::new(WhoisContext::new([TERMS], metrics));
         whois::serve(listener, net::Partitions::single(repository), context, shutdown)
@@ -47,6 +48,10 @@ impl Server {
         let text = exposition(&self.registry).unwrap();
         text.lines().any(|line| line.starts_with(&sample) && !line.ends_with(" 0"))
     }
+}
+
+async fn look_up(server: &Server, class: &str, key: &str) -> String {
+    server.query(format!("{class} {key}\r\n").as_bytes()).await
 }
 
 async fn read_all(client: &mut TcpStream) -> String {

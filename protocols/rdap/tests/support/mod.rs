@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use net::{PlainTcp, QueryRates, Service};
 use rdap::RdapService;
-use registry::Standalone;
+use registry::Backend;
 use serde_json::Value;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -26,11 +26,11 @@ pub async fn server() -> Server {
 }
 
 /// Starts a server for a repository that the test can still write to.
-pub async fn server_with(repository: Standalone) -> Server {
+pub async fn server_with(repository: impl Backend) -> Server {
     limited_server(repository, QueryRates::default()).await
 }
 
-pub async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
+pub async fn limited_server(repository: impl Backend, queries: QueryRates) -> Server {
     Server::start(Service::Rdap, queries, |listener, metrics, shutdown| {
         let terms = "Use of this data is subject to the terms of service.";
         let service = RdapService::new(BASE, "https://nic.example/terms", terms, metrics).unwrap();
