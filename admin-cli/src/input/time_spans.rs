@@ -79,7 +79,10 @@ impl Spans {
     fn parser<T: FromStr>(&self) -> impl Fn(&str) -> Result<T, T::Err> + Clone + use<T> {
         let spans = self.clone();
         move |text| {
-            let span = text.parse::<TimeSpan>().ok().filter(|_| text.parse::<DateTime>().is_err());
+            if text.parse::<DateTime>().is_ok() {
+                return text.parse();
+            }
+            let span = text.parse::<TimeSpan>().ok();
             let Some(at) = span.and_then(|span| spans.now.before(span)) else { return text.parse() };
             spans.resolved.lock().unwrap_or_else(PoisonError::into_inner).push(format!("{text} ago is {at}"));
             at.to_string().parse()

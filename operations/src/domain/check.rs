@@ -41,9 +41,12 @@ impl Query for CheckDomains {
         }
         let actor = context.actor().clone();
         scan(context.view().await?, move |view| {
-            let by = match self.registrar.as_deref().filter(|_| actor.registrar().is_none()) {
-                Some(handle) => Actor::Registrar(crate::billing::registrar_id(view, handle)?),
-                None => actor,
+            let by = if actor.registrar().is_none()
+                && let Some(handle) = &self.registrar
+            {
+                Actor::Registrar(crate::billing::registrar_id(view, handle)?)
+            } else {
+                actor
             };
             let cache = ViewCache::default();
             let refusal =

@@ -37,8 +37,11 @@ impl Query for ListTransfers {
     async fn run(self, context: &Context) -> Result<Vec<TransferListItem>, ApiError> {
         let own = context.actor().registrar();
         scan(context.view().await?, move |view| {
-            let chosen = self.registrar.filter(|_| own.is_none());
-            let party = own.or(chosen.map(|handle| registrar_id(view, &handle)).transpose()?);
+            let party = if own.is_some() {
+                own
+            } else {
+                self.registrar.map(|handle| registrar_id(view, &handle)).transpose()?
+            };
 
             let domains = if let Some(name) = &self.name {
                 let name = CommandField::Object.parse_name(name)?;

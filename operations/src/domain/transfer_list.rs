@@ -78,12 +78,11 @@ fn line_number(line: u64) -> usize {
 }
 
 fn transfer_line(number: usize, name: &str, code: String) -> Result<TransferLine, TransferListError> {
-    let name = view::parse_name(name).ok().filter(|_| !code.is_empty());
-    Ok(TransferLine {
-        number,
-        name: name.ok_or(TransferListError::Unreadable(number))?,
-        code: Secret::new(code),
-    })
+    if code.is_empty() {
+        return Err(TransferListError::Unreadable(number));
+    }
+    let name = view::parse_name(name).map_err(|_| TransferListError::Unreadable(number))?;
+    Ok(TransferLine { number, name, code: Secret::new(code) })
 }
 
 fn read_table(table: TableReader<'_>) -> Result<Vec<TransferLine>, TransferListError> {

@@ -149,8 +149,11 @@ fn install(
 fn fitted_to_machine(config: &Path, text: &str, node: u64) -> Result<String, JoinError> {
     let file = ClusterFile::parse(config, text)?;
     let is_unset = file.nodes.get(&node).is_some_and(|section| section.placement.memory_mib.is_none());
+    if !is_unset {
+        return Ok(text.to_owned());
+    }
     let memory_mib = machine_memory_mib().and_then(|machine_mib| file.memory_mib_for(node, machine_mib));
-    let Some(memory_mib) = memory_mib.filter(|_| is_unset) else { return Ok(text.to_owned()) };
+    let Some(memory_mib) = memory_mib else { return Ok(text.to_owned()) };
 
     let heading = format!("[node.{node}]");
     let mut fitted = String::new();
