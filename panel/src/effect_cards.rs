@@ -141,7 +141,7 @@ pub fn effect_blocks(ctx: &RequestContext, command: &Command, effects: &[Effect]
         Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
     };
     let properties = Section::Properties(rows.into_iter().map(property).collect());
-    vec![Card::new("particulars", ctx.t("what-changes")).section(properties).into()]
+    vec![Card::new("effects", ctx.t("what-changes")).section(properties).into()]
 }
 
 /// The changes to one object. If `shows_policy`, another card has those of a TLD's policy.

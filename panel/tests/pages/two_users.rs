@@ -75,7 +75,7 @@ async fn approve(harness: &Harness, earlier: &[u64]) -> Result<(), String> {
         return Err(format!("{name} has no title"));
     }
     let has_values =
-        ["particulars", "change-", "new-rules"].iter().any(|id| pending.contains(&format!("id=\"{id}")));
+        ["effects", "change-", "new-rules"].iter().any(|id| pending.contains(&format!("id=\"{id}")));
     if !has_values && !VALUES_IN_TITLE.contains(&name) {
         return Err(format!("{name} shows no values"));
     }
