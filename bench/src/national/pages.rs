@@ -56,6 +56,10 @@ fn check_panel(site: &mut Site) -> BenchResult {
     ];
     for same_user in pages.chunk_by(|one, other| one.0 == other.0) {
         let cookie = log_in(site, at, same_user[0].0)?;
+        // Under `dev`, the staff's first start page waits for doctor's checks.
+        if same_user[0].0 == "staff" {
+            get(at, "/", &cookie)?;
+        }
         for (user, path, expected) in same_user {
             timed(site, format!("{user}: {path}"), || {
                 let page = get(at, path, &cookie)?;
