@@ -459,7 +459,7 @@ const SKIPPED_ROWS_MIN: u16 = 32;
 
 /// Whether an entry that ends with a task's row certainly has no command's row. Rows follow that of a command only in a
 /// sandbox and in a bulk step, and only the pauses after an outage precede that of a bulk step.
-fn has_only_tasks(db: &impl Read, index: u64) -> Result<bool, StorageError> {
+pub fn has_only_tasks(db: &impl Read, index: u64) -> Result<bool, StorageError> {
     let key: JournalKey = (index, 0);
     let Some(first) = db.get(&JOURNAL, &key)? else { return Ok(false) };
     Ok(first.due.is_some() && &*first.command != "outage_pause" && !crate::sandbox::is_sandbox(db)?)

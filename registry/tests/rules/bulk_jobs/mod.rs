@@ -7,6 +7,7 @@ mod undo;
 use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
+    journal::assert_no_command_is_skipped,
     refusals::{
         Case,
         domain_lifecycle::{delete, statuses, update},
@@ -156,6 +157,7 @@ fn finish(fixture: &Fixture, number: u64) -> Vec<BulkResult> {
     while let Some(step) = step_of(&mut runner, &fixture.view()) {
         fixture.done(&Actor::System, step);
     }
+    assert_no_command_is_skipped(fixture);
     let view = fixture.view();
     view.range(&BULK_RESULT, (number, 0)..(number + 1, 0)).map(|row| row.unwrap().1).collect()
 }
@@ -228,6 +230,21 @@ pub fn refusals() -> Vec<Case> {
         (fixture.refused(&BETA, start(restore)), Refusal::NotOperator),
         (fixture.refused(&staff(), last_step(1)), Refusal::NotOperator),
     ]
+}
+
+#[test]
+fn a_restart_finds_a_step_that_follows_an_outage() {
+    let fixture = registry();
+    let mut policy = fixture.stored_tld("test").policy;
+    policy.outage_pause_hours = 48;
+    fixture.operate(set_policy(&fixture, "test", policy));
+    let work = BulkWork::NameServer { portfolio: portfolio(), remove: Some(name(NS0)), add: Some(name(NS1)) };
+    let reply = fixture.done(&staff(), start(order(&fixture, work)));
+    let Reply::BulkStarted { number } = reply else { panic!("it has not started") };
+
+    fixture.advance(2 * DAY);
+    finish(&fixture, number);
+    assert_eq!(assert_no_command_is_skipped(&fixture), 1);
 }
 
 #[test]

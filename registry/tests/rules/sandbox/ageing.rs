@@ -1,7 +1,7 @@
 //! Ages domains through their lifecycle.
 
 use super::{age, balance, find, kinds, sandbox, set_balance};
-use crate::{fixture::*, refusals::domain_lifecycle::delete};
+use crate::{fixture::*, journal::assert_no_command_is_skipped, refusals::domain_lifecycle::delete};
 use registry::{
     domain::{DomainCreate, DomainStage},
     engine::tables::JOURNAL,
@@ -58,6 +58,15 @@ fn a_command_that_is_sent_twice_ages_once() {
     let request = fixture.request(&ALPHA, age("a.example", 10));
     assert_eq!(fixture.send(&request), fixture.send(&request));
     assert_eq!(find(&fixture, "a.example").unwrap().created, START.plus_ms(-10 * DAY));
+}
+
+#[test]
+fn a_restart_finds_a_command_between_an_overdue_renewal_and_ageing() {
+    let fixture = sandbox("");
+    fixture.done(&ALPHA, create(domain("a.example")));
+    fixture.advance(366 * DAY);
+    fixture.done(&ALPHA, age("a.example", 366));
+    assert_eq!(assert_no_command_is_skipped(&fixture), 1);
 }
 
 #[test]

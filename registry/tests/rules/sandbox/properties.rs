@@ -6,6 +6,7 @@ use super::{
 use crate::{
     determinism,
     fixture::*,
+    journal::assert_no_command_is_skipped,
     refusals::domain_lifecycle::{delete, renew, restore, statuses, transfer},
 };
 use proptest::{collection::vec, prelude::*, sample::select, strategy::ValueTree, test_runner::TestRunner};
@@ -188,6 +189,7 @@ fn random_histories_are_deterministic_and_consistent() {
         for (_, row) in fixture.view().range(&JOURNAL, ..).map(Result::unwrap) {
             reached.extend(matches!(row.outcome, Outcome::Done(_)).then(|| row.command.to_string()));
         }
+        assert_no_command_is_skipped(&fixture);
 
         let other = sandbox(policy);
         apply_batch(other.backend.store(), &log).unwrap();
