@@ -1,10 +1,11 @@
 //! Caches values computed from single rows that many queries read, such as name servers and technical contacts.
 //!
-//! A value belongs to one commit of the state file, and is used only if no memtable has its row. So writes to other rows
-//! leave it valid, and no writer has to know of the cache. After a flush or a snapshot it is computed again.
+//! A value is valid while its table is unchanged. After a write to the table, it is valid if its row still has the same
+//! [`Origin`]. So writes to other rows leave it valid, and no writer has to know of the cache.
 
 use crate::{
     Key, StorageError, Table, TableMeta, View, lock_ignoring_poison::lock, scratch_buffer::with_scratch,
+    state_digest::hash_row,
 };
 use std::sync::{Arc, Mutex, OnceLock};
 
@@ -20,15 +21,27 @@ pub struct SharedRowCache<V> {
 struct Slot<V> {
     /// The number of the last row that was asked for.
     number: u64,
-    entry: Option<(Version, Arc<V>)>,
+    entry: Option<Entry<V>>,
 }
 
-/// What a value was computed from.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Version {
+/// A value with what it was computed from.
+struct Entry<V> {
     number: u64,
-    file_generation: u64,
+    /// The sum of the revisions of the other tables.
     dependencies: u64,
+    /// The revision of the row's table at which the value was last found valid.
+    revision: u64,
+    origin: Origin,
+    value: Arc<V>,
+}
+
+/// Where a row is. With the same origin, a key has the same row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    /// The generation of the state file, which each flush and each snapshot changes.
+    File(u64),
+    /// The row's hash; `None` for a tombstone.
+    Memtable(Option<[u8; 16]>),
 }
 
 impl<V> SharedRowCache<V> {
@@ -53,35 +66,33 @@ impl<V> SharedRowCache<V> {
         number: u64,
         make: impl FnOnce() -> Result<V, StorageError>,
     ) -> Result<Arc<V>, StorageError> {
-        if is_in_memtable(view, table.meta(), key)? {
-            return make().map(Arc::new);
-        }
-
-        let version = self.version(view, number)?;
-        let slot = self.slot(number);
-        let is_repeated = {
-            let mut slot = lock(slot);
-            let previous = std::mem::replace(&mut slot.number, number);
-            match &slot.entry {
-                Some((cached, value)) if *cached == version => return Ok(value.clone()),
-                _ => previous == number,
-            }
-        };
-
-        // Most registrants have one domain. Their rows would only push out those that are shared.
-        let value = Arc::new(make()?);
-        if is_repeated {
-            lock(slot).entry = Some((version, value.clone()));
-        }
-        Ok(value)
-    }
-
-    fn version(&self, view: &View, number: u64) -> Result<Version, StorageError> {
+        let revision = view.revision(table.meta())?;
         let mut dependencies = 0_u64;
         for table in &self.dependencies {
             dependencies = dependencies.wrapping_add(view.revision(*table)?);
         }
-        Ok(Version { number, file_generation: view.layers.state_file.generation, dependencies })
+
+        let mut slot = lock(self.slot(number));
+        let previous = std::mem::replace(&mut slot.number, number);
+        if let Some(entry) = &mut slot.entry
+            && entry.number == number
+            && entry.dependencies == dependencies
+            && (entry.revision == revision || entry.origin == origin(view, table.meta(), key)?)
+        {
+            entry.revision = revision;
+            return Ok(entry.value.clone());
+        }
+        // Most registrants have one domain. Their rows would only push out those that are shared.
+        let is_admitted = previous == number || slot.entry.is_none();
+        drop(slot);
+
+        let value = Arc::new(make()?);
+        if is_admitted {
+            let origin = origin(view, table.meta(), key)?;
+            let entry = Entry { number, dependencies, revision, origin, value: value.clone() };
+            lock(self.slot(number)).entry = Some(entry);
+        }
+        Ok(value)
     }
 
     fn slot(&self, number: u64) -> &Mutex<Slot<V>> {
@@ -92,11 +103,15 @@ impl<V> SharedRowCache<V> {
     }
 }
 
-/// Whether the row was written or removed since the state file's commit.
-fn is_in_memtable(view: &View, table: TableMeta, key: &impl Key) -> Result<bool, StorageError> {
+fn origin(view: &View, table: TableMeta, key: &impl Key) -> Result<Origin, StorageError> {
     let slot = view.layers.state_file.catalog.slot(table)?;
     Ok(with_scratch(|encoded| {
         key.encode(encoded);
-        view.layers.maps(slot).any(|map| map.get(encoded).is_some())
+        match view.layers.maps(slot).find_map(|map| map.get(encoded)) {
+            Some((key, value)) => {
+                Origin::Memtable(value.map(|value| hash_row(table.id, key, value).to_le_bytes()))
+            }
+            None => Origin::File(view.layers.state_file.generation),
+        }
     }))
 }

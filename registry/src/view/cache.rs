@@ -24,7 +24,7 @@ const TLDS: usize = 64;
 const POLICIES_MAX: usize = 200;
 /// How many registrars are cached.
 const REGISTRARS: usize = 1024;
-/// How many hosts and contacts are cached. Each takes about 300 bytes.
+/// How many hosts and contacts are cached. Each takes about 700 bytes.
 const HOSTS: usize = 8192;
 const CONTACTS: usize = 32_768;
 

@@ -7,6 +7,7 @@ mod cache;
 mod das_availability;
 mod domain_search;
 mod drop_list;
+mod encoded_form;
 mod expiry_counts;
 mod freeze_expiries;
 mod idn;
@@ -27,6 +28,7 @@ pub use domain_search::{
     domains, domains_by_expiry,
 };
 pub use drop_list::{DROP_LIST_MAX, DroppingName, drop_list};
+pub use encoded_form::EncodedForm;
 pub use expiry_counts::expiries_by_week;
 pub use freeze_expiries::freeze_expiries;
 pub use idn::{

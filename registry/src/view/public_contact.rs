@@ -1,6 +1,6 @@
 //! A contact by itself, and a registrant as a disclosure shows it.
 
-use super::{PublicDomainContact, ViewCache, domains_of_contact, public_domain::view_of};
+use super::{EncodedForm, PublicDomainContact, ViewCache, domains_of_contact, public_domain::view_of};
 use crate::{
     ContactId, RuleError,
     contact::{self, Contact, ContactData, ContactRole, Disclose, DiscloseItem, public_data},
@@ -117,5 +117,6 @@ impl PublicDomainContact {
         }
         let data = ContactData { disclose: Some(Disclose { show: true, items }), ..data };
         self.public = public_data(&data).in_tld(&BTreeSet::new()).without_blanks();
+        self.encoded = EncodedForm::default();
     }
 }

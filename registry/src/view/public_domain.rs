@@ -1,6 +1,6 @@
 //! The public data of a domain. Of its contacts, it has only what they disclose.
 
-use super::{cache::ViewCache, public_registrar::PublicRegistrar};
+use super::{EncodedForm, cache::ViewCache, public_registrar::PublicRegistrar};
 use crate::{
     ContactId, DomainName, HostId, RuleError, Timestamp, contact,
     contact::{Contact, ContactRole, DiscloseItem, PublicContact},
@@ -59,6 +59,7 @@ pub struct PublicDomainContact {
     /// Whether [`super::entity`] finds it by that ROID.
     pub is_queryable: bool,
     pub public: PublicContact,
+    pub encoded: EncodedForm,
 }
 
 impl PublicDomainContact {
@@ -75,6 +76,7 @@ pub struct NameServerView {
     /// `None` in a TLD that uses host attributes.
     pub object: Option<HostObject>,
     pub addresses: Vec<IpAddr>,
+    pub encoded: EncodedForm,
 }
 
 /// The data of a name server that can also be queried by itself.
@@ -185,6 +187,7 @@ impl LinkedObjects<'_> {
                 name: name.clone(),
                 object: None,
                 addresses: addresses.clone(),
+                encoded: EncodedForm::default(),
             }));
         }
         Ok(all)
@@ -198,11 +201,11 @@ pub(super) fn view_of(
     contact: &Contact,
     publish: &BTreeSet<Claim>,
 ) -> Result<PublicDomainContact, StorageError> {
-    let roid = roid::of_contact(id, contact, suffix);
     let public = contact.public.in_tld(publish).without_blanks();
     let is_named = public.postal.iter().any(|p| p.name.is_some() || p.org.is_some());
     let is_queryable = is_named && contact::is_found_by_roid(db, id, contact)?;
-    Ok(PublicDomainContact { roid: Some(roid).filter(|_| is_named), is_queryable, public })
+    let roid = is_named.then(|| roid::of_contact(id, contact, suffix));
+    Ok(PublicDomainContact { roid, is_queryable, public, encoded: EncodedForm::default() })
 }
 
 /// The host is always `linked`, because this domain uses it.
@@ -213,5 +216,6 @@ fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerVie
         object: Some(HostObject { roid: roid::of_host(id, &host, suffix), statuses }),
         name: host.name,
         addresses: host.addresses,
+        encoded: EncodedForm::default(),
     })
 }

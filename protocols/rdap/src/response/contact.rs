@@ -95,12 +95,14 @@ impl ResponseContext<'_> {
             out.push(b'"');
         }
 
-        let mut card = card(contact);
-        if let Some(form) = form {
-            card.contact_uri(form);
-        }
         append(out, [r#","roles":[""#, role.as_str(), r#""],"vcardArray":"#]);
-        encode_onto(out, &card);
+        if let Some(form) = form {
+            let mut card = card(contact);
+            card.contact_uri(form);
+            encode_onto(out, &card);
+        } else {
+            contact.encoded.append_to(out, |out| encode_onto(out, &card(contact)));
+        }
 
         let handle = contact.roid.as_deref().filter(|_| contact.is_queryable);
         append_optional(

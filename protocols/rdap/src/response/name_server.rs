@@ -46,6 +46,10 @@ impl ResponseContext<'_> {
 
     /// Writes a name server of a domain. Only host objects have a link, because only they can be queried.
     pub(super) fn write_name_server(&self, out: &mut Vec<u8>, server: &NameServerView) {
+        server.encoded.append_to(out, |out| self.encode_name_server(out, server));
+    }
+
+    fn encode_name_server(&self, out: &mut Vec<u8>, server: &NameServerView) {
         append(out, [r#"{"objectClassName":"nameserver""#]);
         if let Some(object) = &server.object {
             append(out, [r#","handle":""#]);

@@ -93,7 +93,9 @@ pub(super) fn for_entity(entity: &PublicEntity, selector: EntitySelector) -> Vec
 
 impl Hidden {
     fn of(role: Role, contact: &PublicDomainContact, has_form: bool) -> Hidden {
-        let kind = contact.public.preferred().map_or(PostalInfoType::Int, |postal| postal.kind);
+        // Most contacts disclose nothing. Reading their address would only miss the processor's cache.
+        let postal = if contact.public.disclose.is_some() { contact.public.preferred() } else { None };
+        let kind = postal.map_or(PostalInfoType::Int, |postal| postal.kind);
         let hides = |item| !contact.shows(item);
         let items = [
             hides(DiscloseItem::Name(kind)),
