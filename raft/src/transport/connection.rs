@@ -117,7 +117,9 @@ impl Connection {
         let connection = Connection { requests, shared: shared.clone() };
 
         let (reader, writer) = tokio::io::split(stream);
-        let mut writing = tokio::spawn(frame::write_all(writer, queue));
+        let calls = shared.clone();
+        let open_calls = move || calls.lock().unanswered.len();
+        let mut writing = tokio::spawn(frame::write_all(writer, queue, open_calls));
         tokio::spawn(async move {
             tokio::select! {
                 biased;

@@ -11,6 +11,8 @@ use tokio::{
 pub(super) const FRAME_MAX: usize = 32 << 20;
 /// The longest payload of a response: enough for a list of all nodes.
 const RESPONSE_MAX: usize = 1 << 20;
+/// With this many calls in progress on a connection, one frame is usually followed by others at once.
+const BUSY_CALLS: usize = 8;
 
 pub(super) struct Frame {
     pub(super) number: u64,
@@ -67,9 +69,18 @@ pub(super) async fn write<W: AsyncWrite + Unpin>(to: &mut W, frame: &Frame) -> i
 }
 
 /// Writes queued frames, and flushes when the queue is empty. Ends with the queue or the connection.
-pub(super) async fn write_all<W: AsyncWrite + Unpin>(to: W, mut queue: mpsc::Receiver<Frame>) {
+/// `open_calls` counts the connection's calls that are in progress.
+pub(super) async fn write_all<W: AsyncWrite + Unpin>(
+    to: W,
+    mut queue: mpsc::Receiver<Frame>,
+    open_calls: impl Fn() -> usize,
+) {
     let mut to = BufWriter::new(to);
     while let Some(first) = queue.recv().await {
+        // Tokio runs this task right after the one that woke it, so each frame would get its own system call.
+        if open_calls() >= BUSY_CALLS {
+            tokio::task::yield_now().await;
+        }
         let mut next = Some(first);
         while let Some(frame) = next {
             if write(&mut to, &frame).await.is_err() {

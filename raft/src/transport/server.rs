@@ -256,11 +256,13 @@ async fn serve_connection<S: PeerService>(
     let open = OpenConnection::new(&service, peer);
     let (reader, writer) = tokio::io::split(stream);
     let (responses, queue) = mpsc::channel(IN_FLIGHT_MAX);
+    let in_flight = Arc::new(Semaphore::new(IN_FLIGHT_MAX));
+    let permits = in_flight.clone();
+    let open_calls = move || IN_FLIGHT_MAX - permits.available_permits();
     // stops together with this connection, because later answers could not be sent
     let mut writing = JoinSet::new();
-    writing.spawn(frame::write_all(writer, queue));
+    writing.spawn(frame::write_all(writer, queue, open_calls));
 
-    let in_flight = Arc::new(Semaphore::new(IN_FLIGHT_MAX));
     let mut reader = BufReader::new(reader);
     while let Some(head) = frame::read_header(&mut reader).await? {
         // The permits come before the payload is read, which bounds the memory that a peer can take.
