@@ -95,21 +95,18 @@ impl<C: TypeConfig> StateMachine<C> {
         let progress = self.progress.clone();
         let _guard = progress.state_lock()?;
 
-        let mut steps = Vec::with_capacity(chunk.len());
-        let mut responders: Vec<Option<ApplyResponder<C>>> = Vec::with_capacity(chunk.len());
+        let (entries, responders): (Vec<RaftEntry>, Vec<Option<ApplyResponder<C>>>) =
+            chunk.into_iter().unzip();
         let mut traced = TraceSpans::new("apply");
-        for (entry, responder) in chunk {
-            if let Payload::Normal(StampedRequest { request: command, .. }) = &entry.payload
-                && let Command::LevelRaise(raise) = &command.command
-            {
+        for entry in &entries {
+            let Payload::Normal(StampedRequest { request, .. }) = &entry.payload else { continue };
+            if let Command::LevelRaise(raise) = &request.command {
                 // This check precedes the write, so that the node never stores a state that it can't read.
                 self.ensure_readable(raise.to)?;
             }
-            let step = next_step(&mut self.head, entry);
-            step.entry.iter().for_each(|entry| traced.add(&entry.request));
-            steps.push(step);
-            responders.push(responder);
+            traced.add(request);
         }
+        let steps = next_steps(&mut self.head, entries);
 
         let outcomes = progress.midnight.apply(&self.store, &steps).map_err(|error| {
             tracing::error!(%error, "the state can't be written; this node stops");
@@ -185,19 +182,28 @@ async fn wait_for_flush<C: TypeConfig>(store: &Store, progress: &ApplyProgress) 
     }
 }
 
-/// Turns the entry that follows `head` into what the registry applies, and moves `head` to it.
-pub(crate) fn next_step(head: &mut ReplicationMeta, entry: RaftEntry) -> CommittedEntry {
-    let id = entry.log_id;
-    head.0 = Some(id);
-    let command = match entry.payload {
-        Payload::Blank => None,
-        Payload::Normal(entry) => Some(entry),
-        Payload::Membership(m) => {
-            head.1 = Membership::new(Some(id), m);
-            None
-        }
-    };
-    CommittedEntry { index: id.index, meta: codec::encode_shared_record(&*head), entry: command }
+/// Turns the entries that follow `head` into what the registry applies, and moves `head` to the last one.
+pub(crate) fn next_steps(head: &mut ReplicationMeta, entries: Vec<RaftEntry>) -> Vec<CommittedEntry> {
+    // It rarely changes, and is larger than most commands.
+    let mut membership = codec::encode_record(&head.1);
+    let mut steps = Vec::with_capacity(entries.len());
+    for entry in entries {
+        let id = entry.log_id;
+        head.0 = Some(id);
+        let command = match entry.payload {
+            Payload::Blank => None,
+            Payload::Normal(entry) => Some(entry),
+            Payload::Membership(members) => {
+                head.1 = Membership::new(Some(id), members);
+                membership = codec::encode_record(&head.1);
+                None
+            }
+        };
+        let meta = codec::encode_shared_pair(&head.0, &membership);
+        steps.push(CommittedEntry { index: id.index, meta, entry: command });
+    }
+    debug_assert!(steps.last().is_none_or(|last| *last.meta == *codec::encode_record(&*head)));
+    steps
 }
 
 /// Rebuilds the remembered outcomes from the journal. They exist only in memory, so this runs at every start. The same

@@ -15,7 +15,7 @@ use crate::{
     openraft_type_config::{Payload, RaftEntry},
     recover_lost_cluster::flush_store,
     repair_download::{RepairError, continue_log, ensure_fits},
-    state_machine::{ReplicationMeta, next_step, replication_meta},
+    state_machine::{ReplicationMeta, next_steps, replication_meta},
 };
 use registry::{
     Timestamp,
@@ -124,15 +124,16 @@ impl StateRebuild {
         let end = log_store::committed(&self.log)?.map_or(0, |index| index + 1);
         loop {
             let from = self.head.0.map_or(0, |id| id.index + 1);
-            let mut steps = Vec::new();
+            let mut entries = Vec::new();
             for bytes in self.log.read(from..end.clamp(from, from + BATCH as u64))? {
                 let entry: RaftEntry = codec::decode_record(&bytes)?;
-                if entry.log_id.index != from + steps.len() as u64 {
+                if entry.log_id.index != from + entries.len() as u64 {
                     return Err(RepairError::ContradictsLog);
                 }
                 self.may_lack_membership &= !matches!(entry.payload, Payload::Membership(_));
-                steps.push(next_step(&mut self.head, entry));
+                entries.push(entry);
             }
+            let steps = next_steps(&mut self.head, entries);
             if steps.is_empty() {
                 return Ok(());
             }

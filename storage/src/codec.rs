@@ -204,6 +204,18 @@ pub fn encode_shared_record<T: Serialize + ?Sized>(v: &T) -> Arc<[u8]> {
     with_scratch(|buffer| write_record(FIRST, v, buffer).into())
 }
 
+/// The record of a pair whose second part is a record already. `first` must be the same at every feature level.
+///
+/// # Panics
+/// As [`encode`], or if `second` is empty.
+pub fn encode_shared_pair<T: Serialize>(first: &T, second: &[u8]) -> Arc<[u8]> {
+    with_scratch(|buffer| {
+        write_record(second[0], first, buffer);
+        buffer.extend_from_slice(&second[1..]);
+        buffer.as_slice().into()
+    })
+}
+
 fn write_record<'b, T: Serialize + ?Sized>(mut level: u8, v: &T, out: &'b mut Vec<u8>) -> &'b [u8] {
     loop {
         out.clear();
