@@ -50,8 +50,12 @@ impl RowMap {
             bytes += Chunk::size_of(row);
             next.has_tombstones |= row.1.is_none();
         }
-        next.merge_into(0, newer, rows, bytes, hides_rows);
-        for (n, limit) in RUN_BYTES_MAX.into_iter().enumerate() {
+
+        // Rows that would overflow an empty run at once skip it.
+        let limits = self.runs.iter().zip(RUN_BYTES_MAX);
+        let first = limits.take_while(|(run, limit)| run.is_none() && bytes > *limit).count();
+        next.merge_into(first, newer, rows, bytes, hides_rows);
+        for (n, limit) in RUN_BYTES_MAX.into_iter().enumerate().skip(first) {
             let Some(full) = next.runs[n].take_if(|run| run.bytes > limit) else { break };
             next.merge_into(n + 1, full.iter(), full.rows, full.bytes, hides_rows);
         }

@@ -6,6 +6,8 @@ use std::{ops::Range, sync::Arc};
 
 /// A chunk ends with the row that reaches this size.
 const CHUNK_BYTES: usize = 32 << 10;
+/// A last chunk of this size is not copied to append rows to it. The journal only ever appends.
+const SHARED_CHUNK_BYTES: usize = 4 << 10;
 
 /// The number of a chunk, and of a row in it.
 pub(crate) type Position = (usize, usize);
@@ -62,7 +64,13 @@ impl SortedRun {
         let mut out = RunBuilder::new(self.rows + rows, self.bytes + bytes, keeps_tombstones);
         let mut newer = newer.peekable();
         for (n, chunk) in self.chunks.iter().enumerate() {
-            let last = (n < self.separators.len()).then(|| self.separators.key(n));
+            let last = if n < self.separators.len() {
+                Some(self.separators.key(n))
+            } else {
+                let last = chunk.key(chunk.len() - 1);
+                let is_append = newer.peek().is_some_and(|(key, _)| compare(key, last).is_gt());
+                (is_append && chunk.size() >= SHARED_CHUNK_BYTES).then_some(last)
+            };
             let belongs = |(key, _): &Row<'_>| last.is_none_or(|last| compare(key, last).is_le());
             if !newer.peek().is_some_and(belongs) {
                 out.share(chunk);
