@@ -83,12 +83,11 @@ impl<'a> MergedRows<'a> {
         let from = from.as_ref().map(Vec::as_slice);
         let mut rows = MergedRows { cursors: Vec::new(), returned: 0, direction, until, table: meta.name };
 
-        for writes in source.writes(slot) {
-            let bounds = match direction {
-                Direction::Ascending => (from, Bound::Unbounded),
-                Direction::Descending => (Bound::Unbounded, from),
-            };
-            rows.push(writes.range::<[u8], _>(bounds).map(|(key, value)| (&**key, value.as_deref())));
+        if let Some(writes) = source.writes(slot) {
+            rows.push(match direction {
+                Direction::Ascending => writes.range(from, Bound::Unbounded),
+                Direction::Descending => writes.range(Bound::Unbounded, from),
+            });
         }
         for run in source.layers.maps(slot).flat_map(|map| map.runs()) {
             rows.push_run(run, from);

@@ -3,6 +3,7 @@
 use crate::{
     Key, StorageError, TableMeta, Tx, key_encoding,
     read_trait::{Direction, LookupHint, RawRead, rows},
+    write_set::RowKey,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
@@ -61,7 +62,7 @@ impl Tx {
         if old == value {
             return Ok(());
         }
-        self.write(table, || (key.0.clone(), old, value))
+        self.write(table, || (RowKey::new(&key.0), old, value))
     }
 }
 

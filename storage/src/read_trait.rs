@@ -8,7 +8,7 @@ use crate::{
     scratch_buffer::with_scratch,
     state_file::{FileTable, StateFile},
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
-    transaction::{TableWrites, Writes},
+    write_set::{TableWrites, WriteSet},
 };
 use serde::de::DeserializeOwned;
 use std::{
@@ -26,8 +26,8 @@ const SHARED_ROWS_MAX: usize = 1024;
 /// What a reader reads from. Public only because a sealed trait uses it.
 pub struct ReadSource<'a> {
     pub(crate) header: &'a StateHeader,
-    /// What a transaction has written, the newest first.
-    pub(crate) writes: Option<[&'a Writes; 2]>,
+    /// What a transaction has written.
+    pub(crate) writes: Option<&'a WriteSet>,
     pub(crate) cache: Option<&'a RowCache>,
     pub(crate) layers: &'a Layers,
     pub(crate) in_storage: Option<&'a Cell<bool>>,
@@ -77,9 +77,9 @@ impl<'a> ReadSource<'a> {
         &self.layers.state_file.catalog
     }
 
-    /// What a transaction has written to a table, the newest first.
-    pub(crate) fn writes(&self, slot: usize) -> impl Iterator<Item = &'a TableWrites> + use<'a> {
-        self.writes.into_iter().flatten().filter_map(move |writes| writes.table(slot))
+    /// What a transaction has written to a table.
+    pub(crate) fn writes(&self, slot: usize) -> Option<&'a TableWrites> {
+        self.writes?.table(slot)
     }
 
     /// Runs `f` with the "inside storage" mark set. After a panic the mark stays set, to show where it happened.
@@ -125,8 +125,8 @@ impl<'a> ReadSource<'a> {
         hint: LookupHint,
     ) -> Result<(Location<'a>, Option<&'a RefCell<CachedRows>>), StorageError> {
         let slot = self.catalog().slot(meta)?;
-        if let Some(value) = self.writes(slot).find_map(|writes| writes.get(key)) {
-            return Ok((Location::Memory(value.as_deref()), None));
+        if let Some((_, value)) = self.writes(slot).and_then(|writes| writes.get(key)) {
+            return Ok((Location::Memory(value), None));
         }
         let cache = self.cache.filter(|_| meta.is_cached).and_then(|cache| cache.table(slot));
         if let Some(value) = cache.and_then(|cache| CachedRows::get(cache, key)) {
@@ -312,7 +312,7 @@ pub trait Read: RawRead {
         let slot = source.catalog().slot(table)?;
         let revision = source.layers.active.revision(slot);
         // don't cache what an unfinished batch wrote: it may never be published
-        let published = source.writes(slot).next().is_none();
+        let published = source.writes(slot).is_none();
         let cache = source.catalog().cached(slot);
         if let Some(entry) = cache.load().as_ref().filter(|entry| published && entry.revision == revision)
             && let Ok(value) = entry.value.clone().downcast()

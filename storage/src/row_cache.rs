@@ -1,7 +1,11 @@
 //! Keeps the rows that batches read again and again, such as name servers and technical contacts. A search of the
 //! layers misses the CPU's cache about twenty times, a hash table twice. Only the writer uses it, so it needs no lock.
 
-use crate::{memtable::Memtable, table_definition::TableCatalog, transaction::Writes};
+use crate::{
+    memtable::Memtable,
+    table_definition::TableCatalog,
+    write_set::{TableWrites, WriteSet},
+};
 use foldhash::fast::RandomState;
 use std::{
     cell::{Ref, RefCell},
@@ -58,10 +62,10 @@ impl RowCache {
     }
 
     /// Drops the rows that a batch has written. `next` is its memtable.
-    pub(crate) fn commit(&mut self, writes: &Writes, next: &Memtable) {
+    pub(crate) fn commit(&mut self, writes: &WriteSet, next: &Memtable) {
         for (slot, cached) in &mut self.0 {
             let cached = cached.get_mut();
-            for key in writes.table(*slot).into_iter().flat_map(|rows| rows.keys()) {
+            for (key, _) in writes.table(*slot).into_iter().flat_map(TableWrites::rows) {
                 cached.places.remove(&cached.hash(key));
             }
             cached.revision = next.revision(*slot);

@@ -180,8 +180,10 @@ impl TableCatalog {
     /// # Errors
     /// `StorageError::Misuse` if the store was opened without this table.
     pub(crate) fn slot(&self, m: TableMeta) -> Result<usize, StorageError> {
+        // Every look-up comes here, so only tests compare the names.
+        let is_named = |name: &str| !cfg!(debug_assertions) || name == m.name;
         match self.by_id(m.id) {
-            Some((slot, known)) if (known.kind, known.name) == (m.kind, m.name) => Ok(slot),
+            Some((slot, known)) if known.kind == m.kind && is_named(known.name) => Ok(slot),
             _ => Err(StorageError::Misuse(format!(
                 "table {} (id {}) is not in the list of this store",
                 m.name, m.id

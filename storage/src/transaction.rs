@@ -11,21 +11,18 @@ use crate::{
     read_view::Layers,
     row_cache::RowCache,
     state_digest,
-    table_definition::{TableKind, TableMeta, encode_key},
+    table_definition::{TableKind, TableMeta},
+    write_set::{RowKey, WriteSet},
 };
 use std::{
     cell::Cell,
-    collections::BTreeMap,
     ops::{Deref, DerefMut},
     sync::Arc,
 };
 
 pub struct Tx {
     header: StateHeader,
-    /// Writes that are kept.
-    kept: Writes,
-    /// Writes since the last `keep`. They hide everything below.
-    draft: Writes,
+    writes: WriteSet,
     /// `next_id` and `digest` without the draft.
     savepoint: (u64, u128),
     layers: Arc<Layers>,
@@ -33,30 +30,6 @@ pub struct Tx {
     cache: RowCache,
     asserts_old_values: bool,
     in_storage: Cell<bool>,
-}
-
-/// Rows and tombstones of one table.
-pub(crate) type TableWrites = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
-
-/// Rows and tombstones by slot. A command writes to few tables, so only those are listed.
-#[derive(Default)]
-pub(crate) struct Writes(Vec<(usize, TableWrites)>);
-
-impl Writes {
-    pub(crate) fn tables(&self) -> impl Iterator<Item = (usize, &TableWrites)> {
-        self.0.iter().filter(|(_, rows)| !rows.is_empty()).map(|(slot, rows)| (*slot, rows))
-    }
-
-    pub(crate) fn table(&self, slot: usize) -> Option<&TableWrites> {
-        self.0.iter().find(|(of, _)| *of == slot).map(|(_, rows)| rows).filter(|rows| !rows.is_empty())
-    }
-
-    pub(crate) fn put(&mut self, slot: usize, key: Vec<u8>, value: Option<Vec<u8>>) {
-        match self.0.iter_mut().find(|(of, _)| *of == slot) {
-            Some((_, rows)) => drop(rows.insert(key, value)),
-            None => self.0.push((slot, BTreeMap::from([(key, value)]))),
-        }
-    }
 }
 
 /// The only way to change the store. Only one can be open; it belongs to the thread that applies the log.
@@ -68,29 +41,32 @@ pub struct WriteBatch<'s> {
 impl Tx {
     pub(crate) fn new(layers: Arc<Layers>, asserts_old_values: bool) -> Tx {
         let header = layers.header.clone();
-        let (kept, draft, cache) = Default::default();
         let savepoint = (header.next_id, header.digest);
-        Tx { header, kept, draft, savepoint, layers, cache, asserts_old_values, in_storage: Cell::new(false) }
+        Tx {
+            header,
+            writes: WriteSet::default(),
+            savepoint,
+            layers,
+            cache: RowCache::default(),
+            asserts_old_values,
+            in_storage: Cell::new(false),
+        }
     }
 
     /// Keeps what was written since the last call.
     pub fn keep(&mut self) {
-        for (slot, rows) in &mut self.draft.0 {
-            // unlike taking the whole map, this leaves its memory for the next command
-            while let Some((key, value)) = rows.pop_first() {
-                self.kept.put(*slot, key, value);
-            }
-        }
+        self.writes.keep();
         self.savepoint = (self.header.next_id, self.header.digest);
     }
 
-    /// The active memtable with what was kept.
+    /// The active memtable with what was written.
     fn memtable(&self) -> Memtable {
-        self.layers.active.with_writes(&self.layers.state_file.catalog, &self.kept)
+        self.layers.active.with_writes(&self.layers.state_file.catalog, &self.writes)
     }
 
     /// The state with what was kept, for readers that need a [`View`]. It is never published.
-    pub fn into_view(self) -> View {
+    pub fn into_view(mut self) -> View {
+        self.writes.undo();
         let mut active = self.memtable();
         active.fork_revisions(&self.layers.active);
         let layers = Layers { header: self.header, active: Arc::new(active), ..(*self.layers).clone() };
@@ -99,7 +75,7 @@ impl Tx {
 
     /// Discards what was written since the last [`Tx::keep`], including new object numbers. The state time stays.
     pub fn undo(&mut self) {
-        self.draft.0.clear();
+        self.writes.undo();
         (self.header.next_id, self.header.digest) = self.savepoint;
         self.in_storage.set(false);
     }
@@ -132,7 +108,7 @@ impl Tx {
     /// # Errors
     /// `StorageError::Misuse` if the table is not in the store's list, as for all writes.
     pub fn insert<K: Key, V: Record>(&mut self, t: &Table<K, V>, k: &K, v: &V) -> Result<(), StorageError> {
-        self.write(t.meta(), || (encode_key(k), None, Some(codec::encode_record(v))))
+        self.write(t.meta(), || (RowKey::of(k), None, Some(codec::encode_record(v))))
     }
 
     /// Replaces a row. `old` must be its current value; the digest needs it.
@@ -147,7 +123,7 @@ impl Tx {
         new: &V,
     ) -> Result<(), StorageError> {
         self.write(t.meta(), || {
-            (encode_key(k), Some(codec::encode_record(old)), Some(codec::encode_record(new)))
+            (RowKey::of(k), Some(codec::encode_record(old)), Some(codec::encode_record(new)))
         })
     }
 
@@ -156,7 +132,7 @@ impl Tx {
     /// # Errors
     /// As [`Tx::insert`].
     pub fn remove<K: Key, V: Record>(&mut self, t: &Table<K, V>, k: &K, old: &V) -> Result<(), StorageError> {
-        self.write(t.meta(), || (encode_key(k), Some(codec::encode_record(old)), None))
+        self.write(t.meta(), || (RowKey::of(k), Some(codec::encode_record(old)), None))
     }
 
     /// Adds a key to an index. It must not exist yet.
@@ -164,7 +140,7 @@ impl Tx {
     /// # Errors
     /// As [`Tx::insert`].
     pub fn add<K: Key>(&mut self, t: &Index<K>, k: &K) -> Result<(), StorageError> {
-        self.write(t.meta(), || (encode_key(k), None, Some(Vec::new())))
+        self.write(t.meta(), || (RowKey::of(k), None, Some(Vec::new())))
     }
 
     /// Removes a key from an index. It must exist.
@@ -172,7 +148,7 @@ impl Tx {
     /// # Errors
     /// As [`Tx::insert`].
     pub fn remove_key<K: Key>(&mut self, t: &Index<K>, k: &K) -> Result<(), StorageError> {
-        self.write(t.meta(), || (encode_key(k), Some(Vec::new()), None))
+        self.write(t.meta(), || (RowKey::of(k), Some(Vec::new()), None))
     }
 
     /// Whether the panic that was just caught came from storage, and not from the caller's rules.
@@ -183,7 +159,7 @@ impl Tx {
     pub(crate) fn write(
         &mut self,
         meta: TableMeta,
-        parts: impl FnOnce() -> (Vec<u8>, Option<Vec<u8>>, Option<Vec<u8>>),
+        parts: impl FnOnce() -> (RowKey, Option<Vec<u8>>, Option<Vec<u8>>),
     ) -> Result<(), StorageError> {
         self.in_storage.set(true);
         let (key, old, new) = parts();
@@ -195,21 +171,21 @@ impl Tx {
     fn put(
         &mut self,
         meta: TableMeta,
-        key: Vec<u8>,
+        key: RowKey,
         old: Option<&[u8]>,
         new: Option<Vec<u8>>,
     ) -> Result<(), StorageError> {
         let slot = self.layers.state_file.catalog.slot(meta)?;
         if self.asserts_old_values {
-            self.assert_old(meta, &key, old)?;
+            self.assert_old(meta, key.as_bytes(), old)?;
         }
         if meta.kind == TableKind::Replicated {
-            let hash = |v: &[u8]| state_digest::hash_row(meta.id, &key, v);
+            let hash = |v: &[u8]| state_digest::hash_row(meta.id, key.as_bytes(), v);
             let removed = old.map_or(0, hash);
             let added = new.as_deref().map_or(0, hash);
             self.header.digest = self.header.digest.wrapping_sub(removed).wrapping_add(added);
         }
-        self.draft.put(slot, key, new);
+        self.writes.put(slot, key, new);
         Ok(())
     }
 
@@ -229,7 +205,7 @@ impl RawRead for Tx {
     fn source(&self) -> ReadSource<'_> {
         ReadSource {
             header: &self.header,
-            writes: Some([&self.draft, &self.kept]),
+            writes: Some(&self.writes),
             cache: Some(&self.cache),
             layers: &self.layers,
             in_storage: Some(&self.in_storage),
@@ -257,7 +233,7 @@ impl<'s> WriteBatch<'s> {
         assert!(index >= tx.header.index, "log index {index} after {}", tx.header.index);
         let header = StateHeader { index, meta, ..tx.header.clone() };
         let active = tx.memtable();
-        tx.cache.commit(&tx.kept, &active);
+        tx.cache.commit(&tx.writes, &active);
         self.store.publish(header, active);
     }
 }

@@ -10,7 +10,7 @@ pub(crate) use sorted_run::SortedRun;
 
 use crate::{
     table_definition::{TableCatalog, TableKind},
-    transaction::Writes,
+    write_set::WriteSet,
 };
 use std::{
     sync::{
@@ -69,13 +69,13 @@ impl Memtable {
     }
 
     /// This memtable with the writes of a batch.
-    pub(crate) fn with_writes(&self, catalog: &TableCatalog, writes: &Writes) -> Memtable {
+    pub(crate) fn with_writes(&self, catalog: &TableCatalog, writes: &WriteSet) -> Memtable {
         let mut next = self.clone();
         let empty = RowMap::default();
         for (slot, rows) in writes.tables() {
             let is_volatile = catalog.metas()[slot].kind == TableKind::Volatile;
             let old = self.map(slot).unwrap_or(&empty);
-            let new = old.merged(rows.iter().map(|(key, value)| (&**key, value.as_deref())), !is_volatile);
+            let new = old.merged(rows.rows(), !is_volatile);
             let (old_rows, old_bytes) = old.size();
             let (new_rows, new_bytes) = new.size();
             if is_volatile {
@@ -107,7 +107,7 @@ impl Memtable {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Table;
+    use crate::{Table, write_set::RowKey};
 
     #[test]
     fn counts_follow_overwrites_and_volatile_rows_stay() {
@@ -122,8 +122,8 @@ mod tests {
             (1, 2, None),
             (1, 1, Some(vec![1, 2])),
         ] {
-            let mut writes = Writes::default();
-            writes.put(slot, vec![key], value);
+            let mut writes = WriteSet::default();
+            writes.put(slot, RowKey::new(&[key]), value);
             memtable = memtable.with_writes(&catalog, &writes);
         }
         let volatile = Chunk::size_of((&[1], Some(&[1, 2])));
