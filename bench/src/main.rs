@@ -92,6 +92,9 @@ enum Benchmark {
     /// Nodes across the world: creates against etcd, the lag and cost of edges, and catching up; needs root
     #[command(after_help = "Example:\n  bench world creates lag")]
     World(world::Settings),
+    /// The network of `world` without nodes; obeys the lines `cut N` and `restore N` until its input ends; needs root
+    #[command(after_help = "Example:\n  bench world-network")]
+    WorldNetwork,
     /// The jobs of a large, lopsided registry, with each answer checked; resumes in the same --data-dir
     #[command(after_help = "Example:\n  bench national --names 5000000 --data-dir data/national")]
     National(national::Settings),
@@ -117,6 +120,7 @@ fn main() -> ExitCode {
         Benchmark::Failover(settings) => on_one_thread(settings.run()),
         Benchmark::DistantSnapshot(settings) => settings.run(),
         Benchmark::World(settings) => settings.run(),
+        Benchmark::WorldNetwork => world::network::serve(),
         Benchmark::National(settings) => settings.run(),
     };
 

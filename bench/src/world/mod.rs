@@ -4,6 +4,7 @@
 mod catch_up;
 mod creates;
 mod edges;
+pub mod network;
 
 use crate::{child_process::sibling_binary, load_subcommands::BenchResult};
 use serde::Serialize;

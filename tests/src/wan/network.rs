@@ -157,7 +157,8 @@ impl SimulatedWan {
         (Ipv4Addr::new(10, 77, u8::try_from(machine).expect("at most 255 machines"), 1), port).into()
     }
 
-    fn namespace(&self, machine: u64) -> &str {
+    /// Its name in `/run/netns`.
+    pub fn namespace(&self, machine: u64) -> &str {
         &self.namespaces[machine as usize - 1]
     }
 
