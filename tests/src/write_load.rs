@@ -30,16 +30,21 @@ impl WriteLoad {
 
     /// Each writer waits for `pause` after a create, which leaves processor time to others.
     pub fn with_pause(registry: &TestCluster, writers: usize, prefix: &str, pause: Duration) -> WriteLoad {
+        let at: Vec<SocketAddr> = (1..=3).map(|node| registry.at(node, 7700)).collect();
+        WriteLoad::at(&at, writers, prefix, pause)
+    }
+
+    /// The same at these EPP addresses. A single writer is the registrar alpha.
+    pub fn at(at: &[SocketAddr], writers: usize, prefix: &str, pause: Duration) -> WriteLoad {
         let stop = Arc::new(AtomicBool::new(false));
         let created = Arc::new(Mutex::new(BTreeMap::new()));
         let next = Arc::new(AtomicUsize::new(0));
-        let at: Vec<SocketAddr> = (1..=3).map(|node| registry.at(node, 7700)).collect();
         let workers = (0..writers)
             .map(|n| {
                 let stop = stop.clone();
                 let created = created.clone();
                 let next = next.clone();
-                let at = at.clone();
+                let at = at.to_vec();
                 let prefix = prefix.to_owned();
                 thread::spawn(move || write(n, &at, &prefix, pause, &stop, &created, &next))
             })

@@ -49,8 +49,8 @@ pub struct WanCluster {
     /// Those that run.
     nodes: BTreeMap<u64, Process>,
     pub wan: SimulatedWan,
-    /// Has namingo-node and namingo-admin.
-    programs: PathBuf,
+    /// Has namingo-node and namingo-admin, as an absolute path. Nodes that run keep their program.
+    pub programs: PathBuf,
     /// Of each wait.
     pub timeout: Duration,
     cases: u64,

@@ -3,6 +3,8 @@
 
 mod before_feature_levels;
 mod data_formats;
+#[cfg(target_os = "linux")]
+mod distant_mixed_cluster;
 mod index_build;
 mod mixed_cluster;
 mod released_data;
