@@ -24,6 +24,23 @@ fn restores_every_change_across_leader_changes() {
     }
 }
 
+#[test]
+fn a_backup_whose_key_is_missing_is_not_verified_rather_than_damaged() {
+    let mut registry = TestCluster::start(1, 0);
+    let shell = start_archiving(&mut registry, 1, "backup");
+    admin(&registry, 1, "keys rotate");
+    let verify = "namingo-admin backup verify --keys exported.keys";
+    registry.wait_until("the archive needs the new key", || shell.try_run(verify).is_err());
+
+    let output = shell.try_run(verify).unwrap_err();
+    assert!(output.contains("\nNOT VERIFIED: the sealing key of epoch 2 "), "{output}");
+    assert!(!output.contains("DAMAGED") && !output.contains("can be restored"), "{output}");
+
+    shell.run("namingo-admin --data-dir . keys export new.keys");
+    let output = shell.run("namingo-admin backup verify --keys new.keys");
+    assert!(output.contains("can be restored") && !output.contains("NOT VERIFIED"), "{output}");
+}
+
 /// The archive has a node of version 0.2.0, whose clock stands at 14:00. It made a full backup at 12:00, and created the
 /// TLD `first` at 13:00 and `second` at 14:00.
 #[test]
