@@ -16,12 +16,28 @@ FIRST_DAY = ["Install", "Start the registry", "Create the TLD", "Sign the zone",
 class Command:
     machines: list[int]
     text: str
+    # the `text` fence that follows the command
+    sample: str = ""
+
+    def missing_line(self, output: str) -> str | None:
+        """The first line of the sample that the output lacks, or has in another order. ` …` stands for the rest of a line."""
+        printed = map(mask, output.splitlines())
+        for shown in filter(None, map(mask, self.sample.splitlines())):
+            pattern = re.escape(shown).replace("…", ".*")
+            if not any(re.fullmatch(pattern, line) for line in printed):
+                return shown
+        return None
 
 
 @dataclass
 class Edit:
     file: str
     text: str
+
+
+def mask(line: str) -> str:
+    """Hides spacing, times and DS records, which vary between runs."""
+    return re.sub(r"\d{4}-\S+Z|\d+ 13 2 [0-9A-F]{64}", "#", " ".join(line.split()))
 
 
 def read_sections(page: str) -> dict[str, str]:
@@ -34,11 +50,13 @@ def read_steps(page: str, *titles: str) -> list[Command | Edit]:
     sections = read_sections(page)
     text = "\n".join(sections[title] for title in titles)
     steps: list[Command | Edit] = []
-    for sentence, commands, content in re.findall(r"(.+)\n\n(?:((?: {4}.*\n)+)|```\w+\n([^`]*)```)", text):
+    for sentence, commands, sample, content in re.findall(r"(.+)\n\n(?:((?: {4}.*\n)+)(?:\n```text\n([^`]*)```)?|```\w+\n([^`]*)```)", text):
         if commands:
             named = re.search(r"On machines? ([\d, and]+):$", sentence)
             machines = [int(number) for number in re.findall(r"\d", named[1])] if named else [1]
-            steps += [Command(machines, line.strip()) for line in re.sub(r"\\\n *", "", commands).splitlines()]
+            block = [Command(machines, line.strip()) for line in re.sub(r"\\\n *", "", commands).splitlines()]
+            block[-1].sample = sample
+            steps += block
         else:
             steps.append(Edit(re.findall(r"`([^`]+)`:$", sentence)[0], content))
     return steps

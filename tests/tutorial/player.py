@@ -49,6 +49,17 @@ class Player:
                 self.say(f"{step.machines}: {step.text}")
                 with self.around(step.text):
                     self.run(step)
+                    self.check_sample(step)
+
+    def check_sample(self, command: Command) -> None:
+        """The commands with a sample only read, so they can be repeated until a slow node has caught up."""
+
+        def compare() -> str:
+            self.output = self.one.run(command.text, None)
+            return f"missing line: {command.missing_line(self.output)}\n{self.output}"
+
+        if command.missing_line(self.output):
+            wait_for("missing line: None", compare)
 
     @contextmanager
     def around(self, command: str) -> Iterator[None]:
