@@ -1,9 +1,12 @@
 //! A zone on its way from the registry through Knot and NSD to an Unbound with a test root.
 
 use super::{apply_remedy, expect};
-use crate::dnssec::{
-    servers::{PROGRAMS, TestRoot, dig},
-    signed_registry::{self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, admin},
+use crate::{
+    dnssec::{
+        servers::{PROGRAMS, TestRoot, dig},
+        signed_registry::{self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, admin},
+    },
+    runbooks::guides::shown,
 };
 use std::{fs, path::Path};
 use tests::{name_servers::are_installed, test_cluster::TestCluster};
@@ -46,6 +49,11 @@ fn findings_about_a_zone_go_with_their_remedies() {
     expect(&registry, &["failure delegation:xx: a.nic.xx [127.0.0.22]"]);
     root.publish(&delegation);
     expect(&registry, &["no delegation:xx", "warning dnssec:xx: no DS record"]);
+    let [status] = shown("dnssec.md", "Send the DS record to the parent");
+    status.repeat(|| {
+        let (is_done, output) = registry.admin(1, &["zone", "status"]);
+        (is_done, output.replace("xx", "example"))
+    });
 
     root.publish(&format!("{delegation}xx. DS {}\n", root.signer.key("xx").ds));
     expect(&registry, &["failure dnssec:xx: validating resolvers fail", "failure validation:xx: SERVFAIL"]);

@@ -1,6 +1,7 @@
 //! The nights of one registry, on a clock that the test moves.
 
 use super::{register_many, run, set_account, set_destination, valid_xml, wait_for};
+use crate::runbooks::guides::shown;
 use std::{fs, path::Path};
 use tests::{escrow_agent::EscrowAgent, icann_api_mock::IcannApiMock, test_cluster::TestCluster};
 
@@ -35,6 +36,8 @@ fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
         (&"2027-03-06T22:59:59.000Z".into(), &false.into())
     );
     wait_for(&registry, 1, "deposit-report example", "delivered");
+    let [due] = shown("escrow.md", "See what is due");
+    due.repeat(|| registry.admin(1, &["duty", "list"]));
 
     // the upload waits, so that later commands could get into the deposit
     let mut session = registry.session(1, "alpha");

@@ -14,6 +14,20 @@ use tests::wait::TIMEOUT;
 const PAGES: [&str; 6] =
     ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md", "undo.md", "upgrade.md"];
 
+/// The pages whose samples the tests get from [`shown`].
+const ROUTINE_PAGES: [&str; 10] = [
+    "billing.md",
+    "cut-over.md",
+    "dns.md",
+    "dnssec.md",
+    "doctor.md",
+    "escrow.md",
+    "migrate.md",
+    "payments.md",
+    "policy.md",
+    "users.md",
+];
+
 /// A command of a guide.
 pub struct Step {
     pub command: String,
@@ -96,6 +110,14 @@ pub fn steps(heading: &str) -> Vec<Step> {
     found.unwrap_or_else(|| panic!("no commands below the heading {heading:?}")).steps
 }
 
+/// Returns the commands below a heading that have a sample. Their number is fixed, so that a new one needs a test.
+pub fn shown<const N: usize>(page: &str, heading: &str) -> [Step; N] {
+    let below = sections(page).into_iter().filter(|section| section.heading == heading);
+    let found: Vec<Step> =
+        below.flat_map(|section| section.steps).filter(|step| !step.sample.is_empty()).collect();
+    <[Step; N]>::try_from(found).unwrap_or_else(|all| panic!("{page}: {heading:?} has {} samples", all.len()))
+}
+
 #[test]
 fn a_sample_belongs_to_the_command_before_it_and_is_not_run() {
     let page = "# Title\n\n1. Look:\n\n       first\n       second\n\n   ```text\n# one\n     two\n   ```\n\n    third\n";
@@ -126,6 +148,23 @@ fn a_test_follows_every_runbook_and_every_section_with_a_sample() {
                 is_followed || !(has_sample || page == "runbooks.md"),
                 "{page}: no test follows {heading:?}"
             );
+        }
+    }
+}
+
+#[test]
+fn a_test_compares_every_sample_of_a_routine_job() {
+    let sources = [
+        include_str!("routine_jobs.rs"),
+        include_str!("../doctor/dns.rs"),
+        include_str!("../escrow/nightly.rs"),
+    ]
+    .concat();
+    for page in ROUTINE_PAGES {
+        for section in sections(page) {
+            let call = format!("shown({page:?}, {:?})", section.heading);
+            let has_sample = section.steps.iter().any(|step| !step.sample.is_empty());
+            assert_eq!(sources.contains(&call), has_sample, "{call}");
         }
     }
 }

@@ -6,6 +6,7 @@ mod full_sequence;
 pub mod guides;
 mod released_programs;
 mod rolling_upgrade;
+mod routine_jobs;
 pub mod s3_mock;
 mod samples;
 mod write_load;

@@ -6,10 +6,14 @@ use regex_lite::Regex;
 use std::sync::LazyLock;
 
 /// What varies between runs, and its replacement. They apply in this order.
-const VARYING: [(&str, &str); 10] = [
+const VARYING: [(&str, &str); 13] = [
     (r"\d{4}-\d\d-\d\dT[0-9:.]+Z|\bnever\b", "TIME"),
     (r"\b[0-9a-f]{16,}\b", "ID"),
-    (r"127\.0\.0\.1:\d+", "ADDRESS"),
+    (r"(127\.0\.0\.1|192\.0\.2\.\d+):\d+", "ADDRESS"),
+    (r"--plan [0-9a-f]{4}-[0-9a-f]{4}\b", "--plan ID"),
+    // A DS record, and a key's tag.
+    (r"\b\d+ 13 2 [0-9A-F]{64}\b", "TAG 13 2 DIGEST"),
+    (r"^\d+ (KSK|ZSK) ", "TAG ${1} "),
     // `cluster upgrade` has the feature level after the version.
     (r"\b\d+\.\d+\.\d+( \d+$)?", "VERSION"),
     (r"\b[0-9.]+ (ms|s|MiB)\b", "#"),
@@ -23,7 +27,7 @@ const VARYING: [(&str, &str); 10] = [
     (r"\d{4}-(\d{6})\b", "YEAR-${1}"),
 ];
 
-static MASKS: LazyLock<[(Regex, &str); 10]> =
+static MASKS: LazyLock<[(Regex, &str); 13]> =
     LazyLock::new(|| VARYING.map(|(pattern, mask)| (Regex::new(pattern).unwrap(), mask)));
 
 fn mask(line: &str) -> String {
