@@ -101,8 +101,8 @@ impl Deployment {
     }
 
     fn run_step(&mut self, step: &Step) -> String {
-        // The cluster may take a moment to notice a failure.
-        if step.shows_state() {
+        // The cluster may take a moment to notice a failure, or to have a voter that can take over.
+        if step.shows_state() || step.command.contains("cluster transfer-leader") {
             return self.repeat(step);
         }
         let output = self.run_printed(&step.command);
