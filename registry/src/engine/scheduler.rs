@@ -346,16 +346,30 @@ pub(crate) fn is_postponed(db: &impl Read, object: &TaskTarget) -> Result<bool, 
 }
 
 /// The objects whose tasks are postponed because of a bug, in the order of their next try. One may come more than once.
-/// Reads all deadlines of the next day.
-pub fn postponed(
-    db: &impl Read,
-) -> Result<impl Iterator<Item = Result<TaskTarget, StorageError>>, StorageError> {
-    let rows = overdue(db, Timestamp(db.header().state_time).plus_ms(RETRY_MS))?;
-    let still_postponed = move |row: Result<TaskKey, StorageError>| -> Result<_, StorageError> {
-        let (_, kind, object) = row?;
-        Ok((kind == TaskKind::Retry as u8 && is_postponed(db, &object)?).then_some(object))
-    };
-    Ok(rows.map(still_postponed).filter_map(Result::transpose))
+/// Reads the deadlines up to the next day, but skips a long run of one instant: a mass renewal has millions.
+pub fn postponed(db: &impl Read) -> Result<Vec<TaskTarget>, StorageError> {
+    /// Fewer rows are read faster than they are skipped.
+    const RUN_MAX: usize = 32;
+
+    let until = Timestamp(db.header().state_time).plus_ms(RETRY_MS);
+    let Some(first) = overdue(db, until)?.next().transpose()? else { return Ok(Vec::new()) };
+    let rows_from = |begin: TaskKey| db.keys(&DUE, begin..end_of(until));
+    let mut rows = rows_from(first);
+    let mut found = Vec::new();
+    let mut previous = None;
+    let mut run = 0;
+    while let Some(row) = rows.next() {
+        let (at, kind, object) = row?;
+        run = if previous.replace((at, kind)) == Some((at, kind)) { run + 1 } else { 1 };
+        if kind == TaskKind::Retry as u8 {
+            if is_postponed(db, &object)? {
+                found.push(object);
+            }
+        } else if run == RUN_MAX {
+            rows = rows_from((at, kind.saturating_add(1), TaskTarget::Domain(DomainName::lowest())));
+        }
+    }
+    Ok(found)
 }
 
 /// This runs outside any rule, so it must follow no link: a missing row means that there is no task.

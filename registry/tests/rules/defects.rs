@@ -101,6 +101,12 @@ fn a_broken_link_fails_only_the_commands_and_tasks_of_its_domain() {
     assert_eq!(fixture.run(&ALPHA, renewal), Outcome::Internal);
     assert_eq!(reported(&fixture), [("domain_renew", "shop.example".to_owned())]);
 
+    // These pending creates end at the instant of the retry. The search for postponed tasks skips them, and not more.
+    fixture.set(START.plus_years(1).plus_ms(-3 * DAY));
+    for n in 0..40 {
+        fixture.done(&ALPHA, create(domain(&format!("waiting-{n}.example"))));
+    }
+
     fixture.set(START.plus_years(1).plus_ms(DAY));
     assert!(!fixture.tick(TICK_MAX).1);
     assert_eq!(fixture.stored_domain("other.example").expiry, START.plus_years(2));
