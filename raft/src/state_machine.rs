@@ -212,10 +212,7 @@ pub(crate) fn next_steps(head: &mut ReplicationMeta, entries: Vec<RaftEntry>) ->
 /// # Errors
 /// An error of the state.
 pub fn rebuild_outcomes(store: &Store) -> Result<(), StorageError> {
-    let header = store.view().header().clone();
-    let mut tx = store.begin();
-    let count = journal::rebuild(&mut tx)?;
-    tx.commit(header.index, header.meta);
+    let count = journal::rebuild(store)?;
     tracing::debug!(count, "outcomes rebuilt from the journal");
     defect::recall(&store.view())
 }

@@ -24,7 +24,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, Record, StorageError, Tx, View};
+use storage::{Read, Record, StorageError, Store, Tx, View};
 
 /// Log index and step: a command may first run overdue tasks, and each gets a row of its own.
 pub type JournalKey = (u64, u16);
@@ -414,18 +414,28 @@ pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
 
 /// Rebuilds the remembered outcomes from the end of the journal, after a start and after a snapshot was installed.
 /// Returns how many there are.
-pub fn rebuild(tx: &mut Tx) -> Result<usize, StorageError> {
-    let tail = tail(tx)?;
-    let count = tail.len();
+pub fn rebuild(store: &Store) -> Result<usize, StorageError> {
+    /// A row takes several times more memory in a transaction than after it.
+    const BATCH_MAX: usize = 10_000;
+
+    let header = store.view().header().clone();
+    let tail = tail(&store.view())?;
+    for outcomes in tail.chunks(BATCH_MAX) {
+        let mut tx = store.begin();
+        for (svtrid, issued, key) in outcomes {
+            if !tx.has(&OUTCOME, svtrid)? {
+                remember(&mut tx, *svtrid, *issued, *key)?;
+            }
+        }
+        tx.commit(header.index, header.meta.clone());
+    }
+
+    let mut tx = store.begin();
     if let Some(head) = tx.get(&OUTCOME_HEAD, &0)? {
         tx.remove(&OUTCOME_HEAD, &0, &head)?;
     }
-    for (svtrid, issued, key) in tail {
-        if !tx.has(&OUTCOME, &svtrid)? {
-            remember(tx, svtrid, issued, key)?;
-        }
-    }
-    Ok(count)
+    tx.commit(header.index, header.meta);
+    Ok(tail.len())
 }
 
 /// The commands whose outcomes are remembered now, newest first. The search ends at the first row that is too old: no

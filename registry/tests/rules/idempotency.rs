@@ -44,9 +44,7 @@ fn restart(fixture: Fixture, disk: &SimDisk) -> Fixture {
 
 fn rebuild(fixture: &Fixture) -> usize {
     let header = fixture.view().header().clone();
-    let mut tx = fixture.backend.store().begin();
-    let count = journal::rebuild(&mut tx).unwrap();
-    tx.commit(header.index, header.meta);
+    let count = journal::rebuild(fixture.backend.store()).unwrap();
     assert_eq!(fixture.view().header().digest, header.digest);
     count
 }

@@ -313,10 +313,7 @@ fn replica_digest(log: &[StampedRequest], rng: &mut Rng) -> u128 {
             }
             drop(store);
             store = open(&disk);
-            let header = store.view().header().clone();
-            let mut tx = store.begin();
-            journal::rebuild(&mut tx).unwrap();
-            tx.commit(header.index, header.meta);
+            journal::rebuild(&store).unwrap();
         }
     }
     assert_eq!(Reconciliation::default().advance(&store.view()).unwrap(), Vec::<String>::new());

@@ -448,9 +448,7 @@ impl Cluster {
         let restored = trusting_store();
         restored.import(&mut backup.as_slice(), snapshot.header()).unwrap();
 
-        let mut tx = restored.begin();
-        journal::rebuild(&mut tx).unwrap();
-        tx.commit(snapshot.header().index, snapshot.header().meta.clone());
+        journal::rebuild(&restored).unwrap();
         self.nodes.pop();
         self.nodes.push(restored);
     }
