@@ -236,6 +236,7 @@ impl<'a> SelfRepair<'a> {
             nodes: self.file.nodes.keys().copied().chain(self.members().node.into_keys()).collect(),
             staging: &staging,
             cache_bytes: self.file.memory_budget(self.bundle.node).page_cache as usize,
+            memtable_bytes: self.file.memory_budget(self.bundle.node).memtable as usize,
         };
         Box::pin(rebuild.run()).await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))
     }

@@ -19,6 +19,7 @@ pub struct Rebuild<'a> {
     /// The new state file is built in this directory. Whatever it has is deleted.
     pub staging: &'a Path,
     pub cache_bytes: usize,
+    pub memtable_bytes: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,7 +129,11 @@ impl Rebuild<'_> {
             }
             _ => {}
         }
-        let options = StoreOptions { cache_bytes: self.cache_bytes, ..StoreOptions::default() };
+        let options = StoreOptions {
+            cache_bytes: self.cache_bytes,
+            freeze_bytes: self.memtable_bytes,
+            ..StoreOptions::default()
+        };
         // The rebuild itself may have filled the disk, so waiting would not help.
         options.space.give_up();
         Ok(Arc::new(Store::open(Arc::new(DirDisk::open(self.staging)?), tables::ALL, options)?))

@@ -72,7 +72,7 @@ fn log_result(loaded: FingerprintLoad, last_logged: &mut Option<FingerprintLoad>
             tracing::warn!(
                 bytes,
                 bytes_max,
-                "fingerprints of all names would take more than das_memory_mib; DAS reads the state file"
+                "fingerprints of all names would take more than das_memory_mib or memory_mib allows; DAS reads the state file"
             );
         }
         FingerprintLoad::OverLimit { .. } | FingerprintLoad::Later | FingerprintLoad::Nothing => {}

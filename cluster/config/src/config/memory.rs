@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 pub(crate) const MEMORY_MIB: RangeInclusive<u32> = 256..=1 << 20;
 
 const MIB: u64 = 1 << 20;
-/// What no setting limits: the program, its threads, checksums of pages, shared rows, and the jobs' own buffers.
+/// What no setting limits: the program, its threads, shared hosts and contacts, and the jobs' own buffers.
 const BASE_BYTES: u64 = 128 * MIB;
 const MEMTABLE_BYTES: u64 = 128 * MIB;
 /// The active memtable, the one that is flushed, the flush's sorted copy, and one that a long reader keeps.
