@@ -208,7 +208,7 @@ fn write(fixture: &Fixture, rng: &mut Rng, step: Step) {
             Command::HostUpdate(Box::new(update))
         }),
         Step::HostName => {
-            toggle(fixture, |back| rename_host(RENAMED[usize::from(back)], RENAMED[usize::from(!back)]))
+            toggle(fixture, |back| rename_host(RENAMED[usize::from(back)], RENAMED[usize::from(!back)]));
         }
         Step::HostLink => toggle(fixture, |removes| {
             edit_domain(domain, |it| {
@@ -217,13 +217,13 @@ fn write(fixture: &Fixture, rng: &mut Rng, step: Step) {
             })
         }),
         Step::ContactName => {
-            change_contact(fixture, handle, |it| it.postal[0].name = format!("Owner of {handle} {number}"))
+            change_contact(fixture, handle, |it| it.postal[0].name = format!("Owner of {handle} {number}"));
         }
         Step::Disclosure => change_contact(fixture, handle, |it| {
             it.disclose = if it.disclose.is_some() { None } else { disclosed_contact(handle).disclose };
         }),
         Step::Registrant => {
-            drop(fixture.run(&ALPHA, edit_domain(domain, |it| it.registrant = Some(handle.into()))))
+            drop(fixture.run(&ALPHA, edit_domain(domain, |it| it.registrant = Some(handle.into()))));
         }
         Step::Erasure => erase(fixture),
         Step::Registrar => {
