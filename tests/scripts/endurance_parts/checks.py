@@ -7,26 +7,26 @@ import re
 import statistics
 from pathlib import Path
 
-from .cluster import NODES, VOTERS, Cluster, request
+from .cluster import Cluster, request
 from .load import Load
 from .report import check, counts, say
 
 
 def check_writes(cluster: Cluster, load: Load) -> None:
-    for node in VOTERS:
+    for node in cluster.full_nodes:
         rows = cluster.run("audit", "list", "--format", "jsonl", "--limit", "1000000000", node=node).splitlines()
         done = {row["svtrid"] for row in map(json.loads, rows) if row["outcome"].startswith("done")}
         lost = [svtrid for svtrid in load.svtrids if svtrid not in done]
         check(not lost, f"the journal of node {node} lacks {len(lost)} acknowledged writes, such as {lost[:3]}")
 
-    for node in NODES:
-        with contextlib.closing(cluster.http("rdap", node)) as rdap:
+    for node in cluster.nodes:
+        with cluster.beside(node), contextlib.closing(cluster.http("rdap", node)) as rdap:
             for domain in itertools.chain(*load.domains.values()):
                 found = json.loads(request(rdap, "GET", f"/domain/{domain.name}")[1])
                 expiry = [it["eventDate"][:10] for it in found.get("events", []) if it["eventAction"] == "expiration"]
                 state = (expiry, "client transfer prohibited" in found.get("status", []))
                 check(state == ([domain.expiry], domain.is_locked), f"node {node} has {state} for {domain}")
-        with cluster.connect("das", node) as das, das.makefile("r") as answers:
+        with cluster.beside(node), cluster.connect("das", node) as das, das.makefile("r") as answers:
             for name in load.deleted:
                 das.sendall(f"{name}\n".encode())
                 check(answers.readline().split() == [name, "free"], f"node {node} still has {name}")
@@ -34,8 +34,8 @@ def check_writes(cluster: Cluster, load: Load) -> None:
 
 def check_nodes(cluster: Cluster) -> None:
     digests = [member.get("digest") for member in cluster.admin("cluster status --digest --recompute")["members"]]
-    check(digests[0] and digests == digests[:1] * len(NODES), f"the digests are {digests}")
-    for node in NODES:
+    check(digests[0] and digests == digests[:1] * len(cluster.nodes), f"the digests are {digests}")
+    for node in cluster.nodes:
         say(f"data check at node {node}: {cluster.admin('data check', node)['last']}")
 
     jobs = cluster.admin("jobs status")["jobs"]
@@ -51,11 +51,11 @@ def check_nodes(cluster: Cluster) -> None:
     check("panicked" not in Path("nodes.log").read_text(), "nodes.log has a panic")
 
 
-def check_growth(samples: list[dict[int, tuple[float, ...]]], is_judged: bool) -> None:
+def check_growth(cluster: Cluster, samples: list[dict[int, tuple[float, ...]]], is_judged: bool) -> None:
     print(f"\n{'median of each quarter':24}{1:8}{2:8}{3:8}{4:8}   limit")
     quarters = [samples[len(samples) * n // 4:len(samples) * (n + 1) // 4] for n in range(4)]
     for column, (measure, factor, margin) in enumerate([("MiB", 1.1, 0), ("descriptors", 1, 8), ("threads", 1, 4)]):
-        for node in NODES:
+        for node in cluster.nodes:
             medians = [statistics.median([it[node][column] for it in part if node in it] or [0]) for part in quarters]
             limit = medians[2] * factor + margin
             print(f"node {node} {measure:17}" + "".join(f"{value:8.0f}" for value in [*medians, limit]))

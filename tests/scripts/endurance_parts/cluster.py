@@ -3,11 +3,11 @@
 import contextlib
 import getpass
 import http.client
-import http.server
 import json
 import os
 import re
 import socket
+import socketserver
 import ssl
 import subprocess
 import time
@@ -18,10 +18,8 @@ from typing import Any
 from .mocks import HOST, Mail, Mock, Sftp, Web
 
 VOTERS = (1, 2, 3)
-EDGE = 4
-NODES = (*VOTERS, EDGE)
 PORTS = {"epp": 7700, "whois": 7043, "das": 7044, "dns": 7053, "knot": 7054, "panel": 7070, "rdap": 7080,
-         "metrics": 7090}
+         "metrics": 7090, "raft": 7001, "admin": 7091}
 TIMEOUT_S = 30
 NETWORK_ERRORS = (OSError, http.client.HTTPException)
 POLICIES = {
@@ -44,26 +42,43 @@ def wait_until(what: str, holds: Callable[[], object]) -> None:
 class Cluster:
     """The nodes and their destinations, in the working directory."""
 
+    # Those with EPP and the panel.
+    full_nodes: tuple[int, ...] = VOTERS
+    edges: tuple[int, ...] = (4,)
+    # About how long a registrar's request waits for the network.
+    delay_s = 0.0
+
     def __init__(self, programs: Path, port_offset: int, cleanup: contextlib.ExitStack) -> None:
         self.programs = programs
         self.port_offset = port_offset
         self.cleanup = cleanup
-        self.web = f"http://{HOST}:{Mock(Web).port}"
+        self.nodes = self.full_nodes + self.edges
+        self.web = f"http://{HOST}:{self.mock(Web)}"
 
-        # `dev` writes its cluster.toml at the first start, and reads it at the second.
-        end(self.start_nodes())
-        self.configure_nodes()
-        self.dev = self.start_nodes()
+        self.start_nodes()
+        self.wait_until_ready()
         self.tls = ssl.create_default_context(cafile="data/node-1/ca.crt")
         self.configure_registry()
         self.start_secondary()
         self.start_escrow_agent()
 
+    def beside(self, node: int) -> contextlib.AbstractContextManager[None]:
+        """New sockets and processes of this thread are on the node's machine meanwhile."""
+        return contextlib.nullcontext()
+
+    def address(self, node: int) -> str:
+        """Where other machines reach a node."""
+        return HOST
+
+    def mock(self, handler: type[socketserver.BaseRequestHandler]) -> int:
+        """Returns its port on the nodes' loopback."""
+        return int(Mock(handler).port)
+
     def port(self, service: str, node: int) -> int:
         return PORTS[service] + self.port_offset + 100 * (node - 1)
 
     def spawn(self, log: str, *command: str | Path) -> subprocess.Popen[bytes]:
-        with open(log, "w") as output:
+        with open(log, "a") as output:
             process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         self.cleanup.callback(end, process)
         return process
@@ -78,19 +93,30 @@ class Cluster:
     def admin(self, command: str, node: int = 1) -> Any:
         return json.loads(self.run(*command.split(), "--json", node=node))
 
-    def start_nodes(self) -> subprocess.Popen[bytes]:
-        options = f"dev --nodes 3 --edges 1 --minimal --data-dir data --port-offset {self.port_offset}"
+    def start_nodes(self) -> None:
+        # `dev` writes its cluster.toml at the first start, and reads it at the second.
+        end(self.start_dev(self.edges))
+        self.configure_nodes()
+        self.dev = self.start_dev(self.edges)
+
+    def start_dev(self, edges: tuple[int, ...]) -> subprocess.Popen[bytes]:
+        Path("nodes.log").write_text("")
+        options = f"dev --nodes 3 --edges {len(edges)} --minimal --data-dir data --port-offset {self.port_offset}"
         dev = self.spawn("nodes.log", self.programs / "namingo-node", *options.split())
         wait_until("dev runs; see nodes.log", lambda: "Ctrl-C stops" in Path("nodes.log").read_text())
-        self.wait_until_ready()
+        wait_until("the nodes of dev are ready", lambda: all(map(self.is_ready_here, VOTERS + edges)))
         return dev
 
-    def wait_until_ready(self) -> None:
-        def is_ready(node: int) -> bool:
-            with contextlib.closing(self.http("metrics", node)) as connection:
-                return request(connection, "GET", "/readyz")[0].status == 200
+    def is_ready_here(self, node: int) -> bool:
+        with contextlib.closing(self.http("metrics", node)) as connection:
+            return request(connection, "GET", "/readyz")[0].status == 200
 
-        wait_until("all nodes are ready", lambda: all(map(is_ready, NODES)))
+    def is_ready(self, node: int) -> bool:
+        with self.beside(node):
+            return self.is_ready_here(node)
+
+    def wait_until_ready(self) -> None:
+        wait_until("all nodes are ready", lambda: all(map(self.is_ready, self.nodes)))
 
     def configure_nodes(self) -> None:
         file = Path("data/cluster.toml")
@@ -103,7 +129,7 @@ to = "{Path("backups").resolve()}"
 every_h = 1
 [mail]
 server = "{HOST}"
-port = {Mock(Mail).port}
+port = {self.mock(Mail)}
 tls = "none"
 from = "Registry <noreply@registry.example>"
 staff = "staff@registry.example"
@@ -129,13 +155,13 @@ every_minutes = 1
 
     def start_secondary(self) -> None:
         port = self.port("knot", 1)
-        secret = self.admin(f"zone provider add knot --server {HOST}:{port}")["secret"]
-        primaries = ", ".join(f"{HOST}@{self.port('dns', node)}" for node in VOTERS)
+        secret = self.admin(f"zone provider add knot --server {self.address(1)}:{port}")["secret"]
+        primaries = ", ".join(f"{self.address(node)}@{self.port('dns', node)}" for node in VOTERS)
         folder = Path("knot").resolve()
         folder.mkdir()
         Path("knot.conf").write_text(f"""
 server:
-  listen: {HOST}@{port}
+  listen: {self.address(1)}@{port}
   rundir: {folder}
 database:
   storage: {folder}
@@ -184,8 +210,13 @@ zone:
             "PasswordAuthentication no\nKexAlgorithms curve25519-sha256\nDisableForwarding yes\n"
             f"Subsystem sftp internal-sftp\nForceCommand internal-sftp -d {here}/deposits\n")
         self.admin(f"duty set icann-api example --url {self.web} --password-file icann.password")
-        self.admin(f"duty set escrow example --host {HOST} --port {Mock(Sftp).port} --user {getpass.getuser()} "
+        self.admin(f"duty set escrow example --host {HOST} --port {self.mock(Sftp)} --user {getpass.getuser()} "
                    "--host-key host.pub --ssh-key login --recipient-key agent.asc --signing-key registry.asc")
+
+    def log_in(self, panel: http.client.HTTPConnection) -> http.client.HTTPResponse:
+        """Returns the response with the cookie of a staff session."""
+        link = re.findall(r"/login/link\?user=staff\S+", Path("nodes.log").read_text())[0]
+        return request(panel, "GET", link)[0]
 
     def http(self, service: str, node: int) -> http.client.HTTPConnection:
         if service == "panel":
@@ -195,10 +226,13 @@ zone:
     def connect(self, service: str, node: int) -> socket.socket:
         return socket.create_connection((HOST, self.port(service, node)), TIMEOUT_S)
 
+    def process_ids(self) -> list[int]:
+        return list(map(int, Path(f"/proc/{self.dev.pid}/task/{self.dev.pid}/children").read_text().split()))
+
     def measure(self) -> dict[int, tuple[float, ...]]:
         """MiB, descriptors and threads of each node. A node that restarts keeps its process id."""
         found: dict[int, tuple[float, ...]] = {}
-        for pid in Path(f"/proc/{self.dev.pid}/task/{self.dev.pid}/children").read_text().split():
+        for pid in self.process_ids():
             with contextlib.suppress(OSError, KeyError, IndexError):
                 node = int(Path(f"/proc/{pid}/cmdline").read_text().split("\0")[-2])
                 status = dict(re.findall(r"(\w+):\s+(\d+)", Path(f"/proc/{pid}/status").read_text()))

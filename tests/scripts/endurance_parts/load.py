@@ -3,19 +3,18 @@
 import contextlib
 import dataclasses
 import http.client
-import http.server
 import itertools
 import json
+import math
 import random
 import re
 import struct
 import threading
 import time
 from collections.abc import Callable, Iterator
-from pathlib import Path
 from typing import Any
 
-from .cluster import EDGE, NETWORK_ERRORS, VOTERS, Cluster, request
+from .cluster import NETWORK_ERRORS, Cluster, request
 from .mocks import HOST
 from .report import check, count
 
@@ -40,6 +39,7 @@ class Load:
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
         self.stop = threading.Event()
+        self.lock = threading.Lock()
         self.numbers = itertools.count()
         self.transfers = itertools.count()
         self.svtrids: list[str] = []
@@ -50,15 +50,17 @@ class Load:
         with contextlib.closing(cluster.http("panel", 1)) as connection:
             self.api(connection, "gamma", "POST", "/webhooks", {"url": f"{cluster.web}/events"})
 
-    def keep_running(self, client: Callable[[int], Iterator[None]], per_s: float) -> None:
+    def keep_running(self, client: Callable[[int], Iterator[None]], nodes: tuple[int, ...], per_s: float) -> None:
         while not self.stop.is_set():
             try:
                 due = time.monotonic()
-                # Sessions end now and then, so that what they leave behind adds up.
-                for _ in itertools.islice(client(random.choice(VOTERS)), 500):
-                    due = max(due + 1 / per_s, time.monotonic())
-                    if self.stop.wait(due - time.monotonic()):
-                        return
+                node = random.choice(nodes)
+                with self.cluster.beside(node):
+                    # Sessions end now and then, so that what they leave behind adds up.
+                    for _ in itertools.islice(client(node), 500):
+                        due = max(due + 1 / per_s, time.monotonic())
+                        if self.stop.wait(due - time.monotonic()):
+                            return
             except NETWORK_ERRORS:
                 count("interrupted sessions")
                 self.stop.wait(0.5)
@@ -119,12 +121,14 @@ class Load:
         """One random write. A name leaves the list meanwhile, and stays out if the outcome is unknown."""
         domains = self.domains[registrar]
         verb = random.choice(["create", "create", "update", "update", "renew", "delete"])
-        if not domains or (verb == "create" and len(domains) < NAMES_MAX):
+        with self.lock:
+            is_new = not domains or (verb == "create" and len(domains) < NAMES_MAX)
+            domain = None if is_new else domains.pop(random.randrange(len(domains)))
+        if domain is None:
             name = f"load-{next(self.numbers)}.example"
             domains.append(Domain(name, send("create", Domain(name, ""))))
             return
 
-        domain = domains.pop(random.randrange(len(domains)))
         if verb in ("create", "delete") or domain.renewals == 8:
             send("delete", domain)
             self.deleted.append(domain.name)
@@ -190,19 +194,24 @@ class Load:
             while True:
                 epp(f"<check><d:check><d:name>{self.any_name()}</d:name></d:check></check>")
                 count("reads")
-                if random.random() < 0.1:
+                yield
+
+    def poller(self, node: int) -> Iterator[None]:
+        for registrar in ("alpha", "beta"):
+            with self.epp_session(registrar, node) as epp:
+                for _ in range(20):
                     for message in re.findall(r'<msgQ [^>]*id="(.*?)"', epp('<poll op="req"/>')):
                         epp(f'<poll op="ack" msgID="{message}"/>')
                         count("poll messages")
-                yield
+                    yield
 
-    def public_reader(self, _node: int) -> Iterator[None]:
-        with contextlib.closing(self.cluster.http("rdap", EDGE)) as rdap, self.cluster.connect("das", EDGE) as das, \
+    def public_reader(self, node: int) -> Iterator[None]:
+        with contextlib.closing(self.cluster.http("rdap", node)) as rdap, self.cluster.connect("das", node) as das, \
                 das.makefile("r") as answers:
             for step in itertools.count():
                 name = self.any_name()
                 if step % 5 == 0:
-                    with self.cluster.connect("whois", EDGE) as whois, whois.makefile("r") as answer:
+                    with self.cluster.connect("whois", node) as whois, whois.makefile("r") as answer:
                         whois.sendall(f"{name}\r\n".encode())
                         is_answered = bool(answer.read())
                 elif step % 5 < 3:
@@ -217,10 +226,9 @@ class Load:
                 count("reads")
                 yield
 
-    def panel_reader(self, _node: int) -> Iterator[None]:
-        link = re.findall(r"/login/link\?user=staff\S+", Path("nodes.log").read_text())[0]
-        with contextlib.closing(self.cluster.http("panel", 1)) as connection:
-            cookies = request(connection, "GET", link)[0].headers.get_all("Set-Cookie")
+    def panel_reader(self, node: int) -> Iterator[None]:
+        with contextlib.closing(self.cluster.http("panel", node)) as connection:
+            cookies = self.cluster.log_in(connection).headers.get_all("Set-Cookie")
             if not cookies:
                 raise ConnectionError("unavailable")
             headers = {"Cookie": "; ".join(cookie.split(";")[0] for cookie in cookies)}
@@ -231,11 +239,18 @@ class Load:
                 yield
 
     def start(self, rate: float) -> list[threading.Thread]:
-        clients: list[tuple[Callable[[int], Iterator[None]], float]] = [
-            (lambda node: self.epp_writer("alpha", node), 0.4 * rate),
-            (lambda node: self.epp_writer("beta", node), 0.4 * rate),
-            (self.api_writer, 0.2 * rate), (self.transferrer, 0.2), (self.epp_reader, 1.5 * rate),
-            (self.public_reader, 3.3 * rate), (self.panel_reader, 0.5)]
+        full_nodes = self.cluster.full_nodes
+        edges = self.cluster.edges
+        # One poller, because two would acknowledge the same message.
+        clients: list[tuple[Callable[[int], Iterator[None]], tuple[int, ...], float]] = [
+            (self.transferrer, full_nodes, 0.2), (self.poller, full_nodes, 0.15 * rate), (self.panel_reader, (1,), 0.5)]
+        clients += [(self.public_reader, (edge,), 3.3 * rate / len(edges)) for edge in edges]
+        for client, per_s in [(lambda node: self.epp_writer("alpha", node), 0.4 * rate),
+                              (lambda node: self.epp_writer("beta", node), 0.4 * rate),
+                              (self.api_writer, 0.2 * rate), (self.epp_reader, 1.5 * rate)]:
+            # A session waits for each answer, so at a distance the rate needs several.
+            sessions = max(1, math.ceil(per_s * self.cluster.delay_s))
+            clients += [(client, full_nodes, per_s / sessions)] * sessions
         threads = [threading.Thread(target=self.keep_running, args=client, daemon=True) for client in clients]
         for thread in threads:
             thread.start()

@@ -1,6 +1,5 @@
 """The destinations of the background jobs."""
 
-import http.client
 import http.server
 import os
 import socketserver
@@ -58,8 +57,8 @@ class Sftp(socketserver.BaseRequestHandler):
 class Mock(socketserver.ThreadingTCPServer):
     daemon_threads = True
 
-    def __init__(self, handler: type[socketserver.BaseRequestHandler]) -> None:
-        super().__init__((HOST, 0), handler)
+    def __init__(self, handler: type[socketserver.BaseRequestHandler], port: int = 0) -> None:
+        super().__init__((HOST, port), handler)
         self.port = self.socket.getsockname()[1]
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
