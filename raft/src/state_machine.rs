@@ -25,6 +25,8 @@ use storage::{Read, SnapshotError, StorageError, Store, WritePressure, codec};
 
 /// The most entries in one transaction, so that no transaction takes too long.
 const BATCH_MAX: usize = 1024;
+/// After this much work on a backlog, the thread serves its connections again.
+const TIME_SLICE: Duration = Duration::from_millis(25);
 
 /// A node's state, as driven by openraft.
 pub struct StateMachine<C> {
@@ -34,6 +36,8 @@ pub struct StateMachine<C> {
     /// Log id and membership of the applied state. Stored with every batch.
     head: ReplicationMeta,
     release: NodeRelease,
+    /// How much of the [`TIME_SLICE`] is used.
+    worked: Duration,
     _config: PhantomData<fn() -> C>,
 }
 
@@ -75,6 +79,7 @@ impl<C: TypeConfig> StateMachine<C> {
             on_apply,
             head,
             release: NodeRelease::default(),
+            worked: Duration::ZERO,
             _config: PhantomData,
         })
     }
@@ -136,6 +141,16 @@ impl<C: TypeConfig> StateMachine<C> {
         let internal = self.count_internal_errors(&steps, &outcomes).map_err(io::Error::other)?;
         (self.on_apply)(ApplyStats { entries: steps.len(), internal, took: C::now() - began });
         Ok(())
+    }
+
+    /// A small machine has one thread for consensus. Without a pause, a node with a backlog would miss its heartbeats.
+    async fn yield_after(&mut self, work: Duration) {
+        self.worked += work;
+        if self.worked >= TIME_SLICE {
+            self.worked = Duration::ZERO;
+            // A timer makes the runtime poll its sockets. A task that only wakes itself doesn't.
+            C::sleep(Duration::from_micros(1)).await;
+        }
     }
 
     /// How many commands and scheduled tasks met a bug in the registry.
@@ -239,7 +254,9 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
             let ends_chunk = may_write_much(&item.0);
             chunk.push(item);
             if ends_chunk || chunk.len() == BATCH_MAX {
+                let began = C::now();
                 self.apply_chunk(std::mem::take(&mut chunk))?;
+                self.yield_after(C::now() - began).await;
                 wait_for_flush::<C>(&self.store, &self.progress).await;
             }
         }
@@ -257,6 +274,7 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
             on_apply: self.on_apply.clone(),
             head: self.head.clone(),
             release: self.release.clone(),
+            worked: Duration::ZERO,
             _config: PhantomData,
         }))
     }
@@ -327,5 +345,27 @@ impl<C: TypeConfig> RaftSnapshotBuilder<C> for SnapshotBuilder<C> {
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         wait_until_flushed::<C>(&self.0.store, &self.0.progress).await?;
         self.0.snapshot()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::openraft_type_config::LiveConfig;
+
+    #[tokio::test]
+    async fn other_tasks_run_while_a_backlog_is_applied() {
+        let store = Arc::new(Store::memory(registry::engine::tables::ALL));
+        let slow_batch: ApplyCallback = Arc::new(|_| std::thread::sleep(TIME_SLICE));
+        let mut machine = StateMachine::<LiveConfig>::new(store.clone(), Arc::default(), slow_batch).unwrap();
+        let last = 8 * BATCH_MAX as u64;
+        let backlog = (1..=last).map(|index| {
+            let log_id = LogId::new(Leader { term: 1, node_id: 1 }, index);
+            Ok((RaftEntry { log_id, payload: Payload::Blank }, None))
+        });
+
+        let observer = tokio::spawn(async move { store.view().header().index });
+        machine.apply(futures_util::stream::iter(backlog)).await.unwrap();
+        assert!((1..last).contains(&observer.await.unwrap()));
     }
 }
