@@ -75,7 +75,7 @@ fn log_result(loaded: FingerprintLoad, last_logged: &mut Option<FingerprintLoad>
                 "fingerprints of all names would take more than das_memory_mib or memory_mib allows; DAS reads the state file"
             );
         }
-        FingerprintLoad::OverLimit { .. } | FingerprintLoad::Later | FingerprintLoad::Nothing => {}
+        FingerprintLoad::OverLimit { .. } | FingerprintLoad::Later | FingerprintLoad::Nothing => return,
     }
     *last_logged = Some(loaded);
 }
