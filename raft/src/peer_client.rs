@@ -282,7 +282,12 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
             validate_peer_messages::is_late(reason, vote, self.leader_state.campaign_term())
         });
         if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
-            tracing::warn!(peer = self.id, %reason, "rejected an answer from this peer");
+            if reason == InvalidMessage::NotAVoter {
+                // A leader that returns after it was cut off hears this from every sound edge.
+                tracing::info!(peer = self.id, "this peer reports a newer term, which a voter must confirm");
+            } else {
+                tracing::warn!(peer = self.id, %reason, "rejected an answer from this peer");
+            }
         }
         RPCError::Unreachable(Unreachable::from_string(reason))
     }
