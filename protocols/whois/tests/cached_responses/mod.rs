@@ -279,6 +279,7 @@ async fn check_history(seed: u64) -> BTreeSet<Step> {
         let has_effect = match step {
             Step::Freeze => store.freeze(),
             Step::Commit => {
+                store.freeze();
                 matches!(store.commit_flush(Some(u64::MAX)).unwrap(), storage::FlushOutcome::Done { .. })
             }
             Step::Flush => flush(store),
