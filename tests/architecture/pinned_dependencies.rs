@@ -4,7 +4,7 @@ use super::{assert_none, cargo_metadata, source_scanner::root};
 use std::fs;
 
 /// The only external crates of `registry` and `storage` that decide neither a rule's result nor stored bytes.
-const NOT_PINNED: [&str; 5] = ["arc-swap", "foldhash", "rustix", "thiserror", "tracing"];
+const NOT_PINNED: [&str; 6] = ["arc-swap", "foldhash", "rustix", "smallvec", "thiserror", "tracing"];
 
 #[test]
 fn libraries_of_the_rules_and_the_storage_have_exact_versions() {
