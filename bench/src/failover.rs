@@ -116,11 +116,13 @@ impl Settings {
             sleep(PAUSE).await;
             report.handed_over_ms.push(gap.take_ms());
         }
-        for _ in 0..self.rounds {
+        for round in 1..=self.rounds {
             sleep(PAUSE).await;
             gap.take_ms();
             kill_leader(dev).await?;
-            report.killed_ms.push(gap.take_ms());
+            let gap_ms = gap.take_ms();
+            eprintln!("kill {round} of {}: {gap_ms} ms", self.rounds);
+            report.killed_ms.push(gap_ms);
         }
         Ok(report)
     }

@@ -73,7 +73,8 @@ pub async fn measure(
     }
 
     let mut measured = Vec::new();
-    for _ in 0..rounds {
+    for round in 1..=rounds {
+        eprintln!("logins: round {round} of {rounds}");
         let leader_index = usize::from(dev.endpoints.leader().await?) - 1;
         let leader = addresses[leader_index];
         let others: Vec<SocketAddr> = addresses.iter().copied().filter(|other| *other != leader).collect();
