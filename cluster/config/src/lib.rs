@@ -53,7 +53,7 @@ pub use crate::{
     },
     installed_service::{InstalledService, is_listening},
     local_node::{LocalNodeError, possible_successor},
-    machine_memory::machine_memory_mib,
+    machine_memory::{machine_memory_mib, memory_mib_from_files},
     pki::{
         certificate_identity::{CertificateSubject, PeerIdentity, expiry_of},
         describe_server_certificate::ServerChain,

@@ -12,6 +12,7 @@ use registry::{
     types::{pasted_record, url},
     view,
 };
+use std::path::Path;
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     drop(config::ClientCertificate::find(input));
@@ -22,6 +23,10 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         assert_eq!(Trigger::parse(&format!("balance={money}")), Ok(Trigger::Balance(money)));
     }
     let _ = serving_query::ServingQuery::parse(text);
+    if let Some((limit, others)) = text.split_once('\n') {
+        let read = |path: &Path| Some(if path.starts_with("/sys") { limit } else { others }.to_owned());
+        let _ = config::memory_mib_from_files(&read);
+    }
     drop(text.parse::<operations::PolicyExample>());
     if let Ok(span) = text.parse::<TimeSpan>() {
         let now = Timestamp(1_800_000_000_000);
