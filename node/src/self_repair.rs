@@ -229,14 +229,15 @@ impl<'a> SelfRepair<'a> {
             drop(disk.remove(DAMAGED_FILE));
         }
         let staging = self.dir.join(STAGING);
+        let budget = self.file.memory_budget(self.bundle.node);
         let rebuild = Rebuild {
             log: log.clone(),
             location: self.file.backup_location(),
             cluster_id: self.bundle.cluster_id(),
             nodes: self.file.nodes.keys().copied().chain(self.members().node.into_keys()).collect(),
             staging: &staging,
-            cache_bytes: self.file.memory_budget(self.bundle.node).page_cache as usize,
-            memtable_bytes: self.file.memory_budget(self.bundle.node).memtable as usize,
+            cache_bytes: budget.page_cache as usize,
+            memtable_bytes: budget.memtable as usize,
         };
         Box::pin(rebuild.run()).await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))
     }
