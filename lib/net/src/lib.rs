@@ -30,6 +30,7 @@ pub use client_cert_fingerprint::Fingerprint;
 pub use connection_deadline::{ConnectionDeadline, Interrupted};
 pub use connections_per_source::{SourceLimiter, SourcePermit, neighbourhood_of, source_block};
 pub use fair_scheduler::{FairScheduler, SchedulerHandle};
+pub use handshake_log::note_own_probe;
 pub use line_reader::{LineError, LineReader};
 pub use listener::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Peer, PlainTcp, Tls, TlsInfo, Transport,

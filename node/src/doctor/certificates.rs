@@ -108,8 +108,9 @@ fn first_name(source: CertificateSource) -> Option<String> {
 async fn handshake(at: SocketAddr, name: &str) -> io::Result<Option<i64>> {
     let config = tokio::task::spawn_blocking(trust::client_config).await?.map_err(io::Error::other)?;
     let name = ServerName::try_from(name.to_owned()).map_err(io::Error::other)?;
-    let mut stream =
-        TlsConnector::from(Arc::new(config)).connect(name, TcpStream::connect(at).await?).await?;
+    let tcp = TcpStream::connect(at).await?;
+    net::note_own_probe(tcp.local_addr()?);
+    let mut stream = TlsConnector::from(Arc::new(config)).connect(name, tcp).await?;
     let expiry_s = stream.get_ref().1.peer_certificates().and_then(|chain| expiry_of(chain.first()?));
     stream.shutdown().await.ok();
     Ok(expiry_s)

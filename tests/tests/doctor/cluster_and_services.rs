@@ -123,6 +123,17 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
 }
 
 #[test]
+fn the_probe_of_an_untrusted_certificate_logs_no_warning() {
+    let registry = TestCluster::start_logging(1, 0, "info,net::handshake_log=debug");
+    expect(&registry, &["failure certificates:node-1/epp: no trusted authority"]);
+
+    let is_probe = |line: &str| line.contains("UnknownCA") && line.contains("epp");
+    registry.wait_until("the probe is logged", || registry.log().lines().any(is_probe));
+    let log = registry.log();
+    assert!(!log.lines().any(|line| is_probe(line) && line.contains("WARN")), "{log}");
+}
+
+#[test]
 fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, "2026-03-01T12:00:00Z");
     registry.kill(2);
