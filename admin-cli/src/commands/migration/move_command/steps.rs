@@ -69,7 +69,7 @@ fn next_step(import: &ImportView) -> Option<ImportStep> {
 
 pub async fn status(client: &Client, number: Option<u64>) -> Result<CommandOutput, CliError> {
     match select(client, number).await? {
-        Some(import) => render(&import, BTreeMap::new()),
+        Some(import) => render(&import, BTreeMap::new(), None),
         None => CommandOutput::new(
             &MoveReport { next: Some("start"), ..MoveReport::default() },
             "No move was started.\nNext: namingo-admin move start --help",
@@ -77,7 +77,12 @@ pub async fn status(client: &Client, number: Option<u64>) -> Result<CommandOutpu
     }
 }
 
-fn render(import: &ImportView, reports: BTreeMap<&'static str, Value>) -> Result<CommandOutput, CliError> {
+/// `failed` is the step that has failed in this command. The registry keeps no record of failures.
+fn render(
+    import: &ImportView,
+    reports: BTreeMap<&'static str, Value>,
+    failed: Option<ImportStep>,
+) -> Result<CommandOutput, CliError> {
     let number = import.import;
     let is_move = import.move_settings.is_some();
     let row = |step: ImportStep| {
@@ -85,6 +90,7 @@ fn render(import: &ImportView, reports: BTreeMap<&'static str, Value>) -> Result
         let state = match record.map(|record| &record.skipped) {
             Some(Some(reason)) => format!("skipped: {reason}"),
             Some(None) => "passed".to_owned(),
+            None if failed == Some(step) => "failed".to_owned(),
             None if import.steps.is_none() => "unknown".to_owned(),
             None if step == ImportStep::Import && import.parts > 0 => "interrupted, or running".to_owned(),
             None => "to do".to_owned(),
@@ -156,7 +162,7 @@ impl<'c> Move<'c> {
         let due = Vec::from_iter(ImportStep::ALL.into_iter().filter(is_due));
 
         let mut reports = BTreeMap::new();
-        let mut has_passed = true;
+        let mut failed = None;
         for step in due {
             self.ensure_passed(|earlier| earlier < step)?;
             output::interim(&format!("== {step}\n"));
@@ -165,12 +171,12 @@ impl<'c> Move<'c> {
             reports.insert(step.as_str(), serde_json::from_str(&report.json).unwrap_or_default());
 
             self.import = find_import(self.client, self.import.import).await?;
-            has_passed = report.status == 0;
-            if !has_passed {
+            if report.status != 0 {
+                failed = Some(step);
                 break;
             }
         }
-        Ok(render(&self.import, reports)?.with_success(has_passed))
+        Ok(render(&self.import, reports, failed)?.with_success(failed.is_none()))
     }
 
     pub async fn open(self) -> Result<CommandOutput, CliError> {
