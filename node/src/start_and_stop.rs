@@ -256,8 +256,14 @@ async fn serve_until_stopped(
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector.clone(), &backups)?;
     let challenges = challenge_exchange(file, bundle.node, partition);
-    let observer =
-        Observer::new(file, &jobs, backups, mail_settings.clone(), command_log.clone(), stripe.clone());
+    let observer = Observer::new(
+        file,
+        &jobs,
+        backups.clone(),
+        mail_settings.clone(),
+        command_log.clone(),
+        stripe.clone(),
+    );
     let queries = partition.map_or(&net_metrics, |member| &member.public_metrics);
     let fleet = Fleet::start(&mut tasks, file, bundle, &jobs, &drills, queries);
     register_collectors(&mut registry, &jobs, &fleet, file.mail.is_some());
@@ -310,9 +316,11 @@ async fn serve_until_stopped(
         member.table.fail(member.index, reason);
     }
 
+    // A node that has failed may have a damaged log.
+    let archiver = if result.is_ok() && backups.is_archiving() { Some(&*backups) } else { None };
     // The servers stop first, because commands in progress still need consensus.
     stop_serving(&jobs, &trigger, open).await;
-    let closed = step_down_and_close(&cluster, tasks, data).await;
+    let closed = step_down_and_close(&cluster, tasks, data, archiver).await;
     result.and_then(|then| closed.map(|()| then))
 }
 
@@ -481,7 +489,12 @@ fn open_command_log(bundle: &NodeBundle, cluster: &RaftNode, serves_epp: bool) -
         .ok()
 }
 
-async fn step_down_and_close(cluster: &RaftNode, mut tasks: JoinSet<()>, data: NodeData) -> NodeResult {
+async fn step_down_and_close(
+    cluster: &RaftNode,
+    mut tasks: JoinSet<()>,
+    data: NodeData,
+    archiver: Option<&BackupService>,
+) -> NodeResult {
     step_down(cluster).await;
     tasks.shutdown().await;
     if cluster.disk_is_full() {
@@ -489,6 +502,10 @@ async fn step_down_and_close(cluster: &RaftNode, mut tasks: JoinSet<()>, data: N
         cluster.store().space().give_up();
     }
     cluster.stop().await;
+    // By now nothing more is applied, and the other voters don't wait for this node.
+    if let Some(backups) = archiver {
+        backups.archive_before_exit().await;
+    }
     let closed = tokio::task::spawn_blocking(move || data.close()).await;
     closed.unwrap_or_else(|e| Err(FatalError::with_context("closing the files", e)))
 }

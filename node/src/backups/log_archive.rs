@@ -4,13 +4,16 @@ use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
 use registry::Timestamp;
-use std::{collections::BTreeSet, sync::Arc};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use storage::{Read, StateHeader};
+use tokio::time::timeout;
 
 /// Bytes of log that go into one file.
 const SEGMENT_BYTES: usize = 4 << 20;
 /// How many earlier log entries are included when a node starts to save the log.
 const LOOKBACK_ENTRIES: u64 = 10_000;
+/// How long a backup location can hold up a node that stops.
+const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// What the job remembers between runs.
 struct ArchiveCursor {
@@ -31,16 +34,36 @@ impl BackupService {
                 cursor = None;
             }
             // After a failure, the position is read from the backup location again.
-            cursor = job.run(self.archive(cursor.take(), &progress)).await;
+            cursor = job.run(self.archive(cursor.take(), Some(&progress))).await;
             self.metrics.set_backup_failing("log", cursor.is_none());
         }
+    }
+
+    /// Whether this node is the one that archives the log.
+    pub fn is_archiving(&self) -> bool {
+        self.config.is_some() && super::is_active(&self.cluster)
+    }
+
+    /// Archives the rest of the applied log, after the job has ended. A new leader may archive the same entries, which
+    /// readers expect.
+    pub async fn archive_before_exit(&self) {
+        let applied = self.cluster.store().applied();
+        let reason = match timeout(STOP_TIMEOUT, Box::pin(self.archive(None, None))).await {
+            Ok(Ok(_)) => {
+                tracing::info!(applied, "the end of the log is archived");
+                return;
+            }
+            Ok(Err(error)) => error.to_string(),
+            Err(_) => format!("timed out after {STOP_TIMEOUT:?}"),
+        };
+        tracing::warn!(applied, %reason, "the end of the log could not be archived");
     }
 
     /// Saves all log entries that are applied by now, except for heartbeats that can wait.
     async fn archive(
         &self,
         cursor: Option<ArchiveCursor>,
-        progress: &JobProgress,
+        progress: Option<&JobProgress>,
     ) -> Result<ArchiveCursor, BackupServiceError> {
         let status = self.cluster.status();
         // In another term, another node may have been the leader, and may have saved log entries.
@@ -48,7 +71,10 @@ impl BackupService {
             match self.if_still_valid(cursor.filter(|cursor| cursor.term == status.term)).await? {
                 Some(cursor) => cursor,
                 None => {
-                    let location = self.location_with_progress(progress).await?;
+                    let location = match progress {
+                        Some(progress) => self.location_with_progress(progress).await?,
+                        None => self.open_location().await?,
+                    };
                     let archive = self.resume(&location).await?;
                     ArchiveCursor { location, archive, term: status.term, lagging: BTreeSet::new() }
                 }

@@ -297,11 +297,12 @@ impl BackupService {
 
 fn register_job(jobs: &Jobs, name: &str, spec: JobSpec) -> Job {
     let cluster = jobs.cluster.clone();
-    let is_active = move || {
-        crate::raft_startup::may_act_externally(&cluster)
-            && repository_settings::load(&cluster.store().view()).is_ok()
-    };
-    jobs.job_registry.register(name, spec).only_while(is_active)
+    jobs.job_registry.register(name, spec).only_while(move || is_active(&cluster))
+}
+
+fn is_active(cluster: &RaftNode) -> bool {
+    crate::raft_startup::may_act_externally(cluster)
+        && repository_settings::load(&cluster.store().view()).is_ok()
 }
 
 fn to_view(backup: &BackupManifest) -> BackupView {

@@ -2,6 +2,7 @@
 
 mod alerts;
 mod card_payments;
+mod clean_stop;
 mod clock_jump;
 mod damaged_state;
 mod local_directory;
