@@ -210,7 +210,8 @@ features! {
 
     PurgeEndsAllReferences = 6,
         "A purge also removes host attributes and external hosts below the name from the domains that use them. A name \
-         that is registered again is published only after all old delegations that lead below it have left their zones.";
+         that is registered again is published only after all old delegations that lead below it have left their zones. \
+         A name that an earlier purge left with such dependents is reserved for staff.";
     RemovalsByCause = 6, "A domain that loses its last name server through a purge counts against the cause of that purge.";
     OwnNamesReserved = 6, "Each name in the `dns` key of a TLD reserves its domain for staff.";
     PolicyAddressWins = 6,

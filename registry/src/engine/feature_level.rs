@@ -135,6 +135,7 @@ impl Rule for LevelRaise {
         }
         // This one asks for the new level.
         if begins(Feature::PurgeEndsAllReferences) {
+            crate::host::note_earlier_purges(ctx)?;
             crate::domain::attribute_links::start_scan(ctx)?;
         }
         Ok(Reply::Ok)

@@ -253,6 +253,7 @@ pub const INVOICE: Table<(u8, u32, u64), billing::Invoice> = Table::new(61, "inv
 pub const BILLED: Table<(RegistrarId, Currency, Month), billing::InvoiceNumber> = Table::new(62, "billed");
 
 /// 0 → the cluster's feature level, once it was raised ([`crate::engine::feature_level`]).
+/// 1 → the log index from which purges remove host attributes, if a TLD had them before.
 pub const LEVEL: Table<u8, u64> = storage::codec::LEVEL;
 /// (contact, TLD) → what the registrant still has to prove there, and by when.
 pub const CASE: Table<(ContactId, DomainName), VerificationCase> = Table::new(70, "case");

@@ -3,8 +3,11 @@
 use super::remove_subordinates::hosts_below;
 use crate::{
     DomainName, HostId, ObjectId,
-    domain::attribute_links,
-    engine::tables::{DOMAIN_HOST, HOST_SUPERORDINATE},
+    domain::{self, attribute_links},
+    engine::{
+        rule_and_context::RuleContext,
+        tables::{DOMAIN_HOST, HOST_SUPERORDINATE, LEVEL},
+    },
     indexes,
     tld::{self, HostModel},
 };
@@ -13,6 +16,8 @@ use storage::{Read, StorageError};
 
 /// How many links are read. A domain may use several of the hosts, so their counts can't be added.
 const LINKS_MAX: usize = 10_000;
+/// The key in [`LEVEL`] of the log index from which purges remove host attributes.
+const COMPLETE_PURGES_SINCE: u8 = 1;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Dependents {
@@ -80,4 +85,32 @@ pub fn providers(db: &impl Read) -> Result<BTreeSet<DomainName>, StorageError> {
         names.extend(tld::locate(db, &server)?.registrable());
     }
     Ok(names)
+}
+
+/// Records that the purges until now may have left dependents. A registry without host attributes gets no row, so its
+/// checks and creates search for none.
+pub(crate) fn note_earlier_purges(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+    if tld::any_policy(&*ctx, |policy| policy.hosts == HostModel::Attributes)? {
+        let index = ctx.row.0;
+        ctx.insert(&LEVEL, &COMPLETE_PURGES_SINCE, &index)?;
+    }
+    Ok(())
+}
+
+/// Whether the next registrant of a free name might control domains that a purge before feature level 6 left with it.
+/// Later purges don't count, or anybody could reserve a dropped name by naming a server below it.
+pub(crate) fn has_leftover_dependents(db: &impl Read, name: &DomainName) -> Result<bool, StorageError> {
+    let Some(since) = db.get(&LEVEL, &COMPLETE_PURGES_SINCE)? else { return Ok(false) };
+    if domain::last_purge(db, name)?.is_none_or(|(index, _)| index > since) {
+        return Ok(false);
+    }
+    if !attribute_links::is_complete(db)? || attribute_links::below(db, name).next().transpose()?.is_some() {
+        return Ok(true);
+    }
+    for id in hosts_below(db, name)? {
+        if db.keys(&DOMAIN_HOST, id.name_keys()).next().transpose()?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

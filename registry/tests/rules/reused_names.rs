@@ -365,3 +365,31 @@ fn a_purge_after_the_upgrade_waits_for_the_index_of_old_attributes() {
     assert_eq!(fixture.stored_domain("z.shop").attributes, []);
     assert_eq!(integrity::check_view(&fixture.view()).unwrap().findings, []);
 }
+
+#[test]
+fn a_name_that_an_old_purge_left_with_dependents_is_reserved_until_staff_purge_it() {
+    for tld in TLDS {
+        let mut history = History::new(5);
+        history.register("hoster.shop");
+        history.point(customers(tld), Some("hoster.shop"));
+        let fixture = &history.fixture;
+        fixture.done(&ALPHA, delete("hoster.shop"));
+        fixture.done(&ALPHA, create(domain("unused.shop")));
+        fixture.done(&ALPHA, delete("unused.shop"));
+
+        fixture.operate(raise_level(6));
+        fixture.done(&GAMMA, create(domain("unused.shop")));
+        assert_eq!(fixture.refused(&GAMMA, create(domain("hoster.shop"))).reason(), "reserved");
+
+        let staff = operator().with_reason("test");
+        fixture.done(&staff, create(DomainCreate { sponsor: Some("alpha".into()), ..domain("hoster.shop") }));
+        fixture.done(&staff, delete("hoster.shop"));
+        assert!(customers(tld).all(|customer| history.stored_servers(&customer).is_empty()));
+
+        // Nobody can reserve it again.
+        let name_servers = host_attribute("ns1.hoster.shop", &[]);
+        fixture.done(&BETA, create(DomainCreate { name_servers, ..domain("late.shop") }));
+        fixture.done(&GAMMA, create(domain("hoster.shop")));
+        assert_eq!(integrity::check_view(&fixture.view()).unwrap().findings, []);
+    }
+}
