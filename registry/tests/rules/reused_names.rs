@@ -3,6 +3,7 @@
 use crate::{
     expiry_and_release::{holding, run_until},
     fixture::*,
+    import::{batch, begin, domain_of, end, imported_domain},
     late_restore::delete_by_case,
     refusals::{
         domain_lifecycle::{delete, statuses},
@@ -392,4 +393,31 @@ fn a_name_that_an_old_purge_left_with_dependents_is_reserved_until_staff_purge_i
         fixture.done(&GAMMA, create(domain("hoster.shop")));
         assert_eq!(integrity::check_view(&fixture.view()).unwrap().findings, []);
     }
+}
+
+/// The import keeps this history short enough for the data of a release, which must show the table of the scan.
+#[test]
+fn a_name_from_an_old_purge_is_reserved_until_all_attributes_are_indexed() {
+    let History { fixture, .. } = History::new(5);
+    fixture.done(&ALPHA, create(domain("old.shop")));
+    fixture.done(&ALPHA, delete("old.shop"));
+    fixture.operate(begin(&["example"]));
+    for part in 0..2 {
+        let items = (0..1000).map(|n| {
+            let mut imported = imported_domain(&format!("i{part}x{n}.example"));
+            imported.provenance.roid = None;
+            domain_of(imported)
+        });
+        fixture.operate(batch(part, items.collect()));
+    }
+    fixture.operate(end(1));
+
+    let scan = || storage::Read::get(&fixture.view(), &registry::engine::tables::ATTRIBUTE_SCAN, &0).unwrap();
+    fixture.operate(raise_level(6));
+    assert!(scan().is_some());
+    assert_eq!(fixture.refused(&GAMMA, create(domain("old.shop"))).reason(), "reserved");
+
+    run_until(&fixture, START.plus_days(1));
+    assert_eq!(scan(), None);
+    fixture.done(&GAMMA, create(domain("old.shop")));
 }
