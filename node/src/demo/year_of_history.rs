@@ -205,8 +205,9 @@ impl History<'_> {
             let renew = DomainRenew { name, from: domain.expiry.date(), period: None };
             orders.push((sponsor, Command::DomainRenew(renew)));
         }
+        // The alarm of `--incident` would count a deletion by the main registrar in the last hour.
         if days_ago % 3 == 0
-            && let Some((name, sponsor, _)) = self.choose(known, |_| true)?
+            && let Some((name, sponsor, _)) = self.choose(known, |sponsor| days_ago > 0 || sponsor != 0)?
         {
             orders.push((sponsor, Command::DomainDelete(DomainDelete { name, cltrid: None })));
         }
