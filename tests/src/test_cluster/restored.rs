@@ -57,6 +57,8 @@ impl TestCluster {
         registry.default_program = program(THIS_RELEASE);
         registry.start_node(1);
         admin(&registry, "restore-hold resume");
+        // Otherwise the first automatic backup would flush the state at any point of the scenario.
+        admin(&registry, "backup create");
         registry.voters = voters;
         for node in 2..=voters {
             registry.add_voter(node, &config);
