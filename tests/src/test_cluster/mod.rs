@@ -12,7 +12,7 @@ use crate::{
     permit::Permit,
     process::{Process, append_to, printed},
     wait::TIMEOUT,
-    wait_until, wait_within,
+    wait_until,
 };
 use rustix::net;
 use std::{
@@ -622,7 +622,7 @@ pub fn faketime(offset: &str) -> Option<[(&'static str, String); 3]> {
 
 /// Waits until a killed process has ended and released its ports and locks.
 fn wait_gone(pid: i32) {
-    wait_within!(Duration::from_secs(10), !holds_files(pid), "process {pid} goes on");
+    wait_until!(!holds_files(pid), "process {pid} goes on");
 }
 
 /// Whether a process may still have open files. Other threads can outlive its first one.
