@@ -78,9 +78,14 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
     async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
         let _span = TraceSpan::of("submit", &by, svtrid);
         let request = Request { svtrid, issued: self.inner.node.time(), by, command };
-        if let Some(refusal) = feature_level::refusal_for(&self.inner.node.store.view(), &request)? {
-            return Ok(Outcome::Refused(refusal));
+        if feature_level::refusal_for(&self.inner.node.store.view(), &request)?.is_some() {
+            // Another node may have acknowledged a raise that this one has not applied yet.
+            let view = Box::pin(self.view(Freshness::Linearizable)).await?;
+            if let Some(refusal) = feature_level::refusal_for(&view, &request)? {
+                return Ok(Outcome::Refused(refusal));
+            }
         }
+
         let backpressure = &self.inner.backpressure;
         let permit_deadline = C::now() + PERMIT_TIMEOUT;
         let _permit = backpressure.acquire_write::<C>(&request.by).await.map_err(|overload| {

@@ -25,7 +25,7 @@ const NEXT: u8 = feature_level::NEWEST + 1;
 const ROUNDS_MAX: u64 = 100;
 
 /// What the operator knows about the raise of the level.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Raise {
     NotSent,
     /// It may have taken effect, or still may.
@@ -78,6 +78,16 @@ async fn raise_level(world: &World, node: u64, before: Raise) -> Result<Raise, S
     }
 }
 
+/// Every node refuses the command before the raise, and none does after its acknowledgement.
+async fn use_next_level(world: &Arc<World>, node: u64, label: &str, raise: Raise) -> Result<(), String> {
+    match client_workload::submit_once(world, node, next_level_command(label)).await {
+        None => Ok(()),
+        Some(Outcome::Refused(Refusal::LevelNeeded { .. })) if raise != Raise::Confirmed => Ok(()),
+        Some(Outcome::Done(_)) if raise != Raise::NotSent => Ok(()),
+        Some(other) => Err(format!("a command of the next level came to {other:?}; the raise is {raise:?}")),
+    }
+}
+
 async fn upgrade(world: &Arc<World>) -> Result<(), String> {
     let begun = world.elapsed();
     let mut raise = Raise::NotSent;
@@ -90,11 +100,7 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
             let mut inner = world.lock();
             (inner.rng.pick(&NODES).unwrap(), inner.rng.pick(&NODES).unwrap())
         };
-        match client_workload::submit_once(world, other, next_level_command(&format!("news{round}"))).await {
-            Some(Outcome::Refused(Refusal::LevelNeeded { .. })) | None => {}
-            Some(Outcome::Done(_)) if raise != Raise::NotSent => {}
-            other => return Err(format!("news before the level was raised came to {other:?}")),
-        }
+        use_next_level(world, other, &format!("news{round}"), raise).await?;
         if world.elapsed() < begun + Duration::from_secs(6) {
             let reads = if world.lock().rng.permille(600) { NEXT } else { FIRST };
             world.install(node, reads);
@@ -108,6 +114,7 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
             }
             if world.all_read_it() {
                 raise = raise_level(world, node, raise).await?;
+                use_next_level(world, other, &format!("at-once{round}"), raise).await?;
             }
         } else if world.elapsed() > begun + Duration::from_secs(12) {
             return Ok(());
