@@ -82,6 +82,11 @@ impl Deployment {
         fs::write(deployment.path("cluster.toml"), text).unwrap();
         let output = deployment.run("namingo-admin cluster init --config cluster.toml");
         deployment.start_printed(&output);
+        // A job registers it, and readiness doesn't wait for that. An earlier backup would list no key.
+        wait_until!(
+            deployment.json("namingo-admin --data-dir data/cluster keys list")["current"] == 1,
+            "the first key is not registered"
+        );
         deployment.run("namingo-admin --data-dir data/cluster tld create example --minimum-data");
         deployment.run(
             "echo alpha-secret | namingo-admin --data-dir data/cluster registrar create alpha --name Alpha \
