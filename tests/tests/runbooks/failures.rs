@@ -14,6 +14,10 @@ fn guides_show_what_a_failing_cluster_prints() {
     let mut deployment = Deployment::bootstrap();
     go_back_to_an_earlier_second(&mut deployment);
 
+    // Any voter may lead, and it reports the loss only if it has seen the files.
+    for node in 1..=3 {
+        deployment.run(&format!("{ADMIN} --node {node} backup create"));
+    }
     fs::rename(deployment.path("data/backup"), deployment.path("data/unmounted")).unwrap();
     deployment.follow("No new backup");
 
