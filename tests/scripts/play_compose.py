@@ -322,6 +322,8 @@ def play(programs: Path) -> None:
 def main() -> None:
     if os.getpid() == 1:
         os.umask(0o022)
+        # The PATH of the caller may lack chroot.
+        os.environ["PATH"] = "/usr/bin:/usr/sbin"
         programs = Path(sys.argv[1]).resolve()
         os.chdir(sys.argv[2])
         play(programs)
