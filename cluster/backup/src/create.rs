@@ -50,7 +50,7 @@ impl BackupSource {
 ///
 /// # Errors
 /// The location can't be written, another snapshot is being written, or the state file has an error. If the rows
-/// don't match the digest, the backup gets no manifest.
+/// don't match the digest, or a part was deleted meanwhile, the backup gets no manifest.
 pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<BackupManifest, BackupError> {
     let BackupSource { snapshot, owner, keys, is_compressed } = source;
     let mut manifest = BackupManifest::new(snapshot.header(), owner, keys, is_compressed);
@@ -72,8 +72,25 @@ pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<B
     }
     reading.await?.map_err(explain)?;
 
+    require_parts(location, &manifest).await?;
     manifest.write(location).await?;
+    // Until the manifest was there, another node could prune the parts.
+    require_parts(location, &manifest).await?;
     Ok(manifest)
+}
+
+/// Fails if a part is missing, and then leaves no manifest.
+async fn require_parts(location: &BackupLocation, manifest: &BackupManifest) -> Result<(), BackupError> {
+    for number in 1..=manifest.parts.len() {
+        let part = manifest.part_file(number);
+        if !location.exists(&part).await? {
+            location.remove(&[manifest.file()]).await?;
+            return Err(BackupError::Refused(format!(
+                "{location}/{part} was deleted while the backup was being written; try again"
+            )));
+        }
+    }
+    Ok(())
 }
 
 fn explain(error: SnapshotError) -> BackupError {

@@ -14,7 +14,7 @@ const FORMAT: &str = "namingo backup 1";
 const COMPRESSED_FORMAT: &str = "namingo backup 2";
 /// The name of the states' folder in a cluster's folder.
 pub(crate) const STATES: &str = "state";
-const FILE: &str = "backup.json";
+pub(crate) const FILE: &str = "backup.json";
 /// The releases that wrote backups without checking the rows against the digest.
 const UNCHECKED_RELEASES: [&str; 3] = ["0.1.", "0.2.", "0.3."];
 

@@ -1,10 +1,12 @@
 //! Deletes backups that are too old to be needed.
 
-use crate::{BackupCatalog, BackupError, BackupManifest, log_archive, read_state};
-use registry::Timestamp;
+use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest, log_archive, manifest, read_state};
+use registry::{HOUR_MS, Timestamp};
 
 /// How many verified backups stay, whatever the date. The clock may be wrong, and a restore needs one to fall back on.
 const VERIFIED_MIN: usize = 2;
+/// How long a backup may go on after that of another node has overtaken it.
+const OVERTAKEN_MAX_MS: i64 = 12 * HOUR_MS;
 
 /// What was deleted.
 #[derive(Debug, Default)]
@@ -28,7 +30,7 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     // Verifying downloads whole backups, so it waits until there is one to delete.
     let removable = if expired == 0 { 0 } else { expired.min(oldest_protected(catalog).await?) };
     let (old, kept) = backups.split_at(removable);
-    let (Some(oldest), Some(newest)) = (kept.first(), kept.last()) else { return Ok(PruneReport::default()) };
+    let Some(oldest) = kept.first() else { return Ok(PruneReport::default()) };
 
     for backup in old {
         // delete the manifest first, so that a partly deleted backup doesn't look complete
@@ -40,13 +42,11 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     let log_files = log_archive::files_before(location, oldest.index + 1).await?;
     location.remove(&log_files).await?;
 
-    // a backup that is being written now has a higher index than every complete one
-    let newest = newest.file();
-    for folder in unfinished {
-        if *folder < newest {
-            let parts = location.files(folder, None).await?;
-            let parts: Vec<String> = parts.iter().map(|part| format!("{folder}/{part}")).collect();
-            location.remove(&parts).await?;
+    if let Some(limit) = abandoned_before(kept) {
+        for folder in unfinished {
+            if *folder < limit {
+                remove_unfinished(location, folder).await?;
+            }
         }
     }
 
@@ -55,6 +55,28 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
         log_files: log_files.len(),
         next: kept.get(1).map(BackupManifest::at).filter(|_| removable == expired),
     })
+}
+
+/// The folder before which unfinished backups count as abandoned: they were overtaken long ago, or are older than all
+/// of two or more complete backups. One newer backup proves nothing, because several nodes can write at once.
+fn abandoned_before(kept: &[BackupManifest]) -> Option<String> {
+    let (newest, earlier) = kept.split_last()?;
+    let long_ago = newest.at().plus_ms(-OVERTAKEN_MAX_MS);
+    let position = earlier.iter().rposition(|backup| backup.at() <= long_ago).unwrap_or(0);
+    earlier.get(position).map(|backup| manifest::folder(backup.index))
+}
+
+async fn remove_unfinished(location: &BackupLocation, folder: &str) -> Result<(), BackupError> {
+    let names = location.files(folder, None).await?;
+    let files: Vec<String> = names.iter().map(|name| format!("{folder}/{name}")).collect();
+    let manifest_file = format!("{folder}/{}", manifest::FILE);
+    // The backup may have been completed since the catalog was read.
+    if files.is_empty() || files.contains(&manifest_file) {
+        return Ok(());
+    }
+    location.remove(&files).await?;
+    // If it was completed just now, its manifest must not outlive the parts.
+    location.remove(&[manifest_file]).await
 }
 
 /// The position from which the catalog has [`VERIFIED_MIN`] verified backups, or 0 if it has fewer. A backup is

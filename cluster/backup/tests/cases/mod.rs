@@ -7,3 +7,4 @@ mod log_archive;
 mod s3;
 mod sandbox;
 mod select_cluster;
+mod unfinished_backups;
