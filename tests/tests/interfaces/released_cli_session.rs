@@ -130,12 +130,27 @@ fn play(release: &str) -> (Lines, Vec<String>) {
     (session.fields, failed)
 }
 
+/// Whether `later` has all the lines of `script`, in their order.
+fn repeats(later: &[String], script: &[String]) -> bool {
+    let mut rest = later.iter();
+    script.iter().all(|line| rest.any(|other| other == line))
+}
+
 #[test]
 fn sessions_keep_their_exit_statuses_and_json_fields() {
     let mut broken = Vec::new();
-    for release in releases() {
-        let (fields, failed) = play(&release);
-        broken.extend(failed);
+    let mut last_script = Vec::new();
+    let mut fields = Lines::new();
+    for release in releases().into_iter().rev() {
+        // Most releases only add lines, so one run serves several of them.
+        let script = read(&release, SCRIPT);
+        if !repeats(&last_script, &script) {
+            let (printed, failed) = play(&release);
+            broken.extend(failed);
+            fields = printed;
+            last_script = script;
+        }
+
         // A field that was null may have a value now.
         let is_there = |line: &String| match line.strip_suffix("null") {
             Some(path) => fields.iter().any(|field| field.starts_with(path)),
