@@ -4,6 +4,7 @@
 //! `tests/scripts/record-release` writes the files of a new version, right before its release. Never write those of a released version
 //! again.
 
+use registry::audit::mass_changes::FLOOR;
 use serde_json::Value;
 use std::{
     fs,
@@ -130,6 +131,7 @@ const QUERIES: &str = "
     role show monitoring
     user show bounces
     transfer list
+    alarm list
 ";
 
 fn lines(text: &str) -> impl Iterator<Item = &str> {
@@ -343,6 +345,20 @@ fn register(registry: &TestCluster) {
     );
 }
 
+/// Changes the authInfo of a new domain often enough for the alarm for mass changes.
+fn raise_alarm(registry: &TestCluster, registrar: &str) {
+    let name = format!("busy-{registrar}.example");
+    let mut session = registry.session(1, registrar);
+    session.register(&name);
+    for count in 0..FLOOR {
+        let update = format!(
+            "<update><domain:update {DOMAIN}><domain:name>{name}</domain:name><domain:chg><domain:authInfo>\
+             <domain:pw>4sT-9kq.Xw2!vLm7Rz_0Bc{count}</domain:pw></domain:authInfo></domain:chg></domain:update></update>"
+        );
+        session.expect(&update, 1000);
+    }
+}
+
 /// Writes the files of this version.
 #[test]
 #[ignore = "run by tests/scripts/record-release"]
@@ -363,6 +379,9 @@ fn keep() {
         assert!(done, "{command}: {output}");
     }
     register(&registry);
+    raise_alarm(&registry, "alpha");
+    raise_alarm(&registry, "beta");
+    admin_args(&registry, &["alarm", "close", "beta", "--reason", "planned"]);
 
     // The answers must not change after they are noted.
     registry.wait_until("nothing is sealed with the first key", || {
