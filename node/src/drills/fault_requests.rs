@@ -2,7 +2,7 @@
 
 use super::{DrillError, DrillRunner};
 use crate::{fault_injection::FAULT_DURATION_MAX, self_restart};
-use raft::RaftRole;
+use raft::{AppRequestError, RaftRole, network_trait::PeerCallError};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use storage::codec;
@@ -65,6 +65,15 @@ impl DrillRunner {
         let limit = if order == DrillRequest::Scrub { SCRUB_TIMEOUT } else { RESPONSE_TIMEOUT };
         let response = self.cluster.request(to, request, limit).await?;
         codec::decode_record(&response).map_err(|_| DrillError::MalformedResponse)
+    }
+
+    /// Sends a request that ends a member's process, which may happen before it responds. The caller must wait for a new
+    /// [`DrillResponse::boot`], which proves that the request has arrived.
+    pub(super) async fn request_restart(&self, to: u64, order: DrillRequest) -> Result<(), DrillError> {
+        match self.send_request(to, order).await {
+            Ok(_) | Err(DrillError::Request(AppRequestError::Call(PeerCallError::Lost(_)))) => Ok(()),
+            Err(error) => Err(error),
+        }
     }
 
     /// Handles a member's request, which begins with [`DRILL_REQUEST`].

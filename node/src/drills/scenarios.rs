@@ -99,7 +99,12 @@ impl DrillRunner {
         let victim = self.ensure_remote_leader().await?;
         let before = self.send_request(victim, DrillRequest::Tell).await?;
         let term = self.cluster.status().term;
-        self.send_request(victim, fault).await?;
+        let restarts = matches!(fault, DrillRequest::Die { .. });
+        if restarts {
+            self.request_restart(victim, fault).await?;
+        } else {
+            self.send_request(victim, fault).await?;
+        }
         self.record_milestone(FAULT, probe);
         let ends = Instant::now() + Duration::from_millis(FAULT_MS);
         let leader = || self.cluster.status().leader;
@@ -109,7 +114,6 @@ impl DrillRunner {
         let elected = probe.now_ms();
         self.wait_until(WRITTEN, probe, || probe.last_write() >= Some(elected)).await?;
         sleep(ends.saturating_duration_since(Instant::now())).await;
-        let restarts = matches!(fault, DrillRequest::Die { .. });
         self.wait_until_ready(victim, restarts.then_some(before.boot), STEP_TIMEOUT).await?;
         self.record_milestone(RECOVERED, probe);
         Ok(())
@@ -128,7 +132,7 @@ impl DrillRunner {
     async fn restart_others(&self, skipped: &[u64], probe: &WriteProbe) -> Result<(), DrillError> {
         for id in self.other_nodes(skipped) {
             let before = self.send_request(id, DrillRequest::Tell).await?;
-            self.send_request(id, DrillRequest::Restart).await?;
+            self.request_restart(id, DrillRequest::Restart).await?;
             self.record_milestone(&stop_milestone(id), probe);
             self.wait_until_ready(id, Some(before.boot), STEP_TIMEOUT).await?;
             self.record_milestone(&ready_milestone(id), probe);
@@ -165,7 +169,8 @@ impl DrillRunner {
         // The scrubs may have taken minutes.
         self.ensure_cluster_healthy().await?;
         let victim = self.repairable_follower().await?;
-        let before = self.send_request(victim, DrillRequest::DamageState).await?;
+        let before = self.send_request(victim, DrillRequest::Tell).await?;
+        self.request_restart(victim, DrillRequest::DamageState).await?;
         self.record_milestone(FAULT, probe);
         self.wait_until_ready(victim, Some(before.boot), SCRUB_TIMEOUT).await?;
         self.record_milestone(RECOVERED, probe);
