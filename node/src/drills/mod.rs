@@ -38,8 +38,8 @@ use write_probe::WriteProbe;
 
 /// How long the writes continue after the last event, for the chart.
 const COOL_DOWN: Duration = Duration::from_secs(1);
-const HAND_BACK_TIMEOUT: Duration = Duration::from_secs(20);
-const HAND_BACK_INTERVAL: Duration = Duration::from_millis(250);
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(20);
+const HANDOVER_INTERVAL: Duration = Duration::from_millis(250);
 /// The folder for a test backup, inside the node's own. Each drill creates and removes it.
 const FOLDER: &str = "drill";
 
@@ -179,10 +179,10 @@ impl DrillRunner {
     /// The former leader has just recovered, and its peers may take a moment to see that.
     async fn hand_back(&self, leader: Option<u64>) -> Result<(), DrillError> {
         let Some(leader) = leader else { return Ok(()) };
-        let until = Instant::now() + HAND_BACK_TIMEOUT;
+        let until = Instant::now() + HANDOVER_TIMEOUT;
         loop {
             match self.cluster.transfer_leader(leader).await {
-                Err(_) if Instant::now() < until => sleep(HAND_BACK_INTERVAL).await,
+                Err(_) if Instant::now() < until => sleep(HANDOVER_INTERVAL).await,
                 result => return result.map_err(|cause| DrillError::NotHandedBack { node: leader, cause }),
             }
         }

@@ -1,7 +1,7 @@
 //! The steps of each drill.
 
 use super::{
-    DrillError, DrillRunner,
+    DrillError, DrillRunner, HANDOVER_INTERVAL, HANDOVER_TIMEOUT,
     fault_requests::{DrillRequest, SCRUB_TIMEOUT},
     state_damage::ensure_free_space,
     write_probe::WriteProbe,
@@ -119,8 +119,18 @@ impl DrillRunner {
         Ok(())
     }
 
-    /// Returns the leader. If it is this node, hands over first.
+    /// Returns the leader. If it is this node, hands over first. A busy successor may need several attempts.
     async fn ensure_remote_leader(&self) -> Result<u64, DrillError> {
+        let until = Instant::now() + HANDOVER_TIMEOUT;
+        loop {
+            match self.hand_over_if_leading().await {
+                Err(_) if Instant::now() < until => sleep(HANDOVER_INTERVAL).await,
+                result => return result,
+            }
+        }
+    }
+
+    async fn hand_over_if_leading(&self) -> Result<u64, DrillError> {
         let own = self.cluster.status();
         if own.leader == Some(own.id) {
             let successor = own.successor().ok_or(DrillError::NoSuccessor)?;
