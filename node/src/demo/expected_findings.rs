@@ -20,6 +20,9 @@ fn of_services(file: &ClusterFile) -> Vec<(FindingStatus, String)> {
     ];
     for id in file.nodes.keys() {
         all.push((Warning, format!("The certificate authority's key is on the machine of node {id}.")));
+        // On a small machine. The figure assumes full caches, and a demonstration doesn't fill them.
+        let needed_mib = file.memory_needed_mib(*id);
+        all.push((Warning, format!("Node {id} may take {needed_mib} MiB of memory,")));
         all.extend(["epp", "panel", "rdap"].map(|service| {
             (Failure, format!("The {service} certificate of node {id} does not work: no trusted authority"))
         }));
