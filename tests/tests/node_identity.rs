@@ -139,6 +139,7 @@ fn after_a_restore_the_keys_of_the_running_registry_are_exported_or_none() {
     let server = Server::new();
     server.run("admin keys export early.keys", 0);
     let mut service = server.start_service();
+    server.wait_for("admin keys list --json", "\"active\"");
     server.wait_for("admin backup create", "holds a new backup");
     server.run("admin keys export first.keys", 0);
     service.stop();

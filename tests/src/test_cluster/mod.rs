@@ -180,6 +180,7 @@ impl TestCluster {
         registry.speedup = speedup;
         registry.dev(voters, 0, &["--clock", instant]);
         registry.wait_ready();
+        registry.wait_first_key();
         registry
     }
 
@@ -208,7 +209,15 @@ impl TestCluster {
         let mut registry = TestCluster::new(voters, edges, logging);
         registry.dev(voters, edges, more);
         registry.wait_ready();
+        registry.wait_first_key();
         registry
+    }
+
+    /// A job registers the first key epoch, and readiness doesn't wait for that.
+    fn wait_first_key(&self) {
+        self.wait_until("the first key is registered", || {
+            self.admin(1, &["keys", "list", "--json"]).1.contains("\"active\"")
+        });
     }
 
     fn new(voters: u64, edges: u64, logging: &'static str) -> TestCluster {

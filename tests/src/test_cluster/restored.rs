@@ -27,6 +27,7 @@ impl TestCluster {
     /// The release of the program `node` starts, backs up and restores a single voter. Today's then adds the others.
     fn restored(node: PathBuf, voters: u64) -> TestCluster {
         let mut registry = TestCluster::start_released(node, 1);
+        registry.wait_first_key();
         let [keys, backups, lost] =
             ["keys", "backups", "lost"].map(|name| registry.data_dir.with_extension(name));
         let config = registry.data_dir.join("cluster.toml");
