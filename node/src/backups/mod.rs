@@ -17,7 +17,7 @@ use backup::{
 use config::{BackupConfig, ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress, JobSpec};
 use operations::{BackupStatus, BackupView, DateTime, Probe};
-use registry::{Timestamp, tld::repository_settings};
+use registry::{Timestamp, crypto::keys, tld::repository_settings};
 use std::{
     path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
@@ -25,7 +25,7 @@ use std::{
 };
 use tokio::{
     task::{JoinSet, spawn_blocking},
-    time::timeout,
+    time::{Instant, sleep, timeout},
 };
 
 /// The timing of the jobs. The deadline starts again with each request that succeeds.
@@ -34,6 +34,8 @@ const SPEC: JobSpec = JobSpec { deadline: Duration::from_secs(600), ..JobSpec::D
 const CHECK_EVERY: Duration = Duration::from_secs(5);
 /// How long an operator waits for the list of backups.
 const LIST_TIMEOUT: Duration = Duration::from_secs(20);
+/// After this time, a backup that lists no key is better than none.
+const FIRST_KEY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Why a node can't make or list backups.
 #[derive(Debug, thiserror::Error)]
@@ -285,6 +287,13 @@ impl BackupService {
     ) -> Result<BackupManifest, BackupError> {
         self.write_marker(location, is_requested).await?;
         let store = self.cluster.store();
+
+        // A new cluster registers its first key just after it is ready. A restore finds earlier restores by a backup's keys.
+        let until = Instant::now() + FIRST_KEY_TIMEOUT;
+        while keys::current(&store.view())?.is_none() && Instant::now() < until {
+            sleep(Duration::from_millis(50)).await;
+        }
+
         let before = store.view();
         let snapshot = self.cluster.snapshot().await.map_err(|e| BackupError::State(e.to_string()))?;
         let subject = BackupSource::new(snapshot, self.owner.clone(), [&before, &store.view()])?;
