@@ -21,6 +21,7 @@ const RELEASED: &[Released] = &[
     Released { level: 3, commands: 39, last_command: "registry_lock", features: 31, policy_keys: 17 },
     Released { level: 4, commands: 42, last_command: "sandbox_balance", features: 20, policy_keys: 5 },
     Released { level: 5, commands: 11, last_command: "bulk_step", features: 29, policy_keys: 0 },
+    Released { level: 6, commands: 5, last_command: "card_payment", features: 14, policy_keys: 7 },
 ];
 
 #[test]
