@@ -17,6 +17,8 @@ use tests::test_cluster::{TestCluster, program};
 
 pub const SCRIPT: &str = "session.txt";
 pub const JSON: &str = "json.txt";
+/// The items of these lists are not recorded, because they depend on when a job runs or on what a node has logged.
+const UNSTABLE_ITEMS: [&str; 2] = ["report figures .[]", ".health.warnings[]"];
 
 struct Session {
     registry: TestCluster,
@@ -163,8 +165,9 @@ fn sessions_keep_their_exit_statuses_and_json_fields() {
 }
 
 pub fn record(release: &str) -> Lines {
-    let (fields, failed) = play(release);
+    let (mut fields, failed) = play(release);
     assert_none(&failed);
+    fields.retain(|field| !UNSTABLE_ITEMS.iter().any(|items| field.contains(items)));
     fields
 }
 
