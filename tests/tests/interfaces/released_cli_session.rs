@@ -17,8 +17,13 @@ use tests::test_cluster::{TestCluster, program};
 
 pub const SCRIPT: &str = "session.txt";
 pub const JSON: &str = "json.txt";
-/// The items of these lists are not recorded, because they depend on when a job runs or on what a node has logged.
-const UNSTABLE_ITEMS: [&str; 2] = ["report figures .[]", ".health.warnings[]"];
+/// The items of these lists are left out, because they depend on when a job runs or on what a node has logged.
+const UNSTABLE_ITEMS: [&str; 4] = [
+    "report figures .[]",
+    "report show .activity.missing[]",
+    "report show .transactions.missing[]",
+    ".health.warnings[]",
+];
 
 struct Session {
     registry: TestCluster,
@@ -132,6 +137,10 @@ fn play(release: &str) -> (Lines, Vec<String>) {
     (session.fields, failed)
 }
 
+fn is_stable(field: &str) -> bool {
+    !UNSTABLE_ITEMS.iter().any(|items| field.contains(items))
+}
+
 /// Whether `later` has all the lines of `script`, in their order.
 fn repeats(later: &[String], script: &[String]) -> bool {
     let mut rest = later.iter();
@@ -158,7 +167,7 @@ fn sessions_keep_their_exit_statuses_and_json_fields() {
             Some(path) => fields.iter().any(|field| field.starts_with(path)),
             None => fields.contains(line),
         };
-        let gone = read(&release, JSON).into_iter().filter(|line| !is_there(line));
+        let gone = read(&release, JSON).into_iter().filter(|line| is_stable(line) && !is_there(line));
         broken.extend(gone.map(|line| format!("{release}/{JSON}: {line}: gone")));
     }
     assert_none(&broken);
@@ -167,7 +176,7 @@ fn sessions_keep_their_exit_statuses_and_json_fields() {
 pub fn record(release: &str) -> Lines {
     let (mut fields, failed) = play(release);
     assert_none(&failed);
-    fields.retain(|field| !UNSTABLE_ITEMS.iter().any(|items| field.contains(items)));
+    fields.retain(|field| is_stable(field));
     fields
 }
 
