@@ -18,12 +18,7 @@ use tests::test_cluster::{TestCluster, program};
 pub const SCRIPT: &str = "session.txt";
 pub const JSON: &str = "json.txt";
 /// The items of these lists are left out, because they depend on when a job runs or on what a node has logged.
-const UNSTABLE_ITEMS: [&str; 4] = [
-    "report figures .[]",
-    "report show .activity.missing[]",
-    "report show .transactions.missing[]",
-    ".health.warnings[]",
-];
+const UNSTABLE_ITEMS: [&str; 2] = ["report figures .[]", ".health.warnings[]"];
 
 struct Session {
     registry: TestCluster,
@@ -62,6 +57,9 @@ impl Session {
             self.shell("admin billing seller --invoice-day 0");
         }
         // The sessions expect an open month here, but a job closes the figures of March within a minute.
+        if line == "0 admin report show shop 2027-03" {
+            self.run("0 admin report show shop 2027-04")?;
+        }
         let line = line.replace("admin report send shop 2027-03", "admin report send shop 2027-04");
         let (expected, rest) = line.split_once(' ').ok_or("this line is not understood")?;
         let (status, output, name) = match rest.splitn(3, ' ').collect::<Vec<_>>()[..] {
