@@ -3,7 +3,6 @@
 //! in between issues no invoice twice.
 
 use super::{JobError, Jobs};
-use crate::registry_clock;
 use job::{JobProgress, JobSpec};
 use registry::{Actor, Backend, Command, Freshness, Outcome, RuleError, billing};
 use std::time::Duration;
@@ -30,11 +29,6 @@ impl Jobs {
     }
 
     async fn close_due(&self, progress: &JobProgress) -> Result<(), JobError> {
-        // The history of `dev` closes its own months, and pays only the invoices that it has issued.
-        if registry_clock::is_in_past() {
-            return Ok(());
-        }
-
         let view = self.cluster.view(Freshness::Linearizable).await?;
         let metrics = self.metrics.clone();
         let found = tokio::task::spawn_blocking(move || {
