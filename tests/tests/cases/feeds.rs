@@ -86,7 +86,8 @@ fn a_long_feed_opens_one_case_in_bounded_memory() {
         registry.log().matches("an abuse feed was read").count() >= readings + 2
     });
     assert!(registry.log().contains(&(lines + 2).to_string()), "{}", registry.log());
-    let growth = peak_memory(registry.pid(1)) - before;
+    // Linux records the peak lazily and inexactly, so it can fall a little.
+    let growth = peak_memory(registry.pid(1)).saturating_sub(before);
     println!("{lines} lines: the peak memory grew by {growth} bytes");
     assert!(growth < LONG_LINE / 2, "{growth}");
 
