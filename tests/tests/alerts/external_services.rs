@@ -2,6 +2,7 @@
 
 use crate::alerts::prometheus_harness::Prometheus;
 use rcgen::{CertificateParams, KeyPair};
+use rustix::fs::{CWD, RenameFlags, renameat_with};
 use std::{
     fs,
     net::{SocketAddr, UdpSocket},
@@ -93,8 +94,10 @@ fn external_faults_fire_alerts() {
     let cluster = fs::read_dir(&location).unwrap().next().unwrap().unwrap().path();
     fs::rename(cluster.join("log"), location.with_extension("log-files")).unwrap();
     prometheus.wait_firing("BackupLogGap");
-    fs::rename(&location, location.with_extension("gone")).unwrap();
-    fs::write(&location, "no directory").unwrap();
+    // In one step, because the jobs create a missing directory.
+    let file = location.with_extension("gone");
+    fs::write(&file, "no directory").unwrap();
+    renameat_with(CWD, &file, CWD, &location, RenameFlags::EXCHANGE).unwrap();
     // an idle node uploads nothing for minutes
     admin_args(&registry, &["tld", "create", "unsaved", "--minimum-data"]);
     prometheus.wait_firing("BackupFails");
