@@ -76,6 +76,8 @@ fn after_erasure_no_key_opens_the_former_data() {
         "[backup]\nto = \"backup\"\nevery_h = 8760\nkeep_days = 400\n[repository]",
     );
     registry.restart(1, 0);
+    // Otherwise `readable` could meet the first automatic backup, and get no new one.
+    admin(&registry, "backup create");
     registry.set_policy("test", &[("contacts", "[]")]);
     admin(&registry, "verification settings --email-change-hours 0");
     admin(&registry, "privacy retention --former-contact-days 30 --unused-host-days 10");
