@@ -256,14 +256,8 @@ async fn serve_until_stopped(
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector.clone(), &backups)?;
     let challenges = challenge_exchange(file, bundle.node, partition);
-    let observer = Observer::new(
-        file,
-        &jobs,
-        backups.clone(),
-        mail_settings.clone(),
-        command_log.clone(),
-        stripe.clone(),
-    );
+    let observer =
+        Observer::new(file, &jobs, &backups, mail_settings.clone(), command_log.clone(), stripe.clone());
     let queries = partition.map_or(&net_metrics, |member| &member.public_metrics);
     let fleet = Fleet::start(&mut tasks, file, bundle, &jobs, &drills, queries);
     register_collectors(&mut registry, &jobs, &fleet, file.mail.is_some());

@@ -44,11 +44,12 @@ impl Observer {
     pub fn new(
         file: &ClusterFile,
         jobs: &Jobs,
-        backups: Arc<BackupService>,
+        backups: &Arc<BackupService>,
         mail: Option<mail::MailSettings>,
         command_log: Option<CommandLog>,
         stripe: Option<Arc<stripe::Stripe>>,
     ) -> Arc<Observer> {
+        let backups = backups.clone();
         Arc::new(Observer { file: file.clone(), jobs: jobs.clone(), backups, mail, command_log, stripe })
     }
 
