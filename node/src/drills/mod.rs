@@ -176,16 +176,10 @@ impl DrillRunner {
         join_all(checks).await.into_iter().flatten().collect()
     }
 
-    /// The former leader has just recovered, and its peers may take a moment to see that.
     async fn hand_back(&self, leader: Option<u64>) -> Result<(), DrillError> {
         let Some(leader) = leader else { return Ok(()) };
-        let until = Instant::now() + HANDOVER_TIMEOUT;
-        loop {
-            match self.cluster.transfer_leader(leader).await {
-                Err(_) if Instant::now() < until => sleep(HANDOVER_INTERVAL).await,
-                result => return result.map_err(|cause| DrillError::NotHandedBack { node: leader, cause }),
-            }
-        }
+        let handed = retry_handover(|| self.cluster.transfer_leader(leader)).await;
+        handed.map_err(|cause| DrillError::NotHandedBack { node: leader, cause })
     }
 
     /// `skipped`: the edges that a rolling restart leaves out.
@@ -237,6 +231,17 @@ impl Drop for FinishGuard<'_> {
     fn drop(&mut self) {
         if let Some(report) = &mut *self.0.report() {
             report.running = false;
+        }
+    }
+}
+
+/// A successor that is busy or has just recovered may need several attempts.
+async fn retry_handover<T, E, F: Future<Output = Result<T, E>>>(attempt: impl Fn() -> F) -> Result<T, E> {
+    let until = Instant::now() + HANDOVER_TIMEOUT;
+    loop {
+        match attempt().await {
+            Err(_) if Instant::now() < until => sleep(HANDOVER_INTERVAL).await,
+            result => return result,
         }
     }
 }

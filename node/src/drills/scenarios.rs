@@ -1,8 +1,9 @@
 //! The steps of each drill.
 
 use super::{
-    DrillError, DrillRunner, HANDOVER_INTERVAL, HANDOVER_TIMEOUT,
+    DrillError, DrillRunner,
     fault_requests::{DrillRequest, SCRUB_TIMEOUT},
+    retry_handover,
     state_damage::ensure_free_space,
     write_probe::WriteProbe,
 };
@@ -96,7 +97,7 @@ impl DrillRunner {
 
     /// Causes a fault in the leader and waits for another one.
     async fn disrupt_leader(&self, fault: DrillRequest, probe: &WriteProbe) -> Result<(), DrillError> {
-        let victim = self.ensure_remote_leader().await?;
+        let victim = retry_handover(|| self.ensure_remote_leader()).await?;
         let before = self.send_request(victim, DrillRequest::Tell).await?;
         let term = self.cluster.status().term;
         let restarts = matches!(fault, DrillRequest::Die { .. });
@@ -119,18 +120,8 @@ impl DrillRunner {
         Ok(())
     }
 
-    /// Returns the leader. If it is this node, hands over first. A busy successor may need several attempts.
+    /// Returns the leader. If it is this node, hands over first.
     async fn ensure_remote_leader(&self) -> Result<u64, DrillError> {
-        let until = Instant::now() + HANDOVER_TIMEOUT;
-        loop {
-            match self.hand_over_if_leading().await {
-                Err(_) if Instant::now() < until => sleep(HANDOVER_INTERVAL).await,
-                result => return result,
-            }
-        }
-    }
-
-    async fn hand_over_if_leading(&self) -> Result<u64, DrillError> {
         let own = self.cluster.status();
         if own.leader == Some(own.id) {
             let successor = own.successor().ok_or(DrillError::NoSuccessor)?;
