@@ -97,6 +97,8 @@ class Cluster:
         # `dev` writes its cluster.toml at the first start, and reads it at the second.
         end(self.start_dev(self.edges))
         self.configure_nodes()
+        for node in self.nodes:
+            self.limit_memory(node)
         self.dev = self.start_dev(self.edges)
 
     def start_dev(self, edges: tuple[int, ...]) -> subprocess.Popen[bytes]:
@@ -118,10 +120,16 @@ class Cluster:
     def wait_until_ready(self) -> None:
         wait_until("all nodes are ready", lambda: all(map(self.is_ready, self.nodes)))
 
+    def limit_memory(self, node: int) -> None:
+        """The smallest budget, so that all caches are full early in the run."""
+        file = Path("data/cluster.toml")
+        header = f"[node.{node}]\n"
+        file.write_text(file.read_text().replace(header, f"{header}memory_mib = 256\n"))
+
     def configure_nodes(self) -> None:
         file = Path("data/cluster.toml")
-        # Small, so that they are full early in the run.
-        text = re.sub(r"(?m)^(log_keep_mib|state_cache_mib) = \d+", r"\1 = 16", file.read_text())
+        # Small, so that the log is purged early in the run.
+        text = re.sub(r"(?m)^log_keep_mib = \d+", "log_keep_mib = 16", file.read_text())
         Path("backups").mkdir()
         file.write_text(f"""{text}
 [backup]
@@ -236,7 +244,9 @@ zone:
             with contextlib.suppress(OSError, KeyError, IndexError):
                 node = int(Path(f"/proc/{pid}/cmdline").read_text().split("\0")[-2])
                 status = dict(re.findall(r"(\w+):\s+(\d+)", Path(f"/proc/{pid}/status").read_text()))
-                found[node] = (int(status["VmRSS"]) / 1024, len(os.listdir(f"/proc/{pid}/fd")), int(status["Threads"]))
+                # Without the program's pages, which the kernel evicts as it likes.
+                memory = int(status["RssAnon"]) / 1024
+                found[node] = (memory, len(os.listdir(f"/proc/{pid}/fd")), int(status["Threads"]))
         return found
 
 

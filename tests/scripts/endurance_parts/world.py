@@ -101,6 +101,7 @@ class World(Cluster):
             self.start_node(node)
 
     def start_node(self, node: int) -> None:
+        self.limit_memory(node)
         options = f"run --config data/cluster.toml --id {node}"
         with self.beside(node):
             self.pids.append(self.spawn("nodes.log", self.programs / "namingo-node", *options.split()).pid)
