@@ -311,10 +311,8 @@ async fn serve_until_stopped(
     }
 
     // A node that has failed may have a damaged log.
-    let archiver = if result.is_ok() && backups.is_archiving() { Some(&*backups) } else { None };
-    // The servers stop first, because commands in progress still need consensus.
-    stop_serving(&jobs, &trigger, open).await;
-    let closed = step_down_and_close(&cluster, tasks, data, archiver).await;
+    let archiver = if result.is_ok() { Some(&*backups) } else { None };
+    let closed = stop_and_close(&jobs, &trigger, open, tasks, data, archiver).await;
     result.and_then(|then| closed.map(|()| then))
 }
 
@@ -483,12 +481,21 @@ fn open_command_log(bundle: &NodeBundle, cluster: &RaftNode, serves_epp: bool) -
         .ok()
 }
 
-async fn step_down_and_close(
-    cluster: &RaftNode,
+async fn stop_and_close(
+    jobs: &Jobs,
+    trigger: &net::ShutdownTrigger,
+    servers: Option<Servers>,
     mut tasks: JoinSet<()>,
     data: NodeData,
     archiver: Option<&BackupService>,
 ) -> NodeResult {
+    let cluster = &jobs.cluster;
+    let was_archiving = archiver.is_some_and(BackupService::is_archiving);
+    // The servers stop first, because commands in progress still need consensus.
+    stop_serving(jobs, trigger, servers).await;
+    // When all voters stop at once, leadership can leave this node or reach it meanwhile.
+    let archiver = archiver.filter(|backups| was_archiving || backups.is_archiving());
+
     step_down(cluster).await;
     tasks.shutdown().await;
     if cluster.disk_is_full() {

@@ -30,8 +30,7 @@ impl BackupService {
     ) -> Result<(), BackupServiceError> {
         let now = confirmed_time::now(&self.cluster);
         let is_due = |newest: Option<Timestamp>| {
-            let known = self.state();
-            known.gaps > known.gaps_covered
+            self.has_uncovered_gap()
                 || newest.is_none_or(|at| at.plus_ms(i64::from(every_h) * HOUR_MS) <= now)
         };
         if !is_due(*newest) {

@@ -12,8 +12,11 @@ use tokio::time::timeout;
 const SEGMENT_BYTES: usize = 4 << 20;
 /// How many earlier log entries are included when a node starts to save the log.
 const LOOKBACK_ENTRIES: u64 = 10_000;
-/// How long a backup location can hold up a node that stops.
-const STOP_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a silent backup location can hold up a node that stops.
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a slow one can. This is enough to read one full file and write another at 2 Mbit/s, and ends before systemd
+/// and Compose kill the node after 60 s.
+const STOP_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// What the job remembers between runs.
 struct ArchiveCursor {
@@ -48,15 +51,29 @@ impl BackupService {
     /// readers expect.
     pub async fn archive_before_exit(&self) {
         let applied = self.cluster.store().applied();
-        let reason = match timeout(STOP_TIMEOUT, Box::pin(self.archive(None, None))).await {
-            Ok(Ok(_)) => {
-                tracing::info!(applied, "the end of the log is archived");
-                return;
-            }
-            Ok(Err(error)) => error.to_string(),
-            Err(_) => format!("timed out after {STOP_TIMEOUT:?}"),
-        };
-        tracing::warn!(applied, %reason, "the end of the log could not be archived");
+        tracing::info!(applied, "archiving the end of the log");
+        let archived = timeout(STOP_TIMEOUT, Box::pin(self.archive_rest())).await;
+        match archived.unwrap_or(Err(BackupServiceError::StopTimeout(STOP_TIMEOUT))) {
+            Ok(()) => tracing::info!(applied, "the end of the log is archived"),
+            Err(reason) => tracing::warn!(applied, %reason, "the end of the log could not be archived"),
+        }
+    }
+
+    /// Also fails if the entries were written, but a restore can't reach them. No backup follows that would repair it.
+    async fn archive_rest(&self) -> Result<(), BackupServiceError> {
+        let location = self.open_location().await?;
+        let checked = timeout(FIRST_RESPONSE_TIMEOUT, self.has_lost_files(&location)).await;
+        let has_lost_files =
+            checked.map_err(|_| BackupServiceError::StopTimeout(FIRST_RESPONSE_TIMEOUT))??;
+
+        self.archive(None, None).await?;
+        if has_lost_files {
+            return Err(BackupServiceError::LostFiles(location.to_string()));
+        }
+        if self.has_uncovered_gap() {
+            return Err(BackupServiceError::UncoveredGap);
+        }
+        Ok(())
     }
 
     /// Saves all log entries that are applied by now, except for heartbeats that can wait.

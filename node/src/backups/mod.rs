@@ -61,6 +61,10 @@ pub enum BackupServiceError {
     NotArchived { end: u64, since: Timestamp },
     #[error("reading the archived log has timed out")]
     ReadTimeout,
+    #[error("timed out after {0:?}")]
+    StopTimeout(Duration),
+    #[error("the archived log has a gap; while the cluster runs, run `namingo-admin backup create`")]
+    UncoveredGap,
     #[error(transparent)]
     Backup(#[from] BackupError),
     #[error(transparent)]
@@ -199,6 +203,12 @@ impl BackupService {
     fn note_gap(&self) {
         self.state().gaps += 1;
         self.metrics.set_backup_gap_found();
+    }
+
+    /// Whether the archived log has a gap that no automatic backup has followed yet.
+    fn has_uncovered_gap(&self) -> bool {
+        let state = self.state();
+        state.gaps > state.gaps_covered
     }
 
     /// Returns this cluster's prefix at the backup location.

@@ -22,8 +22,8 @@ use std::{
 
 /// How often to check the child processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// How long they may take to stop before they are killed.
-const STOP_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long they may take to stop before they are killed, as under systemd. A leader first archives its log.
+const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The path of this program, for the commands that start a node.
 pub fn current_program() -> Result<PathBuf, FatalError> {

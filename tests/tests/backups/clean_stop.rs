@@ -1,22 +1,68 @@
 //! A leader that stops on SIGTERM archives the rest of its log.
 
-use super::{change, configure, start_archiving};
+use super::{Shell, change, configure, start_archiving};
 use std::net::TcpListener;
 use tests::test_cluster::TestCluster;
 
-#[test]
-fn a_clean_stop_archives_the_last_changes() {
-    let mut registry = TestCluster::start(1, 0);
-    let shell = start_archiving(&mut registry, 1, "backup");
-    assert!(registry.stop());
-    // The job doesn't run again during the test.
-    registry.configure("log_every_s = 1\n", "log_every_s = 3600\n");
-    registry.restart(1, 0);
+const ARCHIVED: &str = "the end of the log is archived";
+const NOT_ARCHIVED: &str = "the end of the log could not be archived";
 
+/// Starts a registry that has an archive, but whose job doesn't extend it during the test.
+fn start(voters: u64) -> (TestCluster, Shell) {
+    let mut registry = TestCluster::start(voters, 0);
+    let shell = start_archiving(&mut registry, voters, "backup");
+    assert!(registry.stop());
+    registry.configure("log_every_s = 1\n", "log_every_s = 3600\n");
+    registry.restart(voters, 0);
+    (registry, shell)
+}
+
+fn assert_keeps_last_changes(voters: u64, stop: impl FnOnce(&mut TestCluster)) {
+    let (mut registry, shell) = start(voters);
     let (instant, digest) = change(&registry, 1, "first");
     change(&registry, 1, "later");
-    assert!(registry.stop());
+    stop(&mut registry);
     assert_eq!(shell.restore("backup", &format!("--at {instant}"))["digest"], digest);
+}
+
+fn assert_warns_after(damage: &str, reason: &str) {
+    let (mut registry, shell) = start(1);
+    change(&registry, 1, "first");
+    shell.run(damage);
+    assert!(registry.stop());
+
+    let log = registry.log();
+    assert!(log.lines().any(|line| line.contains(NOT_ARCHIVED) && line.contains(reason)), "{log}");
+    assert!(!log.contains(ARCHIVED), "{log}");
+}
+
+#[test]
+fn a_clean_stop_archives_the_last_changes() {
+    for voters in [1, 3] {
+        assert_keeps_last_changes(voters, |registry| assert!(registry.stop()));
+    }
+}
+
+#[test]
+fn a_leader_without_a_quorum_archives_the_last_changes() {
+    assert_keeps_last_changes(3, |registry| {
+        let leader = registry.leader();
+        for follower in registry.nodes().filter(|node| *node != leader) {
+            registry.terminate_node(follower);
+        }
+        registry.wait_until("the leader notices", || !registry.is_ready(leader));
+        registry.terminate_node(leader);
+    });
+}
+
+#[test]
+fn a_gap_in_the_archive_is_logged() {
+    assert_warns_after("echo damaged >$(ls backup/*/log/* | grep -v '#' | tail -1)", "has a gap");
+}
+
+#[test]
+fn an_unmounted_directory_is_logged() {
+    assert_warns_after("mv backup unmounted", "has lost this cluster's earlier files");
 }
 
 #[test]
@@ -38,6 +84,6 @@ fn a_silent_store_is_logged_and_the_node_stops() {
     change(&registry, 1, "first");
 
     registry.terminate_node(1);
-    registry.wait_logged("the end of the log could not be archived");
-    registry.wait_logged("timed out after 3s");
+    registry.wait_logged(NOT_ARCHIVED);
+    registry.wait_logged("timed out after 10s");
 }
