@@ -61,10 +61,14 @@ impl BackupService {
 
     /// Also fails if the entries were written, but a restore can't reach them. No backup follows that would repair it.
     async fn archive_rest(&self) -> Result<(), BackupServiceError> {
-        let location = self.open_location().await?;
-        let checked = timeout(FIRST_RESPONSE_TIMEOUT, self.has_lost_files(&location)).await;
-        let has_lost_files =
-            checked.map_err(|_| BackupServiceError::StopTimeout(FIRST_RESPONSE_TIMEOUT))??;
+        let first_request = async {
+            let location = self.open_location().await?;
+            let has_lost_files = self.has_lost_files(&location).await?;
+            Ok::<_, BackupServiceError>((location, has_lost_files))
+        };
+        let response = timeout(FIRST_RESPONSE_TIMEOUT, first_request).await;
+        let (location, has_lost_files) =
+            response.map_err(|_| BackupServiceError::StopTimeout(FIRST_RESPONSE_TIMEOUT))??;
 
         self.archive(None, None).await?;
         if has_lost_files {
