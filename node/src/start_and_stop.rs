@@ -490,11 +490,11 @@ async fn stop_and_close(
     archiver: Option<&BackupService>,
 ) -> NodeResult {
     let cluster = &jobs.cluster;
-    let was_archiving = archiver.is_some_and(BackupService::is_archiving);
+    let was_archiver = archiver.is_some_and(BackupService::is_archiver);
     // The servers stop first, because commands in progress still need consensus.
     stop_serving(jobs, trigger, servers).await;
     // When all voters stop at once, leadership can leave this node or reach it meanwhile.
-    let archiver = archiver.filter(|backups| was_archiving || backups.is_archiving());
+    let archiver = archiver.filter(|backups| was_archiver || backups.is_archiver());
 
     step_down(cluster).await;
     tasks.shutdown().await;

@@ -35,6 +35,19 @@ impl BackupCatalog {
         Ok(BackupCatalog { location, backups, unfinished, damaged })
     }
 
+    /// Whether a cluster has a complete backup. This needs far fewer requests than the catalog.
+    ///
+    /// # Errors
+    /// The location can't be read, or the newest manifest is damaged.
+    pub async fn has_backup(location: &BackupLocation) -> Result<bool, BackupError> {
+        for index in location.folders(STATES).await?.iter().rev() {
+            if BackupManifest::read(location, index).await?.is_some() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// Opens the location `name`, and reads the catalog of one cluster there.
     ///
     /// # Errors

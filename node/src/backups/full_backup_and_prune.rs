@@ -52,11 +52,7 @@ impl BackupService {
         }
 
         let Some(running) = self.try_start() else { return Ok(()) };
-
-        // Read the count first: this backup may not cover a gap that appears while it runs.
-        let gaps = self.state().gaps;
         let at = running.create(&location, false).await?.at();
-        self.state().gaps_covered = gaps;
         self.metrics.set_backup_time("state", at);
         *newest = Some(at);
         Ok(())

@@ -3,7 +3,7 @@
 use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
-use registry::Timestamp;
+use registry::{Timestamp, cluster::restore_hold};
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use storage::{Read, StateHeader};
 use tokio::time::timeout;
@@ -42,9 +42,14 @@ impl BackupService {
         }
     }
 
-    /// Whether this node is the one that archives the log.
-    pub fn is_archiving(&self) -> bool {
-        self.config.is_some() && super::is_active(&self.cluster)
+    /// Whether this node is the one that archives the log, or would do so without the restore hold.
+    pub fn is_archiver(&self) -> bool {
+        let leads_on_hold = self.cluster.is_leader() && self.is_on_hold();
+        self.config.is_some() && (super::is_active(&self.cluster) || leads_on_hold)
+    }
+
+    fn is_on_hold(&self) -> bool {
+        !matches!(restore_hold::since(&self.cluster.store().view()), Ok(None))
     }
 
     /// Archives the rest of the applied log, after the job has ended. A new leader may archive the same entries, which
@@ -61,6 +66,10 @@ impl BackupService {
 
     /// Also fails if the entries were written, but a restore can't reach them. No backup follows that would repair it.
     async fn archive_rest(&self) -> Result<(), BackupServiceError> {
+        if self.is_on_hold() {
+            return Err(BackupServiceError::OnHold);
+        }
+
         let first_request = async {
             let location = self.open_location().await?;
             let has_lost_files = self.has_lost_files(&location).await?;
@@ -76,6 +85,9 @@ impl BackupService {
         }
         if self.has_uncovered_gap() {
             return Err(BackupServiceError::UncoveredGap);
+        }
+        if !BackupCatalog::has_backup(&location).await? {
+            return Err(BackupServiceError::NoFullBackup);
         }
         Ok(())
     }

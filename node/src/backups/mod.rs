@@ -65,6 +65,10 @@ pub enum BackupServiceError {
     StopTimeout(Duration),
     #[error("the archived log has a gap; while the cluster runs, run `namingo-admin backup create`")]
     UncoveredGap,
+    #[error("there is no full backup yet; while the cluster runs, run `namingo-admin backup create`")]
+    NoFullBackup,
+    #[error("the cluster is on restore hold, so only `namingo-admin backup create` saves its changes")]
+    OnHold,
     #[error(transparent)]
     Backup(#[from] BackupError),
     #[error(transparent)]
@@ -99,7 +103,7 @@ struct BackupState {
     failure: Option<String>,
     /// How many gaps this node has found in the saved log. Entries after a gap need a new backup.
     gaps: u64,
-    /// How many of them were known when the last automatic backup began.
+    /// How many of them were known when the last backup began.
     gaps_covered: u64,
     /// The backup after which a hole was found last.
     hole_after: Option<u64>,
@@ -132,7 +136,12 @@ impl RunningBackup {
         location: &BackupLocation,
         is_requested: bool,
     ) -> Result<BackupManifest, BackupError> {
+        // Read the count first: this backup may not cover a gap that appears while it runs.
+        let gaps = self.backups.state().gaps;
         let created = self.backups.create(location, is_requested).await;
+        if created.is_ok() {
+            self.backups.state().gaps_covered = gaps;
+        }
         self.failure = created.as_ref().err().map(ToString::to_string);
         created
     }
@@ -205,7 +214,7 @@ impl BackupService {
         self.metrics.set_backup_gap_found();
     }
 
-    /// Whether the archived log has a gap that no automatic backup has followed yet.
+    /// Whether the archived log has a gap that no backup has followed yet.
     fn has_uncovered_gap(&self) -> bool {
         let state = self.state();
         state.gaps > state.gaps_covered
