@@ -171,7 +171,8 @@ impl BackupCommand {
                 verify(target, &source, keys.as_deref(), newest).await
             }
             BackupCommand::Prune { source, keep_days } => {
-                let (SelectedCluster { catalog, notice }, own_id) = source.select_with_own_id(target).await?;
+                let (SelectedCluster { catalog, notice, .. }, own_id) =
+                    source.select_with_own_id(target).await?;
                 let is_own =
                     catalog.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == own_id.as_ref());
 
@@ -212,11 +213,13 @@ impl RestoreBackupArgs {
         let location = open_location(&self.from)?;
         let at = self.at.map(|at| at.0);
         let selector = ClusterSelector { cluster: self.cluster.as_deref(), configured: None, at };
-        let SelectedCluster { catalog, notice } = backup::select(&location, selector).await?;
+        let SelectedCluster { catalog, notice, warning } = backup::select(&location, selector).await?;
 
         let options =
             RestoreOptions { at, is_dry_run: self.dry_run, repeats_revocations: self.repeat_revocations };
-        let restored = Box::pin(backup::restore_with(&catalog, options, &self.keys, &self.config)).await?;
+        let mut restored =
+            Box::pin(backup::restore_with(&catalog, options, &self.keys, &self.config)).await?;
+        restored.warnings.extend(warning);
         if self.dry_run {
             let output = recover::render_dry_run(&restored)?;
             return Ok(CommandOutput { text: notice + &output.text, ..output });
@@ -307,7 +310,7 @@ async fn verify(
     keys: Option<&Path>,
     only_newest: bool,
 ) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { mut catalog, notice } = source.select(target).await?;
+    let SelectedCluster { mut catalog, notice, warning } = source.select(target).await?;
     if only_newest {
         catalog.keep_newest();
     }
@@ -321,13 +324,14 @@ async fn verify(
 
     let started = time_spans::local_time();
     let found = backup::verify(&catalog, keys).await?;
+    let stale = found.until.and_then(|until| source.stale_archive(target, until, started));
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
         gaps: found.gaps.iter().map(|(from, to)| [DateTime(*from), DateTime(*to)]).collect(),
         damage: found.damage.iter().map(ToString::to_string).collect(),
         keys_checked: keys.is_some(),
-        warning: found.until.and_then(|until| source.stale_archive(target, until, started)),
+        warning: stale.into_iter().chain(warning).reduce(|first, second| format!("{first}; {second}")),
     };
 
     let mut text = notice + &render_table(&checked.sound);
@@ -339,6 +343,9 @@ async fn verify(
                 let _ = writeln!(text, "Except between {from} and {to}: that log is not archived.");
             }
         }
+    }
+    if checked.sound.is_empty() && checked.damage.is_empty() {
+        text.push_str("This cluster has no full backup, so nothing can be restored; run `backup create`.\n");
     }
     for damage in &found.damage {
         // A missing key says nothing about the backup itself.
@@ -426,7 +433,8 @@ fn open_location(name: &str) -> Result<BackupLocation, CliError> {
 const HEADING: [&str; 5] = ["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"];
 
 async fn list(target: &TargetNode, args: &ListArgs<BackupSourceArgs>) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { catalog, notice } = args.request.select(target).await?;
+    let SelectedCluster { catalog, mut notice, warning } = args.request.select(target).await?;
+    notice.extend(warning.map(|warning| format!("WARNING: {warning}\n\n")));
     let mut all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
     args.options.cut(&mut all)?.keyed_by(1).rows(HEADING, &all, row).between(&notice, "").output(&all)
 }

@@ -33,6 +33,8 @@ pub struct SelectedCluster {
     pub catalog: BackupCatalog,
     /// Lines for the operator, if there were other clusters to choose from. Otherwise empty.
     pub notice: String,
+    /// Names the clusters that could not be chosen for lack of a backup. One of them may be the registry.
+    pub warning: Option<String>,
 }
 
 /// A cluster with backups.
@@ -57,17 +59,25 @@ pub async fn select(
     // A disk also has folders such as lost+found.
     ids.retain(|id| id.bytes().all(|byte| byte.is_ascii_hexdigit()) || selector.cluster == Some(id.as_str()));
 
+    // A cluster on hold has no folder.
+    let mut without_backup: Vec<String> = selector.configured.map(str::to_owned).into_iter().collect();
+    without_backup.retain(|id| selector.cluster.is_none() && !ids.contains(id));
+
     let only = ids.first().filter(|_| ids.len() == 1).map(String::as_str);
     if let Some(id) = selector.cluster.or(only).filter(|id| ids.iter().any(|known| known == id)) {
         return Ok(SelectedCluster {
             catalog: BackupCatalog::load(location.for_cluster(id)).await?,
             notice: String::new(),
+            warning: warning(&without_backup),
         });
     }
 
     let mut all = Vec::new();
     for id in ids {
-        all.extend(Candidate::read(location, id).await?);
+        match Candidate::read(location, id.clone()).await? {
+            Some(candidate) => all.push(candidate),
+            None => without_backup.push(id),
+        }
     }
     all.sort_by_key(|candidate| candidate.since);
 
@@ -76,7 +86,7 @@ pub async fn select(
         (Some(id), true) => format!("{location} holds no backup of cluster {id}"),
         (Some(id), false) => format!("{location} holds no backup of cluster {id}. It has:{}", list(&all)),
         (None, false) => match choose(&all, selector) {
-            Some(at) => return Ok(selected(all, at)),
+            Some(at) => return Ok(selected(all, at, &without_backup)),
             None => {
                 format!(
                     "{location} holds backups of several clusters, name one with --cluster:{}",
@@ -88,14 +98,25 @@ pub async fn select(
     Err(BackupError::Refused(refusal))
 }
 
-fn selected(mut all: Vec<Candidate>, at: usize) -> SelectedCluster {
+fn selected(mut all: Vec<Candidate>, at: usize, without_backup: &[String]) -> SelectedCluster {
     let chosen = all.remove(at);
     let notice = if all.is_empty() {
         String::new()
     } else {
         format!("Using the backups of cluster {}. There are others:{}\n\n", chosen.id, list(&all))
     };
-    SelectedCluster { catalog: chosen.catalog, notice }
+    SelectedCluster { catalog: chosen.catalog, notice, warning: warning(without_backup) }
+}
+
+fn warning(without_backup: &[String]) -> Option<String> {
+    if without_backup.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "this location has no full backup of cluster {}, so its changes can't be restored from here. If you need \
+         them, keep its disks, and run `backup create` on it",
+        without_backup.join(" or ")
+    ))
 }
 
 fn list(all: &[Candidate]) -> String {

@@ -113,7 +113,7 @@ pub struct TestCluster {
     voters: u64,
     nodes: u64,
     /// What a node's ID exceeds its number in the tests by. A restore gives the nodes new IDs.
-    id_offset: u64,
+    pub id_offset: u64,
     /// The program of `dev`, and of each node that is not in `programs`.
     default_program: PathBuf,
     /// The programs of nodes that run another release.

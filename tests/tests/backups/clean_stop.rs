@@ -25,8 +25,11 @@ fn assert_keeps_last_changes(voters: u64, stop: impl FnOnce(&mut TestCluster)) {
     assert_eq!(shell.restore("backup", &format!("--at {instant}"))["digest"], digest);
 }
 
-fn assert_warns_after(damage: &str, reason: &str) {
+fn assert_warns_after(damage: &str, reason: &str) -> (TestCluster, Shell) {
     let (mut registry, shell) = start(1);
+    // At its first run, this job would replace a missing backup.
+    let has_run = "namingo_job_last_success_seconds{name=\"backup-state\"}";
+    registry.wait_until("the job has run", || registry.count(1, has_run) > 0.0);
     change(&registry, 1, "first");
     shell.run(damage);
     assert!(registry.stop());
@@ -34,6 +37,7 @@ fn assert_warns_after(damage: &str, reason: &str) {
     let log = registry.log();
     assert!(log.lines().any(|line| line.contains(NOT_ARCHIVED) && line.contains(reason)), "{log}");
     assert!(!log.contains(ARCHIVED), "{log}");
+    (registry, shell)
 }
 
 #[test]
@@ -63,6 +67,41 @@ fn a_gap_in_the_archive_is_logged() {
 #[test]
 fn an_unmounted_directory_is_logged() {
     assert_warns_after("mv backup unmounted", "has lost this cluster's earlier files");
+}
+
+#[test]
+fn an_archive_without_a_full_backup_is_reported() {
+    let (_registry, shell) = assert_warns_after("rm -r backup/*/state", "no full backup yet");
+    let output = shell.try_run("namingo-admin backup verify").unwrap_err();
+    assert!(output.contains("This cluster has no full backup"), "{output}");
+}
+
+#[test]
+fn a_successor_without_a_backup_is_reported() {
+    let (mut registry, shell) = start(1);
+    assert!(registry.stop());
+    shell.run("mkdir lost; mv node-1 ca admin lost");
+    let restore = "namingo-admin backup restore --from backup --keys exported.keys";
+    let restored = shell.json(&format!("{restore} --config cluster.toml"));
+    let id = restored["cluster_id"].as_str().unwrap();
+
+    registry.id_offset = 1;
+    registry.start_node(1);
+    registry.terminate_node(1);
+    registry.wait_logged("reason=the cluster is on restore hold");
+
+    let assert_warns = |line: &str| {
+        let output = shell.run(line);
+        assert!(output.contains(&format!("no full backup of cluster {id}")), "{line}: {output}");
+    };
+    assert_warns("namingo-admin backup list");
+    assert_warns("namingo-admin backup verify");
+
+    // Once it is released, its log can arrive before its first backup.
+    shell.run(&format!("mkdir -p new backup/{id}/log; cp cluster.toml new"));
+    assert_warns("namingo-admin backup verify --json");
+    assert_warns(&format!("{restore} --config new/cluster.toml --dry-run"));
+    assert_warns(&format!("{restore} --config new/cluster.toml"));
 }
 
 #[test]
