@@ -31,8 +31,9 @@ use net::{
     http_connection::{ConnectionMetrics, HttpLimits, serve_connection},
 };
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use registry::{Command, Freshness, Unavailable, auth, reports::Counter, view};
+use registry::{Command, Freshness, Timestamp, Unavailable, auth, reports::Counter, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
+use storage::View;
 
 /// `__Host-` limits the cookie to this host and to TLS.
 pub const COOKIE: &str = "__Host-s";
@@ -195,6 +196,11 @@ async fn handle(
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
+    if is_session_unconfirmed(&ctx, route, &parts.headers).await {
+        let text =
+            "this node is out of date, and can't confirm your session; reload later, or use another node";
+        return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, text));
+    }
 
     let scheduler = ctx.panel.services.scheduler.clone();
     let registrar = ctx.registrar();
@@ -275,11 +281,9 @@ async fn build_context(
 
     let now = panel.services.backend.now();
 
-    // A node that lags may not know that a session was ended, so it accepts none.
-    let is_behind = now.0 - view::state_time(&view).0 > LAG_MAX_MS;
-    let token = session_secret(&parts.headers)
-        .filter(|_| !is_behind && !is_public)
-        .map(|secret| auth::token(&secret));
+    let accepts_session = !is_public && !is_behind(&view, now);
+    let secret = if accepts_session { session_secret(&parts.headers) } else { None };
+    let token = secret.map(|secret| auth::token(&secret));
     let current_user = token.map(|token| CurrentUser::find(&view, token, now)).transpose()?.flatten();
 
     if let Some(CurrentUser { user, session, token, .. }) = &current_user
@@ -318,6 +322,18 @@ async fn build_context(
         is_public,
         panel,
     })
+}
+
+fn is_behind(view: &View, now: Timestamp) -> bool {
+    now.0 - view::state_time(view).0 > LAG_MAX_MS
+}
+
+/// Whether only this node's lag keeps a user from a page. Signing in again would not help.
+async fn is_session_unconfirmed(ctx: &RequestContext, route: Option<&Route>, headers: &HeaderMap) -> bool {
+    ctx.current_user.is_none()
+        && route.is_none_or(|route| route.access.check(ctx).is_err())
+        && is_behind(&ctx.view, ctx.panel.services.backend.now())
+        && has_session(&ctx.panel, headers).await
 }
 
 async fn has_session(panel: &PanelContext, headers: &HeaderMap) -> bool {
