@@ -65,7 +65,7 @@ pub struct Harness {
     pub keys: Arc<Keys>,
     /// The address from which requests come.
     pub peer: IpAddr,
-    clock: Arc<AtomicI64>,
+    pub clock: Arc<AtomicI64>,
     stale: Arc<OnceLock<View>>,
     responses_left: Arc<AtomicI64>,
     pub is_clock_wrong: Arc<AtomicBool>,

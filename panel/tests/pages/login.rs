@@ -131,6 +131,23 @@ async fn a_node_with_a_wrong_clock_is_unavailable_and_ends_no_session() {
 }
 
 #[tokio::test]
+async fn a_node_that_is_out_of_date_says_so_and_ends_no_session() {
+    let harness = Harness::new();
+    // Time passes, but no entry arrives.
+    harness.clock.fetch_add(31_000, std::sync::atomic::Ordering::Relaxed);
+    for user_name in ["alpha-owner", "support"] {
+        let page = harness.get(user_name, "/domains").await;
+        assert_eq!((page.status, page.headers.get("set-cookie")), (503, None), "{user_name}");
+        assert_eq!(harness.post(user_name, "/apply", &[]).await.status, 503, "{user_name}");
+    }
+    assert_eq!(harness.get("", "/domains").await.status, 303);
+    assert_eq!(harness.get("support", "/login").await.status, 200);
+
+    harness.advance(0);
+    assert_eq!(harness.get("support", "/domains").await.status, 200);
+}
+
+#[tokio::test]
 async fn login_never_redirects_to_another_site() {
     assert_eq!(Harness::new().get("support", "/login?to=/%09/evil.example").await.location, "/");
 }
