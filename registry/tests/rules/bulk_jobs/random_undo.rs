@@ -8,7 +8,7 @@ use crate::{
     retention::named,
 };
 use registry::{
-    Timestamp,
+    HostId, Timestamp,
     billing::Reconciliation,
     bulk::{BulkField, LeftReason},
     contact::{ContactDelete, ContactRole},
@@ -52,6 +52,8 @@ struct History {
     /// The fields that somebody honest has changed after the thief.
     changed_since: BTreeSet<Key>,
     transferred: BTreeSet<String>,
+    /// The name with which each host was created.
+    first_names: BTreeMap<HostId, String>,
     has_deleted_contact: bool,
     trace: Vec<String>,
 }
@@ -68,6 +70,7 @@ impl History {
             stolen: BTreeSet::new(),
             changed_since: BTreeSet::new(),
             transferred: BTreeSet::new(),
+            first_names: BTreeMap::new(),
             has_deleted_contact: false,
             trace: vec![format!("seed {seed}")],
             fixture,
@@ -76,7 +79,7 @@ impl History {
 
     /// A change, and whether staff can make it too.
     fn random_change(&mut self) -> (Command, bool) {
-        let History { fixture, rng, .. } = self;
+        let History { fixture, rng, first_names, .. } = self;
         let view = fixture.view();
         let hosts: Vec<String> = view.range(&HOST, ..).map(|row| row.unwrap().1.name.to_string()).collect();
         let domain = *rng.choose(&DOMAINS);
@@ -84,9 +87,13 @@ impl History {
         let handle = *rng.choose(&["reg-1", "adm-1", "tec-1"]);
         let status = [*rng.choose(&["clientHold", "clientUpdateProhibited", "clientTransferProhibited"])];
         let tech = vec![(ContactRole::Tech, handle.to_owned())];
+
+        // A narrow undo can create a host under a name that the thief chose. It has no earlier name to get back.
+        let (id, _) = host::by_name(&view, &crate::fixture::name(host)).unwrap().unwrap();
+        let has_honest_name = !first_names[&id].starts_with(RENAMED);
         match rng.below(19) {
-            0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), true),
-            3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), true),
+            0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), has_honest_name),
+            3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), has_honest_name),
             4 => (set_ds(domain, *rng.choose(&[1, 2, 3])), true),
             5 => (edit_domain(domain, |it| it.registrant = Some(handle.into())), true),
             6 => (edit_domain(domain, |it| it.add.contacts = tech), true),
@@ -196,6 +203,10 @@ impl History {
     }
 
     fn step(&mut self, number: u32) {
+        for (id, host) in self.fixture.view().range(&HOST, ..).map(Result::unwrap) {
+            self.first_names.entry(id).or_insert_with(|| host.name.to_string());
+        }
+
         self.fixture.advance(SECOND);
         let domain = *self.rng.choose(&DOMAINS);
         match self.rng.below(24) {

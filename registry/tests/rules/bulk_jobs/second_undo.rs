@@ -171,6 +171,27 @@ fn ds_records_that_came_after_a_narrower_undo_of_renames_are_removed() {
 }
 
 #[test]
+fn a_host_that_a_narrower_undo_created_keeps_only_the_domains_that_chose_it() {
+    let fixture = registry();
+    let stolen = "ns.thief.invalid";
+    fixture.done(&ALPHA, rename_host(NS0, stolen));
+    fixture.advance(SECOND);
+    let narrow = undo_of(ChangeSelection { since: Some(fixture.now()), ..ChangeSelection::default() });
+    for name in DOMAINS {
+        fixture.done(&ALPHA, swap(name, stolen, EVIL));
+    }
+    fixture.done(&ALPHA, delete_host(stolen));
+    run(&fixture, &staff(), order(&fixture, narrow));
+    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [stolen; 4].map(on));
+
+    fixture.done(&BETA, create_delegated("late.example", &[stolen]));
+    let chosen = delegation(&fixture, "late.example");
+    assert_eq!(undo_twice(&fixture), NOTHING);
+    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS0; 4].map(on));
+    assert_eq!(delegation(&fixture, "late.example"), chosen);
+}
+
+#[test]
 fn a_name_that_is_left_out_stays_deleted() {
     let fixture = registry();
     let names = ["a.test", "b.test"];
