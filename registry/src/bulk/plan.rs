@@ -2,11 +2,11 @@
 
 use super::{
     BulkField, BulkPosition, BulkStart, BulkWork, LeftReason, PlanError, portfolio,
-    undo::{self, HostOutlook, UndoScopes},
+    undo::{self, HostOutlook, NameHistory, UndoScopes},
 };
 use crate::{
     Actor, HostId, RegistrarId,
-    audit::history::{ChangedObject, ObjectKind},
+    audit::history::{ChangedObject, ObjectKind, RenameCache},
     contact::ContactRole,
     domain::{DomainPrevious, DomainUpdate},
     engine::journal::JournalKey,
@@ -16,9 +16,10 @@ use crate::{
 use ring::digest::{SHA256, digest};
 use serde::Serialize;
 use std::{
-    cell::RefCell,
-    collections::{BTreeMap, btree_map::Entry},
+    cell::{OnceCell, RefCell},
+    collections::{BTreeMap, BTreeSet, btree_map::Entry},
     net::IpAddr,
+    rc::Rc,
 };
 use storage::{View, codec};
 
@@ -146,6 +147,12 @@ impl ObjectPlan {
     pub fn leave(&mut self, field: BulkField, reason: LeftReason) {
         self.add(field, Target::Leave(reason));
     }
+
+    /// Lists another object of the same kind.
+    pub fn leave_other(&mut self, object: String, field: BulkField, reason: LeftReason) {
+        let position = BulkPosition { field, kind: self.kind, object, is_change: false };
+        self.items.entry(position).or_insert(Target::Leave(reason));
+    }
 }
 
 /// Plans a job on one view.
@@ -160,6 +167,11 @@ pub(super) struct Planner<'p> {
     scopes: Option<UndoScopes>,
     /// Many domains share a host.
     pub outlooks: RefCell<BTreeMap<HostId, HostOutlook>>,
+    /// Many objects can have had the same name.
+    pub name_histories: RefCell<BTreeMap<(ObjectKind, String), Rc<NameHistory>>>,
+    pub renames: RenameCache,
+    /// The hosts and contacts that earlier undos may have created.
+    pub recreated: OnceCell<BTreeSet<(ObjectKind, String)>>,
 }
 
 /// All items of a job, each with the object that it was planned for.
@@ -179,6 +191,9 @@ impl<'p> Planner<'p> {
             since,
             scopes,
             outlooks: RefCell::default(),
+            name_histories: RefCell::default(),
+            renames: RenameCache::default(),
+            recreated: OnceCell::new(),
         })
     }
 

@@ -19,7 +19,7 @@ use crate::{
     host::{self, Host, HostPrevious},
     indexes,
 };
-use std::collections::BTreeSet;
+use std::{cell::OnceCell, collections::BTreeSet, rc::Rc};
 use storage::{Read, StorageError, View};
 
 const LAST_ROW: JournalKey = (u64::MAX, u16::MAX);
@@ -151,6 +151,9 @@ fn ends_since(
 /// A key of [`HOST_RENAME`]: the former name, the row, and the new name.
 type Rename = (String, JournalKey, String);
 
+/// Stands in for [`HOST_RENAME`] until that is built. It is read from the journal when the first host is sought.
+pub(crate) type RenameCache = Rc<OnceCell<BTreeSet<Rename>>>;
+
 /// The hosts that a row renamed.
 pub(crate) fn host_renames(key: JournalKey, row: &JournalRow) -> impl Iterator<Item = Rename> {
     row.events.iter().filter_map(move |event| {
@@ -164,14 +167,18 @@ pub(crate) struct ObjectFinder<'v> {
     view: &'v View,
     since: JournalKey,
     scanned_max: usize,
-    /// Stands in for [`HOST_RENAME`] until that is built. It is read from the journal when the first host is sought.
-    renames: Option<BTreeSet<Rename>>,
+    renames: RenameCache,
 }
 
 impl<'v> ObjectFinder<'v> {
     /// While the index of renames is not built, it searches at most the latest `scanned_max` rows for them.
     pub(crate) fn new(view: &'v View, since: JournalKey, scanned_max: usize) -> ObjectFinder<'v> {
-        ObjectFinder { view, since, scanned_max, renames: None }
+        ObjectFinder { view, since, scanned_max, renames: RenameCache::default() }
+    }
+
+    /// For several finders with the same arguments, so that only one of them reads the journal.
+    pub(crate) fn with_cache(self, renames: RenameCache) -> ObjectFinder<'v> {
+        ObjectFinder { renames, ..self }
     }
 
     /// The first object that had this name in the row `key` or later. If none had, the result has no changes.
@@ -202,15 +209,15 @@ impl<'v> ObjectFinder<'v> {
             return self.view.keys(&HOST_RENAME, keys).next().transpose();
         }
 
-        if self.renames.is_none() {
+        if self.renames.get().is_none() {
             let mut renames = BTreeSet::new();
             for item in self.view.range_rev(&JOURNAL, self.since..).take(self.scanned_max) {
                 let (key, row) = item?;
                 renames.extend(host_renames(key, &row));
             }
-            self.renames = Some(renames);
+            self.renames.get_or_init(|| renames);
         }
-        Ok(self.renames.as_ref().and_then(|renames| renames.range(keys).next().cloned()))
+        Ok(self.renames.get().and_then(|renames| renames.range(keys).next().cloned()))
     }
 }
 

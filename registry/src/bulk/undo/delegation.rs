@@ -17,8 +17,10 @@ use crate::{
     tld,
     types::ds_and_dnskey::{DnsKey, Ds},
 };
+use std::collections::BTreeSet;
 
 type DomainLink = Link<DomainPrevious>;
+type KnownHost = (HostId, HostOutlook);
 type Servers = (Vec<u64>, Option<Vec<HostAttribute>>);
 type Dnssec = (Vec<Ds>, Option<Vec<DnsKey>>);
 
@@ -56,6 +58,29 @@ fn group(link: &DomainLink) -> Group {
     Group { field: BulkField::Delegation, words, ids: servers(&link.after).0 }
 }
 
+/// Hosts by ID and by name, because one that an undo has created again has only the same name.
+#[derive(Default)]
+struct HostSet {
+    ids: BTreeSet<HostId>,
+    names: BTreeSet<String>,
+}
+
+impl HostSet {
+    fn extend(&mut self, hosts: Vec<KnownHost>) {
+        for (id, host) in hosts {
+            self.ids.insert(id);
+            self.names.insert(host.wanted_name);
+        }
+    }
+
+    /// Whether a host is in this set, and not in `other`.
+    fn adds(&self, other: &HostSet, (id, host): &KnownHost) -> bool {
+        let name = &host.wanted_name;
+        self.ids.contains(id) && !other.ids.contains(id)
+            || self.names.contains(name) && !other.names.contains(name)
+    }
+}
+
 /// Marks the DS records from CDS that an earlier undo has replaced.
 fn mark_undone_cds(links: &mut [DomainLink]) {
     let mut restored = None;
@@ -86,7 +111,7 @@ impl Undo<'_> {
         let mut source = reach.source();
         // An earlier undo has chosen hosts by the names that they had before its selection. This one may go back further.
         if let Some(end) = reach.end
-            && self.outlooks(&end.before)?.iter().any(|(_, host)| host.is_rename_selected)
+            && self.had_renamed_host(links, end, &now.hosts)?
         {
             source = Some(end);
         }
@@ -113,7 +138,7 @@ impl Undo<'_> {
         {
             self.plan.leave(BulkField::Delegation, LeftReason::Gone);
         } else {
-            let server = |(id, host): (HostId, HostOutlook)| match host.present_name {
+            let server = |(id, host): KnownHost| match host.present_name {
                 Some(_) if !host.is_displaced => Server::Object(id),
                 _ => Server::Named(host.wanted_name),
             };
@@ -124,9 +149,34 @@ impl Undo<'_> {
         Ok(())
     }
 
-    fn outlooks(&self, values: &DomainPrevious) -> Result<Vec<(HostId, HostOutlook)>, PlanError> {
+    fn outlooks(&self, values: &DomainPrevious) -> Result<Vec<KnownHost>, PlanError> {
         let ids = values.hosts.iter().flatten();
         ids.map(|id| Ok((*id, outlook(self.planner, self.scopes, *id)?))).collect()
+    }
+
+    /// Whether this undo has selected a rename of a host that the domain had before `end`, or got from an undo since and
+    /// lost again.
+    fn had_renamed_host(
+        &self,
+        links: &[DomainLink],
+        end: &DomainLink,
+        present: &[HostId],
+    ) -> Result<bool, PlanError> {
+        // If `end` took back a change that this walk has not reached, the servers before it are the thief's.
+        let mut older = links.iter().filter(|link| link.key < end.key && moves(link));
+        if end.made_by.is_some_and(|job| older.any(|link| link.selected_by.contains(&job))) {
+            return Ok(false);
+        }
+
+        let mut hosts = self.outlooks(&end.before)?;
+        for link in links.iter().take_while(|link| link.key >= end.key) {
+            let Some(job) = link.made_by else { continue };
+            if self.scopes.reverses_undo(job) {
+                return Ok(false);
+            }
+            hosts.extend(self.outlooks(&link.after)?.into_iter().filter(|(id, _)| !present.contains(id)));
+        }
+        Ok(hosts.iter().any(|(_, host)| host.is_rename_selected))
     }
 
     /// Whether the domain above a server was purged since the row `since`. Its name may be a stranger's by now.
@@ -139,25 +189,32 @@ impl Undo<'_> {
 
     /// A thief's servers may have published CDS records. What the registry took from them is undone too.
     fn blame_cds(&mut self, links: &mut [DomainLink]) -> Result<(), PlanError> {
+        if !links.iter().any(is_cds) {
+            return Ok(());
+        }
+
         let order = self.planner.order;
         let mut stolen = Vec::new();
-        let mut honest = None;
+        let mut stolen_hosts = HostSet::default();
+        let mut honest_hosts = HostSet::default();
         let mut is_redirected = false;
         for link in links.iter_mut().rev() {
             if moves(link) {
                 if self.takes_back(link, &group) {
-                    stolen.push(servers(&link.after));
-                    honest.get_or_insert(servers(&link.before).0);
+                    if !is_redirected {
+                        honest_hosts.extend(self.outlooks(&link.before)?);
+                    }
+                    stolen_hosts.extend(self.outlooks(&link.after)?);
                 }
+
                 // The end of a case's redirect brings the thief's servers back, and a narrower undo may leave some.
-                let is_thiefs = |id: &u64| {
-                    stolen.iter().any(|(ids, _)| ids.contains(id))
-                        && honest.iter().any(|ids| !ids.contains(id))
-                };
-                let after = servers(&link.after);
-                let stays =
-                    stolen.contains(&after) || link.made_by.is_some() && after.0.iter().any(is_thiefs);
+                let is_thiefs = |host: &KnownHost| stolen_hosts.adds(&honest_hosts, host);
+                let stays = stolen.contains(&servers(&link.after))
+                    || link.made_by.is_some() && self.outlooks(&link.after)?.iter().any(is_thiefs);
                 is_redirected = self.takes_back(link, &group) || order.is_converging && stays;
+                if is_redirected {
+                    stolen.push(servers(&link.after));
+                }
             } else if is_cds(link) && is_redirected {
                 link.before.clone_from(&link.after);
             } else if is_cds(link)

@@ -21,7 +21,7 @@ use crate::{
     },
     host::{self, HostPrevious},
 };
-use std::net::IpAddr;
+use std::{collections::BTreeMap, net::IpAddr};
 use storage::{Read, StorageError, View};
 
 type HostLink = Link<HostPrevious>;
@@ -36,8 +36,8 @@ pub(in crate::bulk) struct HostOutlook {
     pub(super) is_displaced: bool,
     /// Whether this undo has selected a change of its name.
     pub(super) is_rename_selected: bool,
-    /// The changes of its name and addresses, newest first, and whether each is selected.
-    moves: Vec<(JournalKey, bool)>,
+    /// The changes of its name and addresses, and whether each gave it a thief's values.
+    moves: BTreeMap<JournalKey, bool>,
 }
 
 impl HostOutlook {
@@ -49,9 +49,9 @@ impl HostOutlook {
         }
     }
 
-    /// Whether a selected change had given it its name or addresses at the row `key`.
+    /// Whether it had a thief's name or addresses at the row `key`.
     pub(super) fn was_stolen(&self, key: JournalKey) -> bool {
-        self.moves.iter().find(|(moved, _)| *moved < key).is_some_and(|(_, is_selected)| *is_selected)
+        self.moves.range(..key).next_back().is_some_and(|(_, is_stolen)| *is_stolen)
     }
 }
 
@@ -65,15 +65,15 @@ pub(super) fn present_id(view: &View, name: &str) -> Result<Option<HostId>, Stor
     Ok(host::by_name(view, &name)?.map(|(id, _)| id))
 }
 
-fn name_of(values: &HostPrevious) -> String {
+pub(super) fn name_of(values: &HostPrevious) -> String {
     values.name.as_ref().map(ToString::to_string).unwrap_or_default()
 }
 
-fn value(values: &HostPrevious) -> (String, Vec<IpAddr>) {
+pub(super) fn value(values: &HostPrevious) -> (String, Vec<IpAddr>) {
     (name_of(values), sorted(values.addresses.iter().flatten().copied()))
 }
 
-fn group(link: &HostLink) -> Group {
+pub(super) fn group(link: &HostLink) -> Group {
     let name = link.after.name.iter().filter(|name| Some(*name) != link.before.name.as_ref());
     let addresses = value(&link.after).1.into_iter().map(|address| address.to_string());
     Group { words: name.map(ToString::to_string).chain(addresses).collect(), ..Group::of(BulkField::Host) }
@@ -113,7 +113,7 @@ pub(super) fn outlook(
 
 impl Undo<'_> {
     /// A displaced or deleted host shows no trace of an earlier undo, so what that has selected still counts.
-    fn host_links(&self, changes: &[ObjectChange]) -> Vec<HostLink> {
+    pub(super) fn host_links(&self, changes: &[ObjectChange]) -> Vec<HostLink> {
         let mut links = self
             .links(changes, |values| if let ChangeValues::Host(it) = values { Some(&**it) } else { None });
         let earlier = self.scopes.earlier.iter().filter(|(_, scope)| scope.has_run);
@@ -130,21 +130,18 @@ impl Undo<'_> {
         let is_rename = |change: &&ObjectChange| change.kinds.contains(&ChangeType::HostName);
         let source = self.revert(&links, value, group);
 
-        // A narrower undo may have given it the name or the addresses of an earlier theft. That is judged at the review,
-        // because this job may have repaired the host since.
-        let later = links.partition_point(|link| link.key.0 > self.planner.order.reviewed);
-        let honest = self.revert(&links[later..], value, group).map(|link| value(&link.before));
-        let is_stolen = |link: &HostLink| {
-            self.takes_back(link, &group)
-                || link.made_by.is_some() && honest.as_ref().is_some_and(|it| *it != value(&link.after))
-        };
         let moved = links.iter().filter(|link| moves(&link.kinds));
         let mut outlook = HostOutlook {
             wanted_name: self.object.name.clone(),
             is_rename_selected: changes.iter().filter(is_rename).any(|change| self.selects(change)),
-            moves: moved.map(|link| (link.key, is_stolen(link))).collect(),
+            moves: moved.map(|link| (link.key, self.takes_back(link, &group))).collect(),
             ..HostOutlook::default()
         };
+        for change in &changes {
+            if self.gives_stolen_values(change)? {
+                outlook.moves.insert(change.key, true);
+            }
+        }
 
         if let Some(source) = source {
             outlook.wanted_name = name_of(&source.before);

@@ -6,11 +6,14 @@ mod contact;
 mod delegation;
 mod domain;
 mod host;
+mod name_history;
+mod recreated;
 mod scope;
 mod statuses;
 mod transfer;
 
 pub(super) use host::HostOutlook;
+pub(super) use name_history::NameHistory;
 pub(super) use scope::UndoScopes;
 
 use super::{
@@ -41,6 +44,7 @@ pub(super) fn objects(
 ) -> Result<BTreeSet<ChangedObject>, PlanError> {
     let mut objects = BTreeSet::new();
     let mut moved_hosts = BTreeSet::new();
+    let mut created_hosts = Vec::new();
     let mut has_contact_authinfo = false;
     let mut from = None;
     loop {
@@ -51,6 +55,9 @@ pub(super) fn objects(
                 ObjectKind::Host if host::moves(&change.kinds) => {
                     moved_hosts.insert(change.object.clone());
                 }
+                ObjectKind::Host if change.kinds.contains(&ChangeType::Create) => {
+                    created_hosts.push(change.object.clone());
+                }
                 _ => {}
             }
             objects.insert(change.object);
@@ -58,6 +65,12 @@ pub(super) fn objects(
         from = page.next;
         if from.is_none() {
             break;
+        }
+    }
+
+    for object in created_hosts {
+        if Undo::new(planner, scopes, &object).was_created_with_stolen_values()? {
+            moved_hosts.insert(object);
         }
     }
 
@@ -104,9 +117,17 @@ fn users_of_hosts(
     hosts: &BTreeSet<ChangedObject>,
 ) -> Result<Vec<DomainName>, PlanError> {
     let view = planner.view;
+    let mut host_names = BTreeSet::new();
+    for object in hosts {
+        if object.ended.is_none() {
+            host_names.insert(object.name.clone());
+        }
+        host_names.extend(Undo::new(planner, scopes, object).recreated_host_names()?);
+    }
+
     let mut names = Vec::new();
-    for object in hosts.iter().filter(|object| object.ended.is_none()) {
-        let Some(id) = host::present_id(view, &object.name)? else { continue };
+    for host_name in host_names {
+        let Some(id) = host::present_id(view, &host_name)? else { continue };
         let is_displaced = host::outlook(planner, scopes, id)?.is_displaced;
         for link in view.keys(&DOMAIN_HOST, id.name_keys()) {
             let (_, name) = link?;
@@ -168,6 +189,7 @@ pub(super) fn plan(
         }
         _ => {}
     }
+    undo.list_recreated(&changes)?;
     Ok(undo.plan)
 }
 

@@ -92,6 +92,12 @@ impl UndoScopes {
         change.row.bulk.filter(|number| self.earlier.contains_key(number))
     }
 
+    /// Whether an earlier job has undone another undo. Its author has then chosen the values that came back.
+    pub(super) fn reverses_undo(&self, number: u64) -> bool {
+        let undone = self.earlier.get(&number).and_then(|scope| scope.selection.bulk);
+        undone.is_some_and(|undone| self.earlier.contains_key(&undone))
+    }
+
     /// Whether any undo made a change.
     pub(super) fn is_undo(&self, change: &ObjectChange) -> bool {
         self.earlier_job(change).is_some()

@@ -20,6 +20,7 @@ use crate::{
         transfer::{Transfer, TransferStatus},
     },
 };
+use std::collections::BTreeSet;
 use storage::Read;
 
 /// An object's sponsor, statuses and last transfer.
@@ -43,12 +44,15 @@ impl Undo<'_> {
         of: impl Fn(&P) -> Ownership,
     ) {
         let Some((sponsor, ..)) = links.first().map(|link| of(&link.after)) else { return };
-        for link in links.iter_mut().filter(|link| of(&link.before).0 != sponsor) {
+        let mut undos = BTreeSet::new();
+        for link in links.iter_mut().rev().filter(|link| of(&link.before).0 != sponsor) {
             if link.is_selected {
                 self.plan.leave(BulkField::Transfer, LeftReason::Transferred);
             }
             link.is_selected = false;
-            link.selected_by.clear();
+            undos.extend(link.selected_by.drain(..));
+            // Going back past an undo, but not past the change that it took back, would end at the thief's value.
+            link.made_by.take_if(|job| undos.contains(job));
         }
         let links = &*links;
 

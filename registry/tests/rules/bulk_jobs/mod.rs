@@ -1,6 +1,7 @@
 //! Bulk jobs: what they share, and the changes to a portfolio.
 
 mod random_undo;
+mod recreated_objects;
 mod second_undo;
 mod undo;
 

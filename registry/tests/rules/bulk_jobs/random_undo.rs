@@ -8,7 +8,7 @@ use crate::{
     retention::named,
 };
 use registry::{
-    HostId, Timestamp,
+    Timestamp,
     billing::Reconciliation,
     bulk::{BulkField, LeftReason},
     contact::{ContactDelete, ContactRole},
@@ -34,9 +34,18 @@ fn parts(delegation: &str) -> (BTreeSet<String>, &str) {
     (servers.split('"').skip(1).step_by(2).map(str::to_owned).collect(), ds)
 }
 
+/// A rename changes the order of a delegation's servers.
+fn is_equal(key: &Key, one: &str, other: &str) -> bool {
+    if key.1 == "delegation" { parts(one) == parts(other) } else { one == other }
+}
+
 /// The one of [`DOMAINS`] that has this name, or is superordinate to it.
 fn domain_of(name: &str) -> Option<&'static str> {
     DOMAINS.into_iter().find(|domain| name == *domain || name.ends_with(&format!(".{domain}")))
+}
+
+fn host_names(fixture: &Fixture) -> Vec<String> {
+    fixture.view().range(&HOST, ..).map(|row| row.unwrap().1.name.to_string()).collect()
 }
 
 /// A registry, and what an undo of everything should make of it.
@@ -52,9 +61,10 @@ struct History {
     /// The fields that somebody honest has changed after the thief.
     changed_since: BTreeSet<Key>,
     transferred: BTreeSet<String>,
-    /// The name with which each host was created.
-    first_names: BTreeMap<HostId, String>,
+    /// The domains and honest host names where an honest change has added or kept a server with the thief's name.
+    chosen_servers: BTreeSet<(String, String)>,
     has_deleted_contact: bool,
+    has_updated_new_contact: bool,
     trace: Vec<String>,
 }
 
@@ -70,8 +80,9 @@ impl History {
             stolen: BTreeSet::new(),
             changed_since: BTreeSet::new(),
             transferred: BTreeSet::new(),
-            first_names: BTreeMap::new(),
+            chosen_servers: BTreeSet::new(),
             has_deleted_contact: false,
+            has_updated_new_contact: false,
             trace: vec![format!("seed {seed}")],
             fixture,
         }
@@ -79,21 +90,16 @@ impl History {
 
     /// A change, and whether staff can make it too.
     fn random_change(&mut self) -> (Command, bool) {
-        let History { fixture, rng, first_names, .. } = self;
-        let view = fixture.view();
-        let hosts: Vec<String> = view.range(&HOST, ..).map(|row| row.unwrap().1.name.to_string()).collect();
+        let History { fixture, rng, .. } = self;
+        let hosts = host_names(fixture);
         let domain = *rng.choose(&DOMAINS);
         let host = rng.choose(&hosts).as_str();
         let handle = *rng.choose(&["reg-1", "adm-1", "tec-1"]);
         let status = [*rng.choose(&["clientHold", "clientUpdateProhibited", "clientTransferProhibited"])];
         let tech = vec![(ContactRole::Tech, handle.to_owned())];
-
-        // A narrow undo can create a host under a name that the thief chose. It has no earlier name to get back.
-        let (id, _) = host::by_name(&view, &crate::fixture::name(host)).unwrap().unwrap();
-        let has_honest_name = !first_names[&id].starts_with(RENAMED);
         match rng.below(19) {
-            0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), has_honest_name),
-            3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), has_honest_name),
+            0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), true),
+            3 => (edit_domain(domain, |it| it.add.hosts = name_servers(&[host])), true),
             4 => (set_ds(domain, *rng.choose(&[1, 2, 3])), true),
             5 => (edit_domain(domain, |it| it.registrant = Some(handle.into())), true),
             6 => (edit_domain(domain, |it| it.add.contacts = tech), true),
@@ -136,15 +142,27 @@ impl History {
         if self.stolen.contains(key) {
             self.changed_since.insert(key.clone());
         }
+        if key.1 == "delegation" {
+            let renamed = parts(after).0.into_iter().filter(|name| name.starts_with(RENAMED));
+            self.chosen_servers.extend(renamed.map(|name| (key.0.clone(), honest(&name))));
+        }
+
         let run = self.honest_runs.entry(key.clone()).or_default();
-        let cancelled = run.iter().filter(|(value, _)| honest(value) == honest(after));
+        let cancelled = run.iter().filter(|(value, _)| is_equal(key, &honest(value), &honest(after)));
         let mut values = vec![honest(after)];
         values.extend(cancelled.flat_map(|(_, expected)| expected.clone()));
         run.push((before, self.expected.insert(key.clone(), values).unwrap_or_default()));
     }
 
     fn run(&mut self, by: &Actor, is_honest: bool, command: Command) {
+        let sealed = |fixture: &Fixture| {
+            contact::by_handle(&fixture.view(), "reg-1").unwrap().map(|(_, it)| it.sealed)
+        };
+        let before = sealed(&self.fixture);
         self.observe(is_honest, |fixture| drop(fixture.run(by, command)));
+        // Staff have chosen the data of the new contact, even if they saved it as it was.
+        self.has_updated_new_contact |=
+            is_honest && self.has_deleted_contact && sealed(&self.fixture) != before;
     }
 
     /// The name servers publish CDS records: honest ones if the thief has never touched them, else the thief's.
@@ -166,8 +184,9 @@ impl History {
     }
 
     /// Staff undo the latest changes, or begin to undo all and cancel that.
-    fn undo_in_part(&mut self) {
-        let since = Some(self.fixture.now().plus_ms(-SECOND * i64::try_from(self.rng.below(15)).unwrap()));
+    fn undo_in_part(&mut self, seconds_max: u64) {
+        let since =
+            Some(self.fixture.now().plus_ms(-SECOND * i64::try_from(self.rng.below(seconds_max)).unwrap()));
         let is_cancelled = self.rng.permille(400);
         let items = usize::try_from(self.rng.below(5)).unwrap();
         self.trace.push(format!("undo since {since:?}, cancelled: {is_cancelled}"));
@@ -202,27 +221,50 @@ impl History {
         self.has_deleted_contact |= contact::by_handle(&self.fixture.view(), "reg-1").unwrap().is_none();
     }
 
-    fn step(&mut self, number: u32) {
-        for (id, host) in self.fixture.view().range(&HOST, ..).map(Result::unwrap) {
-            self.first_names.entry(id).or_insert_with(|| host.name.to_string());
+    fn take_free_name(&mut self) {
+        let name = *self.rng.choose(&[NS0, NS1]);
+        if host::by_name(&self.fixture.view(), &crate::fixture::name(name)).unwrap().is_none() {
+            self.run(&BETA, true, create_host(name, &[]));
         }
+    }
 
+    /// Hosts that are renamed, deleted and created again several times are too rare among all changes.
+    fn host_step(&mut self, number: u32) {
+        self.fixture.advance(SECOND);
+        let hosts = host_names(&self.fixture);
+        let host = self.rng.choose(&hosts);
+        let other = self.rng.choose(&hosts);
+        let domain = *self.rng.choose(&DOMAINS);
+        match self.rng.below(14) {
+            0 => self.take_free_name(),
+            1 | 2 => self.publish_cds(number),
+            3 | 4 => self.undo_in_part(5),
+            5 | 6 => {
+                for domain in DOMAINS {
+                    self.run(&ALPHA, false, swap(domain, host, other));
+                }
+                self.run(&ALPHA, false, delete_host(host));
+            }
+            7 => self.run(&staff(), true, swap(domain, host, other)),
+            8 => self.run(&ALPHA, false, swap(domain, host, other)),
+            9 => self.run(&ALPHA, false, edit_domain(domain, |it| it.add.hosts = name_servers(&[host]))),
+            10 => self.run(&ALPHA, false, change_host(host, None, &[], &[EVIL_GLUE])),
+            _ => self.run(&ALPHA, false, change_host(host, Some(&format!("{RENAMED}{host}")), &[], &[])),
+        }
+    }
+
+    fn step(&mut self, number: u32) {
         self.fixture.advance(SECOND);
         let domain = *self.rng.choose(&DOMAINS);
         match self.rng.below(24) {
             0..3 => self.run(&BETA, false, transfer(domain, TransferOp::Request, valid_proof(), None)),
-            3 => {
-                let name = *self.rng.choose(&[NS0, NS1]);
-                if host::by_name(&self.fixture.view(), &crate::fixture::name(name)).unwrap().is_none() {
-                    self.run(&BETA, true, create_host(name, &[]));
-                }
-            }
+            3 => self.take_free_name(),
             4 => self.observe(false, |fixture| {
                 fixture.advance(9 * DAY);
                 fixture.tick(100);
             }),
             5 | 6 => self.publish_cds(number),
-            7 => self.undo_in_part(),
+            7 => self.undo_in_part(15),
             8 => self.delete_registrant(),
             _ => {
                 let (command, is_for_staff) = self.random_change();
@@ -240,9 +282,8 @@ impl History {
     fn is_gone(&self, object: &str, key: &Key, now: &BTreeMap<Key, String>) -> bool {
         let is_purged =
             |name: &str| domain_of(name).is_some_and(|it| !now.contains_key(&(it.to_owned(), "deletion")));
-        let is_contact_lost = self.has_deleted_contact
-            && (self.has_lost_former_data()
-                || self.changed_since.contains(&("reg-1".to_owned(), "contact_data")));
+        let is_contact_lost =
+            self.has_deleted_contact && (self.has_lost_former_data() || self.has_updated_new_contact);
         let names_lost_object = |value: &String| match key.1 {
             "delegation" => parts(value).0.iter().any(|server| is_purged(server)),
             "registrant" | "contacts" => is_contact_lost && value.contains("reg-1"),
@@ -293,6 +334,18 @@ impl History {
             && result.left != Some(LeftReason::NameTaken)
             && self.expected[key].iter().any(|value| parts(value).0.contains(&object));
 
+        if (&*object, field, result.left) == ("reg-1", BulkField::Deletion, Some(LeftReason::ChangedSince)) {
+            return key.0 == object && self.has_updated_new_contact;
+        }
+
+        // Staff can choose a host that a narrower undo has created under the thief's name.
+        let listed_name = &result.position.object;
+        if result.left == Some(LeftReason::Created) && listed_name.starts_with(RENAMED) {
+            return key.1 == "delegation"
+                && self.chosen_servers.contains(&(key.0.clone(), object))
+                && now.get(key).is_some_and(|value| parts(value).0.contains(listed_name));
+        }
+
         (is_own || is_its_server)
             && match result.left {
                 Some(LeftReason::ChangedSince) => {
@@ -316,9 +369,10 @@ fn after_random_changes_each_field_is_as_before_or_listed() {
     let mut listed = 0;
     let mut has_deleted_contact = false;
     let mut failures = Vec::new();
-    for seed in test_support::seeds(40) {
+    let steps: [fn(&mut History, u32); 2] = [History::step, History::host_step];
+    for (seed, step) in test_support::seeds(40).flat_map(|seed| steps.map(|step| (seed, step))) {
         let mut history = History::new(seed);
-        (1..=50).for_each(|number| history.step(number));
+        (1..=50).for_each(|number| step(&mut history, number));
         has_deleted_contact |= history.has_deleted_contact;
         let fixture = &history.fixture;
         let changed = state(fixture);
@@ -328,16 +382,19 @@ fn after_random_changes_each_field_is_as_before_or_listed() {
         let now = state(fixture);
         let mut wrong = Vec::new();
         for (key, values) in &history.expected {
-            let is_same = |value: &String| match now.get(key) {
-                Some(now) if key.1 == "delegation" => parts(now) == parts(value),
-                now => now == Some(value),
-            };
+            let is_same = |value: &String| now.get(key).is_some_and(|now| is_equal(key, now, value));
             let is_as_before = values.iter().any(is_same);
             if !is_as_before && !results.iter().any(|result| history.explains(result, key, &now)) {
                 wrong.push(format!("{key:?} should be {values:?}, is {:?}", now.get(key)));
             }
             undone += usize::from(is_as_before && changed.get(key) != now.get(key));
             listed += usize::from(!is_as_before);
+        }
+
+        for name in host_names(fixture).iter().filter(|name| name.starts_with(RENAMED)) {
+            if !results.iter().any(|result| result.left.is_some() && result.position.object == *name) {
+                wrong.push(format!("{name} has the thief's name, and is not listed"));
+            }
         }
 
         let again = finish(fixture, run(fixture, &staff(), full()).0);

@@ -15,7 +15,7 @@ use registry::{
 
 /// Undoes everything twice. The second time must change nothing. Returns what the first has left.
 #[track_caller]
-fn undo_twice(fixture: &Fixture) -> Vec<String> {
+pub(super) fn undo_twice(fixture: &Fixture) -> Vec<String> {
     let (_, left) = run(fixture, &staff(), undo(fixture));
     let again = review(fixture, &staff(), &undo(fixture)).items;
     assert!(again.iter().all(|item| item.result.left.is_some()), "{again:?}");
@@ -168,27 +168,6 @@ fn ds_records_that_came_after_a_narrower_undo_of_renames_are_removed() {
 
     assert_eq!(undo_twice(&fixture), NOTHING);
     assert_eq!(state(&fixture), before);
-}
-
-#[test]
-fn a_host_that_a_narrower_undo_created_keeps_only_the_domains_that_chose_it() {
-    let fixture = registry();
-    let stolen = "ns.thief.invalid";
-    fixture.done(&ALPHA, rename_host(NS0, stolen));
-    fixture.advance(SECOND);
-    let narrow = undo_of(ChangeSelection { since: Some(fixture.now()), ..ChangeSelection::default() });
-    for name in DOMAINS {
-        fixture.done(&ALPHA, swap(name, stolen, EVIL));
-    }
-    fixture.done(&ALPHA, delete_host(stolen));
-    run(&fixture, &staff(), order(&fixture, narrow));
-    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [stolen; 4].map(on));
-
-    fixture.done(&BETA, create_delegated("late.example", &[stolen]));
-    let chosen = delegation(&fixture, "late.example");
-    assert_eq!(undo_twice(&fixture), NOTHING);
-    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS0; 4].map(on));
-    assert_eq!(delegation(&fixture, "late.example"), chosen);
 }
 
 #[test]
