@@ -433,8 +433,12 @@ fn open_location(name: &str) -> Result<BackupLocation, CliError> {
 const HEADING: [&str; 5] = ["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"];
 
 async fn list(target: &TargetNode, args: &ListArgs<BackupSourceArgs>) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { catalog, mut notice, warning } = args.request.select(target).await?;
-    notice.extend(warning.map(|warning| format!("WARNING: {warning}\n\n")));
+    let SelectedCluster { catalog, notice, warning } = args.request.select(target).await?;
+    // JSON and CSV have only rows, so it goes to standard error.
+    if let Some(warning) = warning {
+        output::note(&format!("WARNING: {warning}"));
+    }
+
     let mut all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
     args.options.cut(&mut all)?.keyed_by(1).rows(HEADING, &all, row).between(&notice, "").output(&all)
 }

@@ -76,7 +76,9 @@ pub async fn select(
     for id in ids {
         match Candidate::read(location, id.clone()).await? {
             Some(candidate) => all.push(candidate),
-            None => without_backup.push(id),
+            None if config::is_cluster_id(&id) => without_backup.push(id),
+            // Somebody else's folder, such as `2026`.
+            None => {}
         }
     }
     all.sort_by_key(|candidate| candidate.since);

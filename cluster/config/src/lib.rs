@@ -55,7 +55,7 @@ pub use crate::{
     local_node::{LocalNodeError, possible_successor},
     machine_memory::{machine_memory_mib, memory_mib_from_files},
     pki::{
-        certificate_identity::{CertificateSubject, PeerIdentity, expiry_of},
+        certificate_identity::{CertificateSubject, PeerIdentity, expiry_of, is_cluster_id},
         describe_server_certificate::ServerChain,
         issue_user_certificate::PendingUserCertificate,
         parse_client_certificate::{CertificateError, ClientCertificate},

@@ -77,6 +77,19 @@ async fn skips_copies_and_selects_the_successor() {
 }
 
 #[tokio::test]
+async fn only_a_clusters_folder_is_reported_for_lack_of_a_backup() {
+    let mut harness = Harness::new();
+    harness.runs_as("aa").await;
+    fs::create_dir(harness.path("backup/2026")).unwrap();
+    assert_eq!(select(&harness.root(), ANY).await.unwrap().warning, None);
+
+    let id = "0f".repeat(16);
+    fs::create_dir(harness.path(&format!("backup/{id}"))).unwrap();
+    let warning = select(&harness.root(), ANY).await.unwrap().warning.unwrap();
+    assert!(warning.contains(&format!("no full backup of cluster {id},")), "{warning}");
+}
+
+#[tokio::test]
 async fn a_copy_that_outlives_the_registry_needs_a_choice() {
     let mut harness = Harness::new();
     for id in ["aa", "bb", "aa"] {

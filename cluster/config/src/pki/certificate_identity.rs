@@ -82,7 +82,8 @@ impl CertificateSubject {
     }
 }
 
-pub(crate) fn is_cluster_id(s: &str) -> bool {
+/// Whether a text has the form of a cluster's ID.
+pub fn is_cluster_id(s: &str) -> bool {
     s.len() == CLUSTER_ID_DIGITS && s.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b))
 }
 
