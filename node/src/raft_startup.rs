@@ -29,9 +29,12 @@ const HANDSHAKES_PER_SOURCE: usize = 32;
 /// Whether this node may contact other systems for the registry: it leads, its clock is in the present,
 /// and nothing is on hold after a restore.
 pub fn may_act_externally(cluster: &RaftNode) -> bool {
-    cluster.is_leader()
-        && !registry_clock::is_in_past()
-        && matches!(restore_hold::since(&cluster.store().view()), Ok(None))
+    cluster.is_leader() && !registry_clock::is_in_past() && !is_on_hold(cluster)
+}
+
+/// Whether the cluster is on restore hold. If that can't be read, it counts as on hold.
+pub fn is_on_hold(cluster: &RaftNode) -> bool {
+    !matches!(restore_hold::since(&cluster.store().view()), Ok(None))
 }
 
 /// Starts consensus on `threads`.

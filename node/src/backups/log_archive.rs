@@ -1,21 +1,22 @@
 //! The job that archives the log.
 
 use super::{BackupService, BackupServiceError};
+use crate::raft_startup::is_on_hold;
 use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
-use registry::{Timestamp, cluster::restore_hold};
+use registry::Timestamp;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use storage::{Read, StateHeader};
 use tokio::time::timeout;
 
-/// Bytes of log that go into one file.
-const SEGMENT_BYTES: usize = 4 << 20;
+/// Bytes of log that go into one file. A node that stops reads the last file first, which takes 9 s at 2 Mbit/s.
+const SEGMENT_BYTES: usize = 2 << 20;
 /// How many earlier log entries are included when a node starts to save the log.
 const LOOKBACK_ENTRIES: u64 = 10_000;
 /// How long a silent backup location can hold up a node that stops.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a slow one can. This is enough to read one full file and write another at 2 Mbit/s, and ends before systemd
-/// and Compose kill the node after 60 s.
+/// How long a slow one can. This ends before systemd and Compose kill the node after 60 s. At 600 ms and 2 Mbit/s, it
+/// is enough to read one full file, write two, and spend 10 s on small requests.
 const STOP_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// What the job remembers between runs.
@@ -44,12 +45,8 @@ impl BackupService {
 
     /// Whether this node is the one that archives the log, or would do so without the restore hold.
     pub fn is_archiver(&self) -> bool {
-        let leads_on_hold = self.cluster.is_leader() && self.is_on_hold();
+        let leads_on_hold = self.cluster.is_leader() && is_on_hold(&self.cluster);
         self.config.is_some() && (super::is_active(&self.cluster) || leads_on_hold)
-    }
-
-    fn is_on_hold(&self) -> bool {
-        !matches!(restore_hold::since(&self.cluster.store().view()), Ok(None))
     }
 
     /// Archives the rest of the applied log, after the job has ended. A new leader may archive the same entries, which
@@ -66,7 +63,7 @@ impl BackupService {
 
     /// Also fails if the entries were written, but a restore can't reach them. No backup follows that would repair it.
     async fn archive_rest(&self) -> Result<(), BackupServiceError> {
-        if self.is_on_hold() {
+        if is_on_hold(&self.cluster) {
             return Err(BackupServiceError::OnHold);
         }
 

@@ -1,8 +1,14 @@
 //! A leader that stops on SIGTERM archives the rest of its log.
 
 use super::{Shell, change, configure, start_archiving};
-use std::net::TcpListener;
-use tests::test_cluster::TestCluster;
+use std::{
+    io::{BufReader, Write},
+    net::SocketAddr,
+};
+use tests::{
+    http_mock::{self, Request},
+    test_cluster::TestCluster,
+};
 
 const ARCHIVED: &str = "the end of the log is archived";
 const NOT_ARCHIVED: &str = "the end of the log could not be archived";
@@ -95,6 +101,7 @@ fn a_successor_without_a_backup_is_reported() {
         assert!(output.contains(&format!("no full backup of cluster {id}")), "{line}: {output}");
     };
     assert_warns("namingo-admin backup list");
+    assert_warns("namingo-admin backup list --json");
     assert_warns("namingo-admin backup verify");
 
     // Once it is released, its log can arrive before its first backup.
@@ -104,12 +111,10 @@ fn a_successor_without_a_backup_is_reported() {
     assert_warns(&format!("{restore} --config new/cluster.toml"));
 }
 
-#[test]
-fn a_silent_store_is_logged_and_the_node_stops() {
+fn assert_stops_despite(store: SocketAddr, reason: &str) {
     let mut registry = TestCluster::start(1, 0);
     configure(&mut registry, "s3://bucket/main");
-    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
-    let endpoint = format!("http://{}", silent.local_addr().unwrap());
+    let endpoint = format!("http://{store}");
     let environment = [
         ("AWS_ENDPOINT_URL", endpoint.as_str()),
         ("AWS_ALLOW_HTTP", "1"),
@@ -124,5 +129,25 @@ fn a_silent_store_is_logged_and_the_node_stops() {
 
     registry.terminate_node(1);
     registry.wait_logged(NOT_ARCHIVED);
-    registry.wait_logged("timed out after 10s");
+    registry.wait_logged(reason);
+}
+
+#[test]
+fn a_silent_store_is_logged_and_the_node_stops() {
+    let (_listener, address) = http_mock::bind();
+    assert_stops_despite(address, "timed out after 10s");
+}
+
+#[test]
+fn a_store_that_stalls_after_its_first_response_is_logged_and_the_node_stops() {
+    let (listener, address) = http_mock::bind();
+    http_mock::accept(listener, |mut stream| {
+        let mut reader = BufReader::new(stream);
+        loop {
+            if Request::read(&mut reader)?.method == "HEAD" {
+                stream.write_all(b"HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n")?;
+            }
+        }
+    });
+    assert_stops_despite(address, "timed out after 40s");
 }
