@@ -51,7 +51,7 @@ def check_nodes(cluster: Cluster) -> None:
     check("panicked" not in Path("nodes.log").read_text(), "nodes.log has a panic")
 
 
-def check_growth(cluster: Cluster, samples: list[dict[int, tuple[float, ...]]], is_judged: bool) -> None:
+def check_growth(cluster: Cluster, samples: list[dict[int, tuple[float, ...]]], judged: set[str]) -> None:
     print(f"\n{'median of each quarter':24}{1:8}{2:8}{3:8}{4:8}   limit")
     quarters = [samples[len(samples) * n // 4:len(samples) * (n + 1) // 4] for n in range(4)]
     for column, (measure, factor, margin) in enumerate([("MiB", 1.1, 0), ("descriptors", 1, 8), ("threads", 1, 4)]):
@@ -59,4 +59,4 @@ def check_growth(cluster: Cluster, samples: list[dict[int, tuple[float, ...]]], 
             medians = [statistics.median([it[node][column] for it in part if node in it] or [0]) for part in quarters]
             limit = medians[2] * factor + margin
             print(f"node {node} {measure:17}" + "".join(f"{value:8.0f}" for value in [*medians, limit]))
-            check(not is_judged or 0 < medians[3] <= limit, f"node {node} does not level off in {measure}")
+            check(measure not in judged or 0 < medians[3] <= limit, f"node {node} does not level off in {measure}")
