@@ -285,7 +285,7 @@ impl History<'_> {
                 let Some(invoice) = invoice.filter(|invoice| invoice.payable > 0) else { continue };
 
                 // the smallest registrar is late, and the next one forgets the reference of its last invoice
-                let is_last = now.plus_ms(31 * DAY_MS) > self.present;
+                let is_last = now.plus_ms(31 * DAY_MS) >= self.present;
                 let days =
                     if invoice.buyer.handle == REGISTRARS[4].0 { 50 } else { 4 + self.below(10) as i64 };
                 let (days, text) = match is_last && invoice.buyer.handle == REGISTRARS[3].0 {
