@@ -3,7 +3,12 @@
 //! A host whose former name another one has had since is *displaced*. It stays as it is, and is treated like a deleted one:
 //! the host with that name gets its former addresses, and its domains move there.
 
-use super::{Undo, UndoScopes, chain::Link, sorted};
+use super::{
+    Undo, UndoScopes,
+    chain::Link,
+    name_history::{creation, host_after},
+    sorted,
+};
 use crate::{
     DomainName, HostId,
     audit::{
@@ -162,10 +167,7 @@ impl Undo<'_> {
         let after = (left.key.0, left.key.1.saturating_add(1));
         let mut finder = ObjectFinder::new(view, after, usize::MAX);
         let next = finder.holder(ObjectKind::Host, &name, after)?;
-        let takes_name = |change: &ObjectChange| match &change.values {
-            ChangeValues::Host(values) => values.after.as_ref().is_some_and(|it| name_of(it) == name),
-            _ => false,
-        };
+        let takes_name = |change: &ObjectChange| host_after(change).is_some_and(|it| name_of(it) == name);
         Ok(next
             .changes(view, after)?
             .iter()
@@ -232,9 +234,7 @@ impl Undo<'_> {
         let kinds = [ChangeType::Create, ChangeType::HostName, ChangeType::Glue];
         let is_replaceable = present_id(view, &name)?.is_none() || other.has_only_bad(&other_changes, &kinds);
 
-        let is_stolen_creation =
-            |first: &ObjectChange| first.kinds.contains(&ChangeType::Create) && self.is_bad(first);
-        let is_original = !changes.last().is_some_and(is_stolen_creation);
+        let is_original = !creation(changes).is_some_and(|created| self.is_bad(created));
 
         self.plan.name = name;
         let overwrites = is_replaceable && is_original;

@@ -30,7 +30,7 @@ use crate::{
         event::Event,
         journal::JournalKey,
         record_with_history::RecordChange,
-        tables::{BULK_RESULT, DOMAIN, DOMAIN_HOST, DOMAIN_TRANSFER},
+        tables::{DOMAIN, DOMAIN_HOST, DOMAIN_TRANSFER},
     },
     view::paged_lists,
 };
@@ -142,12 +142,10 @@ fn users_of_hosts(
 
     // An earlier undo may have moved domains to another host of the name that this one had then.
     if planner.registrar.is_none() {
-        for number in scopes.earlier.keys() {
-            for row in view.range(&BULK_RESULT, (*number, 0)..=(*number, u64::MAX)) {
-                let (_, result) = row?;
-                if result.position.field == BulkField::Delegation && result.left.is_none() {
-                    names.extend(DomainName::parse(&result.position.object));
-                }
+        for result in scopes.earlier_results(view) {
+            let result = result?;
+            if result.position.field == BulkField::Delegation && result.left.is_none() {
+                names.extend(DomainName::parse(&result.position.object));
             }
         }
     }

@@ -11,10 +11,8 @@ use crate::{
         selection::ChangeType,
     },
     bulk::{BulkField, LeftReason, PlanError},
-    engine::tables::BULK_RESULT,
 };
 use std::collections::BTreeSet;
-use storage::Read;
 
 impl Undo<'_> {
     /// Lists what an earlier undo has created under a name that a selected change gave to this object.
@@ -45,6 +43,10 @@ impl Undo<'_> {
 
     /// The names of this host under which an earlier undo may have created another.
     pub(super) fn recreated_host_names(&self) -> Result<Vec<String>, PlanError> {
+        if self.scopes.earlier.is_empty() {
+            return Ok(Vec::new());
+        }
+
         let mut names = Vec::new();
         for name in self.changes()?.iter().filter_map(host_after).map(host::name_of) {
             if self.may_be_recreated(&name)? {
@@ -83,12 +85,10 @@ impl Undo<'_> {
         }
 
         let mut all = BTreeSet::new();
-        for number in self.scopes.earlier.keys() {
-            for row in self.planner.view.range(&BULK_RESULT, (*number, 0)..=(*number, u64::MAX)) {
-                let position = row?.1.position;
-                if matches!(position.field, BulkField::HostDeletion | BulkField::ContactData) {
-                    all.insert((position.kind, position.object));
-                }
+        for result in self.scopes.earlier_results(self.planner.view) {
+            let position = result?.position;
+            if matches!(position.field, BulkField::HostDeletion | BulkField::ContactData) {
+                all.insert((position.kind, position.object));
             }
         }
         Ok(self.planner.recreated.get_or_init(|| all).contains(&key))

@@ -3,8 +3,11 @@
 use crate::{
     Actor,
     audit::{history::ObjectChange, selection::ChangeSelection},
-    bulk::{BulkStart, BulkWork, plan::Group},
-    engine::{journal::JournalKey, tables::BULK_JOB},
+    bulk::{BulkResult, BulkStart, BulkWork, plan::Group},
+    engine::{
+        journal::JournalKey,
+        tables::{BULK_JOB, BULK_RESULT},
+    },
 };
 use std::collections::BTreeMap;
 use storage::{Read, StorageError, View};
@@ -85,6 +88,18 @@ impl UndoScopes {
             && (!is_staff_undo || scope.selection.bulk.is_some())
             && scope.selection.matches(change)
             && !scope.excludes(name)
+    }
+
+    /// What became of the items of the earlier undos.
+    pub(super) fn earlier_results(
+        &self,
+        view: &View,
+    ) -> impl Iterator<Item = Result<BulkResult, StorageError>> {
+        let rows = self
+            .earlier
+            .keys()
+            .flat_map(move |number| view.range(&BULK_RESULT, (*number, 0)..=(*number, u64::MAX)));
+        rows.map(|row| row.map(|(_, result)| result))
     }
 
     /// The earlier undo that made a change.
