@@ -164,12 +164,16 @@ pub fn unknown_exclusion(
 
     // A name that is left out has no groups.
     let whole = BulkStart { excluded_names: Vec::new(), ..order.clone() };
-    Planner::new(view, &whole, author)?.plan_all(|object, groups| {
+    let plan = Planner::new(view, &whole, author)?.plan_all(|object, groups| {
         unknown.remove(&object.name);
         for group in groups.keys() {
             unknown.remove(&format!("{:016x}", group.key()));
         }
     })?;
+    // What an earlier undo has created is listed without a selected change of its own.
+    for position in plan.keys().filter(|position| position.field == BulkField::Creation) {
+        unknown.remove(&position.object);
+    }
     Ok(unknown.pop_first())
 }
 

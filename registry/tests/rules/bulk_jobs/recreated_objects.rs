@@ -270,3 +270,16 @@ fn a_transferred_domain_does_not_return_to_the_thiefs_server() {
     assert_eq!(undo_twice(&fixture), ["a.test transfer transferred"]);
     assert_eq!(delegation(&fixture, "a.test"), on(NS0));
 }
+
+#[test]
+fn a_listed_name_can_be_left_out() {
+    let fixture = registry();
+    fixture.done(&ALPHA, rename_host(NS1, STOLEN));
+    let away = "ns.away.invalid";
+    do_and_undo(&fixture, [rename_host(STOLEN, away), delete_host(away)]);
+    assert_eq!(undo_twice(&fixture), LISTED);
+
+    let order = BulkStart { excluded_names: vec![STOLEN.into()], ..undo(&fixture) };
+    assert_eq!(bulk::unknown_exclusion(&fixture.view(), &order, &staff()).unwrap(), None);
+    assert_eq!(run(&fixture, &staff(), order).1, NOTHING);
+}
