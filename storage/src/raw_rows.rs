@@ -1,7 +1,7 @@
 //! Rows as bytes, for code that treats all tables alike.
 
 use crate::{
-    Key, StorageError, TableMeta, Tx, key_encoding,
+    Key, StorageError, TableMeta, Tx, key,
     read_trait::{Direction, LookupHint, RawRead, rows},
     write_set::RowKey,
 };
@@ -14,13 +14,13 @@ pub struct RawKey(Vec<u8>);
 
 impl RawKey {
     pub fn of(key: &impl Key) -> RawKey {
-        RawKey(key_encoding::to_bytes(key))
+        RawKey(key::encoding::to_bytes(key))
     }
 
     /// # Errors
     /// `StorageError::Corrupt` if it is no `K`.
     pub fn parse<K: Key>(&self) -> Result<K, StorageError> {
-        key_encoding::from_bytes(&self.0)
+        key::encoding::from_bytes(&self.0)
     }
 }
 

@@ -2,9 +2,10 @@
 //! `&impl Read` runs on both.
 
 use crate::{
-    DefectLog, Index, Key, Memo, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
+    DefectLog, Index, Key, Memo, Record, StateHeader, StorageError, Table, Tx,
+    cache::rows::{CachedRows, RowCache},
+    codec, key,
     read_view::Layers,
-    row_cache::{CachedRows, RowCache},
     scratch_buffer::with_scratch,
     state_file::{FileTable, StateFile},
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
@@ -183,7 +184,7 @@ pub(crate) fn rows<'a, K: Key, T>(
             let row = merged.as_mut()?.next_row().transpose()?;
             Some(row.and_then(|(k, v)| {
                 let at = |e: StorageError| e.with_row(meta.name, k);
-                Ok((key_encoding::from_bytes(k).map_err(at)?, value(v).map_err(at)?))
+                Ok((key::encoding::from_bytes(k).map_err(at)?, value(v).map_err(at)?))
             }))
         })
     })

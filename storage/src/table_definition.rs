@@ -95,7 +95,7 @@ impl<K> Index<K> {
 }
 
 pub(crate) fn encode_key<K: Key>(k: &K) -> Vec<u8> {
-    crate::key_encoding::to_bytes(k)
+    crate::key::encoding::to_bytes(k)
 }
 
 /// The tables of a store. Each has a slot; `by_id` finds it by number.

@@ -4,12 +4,13 @@
 //! against it. A transaction on a [`View`] ([`View::draft`]) shows the result of a change without making it.
 
 use crate::{
-    Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View, codec,
+    Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View,
+    cache::rows::RowCache,
+    codec,
     lock_ignoring_poison::lock,
     memtable::Memtable,
     read_trait::{AsTx, LookupHint, RawRead, ReadSource},
     read_view::Layers,
-    row_cache::RowCache,
     state_digest,
     table_definition::{TableKind, TableMeta},
     write_set::{RowKey, WriteSet},

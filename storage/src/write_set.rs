@@ -1,6 +1,6 @@
 //! What a transaction has written. Writes since the last savepoint can be taken back.
 
-use crate::{Key, key_order::compare, memtable::Row, scratch_buffer::with_scratch};
+use crate::{Key, key::order::compare, memtable::Row, scratch_buffer::with_scratch};
 use smallvec::SmallVec;
 use std::{cmp::Ordering, collections::BTreeMap, ops::Bound};
 

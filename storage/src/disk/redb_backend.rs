@@ -4,7 +4,7 @@
 //! megabytes, and the log's fsync would have to wait for it. The flush pauses after each sync.
 
 use super::{DiskFile, DiskSpace};
-use crate::flush_throttle::FlushThrottle;
+use crate::flush::throttle::FlushThrottle;
 use redb::BackendError;
 use std::sync::{
     Arc,

@@ -13,7 +13,7 @@ pub use background_load::FingerprintLoad;
 pub(crate) use background_load::Loading;
 
 use crate::{
-    Key, StorageError, Table, View, key_encoding::KeyLike, read_view::Layers, table_definition::TableMeta,
+    Key, StorageError, Table, View, key::encoding::KeyLike, read_view::Layers, table_definition::TableMeta,
 };
 use fingerprint_set::FingerprintSet;
 use std::{

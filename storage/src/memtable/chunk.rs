@@ -1,6 +1,6 @@
 //! Sorted rows, back to back in one buffer. Copying many of them is one `memcpy`, and reading them follows no pointers.
 
-use crate::key_order::compare;
+use crate::key::order::compare;
 use std::{cmp::Ordering, ops::Range};
 
 /// A key and its value. `None` is a tombstone: it hides the row of a lower layer.

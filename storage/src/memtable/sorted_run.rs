@@ -1,7 +1,7 @@
 //! An immutable sequence of sorted rows. A merge makes a new one, which shares the chunks that did not change.
 
 use super::chunk::{Chunk, Row};
-use crate::key_order::compare;
+use crate::key::order::compare;
 use std::{ops::Range, sync::Arc};
 
 /// A chunk ends with the row that reaches this size.

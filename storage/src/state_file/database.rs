@@ -4,7 +4,7 @@ use super::{NEW_FILE, STATE_FILE, verified_file::VerifiedFile};
 use crate::{
     StorageError,
     disk::{Disk, DiskFile, DiskSpace, RedbBackend},
-    flush_throttle::FlushThrottle,
+    flush::throttle::FlushThrottle,
 };
 use std::{ops::Deref, sync::Arc};
 

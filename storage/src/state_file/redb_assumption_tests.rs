@@ -8,7 +8,7 @@ use super::{
     redb_format::{FileHeader, HEADER_BYTES, PAGE_BYTES, PagePointer, TreePage},
     verified_file::VerifiedFile,
 };
-use crate::{DirDisk, Disk, DiskFile, DiskSpace, SimDisk, StorageError, flush_throttle::FlushThrottle};
+use crate::{DirDisk, Disk, DiskFile, DiskSpace, SimDisk, StorageError, flush::throttle::FlushThrottle};
 use redb::{Durability, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition};
 use std::{
     collections::{BTreeMap, BTreeSet},

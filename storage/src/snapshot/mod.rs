@@ -1,14 +1,16 @@
 //! A snapshot is a handle on the state file as of its last flush. Taking one is free. While it exists, the file can't
 //! reuse the pages it needs. Written to a stream, it contains the replicated tables in key order.
+//!
+//! This folder writes and installs the stream. It may not know who sends it, or over which network.
+
+mod format;
+pub(crate) mod install;
 
 use crate::{
-    StateHeader, StorageError, Store, TableKind,
-    lock_ignoring_poison::lock,
-    snapshot_stream_format::{FORMAT, StreamHeader, StreamWriter},
-    state_digest,
-    state_file::StateFile,
-    store::MonotonicClock,
+    StateHeader, StorageError, Store, TableKind, lock_ignoring_poison::lock, state_digest,
+    state_file::StateFile, store::MonotonicClock,
 };
+use format::{FORMAT, StreamHeader, StreamWriter};
 use std::{
     collections::BTreeMap,
     fmt, io,

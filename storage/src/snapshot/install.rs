@@ -1,6 +1,7 @@
 //! Installs a snapshot: builds a new state file beside the old one, verifies and syncs it, and renames it over the old
 //! one. A crash leaves either the old or the new state. Existing views keep reading the old file.
 
+use super::format::{Frame, StreamHeader, StreamReader, StreamTrailer, refused, rows};
 use crate::{
     SnapshotError, StateHeader, StorageError, Store, TableKind,
     disk::{Disk, DiskSpace, is_full},
@@ -8,7 +9,6 @@ use crate::{
     lock_ignoring_poison::lock,
     read_trait::{Direction, MergedRows, RawRead},
     read_view::Layers,
-    snapshot_stream_format::{Frame, StreamHeader, StreamReader, StreamTrailer, refused, rows},
     state_digest,
     state_file::{self, Database, FileLimits, Layout, NEW_FILE, STATE_FILE, StateFile, TableWriter},
     table_definition::{TableCatalog, TableMeta},
@@ -335,7 +335,7 @@ impl<'a> StateFileBuilder<'a> {
         &mut self,
         w: &WriteTransaction,
         meta: TableMeta,
-        block_rows: crate::snapshot_stream_format::BlockRows<'_>,
+        block_rows: super::format::BlockRows<'_>,
     ) -> Result<(), SnapshotError> {
         let mut table = TableWriter::open(w, &meta, self.layout)?;
         if self.previous.as_ref().is_some_and(|(id, _)| *id != meta.id) {

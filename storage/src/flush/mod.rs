@@ -1,5 +1,9 @@
 //! A flush moves rows from memory to the state file. It writes one frozen memtable as one durable transaction; then
 //! readers switch to the file. A thread does this in production. A simulation calls both halves separately.
+//!
+//! A flush may not know why its rows are durable: its caller makes sure that the log has them.
+
+pub(crate) mod throttle;
 
 use crate::{
     StateHeader, StorageError, Store,
