@@ -14,7 +14,7 @@ use raft::{
     Cluster, LiveConfig, NodeRelease, RaftConfig, WriteLimits,
     transport::{CertificateStatusFn, PeerAcceptor, TlsNetwork},
 };
-use registry::{cluster::restore_hold, engine::backend_trait::Clock};
+use registry::{cluster::restore_hold, engine::backend::Clock};
 use std::{collections::BTreeMap, io, net::SocketAddr, sync::Arc};
 use storage::Store;
 use tokio::{net::TcpListener, runtime, task::JoinSet};

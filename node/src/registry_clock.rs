@@ -1,7 +1,7 @@
 //! The clocks of a node: the machine's clock and the registry's. They differ only in `dev`: if its clock is
 //! frozen, and while it plays the history of a new registry.
 
-use registry::{DAY_MS, Timestamp, engine::backend_trait::Clock, tld::repository_settings};
+use registry::{DAY_MS, Timestamp, engine::backend::Clock, tld::repository_settings};
 use std::{
     sync::{
         Arc, OnceLock,

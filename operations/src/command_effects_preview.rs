@@ -16,7 +16,7 @@ use registry::{
     disclosure,
     registrar::{self, PostalAddress},
     tld::{RequesterKind, ReservationType, repository_settings::RepositorySettings},
-    types::ds_and_dnskey::hex,
+    types::dnssec::hex,
     verification::{CaseDecision, Claims},
 };
 use std::fmt::{self, Display, Formatter};

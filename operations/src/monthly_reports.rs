@@ -8,7 +8,7 @@ use crate::{
 use clap::Args;
 use registry::{
     Command, DomainName,
-    delivery::{self, DeliveryKind},
+    duties::{self, DeliveryKind},
     registrar,
     reports::{self, DisputeCounts, DnsCounts, Figure, IcannReport, StaffFiguresChange, StaffFiguresSet},
     tld::{self, Tld},
@@ -143,12 +143,12 @@ fn report_view(
     report: &IcannReport,
 ) -> Result<MonthlyReportView, ApiError> {
     let csv = report.csv();
-    let status = match delivery::get(view, tld, kind, month.start())? {
+    let status = match duties::get(view, tld, kind, month.start())? {
         _ if !report.missing.is_empty() => MonthlyReportStatus::Waiting,
         None => MonthlyReportStatus::Ready,
         Some(sent) if sent.body != csv => MonthlyReportStatus::Changed,
-        Some(sent) if sent.state == delivery::DeliveryState::Delivered => MonthlyReportStatus::Delivered,
-        Some(sent) if sent.state == delivery::DeliveryState::Rejected => MonthlyReportStatus::Rejected,
+        Some(sent) if sent.state == duties::DeliveryState::Delivered => MonthlyReportStatus::Delivered,
+        Some(sent) if sent.state == duties::DeliveryState::Rejected => MonthlyReportStatus::Rejected,
         Some(_) => MonthlyReportStatus::Queued,
     };
     let file = format!("{tld}-{word}-{}.csv", month.to_string().replace('-', ""));

@@ -85,7 +85,7 @@ impl UpdateSettings {
             open_requests: self.open_requests.unwrap_or(old.open_requests),
             mail_domains: domains.unwrap_or(old.mail_domains),
             registrar_api: self.registrar_api.unwrap_or(old.registrar_api),
-            retention: registry::retention::RetentionSettings {
+            retention: registry::privacy::RetentionSettings {
                 unused_contact_days: self.unused_contact_days.unwrap_or(old.retention.unused_contact_days),
                 unused_host_days: self.unused_host_days.unwrap_or(old.retention.unused_host_days),
                 former_contact_days: self.former_contact_days.unwrap_or(old.retention.former_contact_days),

@@ -20,7 +20,7 @@ use registry::{
     },
     billing::{Currency, Discount, Money, Seller, TokenTerms, VatAt},
     tld::{KEYS, ReservationType},
-    types::ds_and_dnskey::hex,
+    types::dnssec::hex,
     verification::CaseDecision,
 };
 use storage::View;

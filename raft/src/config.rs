@@ -5,7 +5,7 @@ use crate::{
     snapshot_parts::DiskWorkMode, startup_checks::StartError, state_machine::ApplyCallback,
 };
 use openraft::{Config, SnapshotPolicy};
-use registry::engine::backend_trait::Clock;
+use registry::engine::backend::Clock;
 use std::sync::Arc;
 
 /// Timing of heartbeats and elections, in milliseconds.

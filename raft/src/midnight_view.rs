@@ -2,7 +2,7 @@
 //! deposit is written.
 
 use registry::{
-    Outcome, Timestamp, delivery,
+    Outcome, Timestamp, duties,
     engine::apply::{CommittedEntry, apply_batch},
 };
 use std::{
@@ -43,7 +43,7 @@ impl MidnightView {
         store: &Store,
         entries: &[CommittedEntry],
     ) -> Result<Vec<Option<Outcome>>, StorageError> {
-        let Some((count, midnight)) = delivery::midnight_in(&store.view(), entries)? else {
+        let Some((count, midnight)) = duties::midnight_in(&store.view(), entries)? else {
             return apply_batch(store, entries);
         };
         let mut outcomes = apply_batch(store, &entries[..count])?;

@@ -16,7 +16,7 @@ use openraft::{
     async_runtime::WatchReceiver,
     type_config::{TypeConfigExt, alias::InstantOf},
 };
-use registry::{Timestamp, cluster::node, engine::backend_trait::Clock};
+use registry::{Timestamp, cluster::node, engine::backend::Clock};
 use serde::de::DeserializeOwned;
 use std::{
     collections::BTreeMap,

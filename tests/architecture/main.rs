@@ -43,7 +43,7 @@ const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
     ("panel/src/pages/poll_sentences.rs: of", "a sentence for each message"),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
     ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
-    ("registry/src/auth/permissions_and_builtin_roles.rs: permissions", "a list for each role"),
+    ("registry/src/auth/permission.rs: permissions", "a list for each role"),
     ("registry/src/poll/message.rs: fmt", "a sentence for each message"),
 ];
 
@@ -183,7 +183,7 @@ fn registry_has_no_clock_randomness_hash_map_or_runtime() {
         let clocks = code.lines().enumerate().filter(|(_, line)| line.contains("::now("));
         found.extend(clocks.map(|(at, _)| format!("{}:{}: a clock", source.path, at + 1)));
         // Only the interface to consensus may wait.
-        if source.path != "registry/src/engine/backend_trait.rs" {
+        if source.path != "registry/src/engine/backend.rs" {
             for word in ["async", "await", "Future", "Mutex"] {
                 found.extend(
                     lines_with(code, word).iter().map(|line| format!("{}:{line}: {word}", source.path)),

@@ -2,7 +2,7 @@
 
 use registry::{
     Timestamp,
-    tmch::{Authority, ListContent, ListEntry, TmchList, serial_key},
+    clearinghouse::{Authority, ListContent, ListEntry, TmchList, serial_key},
 };
 use ring::digest::{SHA256, digest};
 use x509_parser::{parse_x509_certificate, parse_x509_crl, pem::parse_x509_pem, time::ASN1Time};

@@ -2,7 +2,7 @@
 
 use registry::{
     Timestamp,
-    tmch::{ListContent, ListEntry, TmchList, is_smd_id},
+    clearinghouse::{ListContent, ListEntry, TmchList, is_smd_id},
 };
 use std::collections::BTreeMap;
 

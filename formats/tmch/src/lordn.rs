@@ -1,7 +1,7 @@
 //! The log with which the Clearinghouse answers a LORDN file (RFC 9361 section 6.3.1).
 
 use crate::lists::{CsvError, split};
-use registry::tmch::lordn::{LordnFile, LordnStep};
+use registry::clearinghouse::lordn::{LordnFile, LordnStep};
 use std::collections::BTreeMap;
 
 /// Reads the log of `file`, and returns the step that records it.

@@ -21,7 +21,7 @@ use openpgp::{PublicKey, SecretKey};
 use operations::DestinationCredentials;
 use registry::{
     Timestamp,
-    delivery::{
+    duties::{
         DeliveredFile, Delivery, DeliveryId, DeliveryState, DeliveryStep, Destination, Endpoint, PARTS_MAX,
         SftpEndpoint,
     },

@@ -7,8 +7,10 @@ use ::delivery::tmdb::{Login, Upload};
 use job::JobProgress;
 use registry::{
     Command,
-    delivery::{self, Channel, DeliveryStep, Destination, Endpoint},
-    tmch::lordn::{self, LordnCreate, LordnFile, LordnKind, LordnQueue, LordnRecord, LordnState, LordnStep},
+    clearinghouse::lordn::{
+        self, LordnCreate, LordnFile, LordnKind, LordnQueue, LordnRecord, LordnState, LordnStep,
+    },
+    duties::{self, Channel, DeliveryStep, Destination, Endpoint},
     view::state_time,
 };
 use std::{
@@ -31,7 +33,7 @@ struct LastPoll {
 /// which don't share their files yet take turns.
 fn queues_by_tld(view: &View) -> Result<BTreeMap<String, Vec<LordnQueue>>, StorageError> {
     let mut all = BTreeMap::new();
-    for (zone, channel, _) in delivery::destinations(view)? {
+    for (zone, channel, _) in duties::destinations(view)? {
         if channel != Channel::Tmdb {
             continue;
         }

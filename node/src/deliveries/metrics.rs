@@ -8,7 +8,7 @@ use prometheus_client::{
 use registry::{
     Timestamp,
     crypto::seal::Keys,
-    delivery::{self, Duty, DutyStatus},
+    duties::{self, Duty, DutyStatus},
 };
 use std::{fmt, sync::Arc};
 use storage::{Read, Store, View};
@@ -49,7 +49,7 @@ impl Collector for DutyCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
         let view = self.store.view();
         let now = Timestamp(view.header().state_time);
-        let Ok(duties) = delivery::duties(&view, now, 1) else {
+        let Ok(duties) = duties::duties(&view, now, 1) else {
             return Ok(());
         };
         for (name, help, value) in GAUGES {
@@ -62,7 +62,7 @@ impl Collector for DutyCollector {
                 gauge.encode(family.encode_family(&labels)?)?;
             }
             if name == AT_RISK {
-                for duty in registry::tmch::duties(&view, now).unwrap_or_default() {
+                for duty in registry::clearinghouse::duties(&view, now).unwrap_or_default() {
                     let labels = [("tld", duty.tld.as_str()), ("kind", duty.kind.as_str())];
                     ConstGauge::new(i64::from(duty.is_at_risk)).encode(family.encode_family(&labels)?)?;
                 }
@@ -78,7 +78,7 @@ impl DutyCollector {
         let help = "When an OpenPGP key of deposits expires, as Unix time";
         let mut family =
             encoder.encode_descriptor("namingo_deposit_key_expiry_seconds", help, None, MetricType::Gauge)?;
-        for (tld, channel, _) in delivery::destinations(view).unwrap_or_default() {
+        for (tld, channel, _) in duties::destinations(view).unwrap_or_default() {
             let expiry =
                 operations::KeyExpiry::load(view, self.keys.for_repository(&repository.name), &tld, channel);
             for (key, at) in [("recipient", expiry.recipient), ("signing", expiry.signer)] {

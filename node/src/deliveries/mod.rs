@@ -16,7 +16,7 @@ use job::JobSpec;
 use operations::{ApiError, DepositServices, DestinationCredentials};
 use registry::{
     Actor, Command, DomainName, Outcome, Timestamp,
-    delivery::{
+    duties::{
         self, Channel, DeliveryId, DeliveryKind, DeliveryRecord, DeliveryState, DeliveryStep, Destination,
     },
 };
@@ -93,7 +93,7 @@ pub fn deposit_services(view: &View, rdap_url: Option<&str>) -> Result<DepositSe
 /// The deposits of the current period that are not delivered.
 fn open_deposits(view: &View) -> Result<Vec<DeliveryId>, StorageError> {
     let mut open = Vec::new();
-    for (tld, channel, destination) in delivery::destinations(view)? {
+    for (tld, channel, destination) in duties::destinations(view)? {
         let kind = match channel {
             Channel::Escrow => DeliveryKind::Deposit,
             Channel::Brda => DeliveryKind::Brda,
@@ -176,7 +176,7 @@ impl Jobs {
         channel: Channel,
     ) -> Result<Option<(Destination, DestinationCredentials)>, DeliveryError> {
         let view = self.cluster.store().view();
-        let Some(destination) = delivery::destination(&view, tld, channel)? else { return Ok(None) };
+        let Some(destination) = duties::destination(&view, tld, channel)? else { return Ok(None) };
         let repository = registry::tld::repository_settings::load(&view).map_err(JobError::from)?.name;
         let credentials = DestinationCredentials::load(
             &view,

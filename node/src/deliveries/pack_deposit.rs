@@ -12,7 +12,7 @@ use operations::DepositScope;
 use registry::{
     DomainName, Timestamp,
     crypto::seal::Keys,
-    delivery::{self, DeliveryId, DeliveryKind},
+    duties::{self, DeliveryId, DeliveryKind},
     engine::defect,
     tld::{self, DataModel, HostModel, Policy},
     types::country_codes::is_country,
@@ -69,7 +69,7 @@ impl DepositOrder {
             let _ = rustix::process::nice(NICENESS);
         }
 
-        self.view = delivery::settled(&self.view, self.watermark)?;
+        self.view = duties::settled(&self.view, self.watermark)?;
         let id = &self.id;
         let is_thin = self.id.kind == DeliveryKind::Brda;
         let tld = tld::by_name(&self.view, &id.tld)?.ok_or(DeliveryError::Changed)?;

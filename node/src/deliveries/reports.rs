@@ -5,7 +5,7 @@ use crate::jobs::Jobs;
 use ::delivery::icann_api::{IcannApi, Report, ReportKind};
 use job::JobProgress;
 use registry::{
-    delivery::{self, DeliveryId, DeliveryKind, DeliveryStep, Destination, Endpoint},
+    duties::{self, DeliveryId, DeliveryKind, DeliveryStep, Destination, Endpoint},
     tld,
 };
 use std::collections::BTreeSet;
@@ -30,7 +30,7 @@ impl Jobs {
     ) -> Result<(), DeliveryError> {
         let mut failed = BTreeSet::new();
         let mut result = Ok(());
-        let queued = delivery::queued_reports(&self.cluster.store().view())?;
+        let queued = duties::queued_reports(&self.cluster.store().view())?;
         for id in queued {
             if !failed.contains(&id.tld)
                 && let Err(cause) = self.send_report(client, &id).await

@@ -7,8 +7,8 @@ use job::{JobProgress, JobSpec};
 use operations::TmchListFile;
 use registry::{
     Command, DomainName, HOUR_MS, MINUTE_MS, Timestamp,
-    delivery::{self, Channel, DeliveryStep, Destination, Endpoint},
-    tmch::{ListStep, TmchList, TmchListLoad, is_needed, list_state, trust},
+    clearinghouse::{ListStep, TmchList, TmchListLoad, is_needed, list_state, trust},
+    duties::{self, Channel, DeliveryStep, Destination, Endpoint},
     view::state_time,
 };
 use std::time::Duration;
@@ -51,7 +51,7 @@ fn due_refresh(view: &View, list: TmchList) -> Result<Option<Refresh>, StorageEr
         trust(view)?.crl_url.into_iter().map(|url| Source::Public { url }).collect()
     } else {
         // The accounts of old launches may be closed.
-        let mut accounts = delivery::destinations(view)?;
+        let mut accounts = duties::destinations(view)?;
         accounts.retain(|(_, channel, _)| *channel == Channel::Tmdb);
         accounts.sort_by_key(|(.., account)| std::cmp::Reverse(account.since));
         accounts.into_iter().take(ACCOUNTS_MAX).map(|(tld, ..)| Source::Account { tld }).collect()

@@ -11,13 +11,13 @@ use registry::{
         sign_in::{self, UserInvite},
     },
     billing::ManualEntry,
-    delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureConfirm, DisclosureSubmit, DocumentKind,
         Requester,
     },
+    duties::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
     notices::{MaintenancePlan, MaintenanceSet, NoticeSend},
-    retention::RetentionSettings,
+    privacy::RetentionSettings,
     tld::{
         DraftKey, DraftSave,
         repository_settings::{self, RepositorySettings, SettingsSet},
@@ -120,12 +120,8 @@ async fn add_icann_account(seeder: &Seeder<'_>, own: &str) -> Result<(), JobErro
     let channel = Channel::IcannApi;
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
     let keys = seeder.keys().for_repository(&seeder.repository.name);
-    let credentials = registry::crypto::sealed_values::seal(
-        keys,
-        &delivery::credentials_key(&tld, channel),
-        random(),
-        json,
-    )?;
+    let credentials =
+        registry::crypto::sealed_values::seal(keys, &duties::credentials_key(&tld, channel), random(), json)?;
     let endpoint =
         Endpoint::Api(ApiEndpoint { url: format!("{own}stand-in-for-icann"), user: "town_ry".into() });
     let set = DestinationSet { tld, channel, endpoint, credentials };

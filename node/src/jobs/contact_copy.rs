@@ -4,7 +4,7 @@ use super::{JobError, Jobs};
 use crate::random::{random, random_u64};
 use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
-use registry::{Actor, Command, DomainName, Outcome, domain::copy_contacts_after_transfer};
+use registry::{Actor, Command, DomainName, Outcome, domain::transfer};
 use std::time::Duration;
 
 /// EPP sessions wait for the copies, so the pauses are short.
@@ -29,7 +29,7 @@ impl Jobs {
         let mut after = None;
         let mut result = Ok(());
         while self.cluster.is_leader() {
-            let names = copy_contacts_after_transfer::queued(&self.cluster.store().view(), after, BATCH)?;
+            let names = transfer::contact_copies::queued(&self.cluster.store().view(), after, BATCH)?;
             after = names.last().cloned();
             if after.is_none() {
                 break;
@@ -46,7 +46,7 @@ impl Jobs {
 
     async fn copy_for(&self, name: &DomainName) -> Result<(), JobError> {
         let fresh = |_: &str| (new_handle(), random());
-        let prepared = copy_contacts_after_transfer::prepare(
+        let prepared = transfer::contact_copies::prepare(
             &self.cluster.store().view(),
             self.key_ring.keys(),
             name.clone(),

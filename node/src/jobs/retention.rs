@@ -6,7 +6,7 @@ use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,
     audit::daily_usage_counts::day_of,
-    retention::{self, RetentionSettings, SweepCursor},
+    privacy::{self, RetentionSettings, SweepCursor},
     view,
 };
 use std::time::Duration;
@@ -46,7 +46,7 @@ impl Jobs {
 
             let store = self.cluster.store().clone();
             let (sweep, next) =
-                tokio::task::spawn_blocking(move || retention::next_sweep(&store.view(), at)).await??;
+                tokio::task::spawn_blocking(move || privacy::next_sweep(&store.view(), at)).await??;
             if !sweep.is_empty() {
                 match self.submit(Command::RetentionSweep(Box::new(sweep)), Actor::System).await? {
                     Outcome::Done(_) => {}

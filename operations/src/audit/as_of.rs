@@ -8,7 +8,7 @@ use registry::{
     Command, CommandField, Refusal,
     audit::history::{self, ObjectKind, PastState},
     contact,
-    retention::data_subject::SubjectAccess,
+    privacy::data_subject::SubjectAccess,
     view::pasted_name,
 };
 use schemars::JsonSchema;

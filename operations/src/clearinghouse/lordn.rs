@@ -5,11 +5,12 @@ use crate::{
 };
 use clap::{Args, ValueEnum};
 use registry::{
-    Command, CommandField, Refusal, registrar,
-    tmch::lordn::{
+    Command, CommandField, Refusal,
+    clearinghouse::lordn::{
         LineCorrection, LordnCorrect, LordnCreate, LordnFile, LordnKind, LordnProof, LordnQueue,
         LordnStateKind, QueuedLine,
     },
+    registrar,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

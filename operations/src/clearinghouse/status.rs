@@ -3,7 +3,7 @@
 use crate::{ApiError, Context, DateTime, Open, Query};
 use data_encoding::HEXLOWER;
 use registry::{
-    tmch::{TmchDuty, TmchDutyStatus, TmchList, duties, list_state, trust},
+    clearinghouse::{TmchDuty, TmchDutyStatus, TmchList, duties, list_state, trust},
     view::state_time,
 };
 use schemars::JsonSchema;

@@ -7,7 +7,7 @@ use data_encoding::BASE64;
 use openpgp::PublicKey;
 use registry::{
     Command,
-    tmch::{ListKey, TmchList, TmchTrustSet, load_commands, trust},
+    clearinghouse::{ListKey, TmchList, TmchTrustSet, load_commands, trust},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

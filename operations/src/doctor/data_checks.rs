@@ -8,7 +8,7 @@ use super::{
 };
 use registry::{
     HOUR_MS, Timestamp,
-    delivery::{self, Channel, DeliveryKind, DutyStatus},
+    duties::{self, Channel, DeliveryKind, DutyStatus},
     import::{self, Import, ImportStep},
     tld,
     view::state_time,
@@ -165,13 +165,13 @@ fn unverified(id: u64, reason: &str) -> DoctorFinding {
 }
 
 fn escrow(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
-    let duties = delivery::duties(view, state_time(view), 1)?;
+    let duties = duties::duties(view, state_time(view), 1)?;
     let mut found = Vec::new();
     for (name, tld) in tld::all(view)? {
         let deposits = || duties.iter().filter(|it| it.id.tld == name && it.id.kind == DeliveryKind::Deposit);
         let zone = name.as_str();
 
-        if delivery::destination(view, &name, Channel::Escrow)?.is_none() {
+        if duties::destination(view, &name, Channel::Escrow)?.is_none() {
             let status = if tld.policy.icann { FindingStatus::Failure } else { FindingStatus::Warning };
             let step = format!(
                 "Get an account from an escrow agent. Then run `namingo-admin duty set escrow {zone} --host HOST --user NAME \

@@ -2,7 +2,7 @@
 
 use super::{DoctorCheck::Tmch, DoctorFinding, FindingStatus};
 use registry::{
-    tmch::{TmchDuty, TmchDutyKind, TmchDutyStatus, duties},
+    clearinghouse::{TmchDuty, TmchDutyKind, TmchDutyStatus, duties},
     view::state_time,
 };
 use storage::{StorageError, View};

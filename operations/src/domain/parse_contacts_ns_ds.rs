@@ -8,7 +8,7 @@ use registry::{
     domain::{NameServers, SecDns},
     tld::{self, HostModel},
     types::{
-        ds_and_dnskey,
+        dnssec,
         pasted_record::{self, PastedRecord},
     },
     view,
@@ -174,11 +174,11 @@ pub(crate) fn parse_dnssec(domain: &str, ds: &[DsRecord], keys: &[String]) -> Re
     Ok(SecDns { keys: keys.into_iter().map(|key| key.data).collect(), ..parse_ds_records(ds)? })
 }
 
-fn parse_ds(ds: &DsRecord) -> Result<ds_and_dnskey::Ds, ApiError> {
+fn parse_ds(ds: &DsRecord) -> Result<dnssec::Ds, ApiError> {
     let digest = decode_hex(&ds.digest).ok_or_else(|| {
         ApiError::bad_request("ds_digest", format!("the digest of DS {} is not hexadecimal", ds.key_tag))
     })?;
-    Ok(ds_and_dnskey::Ds {
+    Ok(dnssec::Ds {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,
         digest_type: ds.digest_type,
@@ -188,7 +188,7 @@ fn parse_ds(ds: &DsRecord) -> Result<ds_and_dnskey::Ds, ApiError> {
 
 /// Parses hexadecimal digits, at most 64 bytes.
 pub(crate) fn decode_hex(digits: &str) -> Option<Vec<u8>> {
-    ds_and_dnskey::parse_hex(digits).filter(|bytes| bytes.len() <= 64)
+    dnssec::parse_hex(digits).filter(|bytes| bytes.len() <= 64)
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use registry::{
     idn,
     restriction::{self, CauseKind, StaffMeasure},
     tld,
-    types::{ds_and_dnskey, epp_status::Status},
+    types::{dnssec, epp_status::Status},
     view::ViewCache,
 };
 use schemars::JsonSchema;
@@ -162,7 +162,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     })
 }
 
-fn ds_view(ds: &ds_and_dnskey::Ds) -> DsRecord {
+fn ds_view(ds: &dnssec::Ds) -> DsRecord {
     DsRecord {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,

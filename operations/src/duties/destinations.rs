@@ -11,7 +11,7 @@ use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use registry::{
     Command, DomainName, HttpUrl, Refusal,
     crypto::{seal::RepositoryKeys, sealed_values},
-    delivery::{
+    duties::{
         self, ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
     },
 };
@@ -90,7 +90,7 @@ impl DestinationCredentials {
         tld: &DomainName,
         channel: Channel,
     ) -> Result<DestinationCredentials, ApiError> {
-        let key = delivery::credentials_key(tld, channel);
+        let key = duties::credentials_key(tld, channel);
         let Some(sealed) = sealed_values::get(view, &key)? else {
             return Ok(DestinationCredentials::default());
         };
@@ -112,7 +112,7 @@ impl Draft {
         let view = context.view().await?;
         let services = context.services();
         let (tld, _) = find_tld(&view, tld)?;
-        let endpoint = delivery::destination(&view, &tld, channel)?.map(|old| old.endpoint);
+        let endpoint = duties::destination(&view, &tld, channel)?.map(|old| old.endpoint);
         let credentials = DestinationCredentials::load(
             &view,
             services.keys.for_repository(&services.repository),
@@ -129,7 +129,7 @@ impl Draft {
             return Err(ApiError::bad_request("too_large", "the private keys are larger than 64 KiB"));
         }
         let services = context.services();
-        let key = delivery::credentials_key(&tld, channel);
+        let key = duties::credentials_key(&tld, channel);
         let sealed =
             sealed_values::seal(services.keys.for_repository(&services.repository), &key, random()?, &json);
         let set = DestinationSet { tld, channel, endpoint, credentials: sealed.map_err(|_| no_keys())? };

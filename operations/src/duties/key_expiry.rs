@@ -5,7 +5,7 @@ use openpgp::{KeyPurpose, PublicKey, SecretKey};
 use registry::{
     DomainName, Timestamp,
     crypto::seal::RepositoryKeys,
-    delivery::{self, Channel, Endpoint},
+    duties::{self, Channel, Endpoint},
 };
 use ring::digest::{SHA256, digest};
 use std::{
@@ -27,7 +27,7 @@ pub struct KeyExpiry {
 
 impl KeyExpiry {
     pub fn load(view: &View, keys: RepositoryKeys<'_>, tld: &DomainName, channel: Channel) -> KeyExpiry {
-        let destination = delivery::destination(view, tld, channel).ok().flatten();
+        let destination = duties::destination(view, tld, channel).ok().flatten();
         let Some(Endpoint::Sftp(sftp)) = destination.map(|it| it.endpoint) else {
             return KeyExpiry::default();
         };

@@ -9,7 +9,7 @@ use clap::{Args, ValueEnum};
 use data_encoding::HEXLOWER;
 use registry::{
     Command, DomainName, Timestamp,
-    delivery::{self, DeliveryId, DeliveryKind, DeliveryResend, Duty, DutyStatus},
+    duties::{self, DeliveryId, DeliveryKind, DeliveryResend, Duty, DutyStatus},
     types::time::Month,
 };
 use schemars::JsonSchema;
@@ -116,17 +116,17 @@ impl Query for ListDuties {
         let only = self.tld.as_deref().map(|tld| find_tld(&view, tld)).transpose()?.map(|(name, _)| name);
         let is_wanted = |tld: &DomainName| only.as_ref().is_none_or(|only| only == tld);
         let now = Timestamp(view.header().state_time);
-        let set = delivery::destinations(&view)?;
+        let set = duties::destinations(&view)?;
         let is_current = |id: &DeliveryId| {
             let own = set.iter().find(|(tld, channel, _)| *tld == id.tld && *channel == id.kind.channel());
             own.is_some_and(|(.., destination)| id.kind.period_at(destination, now) == id.period)
         };
-        let duties = delivery::duties(&view, now, self.days.unwrap_or(DEFAULT_DAYS))?.into_iter();
+        let duties = duties::duties(&view, now, self.days.unwrap_or(DEFAULT_DAYS))?.into_iter();
         let duties =
             duties.filter(|duty| is_wanted(&duty.id.tld)).map(|duty| to_view(is_current(&duty.id), duty));
         let duties = duties.collect();
         let missing =
-            delivery::missing_destinations(&view)?.into_iter().map(|(tld, channel)| (tld, channel, None));
+            duties::missing_destinations(&view)?.into_iter().map(|(tld, channel)| (tld, channel, None));
         let mut all: Vec<_> =
             set.into_iter().map(|(tld, channel, it)| (tld, channel, Some(it))).chain(missing).collect();
         all.retain(|(tld, ..)| is_wanted(tld));
@@ -149,12 +149,13 @@ impl Query for ListDuties {
         for (name, _) in registry::tld::all(&view)? {
             let is_inside = only.as_ref().is_some_and(|only| name.as_str().ends_with(&format!(".{only}")));
             if (is_wanted(&name) || is_inside)
-                && delivery::destination(&view, &name, delivery::Channel::Escrow)?.is_none()
+                && duties::destination(&view, &name, duties::Channel::Escrow)?.is_none()
             {
                 without_escrow.push(name.to_string());
             }
         }
-        let tmch = registry::tmch::duties(&view, now)?.into_iter().filter(|duty| is_wanted(&duty.tld));
+        let tmch =
+            registry::clearinghouse::duties(&view, now)?.into_iter().filter(|duty| is_wanted(&duty.tld));
         Ok(DutiesView { duties, destinations, without_escrow, tmch: tmch.map(TmchDutyView::from).collect() })
     }
 }
@@ -163,7 +164,7 @@ fn to_view(is_current: bool, duty: Duty) -> DutyView {
     let kind = duty.id.kind;
     let revision = duty.delivery.as_ref().map(|it| it.revision);
     let record = duty.delivery.unwrap_or_default();
-    let file = |file: delivery::DeliveredFile| DepositFileView {
+    let file = |file: duties::DeliveredFile| DepositFileView {
         name: file.name,
         bytes: file.bytes,
         sha256: HEXLOWER.encode(&file.sha256),
@@ -181,7 +182,7 @@ fn to_view(is_current: bool, duty: Duty) -> DutyView {
         late_watermark: duty.has_late_watermark,
         files: record.files.into_iter().map(file).collect(),
         warnings: record.warnings,
-        can_resend: record.receipt.is_some() && (is_current || kind.channel() == delivery::Channel::IcannApi),
+        can_resend: record.receipt.is_some() && (is_current || kind.channel() == duties::Channel::IcannApi),
         receipt: record.receipt.map(|it| DutyReceipt {
             at: DateTime(it.at),
             code: it.code,
@@ -218,11 +219,10 @@ impl Mutation for ResendDelivery {
         let now = Timestamp(view.header().state_time);
         let period = match self.period.as_deref() {
             Some(text) if kind.is_monthly() => Month::parse(text).map(Month::start),
-            Some(text) => crate::parse_time(text).map(delivery::midnight),
+            Some(text) => crate::parse_time(text).map(duties::midnight),
             None if kind.is_monthly() => Some(Month::of(Month::of(now).start().plus_ms(-1)).start()),
             None => Some(
-                delivery::destination(&view, &tld, kind.channel())?
-                    .map_or(now, |it| kind.period_at(&it, now)),
+                duties::destination(&view, &tld, kind.channel())?.map_or(now, |it| kind.period_at(&it, now)),
             ),
         };
         let example = kind.period_name(now);

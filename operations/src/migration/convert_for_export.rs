@@ -399,7 +399,7 @@ fn export_transfer(info: TransferInfo) -> TransferRecord {
     }
 }
 
-fn export_ds(ds: &registry::types::ds_and_dnskey::Ds) -> DsDataRecord {
+fn export_ds(ds: &registry::types::dnssec::Ds) -> DsDataRecord {
     DsDataRecord {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,
@@ -408,8 +408,8 @@ fn export_ds(ds: &registry::types::ds_and_dnskey::Ds) -> DsDataRecord {
     }
 }
 
-fn export_key(key: &registry::types::ds_and_dnskey::DnsKey) -> KeyDataRecord {
-    let registry::types::ds_and_dnskey::DnsKey { flags, protocol, algorithm, key } = key;
+fn export_key(key: &registry::types::dnssec::DnsKey) -> KeyDataRecord {
+    let registry::types::dnssec::DnsKey { flags, protocol, algorithm, key } = key;
     KeyDataRecord {
         flags: *flags,
         protocol: *protocol,

@@ -31,7 +31,7 @@ use registry::{
     },
     types::{
         authinfo::{NewAuthInfo, SALT_LEN},
-        ds_and_dnskey::{DnsKey, Ds},
+        dnssec::{DnsKey, Ds},
         epp_status::Status,
         transfer::TransferStatus,
     },
@@ -386,8 +386,8 @@ fn import_label(reserved: ReservedRecord) -> Result<ImportedLabel, ConvertError>
 }
 
 fn ds(ds: &escrow::DsDataRecord) -> Result<Ds, ConvertError> {
-    let digest = registry::types::ds_and_dnskey::parse_hex(&ds.digest)
-        .ok_or(ConvertError::Digest { key_tag: ds.key_tag })?;
+    let digest =
+        registry::types::dnssec::parse_hex(&ds.digest).ok_or(ConvertError::Digest { key_tag: ds.key_tag })?;
     Ok(Ds {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,

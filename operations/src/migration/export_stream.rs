@@ -7,7 +7,7 @@ use crate::{
 };
 use bytes::Bytes;
 use escrow::DepositHeader;
-use registry::{Command, Timestamp, auth::Permission, delivery, import};
+use registry::{Command, Timestamp, auth::Permission, duties, import};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::io;
@@ -73,7 +73,7 @@ impl Stream for ExportRegistry {
                 let at = Timestamp(state_time);
                 let mut deposit = None;
                 if let Some(services) = deposit_services {
-                    view = delivery::settled(&view, at)?;
+                    view = duties::settled(&view, at)?;
                     let scope =
                         if self.contacts { DepositScope::Full } else { DepositScope::WithoutContacts };
                     deposit =
@@ -105,7 +105,7 @@ impl Stream for ExportRegistry {
 
 /// The date and five random characters, such as `20270307K3F9Z`.
 fn unique_id(random: u64, at: Timestamp) -> String {
-    format!("{}{}", at.date().replace('-', ""), delivery::base36(random, 5))
+    format!("{}{}", at.date().replace('-', ""), duties::base36(random, 5))
 }
 
 /// The first line of an export.

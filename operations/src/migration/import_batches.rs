@@ -14,7 +14,7 @@ use registry::{
     Command, DomainName, Outcome, Reply, RuleError,
     engine::{feature::Feature, tables::TLD},
     import,
-    types::ds_and_dnskey::hex,
+    types::dnssec::hex,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -11,7 +11,7 @@ use registry::{
     host, idn,
     import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
-    types::{ds_and_dnskey::Ds, epp_status::Status, transfer::TransferStatus},
+    types::{dnssec::Ds, epp_status::Status, transfer::TransferStatus},
 };
 use storage::View;
 

@@ -10,7 +10,7 @@ use crate::{
     progress_stream::{RowCounter, stream_progress},
 };
 use clap::Args;
-use registry::{Command, EmailAddress, auth::Permission, retention::data_subject::SubjectAccess};
+use registry::{Command, EmailAddress, auth::Permission, privacy::data_subject::SubjectAccess};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

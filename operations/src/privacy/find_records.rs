@@ -23,11 +23,11 @@ use registry::{
         },
     },
     mail::registrant_message,
-    registrar,
-    retention::{
+    privacy::{
         InUse, RetentionSettings, contact_use,
         data_subject::{ERASE_MAX, SubjectErase, legal_hold},
     },
+    registrar,
     verification::{self, Claim},
     view,
 };

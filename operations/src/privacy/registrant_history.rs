@@ -7,7 +7,7 @@ use registry::{
     Command, CommandField, Timestamp,
     audit::history::field_text,
     contact,
-    retention::registrant_history::{RegistrantLookup, holdings},
+    privacy::registrant_history::{RegistrantLookup, holdings},
     view,
 };
 use schemars::JsonSchema;

@@ -1,12 +1,13 @@
 //! What the 90 days of claims for released names need, and a TLD lacks.
 
 use registry::{
-    Command, DomainName, Feature, Timestamp, launch,
-    tld::{self, Policy},
-    tmch::{
+    Command, DomainName, Feature, Timestamp,
+    clearinghouse::{
         TmchList, list_state,
         lordn::{LordnKind, LordnQueue},
     },
+    launch,
+    tld::{self, Policy},
 };
 use storage::{StorageError, View};
 

@@ -2,7 +2,7 @@
 
 use crate::{DateTime, Open};
 use registry::{
-    types::ds_and_dnskey::Ds,
+    types::dnssec::Ds,
     zone::{KeyRole, NextStep, NextStepKind, SigningStage, SigningStatus, ZoneKey},
 };
 use schemars::JsonSchema;

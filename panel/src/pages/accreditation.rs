@@ -12,7 +12,7 @@ use crate::{
 use operations::{AccreditRegistrar, CreateRegistrar, InviteUser, Secret};
 use registry::{
     auth::{Permission, Role},
-    types::ds_and_dnskey::hex,
+    types::dnssec::hex,
 };
 
 form! {

@@ -11,11 +11,11 @@ use crate::{
 use operations::TmchDutyView;
 use registry::{
     auth::Permission,
-    registrar,
-    tmch::{
+    clearinghouse::{
         self, TmchDutyStatus,
         lordn::{self, QueuedLine},
     },
+    registrar,
 };
 
 /// How many held lines the page of duties shows.
@@ -107,7 +107,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
         Ok(Task::new(domains::unicode(&queued.line.domain), kind.list, problem(ctx, &queued)))
     })?;
 
-    let all = tmch::duties(&ctx.view, ctx.state_time())?.into_iter();
+    let all = clearinghouse::duties(&ctx.view, ctx.state_time())?.into_iter();
     let all = all.filter(|duty| duty.is_at_risk && duty.status != TmchDutyStatus::Held);
     let kind = TaskKind { key: "tmch", icon: "clock", tab: "duties", list: "/duties" };
     inbox.add(kind, all.map(|duty| (duty.deadline.map_or(Due::Now, Due::At), duty)), |duty| {

@@ -17,7 +17,7 @@ use crate::{
 use operations::{DestinationView, DutyView, ListDuties, Query, ResendDelivery};
 use registry::{
     auth::Permission,
-    delivery::{self, DutyStatus},
+    duties::{self, DutyStatus},
 };
 
 const PATH: &str = "/duties";
@@ -245,7 +245,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     if !routes::can_open(ctx, PATH) || !ctx.has_permission(Permission::ClusterOperate) {
         return Ok(());
     }
-    let all = delivery::duties(&ctx.view, ctx.state_time(), 0)?.into_iter().filter(|duty| duty.is_at_risk);
+    let all = duties::duties(&ctx.view, ctx.state_time(), 0)?.into_iter().filter(|duty| duty.is_at_risk);
     // A monthly report that was never sent waits for finance.
     let all = all.filter(|duty| duty.delivery.is_some() || !duty.id.kind.is_monthly());
     let kind = TaskKind { key: "duty", icon: "clock", tab: "duties", list: "/duties" };
@@ -267,7 +267,7 @@ pub fn report_tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), P
         return Ok(());
     }
     let mut months = std::collections::BTreeSet::new();
-    for duty in delivery::duties(&ctx.view, ctx.state_time(), 0)? {
+    for duty in duties::duties(&ctx.view, ctx.state_time(), 0)? {
         let id = &duty.id;
         if id.kind.is_monthly()
             && duty.delivery.is_none()

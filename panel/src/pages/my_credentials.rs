@@ -187,7 +187,7 @@ fn find_passkey(ctx: &RequestContext, id: &str) -> Result<Option<sign_in::Passke
 }
 
 pub fn passkey_id(passkey: &sign_in::Passkey) -> String {
-    registry::types::ds_and_dnskey::hex(&registry::auth::token(&passkey.id)[..8])
+    registry::types::dnssec::hex(&registry::auth::token(&passkey.id)[..8])
 }
 
 pub async fn confirm_passkey_removal(ctx: RequestContext) -> PageResult {

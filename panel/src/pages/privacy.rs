@@ -15,7 +15,7 @@ use operations::{
     ApiError, DateTime, EraseDataSubject, HoldingView, Mutation, PersonalField, ShowDataSubject,
     ShowRegistrantHistory, SubjectRecord, UpdateSettings, Workflow,
 };
-use registry::{auth::Permission, retention::RetentionSettings};
+use registry::{auth::Permission, privacy::RetentionSettings};
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, PoisonError},

@@ -204,7 +204,7 @@ fn profile_card(ctx: &RequestContext, profile: &RegistrarProfile) -> Card {
 
 /// A certificate's fingerprint, and its beginning as pages show it.
 pub(super) fn certificate_option(certificate: &AcceptedCertificate) -> (String, String) {
-    let fingerprint = registry::types::ds_and_dnskey::hex(&certificate.fingerprint);
+    let fingerprint = registry::types::dnssec::hex(&certificate.fingerprint);
     let short = format!("{}…", fingerprint.get(..16).unwrap_or_default());
     (fingerprint, short)
 }

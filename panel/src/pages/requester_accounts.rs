@@ -14,7 +14,7 @@ use registry::{
     auth::Permission,
     disclosure::{self, RequesterAccount},
     tld::RequesterKind,
-    types::ds_and_dnskey::hex,
+    types::dnssec::hex,
 };
 
 const LIST_PATH: &str = "/requesters";

@@ -7,7 +7,7 @@ use crate::{
 use registry::{
     Actor, Command, DomainName,
     billing::LaunchPhase,
-    delivery::{
+    duties::{
         self, Channel, DeliveredFile, DeliveryId, DeliveryKind, DeliveryRecord, DeliveryStep, DestinationSet,
         Endpoint, SftpEndpoint,
     },
@@ -28,7 +28,7 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
         weekday: 7,
         ..SftpEndpoint::default()
     };
-    let key = delivery::credentials_key(&tld, Channel::Escrow);
+    let key = duties::credentials_key(&tld, Channel::Escrow);
     let credentials =
         registry::crypto::sealed_values::seal(harness.keys.for_repository("main"), &key, [1; 12], b"{}")
             .unwrap();
@@ -39,7 +39,7 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
         credentials,
     };
     harness.run_ok(&Actor::System, Command::DestinationSet(Box::new(set)));
-    let id = DeliveryId { tld, kind: DeliveryKind::Deposit, period: delivery::midnight(harness.now()) };
+    let id = DeliveryId { tld, kind: DeliveryKind::Deposit, period: duties::midnight(harness.now()) };
     let record = |attempt, step| {
         harness.run_ok(
             &Actor::System,
@@ -75,11 +75,11 @@ async fn monthly_reports_wait_for_finance_once_the_month_is_over() {
     let harness = Harness::new();
     let tld = DomainName::parse("example").unwrap();
     let channel = Channel::IcannApi;
-    let key = delivery::credentials_key(&tld, channel);
+    let key = duties::credentials_key(&tld, channel);
     let credentials =
         registry::crypto::sealed_values::seal(harness.keys.for_repository("main"), &key, [1; 12], b"{}")
             .unwrap();
-    let endpoint = Endpoint::Api(delivery::ApiEndpoint {
+    let endpoint = Endpoint::Api(duties::ApiEndpoint {
         url: "https://icann.example/api".into(),
         user: "example_ry".into(),
     });

@@ -7,14 +7,14 @@ use crate::{
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     Actor, Command, DomainName,
-    crypto::sealed_values,
-    delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
-    launch::{self, ApplicationStatus, ClaimsNotice},
-    registrar::RegistrarUpdate,
-    tmch::{
+    clearinghouse::{
         self, ListContent, ListEntry, TmchList,
         lordn::{LordnCreate, LordnKind, LordnQueue, LordnRecord, LordnStep},
     },
+    crypto::sealed_values,
+    duties::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
+    launch::{self, ApplicationStatus, ClaimsNotice},
+    registrar::RegistrarUpdate,
 };
 
 const STAFF: &str = "administrator";
@@ -171,7 +171,7 @@ async fn a_listed_label_needs_its_notice_and_a_sunrise_needs_epp() {
     let dnl = ListContent { list: TmchList::Dnl, created: now, next_update: None, entries };
     let accredit =
         RegistrarUpdate { handle: "alpha".into(), iana_id: Some(Some(9001)), ..RegistrarUpdate::default() };
-    let mut commands = tmch::load_commands(&harness.view(), &dnl).unwrap();
+    let mut commands = clearinghouse::load_commands(&harness.view(), &dnl).unwrap();
     commands.push(Command::RegistrarUpdate(Box::new(accredit)));
     for command in commands {
         harness.operate(command);
@@ -213,7 +213,7 @@ async fn a_listed_label_needs_its_notice_and_a_sunrise_needs_epp() {
 fn reject_line(harness: &Harness, code: u16) {
     let tld = DomainName::parse("shop").unwrap();
     let channel = Channel::Tmdb;
-    let key = delivery::credentials_key(&tld, channel);
+    let key = duties::credentials_key(&tld, channel);
     let credentials = sealed_values::seal(harness.keys.for_repository("main"), &key, [1; 12], b"{}").unwrap();
     let endpoint = Endpoint::Api(ApiEndpoint { url: "https://tmdb.example".into(), user: "shop".into() });
     let account = DestinationSet { tld: tld.clone(), channel, endpoint, credentials };

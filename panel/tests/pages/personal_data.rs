@@ -4,7 +4,7 @@ use crate::{
     bulk_drafts_and_exports::confirm,
     harness::{Harness, TestResponse},
 };
-use registry::{contact, retention::RetentionSettings};
+use registry::{contact, privacy::RetentionSettings};
 
 async fn approve(harness: &Harness, user_name: &str, sent: &TestResponse) {
     assert!(sent.location.starts_with("/approvals/"), "{}", sent.text);

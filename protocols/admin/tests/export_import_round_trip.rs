@@ -14,7 +14,7 @@ use registry::{
     tld::{ReservationType, ReserveLabel},
     types::{
         authinfo::{AuthProof, NewAuthInfo},
-        ds_and_dnskey::Ds,
+        dnssec::Ds,
     },
 };
 use serde_json::json;

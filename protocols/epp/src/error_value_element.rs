@@ -80,7 +80,7 @@ impl CommandSubject {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use registry::{CommandField, types::ds_and_dnskey::DsError};
+    use registry::{CommandField, types::dnssec::DsError};
 
     #[test]
     fn error_value_is_the_refused_element() {

@@ -2,7 +2,7 @@
 
 use crate::{response::Response, session::Session};
 use command_log::{CommandRecord, FRAME_MAX, login_client, mask_frame, mask_response};
-use registry::{Backend, Freshness, registrar, types::ds_and_dnskey::hex};
+use registry::{Backend, Freshness, registrar, types::dnssec::hex};
 use std::time::Instant;
 
 /// A command and its response.

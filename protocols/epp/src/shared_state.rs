@@ -7,7 +7,7 @@ use net::{FairScheduler, Metrics};
 use registry::{
     SvTridGenerator,
     crypto::seal::{Keys, SealError},
-    engine::backend_trait::Clock,
+    engine::backend::Clock,
     types::authinfo::NewAuthInfo,
     view::ViewCache,
 };

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use futures_util::{FutureExt, future::BoxFuture};
-use registry::{Backend, DomainName, Freshness, Unavailable, domain::copy_contacts_after_transfer};
+use registry::{Backend, DomainName, Freshness, Unavailable, domain::transfer};
 use storage::View;
 use tokio::time::{sleep, timeout};
 
@@ -17,7 +17,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Whether the domain waits for copies. A malformed name or a storage error is left to the command itself.
 pub fn are_pending(view: &View, name: &str) -> bool {
     DomainName::parse(name)
-        .is_ok_and(|name| copy_contacts_after_transfer::is_pending(view, &name).unwrap_or(false))
+        .is_ok_and(|name| transfer::contact_copies::is_pending(view, &name).unwrap_or(false))
 }
 
 /// Waits until the leader has committed the copies, if the domain gets any.

@@ -12,7 +12,7 @@ use openraft::type_config::TypeConfigExt;
 use raft::{
     ClockTolerance, Cluster, DiskWorkMode, NodeRelease, RaftConfig, StartError, TimingProfile, WriteLimits,
 };
-use registry::engine::{backend_trait::Clock, tables};
+use registry::engine::{backend::Clock, tables};
 use std::{sync::Arc, time::Duration};
 use storage::{
     Disk, FlushOutcome, Log, LogOptions, MonotonicClock, Read, SimDisk, StorageError, Store, StoreOptions,

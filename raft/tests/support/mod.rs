@@ -17,7 +17,7 @@ use raft::{
 use registry::{
     Actor, Backend, Command, Outcome, Reply, SvTrid, SvTridGenerator, Timestamp,
     cluster::node::{NodeAllocate, NodeRemove, NodeRole},
-    engine::{backend_trait::Clock, tables},
+    engine::{backend::Clock, tables},
     tld::repository_settings::RepositoryCreate,
 };
 use serde::{Deserialize, Serialize};

@@ -9,12 +9,12 @@ use crate::{
         outcome::Reply,
         record_with_history::RecordChange,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{DOMAIN, JOURNAL, USAGE, USAGE_CURSOR, VERIFY_COUNT},
     },
     tld,
     types::{domain_name::DomainName, time::Timestamp},
-    verification::{yearly_statistics, yearly_statistics::CountKey},
+    verification::yearly_statistics::{self, CountKey},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

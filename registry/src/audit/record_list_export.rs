@@ -3,7 +3,7 @@
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

@@ -10,7 +10,7 @@ use crate::{
         outcome::Reply,
         record_with_history::record,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::ROLE,
     },
 };

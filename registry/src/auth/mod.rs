@@ -8,19 +8,23 @@
 
 pub mod api_token;
 pub mod approval;
+mod credentials;
 mod custom_roles;
 mod panel_session;
-mod password_and_totp_login;
-mod permissions_and_builtin_roles;
+mod permission;
 mod required_permissions;
 pub mod sign_in;
 mod user_add;
 mod user_remove;
-mod user_set_password_and_totp;
+mod user_secrets;
 mod user_update;
 
 pub(crate) use approval::when_required::has_colleague_with;
 pub use approval::when_required::{has_approver, requires_approval};
+pub use credentials::{
+    TOTP_SECRET_LEN, TotpSecret, reseal, seal_password, seal_totp_secret, validate_password, verify_password,
+    verify_totp,
+};
 pub(crate) use custom_roles::add_bounces_role;
 pub use custom_roles::{
     ROLES_MAX, RoleChange, RoleSet, RoleSetPrevious, changed_role, known_permissions, permissions,
@@ -31,16 +35,12 @@ pub use panel_session::{
     PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
     SessionTouch, last_code, session, sessions, token,
 };
-pub use password_and_totp_login::{
-    TOTP_SECRET_LEN, TotpSecret, reseal, seal_password, seal_totp_secret, validate_password, verify_password,
-    verify_totp,
-};
-pub use permissions_and_builtin_roles::{Permission, Role, Tenant};
+pub use permission::{Permission, Role, Tenant};
 pub(crate) use required_permissions::ensure_permitted;
 pub use required_permissions::required_permission;
 pub use user_add::UserAdd;
 pub use user_remove::UserRemove;
-pub use user_set_password_and_totp::UserSecrets;
+pub use user_secrets::UserSecrets;
 pub use user_update::UserUpdate;
 
 use crate::{
@@ -51,7 +51,7 @@ use crate::{
         actor::{Actor, Staff},
         record_with_history::record,
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{USER, USER_BY_TENANT, USER_CREDENTIAL},
     },
     registrar::{AcceptedCertificate, CredentialKind, notify_of_staff_change},

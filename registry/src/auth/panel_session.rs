@@ -7,7 +7,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{SESSION, SESSION_BY_USER, SESSION_END, USER_LAST_TOTP},
     },
     types::time::Timestamp,

@@ -11,11 +11,10 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{USER, USER_BY_TENANT},
     },
-    registrar,
-    registrar::AcceptedCertificate,
+    registrar::{self, AcceptedCertificate},
     types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};

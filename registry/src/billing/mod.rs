@@ -1,6 +1,6 @@
 //! Billing: what services cost, the ledger in which every charge, refund and payment is posted, and invoices.
 //!
-//! Rules charge and refund through [`crate::engine::rule_and_context::RuleContext`]. The pending charges are posted once the rule has found no other
+//! Rules charge and refund through [`crate::engine::rule::RuleContext`]. The pending charges are posted once the rule has found no other
 //! reason to refuse. [`Order::quote`] finds prices, both for commands and for checks. An [`LedgerEntry`] is one movement in
 //! the ledger.
 //!
@@ -61,12 +61,8 @@ pub use crate::billing::{
         allocation_token::{
             AllocationToken, TokenCreate, TokenHash, TokenRemove, TokenTerms, TokenUse, has_tokens,
         },
-        fee_limit_and_token::{CommandWithTerms, FeeLimit, Purchase, PurchaseTerms},
         price_list::{
             Buyer, Price, PricePart, PriceRow, PriceScope, PricedCommand, PricingContext, STANDARD,
-        },
-        promotions_and_launch_phases::{
-            Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, PromotionStatus, SUNRISE, phase_at,
         },
         quote::{Order, PricedBy, Quote, account_in},
     },
@@ -81,8 +77,12 @@ pub(crate) use crate::billing::{
     },
     pricing::{
         allocation_token::{exceeds_approval_threshold as token_exceeds_approval_threshold, redeem_token},
-        fee_limit_and_token::waived_fees,
         quote::{buyer, renewal_obstacle},
     },
 };
 pub use money::{Currency, Decimal, Money};
+pub(crate) use pricing::purchase_terms::waived_fees;
+pub use pricing::{
+    promotion::{Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, PromotionStatus, SUNRISE, phase_at},
+    purchase_terms::{CommandWithTerms, FeeLimit, Purchase, PurchaseTerms},
+};

@@ -4,7 +4,7 @@ use super::{BulkJob, by_number};
 use crate::{
     CommandField, Refusal, Reply, RuleError,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{BULK_JOB, BULK_RUNNING},
     },
 };

@@ -21,8 +21,8 @@ use crate::{
         tables::{CONTACT, HOST},
     },
     host::{self, Host, HostAddRem, HostCreate, HostUpdate},
+    privacy::former_data::{self, VersionKey},
     registrar,
-    retention::former_data::{self, VersionKey},
     tld::{self, DnssecInterface, HostModel, repository_settings},
     types::{
         authinfo::{AuthProof, NewAuthInfo},

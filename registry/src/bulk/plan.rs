@@ -10,7 +10,7 @@ use crate::{
     contact::ContactRole,
     domain::{DomainPrevious, DomainUpdate},
     engine::journal::JournalKey,
-    retention::former_data::VersionKey,
+    privacy::former_data::VersionKey,
     types::epp_status::Status,
 };
 use ring::digest::{SHA256, digest};

@@ -5,7 +5,7 @@ use crate::{
     DomainName, Feature, Refusal, RegistrarId, Reply, RuleError,
     audit::selection::ChangeSelection,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{BULK_JOB, BULK_RUNNING},
     },
 };

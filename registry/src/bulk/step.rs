@@ -9,11 +9,11 @@ use crate::{
         conditional::current_row,
         event::Event,
         journal::{JournalKey, JournalSubject, JournalWriter},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler::{self, OverdueResult},
         tables::{BULK_JOB, BULK_RESULT, BULK_RUNNING, FORMER_CONTACT},
     },
-    retention::former_data::VersionKey,
+    privacy::former_data::VersionKey,
     types::transfer::TransferOp,
 };
 use serde::{Deserialize, Serialize};

@@ -3,10 +3,10 @@
 
 use super::{CaseAction, CaseStep, DomainCase, by_number, measures};
 use crate::{
-    ContactId, DomainName, RegistrarId, contact,
-    contact::ValueHash,
+    ContactId, DomainName, RegistrarId,
+    contact::{self, ValueHash},
     domain,
-    engine::{refusal::RuleError, rule_and_context::RuleContext},
+    engine::{refusal::RuleError, rule::RuleContext},
     mail::{self, MailNotice, MailNoticeKind, MailRecipient},
 };
 use serde::{Deserialize, Serialize};

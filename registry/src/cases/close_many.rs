@@ -4,7 +4,7 @@ use super::{CaseAction, CaseAudience, CaseOutcome, DomainCaseAct, load_all};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -8,7 +8,7 @@ use crate::{
     engine::{
         event::{Event, StaffAlert},
         refusal::RuleError,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::{ScheduledTask, TaskKind},
     },
 };

@@ -11,7 +11,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::FEED_LISTED,
     },
 };

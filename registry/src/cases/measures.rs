@@ -2,18 +2,17 @@
 
 use super::{CaseDomain, CaseState, CaseStep, Category, DomainCase, invalid, notices};
 use crate::{
-    DomainName, Feature, HOUR_MS, RegistrarId, auth,
-    auth::Permission,
-    domain,
-    domain::{Domain, DomainMove},
+    DomainName, Feature, HOUR_MS, RegistrarId,
+    auth::{self, Permission},
+    domain::{self, Domain, DomainMove},
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
-    registrar, registry_lock, restriction,
-    restriction::{Cause, Origin, Restriction},
+    registrar, registry_lock,
+    restriction::{self, Cause, Origin, Restriction},
     tld,
-    types::{ds_and_dnskey::Ds, epp_status::Status},
+    types::{dnssec::Ds, epp_status::Status},
     zone,
 };
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use super::{CaseOutcome, CaseState, CaseStep, DomainCase, load, load_all, measur
 use crate::engine::{
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

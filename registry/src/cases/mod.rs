@@ -35,9 +35,8 @@ use crate::{
     Actor, DomainId, DomainName, RegistrarId, Timestamp,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::TaskTarget,
+        rule::RuleContext,
+        scheduler::{self, TaskTarget},
         tables::{DOMAIN_CASE, DOMAIN_CASE_NAME, DOMAIN_CASE_QUEUE, DOMAIN_CASE_REGISTRAR},
     },
 };

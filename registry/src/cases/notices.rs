@@ -4,9 +4,8 @@ use super::{CaseOutcome, Category, DomainCase, MeasureKind};
 use crate::{
     DomainName, RegistrarId, Timestamp,
     domain::{Domain, DomainState},
-    engine::{refusal::RuleError, rule_and_context::RuleContext},
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    engine::{refusal::RuleError, rule::RuleContext},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     poll::message::PollMessage,
     tld,
 };

@@ -13,10 +13,9 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     types::unsafe_chars::is_unprintable,
 };
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,7 @@
 //! A restore of a domain that a case has deleted. It must not undo that measure unnoticed.
 
 use super::{CaseStep, MeasureKind, by_number, load, of_domain, write};
-use crate::{
-    DomainId, DomainName, Refusal, RuleError, domain::Domain, engine::rule_and_context::RuleContext,
-};
+use crate::{DomainId, DomainName, Refusal, RuleError, domain::Domain, engine::rule::RuleContext};
 use storage::{Read, StorageError};
 
 /// The newest case whose deletion of this registration is in force.

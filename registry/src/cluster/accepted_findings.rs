@@ -5,7 +5,7 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::ACCEPTED_FINDING,
     },
     types::time::Timestamp,

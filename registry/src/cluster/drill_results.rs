@@ -5,7 +5,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::DRILL,
     },
     types::time::Timestamp,

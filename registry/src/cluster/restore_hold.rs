@@ -7,10 +7,10 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::REPOSITORY,
     },
-    tld::{repository_settings, repository_settings::Repository},
+    tld::repository_settings::{self, Repository},
     types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};

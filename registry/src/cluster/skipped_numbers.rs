@@ -7,7 +7,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{INVOICE, NOTICE, SKIPPED_NUMBERS},
     },
 };

@@ -8,7 +8,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     tld::repository_settings,
     types::time::Timestamp,

@@ -1,10 +1,10 @@
-//! Copies a contact for the registrar that gained a domain. [`crate::domain::copy_contacts_after_transfer`] decides when.
+//! Copies a contact for the registrar that gained a domain. [`crate::domain::transfer::contact_copies`] decides when.
 
 use super::{Contact, PreparedContact, availability, ensure_current, load_linked, open, write};
 use crate::{
     ContactId, RegistrarId,
     crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
-    engine::{refusal::RuleError, rule_and_context::RuleContext},
+    engine::{refusal::RuleError, rule::RuleContext},
     tld::repository_settings::Repository,
     types::epp_status::Statuses,
     verification::Claims,

@@ -4,7 +4,7 @@ use super::Contact;
 use crate::{
     ContactId, Feature,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{CONTACT, CONTACT_ROID},
     },
     types::roid,

@@ -6,7 +6,7 @@ use crate::engine::{
     actor::Actor,
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

@@ -4,12 +4,12 @@
 use super::{Contact, by_handle, find, find_effective, write};
 use crate::{
     ContactId, Feature, RegistrarId,
-    audit::{history, history::ObjectKind},
+    audit::history::{self, ObjectKind},
     engine::{
         actor::Actor,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler::{ScheduledTask, TaskKind},
         tables::CONTACT_TRANSFER,
     },
@@ -17,8 +17,7 @@ use crate::{
     types::{
         authinfo::{AuthInfo, AuthProof},
         time::{DAY_MS, Timestamp},
-        transfer,
-        transfer::{Transfer, TransferInfo, TransferOp, TransferStatus},
+        transfer::{self, Transfer, TransferInfo, TransferOp, TransferStatus},
     },
 };
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use super::{
     ClaimHashes, Contact, ContactData, IdentityCheck, PendingEmailChange, PreparedContact, find,
-    identity_number, load_sponsored, notify_operation, open, seal_and_hash, write,
+    identity_number, load_sponsored, notify_operation, open, prepare, write,
 };
 use crate::{
     ContactId, HOUR_MS,
@@ -12,18 +12,18 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::DOMAIN_CONTACT,
     },
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     poll::message::{OperatorAction, TransferEndCause},
     restriction::{StaffMeasure, StatusUpdate},
-    tld,
-    tld::{repository_settings, repository_settings::Repository},
+    tld::{
+        self,
+        repository_settings::{self, Repository},
+    },
     types::{authinfo::NewAuthInfo, epp_status::Status, time::Timestamp, transfer::TransferStatus},
-    verification,
-    verification::{Claim, Claims, Evidence, RecheckReason},
+    verification::{self, Claim, Claims, Evidence, RecheckReason},
 };
 use serde::{Deserialize, Serialize};
 
@@ -127,7 +127,7 @@ impl UpdatedContactData {
         let kept = is_kept.then(|| prepare(&ContactData { email: old.email.clone(), ..new.clone() }));
 
         let is_false = |old: &&super::RefutedValue| {
-            seal_and_hash::hash_claim(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
+            prepare::hash_claim(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
         };
         let refuted = contact.refuted.iter().filter(is_false).map(|old| old.claim).collect();
         let kept = kept.transpose()?.map(Box::new);
@@ -341,7 +341,7 @@ impl ContactUpdate {
                     contact_email(to, id, new, MailNoticeKind::NewAddress, until),
                 )?;
             }
-            let to = crate::retention::former_data::former_address(ctx, id, old)?;
+            let to = crate::privacy::former_data::former_address(ctx, id, old)?;
             mail::send_or_queue(
                 ctx,
                 old.hashes.mail_hashes(),

@@ -8,7 +8,7 @@ use super::{
     sealed_values,
     sealed_values::SealedKey,
 };
-use crate::engine::{refusal::RuleError, rule_and_context::RuleContext};
+use crate::engine::{refusal::RuleError, rule::RuleContext};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use storage::{Read, StorageError, codec};
 

@@ -1,7 +1,7 @@
 //! Sealed values that belong to a row of another table. Key rotation seals them again without knowing what they are.
 
 use super::seal::{NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed};
-use crate::engine::{rule_and_context::RuleContext, tables::SEALED_VALUE};
+use crate::engine::{rule::RuleContext, tables::SEALED_VALUE};
 use storage::{Read, StorageError};
 
 /// What kind of value it is, such as `bank_transaction`, and whose.

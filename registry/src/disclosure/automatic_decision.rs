@@ -5,16 +5,15 @@ use super::{
     DisclosedData, DisclosureDecision, DisclosureRequest, DisclosureState, ObjectionPeriod, send_email,
 };
 use crate::{
-    ContactId, DisclosureId, HOUR_MS, contact,
-    contact::{Contact, PublicContact},
+    ContactId, DisclosureId, HOUR_MS,
+    contact::{self, Contact, PublicContact},
     domain,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     mail::MailNoticeKind,
-    tld,
-    tld::{LegalBasis, NameLocation, NotifyWhen, Policy, RequesterKind, repository_settings},
+    tld::{self, LegalBasis, NameLocation, NotifyWhen, Policy, RequesterKind, repository_settings},
     types::domain_name::DomainName,
     verification::{Claim, Claims, RegistrantKind},
 };

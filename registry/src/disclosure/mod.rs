@@ -9,9 +9,9 @@ mod account_request;
 mod automatic_decision;
 mod collect_disclosed_data;
 mod record_data_access;
-mod registrant_log_and_objection;
-mod reminders_and_retention;
+mod registrant;
 mod requester_account;
+mod scheduled_tasks;
 mod sealed_documents;
 mod staff_decision;
 mod submit_request;
@@ -21,11 +21,11 @@ pub use account_request::{AccountRequest, authenticate};
 pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 pub use collect_disclosed_data::DisclosureCollect;
 pub use record_data_access::DisclosureReveal;
-pub use registrant_log_and_objection::{DisclosureObjection, list_disclosed, list_objectable};
-pub(crate) use reminders_and_retention::run_task;
+pub use registrant::{DisclosureObjection, list_disclosed, list_objectable};
 pub use requester_account::{
     RequesterAccount, RequesterClose, RequesterOpen, RequesterToken, find_account, list_accounts,
 };
+pub(crate) use scheduled_tasks::run_task;
 pub use sealed_documents::{
     CollectionCode, DisclosedData, DisclosedFields, DisclosureApplication, DisclosureDocuments, DocumentKind,
     REASON_MAX, address_hash, by_link, extract, link, open, open_account, reseal, reseal_account, seal,
@@ -39,13 +39,11 @@ use crate::{
     ContactId, DisclosureId, HOUR_MS,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::{ScheduledTask, TaskTarget},
+        rule::RuleContext,
+        scheduler::{self, ScheduledTask, TaskTarget},
         tables::{CONTACT, DISCLOSURE, DISCLOSURE_BY_REGISTRANT, DISCLOSURE_BY_REQUESTER, DISCLOSURE_OPEN},
     },
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     tld::{LegalBasis, RequesterKind},
     types::{domain_name::DomainName, time::Timestamp},
     verification::Claims,

@@ -7,7 +7,7 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::REQUESTER,
     },
     tld::RequesterKind,

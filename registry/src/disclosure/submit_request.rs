@@ -13,7 +13,7 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::DISCLOSURE_BY_REQUESTER,
     },
     mail::MailNoticeKind,

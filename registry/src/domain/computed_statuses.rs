@@ -3,12 +3,12 @@
 use super::{Domain, DomainStage, HostAttribute, lifecycle::days};
 use crate::{
     HostId,
-    engine::{refusal::RuleError, rule_and_context::RuleContext},
+    engine::{refusal::RuleError, rule::RuleContext},
     host,
     poll::message::{OperatorAction, PollMessage},
     registrar,
     tld::{Policy, Tld},
-    types::{domain_name::DomainName, ds_and_dnskey::Ds, epp_status::Status, roid, time::Timestamp},
+    types::{dnssec::Ds, domain_name::DomainName, epp_status::Status, roid, time::Timestamp},
     verification,
 };
 use serde::{Deserialize, Serialize};

@@ -3,11 +3,11 @@
 
 use super::Domain;
 use crate::{
-    ContactId, RegistrarId, contact,
-    contact::ContactRole,
+    ContactId, RegistrarId,
+    contact::{self, ContactRole},
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     tld::{CONTACTS_MAX, Policy},
 };

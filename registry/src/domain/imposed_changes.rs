@@ -9,16 +9,14 @@ use super::{
 use crate::{
     engine::{
         refusal::{CommandField, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
-    host,
-    host::HostCreate,
+    host::{self, HostCreate},
     poll::message::{OperatorAction, TransferEndCause},
     registrar,
     restriction::NameServerSet,
-    tld,
-    tld::{DnssecInterface, HostModel},
-    types::{domain_name::DomainName, ds_and_dnskey::Ds, epp_status::Status},
+    tld::{self, DnssecInterface, HostModel},
+    types::{dnssec::Ds, domain_name::DomainName, epp_status::Status},
     verification,
 };
 

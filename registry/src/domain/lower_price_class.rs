@@ -8,11 +8,10 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     poll::message::PollMessage,
-    tld,
-    tld::Policy,
+    tld::{self, Policy},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

@@ -8,7 +8,7 @@ use crate::{
     billing::{BillableItem, Quote},
     engine::{
         event::BillableService,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::PENDING_CREATE,
     },
     poll::message::PollMessage,

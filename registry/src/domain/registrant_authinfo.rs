@@ -8,7 +8,7 @@ use crate::{
     engine::{
         journal::{JournalKey, JournalRow},
         record_with_history::{RecordChange, RecordWithHistory},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{CONTACT, JOURNAL},
     },
     poll::message::PollMessage,

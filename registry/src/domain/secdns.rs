@@ -8,13 +8,13 @@ use super::{
 use crate::{
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     poll::message::PollMessage,
     tld::{self, DS_MAX, DnssecInterface},
     types::{
+        dnssec::{DnsKey, Ds, DsError},
         domain_name::DomainName,
-        ds_and_dnskey::{DnsKey, Ds, DsError},
     },
 };
 use serde::{Deserialize, Serialize};

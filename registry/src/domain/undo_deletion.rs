@@ -8,7 +8,7 @@ use crate::{
         event::Event,
         journal::JournalKey,
         record_with_history::{RecordChange, RecordWithHistory},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::JOURNAL,
     },
     tld::Tld,

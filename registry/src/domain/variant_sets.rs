@@ -10,7 +10,7 @@ use super::{
 use crate::{
     DomainName, Refusal, RuleError,
     audit::history::ObjectKind,
-    engine::rule_and_context::RuleContext,
+    engine::rule::RuleContext,
     idn,
     poll::message::{OperatorAction, PollMessage, TransferEndCause},
     tld::{Tld, VariantPolicy},

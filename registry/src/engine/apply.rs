@@ -7,18 +7,16 @@
 //! Every other storage error may be this node's alone, and stops it. So does a panic inside a storage call.
 
 use crate::{
-    Actor, Command, Feature, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp, auth,
-    auth::approval,
+    Actor, Command, Feature, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp,
+    auth::{self, approval},
     billing,
     crypto::keys,
     engine::{
         defect::{self, DefectCause},
         event::Event,
-        journal,
-        journal::{JournalSubject, JournalWriter},
-        rule_and_context::{Rule, RuleContext},
-        scheduler,
-        scheduler::{OverdueResult, TaskKind, TaskTarget},
+        journal::{self, JournalSubject, JournalWriter},
+        rule::{Rule, RuleContext},
+        scheduler::{self, OverdueResult, TaskKind, TaskTarget},
     },
     registrar, tld,
 };

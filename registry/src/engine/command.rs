@@ -9,6 +9,10 @@ use crate::{
             ApprovalGrant, ApprovalReject, ApprovalRequest, ApprovalSettingsSet,
             declarations::{self, ApprovalNeed, ApprovalQuery},
         },
+        sign_in::{
+            CredentialsUpdate, PasswordResetRequest, RegistrarAccredit, RegistrarOnboard,
+            SessionAuthenticate, UserEmailSet, UserInvite, UserLinkUse,
+        },
     },
     billing::{
         self, AccountSet, CommandWithTerms, ManualEntry, ManualEntryBatch, MonthClose, RecordPayment,
@@ -18,8 +22,8 @@ use crate::{
         DomainCaseAct, DomainCaseOpen, DomainCasesClose, DomainCasesMerge, FeedReport,
         attachments::{AttachmentAppend, AttachmentBegin, AttachmentErase},
     },
-    cluster::accepted_findings::FindingAccept,
     cluster::{
+        accepted_findings::FindingAccept,
         drill_results::DrillRecord,
         lost_changes::{Loss, LostKind},
         node::{NodeAllocate, NodeCertify, NodeRemove},
@@ -28,19 +32,19 @@ use crate::{
     },
     contact::{ContactCreate, ContactDelete, ContactReveal, ContactSearch, ContactTransfer, ContactUpdate},
     crypto::keys::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetire, KeyRetired, Reseal},
-    delivery::{DeliveryRecord, DeliveryResend, DestinationRemove, DestinationSet},
     disclosure::{
         DisclosureApprove, DisclosureCollect, DisclosureConfirm, DisclosureObjection, DisclosurePropose,
         DisclosureReveal, DisclosureSubmit, RequesterClose, RequesterOpen, RequesterToken,
     },
     domain::{
         DomainCreate, DomainDecide, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainSetClass,
-        DomainTransfer, DomainUpdate, copy_contacts_after_transfer::ContactsCopy,
+        DomainTransfer, DomainUpdate, transfer::contact_copies::ContactsCopy,
     },
+    duties::{DeliveryRecord, DeliveryResend, DestinationRemove, DestinationSet},
     engine::{
         feature_level::{FIRST, LevelRaise},
         locks::{Lock, Locks},
-        rule_and_context::Rule,
+        rule::Rule,
     },
     host::{HostCreate, HostDelete, HostUpdate},
     idn::IdnTableAdd,
@@ -50,6 +54,11 @@ use crate::{
         registrant_message::RegistrantMessage,
     },
     poll::queue::PollAck,
+    privacy::{
+        RetentionSweep,
+        data_subject::{SubjectAccess, SubjectErase},
+        registrant_history::RegistrantLookup,
+    },
     registrar::{
         RegistrarCreate, RegistrarDelete, RegistrarMoveAll, RegistrarPassword, RegistrarResume,
         RegistrarSetBilling, RegistrarSuspend, RegistrarUpdate,
@@ -67,17 +76,6 @@ use crate::{
         provider_result::ProviderResult,
     },
     zone::{CdsApply, CdsOptOut, DelegationReport, ProviderRemove, ProviderSet, ZoneDecide, ZonePublish},
-};
-use crate::{
-    auth::sign_in::{
-        CredentialsUpdate, PasswordResetRequest, RegistrarAccredit, RegistrarOnboard, SessionAuthenticate,
-        UserEmailSet, UserInvite, UserLinkUse,
-    },
-    retention::{
-        RetentionSweep,
-        data_subject::{SubjectAccess, SubjectErase},
-        registrant_history::RegistrantLookup,
-    },
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
@@ -348,12 +346,12 @@ commands! {
         approval never, locks unrelated, loss setting;
     InboxMailSend(Box<crate::auth::sign_in::InboxMailSend>) "inbox_mail_send" since 4,
         approval never, locks unrelated, loss routine;
-    TmchTrustSet(Box<crate::tmch::TmchTrustSet>) "tmch_trust_set" since 4, approval always, locks unrelated, loss setting;
-    TmchListLoad(Box<crate::tmch::TmchListLoad>) "tmch_list_load" since 4, approval never, locks unrelated, loss routine;
-    LordnCreate(crate::tmch::lordn::LordnCreate) "lordn_create" since 4, approval never, locks unrelated, loss decision;
-    LordnRecord(Box<crate::tmch::lordn::LordnRecord>) "lordn_record" since 4,
+    TmchTrustSet(Box<crate::clearinghouse::TmchTrustSet>) "tmch_trust_set" since 4, approval always, locks unrelated, loss setting;
+    TmchListLoad(Box<crate::clearinghouse::TmchListLoad>) "tmch_list_load" since 4, approval never, locks unrelated, loss routine;
+    LordnCreate(crate::clearinghouse::lordn::LordnCreate) "lordn_create" since 4, approval never, locks unrelated, loss decision;
+    LordnRecord(Box<crate::clearinghouse::lordn::LordnRecord>) "lordn_record" since 4,
         approval never, locks unrelated, loss decision;
-    LordnCorrect(Box<crate::tmch::lordn::LordnCorrect>) "lordn_correct" since 4,
+    LordnCorrect(Box<crate::clearinghouse::lordn::LordnCorrect>) "lordn_correct" since 4,
         approval lordn_correction, locks unrelated, loss decision;
     ApiTokenCreate(Box<crate::auth::api_token::ApiTokenCreate>) "api_token_create" since 4,
         approval registrar_access, locks unrelated, loss setting;

@@ -13,7 +13,7 @@ use crate::{
         idempotency_key::IdempotencyKey,
         implicit_hosts,
         journal::JournalKey,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{DOMAIN_CONTACT, DOMAIN_HOST, HOST_SUPERORDINATE},
     },
     host,

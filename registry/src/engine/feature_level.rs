@@ -8,14 +8,14 @@
 
 use crate::{
     billing::Purchase,
-    delivery::Channel,
+    duties::Channel,
     engine::{
         command::Command,
         feature::Feature,
         outcome::Reply,
         refusal::{Refusal, RuleError},
         request_envelope::Request,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::LEVEL,
     },
     reports::Figure,
@@ -136,7 +136,7 @@ impl Rule for LevelRaise {
         // This one asks for the new level.
         if begins(Feature::PurgeEndsAllReferences) {
             crate::host::note_earlier_purges(ctx)?;
-            crate::domain::attribute_links::start_scan(ctx)?;
+            crate::domain::links::host_attributes::start_scan(ctx)?;
         }
         Ok(Reply::Ok)
     }

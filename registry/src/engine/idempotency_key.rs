@@ -5,7 +5,7 @@ use crate::{
     crypto::seal::{Keys, SealError},
     engine::{
         journal::JournalKey,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{IDEMPOTENCY_HEAD, IDEMPOTENCY_KEY, IDEMPOTENCY_UNTIL},
     },
 };

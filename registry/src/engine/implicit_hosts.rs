@@ -6,7 +6,7 @@ use crate::{
     billing::Purchase,
     domain::{self, NameServers},
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::HOST_NAME,
     },
     host::{self, HostCreate},

@@ -2,7 +2,7 @@
 
 pub mod actor;
 pub mod apply;
-pub mod backend_trait;
+pub mod backend;
 pub mod command;
 pub mod conditional;
 pub mod defect;
@@ -17,7 +17,7 @@ pub mod outcome;
 pub mod record_with_history;
 pub mod refusal;
 pub mod request_envelope;
-pub mod rule_and_context;
+pub mod rule;
 pub mod scheduler;
 pub(crate) mod table_declarations;
 pub mod tables;

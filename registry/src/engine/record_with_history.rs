@@ -10,7 +10,7 @@ use crate::{
     engine::{
         event::Event,
         journal::JournalKey,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{ENDED, FORMER_NAME},
     },
 };

@@ -11,8 +11,8 @@ use crate::{
     tld::ReservationType,
     types::{
         authinfo::MinStrength,
+        dnssec::DsError,
         domain_name::{DomainName, NameError},
-        ds_and_dnskey::DsError,
         time::Timestamp,
         value_limits::{ValueField, ValueLimit},
     },
@@ -513,9 +513,9 @@ refusals! {
     MailboxLimit { until: Timestamp } =>
         "mailbox_limit", 2306, None, "this address has reached its daily limit of links; try again after {until}";
     // the Trademark Clearinghouse
-    TmchListMissing { list: crate::tmch::TmchList } =>
+    TmchListMissing { list: crate::clearinghouse::TmchList } =>
         "tmch_list_missing", 2306, None, "the registry has not loaded the Trademark Clearinghouse's {list} yet";
-    TmchInvalid { error: crate::tmch::TmchError } => "tmch_invalid", 2306, None, "{error}";
+    TmchInvalid { error: crate::clearinghouse::TmchError } => "tmch_invalid", 2306, None, "{error}";
     // API tokens
     ApiTokenInvalid => "api_token_invalid", 2200, None, "the API token is unknown, revoked or expired";
     ApiRefused => "api_refused", 2201, None, "the API is turned off for this registrar; ask the registry's operator";

@@ -6,8 +6,8 @@
 //! tasks wait for each other.
 
 use crate::{
-    DisclosureId, Feature, Outcome, RegistrarId, Reply, TldId, billing, contact,
-    contact::ValueHash,
+    DisclosureId, Feature, Outcome, RegistrarId, Reply, TldId, billing,
+    contact::{self, ValueHash},
     disclosure, domain,
     engine::{
         actor::Actor,
@@ -15,7 +15,7 @@ use crate::{
         defect::{self, DefectCause},
         journal::{JournalWriter, TaskRun},
         refusal::RuleError,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{DOMAIN, DUE, DUE_HEAD, JOURNAL},
     },
     idn, mail, tld,
@@ -394,7 +394,7 @@ pub(crate) fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<Sc
         TaskTarget::RegistryLock(name) => crate::registry_lock::next_task(db, name)?,
         TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
         TaskTarget::DataRepair => crate::integrity::RepairState::load(db)?.next_task(),
-        TaskTarget::AttributeScan => domain::attribute_links::next_task(db)?,
+        TaskTarget::AttributeScan => domain::links::host_attributes::next_task(db)?,
     })
 }
 
@@ -548,7 +548,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
         TaskTarget::RegistryLock(name) => crate::registry_lock::run_task(ctx, name),
         TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
         TaskTarget::DataRepair => crate::integrity::run_task(ctx),
-        TaskTarget::AttributeScan => Ok(domain::attribute_links::run_task(ctx)?),
+        TaskTarget::AttributeScan => Ok(domain::links::host_attributes::run_task(ctx)?),
     }
 }
 

@@ -9,22 +9,21 @@ use crate::{
     auth::{Role, api_token::ApiTokenKey},
     contact,
     crypto::document,
-    delivery::{Channel, DeliveryState},
     disclosure::Requester,
-    domain::attribute_links,
+    domain::links,
+    duties::{Channel, DeliveryState},
     indexes,
     integrity::{
         Check, Stage,
         declaration::Declare,
-        ledger_totals,
-        queues_and_counters::{
+        derivations::{
             contact_transfer_keys, contacts_of, count_messages, count_subordinates, has_credential,
             has_token_hash, inspect_delegation, inspect_due_head, inspect_due_row, inspect_key_expiry,
             inspect_refunds, inspect_subordinate, inspect_unused, inspect_zone_node, inspect_zone_size,
             is_host_linked, is_payment, is_suspended, parties, restore_keys, restricted_links, sets_without,
             task_of, task_of_case, task_of_contact, transfer_keys, variants, was_always_on,
         },
-        repair_links,
+        ledger_totals, repair_links,
     },
     launch::ApplicationStatus,
     registrar, registry_lock, restriction, zone,
@@ -381,9 +380,9 @@ declare! {
     BULK_JOB: none();
     BULK_RUNNING: index_of(&BULK_JOB, |number, it| list(it.running_key(*number)), |key| key.1);
     BULK_RESULT: none();
-    ATTRIBUTE_LINK: has_entries_of(&DOMAIN, |db, name, _| attribute_links::entries(db, name))
-        .only_if(attribute_links::is_complete)
-        .has_only(DOMAIN.meta(), |db, key, _| attribute_links::is_used(db, key));
+    ATTRIBUTE_LINK: has_entries_of(&DOMAIN, |db, name, _| links::host_attributes::entries(db, name))
+        .only_if(links::host_attributes::is_complete)
+        .has_only(DOMAIN.meta(), |db, key, _| links::host_attributes::is_used(db, key));
     ATTRIBUTE_SCAN: deadline(|db, _, _| task_of(db, &TaskTarget::AttributeScan));
     DATA_REPAIR: deadline(|db, _, _| task_of(db, &TaskTarget::DataRepair));
     // The past: it names what existed then.

@@ -10,18 +10,17 @@ use crate::{
         api_token::{ApiToken, ApiTokenKey},
         approval::{Approval, ApprovalSettings, DailyTotals},
     },
-    billing,
     billing::{
-        AccountKey, AdvanceKey, AdvancePayment, AgpCounts, AgpRefund, Currency, LedgerAccount, Promotion,
+        self, AccountKey, AdvanceKey, AdvancePayment, AgpCounts, AgpRefund, Currency, LedgerAccount,
+        Promotion,
     },
-    cluster::accepted_findings::AcceptedFinding,
-    cluster::{drill_results::Drill, node::Node},
+    clearinghouse::{self, lordn},
+    cluster::{accepted_findings::AcceptedFinding, drill_results::Drill, node::Node},
     contact::{Contact, ValueHash},
     crypto::{keys::KeyEpoch, seal::Sealed},
-    delivery::{Channel, Delivery, DeliveryKey, Destination},
-    disclosure,
-    disclosure::DisclosureRequest,
+    disclosure::{self, DisclosureRequest},
     domain::Domain,
+    duties::{Channel, Delivery, DeliveryKey, Destination},
     engine::{
         event::EventKey,
         idempotency_key::{KeyHash, KeyUse},
@@ -33,18 +32,17 @@ use crate::{
     import::Import,
     indexes,
     mail::{
-        RecipientQuota, outbox,
-        outbox::{DeferredMail, MailKey},
+        RecipientQuota,
+        outbox::{self, DeferredMail, MailKey},
     },
     poll::queue::PollQueue,
+    privacy::former_data::{FormerVersion, VersionKey},
     registrar::{BulkMove, Registrar},
     reports,
-    retention::former_data::{FormerVersion, VersionKey},
     tld::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
         repository_settings::Repository,
     },
-    tmch::{self, lordn},
     types::{domain_name::DomainName, svtrid::SvTrid, time::Month},
     verification::{AttestationRevocation, SuspensionLimit, VerificationCase, yearly_statistics::CountKey},
     zone::{CdsRequest, DnsProvider, DomainFindings, PublishedZone, ScanProgress, ZoneDiff, ZoneNode},
@@ -308,10 +306,10 @@ pub const DELIVERY: Table<DeliveryKey, Delivery> = Table::new(191, "delivery");
 /// Reports that wait to be sent to ICANN.
 pub const REPORT_QUEUE: Index<DeliveryKey> = Index::new(192, "report_queue");
 /// The only key is 0.
-pub const TMCH_TRUST: Table<u8, tmch::Trust> = Table::new(164, "tmch_trust");
-pub const TMCH_LIST: Table<u8, tmch::ListState> = Table::new(165, "tmch_list");
+pub const TMCH_TRUST: Table<u8, clearinghouse::Trust> = Table::new(164, "tmch_trust");
+pub const TMCH_LIST: Table<u8, clearinghouse::ListState> = Table::new(165, "tmch_list");
 /// (list; label, SMD ID or serial number)
-pub const TMCH_ENTRY: Table<(u8, String), tmch::ListEntry> = Table::new(166, "tmch_entry");
+pub const TMCH_ENTRY: Table<(u8, String), clearinghouse::ListEntry> = Table::new(166, "tmch_entry");
 pub const LORDN_LINE: Table<lordn::LineKey, lordn::QueuedLine> = Table::new(167, "lordn_line");
 pub const LORDN_FILE: Table<lordn::FileKey, lordn::LordnFile> = Table::new(168, "lordn_file");
 pub const LORDN_TEXT: Table<lordn::FileKey, String> = Table::new(169, "lordn_text");

@@ -3,9 +3,9 @@
 use super::remove_subordinates::hosts_below;
 use crate::{
     DomainName, HostId, ObjectId,
-    domain::{self, attribute_links},
+    domain::{self, links},
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{DOMAIN_HOST, HOST_SUPERORDINATE, LEVEL},
     },
     indexes,
@@ -36,7 +36,8 @@ pub fn dependents(db: &impl Read, name: &DomainName) -> Result<Dependents, Stora
     let hosts = hosts_below(db, name)?;
     let of_hosts =
         hosts.iter().flat_map(|id| db.keys(&DOMAIN_HOST, id.name_keys())).map(|key| key.map(|key| key.1));
-    let mut links = of_hosts.chain(attribute_links::below(db, name).map(|link| link.map(|(_, user)| user)));
+    let mut links =
+        of_hosts.chain(links::host_attributes::below(db, name).map(|link| link.map(|(_, user)| user)));
 
     let mut users: BTreeSet<DomainName> = links.by_ref().take(LINKS_MAX).collect::<Result<_, _>>()?;
     users.remove(name);
@@ -75,7 +76,7 @@ pub fn providers(db: &impl Read) -> Result<BTreeSet<DomainName>, StorageError> {
         names.insert(name);
     }
 
-    let mut servers = attribute_links::all_servers(db)?;
+    let mut servers = links::host_attributes::all_servers(db)?;
     for (zone, _) in tld::all(db)?.iter().filter(|(_, tld)| tld.policy.hosts == HostModel::Attributes) {
         for host in indexes::hosts_at_or_below(db, zone, false) {
             servers.push(host?);
@@ -104,7 +105,9 @@ pub(crate) fn has_leftover_dependents(db: &impl Read, name: &DomainName) -> Resu
     if domain::last_purge(db, name)?.is_none_or(|(index, _)| index > since) {
         return Ok(false);
     }
-    if !attribute_links::is_complete(db)? || attribute_links::below(db, name).next().transpose()?.is_some() {
+    if !links::host_attributes::is_complete(db)?
+        || links::host_attributes::below(db, name).next().transpose()?.is_some()
+    {
         return Ok(true);
     }
     for id in hosts_below(db, name)? {

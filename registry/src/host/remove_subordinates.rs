@@ -4,10 +4,10 @@
 use super::{load_linked, write};
 use crate::{
     Feature, HostId, ObjectId,
-    domain::{self, Domain, attribute_links},
+    domain::{self, Domain, links},
     engine::{
         refusal::RuleError,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::{self, TaskTarget},
         tables::{APPLICATION_LINK, DOMAIN_HOST, HOST_NAME, HOST_SUPERORDINATE},
     },
@@ -50,7 +50,7 @@ pub(crate) fn first_server_below(
 ) -> Result<Option<DomainName>, StorageError> {
     match hosts_below(ctx, domain)?.first() {
         Some(id) => Ok(Some(load_linked(ctx, *id)?.name)),
-        None => Ok(attribute_links::below(ctx, domain).next().transpose()?.map(|(server, _)| server)),
+        None => Ok(links::host_attributes::below(ctx, domain).next().transpose()?.map(|(server, _)| server)),
     }
 }
 
@@ -66,7 +66,7 @@ pub(crate) fn first_subordinate(
 
 /// Whether more domains use the name servers below a domain than one step may change.
 pub(crate) fn needs_several_steps(db: &impl Read, domain: &DomainName) -> Result<bool, StorageError> {
-    let mut links = attribute_links::below(db, domain).take(UNLINK_MAX + 1).count();
+    let mut links = links::host_attributes::below(db, domain).take(UNLINK_MAX + 1).count();
     for id in hosts_below(db, domain)? {
         links += db.keys(&DOMAIN_HOST, id.name_keys()).take(UNLINK_MAX + 1).count();
     }
@@ -76,7 +76,7 @@ pub(crate) fn needs_several_steps(db: &impl Read, domain: &DomainName) -> Result
 /// Removes the name servers below a purged domain from the domains that use them, and notifies their sponsors: otherwise the
 /// name's next owner would control those domains' name servers. `false`: another step is needed.
 pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName) -> Result<bool, RuleError> {
-    attribute_links::ensure_complete(ctx)?;
+    links::host_attributes::ensure_complete(ctx)?;
     let mut left = UNLINK_MAX;
     for id in hosts_below(ctx, domain)? {
         ensure_applications_current(ctx, id)?;
@@ -91,7 +91,8 @@ pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName
         }
     }
 
-    let links: Vec<_> = attribute_links::below(ctx, domain).take(left + 1).collect::<Result<_, _>>()?;
+    let links: Vec<_> =
+        links::host_attributes::below(ctx, domain).take(left + 1).collect::<Result<_, _>>()?;
     for (server, user) in links.iter().take(left) {
         unlink_attribute(ctx, server, user)?;
     }
@@ -141,7 +142,7 @@ fn unlink_attribute(
         write_and_notify(ctx, user, &old, new, server)?;
     }
     // A stray entry would keep the purge from ending.
-    Ok(attribute_links::remove_unused(ctx, server, user)?)
+    Ok(links::host_attributes::remove_unused(ctx, server, user)?)
 }
 
 fn write_and_notify(

@@ -4,7 +4,7 @@
 use crate::{
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::HOST_COUNT,
     },
     types::domain_name::DomainName,

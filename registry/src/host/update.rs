@@ -12,7 +12,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::DOMAIN_HOST,
     },
     poll::message::{OperatorAction, PollMessage},

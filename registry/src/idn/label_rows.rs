@@ -4,7 +4,7 @@ use super::{IdnState, IdnTableRef, is_a_label, u_label};
 use crate::{
     DomainName, TldId,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{DOMAIN, IDN_LABEL, LABEL_ENTRY, TLD, VARIANT_SET},
     },
     tld::{Tld, TldCache},

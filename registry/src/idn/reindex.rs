@@ -5,7 +5,7 @@ use super::{IdnTableRef, TableSet, label_rows, stored_tables, table_set};
 use crate::{
     DomainName, RuleError, Timestamp, TldId,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{DOMAIN, IDN_STATE, LABEL_ENTRY},
     },

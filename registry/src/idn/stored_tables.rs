@@ -4,7 +4,7 @@ use super::{AsciiVariants, IdnTable, TableError, VariantIndex};
 use crate::{
     DomainName, Refusal, Reply, RuleError,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{IDN_SOURCE, IDN_TABLE},
     },
 };

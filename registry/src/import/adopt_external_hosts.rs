@@ -5,11 +5,9 @@
 
 use crate::{
     HostId, domain,
-    engine::{refusal::RuleError, rule_and_context::RuleContext, tables::HOST},
-    host,
-    host::Host,
-    tld,
-    tld::{LabelEntry, NameLocation, ReservationType},
+    engine::{refusal::RuleError, rule::RuleContext, tables::HOST},
+    host::{self, Host},
+    tld::{self, LabelEntry, NameLocation, ReservationType},
     types::domain_name::DomainName,
 };
 use storage::{Read, StorageError};

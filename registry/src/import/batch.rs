@@ -2,12 +2,12 @@
 
 use super::{
     DomainOrigin, Import, ImportCounts, ImportedContact, ImportedDomain, ImportedHost, ImportedLabel,
-    ImportedRegistrar, created_and_updated_by::Resolver, domain, load_open, state_refusal,
+    ImportedRegistrar, domain, load_open, provenance::Resolver, state_refusal,
 };
 use crate::engine::{
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
     tables::IMPORT,
 };
 use serde::{Deserialize, Serialize};

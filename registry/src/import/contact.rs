@@ -1,12 +1,12 @@
 //! Contacts from another registry. Their data is sealed before it gets here.
 
-use super::{Provenance, created_and_updated_by::Resolver};
+use super::{Provenance, provenance::Resolver};
 use crate::{
     ContactId, Feature,
     contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     tld,
     types::{authinfo::NewAuthInfo, epp_status::Status},

@@ -1,15 +1,15 @@
 //! A dry run of an import. It applies the same rules, but assumes that referenced objects exist, because an earlier batch
 //! may import them.
 
-use super::{Import, ImportCounts, ImportItem, created_and_updated_by::Resolver};
+use super::{Import, ImportCounts, ImportItem, provenance::Resolver};
 use crate::{
-    Actor, DomainName, Refusal, RuleError, Timestamp, contact, domain,
-    domain::Domain,
+    Actor, DomainName, Refusal, RuleError, Timestamp, contact,
+    domain::{self, Domain},
     engine::{
         apply::{Attempt, attempt},
         defect::DefectCause,
         journal::JournalWriter,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     host, registrar,
 };

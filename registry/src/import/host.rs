@@ -1,14 +1,13 @@
 //! Hosts from another registry.
 
-use super::{DomainOrigin, Provenance, created_and_updated_by::Resolver};
+use super::{DomainOrigin, Provenance, provenance::Resolver};
 use crate::{
     Feature, HostId, domain,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
-    host,
-    host::{Host, are_supported, ensure_subordinate_limit, parse_name, validate_addresses, write},
+    host::{self, Host, are_supported, ensure_subordinate_limit, parse_name, validate_addresses, write},
     tld,
     types::{domain_name::DomainName, epp_status::Status},
 };

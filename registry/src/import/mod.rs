@@ -12,11 +12,11 @@
 mod adopt_external_hosts;
 mod batch;
 mod contact;
-mod created_and_updated_by;
 mod domain;
 mod dry_run;
 mod host;
 mod progress;
+mod provenance;
 mod record_export;
 mod registrar;
 mod reserved_name;
@@ -24,11 +24,11 @@ mod reserved_name;
 pub use adopt_external_hosts::{ADOPTED_MAX, UnadoptedHost, unadopted_hosts};
 pub use batch::{BATCH_MAX, ImportBatch, ImportItem};
 pub use contact::ImportedContact;
-pub use created_and_updated_by::{DomainOrigin, ImportedTransfer, Provenance};
 pub use domain::{ImportedDomain, ImportedRgpStatus};
 pub use dry_run::{DryRunResult, dry_run};
 pub use host::ImportedHost;
 pub use progress::{ImportBlocker, ImportMark, ImportProgress, ImportStep, StepRecord, StepResult};
+pub use provenance::{DomainOrigin, ImportedTransfer, Provenance};
 pub use record_export::ExportBegin;
 pub use registrar::ImportedRegistrar;
 pub use reserved_name::ImportedLabel;
@@ -38,11 +38,10 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{IMPORT, TLD},
     },
-    tld,
-    tld::{Tld, TldCreate},
+    tld::{self, Tld, TldCreate},
     types::{domain_name::DomainName, time::Timestamp},
     zone,
 };

@@ -5,7 +5,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::IMPORT,
     },
     types::{domain_name::DomainName, time::Timestamp},

@@ -7,11 +7,11 @@ use crate::{
     crypto::seal::Sealed,
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
-    registrar,
     registrar::{
-        BillingProfile, Registrar, RegistrarProfile, SESSIONS_DEFAULT, Suspension, validate_profile, write,
+        self, BillingProfile, Registrar, RegistrarProfile, SESSIONS_DEFAULT, Suspension, validate_profile,
+        write,
     },
     types::time::Timestamp,
 };

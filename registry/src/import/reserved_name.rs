@@ -1,16 +1,15 @@
 //! Names that another registry reserved, blocked or priced as premium.
 
-use super::{batch::invalid, created_and_updated_by::Resolver};
+use super::{batch::invalid, provenance::Resolver};
 use crate::{
     Feature,
     billing::STANDARD,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::LABEL_ENTRY,
     },
-    tld,
-    tld::{LabelEntry, NOTE_MAX, NameLocation, ReservationType, Tld},
+    tld::{self, LabelEntry, NOTE_MAX, NameLocation, ReservationType, Tld},
     types::{domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};

@@ -10,7 +10,7 @@ use super::{entry, sources::Source};
 use crate::{
     Feature, Refusal, Reply, RuleError,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{
             APPLICATION, CASE, CASE_QUEUE, CONTACT, DISCLOSURE, DOMAIN, DOMAIN_GROUP, HOST, HOST_RENAME,
             HOST_SUFFIX, INDEX_BUILD, JOURNAL, LEDGER_SUM, LINK_COUNT, REFERENCE, REGISTRANT_DOMAIN,

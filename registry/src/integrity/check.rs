@@ -3,7 +3,7 @@
 use crate::{
     RuleError,
     contact::Contact,
-    engine::{rule_and_context::RuleContext, table_declarations::DECLARATIONS},
+    engine::{rule::RuleContext, table_declarations::DECLARATIONS},
     host::Host,
     registrar::Registrar,
 };

@@ -4,7 +4,7 @@ use super::check::{Check, Condition, Correct, Decode, Inspection, Row, Stage, Te
 use crate::{
     RegistrarId, RuleError, Timestamp, TldId,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::{self, TaskKey},
         tables::{DUE, FORMER_NAME, REGISTRAR, TLD},
     },

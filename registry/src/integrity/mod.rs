@@ -8,8 +8,8 @@
 
 mod check;
 pub(crate) mod declaration;
+pub(crate) mod derivations;
 pub(crate) mod ledger_totals;
-pub(crate) mod queues_and_counters;
 mod repair;
 pub(crate) mod repair_links;
 mod scan;

@@ -7,7 +7,7 @@ use super::check::{Check, Row, checks};
 use crate::{
     Refusal, Reply, RuleError, Timestamp,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::DATA_REPAIR,
     },

@@ -1,12 +1,12 @@
 //! The repairs that change more than one row. None of them runs overdue tasks first, because those may be what fails.
 
-use super::queues_and_counters::{count_subordinates, sets_without};
+use super::derivations::{count_subordinates, sets_without};
 use crate::{
     ContactId, DomainName, HostId, ObjectId, RegistrarId, RuleError, TldId,
     domain::{self, Domain},
     engine::{
         event::{Event, EventKey},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{
             CASE, CONTACT, DOMAIN_CONTACT, HOST, HOST_COUNT, HOST_SUPERORDINATE, IDEMPOTENCY_HEAD, POLL,
             POLL_QUEUE, VARIANT_SET, ZONE,

@@ -7,11 +7,11 @@ use super::{
 use crate::{
     Actor, DomainName, Refusal, RegistrarId, RuleError, Timestamp,
     billing::{LaunchPhase, SUNRISE, phase_at},
+    clearinghouse::LordnProof,
     domain::check::parse_registrable,
-    engine::rule_and_context::RuleContext,
+    engine::rule::RuleContext,
     idn, registrar,
     tld::{self, LabelEntry, Policy, ReservationType, Tld},
-    tmch::LordnProof,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};

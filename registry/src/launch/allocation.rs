@@ -15,7 +15,7 @@ use crate::{
     domain::{self, Domain, DomainStage},
     engine::{
         event::BillableService,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler::ScheduledTask,
         tables::APPLICATION_SPONSOR,
     },

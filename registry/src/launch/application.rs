@@ -7,7 +7,7 @@ use crate::{
     domain::{CreateOptions, Domain, check::parse_registrable},
     engine::{
         defect,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{
             APPLICATION, APPLICATION_LABEL, APPLICATION_LINK, APPLICATION_PENDING, APPLICATION_SPONSOR, HOST,
@@ -90,7 +90,7 @@ impl Application {
     /// The id of the signed mark that it came with.
     pub fn smd_id(&self) -> Option<&str> {
         match &self.admission.proof {
-            Some(crate::tmch::LordnProof::SignedMark { smd_id }) => Some(smd_id),
+            Some(crate::clearinghouse::LordnProof::SignedMark { smd_id }) => Some(smd_id),
             _ => None,
         }
     }
@@ -402,7 +402,7 @@ pub(super) fn write(
     let new_links = new.map(Application::linked_ids).unwrap_or_default();
     let link = |object: &u64| (*object, id);
     ctx.reindex(&APPLICATION_LINK, old_links.iter().map(link), new_links.iter().map(link))?;
-    old_links.iter().try_for_each(|object| crate::retention::forget_unused(ctx, *object))?;
+    old_links.iter().try_for_each(|object| crate::privacy::forget_unused(ctx, *object))?;
     crate::indexes::update(ctx, &id, before, after)?;
 
     let old_task = old.and_then(Application::next_task);

@@ -4,7 +4,7 @@ use super::{Application, ApplicationRef, allocation::ensure_allocatable, applica
 use crate::{
     Refusal, Reply, RuleError,
     billing::Money,
-    engine::rule_and_context::{Rule, RuleContext},
+    engine::rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

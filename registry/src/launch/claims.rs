@@ -3,11 +3,11 @@
 use super::{PhaseName, phase::ensure_running, release};
 use crate::{
     DomainName, Feature, HOUR_MS, MINUTE_MS, Refusal, RuleError, Timestamp,
+    clearinghouse::{self, ListEntry, LordnProof, TmchList},
     domain::check::parse_registrable,
     engine::tables::TMCH_ENTRY,
     idn::{self, VariantIndex},
     tld::{Policy, Tld},
-    tmch::{self, ListEntry, LordnProof, TmchList},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -142,7 +142,7 @@ fn variants_to_check(db: &impl Read, policy: &Policy, label: &str) -> Result<Vec
 fn listed_labels(db: &impl Read, policy: &Policy, name: &DomainName) -> Result<Vec<ListedLabel>, RuleError> {
     let mut listed = Vec::new();
     for label in [name.label().to_owned()].into_iter().chain(variants_to_check(db, policy, name.label())?) {
-        if let Some(entry) = tmch::claim(db, &label)? {
+        if let Some(entry) = clearinghouse::claim(db, &label)? {
             listed.push(ListedLabel { label, entry });
         }
     }

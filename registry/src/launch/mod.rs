@@ -14,7 +14,7 @@ mod phase;
 mod registration;
 mod release;
 mod signed_mark;
-mod update_and_delete;
+mod update;
 
 pub(crate) use admission::{Admission, admit, ensure_open};
 pub use admission::{LaunchCreate, LaunchObject, phase_kind};
@@ -36,4 +36,4 @@ pub(crate) use release::{
     has_recent_release, record_policy_change, record_release, record_released_own_names,
 };
 pub use signed_mark::{MarkError, SignedMark, ValidatorCertificate};
-pub use update_and_delete::{ApplicationDelete, ApplicationUpdate};
+pub use update::{ApplicationDelete, ApplicationUpdate};

@@ -3,11 +3,11 @@
 use super::Admission;
 use crate::{
     DomainName, Timestamp,
+    clearinghouse::{self, LordnLine},
     crypto::document,
     domain::Domain,
-    engine::{rule_and_context::RuleContext, tables::LAUNCH_REGISTRATION},
+    engine::{rule::RuleContext, tables::LAUNCH_REGISTRATION},
     tld::Tld,
-    tmch::{self, LordnLine},
     types::roid,
 };
 use serde::{Deserialize, Serialize};
@@ -63,7 +63,7 @@ fn report(
         applied,
         proof,
     };
-    tmch::report_allocation(ctx, &tld_name, &line)
+    clearinghouse::report_allocation(ctx, &tld_name, &line)
 }
 
 /// Erases the row and the mark of a domain that is removed.

@@ -8,7 +8,7 @@
 use crate::{
     DomainName, Feature, Timestamp, TldId,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{FORMER_LABEL_RULES, LABEL_CLAIMS, LABEL_ENTRY, RELEASE_CLAIMS},
     },
     idn,

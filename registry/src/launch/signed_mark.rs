@@ -1,6 +1,6 @@
 //! The checks of a signed mark that depend on the state (RFC 9361 section 5.2.2).
 
-use crate::{DomainName, Refusal, RuleError, Timestamp, crypto::document::Document, tmch};
+use crate::{DomainName, Refusal, RuleError, Timestamp, clearinghouse, crypto::document::Document};
 use serde::{Deserialize, Serialize};
 use storage::Read;
 
@@ -58,17 +58,17 @@ impl SignedMark {
     ) -> Result<(), RuleError> {
         let ValidatorCertificate { serial, not_before, not_after, ca } = &self.certificate;
         // The CA may have been replaced since the node verified the chain.
-        let is_trusted = tmch::authority(db)?.is_some_and(|authority| authority.fingerprint == *ca);
+        let is_trusted = clearinghouse::authority(db)?.is_some_and(|authority| authority.fingerprint == *ca);
         let has_label = self.labels.iter().any(|label| label.eq_ignore_ascii_case(name.label()));
 
         let checks = [
             (!is_trusted, MarkError::UntrustedCa),
             (at < *not_before, MarkError::CertificateNotYetValid(*not_before)),
             (at > *not_after, MarkError::CertificateExpired(*not_after)),
-            (tmch::is_certificate_revoked(db, serial)?, MarkError::CertificateRevoked),
+            (clearinghouse::is_certificate_revoked(db, serial)?, MarkError::CertificateRevoked),
             (at < self.not_before, MarkError::NotYetValid(self.not_before)),
             (at > self.not_after, MarkError::Expired(self.not_after)),
-            (tmch::is_smd_revoked(db, &self.id)?, MarkError::Revoked),
+            (clearinghouse::is_smd_revoked(db, &self.id)?, MarkError::Revoked),
             (!has_label, MarkError::LabelMismatch),
         ];
         match checks.into_iter().find(|(has_failed, _)| *has_failed) {

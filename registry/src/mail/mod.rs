@@ -16,7 +16,7 @@ use crate::{
     billing::InvoiceNumber,
     contact::{Contact, ValueHash},
     crypto::seal::Sealed,
-    engine::{event::Event, rule_and_context::RuleContext},
+    engine::{event::Event, rule::RuleContext},
     registrar,
     types::{domain_name::DomainName, time::Timestamp},
     verification::Claim,
@@ -50,7 +50,7 @@ pub enum MailRecipient {
     /// A user of the control panel.
     User { name: String },
     /// Replaces `Former` from feature level 3 on, so that the data can be erased.
-    FormerVersion { key: crate::retention::former_data::VersionKey },
+    FormerVersion { key: crate::privacy::former_data::VersionKey },
     /// A reporter or a lock contact, by the id of their [`crate::crypto::document`].
     Person { document: u64 },
     /// The abuse address in a registrar's profile, or else its general one.

@@ -7,9 +7,8 @@ use crate::{
     engine::{
         event::{Event, StaffAlert},
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        rule::RuleContext,
+        scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{CONTACT, RECIPIENT_QUOTA, REPOSITORY},
     },
     types::time::Timestamp,

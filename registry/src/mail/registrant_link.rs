@@ -8,7 +8,7 @@ use crate::{
     domain,
     engine::{
         event::Event,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::CONTACT,
     },
     tld::{self, repository_settings},

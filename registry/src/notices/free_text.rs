@@ -7,7 +7,7 @@ use crate::{
     cluster::skipped_numbers::NumberSeries,
     engine::{
         event::Event,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::NOTICE,
     },
     poll::message::PollMessage,

@@ -6,7 +6,7 @@ use crate::{
     CommandField, DAY_MS, DomainName, Refusal, RegistrarId, Reply, RuleError, Timestamp,
     engine::{
         event::Event,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::MAINTENANCE,
     },

@@ -7,7 +7,7 @@ use crate::{
     host,
     registrar::CredentialKind,
     tld::PriceChange,
-    types::{domain_name::DomainName, ds_and_dnskey::Ds, svtrid::SvTrid, time::Timestamp},
+    types::{dnssec::Ds, domain_name::DomainName, svtrid::SvTrid, time::Timestamp},
     verification::{Claims, RegistrantEvent, RegistrantState},
 };
 use serde::{Deserialize, Serialize};

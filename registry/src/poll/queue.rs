@@ -8,7 +8,7 @@ use crate::{
         event::{Event, EventKey},
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{JOURNAL, POLL, POLL_QUEUE},
     },
     poll::message::PollMessage,

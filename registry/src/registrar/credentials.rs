@@ -8,7 +8,7 @@ use crate::{
     engine::{
         event::Event,
         record_with_history::{RecordChange, RecordWithHistory},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     poll::message::PollMessage,
     webhook,

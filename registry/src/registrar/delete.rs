@@ -7,7 +7,7 @@ use crate::{
     auth,
     billing::{AccountOwner, Currency},
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler,
         tables::{
             ACCOUNT, BULK_MOVE, CONTACT, DOMAIN, DOMAIN_SPONSOR, HOST, POLL, POLL_QUEUE, REGISTRAR,

@@ -13,7 +13,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{BULK_MOVE, CONTACT, HOST},
     },
     host, indexes,

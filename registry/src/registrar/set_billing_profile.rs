@@ -4,7 +4,7 @@ use super::{BillingProfile, Edit, Registrar, create::invalid, load_as_operator, 
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

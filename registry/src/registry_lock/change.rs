@@ -7,16 +7,14 @@ use crate::{
     Actor, DomainName,
     audit::daily_usage_counts::day_of,
     crypto::document::Document,
-    domain,
-    domain::Domain,
+    domain::{self, Domain},
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::LOCK_REQUEST_COUNT,
     },
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     types::time::MINUTE_MS,
 };
 use serde::{Deserialize, Serialize};

@@ -6,10 +6,9 @@ use crate::{
     domain::Domain,
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
-    tld,
-    tld::Policy,
+    tld::{self, Policy},
 };
 use storage::{Read, StorageError};
 

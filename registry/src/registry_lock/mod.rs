@@ -12,18 +12,15 @@ pub use fee::yearly_fee;
 use crate::{
     Actor, DomainName, Timestamp,
     crypto::document,
-    domain,
-    domain::Domain,
+    domain::{self, Domain},
     engine::{
         refusal::RuleError,
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        rule::RuleContext,
+        scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::REGISTRY_LOCK,
     },
     poll::message::PollMessage,
-    restriction,
-    restriction::{Origin, Restriction},
+    restriction::{self, Origin, Restriction},
     tld,
 };
 use serde::{Deserialize, Serialize};

@@ -12,7 +12,7 @@ use crate::{
         event::EventKey,
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{AGP_EXEMPTION, REFUNDED},
     },
     indexes, registrar,

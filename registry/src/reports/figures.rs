@@ -7,7 +7,7 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{FIGURES, FIGURES_CURSOR},
     },
     types::time::Month,

@@ -9,7 +9,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{NODE_COUNTS, TLD},
     },
     tld::{self, NameLocation, TldCache},

@@ -2,11 +2,11 @@
 
 use super::{is_closed, load_tld};
 use crate::{
-    delivery::{self, DeliveryKind},
+    duties::{self, DeliveryKind},
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     types::time::Month,
 };
@@ -38,7 +38,7 @@ impl Rule for ReportsSend {
         ];
         for (kind, csv) in reports {
             if let Some(csv) = csv {
-                delivery::queue_report(ctx, &name, kind, self.month, csv.clone())?;
+                duties::queue_report(ctx, &name, kind, self.month, csv.clone())?;
             }
         }
         Ok(Reply::Ok)

@@ -7,7 +7,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::STAFF_FIGURES,
     },
     registrar,

@@ -4,9 +4,8 @@ use super::{Origin, Restrictions, StaffMeasure, StaffStatuses, StatusUpdate, by_
 use crate::{
     DomainName, Feature, Timestamp,
     domain::{Domain, DomainStage},
-    engine::{refusal::RuleError, rule_and_context::RuleContext},
-    tld,
-    tld::Policy,
+    engine::{refusal::RuleError, rule::RuleContext},
+    tld::{self, Policy},
     types::epp_status::{Status, Statuses},
     verification,
 };

@@ -7,11 +7,11 @@
 
 use super::{Origin, Restrictions, by_name, write};
 use crate::{
-    ContactId, DomainName, Feature, HostId, RegistrarId, cases, domain,
-    domain::Domain,
+    ContactId, DomainName, Feature, HostId, RegistrarId, cases,
+    domain::{self, Domain},
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::{self, TaskTarget},
         tables::{DOMAIN_CONTACT, DOMAIN_HOST, RESTRICTION, RESTRICTION_COVER},
     },

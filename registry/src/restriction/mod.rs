@@ -15,16 +15,16 @@ pub use staff_measures::{StaffMeasure, StaffStatuses};
 pub(crate) use staff_measures::{StatusUpdate, follow_statuses};
 
 use crate::{
-    DomainName, HostId, domain,
-    domain::{Domain, HostAttribute, REGISTRY_LOCK},
+    DomainName, HostId,
+    domain::{self, Domain, HostAttribute, REGISTRY_LOCK},
     engine::{
         refusal::RuleError,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{DOMAIN_HOST, RESTRICTION, RESTRICTION_COVER},
     },
     registry_lock,
     types::{
-        ds_and_dnskey::{DnsKey, Ds},
+        dnssec::{DnsKey, Ds},
         epp_status::{Status, Statuses},
     },
 };
@@ -290,7 +290,7 @@ pub(crate) fn write(
 ) -> Result<(), StorageError> {
     ctx.set_row(&RESTRICTION, name, old, new)?;
     crate::indexes::on_restriction_write(ctx, name, old, new)?;
-    domain::attribute_links::update(ctx, name, old.into_iter().flat_map(Restrictions::attributes))?;
+    domain::links::host_attributes::update(ctx, name, old.into_iter().flat_map(Restrictions::attributes))?;
     let keys = |row: Option<&Restrictions>| -> Vec<(u64, DomainName)> {
         row.into_iter().flat_map(|row| &row.covered).map(|id| (*id, name.clone())).collect()
     };

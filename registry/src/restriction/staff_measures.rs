@@ -8,7 +8,7 @@ use crate::{
     domain::REGISTRY_LOCK,
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::STAFF_STATUSES,
     },
     types::epp_status::{Status, Statuses},

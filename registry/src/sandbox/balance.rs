@@ -11,7 +11,7 @@ use crate::{
             payment::validate_amount,
         },
     },
-    engine::rule_and_context::{Rule, RuleContext},
+    engine::rule::{Rule, RuleContext},
     registrar, tld,
 };
 use serde::{Deserialize, Serialize};

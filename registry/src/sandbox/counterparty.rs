@@ -14,7 +14,7 @@ use crate::{
     engine::{
         apply::{Attempt, attempt},
         journal::{JournalWriter, TaskRun},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler::{self, OverdueResult},
     },
     tld::repository_settings::Repository,

@@ -23,7 +23,7 @@ use crate::{
     crypto::seal::Sealed,
     engine::{
         journal::{JournalKey, JournalWriter},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{JOURNAL, SANDBOX},
     },
     registrar::{RegistrarCreate, RegistrarProfile},

@@ -10,7 +10,7 @@ use crate::{
     domain::{DomainState, TransferInfo, TransferStatus},
     engine::{
         event::Event,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     host::{Host, info::HostInfo},
     launch::{ApplicationMessage, ApplicationStatus, PhaseName},
@@ -19,7 +19,7 @@ use crate::{
     registrar::{self, CredentialKind},
     registry_lock::LockEvent,
     tld::PriceChange,
-    types::{ds_and_dnskey::Ds, epp_status::Statuses},
+    types::{dnssec::Ds, epp_status::Statuses},
     verification::{CaseState, Claim, ClaimState, Claims, RegistrantEvent, RegistrantKind, RegistrantState},
     zone::{Finding, FindingKind},
 };

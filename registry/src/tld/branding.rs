@@ -3,7 +3,7 @@
 use crate::engine::{
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
     tables,
 };
 use serde::{Deserialize, Serialize};

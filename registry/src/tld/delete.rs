@@ -5,7 +5,7 @@ use crate::{
     CommandField, DomainName, Refusal, Reply, RuleError,
     billing::{AccountOwner, Currency},
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler,
         tables::{
             ACCOUNT, CASE, DESTINATION, DISCLOSURE, DOMAIN, DRAFT, HOST_NAME, LABEL_ENTRY, SUSPENSION_LIMIT,
@@ -80,7 +80,10 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
         (db.get(&ZONE, name)?.is_some_and(|zone| zone.delegations > 0), "its published zone has delegations"),
         (crate::launch::has_undecided(db, tld.id)?, "it has undecided applications"),
         (has_revenue, "the ledger has entries for it"),
-        (!crate::tmch::unreported(db, name)?.is_empty(), "registrations in it wait for a LORDN file"),
+        (
+            !crate::clearinghouse::unreported(db, name)?.is_empty(),
+            "registrations in it wait for a LORDN file",
+        ),
         (list_change(db, name.as_str())?.is_some(), "a change of its lists is under way"),
     ];
     if let Some((_, reason)) = uses.into_iter().find(|(is_used, _)| *is_used) {

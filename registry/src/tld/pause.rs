@@ -10,7 +10,7 @@ use crate::{
         apply::{Attempt, attempt},
         event::Event,
         journal::{JournalWriter, TaskRun},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler,
     },
     poll::message::PollMessage,

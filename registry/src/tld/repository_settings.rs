@@ -6,7 +6,7 @@ use crate::{
         event::Event,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables,
     },
     types::{domain_name::DomainName, roid, time::Timestamp},
@@ -45,7 +45,7 @@ pub struct RepositorySettings {
     /// Domains of throwaway mailboxes, in lower case.
     pub mail_domains: Vec<Box<str>>,
     #[serde(with = "storage::Since::<3>")]
-    pub retention: crate::retention::RetentionSettings,
+    pub retention: crate::privacy::RetentionSettings,
     /// Whether registrars can use the HTTP API.
     #[serde(with = "storage::Since::<4>")]
     pub registrar_api: bool,
@@ -59,7 +59,7 @@ impl Default for RepositorySettings {
             quiet_days: 180,
             open_requests: 5,
             mail_domains: Vec::new(),
-            retention: crate::retention::RetentionSettings::default(),
+            retention: crate::privacy::RetentionSettings::default(),
             registrar_api: false,
         }
     }

@@ -7,7 +7,7 @@ use crate::{
     engine::{
         actor::Actor,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
     registrar,
 };

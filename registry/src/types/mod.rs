@@ -3,8 +3,8 @@
 pub mod address_line;
 pub mod authinfo;
 pub mod country_codes;
+pub mod dnssec;
 pub mod domain_name;
-pub mod ds_and_dnskey;
 pub mod email_address;
 pub mod epp_status;
 pub mod object_ids;

@@ -1,6 +1,6 @@
 //! DS and DNSKEY records as users paste them: only the data, or whole lines from a zone file or from `dig`.
 
-use super::ds_and_dnskey::{DnsKey, Ds};
+use super::dnssec::{DnsKey, Ds};
 use data_encoding::BASE64;
 use std::fmt;
 

@@ -4,7 +4,7 @@
 use crate::{
     RegistrarId,
     audit::history::ObjectKind,
-    engine::{actor::Actor, refusal::Refusal, rule_and_context::RuleContext},
+    engine::{actor::Actor, refusal::Refusal, rule::RuleContext},
     poll::message::{PollMessage, TransferEndCause},
     registrar,
     types::{

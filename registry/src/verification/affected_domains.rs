@@ -5,14 +5,13 @@ use super::{
     case::{CaseKey, find},
 };
 use crate::{
-    ContactId, ObjectId, RegistrarId, contact,
-    contact::fold_handle,
-    domain,
-    domain::{Domain, DomainStage},
+    ContactId, ObjectId, RegistrarId,
+    contact::{self, fold_handle},
+    domain::{self, Domain, DomainStage},
     engine::{
         defect,
         refusal::RuleError,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         scheduler::TaskTarget,
         tables::{CASE, DOMAIN_CONTACT, TLD},
     },

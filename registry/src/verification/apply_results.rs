@@ -5,16 +5,16 @@ use super::{
     affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
     notifications::email_registrant,
-    remind_suspend_delete::end,
+    scheduled_tasks::end,
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    ContactId, contact,
-    contact::{Contact, PendingEmailChange, ValueHash},
+    ContactId,
+    contact::{self, Contact, PendingEmailChange, ValueHash},
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     mail::MailNoticeKind,
     poll::message::PollMessage,

@@ -3,15 +3,14 @@
 
 use super::Claims;
 use crate::{
-    ContactId, DAY_MS, ObjectId, contact,
-    contact::{Contact, fold_handle},
+    ContactId, DAY_MS, ObjectId,
+    contact::{self, Contact, fold_handle},
     domain::Domain,
     engine::{
         event::Event,
         refusal::RuleError,
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        rule::RuleContext,
+        scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{CASE, TLD},
     },
     tld::{Policy, TldCache, VerifyBy},

@@ -13,8 +13,8 @@ mod list_open_cases;
 mod notifications;
 mod open_emailed_link;
 pub mod provider_result;
-mod remind_suspend_delete;
 mod revoke_attestations;
+mod scheduled_tasks;
 mod signed_email_link;
 mod staff_actions;
 mod status_for_registrars;
@@ -34,10 +34,10 @@ pub use list_open_cases::{CaseItem, list, page};
 pub use open_emailed_link::{
     JoinedLink, OpenedLink, address_link, is_mailbox_unpublished, joined_link, open_joined_link, open_link,
 };
-pub use remind_suspend_delete::SuspensionLimit;
-pub(crate) use remind_suspend_delete::{end_all, next_tld_task, on_unlock, run_task, run_tld_task};
 pub use revoke_attestations::{AttestationRevocation, RevokeAttestations};
 pub(crate) use revoke_attestations::{next_revocation_task, run_revocation_task};
+pub use scheduled_tasks::SuspensionLimit;
+pub(crate) use scheduled_tasks::{end_all, next_tld_task, on_unlock, run_task, run_tld_task};
 pub use signed_email_link::{LinkPurpose, SignedLink};
 pub use staff_actions::{CaseDecide, CaseDecision, CaseOpen};
 pub use status_for_registrars::{CaseState, ClaimState, RegistrantEvent, RegistrantState, is_offered, state};

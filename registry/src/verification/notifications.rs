@@ -6,9 +6,8 @@ use super::{
 };
 use crate::{
     contact::Contact,
-    engine::{event::Event, refusal::RuleError, rule_and_context::RuleContext},
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    engine::{event::Event, refusal::RuleError, rule::RuleContext},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     poll::message::PollMessage,
     tld::VerifyBy,
 };

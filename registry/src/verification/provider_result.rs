@@ -4,7 +4,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::PROVIDER_RESULT,
     },
     types::time::DAY_MS,

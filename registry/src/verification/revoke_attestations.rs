@@ -6,14 +6,13 @@ use super::{
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    ContactId, DAY_MS, Feature, RegistrarId, contact,
-    contact::Contact,
+    ContactId, DAY_MS, Feature, RegistrarId,
+    contact::{self, Contact},
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
-        scheduler,
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        rule::{Rule, RuleContext},
+        scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{CONTACT, REVOCATION, TLD},
     },
     registrar,

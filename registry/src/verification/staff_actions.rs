@@ -5,7 +5,7 @@ use super::{
     affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
     notifications::{email_registrant, notify},
-    remind_suspend_delete::{end, suspend},
+    scheduled_tasks::{end, suspend},
     triggers::new_case,
 };
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     mail::MailNoticeKind,
     tld,

@@ -8,15 +8,13 @@ use super::{
     notifications::{email_registrant, notify},
 };
 use crate::{
-    ContactId, DAY_MS, Feature, ObjectId, RegistrarId, contact,
-    contact::Contact,
-    domain,
-    domain::Domain,
+    ContactId, DAY_MS, Feature, ObjectId, RegistrarId,
+    contact::{self, Contact},
+    domain::{self, Domain},
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::{TaskKind, TaskTarget},
+        rule::RuleContext,
+        scheduler::{self, TaskKind, TaskTarget},
         tables::{CONTACT, DOMAIN_CONTACT},
     },
     indexes,

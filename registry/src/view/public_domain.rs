@@ -2,8 +2,8 @@
 
 use super::{EncodedForm, cache::ViewCache, public_registrar::PublicRegistrar};
 use crate::{
-    ContactId, DomainName, HostId, RuleError, Timestamp, contact,
-    contact::{Contact, ContactRole, DiscloseItem, PublicContact},
+    ContactId, DomainName, HostId, RuleError, Timestamp,
+    contact::{self, Contact, ContactRole, DiscloseItem, PublicContact},
     domain::{Domain, HostAttribute, find_effective},
     engine::{
         defect,
@@ -12,11 +12,10 @@ use crate::{
     host, idn,
     tld::{DnssecInterface, Policy, RegistrableRef},
     types::{
-        ds_and_dnskey::{DnsKey, Ds},
+        dnssec::{DnsKey, Ds},
         roid,
     },
-    verification,
-    verification::Claim,
+    verification::{self, Claim},
 };
 use std::{collections::BTreeSet, net::IpAddr, sync::Arc};
 use storage::{Read, StorageError, View};

@@ -10,7 +10,7 @@ use crate::{
     crypto::document::{self, Document},
     engine::{
         event::EventKey,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::WEBHOOK,
     },
     registrar,

@@ -5,7 +5,7 @@ use crate::{
     Feature, RegistrarId, Reply, RuleError, Timestamp,
     engine::{
         event::EventKey,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     poll::message::PollMessage,
     types::url,

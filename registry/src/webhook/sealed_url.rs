@@ -4,7 +4,7 @@ use super::{Webhook, WebhookCreate, by_id, id_text, manage::replace};
 use crate::{
     RegistrarId, Reply, RuleError,
     crypto::document::Document,
-    engine::rule_and_context::{Rule, RuleContext},
+    engine::rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

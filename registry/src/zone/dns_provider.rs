@@ -5,7 +5,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{PROVIDER, TLD},
     },
     types::{domain_name::DomainName, time::Timestamp},

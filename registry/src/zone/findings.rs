@@ -1,6 +1,6 @@
 //! What the scanner found wrong with delegations. Only domains with findings have a row.
 
-use super::{CdsRetry, DnssecAlert, cds};
+use super::{CdsRetry, DnssecAlert, dnssec::cds};
 use crate::{
     Feature, RegistrarId,
     domain::Domain,
@@ -8,7 +8,7 @@ use crate::{
         feature_level::FIRST,
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{
             CDS_ACCEPTED, CDS_RETRY, DELEGATION_FINDINGS, DELEGATION_FINDINGS_SPONSOR, DELEGATION_SCAN,
             DOMAIN,

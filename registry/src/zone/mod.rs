@@ -9,19 +9,13 @@
 //!
 //! [`DnsProvider`]s receive the zones. The DNS protocol itself is not here.
 
-mod affected_names;
-mod cds;
-mod cds_retry;
 mod compare_with_domains;
+mod decision;
 mod dns_provider;
 mod dns_state;
-mod dnssec_notices;
+mod dnssec;
 mod findings;
-mod freeze_and_approve;
-mod journal_follower;
-mod next_version;
 mod own_records;
-mod publication_checks;
 mod publish;
 mod read_published;
 mod records_of_name;
@@ -32,32 +26,38 @@ mod reused_names;
 mod sample;
 mod scan_targets;
 mod shrink_approval;
-mod signing_status;
 pub mod soa_serial;
 
-pub(crate) use cds::on_manual_update;
-pub use cds::{CdsApply, CdsOptOut, CdsRequest, CdsState, CdsVerdict, has_opted_out};
-pub use cds_retry::{CdsRetry, due_retries};
 pub(crate) use compare_with_domains::{count_delegations, delegated_name, is_misdelegated};
+pub(crate) use decision::recheck_after_policy_change;
+pub use decision::{ZoneDecide, ZoneDecision};
 pub use dns_provider::{
     DnsProvider, OwnKey, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm, open_secret,
     providers, reseal_secret, seal_secret,
 };
 pub(crate) use dns_state::name_in_zone;
 pub use dns_state::{DnsState, NameInZone};
-pub use dnssec_notices::{DnssecAlert, DnssecNotice};
+pub(crate) use dnssec::cds::on_manual_update;
+pub use dnssec::{
+    cds::{CdsApply, CdsOptOut, CdsRequest, CdsState, CdsVerdict, has_opted_out},
+    cds_retry::{CdsRetry, due_retries},
+    notices::{DnssecAlert, DnssecNotice},
+    signing_status::{
+        KeyRole, NextStep, NextStepKind, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey,
+    },
+};
 pub use findings::{
     CheckedDomain, DelegationReport, DomainFindings, FINDINGS_MAX, Finding, FindingKind, REPORT_MAX,
     ScanProgress, faulty_domains, findings, scan_progress,
 };
 pub(crate) use findings::{on_domain_change, write as write_findings};
-pub(crate) use freeze_and_approve::recheck_after_policy_change;
-pub use freeze_and_approve::{ZoneDecide, ZoneDecision};
-pub use journal_follower::{FollowerStep, ZoneFollower};
 pub use own_records::{OWN_RECORDS_MAX, OwnRecord, RecordError};
-pub use publication_checks::ZoneCheckFailure;
 pub(crate) use publish::publish_next_at_once;
-pub use publish::{BATCH_MAX, ZonePublish};
+pub use publish::{
+    BATCH_MAX, ZonePublish,
+    checks::ZoneCheckFailure,
+    journal_follower::{FollowerStep, ZoneFollower},
+};
 pub use read_published::{
     NamedRecords, ZoneTransferKind, all, by_name, catalog, delegations_after, differences,
     missing_prerequisite, nodes, records,
@@ -69,15 +69,12 @@ pub use sample::sample_delegations;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
 pub(crate) use shrink_approval::approve_shrink;
 pub use shrink_approval::removals_left;
-pub use signing_status::{
-    KeyRole, NextStep, NextStepKind, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey,
-};
 
 use crate::{
     TldId,
     engine::journal::JournalKey,
     tld::{DnsPolicy, Policy},
-    types::{domain_name::DomainName, ds_and_dnskey::Ds, time::Timestamp},
+    types::{dnssec::Ds, domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;

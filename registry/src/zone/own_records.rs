@@ -4,8 +4,8 @@ use crate::{
     engine::tables::{DOMAIN, TLD},
     tld::{DnsPolicy, PolicyError},
     types::{
+        dnssec::{Ds, DsError, parse_hex},
         domain_name::DomainName,
-        ds_and_dnskey::{Ds, DsError, parse_hex},
     },
 };
 use std::net::{Ipv4Addr, Ipv6Addr};

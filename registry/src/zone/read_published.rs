@@ -1,8 +1,8 @@
 //! Reads published zones, for name servers and for the operator.
 
 use super::{
-    PublishedZone, ZoneCheckFailure, ZoneDiff, ZoneNode, ZoneRecords, next_version::ZoneDraft,
-    publication_checks,
+    PublishedZone, ZoneCheckFailure, ZoneDiff, ZoneNode, ZoneRecords,
+    publish::{self, next_version::ZoneDraft},
 };
 use crate::{
     ObjectId, TldId,
@@ -32,7 +32,7 @@ pub fn missing_prerequisite(
     name: &DomainName,
 ) -> Result<Option<ZoneCheckFailure>, StorageError> {
     let Some(tld) = tld::by_name(db, name)? else { return Ok(None) };
-    publication_checks::check_apex(&mut ZoneDraft::new(db, name, tld.id)?, &tld.policy.dns)
+    publish::checks::check_apex(&mut ZoneDraft::new(db, name, tld.id)?, &tld.policy.dns)
 }
 
 /// All names below a zone's own, in canonical order, with their records.

@@ -4,7 +4,7 @@ use crate::{
     engine::tables::{CDS_ACCEPTED, DOMAIN, ZONE},
     host,
     tld::{HostModel, NameLocation, ParentDs, TldCache},
-    types::{domain_name::DomainName, ds_and_dnskey::Ds},
+    types::{dnssec::Ds, domain_name::DomainName},
     verification,
 };
 use std::net::IpAddr;

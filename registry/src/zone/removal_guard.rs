@@ -5,8 +5,7 @@
 
 use super::{
     PublishedZone,
-    next_version::ZoneDraft,
-    publication_checks::{self, REMOVALS_ALWAYS_ALLOWED},
+    publish::{self, checks::REMOVALS_ALWAYS_ALLOWED, next_version::ZoneDraft},
     records_of_name,
     removal_source::{Removal, RemovalSource, classify},
     reused_names,
@@ -15,7 +14,7 @@ use crate::{
     DomainId, DomainName, Feature, ObjectId, Timestamp, TldId,
     engine::{
         journal::JournalKey,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{TLD, ZONE_WITHHELD},
     },
     poll::message::PollMessage,
@@ -206,7 +205,7 @@ impl GuardDecision {
     ) -> Result<GuardDecision, StorageError> {
         let mut decision = GuardDecision {
             guard: zone.guard.clone(),
-            peak: publication_checks::peak(zone, ctx.at),
+            peak: publish::checks::peak(zone, ctx.at),
             withheld: BTreeSet::new(),
             rows: BTreeMap::new(),
         };
@@ -214,7 +213,7 @@ impl GuardDecision {
             decision.guard.published.clear();
         }
         let is_watched = Feature::RemovalsWithheldBySource.is_on(ctx)? && zone.is_watched(policy);
-        let allowed = publication_checks::removals_allowed(decision.peak.1, policy.dns_shrink_max.0);
+        let allowed = publish::checks::removals_allowed(decision.peak.1, policy.dns_shrink_max.0);
 
         let mut by_source: BTreeMap<RemovalSource, Vec<(&DomainName, Removal)>> = BTreeMap::new();
         let mut approved = 0;

@@ -4,7 +4,7 @@ use super::catalog;
 use crate::{
     DomainName, ObjectId,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{CATALOG_BASE, CDS_ACCEPTED, ZONE, ZONE_DIFFERENCE, ZONE_NODE, ZONE_WITHHELD},
     },
 };

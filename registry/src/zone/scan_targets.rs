@@ -1,7 +1,8 @@
 //! Tells the scanner which domains to check, and what the registry knows about them.
 
 use super::{
-    CdsRetry, CheckedDomain, DnssecAlert, cds,
+    CdsRetry, CheckedDomain, DnssecAlert,
+    dnssec::cds,
     findings::{Finding, FindingKind, findings},
     records_of_name,
 };
@@ -13,7 +14,7 @@ use crate::{
         tables::{CDS_RETRY, DOMAIN, TLD},
     },
     tld::{CdsPolicy, DnssecInterface, Policy, TldCache},
-    types::{domain_name::DomainName, ds_and_dnskey::Ds},
+    types::{dnssec::Ds, domain_name::DomainName},
 };
 use std::{net::IpAddr, ops::Bound};
 use storage::{Read, StorageError};

@@ -1,9 +1,12 @@
 //! Approves ahead of time that a zone loses more delegations than its shrink check allows.
 
-use super::{RemovalSource, publication_checks, publish::write};
+use super::{
+    RemovalSource,
+    publish::{self, write},
+};
 use crate::{
     DomainName, Feature, Timestamp,
-    engine::{rule_and_context::RuleContext, tables::ZONE},
+    engine::{rule::RuleContext, tables::ZONE},
     tld,
 };
 use storage::{Read, StorageError};
@@ -12,12 +15,12 @@ use storage::{Read, StorageError};
 pub fn removals_left(db: &impl Read, name: &DomainName, at: Timestamp) -> Result<Option<u64>, StorageError> {
     let (Some(zone), Some(tld)) = (db.get(&ZONE, name)?, tld::by_name(db, name)?) else { return Ok(None) };
     let percent = tld.policy.dns_shrink_max.0;
-    let (since, peak) = publication_checks::peak(&zone, at);
+    let (since, peak) = publish::checks::peak(&zone, at);
     let mut spent = peak - zone.delegations;
     if Feature::RemovalsWithheldBySource.is_on(db)? && since == zone.peak.0 {
         spent = spent.min(zone.guard.published_by(RemovalSource::Staff));
     }
-    let left = publication_checks::removals_allowed(peak, percent).saturating_sub(spent);
+    let left = publish::checks::removals_allowed(peak, percent).saturating_sub(spent);
     Ok((zone.serial.is_some() && percent < 100).then_some(left))
 }
 

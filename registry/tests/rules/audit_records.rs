@@ -6,7 +6,7 @@ use registry::{
     audit::record_list_export::ListExport,
     contact::ContactSearch,
     import::ExportBegin,
-    retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
+    privacy::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
 };
 
 #[test]

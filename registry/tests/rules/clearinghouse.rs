@@ -4,17 +4,17 @@ use crate::{fixture::*, refusals::Case};
 use registry::{
     Actor, Command, DomainName, HOUR_MS, Refusal, Timestamp,
     billing::LaunchPhase,
-    delivery::{self, Channel},
-    engine::feature_level,
-    launch::{ClaimsNotice, LaunchCreate, PhaseKind},
-    tld::{self, DataModel},
-    tmch::{
+    clearinghouse::{
         self, Authority, ListContent, ListEntry, ListStep, TmchError, TmchList, TmchListLoad, TmchTrustSet,
         lordn::{
             self, LineCorrection, LordnCorrect, LordnCreate, LordnKind, LordnProof, LordnQueue, LordnRecord,
             LordnStep,
         },
     },
+    duties::{self, Channel},
+    engine::feature_level,
+    launch::{ClaimsNotice, LaunchCreate, PhaseKind},
+    tld::{self, DataModel},
 };
 use storage::View;
 
@@ -54,7 +54,7 @@ pub fn correct(correction: LineCorrection) -> Command {
 fn loading(view: &View, list: TmchList, created: Timestamp, keys: std::ops::Range<usize>) -> Vec<Command> {
     let entry = ListEntry { lookup_key: "key".into(), inserted: START };
     let entries = keys.map(|number| (format!("m{number}"), entry.clone())).collect();
-    tmch::load_commands(view, &ListContent { list, created, next_update: None, entries }).unwrap()
+    clearinghouse::load_commands(view, &ListContent { list, created, next_update: None, entries }).unwrap()
 }
 
 fn run_all(fixture: &Fixture, commands: Vec<Command>) {
@@ -149,7 +149,7 @@ fn invalid(error: TmchError) -> Refusal {
 
 /// The status of a duty, with `!` if it is at risk.
 fn status(fixture: &Fixture, kind: &str) -> String {
-    let all = tmch::duties(&fixture.view(), fixture.now()).unwrap();
+    let all = clearinghouse::duties(&fixture.view(), fixture.now()).unwrap();
     let duty = all.iter().find(|duty| duty.kind.as_str() == kind).unwrap();
     format!("{}{}", duty.status.as_str(), if duty.is_at_risk { "!" } else { "" })
 }
@@ -167,7 +167,7 @@ pub fn refusals() -> Vec<Case> {
     let huge = Authority { der: vec![0; 70_000], fingerprint: [0; 32] };
     vec![
         (
-            refusal_of(tmch::is_smd_revoked(&fixture.view(), "1-2")),
+            refusal_of(clearinghouse::is_smd_revoked(&fixture.view(), "1-2")),
             Refusal::TmchListMissing { list: TmchList::Smdrl },
         ),
         (
@@ -207,7 +207,7 @@ fn bad_commands_are_refused() {
 fn a_list_is_loaded_as_its_difference_and_survives_an_interruption() {
     let fixture = Fixture::new();
     let commands = |created, keys| loading(&fixture.view(), TmchList::Dnl, created, keys);
-    let has = |label: &str| tmch::claim(&fixture.view(), label).ok().map(|entry| entry.is_some());
+    let has = |label: &str| clearinghouse::claim(&fixture.view(), label).ok().map(|entry| entry.is_some());
 
     let first = commands(START, 0..1500);
     assert_eq!(first.len(), 3);
@@ -236,12 +236,12 @@ fn another_ca_needs_its_own_crl() {
     fixture.operate(trust(1));
     run_all(&fixture, loading(&fixture.view(), TmchList::Crl, START, 0..0));
     fixture.operate(trust(1));
-    assert!(!tmch::is_certificate_revoked(&fixture.view(), &[1]).unwrap());
+    assert!(!clearinghouse::is_certificate_revoked(&fixture.view(), &[1]).unwrap());
 
     let verified_before = loading(&fixture.view(), TmchList::Crl, START, 0..0).remove(0);
     fixture.operate(trust(2));
     assert_eq!(fixture.refused(&operator(), verified_before), invalid(TmchError::Changed));
-    assert!(tmch::is_certificate_revoked(&fixture.view(), &[1]).is_err());
+    assert!(clearinghouse::is_certificate_revoked(&fixture.view(), &[1]).is_err());
 }
 
 #[test]
@@ -271,7 +271,7 @@ fn after_a_rejection_the_other_lines_go_on_and_the_bad_one_waits_for_its_correct
     fixture.done(&staff(), register("m1", None));
     fixture.advance(HOUR_MS);
     fixture.done(&staff(), register("m2", Some(START)));
-    let lines = tmch::unreported(&fixture.view(), &queue().tld).unwrap();
+    let lines = clearinghouse::unreported(&fixture.view(), &queue().tld).unwrap();
     let bad = lines[0].roid.as_str();
     let bad_row = format!("{bad},m1.claimed,recent-dnl-insertion,7777,{START},recent-dnl-insertion\n");
     let good_row =
@@ -323,12 +323,12 @@ fn an_allocation_stays_due_until_a_log_accepts_it_or_staff_discard_it() {
     assert!(text.contains(",m1.claimed,"), "{text}");
     fixture.done(&staff(), register("m2", Some(START)));
     fixture.done(&Actor::System, record(second, log(&[])));
-    let left = tmch::unreported(&fixture.view(), &queue().tld).unwrap();
+    let left = clearinghouse::unreported(&fixture.view(), &queue().tld).unwrap();
     assert_eq!(Vec::from_iter(left.iter().map(|line| line.domain.as_str())), ["m2.claimed"]);
 
     fixture.done(&staff(), correct(LineCorrection::Discard { roid: left[0].roid.clone() }));
     assert_eq!(status(&fixture, "claims-lordn"), "current");
-    let remove = delivery::DestinationRemove { tld: queue().tld, channel: Channel::Tmdb };
+    let remove = duties::DestinationRemove { tld: queue().tld, channel: Channel::Tmdb };
     fixture.done(&staff(), Command::DestinationRemove(remove));
     assert_eq!(status(&fixture, "claims-lordn"), "missing!");
 }

@@ -2,13 +2,11 @@
 
 use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, contact,
-    contact::{Contact, ContactData, ContactRole, ContactUpdate},
-    domain,
-    domain::{Domain, DomainAddRem, DomainCreate, DomainUpdate, TransferOp, copy_contacts_after_transfer},
+    Actor, Command, DomainName, Outcome, Refusal,
+    contact::{self, Contact, ContactData, ContactRole, ContactUpdate},
+    domain::{self, Domain, DomainAddRem, DomainCreate, DomainUpdate, TransferOp, transfer},
     engine::feature_level,
-    tld,
-    tld::{Policy, TldCreate, TransferContacts},
+    tld::{self, Policy, TldCreate, TransferContacts},
     types::authinfo::AuthProof,
     verification::{Claim, Claims, MailBounced},
 };
@@ -127,7 +125,7 @@ fn an_outdated_command_changes_nothing_and_is_prepared_again() {
 #[test]
 fn readers_know_of_copies_as_soon_as_an_automatic_approval_is_due() {
     let fixture = requested(TransferContacts::Copy);
-    let is_pending = || copy_contacts_after_transfer::is_pending(&fixture.view(), &name()).unwrap();
+    let is_pending = || transfer::contact_copies::is_pending(&fixture.view(), &name()).unwrap();
     assert!(!is_pending());
     fixture.advance(5 * DAY);
     fixture.heartbeat();

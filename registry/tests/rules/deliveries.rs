@@ -2,12 +2,11 @@
 
 use crate::{fixture::*, refusals::Case};
 use registry::{
-    Actor, Command, DomainName, Refusal, StampedRequest, Timestamp,
-    delivery::{
+    Actor, Command, DomainName, Refusal, StampedRequest, Timestamp, domain,
+    duties::{
         self, ApiEndpoint, Channel, DeliveryId, DeliveryKind, DeliveryRecord, DeliveryResend, DeliveryState,
         DeliveryStep, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
     },
-    domain,
     engine::apply::CommittedEntry,
 };
 use storage::Read;
@@ -93,8 +92,8 @@ fn with(channels: &[Channel]) -> Fixture {
 
 /// Period and status of each duty of a kind, with `!` if it is at risk.
 fn calendar(fixture: &Fixture, kind: DeliveryKind) -> Vec<String> {
-    let duties = delivery::duties(&fixture.view(), fixture.now(), 3).unwrap();
-    let line = |duty: &delivery::Duty| {
+    let duties = duties::duties(&fixture.view(), fixture.now(), 3).unwrap();
+    let line = |duty: &duties::Duty| {
         let mark = if duty.is_at_risk { "!" } else { "" };
         format!("{} {}{mark}", kind.period_name(duty.id.period), duty.status.as_str())
     };
@@ -149,12 +148,12 @@ fn a_resend_raises_the_revision_of_the_deposit_and_its_report() {
     let report = id(DeliveryKind::DepositReport, 0);
     fixture.refused(&why, resend(DeliveryKind::Deposit, 0));
     deliver(&fixture, &deposit, START);
-    assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), []);
+    assert_eq!(duties::queued_reports(&fixture.view()).unwrap(), []);
     // an account that comes later in the day still gets the day's report
     fixture.operate(set(Channel::IcannApi));
-    assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), std::slice::from_ref(&report));
+    assert_eq!(duties::queued_reports(&fixture.view()).unwrap(), std::slice::from_ref(&report));
     fixture.done(&Actor::System, step(&report, 0, done()));
-    assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), []);
+    assert_eq!(duties::queued_reports(&fixture.view()).unwrap(), []);
 
     fixture.done(&why, resend(DeliveryKind::Deposit, 0));
     deliver(&fixture, &deposit, START);
@@ -179,7 +178,7 @@ fn a_deposit_is_at_risk_long_before_its_deadline_and_until_a_later_one_is_delive
     assert_eq!(calendar(&fixture, kind)[1], "2026-01-03 failing!");
     deliver(&fixture, &id(kind, 2), fixture.now());
     assert_eq!(calendar(&fixture, kind)[1..3], ["2026-01-03 delivered", "2026-01-02 missed"]);
-    let duties = delivery::duties(&fixture.view(), fixture.now(), 3).unwrap();
+    let duties = duties::duties(&fixture.view(), fixture.now(), 3).unwrap();
     assert_eq!(
         duties.iter().map(|it| it.has_late_watermark).collect::<Vec<_>>(),
         [false, true, false, false]
@@ -212,15 +211,15 @@ fn the_state_of_midnight_ends_before_the_first_later_entry_and_has_the_work_due_
         CommittedEntry { index: 0, meta: [].into(), entry }
     };
     let entries = [entry(-2), entry(-1), entry(0), entry(1)];
-    assert_eq!(delivery::midnight_in(&fixture.view(), &entries).unwrap(), None);
+    assert_eq!(duties::midnight_in(&fixture.view(), &entries).unwrap(), None);
     fixture.operate(set(Channel::Escrow));
-    assert_eq!(delivery::midnight_in(&fixture.view(), &entries).unwrap(), Some((2, midnight)));
+    assert_eq!(duties::midnight_in(&fixture.view(), &entries).unwrap(), Some((2, midnight)));
 
     fixture.set(START.plus_ms(DAY - SECOND));
     fixture.done(&ALPHA, create(crate::fixture::domain("late.example")));
     let view = fixture.view();
     let name = DomainName::parse("late.example").unwrap();
-    let settled = delivery::settled(&view, midnight).unwrap();
+    let settled = duties::settled(&view, midnight).unwrap();
     assert_eq!(settled.header().state_time, midnight.0);
     assert!(domain::by_name(&settled, &name).unwrap().unwrap().expiry > midnight);
     assert!(domain::by_name(&fixture.view(), &name).unwrap().unwrap().expiry < midnight);

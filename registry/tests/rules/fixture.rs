@@ -11,9 +11,8 @@ use registry::{
     Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Request, RuleError, StampedRequest,
     Standalone, SvTrid, Timestamp,
     billing::{AccountSet, Currency, Money, RecordPayment, Seller, SellerSet},
-    contact,
     contact::{
-        ContactCreate, ContactData, ContactRole, ContactUpdate, Phone, PostalInfo, PostalInfoType,
+        self, ContactCreate, ContactData, ContactRole, ContactUpdate, Phone, PostalInfo, PostalInfoType,
         PreparedContact, UpdatedContactData,
     },
     crypto::seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext, Sealed},
@@ -21,22 +20,27 @@ use registry::{
         Domain, DomainCreate, DomainMove, DomainTransfer, DomainUpdate, NameServers, Period, PeriodUnit,
         SecDns, TransferOp,
     },
-    engine::{apply, event::Event, feature_level, feature_level::LevelRaise, journal::JournalRow, tables},
+    engine::{
+        apply,
+        event::Event,
+        feature_level::{self, LevelRaise},
+        journal::JournalRow,
+        tables,
+    },
     host::{HostCreate, HostUpdate},
     poll::queue::PollAck,
     registrar::{
         RegistrarCreate, RegistrarMoveAll, RegistrarPassword, RegistrarProfile, RegistrarResume,
         RegistrarSuspend, RegistrarUpdate, SESSIONS_DEFAULT,
     },
-    tld,
     tld::{
-        DataModel, DnssecInterface, HostModel, Policy, PolicySet, ReservationType, ReserveLabel,
+        self, DataModel, DnssecInterface, HostModel, Policy, PolicySet, ReservationType, ReserveLabel,
         SetPremiumClass, Tld, TldCreate, UnreserveLabel,
         repository_settings::{Repository, RepositoryCreate, RepositorySettings},
     },
     types::{
         authinfo::{AuthProof, NewAuthInfo},
-        ds_and_dnskey::{DnsKey, Ds},
+        dnssec::{DnsKey, Ds},
     },
     verification::RegistrantKind,
 };
@@ -267,7 +271,7 @@ impl Fixture {
 
 /// The leader's command for the first domain that waits for copies. The copy of `ada` is `ada-copy`, or has a number.
 pub fn next_copy(view: &View) -> Option<Command> {
-    let name = registry::domain::copy_contacts_after_transfer::queued(view, None, 1).unwrap().pop()?;
+    let name = registry::domain::transfer::contact_copies::queued(view, None, 1).unwrap().pop()?;
     let mut count = 0;
     let fresh = |original: &str| {
         count += 1;
@@ -276,7 +280,7 @@ pub fn next_copy(view: &View) -> Option<Command> {
         (if is_free { handle } else { format!("copy-{}-{count}", view.header().index) }, [6; 12])
     };
     Some(Command::ContactsCopy(
-        registry::domain::copy_contacts_after_transfer::prepare(view, &keys(), name, fresh).unwrap().unwrap(),
+        registry::domain::transfer::contact_copies::prepare(view, &keys(), name, fresh).unwrap().unwrap(),
     ))
 }
 

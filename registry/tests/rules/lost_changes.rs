@@ -18,8 +18,8 @@ use registry::{
     cluster::lost_changes::{self, LostChange},
     contact::{self, ContactData, Disclose, DiscloseItem},
     engine::tables::FORMER_CONTACT,
+    privacy::data_subject::SubjectErase,
     registrar::{self, AcceptedCertificate, AccessChange},
-    retention::data_subject::SubjectErase,
     tld::ReservationType,
 };
 use storage::Read;

@@ -10,8 +10,8 @@ use crate::{
 use registry::{
     Actor, Command, DomainName, QueryCounters, RegistrarId, Timestamp,
     billing::{Reconciliation, account},
-    delivery::{self, Channel, DeliveryKind},
     domain::{DomainCreate, TransferOp},
+    duties::{self, Channel, DeliveryKind},
     registrar::RegistrarUpdate,
     reports::{
         AgpExempt, Counter, DisputeCounts, DnsCounts, IcannReport, MissingReportData, QueryCount,
@@ -226,7 +226,7 @@ fn a_report_says_what_it_waits_for() {
     fixture.operate(send());
     let name = DomainName::parse("example").unwrap();
     let queued =
-        delivery::get(&fixture.view(), &name, DeliveryKind::TransactionsReport, START).unwrap().unwrap();
+        duties::get(&fixture.view(), &name, DeliveryKind::TransactionsReport, START).unwrap().unwrap();
     let figures = format!("1,0,1{},2,1{}\r\n", ",0".repeat(23), ",0".repeat(9));
     let rows = format!("attempted-adds\r\n\"Alpha, \"\"A\"\" Ltd.\",9999,{figures}Totals,,{figures}");
     assert!(queued.body.ends_with(&rows), "{}", queued.body);
@@ -235,7 +235,7 @@ fn a_report_says_what_it_waits_for() {
     let waiting = activity(&fixture, "2026-01");
     assert_eq!(cell(&waiting, "dns-udp-queries-received"), "");
     assert_eq!(waiting.missing, [MissingReportData::DnsFigures]);
-    let duties = delivery::duties(&fixture.view(), fixture.now(), 3).unwrap();
+    let duties = duties::duties(&fixture.view(), fixture.now(), 3).unwrap();
     assert!(duties.iter().any(|duty| duty.id.kind == DeliveryKind::ActivityReport && duty.is_at_risk));
     for wrong in
         [enter("2026-01", dns("one", 101)), enter("2026-03", dns("one", 1)), enter("2026-01", dns("", 1))]

@@ -8,13 +8,12 @@ use crate::{
 use registry::{
     Actor, Command, Refusal,
     audit::{
-        history,
+        self,
         history::{ChangeKind, HistoryEntry, ObjectKind, PAGE_MAX, history},
     },
     domain::DomainAddRem,
     host::HostDelete,
-    tld,
-    tld::{PolicySet, Tld},
+    tld::{self, PolicySet, Tld},
     types::authinfo::NewAuthInfo,
 };
 
@@ -196,7 +195,8 @@ fn tld_policy_can_be_read_at_any_instant() {
     let changed = &lines(&fixture, ObjectKind::Tld, "example")[0];
     assert_eq!(changed, "policy_set by operator (test): redemption_days 30 -> 7");
     let at = |ms| {
-        let then = history::values_at(&fixture.view(), "example", Some(zone()), START.plus_ms(ms)).unwrap();
+        let then =
+            audit::history::values_at(&fixture.view(), "example", Some(zone()), START.plus_ms(ms)).unwrap();
         then.and_then(|zone| zone.policy)
     };
     assert_eq!([at(-1), at(0), at(DAY - 1), at(DAY)], [None, Some(old.clone()), Some(old), Some(policy)]);
@@ -254,13 +254,15 @@ fn preview_matches_the_later_history() {
         (BETA, delete("a.example")),
     ];
     for (by, command) in steps {
-        let foreseen = history::preview_command(&fixture.view(), &by, &command, fixture.now()).unwrap();
+        let foreseen =
+            audit::history::preview_command(&fixture.view(), &by, &command, fixture.now()).unwrap();
         fixture.done(&by, command);
         let reported = all(&fixture, ObjectKind::Domain, "a.example").remove(0);
         let [touched] = &foreseen.objects[..] else { panic!("{foreseen:?}") };
         assert_eq!((touched.change_kind, &touched.changes), (reported.change_kind, &reported.changes));
     }
     let refused =
-        history::preview_command(&fixture.view(), &ALPHA, &delete("a.example"), fixture.now()).unwrap();
+        audit::history::preview_command(&fixture.view(), &ALPHA, &delete("a.example"), fixture.now())
+            .unwrap();
     assert!(matches!(refused.outcome, registry::Outcome::Refused(_)) && refused.objects.is_empty());
 }

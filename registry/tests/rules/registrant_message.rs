@@ -10,7 +10,7 @@ use registry::{
         outbox::{self, DeliveryResult, MailDone, OutboxItem},
         registrant_message::{self, Message},
     },
-    retention::{self, SweepCursor},
+    privacy::{self, SweepCursor},
     tld::{Policy, repository_settings},
 };
 use storage::Read;
@@ -79,7 +79,7 @@ fn a_flood_keeps_the_mail_limit_and_leaves_no_message_behind() {
 #[test]
 fn a_message_that_is_never_sent_is_erased_after_two_weeks() {
     let fixture = with_form(true);
-    let sweep = || retention::next_sweep(&fixture.view(), SweepCursor::default()).unwrap().0;
+    let sweep = || privacy::next_sweep(&fixture.view(), SweepCursor::default()).unwrap().0;
     fixture.done(&Actor::System, message("shop.test", "old"));
     assert!(sweep().is_empty());
     fixture.advance(14 * DAY);

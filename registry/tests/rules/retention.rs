@@ -7,7 +7,7 @@ use registry::{
     domain::{DomainAddRem, DomainCreate, DomainUpdate},
     engine::{event::Event, tables::*},
     host,
-    retention::{self, RetentionSettings, SweepCursor, registrant_history::holdings},
+    privacy::{self, RetentionSettings, SweepCursor, registrant_history::holdings},
     tld::repository_settings::{RepositorySettings, SettingsSet},
 };
 use storage::Read;
@@ -28,7 +28,7 @@ fn sweep_after(fixture: &Fixture, days: i64) {
     fixture.heartbeat();
     let mut cursor = Some(SweepCursor::default());
     while let Some(at) = cursor {
-        let (sweep, next) = retention::next_sweep(&fixture.view(), at).unwrap();
+        let (sweep, next) = privacy::next_sweep(&fixture.view(), at).unwrap();
         if !sweep.is_empty() {
             fixture.done(&Actor::System, Command::RetentionSweep(Box::new(sweep)));
         }
@@ -72,7 +72,7 @@ fn only_what_nothing_uses_is_deleted_and_its_sponsor_is_notified() {
         fixture.done(&ALPHA, create_host(&format!("{host}.example.net"), &[]));
     }
     // more than one command holds
-    let idle: Vec<_> = (0..retention::SWEEP_MAX + 1).map(|n| format!("idle-{n}")).collect();
+    let idle: Vec<_> = (0..privacy::SWEEP_MAX + 1).map(|n| format!("idle-{n}")).collect();
     for handle in idle.iter().map(String::as_str).chain(["locked"]) {
         fixture.done(&ALPHA, create_contact(contact(handle)));
     }
@@ -120,7 +120,7 @@ fn only_what_nothing_uses_is_deleted_and_its_sponsor_is_notified() {
 fn registrants(fixture: &Fixture, day: i64) -> Vec<String> {
     let start = START.plus_ms(day * DAY);
     let all = holdings(&fixture.view(), &name("a.test"), &(start..Timestamp(start.0 + DAY))).unwrap();
-    let person = |holding: retention::registrant_history::Holding| match holding.data {
+    let person = |holding: privacy::registrant_history::Holding| match holding.data {
         Some(sealed) => {
             contact::open(&keys(), "main", &holding.handle.unwrap(), &sealed).unwrap().postal.remove(0).name
         }
@@ -176,7 +176,7 @@ fn a_lock_keeps_former_versions_beyond_their_period() {
     change(vec!["serverDeleteProhibited".into()], vec![]);
     sweep_after(&fixture, 11);
     // the lock may come between the scan and its command
-    let late = retention::RetentionSweep { versions: versions(), ..Default::default() };
+    let late = privacy::RetentionSweep { versions: versions(), ..Default::default() };
     fixture.done(&Actor::System, Command::RetentionSweep(Box::new(late)));
     assert_eq!(versions().len(), 1);
     change(vec![], vec!["serverDeleteProhibited".into()]);
@@ -194,7 +194,7 @@ fn an_erasure_needs_a_reason_and_spares_what_is_in_use() {
         let (id, found) = contact::by_handle(&fixture.view(), handle).unwrap().unwrap();
         let handles = vec![handle.into()];
         let contacts = vec![(id, found.row)];
-        Command::SubjectErase(Box::new(retention::data_subject::SubjectErase {
+        Command::SubjectErase(Box::new(privacy::data_subject::SubjectErase {
             handles,
             contacts,
             versions: vec![],

@@ -7,7 +7,7 @@ use registry::{
     billing::{self, AccountSet, Currency},
     cluster::accepted_findings::{self, FindingAccept, SeenFinding},
     crypto::seal::Sealed,
-    retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
+    privacy::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
 };
 use storage::{Read, View};
 

@@ -3,10 +3,10 @@
 
 use registry::{
     DisclosureId, DomainName, Refusal, RegistrarId, Timestamp, TldId,
-    delivery::{ApiEndpoint, DeliveryId, DeliveryKind, Endpoint, SftpEndpoint},
+    duties::{ApiEndpoint, DeliveryId, DeliveryKind, Endpoint, SftpEndpoint},
     engine::scheduler::TaskTarget,
     restriction::{Cause, StaffMeasure},
-    types::{ds_and_dnskey::DsError, pattern::Pattern, time::Month},
+    types::{dnssec::DsError, pattern::Pattern, time::Month},
     zone::{RecordError, ZoneCheckFailure},
 };
 use std::fmt::Display;

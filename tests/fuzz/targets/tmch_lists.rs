@@ -4,7 +4,7 @@
 
 use registry::{
     Timestamp,
-    tmch::{
+    clearinghouse::{
         TmchList,
         lordn::{LordnFile, LordnState},
     },

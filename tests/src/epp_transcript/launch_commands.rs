@@ -3,9 +3,9 @@
 use super::{FOLDER, registry_fixture::ScenarioRegistry};
 use registry::{
     Command,
+    clearinghouse::{ListContent, ListEntry, TmchList, TmchTrustSet, load_commands},
     launch::{ApplicationDecide, Decision},
     registrar::RegistrarUpdate,
-    tmch::{ListContent, ListEntry, TmchList, TmchTrustSet, load_commands},
 };
 use std::{fs, path::Path};
 

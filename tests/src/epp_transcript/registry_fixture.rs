@@ -10,15 +10,13 @@ use registry::{
     contact::ContactRole,
     crypto::{password_hash, seal::Keys},
     engine::{
-        backend_trait::Clock,
-        feature_level,
-        feature_level::LevelRaise,
+        backend::Clock,
+        feature_level::{self, LevelRaise},
         journal::{JournalKey, JournalRow},
         tables::JOURNAL,
     },
     registrar::{AcceptedCertificate, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
-    tld,
-    tld::{DataModel, Policy, Tld, TldCreate, repository_settings::RepositoryCreate},
+    tld::{self, DataModel, Policy, Tld, TldCreate, repository_settings::RepositoryCreate},
 };
 use std::{
     collections::BTreeMap,

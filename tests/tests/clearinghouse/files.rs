@@ -2,7 +2,7 @@
 
 use registry::{
     Timestamp,
-    tmch::{
+    clearinghouse::{
         TmchList::{Dnl, Smdrl},
         lordn::{LordnFile, LordnState, LordnStep},
     },

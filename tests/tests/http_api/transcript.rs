@@ -17,11 +17,11 @@ use registry::{
     auth::{Permission, api_token::SCOPES},
     billing::{ExchangeRates, SellerSet, prepare_month_end},
     cases::{Category, DomainCaseOpen, Measure, MeasureOrder},
+    clearinghouse::{self, ListContent, ListEntry, TmchList},
     engine::feature_level::{LevelRaise, NEWEST},
     registrar::{RegistrarCreate, RegistrarProfile, RegistrarUpdate},
     sandbox::SandboxCreate,
     tld::{Policy, TldCreate},
-    tmch::{self, ListContent, ListEntry, TmchList},
     types::time::Month,
 };
 use serde_json::Value;
@@ -206,7 +206,7 @@ impl Player {
                 let entries = [(label.to_owned(), entry)].into();
                 let list =
                     ListContent { list: TmchList::Dnl, created: fixture.now(), next_update: None, entries };
-                tmch::load_commands(&fixture.view(), &list).unwrap()
+                clearinghouse::load_commands(&fixture.view(), &list).unwrap()
             }
             _ => vec![serde_json::from_str(action).map_err(|error| error.to_string())?],
         };

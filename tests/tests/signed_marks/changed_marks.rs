@@ -2,7 +2,7 @@
 
 use super::{ENGLISH, between, decode, expected, mark_xml, smd_file, wrapped};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use registry::tmch::Authority;
+use registry::clearinghouse::Authority;
 use std::{env, fs, path::Path, process::Command};
 use test_support::Rng;
 use tests::epp_transcript::FOLDER;

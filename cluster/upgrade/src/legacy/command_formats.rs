@@ -10,7 +10,7 @@ use registry::{
     domain::Period,
     registrar::{Edit, PostalAddress, RegistrarProfile},
     tld::{DataModel, ReservationType},
-    types::ds_and_dnskey::Ds,
+    types::dnssec::Ds,
 };
 use serde::Deserialize;
 use std::net::IpAddr;

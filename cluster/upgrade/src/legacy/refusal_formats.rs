@@ -4,7 +4,7 @@ use registry::{
     CommandField,
     contact::{ContactDataError, ContactRole},
     tld::ReservationType,
-    types::{domain_name::NameError, ds_and_dnskey::DsError},
+    types::{dnssec::DsError, domain_name::NameError},
 };
 use serde::{Deserialize, Serialize};
 

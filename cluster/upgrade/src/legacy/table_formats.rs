@@ -9,7 +9,7 @@ use registry::{
     engine::journal::JournalKey,
     registrar::{RegistrarProfile, Suspension},
     tld::{DataModel, ReservationType},
-    types::{ds_and_dnskey::Ds, epp_status::Statuses},
+    types::{dnssec::Ds, epp_status::Statuses},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;

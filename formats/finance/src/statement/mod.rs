@@ -17,7 +17,7 @@ pub use files::{STATEMENT_FILES_MAX, StatementFiles};
 use registry::{
     Timestamp,
     billing::{BANK_REFERENCE_MAX, BankCsvFormats, Currency, Money},
-    types::{ds_and_dnskey::hex, unsafe_chars::is_unprintable},
+    types::{dnssec::hex, unsafe_chars::is_unprintable},
 };
 use ring::digest::{SHA256, digest};
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! The certificate of a trademark validator, which the Clearinghouse's CA issues directly.
 
 use super::error::SignedMarkError;
-use registry::{Timestamp, launch::ValidatorCertificate, tmch::Authority};
+use registry::{Timestamp, clearinghouse::Authority, launch::ValidatorCertificate};
 use x509_parser::{
     certificate::X509Certificate,
     oid_registry::{OID_PKCS1_SHA256WITHRSA, OID_PKCS1_SHA384WITHRSA, OID_PKCS1_SHA512WITHRSA},

@@ -13,7 +13,7 @@ mod signature;
 pub use error::SignedMarkError;
 
 use document::{MARK, SMD, XMLDSIG};
-use registry::{Timestamp, launch::ValidatorCertificate, tmch::Authority};
+use registry::{Timestamp, clearinghouse::Authority, launch::ValidatorCertificate};
 use roxmltree::Node;
 
 /// What a validator has signed. The registry's rule still checks the times, the revocation lists and the label.

@@ -3,14 +3,13 @@
 
 use crate::random::random;
 use registry::{
-    ContactId, DisclosureId, DomainName, Timestamp, auth,
-    auth::sign_in::SignIn,
+    ContactId, DisclosureId, DomainName, Timestamp,
+    auth::{self, sign_in::SignIn},
     contact,
     crypto::{
-        keys,
         keys::{
-            EpochStage, Reseal, ResealedContact, ResealedDisclosure, ResealedPassword, ResealedProvider,
-            ResealedReport, ResealedRequester, ResealedUser, ResealedValue,
+            self, EpochStage, Reseal, ResealedContact, ResealedDisclosure, ResealedPassword,
+            ResealedProvider, ResealedReport, ResealedRequester, ResealedUser, ResealedValue,
         },
         password_hash,
         seal::{Keys, SealError, Sealed},
@@ -24,8 +23,8 @@ use registry::{
             USER_SIGN_IN,
         },
     },
+    privacy::former_data::VersionKey,
     registrar,
-    retention::former_data::VersionKey,
     types::authinfo::AuthInfo,
     zone,
 };

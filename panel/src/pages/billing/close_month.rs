@@ -17,7 +17,7 @@ use registry::{
     auth,
     billing::{self, Currency, Decimal, InvoiceNumber, MissingInvoiceData},
     registrar,
-    types::{ds_and_dnskey::hex, time::Month},
+    types::{dnssec::hex, time::Month},
     view,
 };
 

@@ -20,7 +20,7 @@ use operations::{
 use registry::{
     DomainName,
     auth::Permission,
-    delivery::{self, Channel},
+    duties::{self, Channel},
     registrar,
     reports::{self, IcannReport, MissingReportData},
     tld::Tld,
@@ -126,7 +126,7 @@ impl Subject {
             .breadcrumb("/reports", ctx.t("menu-reports"));
         let mut object = ObjectPage::new(ctx, page, self.path());
 
-        if delivery::destination(&ctx.view, &self.name, Channel::IcannApi)?.is_none() {
+        if duties::destination(&ctx.view, &self.name, Channel::IcannApi)?.is_none() {
             object.page.blocks.push(Alert::new(Severity::Info, ctx.t("reports-no-account")).into());
         } else if ctx.has_permission(Permission::AccountCredit)
             && (shown.transactions.can_be_sent() || shown.activity.can_be_sent())

@@ -10,7 +10,7 @@ use domain::base::iana::Rtype;
 use registry::{
     DomainName,
     tld::DS_MAX,
-    types::ds_and_dnskey::{DnsKey, Ds},
+    types::dnssec::{DnsKey, Ds},
     zone::{CdsRequest, Finding, FindingKind},
 };
 

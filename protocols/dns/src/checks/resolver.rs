@@ -7,7 +7,7 @@ use super::{
 use crate::record_conversion::{WireName, wire_name};
 use domain::base::{Name, ToName, iana::Rtype};
 use futures_util::future::join_all;
-use registry::{DomainName, types::ds_and_dnskey::Ds};
+use registry::{DomainName, types::dnssec::Ds};
 use std::{
     net::{IpAddr, SocketAddr},
     time::{Duration, Instant},

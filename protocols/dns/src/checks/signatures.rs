@@ -13,7 +13,7 @@ use domain::{
 };
 use registry::{
     DomainName,
-    types::ds_and_dnskey::{DnsKey, Ds},
+    types::dnssec::{DnsKey, Ds},
     zone::soa_serial::is_later,
 };
 use std::net::SocketAddr;

@@ -14,10 +14,9 @@ use registry::{
     tld::{DnsPolicy, Percent, Policy, TldCreate, ZoneNameServer, repository_settings::RepositoryCreate},
     types::{
         authinfo::{AuthInfoStrength, NewAuthInfo},
-        ds_and_dnskey::Ds,
+        dnssec::Ds,
     },
-    zone,
-    zone::{ProviderRemove, ProviderSet, ZoneDecide, ZoneDecision, ZoneFollower, ZonePublish},
+    zone::{self, ProviderRemove, ProviderSet, ZoneDecide, ZoneDecision, ZoneFollower, ZonePublish},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -3,7 +3,7 @@
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     domain::{SecDns, SecDnsUpdate},
-    types::ds_and_dnskey::{DnsKey, Ds},
+    types::dnssec::{DnsKey, Ds},
 };
 
 use crate::{

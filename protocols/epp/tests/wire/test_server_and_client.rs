@@ -63,7 +63,7 @@ impl TestServer<Standalone> {
     pub fn minimum() -> TestServer<Standalone> {
         let clock = Arc::new(AtomicI64::new(START));
         let read = Arc::clone(&clock);
-        let clock_of: registry::engine::backend_trait::Clock =
+        let clock_of: registry::engine::backend::Clock =
             Arc::new(move || Timestamp(read.load(Ordering::Relaxed)));
         let solo = Standalone::memory(Arc::clone(&clock_of));
         let mut metrics = Registry::default();

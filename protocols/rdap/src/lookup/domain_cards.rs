@@ -152,7 +152,7 @@ impl Cards<'_> {
     }
 
     fn dnssec(&self) -> Card {
-        let item = |ds: &registry::types::ds_and_dnskey::Ds| {
+        let item = |ds: &registry::types::dnssec::Ds| {
             let args =
                 [("tag", ds.key_tag.to_string().into()), ("algorithm", ds.algorithm.to_string().into())];
             Value { detail: Some(ds.digest_hex()), ..Value::text(self.texts.with("dnssec-key", &args)) }

@@ -14,7 +14,7 @@ use registry::{
     DomainName, Timestamp,
     engine::tables::BRANDING,
     tld::branding::Branding,
-    types::ds_and_dnskey::hex,
+    types::dnssec::hex,
     view::{DasStatus, to_unicode},
 };
 use ring::digest::{SHA256, digest};

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     DomainName, RuleError, Timestamp,
-    types::ds_and_dnskey::{DnsKey, Ds},
+    types::dnssec::{DnsKey, Ds},
     view::{self, PublicDomain, PublicDomainContact, to_unicode},
 };
 use storage::View;

@@ -13,7 +13,7 @@ use registry::{
     domain::DomainCreate,
     engine::tables::ALL,
     host::HostUpdate,
-    retention::data_subject::SubjectErase,
+    privacy::data_subject::SubjectErase,
     verification::{Claim, RegistrantKind},
     view::{self, ViewCache},
 };

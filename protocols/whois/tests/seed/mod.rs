@@ -29,11 +29,11 @@ use registry::{
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile},
     tld::{
         DataModel, DnssecInterface, HostModel, Policy, ReservationType, ReserveLabel, TldCreate,
-        repository_settings, repository_settings::RepositoryCreate,
+        repository_settings::{self, RepositoryCreate},
     },
     types::{
         authinfo::{NewAuthInfo, SALT_LEN},
-        ds_and_dnskey::{DnsKey, Ds},
+        dnssec::{DnsKey, Ds},
     },
     verification::RegistrantKind,
 };

@@ -14,8 +14,8 @@ use crate::{
         record_with_history::{FieldTexts, PreviousValues},
         tables::{FORMER_CONTACT, FORMER_CONTACT_END},
     },
+    privacy::RetentionSettings,
     registrar,
-    retention::RetentionSettings,
 };
 use storage::{Read, StorageError, View};
 

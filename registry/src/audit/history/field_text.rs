@@ -1,8 +1,8 @@
 //! Converts values to text for a history, with names instead of numbers. `None`: there is no value.
 
 use crate::{
-    ContactId, HostId, RegistrarId, auth,
-    auth::Role,
+    ContactId, HostId, RegistrarId,
+    auth::{self, Role},
     cluster::node::Node,
     contact::ContactRole,
     crypto::keys::KeyEpoch,
@@ -12,11 +12,10 @@ use crate::{
         record_with_history::FieldTexts,
         tables::{CONTACT, FORMER_NAME, HOST, STAFF_TOKEN},
     },
-    registrar,
-    registrar::{AcceptedCertificate, BillingProfile, PostalAddress, RegistrarProfile, Suspension},
+    registrar::{self, AcceptedCertificate, BillingProfile, PostalAddress, RegistrarProfile, Suspension},
     tld::{LabelEntry, Policy},
     types::{
-        ds_and_dnskey::{DnsKey, Ds},
+        dnssec::{DnsKey, Ds},
         epp_status::{Status, Statuses},
     },
     verification::{Claim, RegistrantKind, RegistrantVerification, VerificationStatus},

@@ -3,7 +3,7 @@
 use crate::{
     CommandField, Refusal, Reply, RuleError, Timestamp,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::DELEGATION_CHANGES,
     },
     registrar,

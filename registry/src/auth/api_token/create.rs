@@ -5,7 +5,7 @@ use crate::{
     Actor, Refusal, Reply, RuleError, Timestamp,
     auth::{SessionToken, panel_session, user_by_name},
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{API_TOKEN, API_TOKEN_HASH, STAFF_TOKEN},
     },
     registrar::{self, CredentialKind},

@@ -4,7 +4,7 @@ use super::ApiToken;
 use crate::{
     RegistrarId, Reply, RuleError,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::API_TOKEN,
     },
 };

@@ -4,7 +4,7 @@ use super::{ApiToken, ApiTokenKey, is_refused, of_registrar};
 use crate::{
     CommandField, Refusal, RegistrarId, Reply, RuleError,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{API_REFUSED, API_TOKEN, API_TOKEN_HASH},
     },
     registrar,

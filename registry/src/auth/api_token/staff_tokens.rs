@@ -5,7 +5,7 @@ use crate::{
     Timestamp,
     auth::{Permission, User},
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{API_TOKEN, STAFF_TOKEN},
     },
 };

@@ -1,8 +1,7 @@
 //! The state that a pending command is based on: the versions of everything that it would change, and its price.
 
 use crate::engine::{
-    event::Event, feature::Feature, journal::JournalKey, record_with_history::RecordChange,
-    rule_and_context::RuleContext,
+    event::Event, feature::Feature, journal::JournalKey, record_with_history::RecordChange, rule::RuleContext,
 };
 use ring::digest::{Context, SHA256};
 use serde::Serialize;

@@ -18,12 +18,12 @@ use crate::{
         exceeds_approval_threshold, token_exceeds_approval_threshold,
     },
     cases::{CaseAction, DomainCaseAct, DomainCaseOpen, MeasureOrder},
+    clearinghouse::lordn::{LineCorrection, LordnCorrect},
     domain::DomainUpdate,
     engine::{conditional::Conditional, tables::SELLER},
     launch::{self, ApplicationDecide, AuctionAllocate, Decision},
     registrar::{self, RegistrarMoveAll, RegistrarUpdate},
     registry_lock::{LockAction, RegistryLockAct},
-    tmch::lordn::{LineCorrection, LordnCorrect},
     verification::{CaseDecide, VerificationReview},
 };
 use storage::{Read, StorageError};

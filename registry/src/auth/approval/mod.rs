@@ -4,15 +4,15 @@
 
 mod bulk_check;
 mod change_fingerprint;
+mod decision;
 pub(crate) mod declarations;
-mod grant_and_reject;
 mod request;
 mod settings;
 mod unapproved_daily_totals;
 pub(super) mod when_required;
 
 pub use bulk_check::exceeds_daily_holds;
-pub use grant_and_reject::{ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX};
+pub use decision::{ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX};
 pub use request::ApprovalRequest;
 pub(crate) use request::nested_command;
 pub(crate) use settings::set_defaults;

@@ -14,7 +14,7 @@ use crate::{
         command::Command,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::APPROVAL,
     },
 };

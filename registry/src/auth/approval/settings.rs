@@ -3,7 +3,7 @@
 use crate::{
     Feature, Reply, RuleError,
     engine::{
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::APPROVAL_SETTINGS,
     },
 };

@@ -5,7 +5,7 @@ use crate::{
     Timestamp,
     audit::daily_usage_counts::day_of,
     billing::{Currency, Money},
-    engine::{rule_and_context::RuleContext, tables::DAILY_TOTALS},
+    engine::{rule::RuleContext, tables::DAILY_TOTALS},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

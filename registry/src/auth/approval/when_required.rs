@@ -10,7 +10,7 @@ use crate::{
     Actor, Command, Feature, Refusal, RuleError, Timestamp,
     auth::{Permission, permissions, required_permissions::required_permissions, users_of_tenant},
     billing::{LedgerEntryKind, Money, exceeds_approval_threshold, waived_fees},
-    engine::{event::Event, rule_and_context::RuleContext},
+    engine::{event::Event, rule::RuleContext},
     verification::{CaseReason, CaseTransition},
 };
 use storage::{Read, StorageError};

@@ -5,7 +5,7 @@ use crate::{
     HOUR_MS, Refusal, Timestamp,
     auth::{User, active_user, invalid},
     crypto::seal::{Keys, SealError, Sealed},
-    engine::rule_and_context::RuleContext,
+    engine::rule::RuleContext,
     verification::{LinkPurpose, SignedLink},
 };
 use serde::{Deserialize, Serialize};

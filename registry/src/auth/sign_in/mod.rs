@@ -25,7 +25,7 @@ use crate::{
     ContactId, Timestamp,
     contact::ValueHash,
     crypto::seal::{NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed},
-    engine::{event::Event, rule_and_context::RuleContext, tables::USER_SIGN_IN},
+    engine::{event::Event, rule::RuleContext, tables::USER_SIGN_IN},
     mail::{Mail, MailNotice, MailNoticeKind, MailRecipient},
 };
 use serde::{Deserialize, Serialize};

@@ -8,7 +8,7 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
     },
     types::time::MINUTE_MS,
 };

@@ -14,7 +14,7 @@ use crate::{
     },
     engine::{
         refusal::RuleError,
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{ADVANCE, SELLER},
     },
     registrar,

@@ -24,12 +24,11 @@ use crate::{
         feature_level,
         outcome::{Outcome, Reply},
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler,
         tables::{ACCOUNT, BILLED, INVOICE, SELLER},
     },
-    registrar,
-    registrar::Registrar,
+    registrar::{self, Registrar},
     types::time::{DAY_MS, Month, Timestamp},
 };
 use serde::{Deserialize, Serialize};

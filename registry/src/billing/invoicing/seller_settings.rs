@@ -9,7 +9,7 @@ use crate::{
         event::Event,
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::SELLER,
     },
     registrar::{PostalAddress, is_address, is_text},

@@ -6,11 +6,10 @@ use crate::{
     billing::{Currency, Money},
     engine::{
         event::{Event, EventKey},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::ACCOUNT,
     },
-    mail,
-    mail::MailNoticeKind,
+    mail::{self, MailNoticeKind},
     poll::message::PollMessage,
     types::time::Month,
 };

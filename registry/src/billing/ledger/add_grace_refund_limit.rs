@@ -8,9 +8,8 @@ use crate::{
     engine::{
         event::EventKey,
         refusal::RuleError,
-        rule_and_context::RuleContext,
-        scheduler,
-        scheduler::{ScheduledTask, TaskTarget},
+        rule::RuleContext,
+        scheduler::{self, ScheduledTask, TaskTarget},
         tables::{ADD_GRACE, ADD_GRACE_DELETED},
     },
     tld,

@@ -15,11 +15,10 @@ use crate::{
         event::{BillableService, Event, EventKey, Payment},
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::REFUNDED,
     },
-    tld,
-    tld::Tld,
+    tld::{self, Tld},
     types::{
         domain_name::DomainName,
         time::{DAY_MS, Month, Timestamp},

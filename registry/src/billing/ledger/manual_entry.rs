@@ -16,7 +16,7 @@ use crate::{
         event::EventKey,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{REFUNDED, SELLER},
     },
 };

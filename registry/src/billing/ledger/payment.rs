@@ -13,7 +13,7 @@ use crate::{
         event::EventKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{ACCOUNT, PAYMENT, PAYMENT_ORDER},
     },
     registrar,

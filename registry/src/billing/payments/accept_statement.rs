@@ -8,7 +8,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{BANK_TRANSACTION, BANK_UNASSIGNED},
     },
 };

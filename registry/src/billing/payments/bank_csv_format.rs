@@ -2,7 +2,7 @@
 
 use crate::{
     billing::ledger::payment::invalid,
-    engine::{refusal::RuleError, rule_and_context::RuleContext, tables::BANK_CSV_FORMAT},
+    engine::{refusal::RuleError, rule::RuleContext, tables::BANK_CSV_FORMAT},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -24,7 +24,7 @@ use crate::{
         feature::Feature,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT, PAYMENT_ORDER},
     },
     registrar,

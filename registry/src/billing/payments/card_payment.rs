@@ -14,7 +14,7 @@ use crate::{
         feature::Feature,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{BANK_REFERENCE, PAYMENT},
     },
 };

@@ -9,7 +9,7 @@ use crate::{
         AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice, invoices,
     },
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{ACCOUNT, BILLED, INVOICE_PAID},
     },
     types::time::Month,

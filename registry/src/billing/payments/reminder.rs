@@ -6,7 +6,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::INVOICE_REMINDED,
     },
     mail::{self, MailNoticeKind},

@@ -15,12 +15,12 @@ use crate::{
         event::{BillableService, Event},
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::TOKEN,
     },
     launch::PhaseKind,
-    registrar, tld,
-    tld::{Policy, Tld},
+    registrar,
+    tld::{self, Policy, Tld},
     types::{domain_name::DomainName, time::Timestamp},
 };
 use ring::digest::{SHA256, digest};

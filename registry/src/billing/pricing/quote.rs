@@ -1,7 +1,7 @@
 //! What a service costs a registrar at an instant, and which rule sets the price. Used by commands, checks, and
 //! automatic charges.
 
-use super::promotions_and_launch_phases::Promotion;
+use super::promotion::Promotion;
 use crate::{
     Feature, RegistrarId, TldId,
     billing::{

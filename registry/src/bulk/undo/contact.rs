@@ -13,7 +13,7 @@ use crate::{
     },
     contact::{self, ContactPrevious},
     engine::tables::{CONTACT, FORMER_CONTACT},
-    retention::former_data::{self, VersionKey},
+    privacy::former_data::{self, VersionKey},
 };
 use storage::Read;
 

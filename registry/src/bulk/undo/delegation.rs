@@ -15,7 +15,7 @@ use crate::{
     domain::{self, Domain, DomainPrevious, HostAttribute},
     engine::{journal::JournalKey, record_with_history::RecordWithHistory},
     tld,
-    types::ds_and_dnskey::{DnsKey, Ds},
+    types::dnssec::{DnsKey, Ds},
 };
 use std::collections::BTreeSet;
 

@@ -9,8 +9,8 @@ use crate::{
         apply::dry_run,
         tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN, USER},
     },
+    privacy::data_subject::SubjectErase,
     registrar,
-    retention::data_subject::SubjectErase,
     view::state_time,
     webhook,
 };

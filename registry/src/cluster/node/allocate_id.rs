@@ -4,7 +4,7 @@ use super::{ID_MAX, Node, NodeRole, NodeState, invalid};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
     tables::NODE,
 };
 use serde::{Deserialize, Serialize};

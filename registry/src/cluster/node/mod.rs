@@ -18,7 +18,7 @@ use crate::engine::{
     event::Event,
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    rule_and_context::RuleContext,
+    rule::RuleContext,
     tables::NODE,
 };
 use serde::{Deserialize, Serialize};

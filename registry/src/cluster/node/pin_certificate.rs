@@ -5,7 +5,7 @@ use super::{Node, NodeRole, update};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

@@ -23,7 +23,7 @@ use crate::{
         event::Event,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::KEY_EPOCH,
     },
     types::time::Timestamp,

@@ -15,14 +15,14 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{
             CONTACT, DISCLOSURE, FORMER_CONTACT, PROVIDER, REGISTRAR, REQUESTER, RESTORE_REPORT, USER,
             USER_SIGN_IN,
         },
     },
+    privacy::former_data::{FormerVersion, VersionKey},
     registrar::Registrar,
-    retention::former_data::{FormerVersion, VersionKey},
     types::domain_name::DomainName,
     zone::DnsProvider,
 };

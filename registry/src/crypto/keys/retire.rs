@@ -2,14 +2,13 @@
 
 use super::{EpochStage, KeyEpoch, advance, current, ensure_batch_size, invalid, load_for_operator, object};
 use crate::{
-    ContactId, contact,
-    contact::Contact,
-    domain,
-    domain::Domain,
+    ContactId,
+    contact::{self, Contact},
+    domain::{self, Domain},
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{CONTACT, DOMAIN},
     },
     types::{authinfo::AuthInfo, domain_name::DomainName, time::Timestamp},

@@ -5,7 +5,7 @@ use crate::engine::{
     event::Event,
     outcome::Reply,
     refusal::RuleError,
-    rule_and_context::{Rule, RuleContext},
+    rule::{Rule, RuleContext},
     tables::KEY_EPOCH,
 };
 use serde::{Deserialize, Serialize};

@@ -4,15 +4,14 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::LABEL_ENTRY,
     },
     tld::{
         LabelEntry, Policy, PolicySet, ReservationType, TldCreate, by_name,
         reserved::{
             reserve_label::{NOTE_MAX, put},
-            staged_list_upload,
-            staged_list_upload::invalid,
+            staged_list_upload::{self, invalid},
         },
     },
 };

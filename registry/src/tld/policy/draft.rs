@@ -8,7 +8,7 @@ use crate::{
         feature::Feature,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::DRAFT,
     },
     tld::{Policy, by_name},

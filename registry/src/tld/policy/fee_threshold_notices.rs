@@ -8,10 +8,9 @@ use crate::{
     engine::{
         event::Event,
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
     },
-    mail,
-    mail::MailNoticeKind,
+    mail::{self, MailNoticeKind},
     poll::message::PollMessage,
     tld::Policy,
     types::domain_name::DomainName,

@@ -7,7 +7,7 @@ use crate::{
     billing::{AccountOwner, Buyer, Currency, Price, PriceRow, PricedCommand, STANDARD, account_in},
     engine::{
         refusal::{Refusal, RuleError},
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{ACCOUNT, PROMOTION_ENDED},
     },
     registrar,

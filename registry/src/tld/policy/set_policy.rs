@@ -8,8 +8,7 @@ use super::{
 use crate::{
     Feature,
     billing::PriceScope,
-    domain,
-    domain::Domain,
+    domain::{self, Domain},
     engine::{
         actor::Actor,
         event::Event,
@@ -17,7 +16,7 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         scheduler,
         tables::{DOMAIN, JOURNAL},
     },

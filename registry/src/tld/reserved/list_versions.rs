@@ -5,7 +5,7 @@ use super::staged_list_upload::{pending, staged_entries};
 use crate::{
     Feature, ObjectId, TldId,
     engine::{
-        rule_and_context::RuleContext,
+        rule::RuleContext,
         tables::{FORMER_LABEL_ENTRY, LABEL_ENTRY},
     },
     tld::{LabelEntry, ListCommit, ListEntry},

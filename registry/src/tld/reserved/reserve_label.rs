@@ -10,13 +10,12 @@ use crate::{
         event::Event,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
+        rule::{Rule, RuleContext},
         tables::{LABEL_ENTRY, TLD},
     },
     idn,
     types::{
-        domain_name,
-        domain_name::{DomainName, LabelForm},
+        domain_name::{self, DomainName, LabelForm},
         time::Timestamp,
     },
 };

@@ -3,7 +3,7 @@
 use super::reserve_label::{ReservationType, ReserveLabel, UnreserveLabel};
 use crate::{
     Command, Refusal, Reply, RuleError,
-    engine::rule_and_context::{Rule, RuleContext},
+    engine::rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

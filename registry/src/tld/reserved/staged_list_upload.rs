@@ -12,9 +12,8 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule_and_context::{Rule, RuleContext},
-        scheduler,
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        rule::{Rule, RuleContext},
+        scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{LABEL_ENTRY, LIST_CHANGE, LIST_PART},
     },
     tld::{LabelEntry, ListEntry, Tld, by_name, policy::apply_with_name_lists::validate_note},

@@ -2,7 +2,7 @@
 
 use registry::{
     Timestamp,
-    tmch::{
+    clearinghouse::{
         ListStep, TmchError, TmchList,
         lordn::{LineCorrection, LordnKind, LordnProof, LordnState, LordnStep},
     },

@@ -2,7 +2,7 @@
 
 use registry::{
     Timestamp,
-    delivery::{ApiEndpoint, Channel, DeliveryKind, DeliveryState, DeliveryStep, Endpoint},
+    duties::{ApiEndpoint, Channel, DeliveryKind, DeliveryState, DeliveryStep, Endpoint},
 };
 
 pinned! { channels Channel { Escrow, Brda, IcannApi, Tmdb } }

@@ -3,8 +3,11 @@
 use registry::{
     contact::{ContactDataError, ContactRole, DiscloseItem, PostalInfoType},
     tld::TransferContacts,
-    types::value_limits::{ValueField, ValueLimit},
-    types::{domain_name::NameError, ds_and_dnskey::DsError},
+    types::{
+        dnssec::DsError,
+        domain_name::NameError,
+        value_limits::{ValueField, ValueLimit},
+    },
 };
 
 pinned! { contact_roles ContactRole { Admin, Billing, Tech } }

@@ -4,10 +4,10 @@ use super::*;
 use crate::{idn_variants::set_tables, refusals::domain_lifecycle::delete};
 use registry::{
     HOUR_MS, MINUTE_MS, Refusal,
+    clearinghouse::LordnProof,
     crypto::document,
     domain::DomainDecide,
     launch::{MarkError, NoticeError},
-    tmch::LordnProof,
 };
 
 fn sunrise() -> [String; 1] {

@@ -19,9 +19,10 @@ use crate::{
 use registry::{
     Actor, Command, DomainName, Reply, Timestamp,
     billing::{self, Currency, Money, Reconciliation},
+    clearinghouse::{self, Authority, ListContent, ListEntry, LordnLine, TmchList, TmchTrustSet},
     crypto::document::Document,
-    delivery::Channel,
     domain::{DomainCreate, DomainUpdate},
+    duties::Channel,
     engine::feature_level,
     launch::{
         self, ApplicationDecide, ApplicationDelete, ApplicationRef, ApplicationStatus, ApplicationUpdate,
@@ -29,7 +30,6 @@ use registry::{
         ValidatorCertificate, WinningBid,
     },
     tld::Policy,
-    tmch::{self, Authority, ListContent, ListEntry, LordnLine, TmchList, TmchTrustSet},
 };
 
 const CA: [u8; 32] = [0xCA; 32];
@@ -70,7 +70,7 @@ fn load_list(fixture: &Fixture, list: TmchList, keys: &str, inserted: Timestamp)
     let entry = |key: &str| (key.to_owned(), ListEntry { lookup_key: KEY.into(), inserted });
     let entries = keys.split(' ').map(entry).collect();
     let content = ListContent { list, created: fixture.now(), next_update: None, entries };
-    for command in tmch::load_commands(&fixture.view(), &content).unwrap() {
+    for command in clearinghouse::load_commands(&fixture.view(), &content).unwrap() {
         fixture.operate(command);
     }
 }
@@ -102,7 +102,7 @@ fn launched_at(level: u8, rows: &[String], keys: &str) -> Fixture {
     let trust =
         TmchTrustSet { authority: Some(Authority { der: vec![1], fingerprint: CA }), ..Default::default() };
     fixture.operate(Command::TmchTrustSet(Box::new(trust)));
-    load_list(&fixture, TmchList::Crl, &tmch::serial_key(&[9]), day(-9));
+    load_list(&fixture, TmchList::Crl, &clearinghouse::serial_key(&[9]), day(-9));
     load_list(&fixture, TmchList::Smdrl, "9-9", day(-9));
     load_list(&fixture, TmchList::Dnl, LISTED, day(-9));
     fixture
@@ -267,7 +267,7 @@ fn funds(fixture: &Fixture, registrar: &Actor) -> (i64, i64) {
 }
 
 fn reported(fixture: &Fixture) -> Vec<LordnLine> {
-    tmch::unreported(&fixture.view(), &DomainName::parse("example").unwrap()).unwrap()
+    clearinghouse::unreported(&fixture.view(), &DomainName::parse("example").unwrap()).unwrap()
 }
 
 #[test]

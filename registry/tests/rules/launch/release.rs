@@ -108,7 +108,7 @@ fn a_released_variant_gets_its_90_days_in_a_policy_without_phases() {
 #[test]
 fn a_released_name_is_checked_registered_and_reported_as_in_claims() {
     let fixture = with_list("");
-    let duties = || tmch::duties(&fixture.view(), fixture.now()).unwrap();
+    let duties = || clearinghouse::duties(&fixture.view(), fixture.now()).unwrap();
     let check = || launch::claim_key(&fixture.view(), &name("open"), Some(&phase("claims")));
     for label in ["famous", "cafe"] {
         fixture.operate(reserve_label(label, Reserved));

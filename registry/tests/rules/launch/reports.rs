@@ -3,10 +3,10 @@
 use super::*;
 use registry::{
     HOUR_MS, MINUTE_MS,
-    tld::DataModel,
-    tmch::lordn::{
+    clearinghouse::lordn::{
         self, LineCorrection, LordnCorrect, LordnCreate, LordnKind, LordnQueue, LordnRecord, LordnStep,
     },
+    tld::DataModel,
 };
 
 const ZONE: &str = "co.example";
@@ -118,7 +118,7 @@ fn the_zones_of_a_tld_share_its_files_and_its_account() {
     register_in(&fixture, &BETA, "b0", ZONE);
     assert_eq!(upload(&fixture, ZONE), ["a0.example", "b0.co.example"]);
     assert!(upload(&fixture, "example").is_empty());
-    let duties = tmch::duties(&fixture.view(), fixture.now()).unwrap();
+    let duties = clearinghouse::duties(&fixture.view(), fixture.now()).unwrap();
     assert!(duties.iter().all(|duty| !duty.is_at_risk), "{duties:?}");
 
     answer(&fixture, ZONE, BETA_IANA_ID);
@@ -148,7 +148,7 @@ fn before_the_level_rises_zones_take_turns_and_each_log_closes_its_own_lines() {
     fixture.done(&Actor::System, Command::LordnCreate(LordnCreate { queue: queue(ZONE) }));
     raise_to_newest(&fixture);
     answer(&fixture, "example", BETA_IANA_ID);
-    let left = || tmch::unreported(&fixture.view(), &queue(ZONE).tld).unwrap().len();
+    let left = || clearinghouse::unreported(&fixture.view(), &queue(ZONE).tld).unwrap().len();
     assert_eq!(left(), 1);
     answer(&fixture, ZONE, BETA_IANA_ID);
     assert_eq!(left(), 0);

@@ -8,8 +8,8 @@ use registry::{
     domain::{DomainCreate, NameServers, Period, PeriodUnit, SecDns},
     tld::ReservationType,
     types::{
+        dnssec::{DnsKey, Ds, DsError},
         domain_name::NameError,
-        ds_and_dnskey::{DnsKey, Ds, DsError},
     },
 };
 

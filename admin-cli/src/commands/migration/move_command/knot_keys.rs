@@ -7,7 +7,7 @@ use crate::{
 };
 use clap::Args;
 use data_encoding::BASE64;
-use registry::{DomainName, types::ds_and_dnskey::DnsKey};
+use registry::{DomainName, types::dnssec::DnsKey};
 use serde::Serialize;
 use std::{
     fs, io,

@@ -12,7 +12,7 @@ use domain::{
 };
 use registry::{
     DomainName,
-    types::ds_and_dnskey::{DnsKey, hex},
+    types::dnssec::{DnsKey, hex},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},

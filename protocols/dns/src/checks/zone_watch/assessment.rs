@@ -10,7 +10,7 @@ use crate::checks::{
 };
 use registry::{
     Timestamp,
-    types::ds_and_dnskey::{DnsKey, Ds},
+    types::dnssec::{DnsKey, Ds},
     zone::{
         NextStep, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey, soa_serial::is_later,
     },

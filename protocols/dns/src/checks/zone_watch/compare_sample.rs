@@ -14,7 +14,7 @@ use domain::base::{ToName, iana::Rtype};
 use futures_util::future::join_all;
 use registry::{
     DomainName, Timestamp,
-    types::ds_and_dnskey::Ds,
+    types::dnssec::Ds,
     view::state_time,
     zone::{self, PublishedZone, ZoneRecords, ZoneTransferKind, soa_serial::is_later},
 };

@@ -16,7 +16,7 @@ use registry::{
     DomainName,
     engine::journal::JournalKey,
     tld::{self, DnsPolicy, ParentDs},
-    types::ds_and_dnskey::Ds,
+    types::dnssec::Ds,
     zone::{self, CdsApply, SigningStatus},
 };
 use std::{collections::BTreeMap, net::SocketAddr, sync::Mutex};

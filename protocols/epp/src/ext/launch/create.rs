@@ -2,9 +2,9 @@
 
 use registry::{
     Backend, Command, Refusal, Timestamp,
+    clearinghouse::{TmchList, authority},
     crypto::document::Document,
     launch::{ClaimsNotice, LaunchCreate, LaunchObject, PhaseName, SignedMark},
-    tmch::{TmchList, authority},
 };
 use tmch::signed_mark::{self, SignedMarkError, VerifiedMark};
 

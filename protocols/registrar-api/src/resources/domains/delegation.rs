@@ -6,7 +6,7 @@ use registry::{
     CommandField, Refusal,
     domain::NameServers,
     tld::{HostModel, NameLocation},
-    types::ds_and_dnskey::{DnsKey, Ds, parse_hex},
+    types::dnssec::{DnsKey, Ds, parse_hex},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,0 +1,137 @@
+//! Grants or rejects a pending approval.
+
+use super::{Approval, ApprovalDecision, by_number, change_fingerprint::fingerprint, not_found};
+use crate::{
+    auth, billing,
+    crypto::keys,
+    engine::{
+        command::Command,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::APPROVAL,
+    },
+};
+use serde::{Deserialize, Serialize};
+
+/// How many lines of a summary are kept.
+pub const SUMMARY_LINES_MAX: usize = 100;
+/// How many characters of each line are kept.
+pub const SUMMARY_LINE_MAX: usize = 300;
+
+/// Executes the pending command in its author's name. The reply is that of the command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalGrant {
+    pub number: u64,
+    /// Becomes [`Approval::summary`]. It must have no personal data, because no erasure reaches it.
+    #[serde(with = "storage::Since::<5>")]
+    pub summary: Vec<String>,
+}
+
+impl ApprovalGrant {
+    /// A grant without a summary.
+    pub fn new(number: u64) -> ApprovalGrant {
+        ApprovalGrant { number, summary: Vec::new() }
+    }
+}
+
+/// Rejects a pending approval. Its author may do this, too.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalReject {
+    pub number: u64,
+    /// See [`ApprovalGrant::summary`].
+    #[serde(with = "storage::Since::<5>")]
+    pub summary: Vec<String>,
+}
+
+impl ApprovalReject {
+    /// A rejection without a summary.
+    pub fn new(number: u64) -> ApprovalReject {
+        ApprovalReject { number, summary: Vec::new() }
+    }
+}
+
+impl Rule for ApprovalGrant {
+    fn object(&self) -> String {
+        format!("approval {}", self.number)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (old, command) = load_decidable(ctx, self.number)?;
+        let is_author = match (ctx.by.user_name(), old.author.user_name()) {
+            (None, None) => *ctx.by == old.author,
+            (one, other) => one == other,
+        };
+        if is_author {
+            return Err(Refusal::ApprovalRequired.into());
+        }
+        auth::ensure_not_program(ctx, ctx.by)?;
+
+        let rule = command.rule().ok_or(Refusal::NothingToDo)?;
+        let stale = || invalid(self.number, "was planned on what has changed since: plan it again");
+        let planned = ctx.on_behalf_of(&old.author, |ctx| {
+            auth::ensure_permitted(ctx, ctx.by, &command, ctx.at)?;
+            rule.epochs()
+                .into_iter()
+                .flatten()
+                .try_for_each(|epoch| keys::ensure_epoch_in_use(ctx, epoch))?;
+            let reply = rule.apply(ctx)?;
+            billing::post_charges(ctx, rule, reply)
+        });
+        let reply =
+            planned.map_err(|stop| if matches!(stop, RuleError::Superseded) { stale() } else { stop })?;
+
+        // The approval holds only for the effects that the command had when it was planned.
+        if fingerprint(ctx)? != old.fingerprint {
+            return Err(stale());
+        }
+
+        decide(ctx, self.number, &old, true, &self.summary)?;
+        Ok(reply)
+    }
+}
+
+impl Rule for ApprovalReject {
+    fn object(&self) -> String {
+        format!("approval {}", self.number)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (old, _) = load_decidable(ctx, self.number)?;
+        decide(ctx, self.number, &old, false, &self.summary)?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// A pending approval that the actor may decide on, because they may issue its command themselves.
+fn load_decidable(ctx: &RuleContext<'_>, number: u64) -> Result<(Approval, Command), RuleError> {
+    let old = by_number(ctx, number)?;
+    // registrars decide only on approvals of their own users, and can't see any others
+    if ctx.by.registrar().is_some_and(|own| old.author.registrar() != Some(own)) {
+        return Err(not_found(number).into());
+    }
+    let Some(command) = old.planned.clone().filter(|_| old.is_pending(ctx.at)) else {
+        let reason = if old.decision.is_some() { "was decided on already" } else { "is over: plan it again" };
+        return Err(invalid(number, reason));
+    };
+    auth::ensure_permitted(ctx, ctx.by, &command, ctx.at)?;
+    Ok((old, *command))
+}
+
+fn decide(
+    ctx: &mut RuleContext<'_>,
+    number: u64,
+    old: &Approval,
+    is_approved: bool,
+    summary: &[String],
+) -> Result<(), RuleError> {
+    let decision = Some(ApprovalDecision { is_approved, by: ctx.by.clone(), at: ctx.at });
+    let shortened = |line: &String| line.chars().take(SUMMARY_LINE_MAX).collect::<String>();
+    let summary = summary.iter().take(SUMMARY_LINES_MAX).map(shortened).collect();
+    ctx.replace(&APPROVAL, &number, old, &Approval { planned: None, decision, summary, ..old.clone() })?;
+    Ok(())
+}
+
+fn invalid(number: u64, reason: &str) -> RuleError {
+    Refusal::ApprovalInvalid { number, reason: reason.into() }.into()
+}

@@ -1,0 +1,86 @@
+//! The scheduled tasks of a request: warnings, and the deletion of stored data. None of them decides the request.
+
+use super::{
+    COLLECT_MS, CONFIRM_MS, DisclosureDocuments, DisclosureRequest, RETENTION_YEARS, WARNINGS, by_number,
+    send_email, write,
+};
+use crate::{
+    DisclosureId,
+    engine::{
+        event::{Event, StaffAlert},
+        refusal::RuleError,
+        rule::RuleContext,
+        scheduler::{ScheduledTask, TaskKind},
+    },
+    mail::MailNoticeKind,
+    types::time::Timestamp,
+};
+
+impl DisclosureRequest {
+    /// The request's next scheduled task.
+    pub fn next_task(&self) -> Option<ScheduledTask> {
+        let at = match (self.received, &self.decision) {
+            (None, _) => Some(self.submitted.plus_ms(CONFIRM_MS)),
+            (Some(received), None) => self.next_warning(received),
+            (Some(_), Some(answer)) => {
+                let copy = self.documents.copy.as_ref().map(|_| answer.at.plus_ms(COLLECT_MS));
+                let notice = answer.notify_at.filter(|_| !answer.is_notified);
+                let delete_documents_at = self.documents_kept_until().filter(|_| !self.documents.is_empty());
+                [copy, notice, delete_documents_at].into_iter().flatten().min()
+            }
+        };
+        at.map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle })
+    }
+
+    /// When its documents are deleted, once it is decided.
+    pub fn documents_kept_until(&self) -> Option<Timestamp> {
+        self.decision.as_ref().map(|answer| answer.at.plus_years(RETENTION_YEARS))
+    }
+
+    fn next_warning(&self, received: Timestamp) -> Option<Timestamp> {
+        let third = self.response_time_ms() / i64::from(WARNINGS);
+        (self.warnings < WARNINGS).then(|| received.plus_ms(third * i64::from(self.warnings + 1)))
+    }
+}
+
+/// Runs the next task of a request. Returns its name in the journal.
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Result<&'static str, RuleError> {
+    let old = by_number(ctx, number)?.ok_or(RuleError::Superseded)?;
+    let mut new = old.clone();
+    let Some(received) = old.received else {
+        write(ctx, number, Some(&old), None)?;
+        return Ok("disclosure_lapse");
+    };
+
+    let step = match &mut new.decision {
+        None => {
+            new.warnings += 1;
+            let name = old.name.clone();
+            let due = received.plus_ms(old.response_time_ms());
+            ctx.emit(Event::StaffAlert(Box::new(StaffAlert::DisclosureDeadline {
+                request: number,
+                name,
+                due,
+            })));
+            "disclosure_warning"
+        }
+        Some(answer)
+            if answer.notify_at.is_some_and(|notify_at| notify_at <= ctx.at) && !answer.is_notified =>
+        {
+            answer.is_notified = true;
+            send_email(ctx, number, &mut new, MailNoticeKind::Disclosed { request: number })?;
+            "disclosure_tell"
+        }
+        Some(answer) if new.documents.copy.is_some() && answer.at.plus_ms(COLLECT_MS) <= ctx.at => {
+            new.documents.copy = None;
+            "disclosure_close"
+        }
+        Some(_) => {
+            new.documents = DisclosureDocuments::default();
+            "disclosure_forget"
+        }
+    };
+
+    write(ctx, number, Some(&old), Some(&new))?;
+    Ok(step)
+}

@@ -1,0 +1,42 @@
+//! What the pause of its TLD does to the deadlines of a domain.
+
+use crate::{
+    DomainName,
+    domain::{Domain, DomainStage, TransferStatus},
+    tld::{self, NameLocation, Tld},
+};
+use storage::{Read, StorageError};
+
+impl Domain {
+    /// Moves the deadlines that lie in the pause to its end. The expiry is none of them.
+    pub(crate) fn defer_deadlines(&mut self, tld: &Tld) {
+        if let Some(transfer) = self.transfer.as_mut().filter(|it| it.status == TransferStatus::Pending) {
+            transfer.action = tld.defer(transfer.action);
+        }
+        match &mut self.stage {
+            DomainStage::Active => {}
+            DomainStage::PendingCreate(pending) => pending.until = tld.defer(pending.until),
+            DomainStage::PendingDelete { until, .. } => {
+                *until = tld.paused_until(*until).map_or(*until, |end| tld.policy.drop_hour.round_up(end));
+            }
+            DomainStage::Expired { until }
+            | DomainStage::OnHold { until }
+            | DomainStage::Redemption { until, .. }
+            | DomainStage::PendingRestore { until, .. } => *until = tld.defer(*until),
+        }
+    }
+}
+
+/// A domain with the deadlines that will really hold. The result is for display, and must not be written.
+pub fn with_deferred_deadlines(
+    db: &impl Read,
+    name: &DomainName,
+    mut domain: Domain,
+) -> Result<Domain, StorageError> {
+    // Most domains have no such deadline, and public queries should not pay for them.
+    let has_deadline = domain.stage != DomainStage::Active || domain.pending_transfer().is_some();
+    if has_deadline && let NameLocation::Registrable { tld, .. } = tld::locate(db, name)? {
+        domain.defer_deadlines(&tld);
+    }
+    Ok(domain)
+}

@@ -1,0 +1,441 @@
+//! The lifecycle of a domain: when its next task is due, and what the task does.
+//!
+//! The time of a task follows from the record alone: a period that has begun keeps its end, even if the policy changes.
+//! What the task does follows from the policy at that time.
+//!
+//! This folder has all that depends on a domain's deadlines. It may not know when the scheduler runs: a task takes effect
+//! at its due time.
+
+pub(crate) mod deferred_deadlines;
+pub(crate) mod expiry_exemption;
+pub(crate) mod grace_periods;
+pub(crate) mod loss_warning;
+
+use super::{Domain, PendingCreate, TransferStatus, find_without_hosts, variant_sets, write};
+use crate::{
+    Feature, Refusal,
+    engine::{
+        event::{BillableService, Event, Payment},
+        refusal::RuleError,
+        rule::RuleContext,
+        scheduler::{ScheduledTask, TaskKind},
+        tables::RESTORE_REPORT,
+    },
+    host,
+    poll::message::{PollMessage, TransferEndCause},
+    tld::{self, AtExpiry, Policy, Tld},
+    types::{
+        domain_name::DomainName,
+        epp_status::Status,
+        svtrid::SvTrid,
+        time::{DAY_MS, Timestamp},
+    },
+    verification::{self, VerificationStatus},
+};
+use serde::{Deserialize, Serialize};
+use storage::Read;
+
+/// The journal's name for the expiry of a domain that stays in the zone.
+pub(crate) const EXPIRE_IN_ZONE_TASK: &str = "expire_in_zone";
+/// The journal's name for the deletion of a domain that its registrar has cancelled.
+pub(crate) const DELETE_AT_EXPIRY_TASK: &str = "delete_at_expiry";
+
+/// The stage of a domain's lifecycle, and when it ends. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DomainStage {
+    /// Registered, until its expiry.
+    Active,
+    /// Expired and out of the zone; it can be renewed.
+    OnHold { until: Timestamp },
+    /// Deleted; it can be restored.
+    Redemption { until: Timestamp, deleted_by: DeletedBy },
+    /// Restored, but the restore report is missing.
+    PendingRestore { until: Timestamp, deleted_by: DeletedBy },
+    /// It can no longer be restored.
+    PendingDelete { until: Timestamp, deleted_by: DeletedBy },
+    /// Not registered yet: it waits for the approval of staff.
+    PendingCreate(Box<PendingCreate>),
+    /// Expired, but still in the zone; it can be renewed.
+    Expired {
+        #[serde(with = "storage::Since::<6>")]
+        until: Timestamp,
+    },
+}
+
+impl DomainStage {
+    pub fn is_pending_create(&self) -> bool {
+        matches!(self, DomainStage::PendingCreate(_))
+    }
+
+    pub fn is_deleted(&self) -> bool {
+        matches!(
+            self,
+            DomainStage::Redemption { .. }
+                | DomainStage::PendingRestore { .. }
+                | DomainStage::PendingDelete { .. }
+        )
+    }
+}
+
+/// Who began the deletion. This decides how the sponsor is notified of the purge. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DeletedBy {
+    /// The identifiers of the delete command. The message about the purge repeats them (RFC 5731 section 3.3).
+    Sponsor {
+        cltrid: Option<Box<str>>,
+        svtrid: SvTrid,
+    },
+    Operator,
+    Scheduler,
+    /// It was imported as deleted. No format says by whom, or why.
+    Unknown,
+}
+
+impl DeletedBy {
+    pub(super) fn may_be_staff(&self) -> bool {
+        matches!(self, DeletedBy::Operator | DeletedBy::Unknown)
+    }
+}
+
+/// Days in milliseconds.
+pub const fn days(number: u16) -> i64 {
+    number as i64 * DAY_MS
+}
+
+impl Domain {
+    /// The next deadline; `None` if there is none in the present state.
+    pub fn next_task(&self) -> Option<ScheduledTask> {
+        let deadline =
+            self.pending_transfer().map(|t| ScheduledTask { at: t.action, kind: TaskKind::Transfer });
+        let stage = self.next_stage().map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle });
+        [deadline, stage].into_iter().flatten().min()
+    }
+
+    fn next_stage(&self) -> Option<Timestamp> {
+        match self.stage {
+            // the latest possible expiry, in the year 9999, is never reached
+            DomainStage::Active => Some(self.expiry).filter(|expiry| *expiry < Timestamp::LAST),
+            DomainStage::OnHold { .. } if self.statuses.has(Status::ServerDeleteProhibited) => None,
+            DomainStage::PendingCreate(ref pending) => Some(pending.until),
+            DomainStage::Expired { until }
+            | DomainStage::OnHold { until }
+            | DomainStage::Redemption { until, .. }
+            | DomainStage::PendingRestore { until, .. }
+            | DomainStage::PendingDelete { until, .. } => Some(until),
+        }
+    }
+
+    /// Whether a delete frees the name at once: it waits for approval, or is in its add grace period.
+    pub(super) fn is_new(&self, at: Timestamp) -> bool {
+        self.pending_create().is_some()
+            || self.open_graces(at).any(|grace| grace.service == BillableService::Create)
+    }
+
+    /// Whether its registrar has cancelled it for the end of its term. Some set `clientRenewProhibited` as part of an
+    /// ordinary lock, so any prohibition of deletes wins.
+    pub fn is_cancelled(&self, policy: &Policy) -> bool {
+        policy.delete_at_expiry
+            && self.statuses.has(Status::ClientRenewProhibited)
+            && !self.statuses.iter().any(Status::prohibits_delete)
+            && !self.stage.is_deleted()
+    }
+
+    pub fn is_due(&self, at: Timestamp) -> bool {
+        self.next_task().is_some_and(|next| next.at <= at)
+    }
+}
+
+/// Runs the domain's task that is due at this instant. Returns the task's name in the journal.
+pub(crate) fn run_task(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+) -> Result<&'static str, RuleError> {
+    let tld = tld::for_domain(ctx, name)?;
+
+    if tld.paused_until(ctx.at).is_some() {
+        let mut new = old.clone();
+        new.defer_deadlines(&tld);
+        if new != *old {
+            write(ctx, name, Some(old), Some(&mut new))?;
+            return Ok(tld::DEFER_TASK);
+        }
+    }
+
+    // if both are due at the same instant, the transfer comes first
+    if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) {
+        let mut new = old.clone();
+        let (status, cause) = transfer.at_deadline(ctx)?;
+        new.end_transfer(ctx, name, &tld, status, cause)?;
+        write(ctx, name, Some(old), Some(&mut new))?;
+        variant_sets::follow_transfer(ctx, &tld, name, old, &new)?;
+        return Ok("transfer_deadline");
+    }
+
+    if old.stage == DomainStage::Active && crate::restriction::yield_at_expiry(ctx, name, old)? {
+        return Ok("urs_expiry");
+    }
+
+    match (&old.stage, tld.policy.at_expiry) {
+        (DomainStage::PendingCreate(_), _) => {
+            if Feature::PurgeUnlinksHosts.is_on(ctx)? && !host::unlink_subordinates(ctx, name)? {
+                return Ok("purge_hosts");
+            }
+            purge(ctx, name, old).map(|()| "create_deadline")
+        }
+        (DomainStage::Active, _) if super::is_exempt(ctx, name)? => renew_exempt(ctx, name, old, &tld),
+        (DomainStage::Active | DomainStage::Expired { .. }, AtExpiry::Renew)
+            if !old.is_cancelled(&tld.policy) =>
+        {
+            auto_renew(ctx, name, old, &tld)
+        }
+        (DomainStage::Active | DomainStage::Expired { .. }, _) => expire(ctx, name, old, &tld),
+        (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, DeletedBy::Scheduler),
+        (DomainStage::PendingRestore { deleted_by, .. }, _) => {
+            auto_delete(ctx, name, old, &tld, deleted_by.clone())
+        }
+        (DomainStage::Redemption { deleted_by, .. }, _) if release_time(ctx, &tld.policy) > ctx.at => {
+            let until = release_time(ctx, &tld.policy);
+            let mut new = Domain {
+                stage: DomainStage::PendingDelete { until, deleted_by: deleted_by.clone() },
+                ..old.clone()
+            };
+            write(ctx, name, Some(old), Some(&mut new))?;
+            Ok("pending_delete")
+        }
+        (DomainStage::Redemption { deleted_by, .. } | DomainStage::PendingDelete { deleted_by, .. }, _) => {
+            // Hosts are unlinked in batches, so the task stays due until all are done.
+            if !host::unlink_subordinates(ctx, name)? {
+                return Ok("purge_hosts");
+            }
+
+            // The sponsor's delete was answered as pending, so its message must name that transaction.
+            let message = match deleted_by {
+                DeletedBy::Sponsor { cltrid, svtrid } => PollMessage::DomainDeleted {
+                    name: name.to_string(),
+                    cltrid: cltrid.clone(),
+                    svtrid: *svtrid,
+                },
+                DeletedBy::Operator | DeletedBy::Scheduler | DeletedBy::Unknown => {
+                    PollMessage::DomainAutoPurged { domain: old.state(ctx, name, &tld, ctx.at)? }
+                }
+            };
+            ctx.notify(old.sponsor, message);
+            purge(ctx, name, old)?;
+            Ok("purge")
+        }
+    }
+}
+
+/// Renews even if a status prohibits renewals or puts the name on hold. Those stop requests, and must not make anybody
+/// lose a name.
+fn auto_renew(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+) -> Result<&'static str, RuleError> {
+    let mut new = old.clone();
+    let policy = &tld.policy;
+    let expiry = ctx.by_calendar(old.expiry, |expiry| expiry.plus_years(1));
+    new.extend(ctx, tld, BillableService::AutoRenew, 1, expiry, policy.auto_renew_grace_days)?;
+    let grace = Some(policy.auto_renew_grace_days).filter(|days| *days > 0);
+    let refund_until = grace.map(|wait| ctx.at.plus_ms(days(wait)));
+    ctx.notify(old.sponsor, PollMessage::DomainAutoRenewed { name: name.to_string(), expiry, refund_until });
+    verification::on_renew(ctx, name, tld, &mut new)?;
+    write(ctx, name, Some(old), Some(&mut new))?;
+    Ok("auto_renew")
+}
+
+/// Adds a year without a ledger entry. It has no grace period, since there is nothing to refund.
+fn renew_exempt(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+) -> Result<&'static str, RuleError> {
+    let expiry = ctx.by_calendar(old.expiry, |expiry| expiry.plus_years(1));
+    let mut new = Domain { expiry, ..old.clone() };
+    // The monthly reports count renewals by this event, as in a TLD without prices.
+    ctx.emit(Event::Charge(Payment {
+        registrar: old.sponsor,
+        service: BillableService::AutoRenew,
+        years: 1,
+    }));
+    ctx.notify(
+        old.sponsor,
+        PollMessage::DomainAutoRenewed { name: name.to_string(), expiry, refund_until: None },
+    );
+    verification::on_renew(ctx, name, tld, &mut new)?;
+    write(ctx, name, Some(old), Some(&mut new))?;
+    Ok("auto_renew")
+}
+
+fn expire(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+) -> Result<&'static str, RuleError> {
+    let is_cancelled = old.is_cancelled(&tld.policy);
+    // A cancellation can end after the expiry, in a pause or by a transfer. The domain then gets the rest of its days.
+    let expired = if old.stage == DomainStage::Active { ctx.at } else { old.expiry.min(ctx.at) };
+    let leaves_zone = expired.plus_days(tld.policy.expired_zone_days);
+    if leaves_zone > ctx.at && !is_cancelled {
+        let until = tld.defer(leaves_zone);
+        let mut new = Domain { stage: DomainStage::Expired { until }, ..old.clone() };
+        write(ctx, name, Some(old), Some(&mut new))?;
+        let domain = new.state(ctx, name, tld, ctx.at)?;
+        ctx.notify(old.sponsor, PollMessage::DomainExpiredInZone { domain, until });
+        return Ok(EXPIRE_IN_ZONE_TASK);
+    }
+    if let Some(until) = tld.paused_until(ctx.at) {
+        write(
+            ctx,
+            name,
+            Some(old),
+            Some(&mut Domain { stage: DomainStage::Expired { until }, ..old.clone() }),
+        )?;
+        return Ok(tld::DEFER_TASK);
+    }
+
+    if is_cancelled {
+        // Registrars cancel the names of customers who are leaving, so a transfer that was requested in time decides first.
+        if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.requested < old.expiry) {
+            let stage = DomainStage::Expired { until: transfer.action };
+            write(ctx, name, Some(old), Some(&mut Domain { stage, ..old.clone() }))?;
+            return Ok(tld::DEFER_TASK);
+        }
+        let task = auto_delete(ctx, name, old, tld, DeletedBy::Scheduler)?;
+        return Ok(if task == "auto_delete" { DELETE_AT_EXPIRY_TASK } else { task });
+    }
+
+    let wait = tld.policy.expired_hold_days;
+    if wait == 0 && !old.statuses.has(Status::ServerDeleteProhibited) {
+        return auto_delete(ctx, name, old, tld, DeletedBy::Scheduler);
+    }
+    let until = ctx.at.plus_ms(days(wait));
+    let mut new = Domain { stage: DomainStage::OnHold { until }, ..old.clone() };
+    loss_warning::send(ctx, name, old, &new.stage, &tld.policy)?;
+    write(ctx, name, Some(old), Some(&mut new))?;
+    ctx.notify(old.sponsor, PollMessage::DomainExpired { domain: new.state(ctx, name, tld, ctx.at)?, until });
+    Ok("expire")
+}
+
+/// Deletes a domain without a command from the sponsor: its hold has ended, or its restore report did not arrive.
+fn auto_delete(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+    deleted_by: DeletedBy,
+) -> Result<&'static str, RuleError> {
+    let stage = stage_after_delete(ctx, &tld.policy, deleted_by);
+    // before any notification: this may take several steps
+    if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
+        return Ok("purge_hosts");
+    }
+    let mut new = old.clone();
+    new.end_transfer(ctx, name, tld, TransferStatus::ServerCancelled, TransferEndCause::Expiry)?;
+    if let Some(stage) = &stage {
+        loss_warning::send(ctx, name, old, stage, &tld.policy)?;
+    }
+    begin_deletion(ctx, name, tld, old, new, stage)
+}
+
+/// Deletes a domain because its registrant was not verified in time. This is a delete at this instant: open grace
+/// periods are refunded. `false`: another step is needed.
+pub(crate) fn delete_unverified(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    status: VerificationStatus,
+) -> Result<bool, RuleError> {
+    let tld = tld::for_domain(ctx, name)?;
+    let is_new = old.is_new(ctx.at);
+    let stage = stage_after_delete(ctx, &tld.policy, DeletedBy::Scheduler).filter(|_| !is_new);
+    if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
+        return Ok(false);
+    }
+    let mut new = old.clone();
+    new.end_transfer(ctx, name, &tld, TransferStatus::ServerCancelled, TransferEndCause::Unverified)?;
+    new.close_graces(ctx, &tld, |_| true)?;
+    new.verification = Some(status);
+    begin_deletion(ctx, name, &tld, old, new, stage)?;
+    Ok(true)
+}
+
+/// Moves a domain to the first stage of its deletion, or removes it if there is none.
+fn begin_deletion(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    tld: &Tld,
+    old: &Domain,
+    mut new: Domain,
+    stage: Option<DomainStage>,
+) -> Result<&'static str, RuleError> {
+    let Some(stage) = stage else {
+        let domain = old.state(ctx, name, tld, ctx.at)?;
+        ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until: None, gone: true });
+        purge(ctx, name, old)?;
+        return Ok("purge");
+    };
+    new.stage = stage;
+    write(ctx, name, Some(old), Some(&mut new))?;
+    let until = if let DomainStage::Redemption { until, .. } = new.stage { Some(until) } else { None };
+    let domain = new.state(ctx, name, tld, ctx.at)?;
+    ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until, gone: false });
+    Ok("auto_delete")
+}
+
+/// The stage that follows a delete; `None`: the name is free at once.
+pub(super) fn stage_after_delete(
+    ctx: &RuleContext<'_>,
+    policy: &Policy,
+    deleted_by: DeletedBy,
+) -> Option<DomainStage> {
+    if policy.redemption_days > 0 {
+        return Some(DomainStage::Redemption { until: ctx.at.plus_days(policy.redemption_days), deleted_by });
+    }
+    let until = release_time(ctx, policy);
+    (until > ctx.at).then_some(DomainStage::PendingDelete { until, deleted_by })
+}
+
+/// When a name is free whose redemption ends now.
+fn release_time(ctx: &RuleContext<'_>, policy: &Policy) -> Timestamp {
+    ctx.by_calendar(ctx.at, |at| policy.release_time(at))
+}
+
+/// For a rule that loads several domains, and then purges those that are pending creates. It calls this for each name
+/// first, because a purge could change the other domains.
+pub(super) fn prepare_purge(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+    let is_pending = |domain: Domain| domain.stage.is_pending_create();
+    if Feature::PurgeUnlinksHosts.is_on(ctx)? && find_without_hosts(ctx, name)?.is_some_and(is_pending) {
+        unlink_hosts(ctx, name)?;
+    }
+    Ok(())
+}
+
+/// # Errors
+/// More domains use the hosts than one command may change. The domain's own deadline then does it in batches.
+fn unlink_hosts(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+    if !host::unlink_subordinates(ctx, name)?
+        && let Some(host) = host::first_server_below(ctx, name)?
+    {
+        return Err(Refusal::HasSubordinateHosts { host: host.to_string() }.into());
+    }
+    Ok(())
+}
+
+/// Removes a domain and everything that belongs to it. Other domains lose its hosts.
+pub(super) fn purge(ctx: &mut RuleContext<'_>, name: &DomainName, old: &Domain) -> Result<(), RuleError> {
+    if Feature::PurgeUnlinksHosts.is_on(ctx)? {
+        unlink_hosts(ctx, name)?;
+    }
+    old.cancel_pending_create(ctx, name)?;
+    host::purge_subordinates(ctx, name)?;
+    if let Some(report) = ctx.get(&RESTORE_REPORT, name)? {
+        ctx.remove(&RESTORE_REPORT, name, &report)?;
+    }
+    Ok(write(ctx, name, Some(old), None)?)
+}
