@@ -97,10 +97,9 @@ pub use memtable_flusher::{FlushCallback, FlushErrorCallback, Flusher};
 pub use midnight_view::MidnightView;
 pub use node_status::RaftStatus;
 pub use node_version::NodeRelease;
-pub use non_consensus_requests::{
-    AppRequestError, EDGE_REQUEST, HEALTH_REQUEST, HandlerReply, HandlerResult, RequestHandler,
-};
+pub use non_consensus_requests::{AppRequestError, HandlerReply, HandlerResult, RequestHandler};
 pub use openraft_type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
+pub use peer_messages::{EDGE_REQUEST, HEALTH_REQUEST};
 pub use recover_lost_cluster::{RecoveredLog, bootstrap_from_state, flush_store, stored_members};
 pub use repair_download::{RepairError, StateDownload};
 pub use snapshot_parts::DiskWorkMode;

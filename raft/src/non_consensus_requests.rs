@@ -19,10 +19,6 @@ use std::{
 /// The longest request or answer in bytes.
 const BYTES_MAX: usize = 64 << 10;
 
-/// The first bytes of the two kinds of request that an edge may send. Their handlers must not trust the sender.
-pub const EDGE_REQUEST: u8 = 0xE0;
-pub const HEALTH_REQUEST: u8 = 0xE1;
-
 /// Why a request to another node failed.
 #[derive(Debug, thiserror::Error)]
 pub enum AppRequestError {

@@ -21,6 +21,10 @@ pub(crate) const PART_BYTES: usize = 1 << 20;
 /// The most characters kept of a peer's error message.
 const MESSAGE_MAX: usize = 300;
 
+/// The first bytes of the two kinds of request that an edge may send. Their handlers must not trust the sender.
+pub const EDGE_REQUEST: u8 = 0xE0;
+pub const HEALTH_REQUEST: u8 = 0xE1;
+
 /// A request between nodes. The order is part of the wire format: append only.
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
