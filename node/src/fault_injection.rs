@@ -6,7 +6,7 @@ use config::ClusterFile;
 use job::Speedup;
 use raft::{
     NodeInfo,
-    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
+    network::{Network, PeerCallError, PeerService, TrafficClass},
     transport::TlsNetwork,
 };
 use registry::Timestamp;

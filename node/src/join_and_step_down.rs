@@ -2,7 +2,7 @@
 
 use crate::raft_startup::RaftNode;
 use config::{NodeAddress, NodeBundle};
-use raft::{StartError, bootstrap::InitialMember};
+use raft::{StartError, membership::bootstrap::InitialMember};
 use registry::{Backend, Freshness};
 use std::{
     collections::BTreeMap,

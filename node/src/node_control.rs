@@ -294,7 +294,7 @@ impl NodeControl for NodeController {
 
 fn member_digest(
     id: u64,
-    reply: &Result<DigestReply, raft::network_trait::PeerCallError>,
+    reply: &Result<DigestReply, raft::network::PeerCallError>,
     differs: bool,
 ) -> MemberDigest {
     let (digest, remark) = match reply {

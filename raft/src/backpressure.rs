@@ -5,7 +5,7 @@
 //! Operators and the leader's own jobs never wait behind registrars, because an operator must be able to stop a flood
 //! of writes. The leader also refuses everything while its memory or disk is full, or while its log is behind.
 
-use crate::openraft_type_config::TypeConfig;
+use crate::type_config::TypeConfig;
 use openraft::type_config::TypeConfigExt;
 use registry::Actor;
 use std::{
@@ -178,7 +178,7 @@ impl Drop for WaitingGuard<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::openraft_type_config::LiveConfig;
+    use crate::type_config::LiveConfig;
     use registry::RegistrarId;
     use std::sync::{
         Mutex,

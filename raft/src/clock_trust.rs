@@ -9,7 +9,7 @@
 //! - If all clocks are behind state time, because all were ahead before, nothing is proposed until they pass it. State
 //!   time never goes backwards.
 
-use crate::{network_trait::Network, openraft_type_config::TypeConfig, shared_node_state::Node};
+use crate::{network::Network, shared_node_state::Node, type_config::TypeConfig};
 use openraft::type_config::TypeConfigExt;
 use registry::{DAY_MS, Timestamp};
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,8 @@
 //! Configuration of a node's consensus.
 
 use crate::{
-    backpressure::WriteLimits, clock_trust::ClockTolerance, node_version::NodeRelease,
-    snapshot_parts::DiskWorkMode, startup_checks::StartError, state_machine::ApplyCallback,
+    apply::state_machine::ApplyCallback, backpressure::WriteLimits, clock_trust::ClockTolerance,
+    node_version::NodeRelease, peer::snapshot_parts::DiskWorkMode, startup_checks::StartError,
 };
 use openraft::{Config, SnapshotPolicy};
 use registry::engine::backend::Clock;

@@ -1,9 +1,12 @@
 //! The entry of the fuzz target for peers' messages, whose types are private.
 
 use crate::{
-    openraft_type_config::LiveConfig,
-    peer_messages::{self, PeerRequest},
-    snapshot_parts::{Encoding, UNPACKED_BYTES},
+    peer::{
+        self,
+        messages::PeerRequest,
+        snapshot_parts::{Encoding, UNPACKED_BYTES},
+    },
+    type_config::LiveConfig,
 };
 
 /// Decodes and validates a request as a node does, and unpacks the part of a snapshot in it. A repair's parts are
@@ -12,7 +15,7 @@ use crate::{
 /// # Panics
 /// If a part exceeds its limit.
 pub fn read_peer_request(bytes: &[u8]) {
-    if let Ok(request) = peer_messages::decode::<PeerRequest<LiveConfig>>(bytes)
+    if let Ok(request) = peer::messages::decode::<PeerRequest<LiveConfig>>(bytes)
         && request.validate(1, 1).is_ok()
         && let PeerRequest::SnapshotCompressedPart { bytes, .. } = request
         && let Ok(part) = Encoding::Deflate.decode(bytes)

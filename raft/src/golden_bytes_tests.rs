@@ -2,17 +2,16 @@
 //! tests run today's code on both sides, so they can't notice that an update of openraft has changed a type.
 
 use crate::{
+    apply::state_machine::ReplicationMeta,
     clock_trust::ClockState,
-    digest_offset::MeasuredOffset,
-    fast_failover::Agreement,
-    leader_eligibility::TimeReply,
-    network_trait::RemoteError,
-    node_status::RaftStatus,
-    openraft_type_config::{Leader, LiveConfig, LogId, Payload, RaftEntry, RaftRole, Vote},
-    peer_messages::{self, AppendResponse, Hello, JoinResponse, PeerRequest, ReadIndex, SubmitResponse},
-    repair_source::RepairOffer,
-    state_digest_check::DigestReply,
-    state_machine::ReplicationMeta,
+    leadership::{eligibility::TimeReply, fast_failover::Agreement, status::RaftStatus},
+    network::RemoteError,
+    peer::{
+        self,
+        messages::{AppendResponse, Hello, JoinResponse, PeerRequest, ReadIndex, SubmitResponse},
+    },
+    repair::{digest_check::DigestReply, digest_offset::MeasuredOffset, source::RepairOffer},
+    type_config::{Leader, LiveConfig, LogId, Payload, RaftEntry, RaftRole, Vote},
 };
 use openraft::raft::{SnapshotResponse, TransferLeaderError, VoteResponse};
 use serde::{Serialize, de::DeserializeOwned};
@@ -41,8 +40,9 @@ impl Sample {
 
     /// The bytes alone would not show that two fields or variants of the same shape have changed places.
     fn assert_is<T: Serialize + DeserializeOwned>(&self) {
-        let value: T = peer_messages::decode(&self.bytes).unwrap_or_else(|error| panic!("{error}: {self:?}"));
-        assert_eq!(peer_messages::encode(&value), self.bytes, "{self:?}");
+        let value: T =
+            peer::messages::decode(&self.bytes).unwrap_or_else(|error| panic!("{error}: {self:?}"));
+        assert_eq!(peer::messages::encode(&value), self.bytes, "{self:?}");
 
         let json = serde_json::to_string(&value).unwrap();
         match self.json.strip_suffix('…') {
@@ -58,7 +58,7 @@ impl Sample {
     fn check_response(&self) {
         match self.name {
             "Append" => self.assert_is_response::<AppendResponse>(),
-            "PipelinedAppend" => self.assert_is_response::<peer_messages::HintedResponse>(),
+            "PipelinedAppend" => self.assert_is_response::<peer::messages::HintedResponse>(),
             "Vote" | "PreVote" => self.assert_is_response::<VoteResponse<LiveConfig>>(),
             "TransferLeader" => self.assert_is_response::<Result<(), TransferLeaderError<LiveConfig>>>(),
             "Submit" => self.assert_is_response::<SubmitResponse>(),

@@ -24,90 +24,68 @@
 //! node_version   recent_entries
 //! ```
 //! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and
-//! [`network_trait::Network`], so that a simulation can replace time and network. This crate knows nothing about domain
+//! [`network::Network`], so that a simulation can replace time and network. This crate knows nothing about domain
 //! names, EPP or the leader's jobs.
 
-mod append_pipeline;
+mod apply;
+mod backend;
 mod backpressure;
-pub mod bootstrap;
-mod certificate_revocation;
 mod clock_trust;
-mod cluster_handle;
+mod cluster;
 mod config;
 mod data_age;
 pub mod deadlines;
-mod digest_offset;
-mod fast_failover;
 mod fuzzing;
 #[cfg(test)]
 mod golden_bytes_tests;
-mod inbound_reachability;
-mod join;
-mod leader_eligibility;
-mod leader_peer_tracking;
-mod linearizable_read_queue;
-mod log_retention;
-mod log_store;
-mod lost_acknowledgements;
-mod member_address_change;
-mod membership;
-mod memtable_flusher;
-mod midnight_view;
-pub mod network_trait;
-mod node_status;
+mod leadership;
+mod log;
+pub mod membership;
+pub mod network;
 mod node_version;
 mod non_consensus_requests;
-mod openraft_type_config;
-mod outgoing_snapshot_tracker;
-mod peer_client;
-mod peer_messages;
+mod peer;
 mod peer_service;
-mod read_index;
-mod recent_entries;
-mod recover_lost_cluster;
-mod registry_backend;
-mod repair_download;
-mod repair_source;
-mod request_batching;
+mod read;
+mod repair;
+mod replication;
 mod shared_node_state;
-mod snapshot_parts;
-mod snapshot_transfer;
 mod startup_checks;
-mod state_digest_check;
-mod state_machine;
-mod state_rebuild;
 pub mod transport;
-mod validate_peer_messages;
-mod wait_for_apply;
+mod type_config;
 
+pub use apply::{
+    flusher::{FlushCallback, FlushErrorCallback, Flusher},
+    midnight_view::MidnightView,
+    progress::ApplyProgress,
+    state_machine::{ApplyCallback, ApplyStats, SnapshotHandle, StateMachine, rebuild_outcomes},
+};
 pub use backpressure::{BackpressureStats, RefusedWrites, WriteLimits};
-pub use certificate_revocation::check_certificate;
 pub use clock_trust::{ClockState, ClockTolerance};
-pub use cluster_handle::Cluster;
+pub use cluster::Cluster;
 pub use config::{RaftConfig, TimingProfile};
 pub use data_age::DataAge;
-pub use digest_offset::OffsetVerdict;
 #[doc(hidden)]
 pub use fuzzing::read_peer_request;
-pub use leader_eligibility::LeaderTransferError;
-pub use log_retention::BackupRetention;
-pub use log_store::{LogStore, LoggedEntry};
-pub use membership::MembershipError;
-pub use memtable_flusher::{FlushCallback, FlushErrorCallback, Flusher};
-pub use midnight_view::MidnightView;
-pub use node_status::RaftStatus;
+pub use leadership::{eligibility::LeaderTransferError, status::RaftStatus};
+pub use log::store::{LogStore, LoggedEntry};
+pub use membership::{members::MembershipError, revocation::check_certificate};
 pub use node_version::NodeRelease;
 pub use non_consensus_requests::{AppRequestError, HandlerReply, HandlerResult, RequestHandler};
-pub use openraft_type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
-pub use peer_messages::{EDGE_REQUEST, HEALTH_REQUEST};
-pub use recover_lost_cluster::{RecoveredLog, bootstrap_from_state, flush_store, stored_members};
-pub use repair_download::{RepairError, StateDownload};
-pub use snapshot_parts::DiskWorkMode;
+pub use peer::{
+    messages::{EDGE_REQUEST, HEALTH_REQUEST},
+    snapshot_parts::DiskWorkMode,
+};
+pub use repair::{
+    digest_check::{DigestComparison, DigestReply},
+    digest_offset::OffsetVerdict,
+    download::{RepairError, StateDownload},
+    rebuild::{LogExtent, StateRebuild},
+    recovery::{RecoveredLog, bootstrap_from_state, flush_store, stored_members},
+};
+pub use replication::log_retention::BackupRetention;
 pub use startup_checks::StartError;
-pub use state_digest_check::{DigestComparison, DigestReply};
-pub use state_machine::{ApplyCallback, ApplyStats, SnapshotHandle, StateMachine, rebuild_outcomes};
-pub use state_rebuild::{LogExtent, StateRebuild};
-pub use wait_for_apply::ApplyProgress;
+pub use type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
 
 /// Add this to a log filter, so that openraft logs only errors.
 pub const LOG_FILTER: &str = "openraft=error";

@@ -2,10 +2,10 @@
 //! handler interprets them.
 
 use crate::{
-    network_trait::{Network, PeerCallError, RemoteError},
-    openraft_type_config::{RaftRole, TypeConfig},
-    peer_messages::PeerRequest,
+    network::{Network, PeerCallError, RemoteError},
+    peer::messages::PeerRequest,
     shared_node_state::Node,
+    type_config::{RaftRole, TypeConfig},
 };
 use std::{
     error::Error,

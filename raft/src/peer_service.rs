@@ -1,14 +1,17 @@
 //! Answers the requests of peers.
 
 use crate::{
-    cluster_handle::{Cluster, Inner},
-    leader_eligibility::LeaderTransferError,
-    network_trait::{Network, PeerService, RemoteError},
-    openraft_type_config::{TypeConfig, Vote},
-    peer_messages::{self, AppendResponse, HintedResponse, PeerRequest, VoteRequest},
-    registry_backend::transfer_time,
-    repair_source::{RepairOffer, SourceError},
-    snapshot_parts::Encoding,
+    backend::transfer_time,
+    cluster::{Cluster, Inner},
+    leadership::eligibility::LeaderTransferError,
+    network::{Network, PeerService, RemoteError},
+    peer::{
+        self,
+        messages::{AppendResponse, HintedResponse, PeerRequest, VoteRequest},
+        snapshot_parts::Encoding,
+    },
+    repair::source::{RepairOffer, SourceError},
+    type_config::{TypeConfig, Vote},
 };
 use futures_util::future::BoxFuture;
 use openraft::{
@@ -26,7 +29,7 @@ const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
 impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
     async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
         let bytes = request.len();
-        match peer_messages::decode(&request) {
+        match peer::messages::decode(&request) {
             // once consensus has stopped, each request would add an error to the log
             Ok(_) if self.inner.node.progress.is_stopping() => {
                 encode_error(format_args!("node {} is stopping", self.inner.node.id))
@@ -223,12 +226,12 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
 }
 
 fn encode_value<T: Serialize>(value: &T) -> Vec<u8> {
-    peer_messages::encode(&Ok::<&T, RemoteError>(value))
+    peer::messages::encode(&Ok::<&T, RemoteError>(value))
 }
 
 /// A value or an error. To consensus, a node that answers with an error is unreachable.
 fn encode_result<T: Serialize, E: Display>(outcome: Result<T, E>) -> Vec<u8> {
-    peer_messages::encode(&outcome.map_err(RemoteError::new))
+    peer::messages::encode(&outcome.map_err(RemoteError::new))
 }
 
 /// The result of a request that was accepted. Its error reaches the caller as it is, not as a refusal.
@@ -237,5 +240,5 @@ fn encode_as_value<T: Serialize, E: Display>(result: Result<T, E>) -> Vec<u8> {
 }
 
 fn encode_error(reason: impl Display) -> Vec<u8> {
-    peer_messages::encode(&Err::<(), _>(RemoteError::new(reason)))
+    peer::messages::encode(&Err::<(), _>(RemoteError::new(reason)))
 }

@@ -1,15 +1,17 @@
 //! The basis that all parts of a node share: its identity, consensus, log and state, and requests to peers.
 
 use crate::{
+    apply::{progress::ApplyProgress, state_machine::StateMachine},
     data_age::{CommitTimes, DataAge},
-    leader_peer_tracking::{LAG_MAX, LeaderState},
-    network_trait::{Network, PeerCallError, TrafficClass},
+    network::{Network, PeerCallError, TrafficClass},
     node_version::NodeRelease,
-    openraft_type_config::{NodeInfo, TypeConfig},
-    outgoing_snapshot_tracker::SnapshotSender,
-    peer_messages::{self, PeerRequest},
-    state_machine::StateMachine,
-    wait_for_apply::ApplyProgress,
+    peer::{
+        self,
+        messages::PeerRequest,
+        snapshot_tracker::SnapshotSender,
+        tracker::{LAG_MAX, LeaderState},
+    },
+    type_config::{NodeInfo, TypeConfig},
 };
 use openraft::{
     Raft,
@@ -207,7 +209,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         request: &PeerRequest<C>,
         limit: Duration,
     ) -> Result<T, PeerCallError> {
-        let response = self.net.call(to, node, lane, peer_messages::encode(request), limit).await?;
-        peer_messages::call_result(&response)
+        let response = self.net.call(to, node, lane, peer::messages::encode(request), limit).await?;
+        peer::messages::call_result(&response)
     }
 }

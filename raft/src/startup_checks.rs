@@ -1,6 +1,6 @@
 //! Checks before consensus starts: log and state must belong to this node and to each other.
 
-use crate::{log_store, node_version::NodeRelease, state_machine};
+use crate::{apply::state_machine, log, node_version::NodeRelease};
 use registry::engine::feature_level;
 use std::sync::Arc;
 use storage::{Log, LogMetaKey, Read, StorageError, Store, codec};
@@ -73,7 +73,7 @@ pub(crate) fn ensure_own_log(id: u64, log: &Log, store: &Store) -> Result<(), St
 /// believes that this node has them.
 pub(crate) fn ensure_no_gap(id: u64, log: &Log, store: &Store) -> Result<(), StartError> {
     let state = store.view().header().index;
-    match log_store::purged(log).map_err(StorageError::Io)? {
+    match log::store::purged(log).map_err(StorageError::Io)? {
         Some(purged) if purged.index > state => {
             Err(StartError::StateLost { id, state, purged: purged.index })
         }

@@ -2,7 +2,7 @@
 //! is replaced by a node with a new id. Removed nodes get no answers.
 
 use crate::support::{Harness, Node, forged_message_fixtures::PeerRequest};
-use raft::{RaftRole, StartError, network_trait::PeerCallError};
+use raft::{RaftRole, StartError, network::PeerCallError};
 use registry::{
     Backend, Freshness, Outcome,
     cluster::node::NodeRole,

@@ -4,7 +4,7 @@ use crate::support::{CallResult, Harness, Node};
 use flate2::{Compression, write::DeflateEncoder};
 use raft::{
     RaftRole::{Edge, Voter},
-    network_trait::{PeerCallError, PeerService},
+    network::{PeerCallError, PeerService},
 };
 use registry::{Backend, Freshness, Outcome, engine::tables::FORMER_NAME};
 use std::{

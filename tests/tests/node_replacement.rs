@@ -4,7 +4,7 @@
 use config::{NodeBundle, pki::tls};
 use raft::{
     NodeInfo,
-    network_trait::{Network, TrafficClass},
+    network::{Network, TrafficClass},
     transport::{PeerCertificateStatus, TlsNetwork},
 };
 use std::{

@@ -4,7 +4,7 @@
 use config::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
 use raft::{
     NodeInfo,
-    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
+    network::{Network, PeerCallError, PeerService, TrafficClass},
     transport::{CertificateStatusFn, PeerAcceptor, PeerCertificateStatus, TlsNetwork, serve},
 };
 use std::{

@@ -2,7 +2,7 @@
 
 use super::{DrillError, DrillRunner};
 use crate::{fault_injection::FAULT_DURATION_MAX, self_restart};
-use raft::{AppRequestError, RaftRole, network_trait::PeerCallError};
+use raft::{AppRequestError, RaftRole, network::PeerCallError};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use storage::codec;

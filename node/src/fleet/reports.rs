@@ -9,7 +9,7 @@ use crate::health::{
 use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
 use operations::{MemberState, NodeHealth};
-use raft::{AppRequestError, HEALTH_REQUEST, RaftRole, network_trait::PeerCallError};
+use raft::{AppRequestError, HEALTH_REQUEST, RaftRole, network::PeerCallError};
 use std::{convert::Infallible, sync::Arc, time::Duration};
 
 /// How long a member may take to report its status.

@@ -6,8 +6,8 @@ use super::{
 };
 use crate::{
     deadlines,
-    network_trait::{Network, PeerCallError, TrafficClass},
-    openraft_type_config::{NodeInfo, RaftRole},
+    network::{Network, PeerCallError, TrafficClass},
+    type_config::{NodeInfo, RaftRole},
 };
 use rustls::{ClientConfig, pki_types::ServerName};
 use std::{

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     deadlines,
-    network_trait::{PeerCallError, TrafficClass},
+    network::{PeerCallError, TrafficClass},
 };
 use std::{
     collections::BTreeMap,

@@ -5,7 +5,7 @@ use super::{
     frame::{self, Frame},
     socket_options,
 };
-use crate::network_trait::PeerService;
+use crate::network::PeerService;
 use rustls::{ServerConfig, pki_types::CertificateDer};
 use std::{
     any::Any,

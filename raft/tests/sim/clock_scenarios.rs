@@ -13,7 +13,7 @@ use openraft::{
     async_runtime::{AsyncRuntime, Select2},
     type_config::TypeConfigExt,
 };
-use raft::{ClockState, network_trait::PeerService};
+use raft::{ClockState, network::PeerService};
 use registry::{Actor, Command, Outcome, Refusal, Reply, domain, types::domain_name::DomainName};
 use std::{sync::Arc, time::Duration};
 use storage::Read;

@@ -11,7 +11,7 @@ use super::{
     simulated_machine::{Machine, Node},
     simulated_network::NetworkFaults,
 };
-use raft::{RaftRole, bootstrap::InitialMember};
+use raft::{RaftRole, membership::bootstrap::InitialMember};
 use registry::Timestamp;
 use std::{
     collections::BTreeMap,

@@ -7,7 +7,7 @@ use super::{
     simulated_machine::Machine,
 };
 use openraft::type_config::TypeConfigExt;
-use raft::network_trait::PeerService;
+use raft::network::PeerService;
 use registry::engine::feature_level::FIRST;
 use std::{
     collections::{BTreeMap, BTreeSet},

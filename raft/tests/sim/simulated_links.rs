@@ -2,7 +2,7 @@
 //! rate. Each lane has the whole rate, and responses count as small.
 
 use super::simulated_network::SimNet;
-use raft::network_trait::TrafficClass;
+use raft::network::TrafficClass;
 use std::{collections::BTreeMap, time::Duration};
 
 #[derive(Clone, Copy, Debug, Default)]

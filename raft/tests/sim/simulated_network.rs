@@ -10,7 +10,7 @@ use super::{
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
 use raft::{
     NodeInfo, deadlines,
-    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
+    network::{Network, PeerCallError, PeerService, TrafficClass},
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::sync::oneshot;

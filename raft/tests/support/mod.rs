@@ -11,8 +11,8 @@ use openraft::type_config::TypeConfigExt;
 use raft::{
     ClockTolerance, Cluster, DiskWorkMode, LiveConfig, NodeInfo, NodeRelease, RaftConfig, RaftRole,
     StartError, TimingProfile, WriteLimits,
-    bootstrap::InitialMember,
-    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
+    membership::bootstrap::InitialMember,
+    network::{Network, PeerCallError, PeerService, TrafficClass},
 };
 use registry::{
     Actor, Backend, Command, Outcome, Reply, SvTrid, SvTridGenerator, Timestamp,

@@ -1,0 +1,225 @@
+//! Lets others wait for apply: readers for an index, and sessions for the outcome of their command.
+//!
+//! It uses ordered maps and wakes in order of arrival, so that a simulation can be repeated exactly.
+
+use super::midnight_view::MidnightView;
+use futures_util::future::{Fuse, FutureExt};
+use registry::{Outcome, Reply, SvTrid};
+use std::{
+    collections::BTreeMap,
+    io,
+    sync::{
+        Arc, Mutex, MutexGuard, OnceLock, PoisonError,
+        atomic::{AtomicBool, AtomicU64, Ordering},
+    },
+};
+use tokio::sync::oneshot;
+
+#[derive(Debug, Default)]
+pub struct ApplyProgress {
+    /// The same value as in `waiting`. Reading it needs no lock.
+    applied: AtomicU64,
+    waiting: Mutex<Waiting>,
+    /// Locked while the state is changed or frozen. `true` once consensus has stopped on this node.
+    state_lock: Mutex<bool>,
+    /// Consensus is stopping on this node: it gets no more requests, and apply waits for nothing.
+    stopping: AtomicBool,
+    /// The cluster uses a feature level that this node can't read. Says so.
+    unsupported_level: OnceLock<String>,
+    pub(crate) midnight: MidnightView,
+}
+
+#[derive(Debug, Default)]
+struct Waiting {
+    applied: u64,
+    ticket: u64,
+    indexes: BTreeMap<(u64, u64), oneshot::Sender<()>>,
+    outcomes: BTreeMap<SvTrid, oneshot::Sender<Outcome>>,
+    /// Digests recorded at the newest checkpoints, by index.
+    checkpoints: BTreeMap<u64, u128>,
+}
+
+const CHECKPOINTS_MAX: usize = 64;
+
+impl ApplyProgress {
+    /// Starts at the state's current index.
+    pub fn new(applied: u64) -> ApplyProgress {
+        let waiting = Mutex::new(Waiting { applied, ..Waiting::default() });
+        ApplyProgress { applied: AtomicU64::new(applied), waiting, ..ApplyProgress::default() }
+    }
+
+    pub(crate) fn begin_stop(&self) {
+        self.stopping.store(true, Ordering::Relaxed);
+    }
+
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.stopping.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_unsupported_level(&self, reason: &str) {
+        self.unsupported_level.get_or_init(|| reason.to_owned());
+    }
+
+    pub(crate) fn unsupported_level(&self) -> Option<String> {
+        self.unsupported_level.get().cloned()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Waiting> {
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Reserves the right to change or freeze the state. Only one caller can have it.
+    ///
+    /// # Errors
+    /// Consensus has stopped on this node.
+    pub(crate) fn state_lock(&self) -> io::Result<MutexGuard<'_, bool>> {
+        let guard = self.state_lock.lock().unwrap_or_else(PoisonError::into_inner);
+        if *guard { Err(io::Error::other("consensus has stopped on this node")) } else { Ok(guard) }
+    }
+
+    /// Prevents all further changes to the state. Waits for a change in progress.
+    pub(crate) fn close(&self) {
+        *self.state_lock.lock().unwrap_or_else(PoisonError::into_inner) = true;
+    }
+
+    pub fn applied(&self) -> u64 {
+        self.applied.load(Ordering::Acquire)
+    }
+
+    pub(crate) fn reached(&self, index: u64) {
+        let mut waiting = self.lock();
+        waiting.applied = waiting.applied.max(index);
+        self.applied.store(waiting.applied, Ordering::Release);
+        let later = waiting.indexes.split_off(&(index + 1, 0));
+        let reached = std::mem::replace(&mut waiting.indexes, later);
+        drop(waiting);
+        for (_, sender) in reached {
+            // the receiver may have stopped waiting
+            let _ = sender.send(());
+        }
+    }
+
+    pub(crate) fn resolve(&self, svtrid: &SvTrid, outcome: &Outcome) {
+        let mut all = self.lock();
+        let waiting = all.outcomes.remove(svtrid);
+        if let Outcome::Done(Reply::Checkpoint { index, digest }) = outcome {
+            all.checkpoints.insert(*index, *digest);
+            if all.checkpoints.len() > CHECKPOINTS_MAX {
+                all.checkpoints.pop_first();
+            }
+        }
+        drop(all);
+        if let Some(sender) = waiting {
+            drop(sender.send(outcome.clone()));
+        }
+    }
+
+    /// The digest that was recorded at a checkpoint.
+    pub(crate) fn checkpoint_digest(&self, index: u64) -> Option<u128> {
+        self.lock().checkpoints.get(&index).copied()
+    }
+
+    /// Resolves when everything up to `index` is applied here. Fails when the node stops.
+    pub(crate) async fn wait(&self, index: u64) -> Result<(), oneshot::error::RecvError> {
+        if self.applied() >= index {
+            return Ok(());
+        }
+        let (reached, _waits) = {
+            let mut waiting = self.lock();
+            if waiting.applied >= index {
+                return Ok(());
+            }
+            let (sender, reached) = oneshot::channel();
+            waiting.ticket += 1;
+            let ticket = waiting.ticket;
+            waiting.indexes.insert((index, ticket), sender);
+            (reached, WaitGuard { progress: self, key: (index, ticket) })
+        };
+        reached.await
+    }
+
+    /// How many commands from this node are in progress.
+    pub(crate) fn watched_count(&self) -> usize {
+        self.lock().outcomes.len()
+    }
+
+    /// Waits for the outcome of a command from this node.
+    pub(crate) fn watch(self: &Arc<Self>, svtrid: SvTrid) -> OutcomeWatch {
+        let (sender, outcome) = oneshot::channel();
+        self.lock().outcomes.insert(svtrid, sender);
+        OutcomeWatch { progress: self.clone(), svtrid, outcome: outcome.fuse() }
+    }
+}
+
+/// Removes a waiting reader when dropped.
+struct WaitGuard<'a> {
+    progress: &'a ApplyProgress,
+    key: (u64, u64),
+}
+
+impl Drop for WaitGuard<'_> {
+    fn drop(&mut self) {
+        self.progress.lock().indexes.remove(&self.key);
+    }
+}
+
+/// Waits for a command's outcome until it is dropped.
+pub(crate) struct OutcomeWatch {
+    progress: Arc<ApplyProgress>,
+    svtrid: SvTrid,
+    /// Ends without an outcome if somebody else starts to wait for the same command.
+    pub(crate) outcome: Fuse<oneshot::Receiver<Outcome>>,
+}
+
+impl Drop for OutcomeWatch {
+    fn drop(&mut self) {
+        self.progress.lock().outcomes.remove(&self.svtrid);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn wakes_those_whose_index_is_reached() {
+        let progress = Arc::new(ApplyProgress::new(3));
+        progress.wait(3).await.unwrap();
+        let late = progress.clone();
+        let waiter = tokio::spawn(async move { late.wait(5).await });
+        while progress.lock().indexes.is_empty() {
+            tokio::task::yield_now().await;
+        }
+        progress.reached(4);
+        assert_eq!(progress.lock().indexes.len(), 1);
+        let given_up = tokio::time::timeout(std::time::Duration::from_millis(1), progress.wait(9)).await;
+        assert!(given_up.is_err());
+        assert_eq!(progress.lock().indexes.len(), 1, "who does not wait any more is forgotten");
+        progress.reached(6);
+        waiter.await.unwrap().unwrap();
+        assert_eq!(progress.applied(), 6);
+    }
+
+    #[tokio::test]
+    async fn reports_an_outcome_once_and_forgets_dropped_watchers() {
+        let progress = Arc::new(ApplyProgress::new(0));
+        let id = SvTrid { node: 1, boot: 2, seq: 3 };
+        let mut watched = progress.watch(id);
+        progress.resolve(&id, &Outcome::Done(Reply::Ok));
+        assert_eq!((&mut watched.outcome).await.unwrap(), Outcome::Done(Reply::Ok));
+        drop(progress.watch(id));
+        assert!(progress.lock().outcomes.is_empty());
+    }
+
+    #[tokio::test]
+    async fn a_replaced_watcher_stays_silent() {
+        let progress = Arc::new(ApplyProgress::new(0));
+        let id = SvTrid { node: 1, boot: 2, seq: 3 };
+        let mut first = progress.watch(id);
+        let mut second = progress.watch(id);
+        assert!((&mut first.outcome).await.is_err());
+        assert!((&mut first.outcome).now_or_never().is_none());
+        progress.resolve(&id, &Outcome::Done(Reply::Ok));
+        assert!((&mut second.outcome).await.is_ok());
+    }
+}

@@ -1,0 +1,529 @@
+//! One node of the cluster: everything that the process and its services call.
+
+use crate::{
+    apply::{
+        midnight_view::MidnightView,
+        progress::ApplyProgress,
+        state_machine::{StateMachine, rebuild_outcomes, wait_until_flushed},
+    },
+    backpressure::{Backpressure, BackpressureStats},
+    clock_trust::ClockState,
+    config::RaftConfig,
+    data_age::{CommitTimes, DataAge},
+    leadership::{
+        self,
+        eligibility::{Eligibility, LeaderTransferError, TimeReply},
+        fast_failover::FastFailover,
+        status::{RaftStatus, unresponsive},
+    },
+    log::store::{LogStore, LoggedEntry, read_commands},
+    membership::{
+        bootstrap::InitialMember,
+        members::{Members, MembershipError},
+    },
+    network::{Network, PeerCallError, RemoteError},
+    non_consensus_requests::{self, AppRequestError, Handler, RequestHandler},
+    peer::{messages::PeerRequest, snapshot_tracker::SnapshotSender, tracker::LeaderState},
+    read::queue::ReadQueue,
+    repair::{
+        digest_check::DigestChecker,
+        digest_offset::{OffsetCheck, OffsetVerdict},
+        source::RepairSource,
+    },
+    replication::{
+        client::PeerClientFactory, log_retention::BackupRetention, snapshot_transfer::SnapshotReceiver,
+    },
+    shared_node_state::{Node, StartTime},
+    startup_checks::{self, StartError},
+    type_config::{RaftRole, TypeConfig},
+};
+use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io,
+    sync::{Arc, Mutex, OnceLock},
+    time::Duration,
+};
+use storage::{Log, Store};
+
+/// A handle on this node of the cluster.
+pub struct Cluster<C: TypeConfig, N: Network> {
+    pub(crate) inner: Arc<Inner<C, N>>,
+}
+
+impl<C: TypeConfig, N: Network> Clone for Cluster<C, N> {
+    fn clone(&self) -> Self {
+        Cluster { inner: self.inner.clone() }
+    }
+}
+
+pub(crate) struct Inner<C: TypeConfig, N: Network> {
+    pub(crate) node: Arc<Node<C, N>>,
+    pub(crate) members: Arc<Members<C, N>>,
+    pub(crate) eligibility: Arc<Eligibility<C, N>>,
+    pub(crate) failover: Arc<FastFailover<C, N>>,
+    pub(crate) backpressure: Backpressure,
+    pub(crate) reads: ReadQueue<C>,
+    pub(crate) digests: DigestChecker<C, N>,
+    pub(crate) offsets: OffsetCheck<C, N>,
+    pub(crate) inbox: Arc<SnapshotReceiver<C, N>>,
+    pub(crate) repairs: Arc<RepairSource<C, N>>,
+    pub(crate) svtrids: OnceLock<Arc<registry::SvTridGenerator>>,
+    pub(crate) handler: Handler,
+    pub(crate) counters: registry::QueryCounters,
+}
+
+impl<C: TypeConfig, N: Network> Cluster<C, N> {
+    /// Starts consensus with an opened log and state. The caller must also run the log's writer, the flush and
+    /// [`Cluster::serve_reads`].
+    ///
+    /// # Errors
+    /// An error of the log or state, or a log that doesn't match the state.
+    pub async fn start(
+        config: RaftConfig,
+        store: Arc<Store>,
+        log: Arc<Log>,
+        net: N,
+    ) -> Result<Cluster<C, N>, StartError> {
+        startup_checks::ensure_own_log(config.id, &log, &store)?;
+        startup_checks::ensure_no_gap(config.id, &log, &store)?;
+        startup_checks::ensure_readable(&log, &store, &config.release)?;
+
+        // Recent outcomes are kept in memory, and are needed to recognize a command that is sent again.
+        let began = C::now();
+        rebuild_outcomes(&store)?;
+        tracing::info!(took_ms = (C::now() - began).as_millis(), "start: read the end of the journal");
+
+        let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
+        let progress = Arc::new(ApplyProgress::new(store.applied()));
+        let machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
+            .with_release(config.release.clone());
+
+        let snapshot_sender = Arc::new(SnapshotSender::default());
+        let leader_state = Arc::new(LeaderState::new(config.id));
+        let peers = PeerClientFactory {
+            net: net.clone(),
+            snapshot_sender: snapshot_sender.clone(),
+            leader_state: leader_state.clone(),
+            work: config.work,
+        };
+        let entries = LogStore::<C>::new(log.clone());
+        let began = C::now();
+        let flushed = store.applied();
+        let raft = Raft::build(config.id, config.to_openraft()?, peers, entries, machine)
+            .await
+            .map_err(|e| StartError::Raft(e.to_string()))?;
+        let entries = store.applied() - flushed;
+        tracing::info!(entries, took_ms = (C::now() - began).as_millis(), "start: replayed the log");
+        leader_state.set_metrics(raft.metrics());
+
+        let wall_at_start = (config.clock)();
+        let node = Arc::new(Node {
+            id: config.id,
+            incarnation,
+            release: config.release,
+            commit_times: Mutex::new(CommitTimes::new(store.applied())),
+            raft,
+            store,
+            log,
+            progress,
+            leader_state,
+            snapshot_sender,
+            net,
+            clock: config.clock,
+            time: config.time,
+            started: StartTime::now(wall_at_start),
+            services: OnceLock::new(),
+        });
+
+        let eligibility = Arc::new(Eligibility::new(node.clone(), config.tolerance));
+        let inner = Arc::new(Inner {
+            members: Arc::new(Members::new(node.clone())),
+            failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
+            eligibility,
+            backpressure: Backpressure::new(config.bounds),
+            reads: ReadQueue::new(),
+            digests: DigestChecker::new(node.clone(), config.work),
+            offsets: OffsetCheck::new(node.clone(), config.work),
+            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
+            repairs: Arc::new(RepairSource::new(node.clone(), config.work)),
+            svtrids: OnceLock::new(),
+            handler: Handler::default(),
+            counters: Default::default(),
+            node,
+        });
+
+        // no election before the clock agrees with a majority of the voters
+        inner.node.raft.runtime_config().elect(false);
+        inner.node.raft.run();
+
+        // a log with entries is this node's own, because it contains its incarnation
+        if inner.node.raft.is_initialized().await.map_err(|e| StartError::Raft(e.to_string()))? {
+            inner.members.bootstrap.settle();
+        }
+
+        // The reference is weak, so that this task doesn't keep the node alive.
+        drop(C::spawn(leadership::eligibility::watch(Arc::downgrade(&inner.eligibility))));
+        Ok(Cluster { inner })
+    }
+
+    /// Bootstraps the cluster together with the other initial members. Returns at once if the node has its log.
+    /// Otherwise a voter waits for the other initial voters, and a learner waits for the leader to add it.
+    ///
+    /// # Errors
+    /// The cluster was already bootstrapped without this log, this node was removed, or consensus has failed.
+    pub async fn bootstrap(&self, initial_members: &BTreeMap<u64, InitialMember>) -> Result<(), StartError> {
+        let Inner { node, members, .. } = &*self.inner;
+        members.bootstrap.set_initial_members(initial_members);
+        let own = initial_members.get(&node.id).cloned();
+        let own = own.ok_or_else(|| {
+            StartError::Config(format!("node {} is not one of the initial voters", node.id))
+        })?;
+        let voters: BTreeMap<u64, InitialMember> = initial_members
+            .iter()
+            .filter(|(_, f)| f.role == RaftRole::Voter)
+            .map(|(id, f)| (*id, f.clone()))
+            .collect();
+        if own.role == RaftRole::Voter {
+            return members.bootstrap.run(node, &voters).await;
+        }
+        let contacts = voters.iter().map(|(id, member)| (*id, member.raft.clone())).collect();
+        self.join(own, contacts, initial_members).await
+    }
+
+    /// Joins the cluster with the role in `own`. `contacts` are the voters that this node knows about. Returns at once
+    /// if its own log shows that it already has that role. Otherwise waits as long as it takes.
+    ///
+    /// # Errors
+    /// The node was not allocated, was removed, or is a member with another log.
+    pub async fn join(
+        &self,
+        own: InitialMember,
+        contacts: BTreeMap<u64, String>,
+        initial_members: &BTreeMap<u64, InitialMember>,
+    ) -> Result<(), StartError> {
+        self.inner.members.join(own, contacts, initial_members).await
+    }
+
+    /// Tells the cluster that this node's address for its peers is `raft`, if the membership has another. `listed` says
+    /// where other nodes may be if they moved too. Returns once the membership is right.
+    pub async fn announce_address(&self, raft: &str, listed: &BTreeMap<u64, String>) {
+        self.inner.members.announce(raft, listed).await;
+    }
+
+    pub fn id(&self) -> u64 {
+        self.inner.node.id
+    }
+
+    /// The state before the last midnight, if this node has kept it for deposits.
+    pub fn midnight(&self) -> &MidnightView {
+        &self.inner.node.progress.midnight
+    }
+
+    pub fn store(&self) -> &Arc<Store> {
+        &self.inner.node.store
+    }
+
+    pub fn is_leader(&self) -> bool {
+        self.inner.node.is_leader()
+    }
+
+    /// The leader as far as this node knows. It may already be gone.
+    pub fn leader(&self) -> Option<u64> {
+        self.inner.node.leader().map(|(id, _)| id)
+    }
+
+    /// The leader and its address, if it has not answered lately on the connection that writes are forwarded on. `None`
+    /// on an edge, which forwards nothing.
+    pub fn unreachable_leader(&self) -> Option<(u64, String)> {
+        let Inner { node, eligibility, .. } = &*self.inner;
+        let (id, leader) = node.leader()?;
+        let forwards = node.listed(node.id)?.role != RaftRole::Edge;
+        (forwards && unresponsive(node, &eligibility.clocks).contains(&id)).then_some((id, leader.raft))
+    }
+
+    pub fn voters(&self) -> BTreeSet<u64> {
+        self.inner.node.voters().into_iter().collect()
+    }
+
+    pub fn incarnation(&self) -> u128 {
+        self.inner.node.incarnation
+    }
+
+    pub fn status(&self) -> RaftStatus {
+        self.inner.eligibility.status()
+    }
+
+    /// Call it several times a second: on the leader, that is when commits are noted.
+    pub fn data_age(&self) -> DataAge {
+        self.inner.node.data_age()
+    }
+
+    pub fn is_receiving_snapshot(&self) -> bool {
+        self.inner.inbox.is_receiving()
+    }
+
+    /// The shortest recent round trip to a member, if it was ever reached.
+    pub fn round_trip(&self, id: u64) -> Option<Duration> {
+        self.inner.node.net.round_trip(id)
+    }
+
+    /// A drained voter votes and stands for election, but hands leadership to any other that can take it.
+    pub fn set_drained(&self, is_drained: bool) {
+        self.inner.eligibility.set_drained(is_drained);
+    }
+
+    /// Names the voters in this node's own configuration, with their addresses. Like the voters in its log, they can
+    /// vouch for a leader that joined while this node was away. Only the first call counts.
+    pub fn set_configured_voters(&self, voters: BTreeMap<u64, String>) {
+        self.inner.members.configured_voters.get_or_init(|| voters);
+    }
+
+    /// Sets the addresses that this node's [`crate::RaftStatus`] reports for its services. Only the first call counts.
+    pub fn set_service_addresses(&self, services: BTreeMap<String, String>) {
+        self.inner.node.services.get_or_init(|| services);
+    }
+
+    /// A snapshot of everything that this node has applied. While it exists, the state file can't reuse the pages it
+    /// needs.
+    ///
+    /// # Errors
+    /// Consensus has stopped on this node.
+    pub async fn snapshot(&self) -> io::Result<storage::Snapshot> {
+        wait_until_flushed::<C>(&self.inner.node.store, &self.inner.node.progress).await?;
+        Ok(self.inner.node.store.snapshot())
+    }
+
+    /// The applied commands from entry `from` on, as many as fit in `max_bytes`. Begins later if the log was purged.
+    ///
+    /// # Errors
+    /// The log can't be read.
+    pub fn read_entries(&self, from: u64, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
+        let end = self.inner.node.store.applied() + 1;
+        read_commands(&self.inner.node.log, from..end.max(from), max_bytes)
+    }
+
+    /// How many writes are in progress on this node, and how many were refused because of overload.
+    pub fn write_stats(&self) -> BackpressureStats {
+        self.inner.backpressure.stats()
+    }
+
+    /// How many elections this node has started because the leader's process was gone.
+    pub fn fast_failovers(&self) -> u64 {
+        self.inner.failover.elections()
+    }
+
+    /// Whether a write on this node waits for disk space.
+    pub fn disk_is_full(&self) -> bool {
+        self.inner.node.store.space().is_full()
+    }
+
+    pub fn clock_state(&self) -> ClockState {
+        self.inner.eligibility.clocks.state()
+    }
+
+    /// Like [`Cluster::clock_state`], without waiting for a probe to find a jump, or for a write to find a gap.
+    pub fn check_clock(&self) -> ClockState {
+        self.inner.eligibility.clocks.fresh_state(&self.inner.node)
+    }
+
+    /// Accepts the clocks of this node and of the leader after a jump or a long gap.
+    ///
+    /// # Errors
+    /// The leader doesn't answer. This node's own clock is accepted anyway.
+    pub async fn accept_clock(&self) -> Result<(), PeerCallError> {
+        let Inner { node, eligibility, .. } = &*self.inner;
+        eligibility.clocks.accept();
+        match self.leader() {
+            Some(leader) if leader != node.id => {
+                node.call(leader, &PeerRequest::AcceptClock, Duration::from_secs(1)).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Announces that a drill will shift this node's clock. The jump then stops its proposals even in development, until
+    /// [`Self::accept_own_clock`]. A command from the future would stop all writes until that time.
+    pub fn expect_clock_drill(&self) {
+        self.inner.eligibility.clocks.expect_drill();
+    }
+
+    /// Reads this node's own clock again, and accepts it.
+    pub fn accept_own_clock(&self) {
+        self.inner.eligibility.clocks.accept_fresh(&self.inner.node);
+    }
+
+    /// Asks a member for its status.
+    ///
+    /// # Errors
+    /// It doesn't answer within `limit`.
+    pub async fn status_of(&self, id: u64, limit: Duration) -> Result<RaftStatus, PeerCallError> {
+        if id == self.id() {
+            return Ok(self.status());
+        }
+        let status: RaftStatus = self.inner.node.call(id, &PeerRequest::Status, limit).await?;
+        match status.id == id {
+            true => Ok(status),
+            false => Err(PeerCallError::Lost(format!("node {id} returned the status of another node"))),
+        }
+    }
+
+    /// The shortest of a few round trips to a member. `None` if it doesn't answer.
+    pub async fn measure_round_trip(&self, id: u64) -> Option<Duration> {
+        let node = &self.inner.node;
+        for _ in 0..3 {
+            node.call::<TimeReply>(id, &PeerRequest::Time, Duration::from_secs(1)).await.ok()?;
+        }
+        node.net.round_trip(id)
+    }
+
+    /// Hands leadership to the voter `to`. Works on any node. Returns once this node sees the new leader.
+    ///
+    /// # Errors
+    /// There is no leader, `to` is not a voter, or nothing changed within 5 s.
+    pub async fn transfer_leader(&self, to: u64) -> Result<(), LeaderTransferError> {
+        let Inner { node, eligibility, .. } = &*self.inner;
+        let (leader, _) = node.leader().ok_or(LeaderTransferError::NoLeader)?;
+        if leader == to {
+            return Ok(());
+        }
+        if !node.voters().contains(&to) {
+            return Err(LeaderTransferError::NotAVoter(to));
+        }
+        if leader == node.id {
+            eligibility.transfer_leader(to).await?;
+        } else {
+            let limit = Duration::from_secs(1);
+            node.call::<Result<(), RemoteError>>(leader, &PeerRequest::HandOver { to }, limit).await??;
+        }
+        for _ in 0..250 {
+            if self.leader() == Some(to) {
+                return Ok(());
+            }
+            C::sleep(Duration::from_millis(20)).await;
+        }
+        Err(LeaderTransferError::TimedOut(to))
+    }
+
+    /// Removes a node from consensus. Works on any node. Succeeds if it is not a member.
+    ///
+    /// # Errors
+    /// There is no leader, the node leads, it is the last voter, or the change took too long.
+    pub async fn remove(&self, id: u64) -> Result<(), MembershipError> {
+        self.inner.members.remove(id).await
+    }
+
+    /// On the leader: completes a change of voters that an earlier leader left unfinished.
+    pub async fn finish_membership_change(&self) {
+        if self.is_leader()
+            && let Err(reason) = self.inner.members.finish_change().await
+        {
+            tracing::debug!(%reason, "a change of the membership is not complete yet");
+        }
+    }
+
+    /// Purges the log except for the newest `keep_bytes`, as far as possible now. Call it regularly.
+    ///
+    /// # Errors
+    /// The log can't be read, or consensus has stopped.
+    pub async fn purge_log(&self, keep_bytes: u64) -> io::Result<()> {
+        self.inner.node.purge_log(keep_bytes, None).await.map(drop)
+    }
+
+    /// Like [`Cluster::purge_log`], but keeps what follows a backup. Returns whether that has held the purge back.
+    ///
+    /// # Errors
+    /// As [`Cluster::purge_log`].
+    pub async fn purge_log_until(&self, keep_bytes: u64, backup: BackupRetention) -> io::Result<bool> {
+        self.inner.node.purge_log(keep_bytes, Some(backup)).await
+    }
+
+    /// Serves linearizable reads until the node is gone. Without it no such read is answered. Run it on the readers'
+    /// runtime, because waking a reader from another runtime is slow. A second call does nothing.
+    pub fn serve_reads(&self) -> impl Future<Output = ()> + Send + use<C, N> {
+        self.inner.reads.serve(&self.inner.node)
+    }
+
+    /// Sets the handler for requests from other members. Only the first call counts.
+    pub fn set_request_handler(&self, handler: RequestHandler) {
+        self.inner.handler.set(handler);
+    }
+
+    /// From now on, sends the state to peers that repair theirs. `svtrids` is for the checkpoint before each transfer.
+    pub fn serve_repairs(&self, svtrids: Arc<registry::SvTridGenerator>) {
+        self.inner.svtrids.get_or_init(|| svtrids);
+    }
+
+    /// Sends a request to a member and waits for its response, at most `limit`.
+    ///
+    /// # Errors
+    /// The request is too long, there is no response in time, or the member reports an error.
+    pub async fn request(
+        &self,
+        to: u64,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> Result<Vec<u8>, AppRequestError> {
+        non_consensus_requests::send(&self.inner.node, to, request, limit).await
+    }
+
+    /// Resolves when this node was removed from the cluster. Returns a message that says so.
+    pub async fn removed(&self) -> String {
+        self.inner.members.removed().await
+    }
+
+    /// Compares the offset by which this node's digest misses its rows with those of the voters. They all hash their rows.
+    pub async fn compare_digest_offset(&self, offset: u128) -> OffsetVerdict {
+        self.inner.offsets.verdict(offset).await
+    }
+
+    /// Asks the process to rebuild this node's state: see [`Cluster::rebuild_requested`].
+    pub fn request_rebuild(&self) {
+        self.inner.offsets.rebuild.notify_one();
+    }
+
+    /// Resolves after [`Cluster::request_rebuild`].
+    pub async fn rebuild_requested(&self) {
+        self.inner.offsets.rebuild.notified().await;
+    }
+
+    /// Withdraws this node, because its rows don't match its own digest.
+    pub fn quarantine_for_wrong_rows(&self, reason: String) {
+        self.inner.digests.quarantine(reason);
+    }
+
+    /// Resolves when this node's state was found to differ from the cluster's, or it has lost acknowledged entries.
+    /// Returns the finding.
+    pub async fn quarantined(&self) -> String {
+        self.inner.digests.quarantined().await
+    }
+
+    /// Resolves with the reason when consensus has failed on this node for good. The process must then end.
+    pub async fn failed(&self) -> String {
+        let raft = &self.inner.node.raft;
+        // This channel closes when consensus ends. Unlike the metrics, it doesn't change with every append.
+        let mut votes = raft.watch_vote_progress();
+        while votes.changed().await.is_ok() {}
+
+        let fatal = raft.metrics().borrow_watched().running_state.clone().err();
+        let reason = self.inner.node.progress.unsupported_level().or(fatal.map(|fatal| fatal.to_string()));
+        reason.unwrap_or_else(|| "consensus has stopped".into())
+    }
+
+    /// Prepares a stop: from now on this node stands for no election and accepts no leadership.
+    pub fn begin_shutdown(&self) {
+        self.inner.eligibility.begin_shutdown();
+    }
+
+    /// Stops consensus on this node. Log and state stay usable. Peers that ask are told about it.
+    pub async fn stop(&self) {
+        self.begin_shutdown();
+        let node = &self.inner.node;
+        node.progress.begin_stop();
+        if node.raft.shutdown().await.is_err() {
+            tracing::warn!("consensus had already stopped");
+        }
+        node.progress.close();
+        node.progress.midnight.release();
+    }
+}

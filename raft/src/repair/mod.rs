@@ -1,0 +1,10 @@
+//! Finds a state that differs from the cluster's, and replaces it: from a peer, from the log, or as a new cluster.
+//!
+//! It may not know elections or changes of the members. Replacing a state happens before consensus starts.
+
+pub(crate) mod digest_check;
+pub(crate) mod digest_offset;
+pub(crate) mod download;
+pub(crate) mod rebuild;
+pub(crate) mod recovery;
+pub(crate) mod source;

@@ -1,0 +1,104 @@
+//! Starts a new cluster from the data of one that is lost. One node begins with the old state, but with new terms,
+//! members and votes. Log indexes continue, because the journal uses them. Works only on the files of a stopped node.
+
+use crate::{
+    apply::state_machine::{self, ReplicationMeta},
+    log::{
+        self,
+        store::{LoggedEntry, read_commands},
+    },
+    type_config::{Leader, LogId, Membership, NodeInfo, RaftRole, Vote},
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io,
+    sync::Arc,
+};
+use storage::{FlushOutcome, Log, LogMetaKey, Read, StateHeader, StorageError, Store, codec};
+
+/// The term in which the state was taken over. The first election begins the next one.
+const TERM: u64 = 1;
+
+/// Turns the state in `store` into that of a new cluster. Its only member is the voter `id` at address `raft`. Begins
+/// its log, which must be new. `incarnation` is a random number.
+///
+/// # Errors
+/// An error of the state or the log.
+pub fn bootstrap_from_state(
+    store: &Store,
+    log: &Log,
+    id: u64,
+    raft: String,
+    incarnation: u128,
+) -> Result<(), StorageError> {
+    let index = store.view().header().index;
+    let last = LogId::new(Leader { term: TERM, node_id: id }, index);
+    let members = BTreeMap::from([(id, NodeInfo { role: RaftRole::Voter, incarnation, raft })]);
+    let membership = openraft::Membership::new(vec![BTreeSet::from([id])], members)
+        .map_err(|e| StorageError::Misuse(format!("no cluster of node {id}: {e}")))?;
+    let head: ReplicationMeta = (Some(last), Membership::new(Some(last), membership));
+    store.begin().commit(index, codec::encode_record(&head).into());
+    flush_store(store)?;
+    let record = |value: Vec<u8>| -> Arc<[u8]> { value.into() };
+    log.put_meta(LogMetaKey::Incarnation, record(codec::encode_record(&incarnation)), true, Box::new(drop));
+    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&Vote::new(TERM, id))), true, Box::new(drop));
+    log.purge(index, record(codec::encode_record(&last)), Box::new(drop));
+    log.flush().map_err(StorageError::Io)
+}
+
+/// Writes everything in memory to the state file. Only for a store without a log.
+///
+/// # Errors
+/// An error of the file.
+pub fn flush_store(store: &Store) -> Result<(), StorageError> {
+    while store.freeze() {
+        while !matches!(store.flush(Some(u64::MAX))?, FlushOutcome::Nothing) {}
+    }
+    Ok(())
+}
+
+/// The members in a state's header.
+///
+/// # Errors
+/// The replication data in the header can't be read.
+pub fn stored_members(header: &StateHeader) -> Result<BTreeMap<u64, NodeInfo>, StorageError> {
+    let (_, membership) = state_machine::replication_meta(header)?;
+    Ok(membership.membership().nodes().map(|(id, node)| (*id, node.clone())).collect())
+}
+
+/// The log of a stopped node.
+pub struct RecoveredLog<'a> {
+    log: &'a Log,
+    /// The last entry that is certainly committed. Later ones may be too.
+    pub committed: u64,
+    /// The last entry.
+    pub last: u64,
+}
+
+impl<'a> RecoveredLog<'a> {
+    /// # Errors
+    /// The log can't be read, or doesn't continue where the state ends.
+    pub fn open(log: &'a Log, store: &Store) -> Result<RecoveredLog<'a>, StorageError> {
+        let applied = store.view().header().index;
+        let purged = log::store::purged(log).map_err(StorageError::Io)?.map_or(0, |id| id.index);
+        if purged > applied {
+            let reason =
+                format!("the state ends at entry {applied}, but the log begins after entry {purged}");
+            return Err(StorageError::corrupt(reason));
+        }
+        let (_, last) = log.bounds().map_err(StorageError::Io)?;
+        let committed = log::store::committed(log).map_err(StorageError::Io)?.unwrap_or(0).max(applied);
+        let last = last.map_or(0, |(index, _)| index).max(applied);
+        Ok(RecoveredLog { log, committed: committed.min(last), last })
+    }
+
+    /// Some entries from `from` on. Empty at the end of the log.
+    ///
+    /// # Errors
+    /// The log can't be read.
+    pub fn read(&self, from: u64) -> io::Result<Vec<LoggedEntry>> {
+        /// Bytes read at a time.
+        const STEP: usize = 8 << 20;
+        read_commands(self.log, from..self.last + 1, STEP)
+    }
+}

@@ -1,0 +1,387 @@
+//! Implements openraft's network interface with [`Network`].
+
+use super::{
+    batching::batch_requests,
+    pipeline::{AppendSender, pipeline},
+    snapshot_transfer::OutgoingSnapshot,
+};
+use crate::{
+    apply::state_machine::{Snapshot, SnapshotHandle},
+    deadlines,
+    network::{Network, PeerCallError, TrafficClass},
+    peer::{
+        self,
+        messages::{AppendResponse, HintedResponse, PeerRequest},
+        snapshot_parts::DiskWorkMode,
+        snapshot_tracker::SnapshotSender,
+        tracker::LeaderState,
+        validation::{InvalidMessage, SentAppend},
+    },
+    type_config::{NodeInfo, RaftRole, TypeConfig, Vote},
+};
+use futures_util::{Stream, StreamExt, future::BoxFuture, stream::BoxStream};
+use openraft::{
+    OptionalSend,
+    errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable},
+    network::{Backoff, RPCOption, RaftNetworkFactory, stream_append_sequential, v2::RaftNetworkV2},
+    raft::{
+        AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError,
+        TransferLeaderRequest, VoteRequest, VoteResponse,
+    },
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
+use serde::de::DeserializeOwned;
+use std::{
+    future::Future,
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+
+/// How long a peer may take for an append, besides its way there. Only heartbeats to voters end sooner.
+const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
+/// Pause before a peer that did not answer is tried again.
+const BACKOFF: Duration = Duration::from_millis(200);
+/// How long a peer that has refused a pipelined append gets plain ones. It may be upgraded meanwhile.
+const PLAIN_PERIOD: Duration = Duration::from_secs(10);
+/// How long a peer may hold up the purge of the log. One that is slower than the writes would fill the disk.
+const PURGE_DELAY_MAX: Duration = Duration::from_secs(60);
+
+/// Creates clients for peers.
+#[derive(Clone)]
+pub(crate) struct PeerClientFactory<C: TypeConfig, N> {
+    pub(crate) net: N,
+    pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
+    pub(crate) leader_state: Arc<LeaderState<C>>,
+    pub(crate) work: DiskWorkMode,
+}
+
+impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N> {
+    type Network = PeerClient<C, N>;
+
+    async fn new_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient<C, N> {
+        PeerClient {
+            net: self.net.clone(),
+            id: target,
+            node: node.clone(),
+            snapshot_sender: self.snapshot_sender.clone(),
+            leader_state: self.leader_state.clone(),
+            work: self.work,
+            sends_heartbeats: false,
+            appends: Mutex::new(AppendState {
+                acknowledged: None,
+                plain_until: None,
+                holds_purge_since: None,
+            }),
+            is_logged: AtomicBool::new(false),
+        }
+    }
+
+    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient<C, N> {
+        PeerClient { sends_heartbeats: true, ..self.new_client(target, node).await }
+    }
+}
+
+pub(crate) struct PeerClient<C: TypeConfig, N> {
+    net: N,
+    id: u64,
+    node: NodeInfo,
+    snapshot_sender: Arc<SnapshotSender<C>>,
+    leader_state: Arc<LeaderState<C>>,
+    work: DiskWorkMode,
+    sends_heartbeats: bool,
+    appends: Mutex<AppendState<C>>,
+    /// A warning about implausible answers was logged.
+    is_logged: AtomicBool,
+}
+
+struct AppendState<C: TypeConfig> {
+    /// The highest index that the peer has acknowledged to this client.
+    acknowledged: Option<u64>,
+    /// Set while the peer counts as a release up to 0.5, which lets appends overtake each other.
+    plain_until: Option<InstantOf<C>>,
+    holds_purge_since: Option<InstantOf<C>>,
+}
+
+/// An append whose response is not validated yet.
+pub(crate) struct AnsweredAppend {
+    sent: SentAppend,
+    has_predecessor: bool,
+    response: Result<HintedResponse, PeerCallError>,
+}
+
+fn rpc_error<C: TypeConfig>(error: PeerCallError) -> RPCError<C> {
+    match error {
+        lost @ PeerCallError::Lost(_) => RPCError::Network(NetworkError::new(&lost)),
+        other => RPCError::Unreachable(Unreachable::new(&other)),
+    }
+}
+
+impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
+    type Response = AnsweredAppend;
+
+    fn send(
+        &self,
+        append: AppendEntriesRequest<C>,
+        has_predecessor: bool,
+    ) -> (usize, impl Future<Output = AnsweredAppend> + Send) {
+        let sent = self.announce(&append);
+        let is_ranked = self.node.role == RaftRole::Voter && !append.entries.is_empty();
+        let timed = is_ranked.then(|| self.leader_state.begin_append(self.id));
+        let is_plain = self.appends().plain_until.is_some_and(|until| C::now() < until);
+        let request = if is_plain {
+            PeerRequest::Append(append)
+        } else {
+            PeerRequest::PipelinedAppend { append, has_predecessor }
+        };
+        let bytes = peer::messages::encode(&request);
+        let fallback = match request {
+            PeerRequest::PipelinedAppend { append, has_predecessor: false } => Some(append),
+            _ => None,
+        };
+
+        (bytes.len(), async move {
+            let response = if is_plain {
+                self.send_plain(TrafficClass::Entries, bytes).await
+            } else {
+                self.send_pipelined(bytes, fallback).await
+            };
+            if response.is_ok()
+                && let Some(timed) = timed
+            {
+                timed.answered();
+            }
+            AnsweredAppend { sent, has_predecessor, response }
+        })
+    }
+
+    fn can_pipeline(&self) -> bool {
+        self.appends().plain_until.is_none()
+    }
+}
+
+impl<C: TypeConfig, N: Network> PeerClient<C, N> {
+    fn appends(&self) -> MutexGuard<'_, AppendState<C>> {
+        self.appends.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn call<T: DeserializeOwned>(
+        &self,
+        request: &PeerRequest<C>,
+        limit: Duration,
+    ) -> Result<T, RPCError<C>> {
+        self.call_on(TrafficClass::Raft, peer::messages::encode(request), limit).await.map_err(rpc_error)
+    }
+
+    async fn call_on<T: DeserializeOwned>(
+        &self,
+        lane: TrafficClass,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> Result<T, PeerCallError> {
+        let node = self.leader_state.locate(self.id, &self.node);
+        let bytes = self.net.call(self.id, &node, lane, request, limit).await?;
+        peer::messages::call_result(&bytes)
+    }
+
+    /// Call it before an append is sent: reads must cover each commit that a peer may know.
+    fn announce(&self, append: &AppendEntriesRequest<C>) -> SentAppend {
+        if let Some(committed) = &append.leader_commit {
+            self.leader_state.announce(committed.index);
+        }
+        SentAppend::new(append)
+    }
+
+    async fn send_plain(
+        &self,
+        lane: TrafficClass,
+        request: Vec<u8>,
+    ) -> Result<HintedResponse, PeerCallError> {
+        Ok(HintedResponse { response: self.call_on(lane, request, APPEND_TIMEOUT).await?, hint: None })
+    }
+
+    /// If the peer refuses the request but takes `fallback` as a plain append, it runs an older release.
+    async fn send_pipelined(
+        &self,
+        request: Vec<u8>,
+        fallback: Option<AppendEntriesRequest<C>>,
+    ) -> Result<HintedResponse, PeerCallError> {
+        match (self.call_on(TrafficClass::Entries, request, APPEND_TIMEOUT).await, fallback) {
+            (Err(PeerCallError::Refused(_)), Some(append)) => {
+                let request = peer::messages::encode(&PeerRequest::Append(append));
+                let response = self.send_plain(TrafficClass::Entries, request).await?;
+                self.appends().plain_until = Some(C::now() + PLAIN_PERIOD);
+                Ok(response)
+            }
+            (response, _) => response.inspect(|_| self.appends().plain_until = None),
+        }
+    }
+
+    async fn heartbeat(&self, append: AppendEntriesRequest<C>) -> Result<AppendResult<C>, RPCError<C>> {
+        let sent = self.announce(&append);
+        let request = peer::messages::encode(&PeerRequest::Append(append));
+        let response = self.send_plain(TrafficClass::Raft, request).await;
+        self.validate(AnsweredAppend { sent, has_predecessor: false, response }).await
+    }
+
+    /// What a response means to openraft. Call it in the order of sending.
+    async fn validate(&self, append: AnsweredAppend) -> Result<AppendResult<C>, RPCError<C>> {
+        let AnsweredAppend { sent, has_predecessor, response } = append;
+        let HintedResponse { response, hint } = response.map_err(rpc_error)?;
+        // The peer orders appends by their index, and an old leader's entries can be in their place. It has lost nothing.
+        if has_predecessor && response == AppendResponse::Conflict {
+            return Err(rpc_error(PeerCallError::Lost("an append has overtaken another".into())));
+        }
+
+        let leader = sent.vote;
+        let has = || self.leader_state.matched(self.id).max(self.appends().acknowledged);
+        let reported = if let AppendResponse::HigherVote(vote) = &response { Some(vote) } else { None };
+        let validated = sent.validate::<C>(self.node.role, &response, has);
+        if matches!(validated, Err(InvalidMessage::ConflictInAcknowledged))
+            && let Some(index) = self.leader_state.matched_under(leader, self.id)
+        {
+            // If this is lost, the next heartbeat repeats it.
+            drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, APPEND_TIMEOUT).await);
+        }
+
+        let mut result = validated.map_err(|reason| self.reject_response(reason, reported))?;
+        match &mut result {
+            Ok(last) => {
+                self.record_acknowledged(last.map(|id| id.index), sent.has_entries()).map_err(rpc_error)?;
+            }
+            Err(AppendError::Conflict { hint: valid, .. }) => {
+                *valid = hint.and_then(|hint| sent.validate_hint(hint));
+            }
+            Err(AppendError::HigherVote(_)) => {}
+        }
+        Ok(result)
+    }
+
+    /// Fails if the peer has held up the purge for too long. openraft then purges, and sends it a snapshot.
+    fn record_acknowledged(&self, index: Option<u64>, has_entries: bool) -> Result<(), PeerCallError> {
+        let mut appends = self.appends();
+        appends.acknowledged = appends.acknowledged.max(index);
+
+        let purge_target = self.leader_state.purge_target.load(Ordering::Relaxed);
+        if index.unwrap_or(0) >= purge_target {
+            appends.holds_purge_since = None;
+        } else if has_entries
+            && C::now() - *appends.holds_purge_since.get_or_insert_with(C::now) > PURGE_DELAY_MAX
+        {
+            appends.holds_purge_since = None;
+            tracing::warn!(
+                peer = self.id,
+                "this peer is more than log_keep_mib behind and gets a snapshot; check its link"
+            );
+            return Err(PeerCallError::Lost("it is too far behind".into()));
+        }
+        Ok(())
+    }
+
+    /// Treats a peer with an implausible answer as unreachable. Logs it once, unless the vote that it `reported` shows
+    /// that the response is only late.
+    fn reject_response(&self, reason: InvalidMessage, reported: Option<&Vote>) -> RPCError<C> {
+        let is_late = reported
+            .is_some_and(|vote| peer::validation::is_late(reason, vote, self.leader_state.campaign_term()));
+        if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
+            if reason == InvalidMessage::NotAVoter {
+                // A leader that returns after it was cut off hears this from every sound edge.
+                tracing::info!(peer = self.id, "this peer reports a newer term, which a voter must confirm");
+            } else {
+                tracing::warn!(peer = self.id, %reason, "rejected an answer from this peer");
+            }
+        }
+        RPCError::Unreachable(Unreachable::from_string(reason))
+    }
+}
+
+impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
+    type SnapshotData = SnapshotHandle;
+
+    /// Only heartbeats come this way.
+    async fn append_entries(
+        &mut self,
+        rpc: AppendEntriesRequest<C>,
+        option: RPCOption,
+    ) -> Result<AppendResult<C>, RPCError<C>> {
+        if self.node.role != RaftRole::Voter {
+            return self.heartbeat(rpc).await;
+        }
+
+        // openraft sends no further heartbeat until this one ends, and a voter that hears none starts an election. So
+        // this one ends when the next is due, or the one after that if the link is long and full.
+        let interval = option.hard_ttl();
+        let limit = deadlines::for_distance(interval, self.net.round_trip(self.id)).min(2 * interval);
+        C::timeout(limit, self.heartbeat(rpc))
+            .await
+            .unwrap_or_else(|_| Err(rpc_error(PeerCallError::Lost("the next heartbeat is due".into()))))
+    }
+
+    fn stream_append<'s, S>(
+        &'s mut self,
+        requests: S,
+        option: RPCOption,
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<C>, RPCError<C>>>, RPCError<C>>>
+    where
+        S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
+    {
+        if self.sends_heartbeats {
+            return stream_append_sequential(self, requests, option);
+        }
+
+        let client = &*self;
+        let batched =
+            batch_requests(client.leader_state.clone(), client.id, client.node.role, requests).boxed();
+        let results = pipeline(client, batched).then(|append| client.validate(append)).boxed();
+        Box::pin(std::future::ready(Ok(results)))
+    }
+
+    async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
+        self.leader_state.campaign(rpc.vote.leader_id.term);
+        let rpc = peer::messages::VoteRequest::new(&rpc);
+        let response: VoteResponse<C> = self.call(&PeerRequest::Vote(rpc), option.soft_ttl()).await?;
+        peer::validation::validate_vote_response(self.node.role, &rpc, &response, false)
+            .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
+        Ok(response)
+    }
+
+    async fn pre_vote(
+        &mut self,
+        rpc: VoteRequest<C>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<C>, RPCError<C>> {
+        let rpc = peer::messages::VoteRequest::new(&rpc);
+        let response: VoteResponse<C> = self.call(&PeerRequest::PreVote(rpc), option.soft_ttl()).await?;
+        peer::validation::validate_vote_response(self.node.role, &rpc, &response, true)
+            .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
+        Ok(response)
+    }
+
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: Snapshot,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        _option: RPCOption,
+    ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+        let PeerClient { net, id, node, snapshot_sender, leader_state, work, .. } = self;
+        OutgoingSnapshot { net, id: *id, node, snapshot_sender, leader_state, work: *work }
+            .send(vote, snapshot, cancel)
+            .await
+    }
+
+    /// openraft only logs the response.
+    async fn transfer_leader(
+        &mut self,
+        rpc: TransferLeaderRequest<C>,
+        option: RPCOption,
+    ) -> Result<Result<(), TransferLeaderError<C>>, RPCError<C>> {
+        self.call(&PeerRequest::TransferLeader(rpc), option.soft_ttl()).await
+    }
+
+    fn backoff(&self) -> Option<Backoff> {
+        Some(Backoff::new(std::iter::repeat(BACKOFF)))
+    }
+}

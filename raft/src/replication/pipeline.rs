@@ -1,0 +1,156 @@
+//! Keeps several appends to one peer in flight, and returns their responses in the order of sending.
+//!
+//! A write then takes one round trip however many others are on their way, and a peer that catches up fills its link.
+//! Waiting for a response is also what combines entries, though. So the next append leaves with the response or after
+//! a short pause, whichever comes first. A near peer answers first, and gets one append at a time.
+
+use crate::type_config::TypeConfig;
+use futures_util::{
+    Stream, StreamExt,
+    stream::{self, FuturesOrdered},
+};
+use openraft::{
+    raft::AppendEntriesRequest,
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
+use std::{collections::VecDeque, time::Duration};
+
+/// No append is added while this many bytes are in flight. It is Linux's default limit for a send buffer.
+const WINDOW_BYTES: usize = 4 << 20;
+/// Enough for an append after each pause, over 600 ms and a full queue.
+const WINDOW_APPENDS: usize = 256;
+const PAUSE: Duration = Duration::from_millis(5);
+
+/// Sends single appends.
+pub(crate) trait AppendSender<C: TypeConfig>: Sync {
+    type Response: Send;
+
+    /// Returns the request's size in bytes, and the call.
+    fn send(
+        &self,
+        append: AppendEntriesRequest<C>,
+        has_predecessor: bool,
+    ) -> (usize, impl Future<Output = Self::Response> + Send);
+
+    /// Whether the peer is known to handle appends in order.
+    fn can_pipeline(&self) -> bool;
+}
+
+/// What is in flight, the oldest first.
+struct Window<C: TypeConfig> {
+    appends: VecDeque<InFlight<C>>,
+    /// The first append goes alone: after an error, the peer may refuse everything.
+    has_response: bool,
+}
+
+struct InFlight<C: TypeConfig> {
+    bytes: usize,
+    /// `None` for a commit notice, which delays no entry.
+    pause_until: Option<InstantOf<C>>,
+}
+
+impl<C: TypeConfig> Window<C> {
+    fn has_room(&self, can_pipeline: bool) -> bool {
+        let bytes: usize = self.appends.iter().map(|append| append.bytes).sum();
+        let is_full = bytes >= WINDOW_BYTES || self.appends.len() >= WINDOW_APPENDS;
+        self.appends.is_empty() || can_pipeline && self.has_response && !is_full
+    }
+
+    fn pause_until(&self) -> Option<InstantOf<C>> {
+        self.appends.back()?.pause_until.filter(|until| C::now() < *until)
+    }
+}
+
+/// Sends `requests`, and returns the responses. Dropping the stream abandons what is in flight.
+pub(crate) fn pipeline<'s, C: TypeConfig, P: AppendSender<C>>(
+    sender: &'s P,
+    requests: impl Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 's,
+) -> impl Stream<Item = P::Response> + Send + 's {
+    let window = Window::<C> { appends: VecDeque::new(), has_response: false };
+    let start = (requests.fuse(), window, FuturesOrdered::new());
+    stream::unfold(start, move |(mut requests, mut window, mut calls)| async move {
+        loop {
+            let may_send = !requests.is_done() && window.has_room(sender.can_pipeline());
+            let pause_until = window.pause_until();
+            let next_request = async {
+                if let Some(until) = pause_until {
+                    C::sleep_until(until).await;
+                }
+                requests.next().await
+            };
+
+            tokio::select! {
+                biased;
+                Some(response) = calls.next() => {
+                    window.appends.pop_front();
+                    window.has_response = true;
+                    return Some((response, (requests, window, calls)));
+                }
+                Some(append) = next_request, if may_send => {
+                    let pause_until = (!append.entries.is_empty()).then(|| C::now() + PAUSE);
+                    let (bytes, call) = sender.send(append, !calls.is_empty());
+                    window.appends.push_back(InFlight { bytes, pause_until });
+                    calls.push_back(call);
+                }
+                else => return None,
+            }
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{LiveConfig, replication::batching::tests::request};
+    use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+    #[derive(Default)]
+    struct Peer {
+        round_trip_ms: u64,
+        bytes: usize,
+        is_old: bool,
+        in_flight: AtomicUsize,
+    }
+
+    impl AppendSender<LiveConfig> for Peer {
+        /// The append's index, and how many were in flight with it.
+        type Response = (u64, usize);
+
+        fn send(
+            &self,
+            append: AppendEntriesRequest<LiveConfig>,
+            _: bool,
+        ) -> (usize, impl Future<Output = (u64, usize)> + Send) {
+            let index = append.entries[0].log_id.index;
+            let in_flight = self.in_flight.fetch_add(1, Relaxed) + 1;
+            (self.bytes, async move {
+                // Every other response overtakes the one before it.
+                tokio::time::sleep(Duration::from_millis(self.round_trip_ms * (1 + index % 2))).await;
+                self.in_flight.fetch_sub(1, Relaxed);
+                (index, in_flight)
+            })
+        }
+
+        fn can_pipeline(&self) -> bool {
+            !self.is_old
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn distant_peers_get_a_window_of_appends_and_responses_stay_in_order() {
+        for (round_trip_ms, bytes, is_old, expected) in [
+            (600, 1 << 20, false, 4),
+            (600, 6 << 20, false, 1),
+            (5_000, 1, false, WINDOW_APPENDS),
+            (600, 1, true, 1),
+            (1, 1, false, 1),
+        ] {
+            let peer = Peer { round_trip_ms, bytes, is_old, ..Peer::default() };
+            let requests = stream::iter(0..600).map(|prev| request(prev, prev + 1, 0));
+            let (indexes, in_flight): (Vec<u64>, Vec<usize>) = pipeline(&peer, requests).unzip().await;
+            assert_eq!(indexes, Vec::from_iter(1..=600));
+            assert_eq!(in_flight[..2], [1, 1], "the first goes alone");
+            assert_eq!(in_flight.into_iter().max(), Some(expected), "{round_trip_ms} ms, {bytes} bytes");
+        }
+    }
+}
