@@ -8,21 +8,21 @@
 //! error names the file, the line, and what would be right. What a reader ignores, assumes or changes is in the
 //! [`SourceReport`], together with a census that checks the readers.
 
+mod census;
 mod cocca;
 mod compare_objects;
-mod count_lines_and_elements;
 mod deposit;
 mod error;
 mod input_file;
-mod limits_and_list_syntax;
+mod limits;
 mod list_input_files;
 mod normalize_keywords;
 mod object_records;
 mod plain_csv;
 mod read_any_format;
-mod read_notices_and_counts;
 mod record_error;
 mod repository_ids;
+mod source_report;
 mod synced_file;
 mod timestamp;
 mod write_any_format;
@@ -39,9 +39,9 @@ pub use object_records::{
     RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, canonical_name,
 };
 pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
-pub use read_notices_and_counts::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use record_error::RecordError;
 pub use repository_ids::is_repository_id;
+pub use source_report::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use synced_file::SyncedFile;
 pub use timestamp::RecordTime;
 pub use write_any_format::RecordWriter;

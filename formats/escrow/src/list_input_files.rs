@@ -2,7 +2,7 @@
 
 use crate::{
     error::{FileLocation, SourceError, display_name},
-    read_notices_and_counts::Diagnostics,
+    source_report::Diagnostics,
     write_any_format::LEFT_OUT_FILE,
 };
 use spreadsheet::FileKind;
@@ -69,7 +69,7 @@ pub(crate) fn report_unread(entries: &[PathBuf], read: &[&Path], log: &Diagnosti
         entries.iter().filter(|path| !read.contains(&path.as_path()) && !path.ends_with(LEFT_OUT_FILE))
     {
         let location = FileLocation { file: display_name(path), line: 0 };
-        let file = crate::read_notices_and_counts::sanitize(&file_name(path));
+        let file = crate::source_report::sanitize(&file_name(path));
         if has_extension(path, &DATA_EXTENSIONS) {
             log.lost(
                 &location,

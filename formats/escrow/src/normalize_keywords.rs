@@ -2,7 +2,7 @@
 
 use crate::{
     RecordError,
-    read_notices_and_counts::{ObjectDiagnostics, sanitize},
+    source_report::{ObjectDiagnostics, sanitize},
 };
 use spreadsheet::same_word;
 

@@ -7,7 +7,7 @@ use crate::{
     input_file::{DepositArchive, InputFile},
     list_input_files,
     plain_csv::TableSet,
-    read_notices_and_counts::{Diagnostics, SourceReport},
+    source_report::{Diagnostics, SourceReport},
 };
 use ring::digest::{Context, SHA256};
 use spreadsheet::FileKind;

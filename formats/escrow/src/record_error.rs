@@ -1,6 +1,6 @@
 //! Why a single object can't be read. The rest of its file still can.
 
-use crate::{RecordKind, read_notices_and_counts::sanitize};
+use crate::{RecordKind, source_report::sanitize};
 use std::fmt;
 
 /// What is wrong with an object or one of its values. Where there is a remedy, the message names it.

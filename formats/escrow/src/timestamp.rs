@@ -1,6 +1,6 @@
 //! Instants as the files write them.
 
-use crate::{RecordError, read_notices_and_counts::ObjectDiagnostics};
+use crate::{RecordError, source_report::ObjectDiagnostics};
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@ use super::{
     column_names::ROLES,
     rows_to_objects::{contact, list, normalize_name},
 };
-use crate::{ObjectRecord, ParsedRecord, RecordKind, SourceError, read_notices_and_counts::Diagnostics};
+use crate::{ObjectRecord, ParsedRecord, RecordKind, SourceError, source_report::Diagnostics};
 use std::{
     collections::HashMap,
     hash::{BuildHasher, RandomState},

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     FileLocation, HostRecord, ObjectRecord, ParsedRecord, RecordError, RecordKind, RecordMeta, SourceError,
-    canonical_name, read_notices_and_counts::Diagnostics,
+    canonical_name, source_report::Diagnostics,
 };
 use std::{
     collections::{BTreeMap, HashMap},

@@ -10,11 +10,11 @@ mod rows_to_objects;
 
 use crate::{
     ObjectRecord, RecordError, RecordKind,
-    count_lines_and_elements::{self, LineCensus},
+    census::{self, LineCensus},
     error::{FileLocation, SourceError, display_name},
     list_input_files,
     read_any_format::ParsedRecord,
-    read_notices_and_counts::{Diagnostics, sanitize},
+    source_report::{Diagnostics, sanitize},
 };
 use column_names::CoccaTable;
 use spreadsheet::{ColumnSpec, TableLayout, TableReader, TableRow};
@@ -144,9 +144,7 @@ impl CoccaExport {
                     let known = columns.iter().map(|column| row.exact(column));
 
                     // A quoted value can contain line breaks, so one row may account for several lines.
-                    span = count_lines_and_elements::line_span(
-                        known.chain(row.ignored().map(|(_, value)| value)),
-                    );
+                    span = census::line_span(known.chain(row.ignored().map(|(_, value)| value)));
                     // the reader has its own notice for columns without a name
                     let names = row.ignored().filter_map(|(at, _)| header.get(at));
                     for name in names.filter(|name| !name.is_empty()) {

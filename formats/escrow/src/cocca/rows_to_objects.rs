@@ -3,7 +3,7 @@
 use super::column_names::{ContactColumns, IGNORED_COLUMNS, NAME_SERVERS, ROLES};
 use crate::{
     AddressRecord, ContactRecord, DomainRecord, DsDataRecord, FileLocation, PhoneRecord, PostalRecord,
-    RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, read_notices_and_counts::Diagnostics,
+    RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, source_report::Diagnostics,
 };
 use spreadsheet::{TableRow, same_word};
 

@@ -5,7 +5,7 @@ use crate::{
     error::{self, FileLocation, SourceError},
     input_file::InputFile,
     list_input_files::file_name,
-    read_notices_and_counts::sanitize,
+    source_report::sanitize,
 };
 use data_encoding::HEXUPPER;
 use ring::digest::{Context, SHA256};

@@ -10,7 +10,7 @@ use crate::{
     RecordKind, canonical_name,
     error::SourceError,
     read_any_format::ParsedRecord,
-    read_notices_and_counts::{Diagnostics, sanitize},
+    source_report::{Diagnostics, sanitize},
 };
 use std::{
     cell::Cell,

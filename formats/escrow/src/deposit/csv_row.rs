@@ -3,11 +3,11 @@
 use super::csv_definition::{CsvDefinition, CsvFile};
 use crate::{
     RecordError, RecordTime,
-    count_lines_and_elements::{self, LineCensus},
+    census::{self, LineCensus},
     error::{FileLocation, SourceError},
     list_input_files::file_name,
     normalize_keywords,
-    read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
+    source_report::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::cell::Cell;
 
@@ -59,7 +59,7 @@ pub(super) fn rows<'t, E: From<SourceError>>(
                 continue;
             }
 
-            let span = count_lines_and_elements::line_span(cells.iter().map(String::as_str));
+            let span = census::line_span(cells.iter().map(String::as_str));
             let end = |end: &mut u32, cell: &String| {
                 *end += cell.len() as u32;
                 Some(*end)

@@ -15,7 +15,7 @@ mod xml_element;
 mod xml_reader;
 mod xml_writer;
 
-use crate::read_notices_and_counts::ObjectDiagnostics;
+use crate::source_report::ObjectDiagnostics;
 pub(crate) use csv_writer::CsvDepositWriter;
 pub use header::{DepositHeader, DepositName, IdnTableRecord};
 pub(crate) use read::Deposit;

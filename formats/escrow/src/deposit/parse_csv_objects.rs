@@ -5,9 +5,9 @@ use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta,
     RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, canonical_name,
-    limits_and_list_syntax::FROM_DATES,
+    limits::FROM_DATES,
     normalize_keywords,
-    read_notices_and_counts::{Diagnostics, ObjectDiagnostics},
+    source_report::{Diagnostics, ObjectDiagnostics},
 };
 use std::collections::{BTreeMap, HashMap};
 

@@ -5,7 +5,7 @@ use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta, RecordTime,
     RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, normalize_keywords,
-    read_notices_and_counts::ObjectDiagnostics,
+    source_report::ObjectDiagnostics,
 };
 
 /// Reads the object of an element. An error begins with the object's name.

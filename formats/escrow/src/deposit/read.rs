@@ -9,11 +9,11 @@ use super::{
 };
 use crate::{
     RecordError, RecordKind, RecordTime,
-    count_lines_and_elements::{self, element_key},
+    census::{self, element_key},
     error::{FileLocation, SourceError},
     input_file::InputFile,
     read_any_format::{ParsedRecord, SourceSummary},
-    read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
+    source_report::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::{collections::BTreeMap, path::Path};
 
@@ -71,9 +71,7 @@ impl Deposit {
     ) -> Result<SourceSummary, E> {
         // A separate pass counts the elements, so that anything the parser overlooks shows up as a difference.
         if log.is_enabled() {
-            count_lines_and_elements::count_elements(&self.xml)?
-                .iter()
-                .for_each(|(part, count)| log.found(part, *count));
+            census::count_elements(&self.xml)?.iter().for_each(|(part, count)| log.found(part, *count));
         }
 
         let mut elements = XmlReader::open(&self.xml)?;

@@ -2,8 +2,8 @@
 
 use crate::{
     RecordError,
-    count_lines_and_elements::element_key,
-    read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
+    census::element_key,
+    source_report::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::{cell::Cell, collections::BTreeSet};
 

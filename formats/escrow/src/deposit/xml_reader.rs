@@ -2,11 +2,11 @@
 
 use super::{URN, xml_charset_decoding, xml_element::Element};
 use crate::{
-    count_lines_and_elements::element_key,
+    census::element_key,
     error::{FileLocation, SourceError, display_name},
     input_file::InputFile,
-    limits_and_list_syntax::{BUFFER_BYTES, CountingReader, ReadCounter},
-    read_notices_and_counts::Diagnostics,
+    limits::{BUFFER_BYTES, CountingReader, ReadCounter},
+    source_report::Diagnostics,
 };
 use quick_xml::{
     NsReader, XmlVersion,

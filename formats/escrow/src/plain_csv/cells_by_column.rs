@@ -3,7 +3,7 @@
 use super::day_month_order::{DateOrder, with_year_first};
 use crate::{
     AddressRecord, PhoneRecord, RecordError, RecordMeta, RecordTime, TransferRecord, normalize_keywords,
-    read_notices_and_counts::ObjectDiagnostics,
+    source_report::ObjectDiagnostics,
 };
 use spreadsheet::TableRow;
 

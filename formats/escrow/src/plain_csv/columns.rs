@@ -4,7 +4,7 @@ use super::cells_by_column::Cells;
 use crate::{
     ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
     ObjectRecord, PostalRecord, RecordError, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
-    normalize_keywords, read_notices_and_counts::sanitize,
+    normalize_keywords, source_report::sanitize,
 };
 
 /// Each column, and whether a file must have it.

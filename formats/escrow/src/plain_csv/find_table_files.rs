@@ -6,7 +6,7 @@ use crate::{
     error::{FileLocation, SourceError, display_name},
     list_input_files,
     read_any_format::ParsedRecord,
-    read_notices_and_counts::{Diagnostics, sanitize},
+    source_report::{Diagnostics, sanitize},
 };
 use spreadsheet::{FileKind, same_word};
 use std::{

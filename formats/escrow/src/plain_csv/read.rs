@@ -8,10 +8,10 @@ use super::{
 };
 use crate::{
     RecordError, RecordKind,
-    count_lines_and_elements::{self, LineCensus},
+    census::{self, LineCensus},
     error::{FileLocation, SourceError},
     read_any_format::ParsedRecord,
-    read_notices_and_counts::{Diagnostics, sanitize},
+    source_report::{Diagnostics, sanitize},
 };
 use spreadsheet::{ColumnSpec, TableLayout, TableReader};
 use std::cell::LazyCell;
@@ -78,9 +78,7 @@ pub(super) fn objects<E: From<SourceError>>(
                 // A line break in a value adds a line to a CSV file, but no row to a sheet.
                 if log.is_enabled() && table.sheet.is_none() {
                     let known = columns.iter().map(|column| row.exact(column));
-                    span = count_lines_and_elements::line_span(
-                        known.chain(row.ignored().map(|(_, value)| value)),
-                    );
+                    span = census::line_span(known.chain(row.ignored().map(|(_, value)| value)));
                 }
                 let names = row.ignored().filter_map(|(at, _)| header.get(at));
                 for name in names.filter(|name| log.is_enabled() && !name.is_empty()) {

@@ -19,7 +19,7 @@ use crate::{
     DepositArchive, RecordKind, RecordTime,
     error::{FileLocation, SourceError},
     input_file::InputFile,
-    read_notices_and_counts::{Diagnostics, sanitize},
+    source_report::{Diagnostics, sanitize},
 };
 use objects::ObjectChecks;
 use std::{collections::BTreeMap, io::Read, path::Path};

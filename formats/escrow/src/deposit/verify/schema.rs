@@ -1,7 +1,7 @@
 //! The XML schemas of RFC 8909 and RFC 9022 with the EPP types that they use, as one table, and a validator for it.
 //! A test compares its verdicts with those of libxml2 on the RFCs' own files.
 
-use crate::{deposit::xml_element::Element, read_notices_and_counts::sanitize};
+use crate::{deposit::xml_element::Element, source_report::sanitize};
 use std::{collections::HashMap, sync::LazyLock};
 
 /// Name, the namespace of the children, attributes, and content.

@@ -2,7 +2,7 @@
 
 use crate::{
     DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, RecordError, RecordMeta, RecordTime,
-    RgpRecord, canonical_name, normalize_keywords, read_notices_and_counts::ObjectDiagnostics,
+    RgpRecord, canonical_name, normalize_keywords, source_report::ObjectDiagnostics,
 };
 use data_encoding::BASE64;
 use registry::{
