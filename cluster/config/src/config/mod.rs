@@ -7,11 +7,11 @@ pub(crate) mod host;
 pub(crate) mod https;
 pub(crate) mod limits;
 mod listen_addresses;
-pub(crate) mod mail_and_verification_service;
+pub(crate) mod mail;
 pub(crate) mod memory;
 pub(crate) mod network_access;
 pub(crate) mod node_address;
-pub(crate) mod role_and_election_profile;
+pub(crate) mod role;
 
 /// A word that is not one of those that its key allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

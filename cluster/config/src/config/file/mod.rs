@@ -12,7 +12,7 @@ mod error;
 mod feed_sections;
 mod https_keys;
 mod limits_section;
-mod mail_and_service_sections;
+mod mail_section;
 mod parse;
 mod partitions_file;
 mod stripe_section;

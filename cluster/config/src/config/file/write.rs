@@ -1,8 +1,7 @@
 //! Writes a `cluster.toml` with explanatory comments. Parsing the text gives the same value again.
 
 use super::{
-    ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section,
-    mail_and_service_sections,
+    ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section, mail_section,
 };
 use std::fmt::{self, Display, Formatter, Write};
 
@@ -87,10 +86,10 @@ impl Display for ClusterFile {
             backup_section::write(f, config)?;
         }
         if let Some(config) = &self.mail {
-            mail_and_service_sections::write(f, config)?;
+            mail_section::write(f, config)?;
         }
         if let Some(config) = &self.service {
-            mail_and_service_sections::write_service(f, config)?;
+            mail_section::write_service(f, config)?;
         }
         if let Some(config) = &self.acme {
             https_keys::write_acme(f, config)?;
