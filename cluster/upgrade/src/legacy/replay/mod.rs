@@ -5,8 +5,8 @@
 //! checks are here that a concurrent command can make fail. Everyday conflicts get their refusal. A rare one, such as a
 //! host that is created together with the TLD above it, stops the migration before it writes anything.
 
-mod domain_host_contact_rules;
 mod key_epoch_rules;
+mod object_rules;
 mod registrar_rules;
 mod tld_rules;
 
