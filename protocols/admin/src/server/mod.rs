@@ -3,9 +3,9 @@
 
 mod authenticate_caller;
 mod http;
-mod unix_and_tls_listeners;
+mod listener;
 
-pub use unix_and_tls_listeners::{SocketError, TlsSocket, UnixSocket};
+pub use listener::{SocketError, TlsSocket, UnixSocket};
 
 use net::{Service, Shutdown, http_connection::ConnectionMetrics};
 use operations::Services;
@@ -33,11 +33,11 @@ impl Server {
 
     /// Serves the Unix socket until shutdown is requested.
     pub async fn serve_unix(&self, socket: UnixSocket, shutdown: Shutdown) {
-        unix_and_tls_listeners::serve(self.clone(), socket, shutdown).await;
+        listener::serve(self.clone(), socket, shutdown).await;
     }
 
     /// Serves callers with a certificate of the cluster, until shutdown is requested.
     pub async fn serve_tls(&self, socket: TlsSocket, shutdown: Shutdown) {
-        unix_and_tls_listeners::serve(self.clone(), socket, shutdown).await;
+        listener::serve(self.clone(), socket, shutdown).await;
     }
 }
