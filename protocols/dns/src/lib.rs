@@ -9,15 +9,15 @@ mod notify;
 mod record_conversion;
 mod request_handler;
 mod response_builder;
+mod served_zone;
 mod tcp;
 mod tsig_keys;
 mod udp;
-mod zone_and_catalog_records;
 pub mod zone_file;
 mod zone_transfer;
 
 pub use notify::{Notifier, SampleMismatch, SecondaryMonitor, SecondaryStatus};
-pub use zone_and_catalog_records::catalog_name;
+pub use served_zone::catalog_name;
 
 use net::{Listener, Metrics, PlainTcp, ResponseMetrics, Service, Shutdown};
 use registry::{Backend, crypto::seal::Keys};

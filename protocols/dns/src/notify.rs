@@ -2,14 +2,14 @@
 //! Every node checks which version the servers have.
 
 mod freshness_probe;
-mod notify_and_query_messages;
+mod messages;
 mod secondary_state;
 mod udp_sockets;
 
-use crate::{DnsContext, record_conversion::DnsRecord, zone_and_catalog_records::ServedZone};
+use crate::{DnsContext, record_conversion::DnsRecord, served_zone::ServedZone};
 use domain::base::Message;
 use freshness_probe::Probes;
-use notify_and_query_messages::{Request, Response};
+use messages::{Request, Response};
 use registry::{
     Backend, DomainName, Freshness,
     cluster::restore_hold,
@@ -263,7 +263,7 @@ impl Notifier {
 
             let key = context.keys.ring(view)?.key_of(&target.provider);
             let id = random_id();
-            if let Some(message) = notify_and_query_messages::build(id, &served.soa(), &request, key) {
+            if let Some(message) = messages::build(id, &served.soa(), &request, key) {
                 messages.push((message, target.at));
                 self.pending.insert(
                     id,
@@ -288,10 +288,8 @@ impl Notifier {
             if self.pending.get(&id).is_some_and(|pending| pending.target.at == from)
                 && let Some(pending) = self.pending.remove(&id)
             {
-                self.monitor.receive(
-                    &pending,
-                    notify_and_query_messages::parse(&message, &pending.request, &pending.expected),
-                );
+                self.monitor
+                    .receive(&pending, messages::parse(&message, &pending.request, &pending.expected));
             }
         }
         for (_, pending) in self.pending.extract_if(|_, pending| pending.sent.elapsed() >= RESPONSE_TIMEOUT) {

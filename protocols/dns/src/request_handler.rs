@@ -3,7 +3,7 @@
 use crate::{
     DnsContext,
     response_builder::{self, TsigSequence},
-    zone_and_catalog_records::{ServedZone, TransferScope},
+    served_zone::{ServedZone, TransferScope},
 };
 use domain::{
     base::{

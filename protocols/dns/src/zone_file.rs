@@ -1,6 +1,6 @@
 //! Writes a zone file (RFC 1035 section 5) in the order of the zone: the same serial always gives the same bytes.
 
-use crate::zone_and_catalog_records::{ServedZone, TransferScope};
+use crate::served_zone::{ServedZone, TransferScope};
 use domain::base::zonefile_fmt::{DisplayKind, ZonefileFmt};
 use registry::{DomainName, zone};
 use std::fmt::Write;

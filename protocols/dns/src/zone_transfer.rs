@@ -1,8 +1,7 @@
 //! Sends a zone or its differences. A separate thread reads one view, a few messages ahead of the client.
 
 use crate::{
-    DnsContext, request_handler::Transfer, response_builder::TransferMessages,
-    zone_and_catalog_records::ServedZone,
+    DnsContext, request_handler::Transfer, response_builder::TransferMessages, served_zone::ServedZone,
 };
 use domain::base::message_builder::PushError;
 use registry::{Backend, Freshness};

@@ -3,7 +3,7 @@
 use super::{
     SecondaryStatus,
     freshness_probe::Probes,
-    notify_and_query_messages::{Request, Response},
+    messages::{Request, Response},
 };
 use registry::DomainName;
 use std::{
