@@ -1,11 +1,11 @@
 //! Answers a query from one view of the state.
 
-mod conformance_and_notices;
 mod contact;
 mod domain;
 mod error;
 mod json_template;
 mod name_server;
+mod preamble;
 mod redaction;
 mod registrar_entity;
 mod search_results;
@@ -19,10 +19,10 @@ use registry::{DomainName, Timestamp};
 use serde::Serialize;
 use storage::View;
 
-pub(crate) use conformance_and_notices::{Preambles, Terms};
 pub(crate) use contact::visible as visible_contacts;
 pub(crate) use error::RdapError;
 pub(crate) use json_template::Template;
+pub(crate) use preamble::{Preambles, Terms};
 
 use json_template::{append, append_escaped, escaped, extend};
 
