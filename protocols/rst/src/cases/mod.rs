@@ -1,17 +1,17 @@
 //! The cases in ICANN's order. Later ones depend on earlier ones.
 
 mod check_commands;
-pub(crate) mod connection_and_tls;
+pub(crate) mod connection;
 mod consistency;
 mod contacts;
 pub(crate) mod domain_create;
-mod domain_renew_transfer_delete;
+mod domain_lifecycle;
 mod domain_update;
 mod greeting;
-mod host_rename_and_glue;
 mod hosts;
 pub(crate) mod idn;
 mod login;
+mod subordinate_hosts;
 pub(crate) mod trademarks;
 
 pub(crate) use greeting::is_epp_extension;
@@ -28,7 +28,7 @@ type Case = (&'static str, fn(&mut Harness<'_>) -> TestResult);
 
 /// Cases about the whole service. The others run for every TLD.
 const SERVICE: [Case; 3] =
-    [("epp-01", connection_and_tls::connection), ("epp-02", greeting::greeting), ("epp-03", login::login)];
+    [("epp-01", connection::connection), ("epp-02", greeting::greeting), ("epp-03", login::login)];
 
 const PER_TLD: [Case; 23] = [
     ("epp-04", check_commands::domains),
@@ -45,15 +45,15 @@ const PER_TLD: [Case; 23] = [
     ("epp-15", consistency::integrity),
     ("epp-16", domain_update::update),
     ("epp-17", consistency::consistency),
-    ("epp-18", domain_renew_transfer_delete::renew),
-    ("epp-19", domain_renew_transfer_delete::transfer),
-    ("epp-20", domain_renew_transfer_delete::reject),
-    ("epp-21", domain_renew_transfer_delete::delete),
-    ("epp-23", host_rename_and_glue::rename),
+    ("epp-18", domain_lifecycle::renew),
+    ("epp-19", domain_lifecycle::transfer),
+    ("epp-20", domain_lifecycle::reject),
+    ("epp-21", domain_lifecycle::delete),
+    ("epp-23", subordinate_hosts::rename),
     ("epp-24", hosts::delete),
-    ("epp-25", host_rename_and_glue::subordinate_of_other_registrar),
-    ("epp-26", host_rename_and_glue::wide_glue),
-    ("epp-27", host_rename_and_glue::without_glue),
+    ("epp-25", subordinate_hosts::subordinate_of_other_registrar),
+    ("epp-26", subordinate_hosts::wide_glue),
+    ("epp-27", subordinate_hosts::without_glue),
 ];
 
 /// They also run for every TLD, and are the only ones for a TLD without ASCII names.
@@ -83,7 +83,7 @@ pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstRepor
     let mut harness = Harness::new(inputs, on_finding);
     let is_wanted = |id: &str| inputs.cases.is_empty() || inputs.cases.iter().any(|case| case == id);
 
-    harness.case("epp-01", connection_and_tls::connect_all);
+    harness.case("epp-01", connection::connect_all);
     if harness.addresses() == 0 {
         return harness.finish();
     }

@@ -8,7 +8,7 @@ mod json_path;
 mod profile;
 
 use crate::{
-    cases::connection_and_tls::{
+    cases::connection::{
         STRONG_CIPHERS, TLS_1_1, TLS_1_2, WEAK_CIPHERS, connect_failure, negotiated_version,
     },
     report::{Failure, Finding, RstReport, TestResult, Verdict},
