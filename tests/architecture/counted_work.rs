@@ -36,7 +36,7 @@ const EXCEPTIONS: [(&str, &str, &str); 14] = [
         "its cache limits it to a two-hundredth of a core",
     ),
     (
-        "protocols/epp/src/password_hashing_pool.rs",
+        "protocols/epp/src/login/hashing_pool.rs",
         "spawn_blocking",
         "logins have a pool with limits of its own",
     ),

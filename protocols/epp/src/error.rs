@@ -4,9 +4,7 @@ use registry::{Outcome, Refusal, Reply, RuleError, Unavailable, crypto::seal::Se
 use tracing::error;
 
 use crate::{
-    error_value_element::CommandSubject,
-    response::XmlFragment,
-    result_code::ResultCode,
+    response::{XmlFragment, error_value::CommandSubject, result_code::ResultCode},
     xml::{ErrorValue, Ns, SyntaxError},
 };
 

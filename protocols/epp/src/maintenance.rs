@@ -6,11 +6,9 @@ use registry::{
 };
 
 use crate::{
+    command::read::ReadCommand,
     error::EppError,
-    error_value_element::CommandSubject,
-    read_command::ReadCommand,
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
         simple_types::{collapse, language},

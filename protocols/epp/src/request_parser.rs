@@ -3,14 +3,13 @@
 //! This checks only the form. `dispatch` checks whether the client may use the command.
 
 use crate::{
+    command::{read::ReadCommand, write::WriteCommand},
     contact, domain,
     ext::{Extensions, UsedExtensions, fee, funds_balance},
     host,
     login::{self, LoginCommand},
     poll::{self, PollCommand},
-    read_command::ReadCommand,
-    result_code::ResultCode,
-    write_command::WriteCommand,
+    response::result_code::ResultCode,
     xml::{
         Element, Ns, Seq, SyntaxError, XmlLimits, parse_document,
         simple_types::{collapse, enumeration, token},
@@ -271,7 +270,9 @@ fn object_command(
                 .map(CommandBody::from)
         }
         (Ns::Domain, "renew") => with_terms(domain::renew::parse(object)?, "renew", extras),
-        (Ns::Domain, "update") if crate::sandbox::is_trigger(object) => crate::sandbox::parse(object),
+        (Ns::Domain, "update") if crate::domain::sandbox::is_trigger(object) => {
+            crate::domain::sandbox::parse(object)
+        }
         (Ns::Domain, "update") => {
             with_terms(domain::update::parse(object, &mut extras.extensions)?, "update", extras)
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use net::{Listener, Shutdown, Tls};
 use registry::{Backend, Refusal};
 
-use crate::{request_parser, result_code::ResultCode, session, shared_state::EppService};
+use crate::{request_parser, response::result_code::ResultCode, session, shared_state::EppService};
 
 /// Serves EPP over TLS (RFC 5734) until `shutdown` is requested and the sessions have finished.
 pub async fn serve<B: Backend>(

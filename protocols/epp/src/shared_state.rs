@@ -14,13 +14,11 @@ use registry::{
 use ring::rand::SystemRandom;
 
 use crate::{
-    authinfo_throttle::AuthInfoThrottle,
-    failed_login_counts::FailedLogins,
+    authinfo::throttle::AuthInfoThrottle,
+    domain::local_checks::LocalChecks,
     frame::{FRAME_MAX, FrameBudget, SMALL_FRAME_MAX},
-    local_checks::LocalChecks,
-    login_throttle::EppLoginThrottle,
-    password_hashing_pool::PasswordPool,
-    session_limits_and_revocation::OpenSessions,
+    login::{failure_counts::FailedLogins, hashing_pool::PasswordPool, throttle::EppLoginThrottle},
+    session::limits::OpenSessions,
 };
 
 /// The shared parts of a node's EPP server.

@@ -2,8 +2,7 @@
 
 use crate::{call::Call, problem::Problem, request::header, route::Answer};
 use epp::{
-    authinfo_throttle,
-    error_value_element::CommandSubject,
+    response::error_value::CommandSubject,
     xml::{ErrorValue, Ns, simple_types::replace},
 };
 use registry::{
@@ -67,7 +66,7 @@ impl Call {
         if answer.as_ref().is_err_and(|problem| problem.code == Refusal::TokenWrong.reason()) {
             self.count_guess();
         }
-        let delay = authinfo_throttle::delay(self.activity().wrong_guesses);
+        let delay = epp::authinfo::throttle::delay(self.activity().wrong_guesses);
         if !delay.is_zero() {
             tokio::time::sleep(delay).await;
         }

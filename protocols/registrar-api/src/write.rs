@@ -13,7 +13,7 @@ use crate::{
     route::{Answer, Success},
     values::{Cost, Receipt},
 };
-use epp::write_command::skips_dry_run;
+use epp::command::write::skips_dry_run;
 use registry::{
     Command, Freshness, Outcome, RegistrarId, Reply, SvTrid,
     audit::history::ObjectKind,

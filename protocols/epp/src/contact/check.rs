@@ -4,8 +4,7 @@ use registry::contact::availability;
 
 use super::handle;
 use crate::{
-    check_command::{self, ObjectMapping},
-    read_command::ReadCommand,
+    command::{self, check::ObjectMapping, read::ReadCommand},
     xml::{Element, Ns, SyntaxError},
 };
 
@@ -13,5 +12,5 @@ use crate::{
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let handles = element.seq(|s| s.many("id", 1..=usize::MAX, handle))?;
     let mapping = ObjectMapping { command: "contact:check", ns: Ns::Contact, prefix: "contact", name: "id" };
-    Ok(check_command::command(mapping, handles, |ctx, handle| availability(ctx.view, handle)))
+    Ok(command::check::command(mapping, handles, |ctx, handle| availability(ctx.view, handle)))
 }

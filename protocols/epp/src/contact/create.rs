@@ -9,14 +9,13 @@ use registry::{
 
 use super::{disclose, handle, phone, postal};
 use crate::{
-    authinfo_element,
+    authinfo,
+    command::write::WriteCommand,
     error::{CommandError, EppError},
-    error_value_element::CommandSubject,
     ext::{Extensions, identica, registrant_verification},
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
-    write_command::WriteCommand,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
         simple_types::{check_length, collapse},
@@ -38,7 +37,7 @@ pub fn parse(
         // The schema allows an empty number. For a fax it means that there is none.
         let fax = s.opt("fax", phone)?.filter(|fax| !fax.number.is_empty());
         let email = s.one("email", email)?;
-        let authinfo = s.one("authInfo", authinfo_element::parse)?;
+        let authinfo = s.one("authInfo", authinfo::element::parse)?;
         let disclose = s.opt("disclose", disclose)?;
 
         let data = ContactData {
@@ -89,7 +88,7 @@ pub(super) fn ensure_within_limits(
 
 fn response(reply: Reply) -> ResponseBody {
     match reply {
-        Reply::ContactCreated { handle, created, weak_authinfo } => authinfo_element::note_dropped(
+        Reply::ContactCreated { handle, created, weak_authinfo } => authinfo::element::note_dropped(
             ResponseBody::with_data(move |w| render(w, &handle, created)),
             weak_authinfo,
         ),

@@ -4,9 +4,8 @@ use registry::{Command, contact::ContactDelete};
 
 use super::handle;
 use crate::{
-    error_value_element::CommandSubject,
-    response::ResponseBody,
-    write_command::WriteCommand,
+    command::write::WriteCommand,
+    response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError},
 };
 

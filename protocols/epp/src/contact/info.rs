@@ -11,12 +11,11 @@ use registry::{
 
 use super::auth_id;
 use crate::{
-    authinfo_element::AuthInfoElement,
+    authinfo::element::AuthInfoElement,
+    command::read::{ReadCommand, ReadContext},
     error::CommandError,
-    error_value_element::CommandSubject,
     ext::{identica, registrant_verification},
-    read_command::{ReadCommand, ReadContext},
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

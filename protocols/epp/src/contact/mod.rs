@@ -13,7 +13,7 @@ pub mod update;
 use registry::contact::{Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType};
 
 use crate::{
-    authinfo_element::{self, AuthInfoElement},
+    authinfo::{self, element::AuthInfoElement},
     xml::{
         Element, SyntaxError,
         simple_types::{boolean, e164, enumeration, line, token},
@@ -101,5 +101,5 @@ fn anything(_: &Element<'_>) -> Result<(), SyntaxError> {
 
 /// Parses `authIDType` for info and transfer.
 fn auth_id(element: &Element<'_>) -> Result<(String, Option<AuthInfoElement>), SyntaxError> {
-    element.seq(|s| Ok((s.one("id", handle)?, s.opt("authInfo", authinfo_element::parse)?)))
+    element.seq(|s| Ok((s.one("id", handle)?, s.opt("authInfo", authinfo::element::parse)?)))
 }

@@ -11,14 +11,14 @@ use registry::{
 
 use super::auth_id;
 use crate::{
-    authinfo_element::AuthInfoElement,
+    authinfo::element::AuthInfoElement,
+    command::{
+        read::{ReadCommand, ReadContext},
+        write::WriteCommand,
+    },
     error::CommandError,
-    error_value_element::CommandSubject,
-    read_command::{ReadCommand, ReadContext},
     request_parser::CommandBody,
-    response::ResponseBody,
-    result_code::ResultCode,
-    write_command::WriteCommand,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

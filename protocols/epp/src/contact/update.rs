@@ -16,15 +16,12 @@ use super::{
     disclose, handle, kind, non_empty, phone, postal_address,
 };
 use crate::{
-    authinfo_element::{self, AuthInfoElement},
+    authinfo::{self, element::AuthInfoElement},
+    command::{read::ReadContext, write::WriteCommand},
     error::CommandError,
-    error_value_element::CommandSubject,
     ext::{Extensions, identica, registrant_verification},
-    read_command::ReadContext,
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     status_element,
-    write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter, simple_types::line},
 };
 
@@ -126,7 +123,7 @@ fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
             voice: s.opt("voice", phone)?,
             fax: s.opt("fax", phone)?,
             email: s.opt("email", email)?,
-            authinfo: s.opt("authInfo", authinfo_element::parse)?,
+            authinfo: s.opt("authInfo", authinfo::element::parse)?,
             disclose: s.opt("disclose", disclose)?,
             registrant_kind: None,
             identity: None,

@@ -9,18 +9,19 @@ use registry::{
 
 use super::label;
 use crate::{
-    check_command::{self, ObjectMapping},
+    command::{
+        self,
+        check::ObjectMapping,
+        read::{ReadCommand, ReadContext},
+    },
     cooperative_yield::map_yielding,
     dispatch::unknown_extension,
     error::{CommandError, EppError},
-    error_value_element::CommandSubject,
     ext::{
         Extensions, fee,
         launch::{self, check::LaunchCheck, fee_phase::price_name},
     },
-    read_command::{ReadCommand, ReadContext},
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError},
 };
 
@@ -42,7 +43,7 @@ pub fn parse(element: &Element<'_>, extensions: &mut Extensions<'_, '_>) -> Resu
     let token = token.as_deref().map(TokenHash::new);
     let launch = extensions.opt(Ns::Launch, "check", launch::check::parse)?;
     if fees.is_none() && token.is_none() && launch.is_none() {
-        return Ok(check_command::command(MAPPING, names, |ctx, name| {
+        return Ok(command::check::command(MAPPING, names, |ctx, name| {
             availability(ctx.view, &ctx.service.cache, &ctx.actor(), name)
         }));
     }
@@ -100,10 +101,10 @@ async fn check_names(
     with_fees: bool,
 ) -> Result<ResponseBody, CommandError> {
     if let Some(claims) = launch.take_if(|check| check.wants_keys()) {
-        check_command::admit(ctx, &MAPPING, &names)?;
+        command::check::admit(ctx, &MAPPING, &names)?;
         return claims.claim_keys(ctx.view, names).await;
     }
-    check_command::execute(ctx, MAPPING, names, move |ctx, name| {
+    command::check::execute(ctx, MAPPING, names, move |ctx, name| {
         if let Some(check) = &launch {
             check.ensure_phase(ctx.view, name)?;
         }

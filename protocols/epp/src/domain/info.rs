@@ -12,18 +12,17 @@ use registry::{
 };
 
 use crate::{
-    authinfo_element::{self, AuthInfoElement},
+    authinfo::{self, element::AuthInfoElement},
+    command::read::{ReadCommand, ReadContext},
     cooperative_yield::map_yielding,
     error::CommandError,
-    error_value_element::CommandSubject,
     ext::{
         Extensions, idn,
         launch::{self, info::LaunchQuery},
         registrant_verification, rgp, secdns,
     },
     host::write_address,
-    read_command::{ReadCommand, ReadContext},
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     xml::{
         Element, Ns, SyntaxError, XmlWriter,
         simple_types::{check_length, collapse, enumeration},
@@ -35,7 +34,7 @@ pub fn parse(element: &Element<'_>, extensions: &mut Extensions<'_, '_>) -> Resu
     let query = extensions.opt(Ns::Launch, "info", launch::info::parse)?;
     element.seq(|s| {
         let (name, hosts) = s.one("name", name)?;
-        let authinfo = s.opt("authInfo", authinfo_element::parse)?;
+        let authinfo = s.opt("authInfo", authinfo::element::parse)?;
         let subject = CommandSubject::new(Ns::Domain, &*name);
         if let Some(query) = query {
             return Ok(ReadCommand::yielding("domain:info", subject, move |ctx| {

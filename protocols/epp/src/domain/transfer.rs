@@ -9,15 +9,15 @@ use registry::{
 
 use super::{label, period};
 use crate::{
-    authinfo_element::{self, AuthInfoElement},
+    authinfo::{self, element::AuthInfoElement},
+    command::{
+        read::{ReadCommand, ReadContext},
+        write::WriteCommand,
+    },
     error::CommandError,
-    error_value_element::CommandSubject,
     ext::fee,
-    read_command::{ReadCommand, ReadContext},
     request_parser::CommandBody,
-    response::ResponseBody,
-    result_code::ResultCode,
-    write_command::WriteCommand,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 
@@ -36,7 +36,7 @@ pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBod
     element.seq(|s| {
         let name = s.one("name", label)?;
         let period = s.opt("period", period)?;
-        let authinfo = s.opt("authInfo", authinfo_element::parse)?;
+        let authinfo = s.opt("authInfo", authinfo::element::parse)?;
 
         let subject = CommandSubject::new(Ns::Domain, &*name);
         let command = move |op, name, proof| {

@@ -11,15 +11,14 @@ use registry::{
 
 use super::{Servers, contact, label, require_roles, restore, servers};
 use crate::{
-    authinfo_element::{self, AuthInfoElement},
+    authinfo::{self, element::AuthInfoElement},
+    command::write::WriteCommand,
     error::CommandError,
-    error_value_element::CommandSubject,
     ext::{Extensions, launch, rgp, secdns},
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
     status_element,
-    write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, simple_types::token},
 };
 
@@ -115,7 +114,7 @@ fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {
 fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
     element.seq(|s| {
         let registrant = s.opt("registrant", token(0, 16))?;
-        Ok(Change { registrant, authinfo: s.opt("authInfo", authinfo_element::parse_change)? })
+        Ok(Change { registrant, authinfo: s.opt("authInfo", authinfo::element::parse_change)? })
     })
 }
 

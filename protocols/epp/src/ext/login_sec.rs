@@ -6,8 +6,7 @@ use registry::Timestamp;
 
 use crate::{
     error::EppError,
-    response::XmlFragment,
-    result_code::ResultCode,
+    response::{XmlFragment, result_code::ResultCode},
     secret_string::SecretText,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,

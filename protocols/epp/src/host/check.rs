@@ -3,9 +3,8 @@
 use registry::host::check::availability;
 
 use crate::{
-    check_command::{self, ObjectMapping},
+    command::{self, check::ObjectMapping, read::ReadCommand},
     domain::label,
-    read_command::ReadCommand,
     xml::{Element, Ns, SyntaxError},
 };
 
@@ -13,5 +12,5 @@ use crate::{
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let names = element.seq(|s| s.many("name", 1..=usize::MAX, label))?;
     let mapping = ObjectMapping { command: "host:check", ns: Ns::Host, prefix: "host", name: "name" };
-    Ok(check_command::command(mapping, names, |ctx, name| availability(ctx.view, &ctx.actor(), name)))
+    Ok(command::check::command(mapping, names, |ctx, name| availability(ctx.view, &ctx.actor(), name)))
 }

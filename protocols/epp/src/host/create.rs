@@ -4,12 +4,11 @@ use registry::{Command, Reply, Timestamp, host::HostCreate};
 
 use super::{ADDR, address, addresses};
 use crate::{
+    command::write::WriteCommand,
     domain::label,
-    error_value_element::CommandSubject,
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
-    write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

@@ -3,10 +3,9 @@
 use registry::{Command, host::HostDelete};
 
 use crate::{
+    command::write::WriteCommand,
     domain::label,
-    error_value_element::CommandSubject,
-    response::ResponseBody,
-    write_command::WriteCommand,
+    response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError},
 };
 

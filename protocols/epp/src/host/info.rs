@@ -4,10 +4,9 @@ use registry::host::info::{self, HostInfo};
 
 use super::write_address;
 use crate::{
+    command::read::ReadCommand,
     domain::label,
-    error_value_element::CommandSubject,
-    read_command::ReadCommand,
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

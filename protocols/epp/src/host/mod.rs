@@ -12,7 +12,7 @@ use std::net::IpAddr;
 
 use crate::{
     error::EppError,
-    result_code::ResultCode,
+    response::result_code::ResultCode,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
         simple_types::{check_length, collapse, enumeration},

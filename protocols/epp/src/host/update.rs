@@ -7,14 +7,13 @@ use registry::{
 
 use super::{ADDR, RawAddress, address, addresses};
 use crate::{
+    command::write::WriteCommand,
     domain::label,
     error::EppError,
-    error_value_element::CommandSubject,
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
     status_element,
-    write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError},
 };
 

@@ -11,8 +11,7 @@ use tmch::signed_mark::{self, SignedMarkError, VerifiedMark};
 use super::{TOKEN_CHARS_MAX, phase, write_phase};
 use crate::{
     error::{EppError, from_rule_error, from_seal_error},
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, result_code::ResultCode},
     session::Session,
     shared_state::EppService,
     xml::{

@@ -4,8 +4,8 @@ use registry::launch::{ApplicationRef, LaunchInfo, PhaseName};
 
 use super::{TOKEN_CHARS_MAX, phase, write_phase};
 use crate::{
+    command::read::ReadContext,
     error::CommandError,
-    read_command::ReadContext,
     response::ResponseBody,
     xml::{
         Element, Ns, SyntaxError,

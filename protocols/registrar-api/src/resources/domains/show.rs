@@ -75,10 +75,10 @@ struct GracePeriod {
 pub(super) async fn get(call: Arc<Call>, _: Empty) -> Answer<Domain> {
     call.count(Counter::DomainInfo);
     let mut view = call.view().await?;
-    if epp::wait_for_contact_copies::are_pending(&view, &call.object) {
+    if epp::domain::contact_copies::are_pending(&view, &call.object) {
         drop(view);
         let backend = &call.services().backend;
-        epp::wait_for_contact_copies::wait(|freshness| backend.view(freshness), &call.object).await;
+        epp::domain::contact_copies::wait(|freshness| backend.view(freshness), &call.object).await;
         view = call.view().await?;
     }
     render(&call, &view, &call.object, HostsFilter::All)

@@ -13,13 +13,11 @@ use registry::{
 use storage::{Read as _, View};
 
 use crate::{
+    domain,
     error::{CommandError, EppError},
-    error_value_element::CommandSubject,
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     session::{LoggedInClient, Session},
     shared_state::EppService,
-    wait_for_contact_copies,
 };
 
 /// A parsed command that only reads.
@@ -132,7 +130,7 @@ impl<B: Backend> Session<B> {
         let ReadCommand { name, subject, run } = command;
         let mut view =
             if name == "domain:check" { self.view_for_check().await? } else { self.view().await? };
-        if name == "domain:info" && wait_for_contact_copies::are_pending(&view, subject.name()) {
+        if name == "domain:info" && domain::contact_copies::are_pending(&view, subject.name()) {
             drop(view);
             self.wait_for_copies(subject.name()).await;
             view = self.view().await?;

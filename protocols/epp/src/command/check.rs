@@ -2,13 +2,11 @@
 
 use registry::{Refusal, RuleError};
 
+use super::read::{ReadCommand, ReadContext};
 use crate::{
     cooperative_yield::map_yielding,
     error::{CommandError, EppError},
-    error_value_element::CommandSubject,
-    read_command::{ReadCommand, ReadContext},
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Ns, XmlWriter},
 };
 

@@ -7,13 +7,12 @@ use registry::{
     engine::feature_level, reports::Counter, tld::repository_settings::Repository,
 };
 
+use super::read::{ReadContext, ReadFn};
 use crate::{
     error::{CommandError, EppError, from_outcome, from_rule_error, unavailable},
-    error_value_element::CommandSubject,
     ext::{fee, launch::create::CreateForm},
     query_counts::counter_of,
-    read_command::{ReadContext, ReadFn},
-    response::ResponseBody,
+    response::{ResponseBody, error_value::CommandSubject},
     session::{LoggedInClient, Session},
     shared_state::EppService,
 };

@@ -4,8 +4,7 @@ use registry::types::authinfo::{MinStrength, NewAuthInfo};
 
 use crate::{
     error::{CommandError, EppError},
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, result_code::ResultCode},
     secret_string::SecretText,
     shared_state::EppService,
     xml::{

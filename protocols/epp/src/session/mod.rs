@@ -3,6 +3,11 @@
 //! Commands are executed one at a time and in order. While one is in progress, or waits for its turn to write, the
 //! server reads nothing more from this connection. Whatever the client sends meanwhile waits in the socket buffers, and
 //! then on the client's side.
+//!
+//! This folder also has the list of open sessions and their log. It may not know what a command does to an object.
+
+mod exchange_log;
+pub mod limits;
 
 use std::{sync::Arc, time::Instant};
 
@@ -16,16 +21,15 @@ use tracing::{debug, info, warn};
 
 use crate::{
     error::{EppError, from_rule_error, unavailable},
-    exchange_log::Exchange,
     frame::{FrameError, FrameStream},
     greeting::{self, ServiceMenu},
     request_parser::{self, EppRequest},
-    response::Response,
-    result_code::ResultCode,
-    session_limits_and_revocation::SessionGuard,
+    response::{Response, result_code::ResultCode},
     shared_state::EppService,
     xml::Ns,
 };
+use exchange_log::Exchange;
+use limits::SessionGuard;
 
 /// The state of one connection.
 pub(crate) struct Session<B> {

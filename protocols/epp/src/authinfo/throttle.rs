@@ -11,7 +11,7 @@ use std::{
 use registry::{Backend, Refusal, RegistrarId};
 use tokio::time::{Instant, sleep};
 
-use crate::{error::EppError, result_code::ResultCode, session::Session, xml::ErrorValue};
+use crate::{error::EppError, response::result_code::ResultCode, session::Session, xml::ErrorValue};
 
 /// Wrong values that are answered without delay.
 const FREE_ATTEMPTS: u32 = 3;

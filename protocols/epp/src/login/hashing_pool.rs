@@ -15,8 +15,8 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
+use super::password_cache::PasswordCache;
 use crate::{
-    password_cache::PasswordCache,
     per_client_semaphore::{Quota, QuotaMember},
     secret_string::SecretText,
 };

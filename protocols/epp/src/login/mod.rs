@@ -4,6 +4,13 @@
 //! required, with its certificate. If a credential is wrong, the log says which, but the client does not learn it.
 //! Sources with too many failures are refused without a check (`login_throttle`). A password that this node has accepted
 //! before is not hashed again (`password_cache`).
+//!
+//! This folder also protects the node from floods of logins. It may not know the commands that follow one.
+
+pub(crate) mod failure_counts;
+pub mod hashing_pool;
+mod password_cache;
+pub mod throttle;
 
 use std::{fmt, sync::Arc};
 
@@ -19,16 +26,12 @@ use tracing::info;
 use crate::{
     dispatch::unknown_extension,
     error::{EppError, from_outcome, from_rule_error, from_seal_error},
-    error_value_element::CommandSubject,
     ext::{
         Extensions,
         login_sec::{self, LoginSec, SecurityEvent},
     },
     greeting::ServiceMenu,
-    login_throttle::ThrottleDecision,
-    password_hashing_pool::{PasswordOwner, PasswordPoolError},
-    response::ResponseBody,
-    result_code::ResultCode,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     secret_string::SecretText,
     session::{LoggedInClient, Session},
     xml::{
@@ -36,6 +39,8 @@ use crate::{
         simple_types::{check_length, collapse, language, token},
     },
 };
+use hashing_pool::{PasswordOwner, PasswordPoolError};
+use throttle::ThrottleDecision;
 use words::words;
 
 #[derive(Debug)]

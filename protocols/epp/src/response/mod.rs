@@ -1,4 +1,9 @@
 //! Responses and their XML (RFC 5730 section 2.6).
+//!
+//! This folder also has the result codes, and finds the element at fault. It may not know sessions or sockets.
+
+pub mod error_value;
+pub mod result_code;
 
 use std::fmt;
 
@@ -6,9 +11,9 @@ use registry::{SvTrid, Timestamp};
 
 use crate::{
     error::EppError,
-    result_code::ResultCode,
     xml::{ErrorValue, Ns, XmlWriter},
 };
+use result_code::ResultCode;
 
 /// Longest reason that is sent, in characters. Those of the registry's rules are shorter.
 const REASON_CHARS: usize = 1000;

@@ -23,10 +23,8 @@ use tokio::{
     time::{Instant, sleep},
 };
 
-use crate::{
-    login_throttle::{EppLoginThrottle, ThrottleDecision},
-    secret_string::SecretText,
-};
+use super::throttle::{EppLoginThrottle, ThrottleDecision};
+use crate::secret_string::SecretText;
 
 /// How long an entry stays after the registrar's last session at this node.
 const LIFETIME: Duration = Duration::from_secs(24 * 3600);

@@ -10,14 +10,14 @@ use registry::{
 };
 
 use crate::{
+    command::{
+        read::{ReadCommand, ReadContext},
+        write::WriteCommand,
+    },
     domain::label,
     error::{CommandError, EppError},
-    error_value_element::CommandSubject,
-    read_command::{ReadCommand, ReadContext},
     request_parser::CommandBody,
-    response::ResponseBody,
-    result_code::ResultCode,
-    write_command::WriteCommand,
+    response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError},
 };
 
