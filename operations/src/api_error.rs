@@ -1,6 +1,6 @@
 //! Why an operation failed: a kind and a word for programs, a sentence for users.
 
-use crate::password_hasher::no_keys;
+use crate::auth::password_hasher::no_keys;
 use registry::{Refusal, Unavailable, crypto::seal::SealError};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

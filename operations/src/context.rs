@@ -2,7 +2,7 @@
 
 use crate::{
     ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, api_error::superseded, approval_request,
-    can_await_approval, dry_run::DryRunLog, operation_traits::with_valid_reason,
+    can_await_approval, dry_run::DryRunLog, operation::with_valid_reason,
 };
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply, Request, SvTrid, Timestamp,

@@ -5,7 +5,7 @@ use crate::{
     Stream, Workflow,
     catalog::ROUTES,
     dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
-    operation_traits::MutationReply,
+    operation::MutationReply,
 };
 use registry::auth::Permission;
 use serde::Serialize;

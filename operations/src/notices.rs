@@ -1,8 +1,8 @@
 //! Announces maintenance, and sends notices to registrars.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand,
-    operation_traits::MutationReply, tld::create_show_delete::find_tld,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand, operation::MutationReply,
+    tld::show::find_tld,
 };
 use clap::Args;
 use registry::{

@@ -2,8 +2,8 @@
 
 use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Query,
+    auth::password_hasher::{no_keys, random},
     context::scan,
-    password_hasher::{no_keys, random},
 };
 use clap::Args;
 use registry::{

@@ -1,8 +1,8 @@
 //! What all operations of a node share.
 
 use crate::{
-    NodeControl, audit::search_journal_and_outcome::SearchLimiter, contact_search::ContactIndex,
-    password_hasher::PasswordHasher,
+    NodeControl, audit::journal::SearchLimiter, auth::password_hasher::PasswordHasher,
+    contact::search::ContactIndex,
 };
 use net::FairScheduler;
 use registry::{

@@ -2,13 +2,13 @@
 
 mod as_of;
 mod change_selection;
+pub(crate) mod journal;
 mod large_number;
 mod mass_changes;
 mod object_history;
-pub(crate) mod search_journal_and_outcome;
 
 pub use as_of::*;
 pub use change_selection::*;
+pub use journal::*;
 pub use mass_changes::*;
 pub use object_history::*;
-pub use search_journal_and_outcome::*;

@@ -2,8 +2,8 @@
 
 use super::parse_amount::parse_amount;
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan, password_hasher::random,
-    tld::create_show_delete::find_tld,
+    ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, auth::password_hasher::random,
+    context::scan, tld::show::find_tld,
 };
 use clap::Args;
 use registry::{

@@ -1,6 +1,6 @@
 //! Lists the transactions from bank statements, and assigns those that wait for staff.
 
-use super::close_month_and_invoices::parse_number;
+use super::invoices::parse_number;
 use crate::{ApiError, Context, Mutation, Open, Prepared, Query, context::scan};
 use clap::Args;
 use finance::DoubtKind;

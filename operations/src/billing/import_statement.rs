@@ -6,7 +6,7 @@ use super::{
     duplicate_payments::KnownPayments,
     parse_amount::parse_currency,
 };
-use crate::{ApiError, Context, Prepared, Workflow, context::scan, password_hasher::random};
+use crate::{ApiError, Context, Prepared, Workflow, auth::password_hasher::random, context::scan};
 use clap::Args;
 use finance::{BankStatement, DoubtKind, StatementError, StatementLine, StatementOptions};
 use registry::{

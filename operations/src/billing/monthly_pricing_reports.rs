@@ -1,6 +1,6 @@
 //! Monthly reports on promotions, tokens, early access, premium names and registrar-specific prices.
 
-use super::close_month_and_invoices::parse_month;
+use super::invoices::parse_month;
 use crate::{ApiError, Context, DateTime, Query, context::scan};
 use clap::Args;
 use registry::{

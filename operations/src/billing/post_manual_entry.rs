@@ -3,7 +3,7 @@
 use super::parse_amount::parse_amount;
 use crate::{
     ApiError, ApiErrorKind, Context, Mutation, Prepared, SubmittedCommand, Workflow, context::scan,
-    operation_traits::MutationReply,
+    operation::MutationReply,
 };
 use registry::{
     Actor, Command, Outcome, Timestamp, billing,

@@ -1,6 +1,6 @@
 //! Skips the invoice numbers that were issued after the moment that a restore went back to.
 
-use super::close_month_and_invoices::parse_number;
+use super::invoices::parse_number;
 use crate::{ApiError, Context, Mutation, Prepared};
 use clap::Args;
 use registry::{

@@ -1,6 +1,6 @@
 //! Compares accounts, ledger entries and invoices with each other.
 
-use super::close_month_and_invoices::parse_month;
+use super::invoices::parse_month;
 use crate::{
     ApiError, Chunks, Context, Query, Stream,
     context::scan,

@@ -1,6 +1,6 @@
 //! Reminds a registrar of an overdue invoice.
 
-use super::close_month_and_invoices::parse_number;
+use super::invoices::parse_number;
 use crate::{ApiError, Context, Mutation, Prepared};
 use clap::Args;
 use registry::{Command, billing::InvoiceRemind};

@@ -1,6 +1,6 @@
 //! The totals of all accounts: what registrars owe, what they have paid in advance, and a month's revenue.
 
-use super::close_month_and_invoices::parse_month;
+use super::invoices::parse_month;
 use crate::{ApiError, Context, Query, context::scan};
 use clap::Args;
 use registry::{

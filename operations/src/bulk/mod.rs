@@ -8,7 +8,7 @@ pub use review::*;
 
 use crate::{
     ApiError, Context, Mutation, Prepared, SelectChanges, SubmittedCommand,
-    operation_traits::{MutationReply, with_valid_reason},
+    operation::{MutationReply, with_valid_reason},
 };
 use clap::Args;
 use registry::{

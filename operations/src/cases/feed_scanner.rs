@@ -3,7 +3,7 @@
 //! It keeps one line and the new matches, so its memory doesn't depend on the size of the feed.
 
 use super::reported_names::{as_evidence, domain_above, host_of, hosts_file_names, is_comment, words_of};
-use crate::name_lists::name_column;
+use crate::values::name_lists::name_column;
 use registry::{DomainName, cases};
 use std::collections::BTreeMap;
 use storage::{Read, StorageError};

@@ -22,7 +22,7 @@ pub use reported_names::*;
 pub use show::*;
 pub use statistics::*;
 
-use crate::{ApiError, Services, password_hasher::random};
+use crate::{ApiError, Services, auth::password_hasher::random};
 use clap::builder::PossibleValuesParser;
 use registry::{
     EmailAddress,

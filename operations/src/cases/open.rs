@@ -5,8 +5,7 @@ use super::{
     parse_word,
 };
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Services, SubmittedCommand,
-    operation_traits::MutationReply,
+    ApiError, Context, DateTime, Mutation, Prepared, Services, SubmittedCommand, operation::MutationReply,
 };
 use clap::Args;
 use registry::{

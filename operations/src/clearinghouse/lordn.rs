@@ -1,8 +1,6 @@
 //! Lists, sends and corrects the reports of registered names.
 
-use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, tld::create_show_delete::find_tld,
-};
+use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, tld::show::find_tld};
 use clap::{Args, ValueEnum};
 use registry::{
     Command, CommandField, Refusal,

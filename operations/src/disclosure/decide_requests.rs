@@ -2,8 +2,8 @@
 
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand, Workflow,
-    operation_traits::MutationReply,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
+    operation::MutationReply,
 };
 use clap::Args;
 use registry::{

@@ -1,7 +1,9 @@
 //! The accounts of authorities and others who request data often.
 
 use super::decide_requests::seal_error;
-use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, Secret, password_hasher::random};
+use crate::{
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, Secret, auth::password_hasher::random,
+};
 use clap::Args;
 use registry::{
     Command, auth,

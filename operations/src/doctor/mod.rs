@@ -11,7 +11,7 @@ mod incident_checks;
 mod observations;
 mod own_names;
 mod peer_checks;
-mod run_and_accept;
+mod run;
 mod service_checks;
 mod tmch_check;
 mod user_checks;
@@ -19,5 +19,5 @@ mod value_check;
 
 pub use finding::*;
 pub use observations::*;
-pub use run_and_accept::*;
+pub use run::*;
 pub(crate) use value_check::ValueCheck;

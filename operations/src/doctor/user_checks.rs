@@ -4,7 +4,7 @@ use super::{
     DoctorCheck::{Account, Administrators, Approval, Credentials, Login, Programs},
     DoctorFinding, Observations, growth_checks, incident_checks,
 };
-use crate::{ApiError, registrar_onboarding::has_password};
+use crate::{ApiError, registrar::onboarding::has_password};
 use registry::{
     Feature, RegistrarId, Timestamp,
     audit::daily_usage_counts,

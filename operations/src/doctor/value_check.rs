@@ -2,7 +2,7 @@
 //! the other checks.
 
 use super::{DoctorCheck::Values, DoctorFinding};
-use crate::{Services, invalid_values};
+use crate::{Services, integrity::invalid_values};
 use std::{fmt::Display, time::Duration};
 use storage::View;
 use tokio::{

@@ -1,12 +1,12 @@
 //! Registers a domain for a registrar.
 
 use super::{
+    input::{contact_links, fee_terms, parse_dnssec, parse_name_servers},
     panel_only_actions::hash_authinfo,
-    parse_contacts_ns_ds::{contact_links, fee_terms, parse_dnssec, parse_name_servers},
 };
 use crate::{
     ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, SubmittedCommand,
-    operation_traits::MutationReply,
+    operation::MutationReply,
 };
 use clap::Args;
 use registry::{

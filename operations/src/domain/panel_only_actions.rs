@@ -3,7 +3,7 @@
 use super::staff_actions::transfer_command;
 use crate::{
     ApiError, Context, Mutation, Prepared, Secret,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
 };
 use registry::{
     Command,

@@ -38,7 +38,7 @@ impl Query for ListPendingCreates {
     async fn run(self, context: &Context) -> Result<Vec<PendingCreateView>, ApiError> {
         let own = context.actor().registrar();
         scan(context.view().await?, move |view| {
-            let tld = self.tld.map(|tld| crate::tld::create_show_delete::find_tld(view, &tld)).transpose()?;
+            let tld = self.tld.map(|tld| crate::tld::show::find_tld(view, &tld)).transpose()?;
 
             let mut listed = Vec::new();
             for item in domain::pending_creates(view) {

@@ -2,14 +2,14 @@
 //! message.
 
 use super::{
-    parse_contacts_ns_ds::{contact_links, fee_terms, parse_dnssec, parse_name_servers},
+    input::{contact_links, fee_terms, parse_dnssec, parse_name_servers},
     show::domain_view,
 };
 use crate::{
     ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, NameStateView, Prepared,
     SubmittedCommand,
-    operation_traits::MutationReply,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
+    operation::MutationReply,
 };
 use clap::Args;
 use registry::{

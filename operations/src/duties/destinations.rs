@@ -3,8 +3,8 @@
 use super::{key_expiry::KeyExpiry, ssh_keys};
 use crate::{
     ApiError, Context, DateTime, Mutation, Open, Prepared, Secret,
-    password_hasher::{no_keys, random},
-    tld::create_show_delete::find_tld,
+    auth::password_hasher::{no_keys, random},
+    tld::show::find_tld,
 };
 use clap::{Args, ValueEnum};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};

@@ -2,7 +2,7 @@
 
 use crate::{
     ApiError, ImportOrigin, SendImportBatch,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
 use escrow::{
@@ -176,12 +176,12 @@ impl Importer {
                 url: registrar.url,
                 whois_server: registrar.whois_server.filter(|server| !server.contains("://")),
                 rdap_url: registrar.rdap_url,
-                abuse_email: crate::any_script::email(registrar.abuse_email),
+                abuse_email: crate::values::any_script::email(registrar.abuse_email),
                 abuse_phone: registrar.abuse_phone,
                 address,
                 phone: registrar.phone,
                 fax: registrar.fax,
-                email: crate::any_script::email(registrar.email),
+                email: crate::values::any_script::email(registrar.email),
             },
             created: registrar.created.map(timestamp),
             updated: registrar.updated.map(timestamp),

@@ -3,7 +3,7 @@
 use super::{DepositScope, convert_for_export, deposit_header, export_omissions, import_batches::find_tlds};
 use crate::{
     ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
 };
 use bytes::Bytes;
 use escrow::DepositHeader;

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
-    operation_traits::MutationReply, tld::create_show_delete::find_tld,
+    operation::MutationReply, tld::show::find_tld,
 };
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};

@@ -1,11 +1,15 @@
 //! Operations on TLDs, their policies and their labels.
 
-pub(crate) mod create_show_delete;
+mod branding;
 pub mod label_list_columns;
 pub(crate) mod policy;
 mod release_warnings;
-mod reserve_and_block_labels;
+mod repository_settings;
+mod reserved_names;
+pub(crate) mod show;
 
-pub use create_show_delete::*;
+pub use branding::*;
 pub use policy::*;
-pub use reserve_and_block_labels::*;
+pub use repository_settings::*;
+pub use reserved_names::*;
+pub use show::*;

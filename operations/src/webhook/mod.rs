@@ -7,7 +7,7 @@ pub use config::WebhooksConfig;
 pub use payload::{EventData, EventPayload, signature_header};
 pub use target::{WebhookTarget, WebhookUrlError};
 
-use crate::{ApiError, Services, password_hasher::random};
+use crate::{ApiError, Services, auth::password_hasher::random};
 use data_encoding::BASE64;
 use registry::{
     Feature,

@@ -2,7 +2,7 @@
 
 use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Workflow,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
 use clap::Args;

@@ -5,7 +5,7 @@ mod dns_providers;
 mod server_config;
 mod server_serials;
 mod signing_view;
-mod status_freeze_export;
+mod status;
 mod withheld_removals;
 
 pub use delegation_checks::*;
@@ -13,7 +13,7 @@ pub use dns_providers::*;
 pub use server_config::*;
 pub use server_serials::*;
 pub use signing_view::*;
-pub use status_freeze_export::*;
+pub use status::*;
 pub use withheld_removals::*;
 
 use crate::ApiError;

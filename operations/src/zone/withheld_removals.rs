@@ -2,8 +2,7 @@
 
 use super::parse_zone;
 use crate::{
-    ApiError, Context, Effect, Mutation, NameStateView, Prepared, Query, context::scan,
-    tld::create_show_delete::find_tld,
+    ApiError, Context, Effect, Mutation, NameStateView, Prepared, Query, context::scan, tld::show::find_tld,
 };
 use clap::Args;
 use registry::{

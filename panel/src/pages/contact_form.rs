@@ -9,7 +9,7 @@ use crate::{
     request_context::RequestContext,
 };
 use icu_normalizer::DecomposingNormalizerBorrowed;
-use operations::phone_number;
+use operations::values::phone_number;
 use registry::{
     audit::history::FieldChange,
     contact::{ContactData, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType},

@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{
     Mutation, RegistrarAddress, Secret, SetBillingProfile, SetRegistrarPassword, UpdateRegistrar,
-    address_view, phone_number,
+    address_view, values::phone_number,
 };
 use registry::registrar::{PostalAddress, Registrar, RegistrarProfile};
 

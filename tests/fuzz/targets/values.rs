@@ -59,7 +59,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     if let Some(key) = pasted_record::key(text) {
         assert_eq!(pasted_record::key(&key.data.to_string()).unwrap().data, key.data);
     }
-    if let Some(number) = operations::phone_number::normalize(text, "NL") {
+    if let Some(number) = operations::values::phone_number::normalize(text, "NL") {
         assert!(PhoneNumber::parse(&number).is_ok());
     }
 });

@@ -4,7 +4,7 @@ use super::change_notes::{Note, note};
 use escrow::{ContactRecord, PhoneRecord};
 use operations::{
     ImportEffect::{Changed, Ignored},
-    phone_number,
+    values::phone_number,
 };
 use registry::PhoneNumber;
 

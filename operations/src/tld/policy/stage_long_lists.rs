@@ -1,6 +1,6 @@
 //! Long lists: their limits, and staging their changes in batches, so that no log entry is large.
 
-use super::premium_and_reserved_lists::LabelChanges;
+use super::label_lists::LabelChanges;
 use crate::{ApiError, Context, FileDiagnostic, PolicyFile, Query, api_error::superseded};
 use registry::{
     Command, DomainName, Feature, Timestamp,

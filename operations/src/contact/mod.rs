@@ -1,8 +1,16 @@
 //! Contacts: reading and changing them as the operator.
+//!
+//! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
+
+mod create;
+pub(crate) mod search;
+
+pub use create::*;
+pub use search::*;
 
 use crate::{
     ApiError, Context, DateTime, Mutation, Open, Prepared, Workflow,
-    password_hasher::{no_keys, random},
+    auth::password_hasher::{no_keys, random},
 };
 use clap::Args;
 use registry::{

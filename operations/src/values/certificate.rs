@@ -1,6 +1,6 @@
 //! Parses and formats the certificates and networks that operators enter.
 
-use crate::{ApiError, DateTime, NodeControl, domain::parse_contacts_ns_ds::decode_hex};
+use crate::{ApiError, DateTime, NodeControl, domain::input::decode_hex};
 use config::{ClientCertificate, PeerIdentity};
 use ipnet::IpNet;
 use registry::{Timestamp, registrar::AcceptedCertificate};

@@ -2,7 +2,7 @@
 
 use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Secret, SubmittedCommand, context::scan,
-    operation_traits::MutationReply,
+    operation::MutationReply,
 };
 use clap::Args;
 use registry::{

@@ -1,12 +1,22 @@
 //! Registrars and their credentials.
+//!
+//! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
+
+mod credentials;
+mod freeze;
+pub(crate) mod onboarding;
+
+pub use credentials::*;
+pub use freeze::*;
+pub use onboarding::*;
 
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, SubmittedCommand,
-    any_script,
     context::scan,
-    operation_traits::MutationReply,
-    parse_certificates_and_networks::{
-        certificate_view, parse_certificate, parse_fingerprint, parse_networks,
+    operation::MutationReply,
+    values::{
+        any_script,
+        certificate::{certificate_view, parse_certificate, parse_fingerprint, parse_networks},
     },
 };
 use clap::Args;
@@ -261,8 +271,7 @@ impl Query for ShowRegistrar {
         let mut shown = to_view(registrar, api_token::is_refused(&view, id)?);
         drop(view);
         if let Some(freeze) = shown.suspended.as_mut().filter(|suspension| suspension.frozen) {
-            freeze.expiring =
-                crate::registrar_freeze::expiring_domains(context, shown.handle.clone()).await?;
+            freeze.expiring = freeze::expiring_domains(context, shown.handle.clone()).await?;
         }
         Ok(shown)
     }
@@ -446,7 +455,7 @@ pub struct RegistrarView {
 
 /// What is no phone number stays as it is, so that the rule reports it.
 pub(crate) fn phone(text: Option<String>, country: &str) -> Option<String> {
-    text.map(|text| crate::phone_number::normalize(&text, country).unwrap_or(text))
+    text.map(|text| crate::values::phone_number::normalize(&text, country).unwrap_or(text))
 }
 
 fn host_name(text: String) -> String {

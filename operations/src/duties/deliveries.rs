@@ -2,8 +2,7 @@
 
 use super::DestinationView;
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, TmchDutyView,
-    tld::create_show_delete::find_tld,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, TmchDutyView, tld::show::find_tld,
 };
 use clap::{Args, ValueEnum};
 use data_encoding::HEXLOWER;

@@ -1,9 +1,9 @@
 //! Users and their credentials.
 
+use super::password_hasher::{no_keys, random};
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret,
-    parse_certificates_and_networks::{certificate_view, parse_fingerprint, parse_user_certificate},
-    password_hasher::{no_keys, random},
+    values::certificate::{certificate_view, parse_fingerprint, parse_user_certificate},
 };
 use clap::Args;
 use registry::{

@@ -1,9 +1,7 @@
 //! Tokens for the registrars' HTTP API, and who may use that API.
 
-use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Services, Workflow,
-    password_hasher::random,
-};
+use super::password_hasher::random;
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Services, Workflow};
 use clap::Args;
 use registry::{
     Command, CommandField, HOUR_MS, Refusal, RegistrarId, Timestamp,

@@ -1,6 +1,6 @@
 //! Adding and removing nodes.
 
-use crate::{ApiError, ApiErrorKind, Context, Workflow, parse_certificates_and_networks::parse_fingerprint};
+use crate::{ApiError, ApiErrorKind, Context, Workflow, values::certificate::parse_fingerprint};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,

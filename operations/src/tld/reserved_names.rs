@@ -1,6 +1,6 @@
 //! The labels of a TLD that are reserved or blocked.
 
-use super::{create_show_delete::find_tld, release_warnings};
+use super::{release_warnings, show::find_tld};
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
 use futures_util::{StreamExt, stream};
 use registry::{

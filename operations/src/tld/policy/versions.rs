@@ -1,9 +1,8 @@
 //! Exports a TLD's policy, lists its earlier versions, and compares two of them.
 
-use super::{diff, idn_tables, label_list_csv, label_list_diff, parse_and_write_toml};
+use super::{diff, file, idn_tables, label_list_csv, label_list_diff};
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, PolicyChange, Query, context::scan,
-    tld::create_show_delete::find_tld,
+    ApiError, ApiErrorKind, Context, DateTime, PolicyChange, Query, context::scan, tld::show::find_tld,
 };
 use clap::Args;
 use registry::{
@@ -51,7 +50,7 @@ impl Query for ExportPolicy {
                 }
                 None => ("as it is".to_owned(), now),
             };
-            let file = parse_and_write_toml::write(name.as_str(), &when, &zone, lists.keys());
+            let file = file::write(name.as_str(), &when, &zone, lists.keys());
             if self.lists {
                 lists.append(&mut idn_tables::sources(view, &zone.policy)?);
             }

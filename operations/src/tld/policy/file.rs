@@ -1,7 +1,7 @@
 //! Reads a policy file: TOML with the keys of [`registry::tld::KEYS`], and the TLD that they are for. All errors are
 //! found at once, with their lines.
 
-use crate::{FileDiagnostic, any_script::Names};
+use crate::{FileDiagnostic, values::any_script::Names};
 use registry::tld::{KEYS, Policy, PolicyError, PolicyReader, RawValue, SpannedValue, Tld};
 use std::{
     collections::{BTreeMap, BTreeSet},

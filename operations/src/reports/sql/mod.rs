@@ -5,7 +5,9 @@ mod tables;
 
 pub use tables::{REPORT_TABLES, ReportColumn, ReportTable, report_layout};
 
-use crate::{ApiError, Chunks, Context, Prepared, Stream, migration::JsonLines, password_hasher::no_keys};
+use crate::{
+    ApiError, Chunks, Context, Prepared, Stream, auth::password_hasher::no_keys, migration::JsonLines,
+};
 use registry::{Command, audit::record_list_export::ListExport, auth::Permission};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

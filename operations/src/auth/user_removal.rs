@@ -1,9 +1,7 @@
 //! Removes a user, and deals with the API tokens that they created.
 
-use crate::{
-    ApiError, ApiTokenView, Context, Mutation, Prepared, RevokeApiToken, Workflow,
-    api_token::tokens_created_by,
-};
+use super::api_token::tokens_created_by;
+use crate::{ApiError, ApiTokenView, Context, Mutation, Prepared, RevokeApiToken, Workflow};
 use clap::Args;
 use registry::{
     Command,

@@ -1,8 +1,8 @@
 //! Invitations and e-mail addresses of users.
 
+use super::password_hasher::random;
 use crate::{
     AddUser, ApiError, Context, CreateRegistrar, DateTime, Mutation, Prepared, Query, Secret, Services,
-    password_hasher::random,
 };
 use clap::Args;
 use registry::{

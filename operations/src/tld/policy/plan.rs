@@ -4,10 +4,10 @@ use super::{
     change_warnings, diff, icann_test_warnings,
     idn_tables::PolicyTables,
     label_list_diff::ListDiff,
+    label_lists::{LabelChanges, PolicyLists},
     label_rule_conflicts,
     launch_timeline::{self, LaunchPeriod},
     life_timeline::{self, LifeStepView},
-    premium_and_reserved_lists::{LabelChanges, PolicyLists},
     stage_long_lists, state_conflicts,
 };
 use crate::{

@@ -1,6 +1,6 @@
 //! Lists applications.
 
-use crate::{ApiError, Context, DateTime, Open, Query, context::scan, tld::create_show_delete::find_tld};
+use crate::{ApiError, Context, DateTime, Open, Query, context::scan, tld::show::find_tld};
 use clap::{Args, ValueEnum};
 use registry::{
     contact,

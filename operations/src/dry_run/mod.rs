@@ -2,10 +2,15 @@
 //!
 //! Such a route runs the operation's own code, in a [`Context`] that sends each command to the draft instead of the log.
 //! The operation's reply is dropped too, because it can hold a new secret.
+//!
+//! This folder also describes the effects that a dry run found. It may not submit a command.
+
+mod effects;
+
+pub use effects::*;
 
 use crate::{
-    ApiError, ApiErrorKind, CommandDetails, Context, ObjectChange, OperationKind, Services,
-    can_await_approval, context::scan,
+    ApiError, ApiErrorKind, Context, ObjectChange, OperationKind, Services, can_await_approval, context::scan,
 };
 use registry::{
     Actor, Command, Outcome, Refusal, Request,

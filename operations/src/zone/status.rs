@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     ApiError, ApiErrorKind, Chunks, Context, DateTime, Mutation, Prepared, Query, Stream, context::scan,
-    tld::create_show_delete::find_tld,
+    tld::show::find_tld,
 };
 use bytes::Bytes;
 use clap::Args;

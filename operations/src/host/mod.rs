@@ -1,8 +1,14 @@
 //! Hosts: showing and changing them as the operator.
+//!
+//! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
+
+mod list;
+
+pub use list::*;
 
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand,
-    operation_traits::MutationReply,
+    operation::MutationReply,
 };
 use clap::Args;
 use registry::{

@@ -7,7 +7,7 @@
 use crate::{
     ApiError, CaseEffect, Context, PolicyChange,
     context::scan,
-    tld::policy::{diff::format_amounts, plan_and_apply},
+    tld::policy::{diff::format_amounts, plan},
 };
 use registry::{
     Command, Timestamp,
@@ -171,7 +171,7 @@ impl CommandDetails {
             for LedgerEntry { registrar, money, kind, .. } in entries {
                 effects.push(Effect::Post { registrar: registrar::handle_of(view, registrar)?, money, kind });
             }
-            let description = plan_and_apply::describe(&context, view, &command)?;
+            let description = plan::describe(&context, view, &command)?;
             Ok(CommandDetails { effects, policy: description.changes, warnings: description.warnings })
         })
         .await

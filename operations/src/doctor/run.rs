@@ -5,8 +5,8 @@ use super::{
     dns_checks, growth_checks, own_names, peer_checks, service_checks, user_checks,
 };
 use crate::{
-    ApiError, ClusterStatus, Context, DateTime, Mutation, Prepared, Query, Services, context::scan,
-    password_hasher::no_keys,
+    ApiError, ClusterStatus, Context, DateTime, Mutation, Prepared, Query, Services,
+    auth::password_hasher::no_keys, context::scan,
 };
 use clap::Args;
 use registry::{

@@ -1,0 +1,20 @@
+//! Users, roles, API tokens and four-eyes approval.
+//!
+//! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
+
+mod api_token;
+mod approval;
+mod approval_settings;
+mod invitation;
+pub(crate) mod password_hasher;
+mod role;
+mod user;
+mod user_removal;
+
+pub use api_token::*;
+pub use approval::*;
+pub use approval_settings::*;
+pub use invitation::*;
+pub use role::*;
+pub use user::*;
+pub use user_removal::*;

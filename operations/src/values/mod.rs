@@ -1,0 +1,17 @@
+//! The values that many requests and replies share, and their parsers.
+//!
+//! It may not know any one operation.
+
+pub(crate) mod any_script;
+pub(crate) mod certificate;
+mod date_time;
+pub(crate) mod name_lists;
+mod open_word;
+pub mod phone_number;
+mod secret_string;
+
+pub use certificate::*;
+pub use date_time::*;
+pub use name_lists::*;
+pub use open_word::*;
+pub use secret_string::*;
