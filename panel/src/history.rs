@@ -3,9 +3,9 @@
 use crate::{
     components::{Block, Card, Change, Inline, Section, TimelineItem},
     field_changes,
-    object_page::ObjectPage,
+    layout::object_page::ObjectPage,
     page_error::PageError,
-    pages::{past_state, registrars},
+    pages::{audit, registrar},
     refusal_messages::capitalize,
     request_context::RequestContext,
     server::percent_encode,
@@ -45,7 +45,7 @@ impl History {
     /// The tab of a domain, host or contact, which also leads to its state at an instant.
     pub fn add_tab_with_as_of(&self, ctx: &RequestContext, object: &mut ObjectPage<'_>) {
         let card = self.card(ctx, &format!("{}&", object.tab_url("history")));
-        let as_of = past_state::as_of_card(ctx, object.path());
+        let as_of = audit::history::as_of_card(ctx, object.path());
         object.tab("history", ctx.t("history"), vec![card.into(), as_of.into()]);
     }
 
@@ -71,7 +71,7 @@ fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> Timeli
     let author = match entry.by.as_str() {
         "system" => ctx.t("list-actor-system"),
         by if by.contains(" (") => actor_label(ctx, by),
-        handle => format!("{} · EPP", registrars::name_of(ctx, handle)),
+        handle => format!("{} · EPP", registrar::name_of(ctx, handle)),
     };
     let mut details = vec![author];
     if !entry.reason.is_empty() {
@@ -120,7 +120,7 @@ fn sentence(ctx: &RequestContext, entry: &HistoryEntry) -> (&'static str, String
 
     let field = |name: &str| entry.changes.iter().find(|change| change.field == name);
     if let Some(FieldChange { before: Some(from), after: Some(to), .. }) = field("sponsor") {
-        let [from, to] = [from, to].map(|handle| registrars::name_of(ctx, handle));
+        let [from, to] = [from, to].map(|handle| registrar::name_of(ctx, handle));
         return ("swap", ctx.t_args("object-transferred", &[("from", from.into()), ("to", to.into())]));
     }
     if let Some(transfer) = field("transfer").filter(|_| entry.command.contains("transfer")) {

@@ -2,17 +2,16 @@
 
 use crate::{
     asset,
-    auth::{csrf_and_security_headers, login},
-    field_errors, file_upload,
+    auth::{csrf, login},
+    forms::{field_errors, file_upload, typed_input},
     i18n::Texts,
-    layout,
+    layout::{self, public_frame},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    public_frame,
+    pages::verification,
     request_context::{CurrentUser, Params, RequestContext},
     routes::{self, Method, Route, RouteAccess},
     shared_context::PanelContext,
-    typed_input, verification_provider_webhook,
 };
 use axum::{
     Extension, Router,
@@ -115,7 +114,7 @@ pub fn app(panel: Arc<PanelContext>) -> Router {
     let callback_panel = panel.clone();
     let callback = move |peer: Option<Extension<PeerAddress>>, headers: HeaderMap, body: Bytes| {
         let peer = peer.map_or(IpAddr::from([127, 0, 0, 1]), |Extension(peer)| peer.0);
-        verification_provider_webhook::handle(callback_panel.clone(), peer, headers, body)
+        verification::provider_webhook::handle(callback_panel.clone(), peer, headers, body)
     };
     router = router.route("/service/answer", post(callback));
 
@@ -139,7 +138,7 @@ async fn serve_brand(
     Path((version, name)): Path<(String, String)>,
 ) -> Response<Body> {
     let view = panel.services.backend.view(Freshness::Local).await.ok();
-    immutable_file(view.and_then(|view| crate::branding::find_file(&view, &version, &name)))
+    immutable_file(view.and_then(|view| crate::layout::branding::find_file(&view, &version, &name)))
 }
 
 fn immutable_file(file: Option<(impl AsRef<str>, impl Into<Body>)>) -> Response<Body> {
@@ -147,7 +146,7 @@ fn immutable_file(file: Option<(impl AsRef<str>, impl Into<Body>)>) -> Response<
         return text_response(StatusCode::NOT_FOUND, "file not found");
     };
     let mut response: Response<Body> = Response::new(bytes.into());
-    csrf_and_security_headers::add_security_headers(response.headers_mut(), true);
+    csrf::add_security_headers(response.headers_mut(), true);
     let media_type = HeaderValue::from_str(media_type.as_ref());
     response.headers_mut().extend(media_type.map(|value| (header::CONTENT_TYPE, value)));
     response
@@ -168,7 +167,7 @@ async fn handle(
     let (parts, body) = request.into_parts();
     // browsers send no token by themselves, so no other site can use one
     let is_api = route.is_some_and(|route| route.access == RouteAccess::Token);
-    let is_trusted = is_api || csrf_and_security_headers::is_same_origin(&parts.method, &parts.headers);
+    let is_trusted = is_api || csrf::is_same_origin(&parts.method, &parts.headers);
     let form = match parts.method == axum::http::Method::POST && is_trusted {
         true if is_api => read_raw_body(body).await,
         true => match route.and_then(|route| file_upload::boundary(route.path, &parts.headers)) {
@@ -179,7 +178,7 @@ async fn handle(
             Some(boundary) => file_upload::read(boundary, body, file_upload::BYTES_MAX).await,
             None if route.is_some_and(|route| BULK_ROUTES.contains(&route.path)) => {
                 match has_session(&panel, &parts.headers).await {
-                    true => read_form(&parts, body, crate::bulk_preview::BULK_BYTES_MAX).await,
+                    true => read_form(&parts, body, crate::review::bulk_preview::BULK_BYTES_MAX).await,
                     false => Some(read_form(&parts, body, FORM_BYTES_MAX).await.unwrap_or_default()),
                 }
             }
@@ -404,7 +403,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
         }
     };
 
-    csrf_and_security_headers::add_security_headers(response.headers_mut(), false);
+    csrf::add_security_headers(response.headers_mut(), false);
     response
 }
 
@@ -455,7 +454,7 @@ fn redirect(to: &str) -> Response<Body> {
 pub fn text_response(status: StatusCode, text: &str) -> Response<Body> {
     let mut response = Response::new(Body::from(format!("{text}\n")));
     *response.status_mut() = status;
-    csrf_and_security_headers::add_security_headers(response.headers_mut(), false);
+    csrf::add_security_headers(response.headers_mut(), false);
     response
         .headers_mut()
         .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));

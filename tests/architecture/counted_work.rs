@@ -26,9 +26,9 @@ const EXCEPTIONS: [(&str, &str, &str); 14] = [
     ("panel/src/auth/user_link.rs", "spawn", "it submits one command, after a throttle"),
     ("panel/src/pages/cases/attachments.rs", "spawn", "for staff"),
     ("panel/src/pages/doctor.rs", "spawn", "one run at a time, for staff"),
-    ("panel/src/pages/privacy.rs", "spawn", "for staff"),
-    ("panel/src/search_indexes.rs", "spawn", "one update at a time, for everybody"),
-    ("panel/src/search_indexes.rs", "uncounted", "one update at a time, for everybody"),
+    ("panel/src/pages/privacy/mod.rs", "spawn", "for staff"),
+    ("panel/src/pages/search/indexes.rs", "spawn", "one update at a time, for everybody"),
+    ("panel/src/pages/search/indexes.rs", "uncounted", "one update at a time, for everybody"),
     ("panel/src/server.rs", "spawn", "it only submits the renewal of a session"),
     (
         "panel/src/weekly_expiry_counts.rs",

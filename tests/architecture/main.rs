@@ -40,7 +40,7 @@ const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
         "cluster/config/tests/config.rs: each_error_names_file_line_and_key",
         "a table of errors, one after the other",
     ),
-    ("panel/src/pages/poll_sentences.rs: of", "a sentence for each message"),
+    ("panel/src/pages/poll/sentences.rs: of", "a sentence for each message"),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
     ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
     ("registry/src/auth/permission.rs: permissions", "a list for each role"),

@@ -2,17 +2,14 @@
 
 use super::second_factor::{self, CodeForm, RecoveryForm};
 use crate::{
-    bulk_preview,
     components::{Alert, Block, Field, Form, Inline, Line, Page, Severity},
-    encrypted_form_field,
-    forms::{Edited, Password, Text, form},
+    forms::{self, Edited, Password, Text, form, typed_input},
     i18n::Texts,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview,
     request_context::{CurrentUser, Params, RequestContext},
+    review::{bulk_preview, preview},
     server::percent_encode,
-    typed_input,
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
@@ -123,7 +120,7 @@ fn password_page(ctx: &RequestContext, to: &str, error_id: Option<&str>) -> Page
 }
 
 fn code_page(ctx: &RequestContext, first: &PasswordStep, to: &str) -> Result<Page, PageError> {
-    let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, SEAL_OWNER, first)?;
+    let sealed = forms::sealed_field::seal(ctx, SEAL_KIND, SEAL_OWNER, first)?;
     let mut hidden = SecondStepForm::fields(ctx, &sealed, to);
     hidden.push(typed_input::carried(ctx));
     let form = Form::new("/login", [CodeForm::fields(ctx), hidden.clone()].concat(), ctx.t("log-in"));
@@ -147,7 +144,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     };
 
     let again = |id| Ok(PageResponse::InvalidForm(Box::new(password_page(&ctx, &to, Some(id)))));
-    let first: Option<PasswordStep> = encrypted_form_field::open(&ctx, SEAL_KIND, SEAL_OWNER, &sealed);
+    let first: Option<PasswordStep> = forms::sealed_field::open(&ctx, SEAL_KIND, SEAL_OWNER, &sealed);
     let Some(first) = first.filter(|first| now.0 - first.at.0 < CODE_TIMEOUT_MS) else {
         return again("log-in-late");
     };

@@ -1,6 +1,6 @@
 //! Login, and protection against forged requests and guessing.
 
-pub(crate) mod csrf_and_security_headers;
+pub(crate) mod csrf;
 pub(crate) mod demo_login_link;
 pub(crate) mod invalid_link_throttle;
 pub(crate) mod login;

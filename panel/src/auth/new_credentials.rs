@@ -2,10 +2,9 @@
 
 use super::second_factor::{CodeForm, wall_clock};
 use crate::{
-    branding::Brand,
     components::{Alert, Button, Card, Field, Inline, Line, Page, QrCode, Section, Severity},
-    encrypted_form_field,
-    forms::{Password, Text, form},
+    forms::{self, Password, Text, form},
+    layout::branding::Brand,
     page_error::PageError,
     request_context::RequestContext,
     server::percent_encode,
@@ -60,7 +59,7 @@ pub struct Authenticator<'a> {
 impl<'a> Authenticator<'a> {
     /// The secret that the form sent, or else a new one.
     pub fn new(ctx: &'a RequestContext, user: &'a str) -> Authenticator<'a> {
-        let open = |form: SecretForm| encrypted_form_field::open(ctx, SEAL_KIND, user, &form.secret);
+        let open = |form: SecretForm| forms::sealed_field::open(ctx, SEAL_KIND, user, &form.secret);
         let sent = SecretForm::parse(ctx).ok().and_then(open);
         Authenticator { ctx, user, bytes: sent.unwrap_or_else(|| ctx.panel.random_bytes()) }
     }
@@ -80,7 +79,7 @@ impl<'a> Authenticator<'a> {
     }
 
     pub fn fields(&self) -> Result<Vec<Field>, PageError> {
-        let sealed = encrypted_form_field::seal(self.ctx, SEAL_KIND, self.user, &self.bytes)?;
+        let sealed = forms::sealed_field::seal(self.ctx, SEAL_KIND, self.user, &self.bytes)?;
         Ok([CodeForm::fields(self.ctx), SecretForm::fields(self.ctx, &sealed)].concat())
     }
 

@@ -6,8 +6,7 @@
 use super::second_factor::wall_clock;
 use crate::{
     components::{Form, PasskeyForm},
-    encrypted_form_field,
-    forms::{Edited, Text, form},
+    forms::{self, Edited, Text, form},
     request_context::RequestContext,
 };
 use registry::{
@@ -76,7 +75,7 @@ fn with_challenge(
     mut form: Form,
 ) -> Option<PasskeyForm> {
     let challenge: Challenge = (state, wall_clock());
-    let sealed = encrypted_form_field::seal(ctx, &format!("passkey {method}"), user, &challenge).ok()?;
+    let sealed = forms::sealed_field::seal(ctx, &format!("passkey {method}"), user, &challenge).ok()?;
     form.fields.extend(AnswerForm::fields(ctx, &sealed));
     let options = serde_json::to_string(options).ok()?;
     Some(PasskeyForm { form, method, options, error: ctx.t("accounts-passkey-failed"), unsupported: None })
@@ -85,7 +84,7 @@ fn with_challenge(
 /// The challenge that the form carried, and the browser's answer to it.
 fn sent_answer(ctx: &RequestContext, method: &str, user: &str) -> Option<(Challenge, String)> {
     let AnswerForm { challenge, passkey } = AnswerForm::parse(ctx).ok()?;
-    let challenge = encrypted_form_field::open(ctx, &format!("passkey {method}"), user, &challenge)?;
+    let challenge = forms::sealed_field::open(ctx, &format!("passkey {method}"), user, &challenge)?;
     Some((challenge, passkey.unwrap_or_default()))
 }
 

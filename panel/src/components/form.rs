@@ -230,7 +230,7 @@ impl Form {
 
     fn has_file(&self) -> bool {
         self.fields.iter().any(|field| {
-            matches!(field.kind, FieldKind::Input("file")) || field.name == crate::file_upload::RESENT
+            matches!(field.kind, FieldKind::Input("file")) || field.name == crate::forms::file_upload::RESENT
         })
     }
 }

@@ -113,7 +113,7 @@ pub enum Inline {
     },
     QrCode(super::QrCode),
     /// An error in an alert, which moves to its field if the page has that.
-    FieldError(crate::field_errors::FieldError),
+    FieldError(crate::forms::field_errors::FieldError),
     /// A link that pauses live updates.
     Pause {
         text: String,
@@ -133,7 +133,7 @@ impl Line {
     }
 
     /// Its content, if it is only an error about a field.
-    pub fn field_error(&self) -> Option<&crate::field_errors::FieldError> {
+    pub fn field_error(&self) -> Option<&crate::forms::field_errors::FieldError> {
         if let [Inline::FieldError(error)] = self.0.as_slice() { Some(error) } else { None }
     }
 

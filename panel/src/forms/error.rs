@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Alert, Line, Page, Severity},
-    field_errors,
+    forms::field_errors,
     i18n::Texts,
     page_error::PageError,
 };

@@ -22,11 +22,17 @@
 //! - The label and the error are ids of texts. The default label is the name.
 //! - The calls are methods of [`FieldBuilder`]. They can use the parameters, and change only what is shown.
 //!
-//! A form that edits an object shows the stored values, passes its fields through [`crate::edit_form`], and reads them as
+//! A form that edits an object shows the stored values, passes its fields through [`edit`], and reads them as
 //! [`Edited`]. A field whose name is known only at run time uses [`field`] and [`read`].
 
 mod builder;
+pub(crate) mod edit;
 mod error;
+pub(crate) mod field_errors;
+pub(crate) mod file_upload;
+pub(crate) mod pasted_names;
+pub(crate) mod sealed_field;
+pub(crate) mod typed_input;
 mod types;
 
 pub use builder::{FieldBuilder, Options};

@@ -1,7 +1,7 @@
 //! The types of fields. They have no values: a form's struct holds the plain [`FieldType::Value`].
 
 use super::FieldBuilder;
-use crate::{components::FieldKind, file_upload, request_context::Params};
+use crate::{components::FieldKind, forms::file_upload, request_context::Params};
 use registry::{
     Timestamp,
     billing::{Currency, Money},
@@ -150,7 +150,7 @@ impl<T: FieldType> FieldType for Optional<T> {
     }
 }
 
-/// `None`: the field was not sent, so its value stays. An empty field clears it. See [`crate::edit_form`].
+/// `None`: the field was not sent, so its value stays. An empty field clears it. See [`crate::forms::edit`].
 pub struct Edited<T = Text>(PhantomData<T>);
 
 impl<T: FieldType> FieldType for Edited<T> {

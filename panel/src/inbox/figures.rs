@@ -4,9 +4,9 @@ use crate::{
     components::{Block, Cell, Chart, Column, Inline, Stat, Table, chart::TrendStyle},
     i18n::{format_count, group_digits},
     page_error::PageError,
-    pages::{
+    pages::billing::{
         account_statement::{format_amount, month_name},
-        billing::format_money,
+        format_money,
     },
     request_context::RequestContext,
     routes,

@@ -10,8 +10,10 @@ pub mod page;
 use crate::{
     page_error::PageError,
     pages::{
-        applications, approvals, billing, cases, disclosure_queue, doctor, domains, duties, pending_creates,
-        poll_messages, registrar_epp_access, transfers, verification_cases,
+        auth::approvals,
+        billing, cases, disclosure, doctor,
+        domain::{self, pending_creates, transfers},
+        duties, launch, poll, registrar, verification,
     },
     request_context::RequestContext,
 };
@@ -21,36 +23,36 @@ use registry::Timestamp;
 type Source = fn(&RequestContext, &mut Inbox<'_>) -> Result<(), PageError>;
 
 const SOURCES: &[Source] = &[
-    crate::pages::mass_changes::tasks,
+    crate::pages::audit::mass_changes::tasks,
     approvals::tasks,
     approvals::outdated_tasks,
-    crate::pages::registrar_freeze::tasks,
+    crate::pages::registrar::freeze::tasks,
     cases::tasks,
-    disclosure_queue::tasks,
-    verification_cases::tasks,
-    applications::tasks,
+    disclosure::queue::tasks,
+    verification::cases::tasks,
+    launch::tasks,
     pending_creates::tasks,
     transfers::tasks,
-    crate::pages::contact_transfers::tasks,
-    domains::tasks,
-    domains::dependents::tasks,
+    crate::pages::contact::transfers::tasks,
+    domain::tasks,
+    domain::dependents::tasks,
     duties::tasks,
     duties::report_tasks,
-    crate::pages::withheld_removals::tasks,
+    crate::pages::zone::withheld_removals::tasks,
     crate::pages::clearinghouse::tasks,
     billing::tasks::of_staff,
     billing::tasks::of_registrar,
-    registrar_epp_access::tasks,
-    crate::pages::registrar_credentials::tasks,
+    registrar::epp_access::tasks,
+    crate::pages::registrar::credentials::tasks,
     crate::pages::developers::tokens::tasks,
     crate::pages::developers::webhooks::tasks,
-    poll_messages::tasks,
+    poll::messages::tasks,
     doctor::tasks,
     doctor::defect_tasks,
 ];
 
 /// Deadlines of staff for which somebody else has to act first. They are neither counted nor mailed.
-const WAITING_SOURCES: &[Source] = &[approvals::waiting, cases::waiting, disclosure_queue::waiting];
+const WAITING_SOURCES: &[Source] = &[approvals::waiting, cases::waiting, disclosure::queue::waiting];
 
 /// How many tasks of one kind are counted.
 pub const COUNTED_MAX: usize = 1000;

@@ -5,7 +5,7 @@ use crate::{
     components::{Alert, Block, Button, Card, Icon, Inline, Line, Page, Section, Severity, Shape, TodoItem},
     page_error::PageError,
     page_response::PageResult,
-    pages::{cluster_status, doctor, registrar_activity, tlds},
+    pages::{self, cluster, doctor, tld},
     request_context::RequestContext,
     routes,
 };
@@ -16,7 +16,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let mut page = Page::new("tasks", ctx.t("menu-inbox")).subtitle(format!("{now} UTC"));
     if let Some(id) = ctx.registrar() {
         let own = registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?;
-        page.blocks.extend(registrar_activity::login_alert(&ctx, id, &own.handle).await.map(Block::Alert));
+        page.blocks
+            .extend(pages::registrar::activity::login_alert(&ctx, id, &own.handle).await.map(Block::Alert));
         if own.suspended.is_some() {
             page = page.block(Alert::new(Severity::Error, ctx.t("suspended-own")));
         }
@@ -25,15 +26,15 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     } else {
         doctor::ensure_first_run(&ctx).await?;
         let health = ctx.panel.services.control.prompt_cluster_status().await;
-        page = page.subtitle(cluster_status::summary(&ctx, &health));
+        page = page.subtitle(cluster::status::summary(&ctx, &health));
         page.subtitle.extend(doctor::checklist_link(&ctx).map(Line::from));
     }
 
-    page.blocks.extend(ctx.blocking(tlds::first_steps).await?.map(Block::Card));
+    page.blocks.extend(ctx.blocking(tld::first_steps).await?.map(Block::Card));
     let items = ctx.blocking(counts::refresh).await?;
     page = page.block(card(&ctx, items, "waiting-none"));
     page.blocks.extend(ctx.blocking(figures::overview).await?);
-    crate::search_indexes::refresh(&ctx);
+    crate::pages::search::indexes::refresh(&ctx);
     Ok(page.into())
 }
 

@@ -4,7 +4,7 @@ use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
-    pages::domains,
+    pages::domain,
     request_context::RequestContext,
     routes,
 };
@@ -82,7 +82,7 @@ pub fn held_card(ctx: &RequestContext) -> Result<Option<Card>, PageError> {
     for queued in &held {
         let line = &queued.line;
         let cells: Vec<Cell> = vec![
-            Cell::from(domains::unicode(&line.domain)).sub(line.roid.clone()),
+            Cell::from(domain::unicode(&line.domain)).sub(line.roid.clone()),
             registrar::handle_of(&ctx.view, line.registrar)?.into(),
             ctx.texts.date_time(line.deadline()).into(),
             problem(ctx, queued).into(),
@@ -104,7 +104,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     let held = lordn::held_lines(&ctx.view, COUNTED_MAX)?;
     let kind = TaskKind { key: "lordn", icon: "clock", tab: "duties", list: "/duties" };
     inbox.add(kind, held.into_iter().map(|queued| (Due::At(queued.line.deadline()), queued)), |queued| {
-        Ok(Task::new(domains::unicode(&queued.line.domain), kind.list, problem(ctx, &queued)))
+        Ok(Task::new(domain::unicode(&queued.line.domain), kind.list, problem(ctx, &queued)))
     })?;
 
     let all = clearinghouse::duties(&ctx.view, ctx.state_time())?.into_iter();

@@ -10,8 +10,8 @@ use crate::{
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog, with_reason},
     request_context::RequestContext,
+    review::preview::{self, Dialog, with_reason},
     routes,
 };
 use operations::{

@@ -7,11 +7,11 @@ use crate::{
     },
     forms::{Reason, form},
     inbox::{Due, Inbox, Task, TaskKind},
-    object_page::ObjectPage,
+    layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
     request_context::RequestContext,
+    review::preview::{self, Dialog},
     routes,
 };
 use operations::{DestinationView, DutyView, ListDuties, Query, ResendDelivery};

@@ -4,11 +4,11 @@ use crate::{
     components::{Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Table},
     forms::{self, Amount, Name, Optional, Options, OrShow, Text, form},
     i18n::Texts,
-    object_page::ObjectPage,
+    layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
+    review::preview,
 };
 use operations::{ChecklistView, OfferDomain, Prepared, Query, ShowChecklists};
 use registry::{
@@ -97,7 +97,7 @@ fn score(ctx: &RequestContext, passed: usize, total: usize) -> Inline {
 
 fn results_card(ctx: &RequestContext, lists: &[ChecklistView]) -> Card {
     let row = |list: &ChecklistView| {
-        let path = format!("{}?tab=checklist", super::registrars::path(&list.registrar));
+        let path = format!("{}?tab=checklist", super::registrar::path(&list.registrar));
         vec![
             Cell::from(Inline::link(path, list.registrar.as_str())),
             score(ctx, list.passed, list.items.len()).into(),

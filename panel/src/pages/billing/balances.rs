@@ -6,8 +6,8 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
     pages::{
-        account_statement::{format_amount, month_name},
-        registrars,
+        self,
+        billing::account_statement::{format_amount, month_name},
     },
     request_context::RequestContext,
     routes::can_open,
@@ -57,7 +57,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     for one in &all {
         let Some(found) = registrar::by_id(&ctx.view, one.registrar)? else { continue };
-        let to = format!("{}/account?in={}", registrars::path(&found.handle), one.currency);
+        let to = format!("{}/account?in={}", pages::registrar::path(&found.handle), one.currency);
         let money = |units| format_money(one.currency, units);
         let unpaid = format!("/invoices?kind=unpaid&registrar={}", found.handle);
         let owed = |units, shown: Inline| if units == 0 { Inline::Muted("–".into()) } else { shown };

@@ -7,9 +7,9 @@ use crate::{
     list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    pages::{account_statement, registrars},
-    preview::{self, Dialog},
+    pages::{self, billing::account_statement},
     request_context::RequestContext,
+    review::preview::{self, Dialog},
     server::percent_encode,
 };
 use operations::{NewEntry, PostEntries};
@@ -128,11 +128,12 @@ impl Charges {
     }
 
     fn account_path(&self) -> String {
-        format!("{}/account?in={}", registrars::path(&self.handle), self.currency)
+        format!("{}/account?in={}", pages::registrar::path(&self.handle), self.currency)
     }
 
     fn page(&self, ctx: &RequestContext, title: String) -> Page {
-        Page::new("balances", title).breadcrumb(self.account_path(), registrars::name_of(ctx, &self.handle))
+        Page::new("balances", title)
+            .breadcrumb(self.account_path(), pages::registrar::name_of(ctx, &self.handle))
     }
 
     fn list(&self, ctx: &RequestContext) -> Result<Page, PageError> {

@@ -8,7 +8,10 @@ use crate::{
     i18n::group_digits,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    pages::{account_statement::month_name, invoices, registrars},
+    pages::{
+        self,
+        billing::{account_statement::month_name, invoice},
+    },
     refusal_messages,
     request_context::RequestContext,
 };
@@ -88,7 +91,7 @@ fn table(ctx: &RequestContext, caption: String, all: &[InvoiceView], is_issued: 
     ];
     let row = |one: &InvoiceView| {
         let document: Line = match InvoiceNumber::parse(&one.number) {
-            Some(number) if is_issued => Inline::link(invoices::path(number), &one.number).into(),
+            Some(number) if is_issued => Inline::link(invoice::path(number), &one.number).into(),
             Some(number) if number.is_credit => ctx.t("billing-credit-note").into(),
             _ => ctx.t("billing-invoice").into(),
         };
@@ -115,9 +118,9 @@ fn waiting(
         billing::blocked_invoices(&ctx.view, month, &request.rates.iter().filter_map(rate).collect())?
     {
         let handle = registrar::handle_of(&ctx.view, blocked.registrar)?;
-        let profile = format!("{}/billing", registrars::path(&handle));
+        let profile = format!("{}/billing", pages::registrar::path(&handle));
         let (id, to) = match blocked.missing {
-            MissingInvoiceData::Address => ("address", registrars::path(&handle)),
+            MissingInvoiceData::Address => ("address", pages::registrar::path(&handle)),
             MissingInvoiceData::VatId | MissingInvoiceData::WellFormedVatId => ("vat-id", profile),
             MissingInvoiceData::SellerVatId => ("seller-vat-id", "/seller".into()),
             MissingInvoiceData::TaxRate(_) => ("tax-rate", "/seller".into()),

@@ -1,13 +1,15 @@
 //! Credits a registrar's account, or debits it, with a manual entry.
 
 use crate::{
-    command_title,
     components::{Alert, Form, Page, Severity},
     forms::{Amount, Options, OrShow, Reason, Text, form},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
     request_context::RequestContext,
+    review::{
+        command_title,
+        preview::{self, Dialog},
+    },
     server::percent_encode,
 };
 use operations::PostEntry;

@@ -1,11 +1,16 @@
 //! The pages of the finance team: who owes what, bank statements, the end of a month, and the seller's details.
 
+pub mod account_statement;
 pub mod balances;
 pub mod charges;
 pub mod close_month;
 pub mod credit;
+pub mod invoice;
+pub mod invoice_list;
 pub mod payment_details;
 pub mod payments;
+pub mod prices;
+pub mod promotions;
 pub mod reminder;
 pub mod seller;
 mod statement_columns;

@@ -6,17 +6,16 @@ use crate::{
         Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
         Severity, Shape, Table,
     },
-    file_upload,
-    forms::{File, Optional, Options, OrShow, Words, form},
+    forms::{File, Optional, Options, OrShow, Words, file_upload, form},
     i18n::group_digits,
+    layout::object_page::ObjectPage,
     list_query::ListQuery,
-    object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    pages::{invoices, registrars},
-    preview::{self, Dialog},
+    pages::{self, billing::invoice},
     refusal_messages,
     request_context::RequestContext,
+    review::preview::{self, Dialog},
 };
 use finance::StatementError;
 use operations::{
@@ -79,8 +78,8 @@ fn payer(one: &BankTransactionView) -> Line {
     let links = one
         .invoices
         .iter()
-        .filter_map(|text| Some(Inline::link(invoices::path(InvoiceNumber::parse(text)?), text)));
-    let registrar = Inline::link(format!("{}/account", registrars::path(handle)), handle);
+        .filter_map(|text| Some(Inline::link(invoice::path(InvoiceNumber::parse(text)?), text)));
+    let registrar = Inline::link(format!("{}/account", pages::registrar::path(handle)), handle);
     links.fold(Line::from(one.payer.clone()).and(registrar), Line::and)
 }
 

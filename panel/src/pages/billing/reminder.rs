@@ -5,9 +5,9 @@ use crate::{
     components::{Banner, Button, Page, Severity},
     page_error::PageError,
     page_response::PageResult,
-    pages::invoices::path,
-    preview::{self, Dialog},
+    pages::billing::invoice::path,
     request_context::RequestContext,
+    review::preview::{self, Dialog},
     routes,
 };
 use operations::RemindInvoice;

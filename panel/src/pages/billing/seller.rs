@@ -2,13 +2,12 @@
 
 use crate::{
     components::{Field, Form, Page, Tab},
-    edit_form,
-    forms::{Date, Edited, Lines, Number, Optional, OrShow, form},
+    forms::{self, Date, Edited, Lines, Number, Optional, OrShow, form},
     page_error::PageError,
     page_response::PageResult,
-    pages::contact_form::countries,
-    preview::{self, Dialog},
+    pages::contact::form::countries,
     request_context::RequestContext,
+    review::preview::{self, Dialog},
 };
 use operations::{BankAccountView, DateTime, Query, SetSeller, ShowSeller};
 use registry::{
@@ -106,7 +105,7 @@ fn page(ctx: &RequestContext, seller: &SetSeller) -> Result<Page, PageError> {
         .subtitle(ctx.t("billing-seller-lede"));
 
     let (all, chosen) = currencies(ctx, seller)?;
-    let fields = edit_form::fields(ctx, stored_fields(ctx, seller, chosen));
+    let fields = forms::edit::fields(ctx, stored_fields(ctx, seller, chosen));
 
     if all.len() > 1 {
         let tab = |one: &Currency| Tab {
@@ -129,10 +128,10 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let old = load(&ctx).await?;
     let chosen = currencies(&ctx, &old)?.1;
     let stored = stored_fields(&ctx, &old, chosen);
-    let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
     let page = page(&ctx, &old)?;
     if !has_edits {
-        return edit_form::unchanged(&ctx, page);
+        return forms::edit::unchanged(&ctx, page);
     }
 
     let terms = TermsForm::parse(&ctx).or_show(&page)?;

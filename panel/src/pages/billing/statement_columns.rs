@@ -2,8 +2,7 @@
 
 use crate::{
     components::{Card, Field, FieldKind, Form},
-    file_upload,
-    forms::{self, Choices, FormError, Optional, Text},
+    forms::{self, Choices, FormError, Optional, Text, file_upload},
     request_context::RequestContext,
 };
 use finance::{ColumnRole, DATE_ORDERS, StatementOptions, StatementTable, VALUE_MEANINGS};

@@ -4,7 +4,7 @@ use super::format_money;
 use crate::{
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
-    pages::{account_statement::month_name, invoices},
+    pages::billing::{account_statement::month_name, invoice},
     request_context::RequestContext,
     routes::can_open,
 };
@@ -48,7 +48,7 @@ pub fn of_staff(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageE
             let details = format!("{} · {}", buyer.profile.name, format_money(invoice.currency, open));
             overdue.push((
                 Due::At(deadline(&invoice)),
-                Task::new(invoice.number.to_string(), invoices::path(invoice.number), details)
+                Task::new(invoice.number.to_string(), invoice::path(invoice.number), details)
                     .action("remind"),
             ));
         }
@@ -96,6 +96,6 @@ pub fn of_registrar(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), P
     inbox.add(INVOICE, unpaid, |(invoice, open)| {
         let details =
             format!("{} · {}", month_name(ctx, invoice.month), format_money(invoice.currency, *open));
-        Ok(Task::new(invoice.number.to_string(), invoices::path(invoice.number), details))
+        Ok(Task::new(invoice.number.to_string(), invoice::path(invoice.number), details))
     })
 }

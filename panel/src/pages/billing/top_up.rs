@@ -4,7 +4,7 @@ use super::format_money;
 use crate::{
     components::{Alert, Button, Form, Page, Severity},
     forms::{Amount, OrShow, Text, form},
-    object_page::ObjectPage,
+    layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResponse,
     request_context::RequestContext,

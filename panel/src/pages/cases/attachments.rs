@@ -3,13 +3,12 @@
 use super::{number, path, subpage, title};
 use crate::{
     components::{Card, Cell, Column, Field, Form, Inline, Line, Page, Table},
-    file_upload,
-    forms::{Reason, Text, form},
+    forms::{Reason, Text, file_upload, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview::{self, Dialog},
     request_context::RequestContext,
+    review::preview::{self, Dialog},
 };
 use operations::{
     AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile, Query,

@@ -6,8 +6,8 @@ use crate::{
     forms::{Number, Optional, form},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
     request_context::RequestContext,
+    review::preview::{self, Dialog},
 };
 use operations::{CloseDomainCases, MergeDomainCases};
 use registry::{

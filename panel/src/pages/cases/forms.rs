@@ -2,18 +2,19 @@
 
 use super::{Audience, categories, label, number, path, review, subpage, title};
 use crate::{
-    command_title,
     components::{Button, Field, Form, Line, Page},
-    field_errors,
     forms::{
-        Choices, Date, FieldType, File, Invalid, Number, Optional, Options, OrShow, Parsed, Text, Words, form,
+        self, Choices, Date, FieldType, File, Invalid, Number, Optional, Options, OrShow, Parsed, Text,
+        Words, field_errors, form,
     },
     page_error::PageError,
     page_response::PageResult,
-    pages::{contact_picker, registrars},
-    pasted_domain_names,
-    preview::{self, Dialog},
+    pages::{contact, registrar},
     request_context::{Params, RequestContext},
+    review::{
+        command_title,
+        preview::{self, Dialog},
+    },
 };
 use operations::{
     AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, ListKind, MeasureOptions, Mutation,
@@ -118,14 +119,14 @@ pub(super) fn outcomes() -> impl Iterator<Item = &'static str> {
 /// The names that were typed, and those of an uploaded file. A form that is shown again then has them all.
 fn read_names(ctx: &mut RequestContext) -> Result<NameList, Line> {
     let NamesForm { names, file } = NamesForm::parse(ctx)?;
-    let mut list = pasted_domain_names::parse(ctx, &names, ListKind::Reported)?;
+    let mut list = forms::pasted_names::parse(ctx, &names, ListKind::Reported)?;
     let Some(bytes) = file else { return Ok(list) };
     if bytes.len() > FILE_BYTES_MAX {
         return Err(field_errors::at("names-file", ctx.t("abuse-file-hint")));
     }
 
     let uploaded = NameList::from_file(&bytes, ListKind::Reported, None);
-    let uploaded = uploaded.map_err(|error| pasted_domain_names::message(ctx, &error))?;
+    let uploaded = uploaded.map_err(|error| forms::pasted_names::message(ctx, &error))?;
     list.names.extend(uploaded.names);
     list.notices.extend(uploaded.notices);
     ctx.form.0.insert(0, ("names".into(), list.names.join("\n")));
@@ -194,7 +195,7 @@ pub(super) fn liftable(ctx: &RequestContext, number: u64) -> Result<Vec<&'static
 
 async fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Result<Page, PageError> {
     let picked = ChoiceForm::parse(ctx)?.pick;
-    let registrars = registrars::options(ctx, ctx.t("abuse-same-registrar"))?;
+    let registrars = registrar::options(ctx, ctx.t("abuse-same-registrar"))?;
     let mut fields = ActionForm::fields(ctx, word, &picked, registrars, &liftable(ctx, number)?);
     if word == "add" {
         fields.extend(NamesForm::fields(ctx));
@@ -208,7 +209,7 @@ async fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Result<Pa
 
     // A transfer's new registrant is a contact of the new registrar, once that is chosen.
     let sponsor = registry::registrar::by_handle(&ctx.view, ctx.form.get("to"))?.map(|(id, _)| id);
-    contact_picker::add(ctx, page, sponsor, "picker-same-registrant").await
+    contact::picker::add(ctx, page, sponsor, "picker-same-registrant").await
 }
 
 /// The form of an action. A selection of domains is posted, because it may be too long for a URL.
@@ -221,7 +222,7 @@ pub async fn act(mut ctx: RequestContext) -> PageResult {
     let list = read_names(&mut ctx);
     let (number, word) = chosen(&ctx)?;
     let form = action_page(&ctx, number, word).await?;
-    if contact_picker::is_search(&ctx) {
+    if contact::picker::is_search(&ctx) {
         return Ok(form.into());
     }
     let context = ctx.operation_context()?;

@@ -90,7 +90,7 @@ pub fn visible_domain(ctx: &RequestContext, case: &DomainCase) -> Option<String>
     let own = ctx.registrar();
     let found =
         case.domains.iter().find(|it| own.is_none_or(|own| it.sponsor == own && !it.taken.is_empty()));
-    found.map(|it| super::domains::unicode(&it.name))
+    found.map(|it| super::domain::unicode(&it.name))
 }
 
 /// The cases that wait for this user's side.

@@ -6,8 +6,8 @@ use crate::{
     forms::{Email, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview,
     request_context::RequestContext,
+    review::preview,
 };
 use operations::{CASE_TEXT_MAX, ListKind, NameList, ReportedDomains, defang};
 use registry::{

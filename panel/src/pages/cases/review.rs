@@ -3,10 +3,10 @@
 use super::{forms::ChoiceForm, label};
 use crate::{
     components::{Alert, Card, Field, Form, Inline, Line, Page, Severity},
+    forms,
     page_response::{PageResponse, PageResult},
-    pasted_domain_names,
-    preview::{self, Dialog},
     request_context::RequestContext,
+    review::preview::{self, Dialog},
 };
 use operations::{
     ApiError, CaseEffect, NameList, Prepared, ReportedDomains, ShrinkStop, defang, measure_details,
@@ -56,7 +56,7 @@ pub(super) async fn show(
         page = page.alert(Alert::new(Severity::Warn, text));
     }
 
-    page = pasted_domain_names::with_notices(page, &listed.notices);
+    page = forms::pasted_names::with_notices(page, &listed.notices);
     let ReportedDomains { names, unknown, .. } = ReportedDomains::resolve(&ctx.view, &listed.names)?;
     // The effects of a new case list its domains already.
     if ChoiceForm::parse(ctx)?.action.as_deref() == Some("add") {

@@ -11,12 +11,12 @@ use crate::{
         Table, TimelineItem,
     },
     forms::{Lines, Text, form},
-    object_page::ObjectPage,
+    layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
-    pages::{approvals, domains},
-    preview,
+    pages::{auth::approvals, domain},
     request_context::RequestContext,
+    review::preview,
 };
 use operations::{
     AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, CaseStepKind, DomainCaseDetails, Query,
@@ -187,13 +187,13 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
         let measures =
             it.measures.iter().map(|word| label(ctx, "measure", word)).collect::<Vec<_>>().join(", ");
         let (name, measures) = match it.is_registered {
-            true => (Cell::from(Inline::object_link(domains::path(&it.name), name)), Cell::from(measures)),
+            true => (Cell::from(Inline::object_link(domain::path(&it.name), name)), Cell::from(measures)),
             false => (name.into(), Inline::Muted(ctx.t("abuse-purged")).into()),
         };
         let dns = it
             .state
             .as_ref()
-            .and_then(|state| Some(domains::dns_status(ctx, state.dns.known()?, state.is_zone_paused)));
+            .and_then(|state| Some(domain::dns_status(ctx, state.dns.known()?, state.is_zone_paused)));
         let mut cells = vec![
             name,
             crate::pages::registrar_link(ctx, &it.registrar).into(),

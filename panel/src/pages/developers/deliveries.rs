@@ -5,8 +5,8 @@ use crate::{
     components::{Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table},
     page_error::PageError,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
+    review::preview,
 };
 use operations::{EventPayload, Prepared};
 use registry::{

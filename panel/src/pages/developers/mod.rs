@@ -8,8 +8,8 @@ use crate::{
     components::{Alert, Block, Button, Card, Field, Form, Inline, Page, Property, Section, Severity},
     page_error::PageError,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
+    review::preview,
 };
 use registry::{Command, RegistrarId, auth::api_token, registrar, tld::repository_settings, webhook};
 

@@ -10,9 +10,9 @@ use crate::{
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
-    pages::roles,
-    preview,
+    pages::auth::roles,
     request_context::{Params, RequestContext},
+    review::preview,
 };
 use operations::{CreateApiToken, DateTime, RevokeApiToken};
 use registry::{

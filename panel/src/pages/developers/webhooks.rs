@@ -6,11 +6,11 @@ use crate::{
     components::{Button, Card, Cell, Column, Form, Inline, Page, Property, Section, Severity, Shape, Table},
     forms::{Choices, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
-    object_page::ObjectPage,
+    layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
+    review::preview,
 };
 use operations::{Prepared, WebhookTarget};
 use registry::{

@@ -3,12 +3,11 @@
 use super::{PATH, find, form_page, impact_label, systems_with};
 use crate::{
     components::{Field, Page},
-    edit_form,
     forms::{self, Choices, Edited, OrShow, Time, Words, form},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
     request_context::{Params, RequestContext},
+    review::preview::{self, Dialog},
 };
 use operations::{CancelMaintenance, ScheduleMaintenance, UpdateMaintenance};
 use registry::{
@@ -106,16 +105,16 @@ pub fn edit(ctx: &RequestContext) -> Result<Page, PageError> {
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let item = in_path(&ctx)?;
     let stored = fields(&ctx, Some(&item.plan));
-    let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
     let form = edit_page(&ctx, &item);
     if !has_edits {
-        return edit_form::unchanged(&ctx, form);
+        return forms::edit::unchanged(&ctx, form);
     }
 
     let MaintenanceForm { start, end, kind, tlds, url, description } =
         MaintenanceForm::parse(&ctx).or_show(&form)?;
     let has_systems = Impact::ALL.into_iter().any(|impact| ctx.form.has(impact.as_str()));
-    let systems = has_systems.then(|| checked_systems(&edit_form::with_stored(&ctx.form, &stored)));
+    let systems = has_systems.then(|| checked_systems(&forms::edit::with_stored(&ctx.form, &stored)));
     let emergency = kind.map(|kind| kind == "emergency");
     let request = UpdateMaintenance { id: item.id, start, end, systems, tlds, emergency, description, url };
     let dialog = dialog(&ctx, "maintenance-edit").back(format!("/maintenance/{}/edit", item.id));

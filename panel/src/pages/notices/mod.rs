@@ -7,7 +7,7 @@ use crate::{
     components::{
         Alert, Block, Button, Card, Field, Form, Inline, Line, Page, Property, Section, Severity, Shape,
     },
-    edit_form,
+    forms,
     page_response::PageResult,
     request_context::RequestContext,
     routes::can_open,
@@ -79,7 +79,7 @@ fn with_plan(ctx: &RequestContext, card: Card, plan: &MaintenancePlan) -> Card {
             .extend((!names.is_empty()).then(|| Property::new(impact_label(ctx, impact), names.join(", "))));
     }
 
-    let tlds: Vec<_> = plan.tlds.iter().map(super::domains::unicode).collect();
+    let tlds: Vec<_> = plan.tlds.iter().map(super::domain::unicode).collect();
     properties.extend((!tlds.is_empty()).then(|| Property::new(ctx.t("menu-zones"), tlds.join(", "))));
     properties.extend(
         plan.url.as_deref().map(|url| Property::new(ctx.t("maintenance-url"), Inline::link(url, url))),
@@ -168,6 +168,6 @@ pub fn describe_error(error: NoticeError) -> (&'static str, &'static [&'static s
 }
 
 fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
-    let form = Form::review(ctx, action, edit_form::fields(ctx, fields)).hint(ctx.t("nothing-changes-yet"));
+    let form = Form::review(ctx, action, forms::edit::fields(ctx, fields)).hint(ctx.t("nothing-changes-yet"));
     Page::new("notices", title).breadcrumb(PATH, ctx.t("menu-notices")).form(form.back(ctx, PATH))
 }

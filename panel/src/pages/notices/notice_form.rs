@@ -6,8 +6,8 @@ use crate::{
     forms::{Text, Words, form},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
     request_context::RequestContext,
+    review::preview::{self, Dialog},
 };
 use operations::SendNotice;
 

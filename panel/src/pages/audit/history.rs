@@ -1,0 +1,182 @@
+//! The past of a domain, host or contact, even of a deleted one: its history, and its stored fields at an instant.
+
+use crate::{
+    auth::login::require_step_up,
+    components::{Alert, Block, Card, Form, Inline, Line, Page, Property, Section, Severity},
+    field_changes,
+    forms::{OrShow, Reason, Text, form},
+    history::History,
+    page_error::PageError,
+    page_response::PageResult,
+    pages::privacy,
+    request_context::RequestContext,
+    server::percent_encode,
+};
+use operations::{DateTime, PersonalField, RevealContactAsOf, Workflow};
+use registry::{
+    Timestamp,
+    audit::history::{self, ChangeKind, HistoryEntry, ObjectKind, PastState},
+    auth::Permission,
+    view,
+};
+
+form! {
+    struct AsOfForm {
+        at: Text = "as-of-time" => input("datetime-local").or_query().required(),
+    }
+}
+
+form! {
+    struct RevealForm(ctx, instant: Timestamp) {
+        as_of: Text => hidden(instant),
+        reason: Reason => hint("look-reason-hint"),
+    }
+}
+
+/// Asks for an instant. `path` is that of the object.
+pub fn as_of_card(ctx: &RequestContext, path: &str) -> Card {
+    let form = Form::new(format!("{path}/history"), AsOfForm::fields(ctx), ctx.t("as-of-button"));
+    Card::new("as-of", ctx.t("as-of-title")).section(Form { uses_get: true, ..form })
+}
+
+pub async fn of_domain(ctx: RequestContext) -> PageResult {
+    show(ctx, ObjectKind::Domain).await
+}
+
+pub async fn of_host(ctx: RequestContext) -> PageResult {
+    show(ctx, ObjectKind::Host).await
+}
+
+pub async fn of_contact(ctx: RequestContext) -> PageResult {
+    show(ctx, ObjectKind::Contact).await
+}
+
+async fn show(ctx: RequestContext, kind: ObjectKind) -> PageResult {
+    let at = ctx.query.non_empty("at").map(|text| instant(&ctx, &text)).transpose()?;
+    Ok(ctx.blocking(move |ctx| page(ctx, kind, at, None)).await?.into())
+}
+
+/// Shows a contact with its personal data of that time.
+pub async fn reveal(ctx: RequestContext) -> PageResult {
+    let handle = ctx.path.get("handle").to_owned();
+    let at = instant(&ctx, ctx.form.get("as_of"))?;
+    require_step_up(&ctx, &format!("/contacts/{}/history?at={at}", percent_encode(&handle)))?;
+    let form = page(&ctx, ObjectKind::Contact, Some(at), None)?;
+    let RevealForm { reason, .. } = RevealForm::parse(&ctx).or_show(&form)?;
+    if reason.is_empty() {
+        return Err(form.error_at("reason", ctx.t("refusal-reason-missing")));
+    }
+
+    let request = RevealContactAsOf { handle, as_of: DateTime(at), reason };
+    let found = request.execute(&ctx.operation_context()?).await?;
+    let page = page(&ctx, ObjectKind::Contact, Some(at), Some(&found.data))?;
+    Ok(page.alert(Alert::new(Severity::Info, ctx.t("look-noted"))).into())
+}
+
+/// An instant in the future means now.
+fn instant(ctx: &RequestContext, text: &str) -> Result<Timestamp, PageError> {
+    let unreadable = || PageError::Invalid(ctx.t_args("journal-unreadable", &[("text", text.into())]));
+    let at = text.parse::<DateTime>().map_err(|_| unreadable())?;
+    Ok(at.0.min(ctx.panel.services.backend.now()))
+}
+
+fn page(
+    ctx: &RequestContext,
+    kind: ObjectKind,
+    at: Option<Timestamp>,
+    data: Option<&[PersonalField]>,
+) -> Result<Page, PageError> {
+    let menu = match kind {
+        ObjectKind::Domain => "domains",
+        ObjectKind::Host => "hosts",
+        _ => "contacts",
+    };
+    let name = match kind {
+        ObjectKind::Contact => ctx.path.get("handle").to_owned(),
+        _ => view::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?.to_string(),
+    };
+    let path = format!("/{menu}/{}", percent_encode(&name));
+    let history = visible_history(ctx, kind, &name)?;
+
+    let mut page = Page::new(menu, view::unicode_name(&name).to_string())
+        .breadcrumb(format!("/{menu}"), ctx.t(&format!("menu-{menu}")));
+    if let Some(last) = history.0.entries.first().filter(|entry| entry.change_kind == ChangeKind::Deleted) {
+        let time = ctx.texts.date_time(last.due.unwrap_or(last.at));
+        page = page.subtitle(ctx.t_args("as-of-deleted", &[("time", time.into())]));
+    }
+
+    if let Some(at) = at {
+        let tenant = ctx.tenant()?;
+        let state = history::as_of(&ctx.view, kind, &name, at)?.filter(|state| tenant.covers(state.sponsor));
+        let title = ctx.t_args("as-of-state", &[("time", ctx.texts.date_time(at).into())]);
+        let mut card = Card::new("state", title);
+        card = match &state {
+            Some(state) if kind == ObjectKind::Contact => {
+                card.section(Section::Properties(properties(ctx, state)))
+            }
+            Some(state) => {
+                card.section(Section::Properties(properties(ctx, state))).hint(ctx.t("as-of-hint"))
+            }
+            None => card.section(Line::from(ctx.t("as-of-none"))),
+        };
+
+        let can_reveal = kind == ObjectKind::Contact
+            && state.is_some()
+            && ctx.is_staff()
+            && ctx.has_permission(Permission::ContactReveal);
+        card = match data {
+            Some([]) => card.section(Line::from(Inline::warning(ctx.t("privacy-data-gone")))),
+            Some(data) => card.section(Section::Properties(privacy::properties(ctx, data))),
+            None if can_reveal => card.section(Form::new(
+                format!("{path}/history"),
+                RevealForm::fields(ctx, at),
+                ctx.t("look-button"),
+            )),
+            None => card,
+        };
+        page = page.block(card);
+    }
+
+    let timeline = history.card(ctx, &format!("{path}/history?"));
+    Ok(page.block(Block::Card(as_of_card(ctx, &path))).block(timeline))
+}
+
+/// A registrar sees only an object of which it is or was the last sponsor, and only the time in which it was.
+fn visible_history(ctx: &RequestContext, kind: ObjectKind, name: &str) -> Result<History, PageError> {
+    let Some(own) = ctx.registrar() else {
+        if kind == ObjectKind::Host {
+            return History::load(ctx, kind, &history::last_host_name(&ctx.view, name)?);
+        }
+        return History::load(ctx, kind, name);
+    };
+
+    // A cursor could lead into the time of another sponsor.
+    let mut page = history::history(&ctx.view, kind, name, None, history::PAGE_MAX)?;
+    page.next = None;
+    let deletion = page.entries.first().filter(|entry| entry.change_kind == ChangeKind::Deleted);
+    let last =
+        history::state_before(&ctx.view, kind, name, deletion.map_or((u64::MAX, 0), |entry| entry.row))?;
+    if last.is_none_or(|state| state.sponsor != own) {
+        return Err(PageError::NotFound);
+    }
+
+    let begins_sponsorship = |entry: &HistoryEntry| {
+        entry.changes.iter().any(|change| change.field == "sponsor" && change.after.is_some())
+    };
+    if let Some(first) = page.entries.iter().position(begins_sponsorship) {
+        page.entries.truncate(first + 1);
+    }
+    Ok(History(page))
+}
+
+fn properties(ctx: &RequestContext, state: &PastState) -> Vec<Property> {
+    let mut all = vec![
+        Property::new(ctx.t("change-created"), ctx.texts.date_time(state.created)),
+        Property::new(ctx.t("as-of-changed"), ctx.texts.date_time(state.changed)),
+    ];
+    for (field, value) in state.fields.iter().filter(|(_, value)| value.is_some()) {
+        let text = field_changes::value_or_none(ctx, field, value.as_deref());
+        all.push(Property::new(field_changes::field_label(ctx, field), text));
+    }
+    all
+}

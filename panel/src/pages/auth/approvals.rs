@@ -1,0 +1,363 @@
+//! Four-eyes approval: pending requests, and earlier ones with their decisions.
+
+use super::{
+    approval_settings,
+    outdated_requests::{self, is_own, path},
+};
+use crate::{
+    components::{
+        Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
+    },
+    forms::{Checkbox, Text, form},
+    inbox::{Due, Inbox, Task, TaskKind},
+    page_error::PageError,
+    page_response::PageResult,
+    pages::{
+        cases,
+        domain::{actor_label, link_if_visible},
+        tld::life_card,
+    },
+    request_context::RequestContext,
+    review::{
+        self,
+        bulk_preview::{self, BulkProposal},
+        command_title, effect_cards,
+        preview::{self, Dialog},
+    },
+    routes,
+};
+use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
+use registry::{
+    Command,
+    audit::history::{self, field_text},
+    auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
+    bulk::BulkWork,
+    tld::AdmittedRegistrars,
+};
+
+const ROWS: usize = 50;
+
+form! {
+    struct DecisionForm(ctx, word: &str, together: u64) {
+        say: Text => hidden(word),
+        all: Checkbox => only_if(together > 1).value("yes")
+            .label(ctx.t_args("approval-all", &[("n", together.into())])),
+    }
+}
+
+fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inline {
+    match &approval.decision {
+        None if is_outdated && approval.is_pending(ctx.state_time()) => {
+            Inline::warning(ctx.t("approval-outdated"))
+        }
+        Some(decision) if decision.is_approved => Inline::ok(ctx.t("approved")),
+        Some(decision)
+            if decision.by.user_name().is_some_and(|name| approval.author.user_name() == Some(name)) =>
+        {
+            Inline::Status(Severity::Idle, Shape::Ring, ctx.t("approval-withdrawn"))
+        }
+        Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("refused")),
+        None if approval.is_pending(ctx.state_time()) => {
+            Inline::Status(Severity::Warn, Shape::Half, ctx.t("waits"))
+        }
+        None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("too-late")),
+    }
+}
+
+pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
+    let planned = approval.planned.as_deref();
+    let detailed = planned.and_then(|command| command_title::of(ctx, command, &approval.object));
+    if let Some(title) =
+        detailed.or_else(|| command_title::by_name(ctx, &approval.command_name, &approval.object))
+    {
+        return title;
+    }
+    let id = format!("did-{}", approval.command_name.replace('_', "-"));
+    let command = ctx.texts.find(&id, &[]).unwrap_or_else(|| approval.command_name.clone());
+    format!("{command}: {}", approval.object)
+}
+
+/// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
+fn is_same_batch(one: &Approval, other: &Approval) -> bool {
+    // Each of these has its own target, which one title would hide.
+    let has_target = ["domain_case_act", "domain_case_open", "domain_move", "domain_class"]
+        .contains(&one.command_name.as_str());
+    one.command_name.starts_with("domain_")
+        && !has_target
+        && one.command_name == other.command_name
+        && one.author == other.author
+}
+
+/// A request, which may stand for its whole batch. Its object then says how many more there are.
+struct Request {
+    number: u64,
+    approval: Approval,
+    /// Whether it is pending, but nothing of it can be approved.
+    is_outdated: bool,
+}
+
+/// The pending requests that `is_wanted`, newest first.
+fn pending_groups(
+    ctx: &RequestContext,
+    is_wanted: impl Fn(&Approval) -> Result<bool, PageError>,
+) -> Result<Vec<Request>, PageError> {
+    let all = approval::pending(&ctx.view, ctx.state_time())?;
+    let mut groups = Vec::new();
+    for group in all.chunk_by(|one, other| is_same_batch(&one.1, &other.1)) {
+        let (number, mut approval) = group[0].clone();
+        if !is_wanted(&approval)? {
+            continue;
+        }
+        if group.len() > 1 {
+            let args = [("name", approval.object.clone().into()), ("n", (group.len() as u64 - 1).into())];
+            approval.object = ctx.t_args("approval-and-more", &args);
+        }
+
+        let mut current = None;
+        for (number, _) in group {
+            if outdated_requests::obstacle(ctx, *number)?.is_none() {
+                current = Some(*number);
+                break;
+            }
+        }
+        groups.push(Request { number: current.unwrap_or(number), approval, is_outdated: current.is_none() });
+    }
+    Ok(groups)
+}
+
+/// The pending requests that can be decided on together with this one, oldest first.
+fn pending_in_batch(ctx: &RequestContext, approval: &Approval) -> Result<Vec<(u64, Approval)>, PageError> {
+    let all = approval::pending(&ctx.view, ctx.state_time())?.into_iter().rev();
+    Ok(all.filter(|(_, other)| is_same_batch(approval, other)).take(bulk_preview::NAMES_MAX).collect())
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let columns = vec![
+        Column::key(ctx.t("what")),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("who")).secondary(),
+        Column::new(ctx.t("asked-on")).secondary(),
+    ];
+    let row = |Request { number, approval, is_outdated }: &Request| {
+        let (by, _) = field_text::actor(&ctx.view, &approval.author)?;
+        Ok::<_, PageError>(vec![
+            Cell::from(Inline::object_link(path(*number), title(&ctx, approval))),
+            status(&ctx, approval, *is_outdated).into(),
+            actor_label(&ctx, &by).into(),
+            ctx.texts.date_time(approval.requested).into(),
+        ])
+    };
+
+    let mut all = pending_groups(&ctx, |_| Ok(true))?;
+    let newest = approval::newest(&ctx.view, None, ROWS)?.into_iter();
+    let earlier = newest.filter(|(_, approval)| !approval.is_pending(ctx.state_time()));
+    all.extend(earlier.map(|(number, approval)| Request { number, approval, is_outdated: false }));
+    let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
+    let text = ctx.t("menu-approvals");
+    let card = Card::untitled();
+    let card =
+        card.section(Table::new(text.clone(), columns).with_rows(rows).or_text(ctx.t("approvals-none")));
+    let settings = routes::can_open(&ctx, approval_settings::PATH)
+        .then(|| Button::new(approval_settings::PATH, ctx.t("menu-settings")));
+    Ok(Page::new("approvals", text).subtitle(ctx.t("approvals-lede")).button(settings).block(card).into())
+}
+
+fn find(ctx: &RequestContext) -> Result<(u64, Approval), PageError> {
+    let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
+    Ok((number, approval::by_number(&ctx.view, number)?))
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (number, approval) = find(&ctx)?;
+    let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
+    let mut properties = vec![
+        Property::new(ctx.t("who"), actor_label(&ctx, &by)),
+        Property::new(ctx.t("reason"), reason.as_str()),
+        Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)),
+        Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)),
+    ];
+    if let Some(case) = approval.object.strip_prefix("case ").and_then(|text| text.parse::<u64>().ok()) {
+        let link = routes::can_open(&ctx, "/cases/{id}")
+            .then(|| Inline::link(cases::path(case), cases::title(&ctx, case)));
+        properties.extend(link.map(|link| Property::new(ctx.t("approval-subject"), link)));
+    } else if approval.command_name.starts_with("domain_") || approval.command_name == "registry_lock" {
+        properties.push(Property::new(ctx.t("approval-subject"), link_if_visible(&ctx, &approval.object)));
+    }
+    if let Some(decision) = &approval.decision {
+        let (by, _) = field_text::actor(&ctx.view, &decision.by)?;
+        properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &by)));
+    }
+
+    let obstacle = outdated_requests::obstacle(&ctx, number)?.filter(|_| approval.planned.is_some());
+    let mut page = Page::new("approvals", title(&ctx, &approval))
+        .breadcrumb("/approvals", ctx.t("menu-approvals"))
+        .status(status(&ctx, &approval, obstacle.is_some()))
+        .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
+
+    if !approval.summary.is_empty() {
+        let in_words =
+            |line: &String| review::policy::summary_line(&ctx, line).unwrap_or_else(|| line.clone());
+        let lines = approval.summary.iter().map(in_words).map(Line::from).collect();
+        page =
+            page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
+    }
+
+    let Some(command) = &approval.planned else { return Ok(page.into()) };
+    let mut forms = Vec::new();
+    let together = pending_in_batch(&ctx, &approval)?.len() as u64;
+    if let Some(refusal) = obstacle {
+        let outdated = outdated_requests::describe(&ctx, number, &approval, command, &refusal).await?;
+        page = page.alert(outdated.alert);
+        page.blocks.extend(outdated.blocks);
+        forms.extend(outdated.form);
+    } else {
+        let now = ctx.panel.services.backend.now();
+        let preview =
+            history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
+        page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
+        if let Some(policy) = review::policy::of_new_tld(&ctx, command)? {
+            if matches!(policy.registrars, AdmittedRegistrars::All) {
+                page = page.block(Alert::new(Severity::Info, ctx.t("approval-opens-to-all")));
+            }
+            page = page.block(life_card::card(&ctx, policy));
+        }
+        forms.extend(grant_forms(&ctx, number, &approval, together).await?);
+    }
+
+    if preview::check(&ctx, &Command::ApprovalReject(ApprovalReject::new(number))).is_ok() {
+        let id = if is_own(&ctx, &approval) { "approval-withdraw" } else { "approval-refuse" };
+        let form = Form::new(path(number), DecisionForm::fields(&ctx, "refuse", together), ctx.t(id));
+        forms.push(form.destructive(true).hint(ctx.t("approval-refuse-hint")));
+    }
+    if !forms.is_empty() {
+        page = page.block(forms.into_iter().fold(Card::new("decide", ctx.t("your-decision")), Card::section));
+    }
+    Ok(page.into())
+}
+
+/// The button that approves what the page shows. Those of a whole batch are collected at the click, so a review follows.
+async fn grant_forms(
+    ctx: &RequestContext,
+    number: u64,
+    approval: &Approval,
+    together: u64,
+) -> Result<Vec<Form>, PageError> {
+    if preview::check(ctx, &Command::ApprovalGrant(ApprovalGrant::new(number))).is_err() {
+        return Ok(Vec::new());
+    }
+    let dialog = Dialog::new(title(ctx, approval), ctx.t("approval-grant"), path(number));
+    let grant = preview::inline_form(ctx, prepare_decision(ctx, "grant", number).await?, dialog)?;
+
+    let starts_job = matches!(approval.planned.as_deref(), Some(Command::BulkStart(_)));
+    let hint = ctx.t(if starts_job { "approval-grant-job-hint" } else { "approval-grant-hint" });
+    let mut forms = Vec::from_iter(grant.map(|form| form.hint(hint)));
+    if together > 1 {
+        let fields = vec![Field::hidden("say", "grant"), Field::hidden("all", "yes")];
+        forms.push(Form::new(
+            path(number),
+            fields,
+            ctx.t_args("approval-grant-all", &[("n", together.into())]),
+        ));
+    }
+    Ok(forms)
+}
+
+async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Result<Prepared, PageError> {
+    let context = ctx.operation_context()?;
+    Ok(match word {
+        "grant" => GrantApproval { number }.prepare(&context).await?,
+        _ => RejectApproval { number, reason: String::new() }.prepare(&context).await?,
+    })
+}
+
+pub async fn decide(ctx: RequestContext) -> PageResult {
+    let (number, approval) = find(&ctx)?;
+    let input = DecisionForm::parse(&ctx)?;
+    if input.say == "again" {
+        return outdated_requests::send_again(&ctx, number, &approval, title(&ctx, &approval)).await;
+    }
+    let word = if input.say == "grant" { "grant" } else { "refuse" };
+    let title = title(&ctx, &approval);
+    let to = path(number);
+
+    if input.all {
+        let all = pending_in_batch(&ctx, &approval)?;
+        let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);
+        let mut commands = Vec::new();
+        for (number, one) in all {
+            commands.push((one.object, prepare_decision(&ctx, word, number).await?.command));
+        }
+        let batch = BulkProposal {
+            title: self::title(&ctx, &Approval { object, ..approval }),
+            button: ctx.t(&format!("approval-{word}")),
+            reason: String::new(),
+            destructive: word == "refuse",
+            back: to,
+            commands,
+            missing: Vec::new(),
+        };
+        return bulk_preview::preview(&ctx, batch).await;
+    }
+
+    let decision = prepare_decision(&ctx, word, number).await?;
+    if word == "refuse" {
+        let page = Page::new("approvals", title).button(Button::new(&to, ctx.t("back")));
+        return preview::execute(&ctx, decision, &to, page).await;
+    }
+    preview::propose(&ctx, decision, Dialog::new(title, ctx.t("approval-grant"), to), None).await
+}
+
+/// The requests that this user can approve.
+pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    if !ctx.is_staff() {
+        return Ok(());
+    }
+    let user = &ctx.current_user()?.user;
+    let requests = pending_groups(ctx, |approval| Ok(approval.awaits(&ctx.view, user, ctx.state_time())?))?;
+    let due = |approval: &Approval| match approval.planned.as_deref() {
+        // Hijacked domains stay hijacked until then.
+        Some(Command::BulkStart(it)) if matches!(it.work, BulkWork::Undo { .. }) => Due::Now,
+        _ => Due::At(approval.until),
+    };
+    let all = requests.into_iter().filter(|it| !it.is_outdated).map(|it| (due(&it.approval), it));
+
+    let kind = TaskKind { key: "approval", icon: "checks", tab: "approvals", list: "/approvals" };
+    inbox.add(kind, all, |Request { number, approval, .. }| {
+        let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
+        let by = ctx.t_args("inbox-requested-by", &[("name", actor_label(ctx, &by).into())]);
+        let details = if reason.is_empty() { by } else { format!("{reason} · {by}") };
+        Ok(Task::new(title(ctx, &approval), path(number), details))
+    })
+}
+
+/// The user's own requests that nobody can approve any more.
+pub fn outdated_tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    let kind = TaskKind { key: "outdated", icon: "checks", tab: "approvals", list: "/approvals" };
+    if ctx.is_staff() { add_own(ctx, inbox, kind, true) } else { Ok(()) }
+}
+
+/// The user's own requests that wait for a colleague.
+pub fn waiting(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    add_own(
+        ctx,
+        inbox,
+        TaskKind { key: "colleague", icon: "checks", tab: "waiting", list: "/approvals" },
+        false,
+    )
+}
+
+fn add_own(
+    ctx: &RequestContext,
+    inbox: &mut Inbox<'_>,
+    kind: TaskKind,
+    is_outdated: bool,
+) -> Result<(), PageError> {
+    let own = pending_groups(ctx, |approval| Ok(is_own(ctx, approval)))?.into_iter();
+    let all = own.filter(|it| it.is_outdated == is_outdated).map(|it| (Due::At(it.approval.until), it));
+    inbox.add(kind, all, |Request { number, approval, .. }| {
+        let (_, reason) = field_text::actor(&ctx.view, &approval.author)?;
+        Ok(Task::new(title(ctx, &approval), path(number), reason))
+    })
+}

@@ -1,0 +1,152 @@
+//! Requests that can no longer be approved. Their author reviews the same changes on today's state, and sends a new request.
+
+use crate::{
+    components::{Alert, Block, Field, Form, Inline, Line, Severity},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    pages::{registrar, tld::policy_drafts},
+    refusal_messages::refusal_message,
+    request_context::RequestContext,
+    review::{
+        dry_run::Step,
+        effect_cards,
+        preview::{self, Dialog},
+    },
+    routes::can_open,
+};
+use operations::{CommandDetails, Mutation, Prepared, RejectApproval};
+use registry::{
+    Actor, Command, Outcome, Refusal,
+    audit::history::{PreviewDraft, field_text},
+    auth::approval::{Approval, ApprovalGrant},
+    engine::apply,
+};
+
+pub fn path(number: u64) -> String {
+    format!("/approvals/{number}")
+}
+
+pub fn is_own(ctx: &RequestContext, approval: &Approval) -> bool {
+    ctx.current_user.as_ref().is_some_and(|own| approval.author.user_name() == Some(own.user.name.as_str()))
+}
+
+/// Why nobody can approve a request now.
+pub fn obstacle(ctx: &RequestContext, number: u64) -> Result<Option<Refusal>, PageError> {
+    let grant = Command::ApprovalGrant(ApprovalGrant::new(number));
+    let (outcome, _) = apply::dry_run(&ctx.view, &Actor::System, &grant, ctx.panel.services.backend.now())?;
+    Ok(if let Outcome::Refused(refusal) = outcome { Some(refusal) } else { None })
+}
+
+/// What the page of an outdated request shows.
+pub struct Outdated {
+    pub alert: Alert,
+    pub blocks: Vec<Block>,
+    /// For the author, if the request can be sent again.
+    pub form: Option<Form>,
+}
+
+/// Whether a command says only what changes. Others have a whole object, and would take back what changed since.
+fn is_relative(command: &Command) -> bool {
+    ["domain_", "host_"].iter().any(|prefix| command.name().starts_with(prefix))
+        || matches!(
+            command,
+            Command::ReserveLabel(_)
+                | Command::UnreserveLabel(_)
+                | Command::LabelBatch(_)
+                | Command::SetPremiumClass(_)
+                | Command::TldPause(_)
+        )
+}
+
+/// The page on which the change is made again.
+fn form_path(ctx: &RequestContext, command: &Command) -> Option<String> {
+    let (route, path) = match command {
+        Command::PolicySet(set) => ("/zones/{zone}/rules", format!("/zones/{}/rules", set.tld)),
+        Command::SellerSet(_) => ("/seller", "/seller".to_owned()),
+        _ if command.name().starts_with("registrar_") => {
+            registry::registrar::by_handle(&ctx.view, &command.object()).ok()??;
+            ("/registrars/{handle}", registrar::path(&command.object()))
+        }
+        _ => return None,
+    };
+    can_open(ctx, route).then_some(path)
+}
+
+pub async fn describe(
+    ctx: &RequestContext,
+    number: u64,
+    approval: &Approval,
+    command: &Command,
+    refusal: &Refusal,
+) -> Result<Outdated, PageError> {
+    let mut blocks = Vec::new();
+    let mut can_resend = false;
+    if let Command::PolicySet(set) = command {
+        if let Some(rebased) = policy_drafts::rebase(ctx, set)? {
+            can_resend = rebased.conflicts.is_none();
+            blocks.extend(rebased.conflicts.map(Block::Card));
+            blocks.extend(policy_drafts::differences(ctx, &rebased.request).await?);
+        }
+    } else if is_relative(command) {
+        let now = ctx.panel.services.backend.now();
+        let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
+        can_resend = matches!(preview.outcome, Outcome::Done(_));
+        blocks = effect_cards::blocks(ctx, ctx.view.clone(), command, &preview).await?;
+    } else {
+        // Its values are still true, but a comparison with today's would blame it for the changes of others.
+        let details =
+            CommandDetails::new(&ctx.operation_context()?, ctx.view.clone(), command.clone(), Vec::new())
+                .await;
+        blocks = effect_cards::effect_blocks(ctx, command, &details.unwrap_or_default().effects);
+    }
+
+    let cause = match refusal {
+        _ if !approval.is_pending(ctx.state_time()) => ctx.t("approval-expired-text"),
+        Refusal::ApprovalInvalid { .. } => ctx.t("approval-outdated-text"),
+        other => ctx.t_args("approval-blocked-text", &[("why", refusal_message(ctx.texts, other).into())]),
+    };
+    let is_own = is_own(ctx, approval);
+    let advice = match (is_own, can_resend) {
+        (false, _) => Line::from(ctx.t("approval-outdated-author")),
+        (true, true) => ctx.t("approval-outdated-resend").into(),
+        (true, false) => Line::from(ctx.t("approval-outdated-redo"))
+            .and(form_path(ctx, command).map(|path| Inline::link(path, ctx.t("approval-open-form")))),
+    };
+
+    let form = Form::new(path(number), vec![Field::hidden("say", "again")], ctx.t("approval-resend"));
+    Ok(Outdated {
+        alert: Alert::new(Severity::Warn, Line::from(cause).and(advice)),
+        blocks,
+        form: (is_own && can_resend).then_some(Form { is_primary: true, ..form }),
+    })
+}
+
+/// Reviews the author's changes as a new request, which withdraws the old one.
+pub async fn send_again(ctx: &RequestContext, number: u64, approval: &Approval, title: String) -> PageResult {
+    let back = Ok(PageResponse::Redirect(path(number)));
+    let Some(command) = approval.planned.as_deref().filter(|_| is_own(ctx, approval)) else { return back };
+    let context = ctx.operation_context()?;
+    let (_, reason) = field_text::actor(&ctx.view, &approval.author)?;
+
+    let prepared = match command {
+        Command::PolicySet(set) => {
+            let rebased = policy_drafts::rebase(ctx, set)?.filter(|it| it.conflicts.is_none());
+            let Some(rebased) = rebased else { return back };
+            rebased.request.prepare(&context).await
+        }
+        _ if is_relative(command) => Ok(Prepared::new(command.clone())),
+        _ => return back,
+    };
+
+    let mut withdrawal = Vec::new();
+    if approval.is_pending(ctx.state_time()) {
+        withdrawal.push(RejectApproval { number, reason: String::new() }.prepare(&context).await?.command);
+    }
+    let dialog =
+        Dialog::new(title, ctx.t("save"), path(number)).with_steps(Step::all(ctx, withdrawal), Vec::new());
+    let with_reason = |mut prepared: Prepared| {
+        prepared.reason = reason;
+        prepared
+    };
+    preview::show(ctx, prepared.map(with_reason), dialog, None).await
+}

@@ -1,0 +1,136 @@
+//! Bulk actions that the leader runs as jobs: undo, restore and changes to a portfolio. Also the list of past ones.
+
+pub mod portfolio;
+pub mod result;
+pub mod review;
+pub mod transfers;
+pub mod undo;
+
+use crate::{
+    components::{Button, Cell, Column, Inline, List, Page, Severity, Shape, Table},
+    history::{actor_label, command_label},
+    i18n::format_count,
+    list_query::ListQuery,
+    page_error::PageError,
+    page_response::PageResult,
+    request_context::RequestContext,
+};
+use operations::{BulkJobView, ListBulkJobs, Query};
+use registry::{
+    Feature, Outcome, Timestamp,
+    audit::{history::field_text, selection::changed_objects},
+    view::paged_lists,
+};
+use std::{cmp::Reverse, collections::BTreeMap};
+
+const PATH: &str = "/bulk-actions";
+/// How many jobs the list has.
+const JOBS_MAX: usize = 100;
+/// How many rows of the journal it examines for the bulk actions that a form has run.
+const SCANNED_MAX: usize = 50_000;
+
+pub fn path(number: u64) -> String {
+    format!("{PATH}/{number}")
+}
+
+/// Whether the cluster's feature level has jobs, and numbers for bulk actions.
+pub fn is_enabled(ctx: &RequestContext) -> bool {
+    Feature::BulkActionNumbers.is_on(&ctx.view).unwrap_or(false)
+}
+
+/// The text of a word. `pattern` gives its id, as `bulk-kind-{}`.
+pub(super) fn label(ctx: &RequestContext, pattern: &str, word: &str) -> String {
+    ctx.texts.find(&pattern.replace("{}", &word.replace('_', "-")), &[]).unwrap_or_else(|| word.to_owned())
+}
+
+fn status(ctx: &RequestContext, job: &BulkJobView) -> Inline {
+    match job.finished {
+        Some(_) if job.cancelled => Inline::warning(ctx.t("bulk-cancelled")),
+        Some(_) => Inline::ok(ctx.t("bulk-completed")),
+        None => Inline::Status(Severity::Info, Shape::Half, ctx.t("bulk-running")),
+    }
+}
+
+/// A row of the list.
+struct Entry {
+    title: Inline,
+    status: Option<Inline>,
+    author: String,
+    at: Timestamp,
+    changes: u64,
+    can_undo: bool,
+}
+
+/// The bulk actions in the newest rows of the journal, by number.
+fn journal_entries(ctx: &RequestContext) -> Result<BTreeMap<u64, Entry>, PageError> {
+    let own = ctx.registrar();
+    let mut all = BTreeMap::<u64, Entry>::new();
+    for item in paged_lists::journal_rows_of(&ctx.view, own, None, false)?.take(SCANNED_MAX) {
+        let (_, row) = item?;
+        let is_change = matches!(row.outcome, Outcome::Done(_)) && !changed_objects(&row).is_empty();
+        let is_visible = own.is_none() || row.by.registrar() == own;
+        let Some(number) = row.bulk.filter(|_| is_change && is_visible) else { continue };
+        if let Some(entry) = all.get_mut(&number) {
+            entry.changes += 1;
+            continue;
+        }
+
+        let text = command_label(ctx, &row.command);
+        let title = match crate::routes::can_open(ctx, "/journal") {
+            true => Inline::link(format!("/journal?bulk={number}"), text),
+            false => Inline::Strong(text),
+        };
+        let (author, _) = field_text::actor(&ctx.view, &row.by)?;
+        let can_undo = undo::covers(&row.command);
+        all.insert(number, Entry { title, status: None, author, at: row.at, changes: 1, can_undo });
+    }
+    Ok(all)
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let mut all = ctx.blocking(journal_entries).await?;
+    let request = ListBulkJobs { before: None, limit: Some(JOBS_MAX) };
+    for job in request.run(&ctx.operation_context()?).await?.jobs {
+        let entry = Entry {
+            title: Inline::link(path(job.number), result::title(&ctx, &job)),
+            status: Some(status(&ctx, &job)),
+            at: job.started.0,
+            changes: job.changed,
+            can_undo: result::can_undo(&job),
+            author: job.author,
+        };
+        all.insert(job.number, entry);
+    }
+
+    let mut all = Vec::from_iter(all);
+    all.sort_by_key(|(number, entry)| Reverse((entry.at, *number)));
+    let query = ListQuery::new(PATH, &[], &ctx.query);
+    let found = query.slice(all);
+
+    let columns = vec![
+        Column::key(ctx.t("what")),
+        Column::new(ctx.t("state")).secondary(),
+        Column::new(ctx.t("who")).secondary(),
+        Column::new(ctx.t("time")).secondary(),
+        Column::number(ctx.t("what-changes")),
+        Column::number(ctx.t("transfer-actions")).untitled(),
+    ];
+    let row = |(number, entry): &(u64, Entry)| {
+        let undo = undo::button(&ctx, *number).filter(|_| entry.can_undo);
+        vec![
+            Cell::from(entry.title.clone()).sub(ctx.texts.date_time(entry.at)),
+            entry.status.clone().into(),
+            actor_label(&ctx, &entry.author).into(),
+            ctx.texts.date_time(entry.at).into(),
+            format_count(entry.changes).into(),
+            undo.map(|button| Inline::button(button.href, button.text)).into(),
+        ]
+    };
+    let table = Table::new(ctx.t("menu-bulk-actions"), columns).with_rows(found.items.iter().map(row));
+    let mut list = List::new(&query, &found, table, ctx.t("bulk-none"));
+    list.note(ctx.t("bulk-list-note"));
+
+    let start =
+        crate::routes::can_open(&ctx, "/bulk").then(|| Button::new("/bulk", ctx.t("bulk-new")).primary());
+    Ok(Page::new("bulk-actions", ctx.t("menu-bulk-actions")).button(start).block(list).into())
+}

@@ -1,0 +1,88 @@
+//! Staff create a registrar and invite its first user, in one form.
+
+use crate::{
+    components::{Form, Page},
+    forms::{Email, Number, Optional, OrShow, Reason, Text, form},
+    page_error::PageError,
+    page_response::PageResult,
+    pages::{auth::users, registrar},
+    request_context::RequestContext,
+    review::preview::{self, Dialog, with_reason},
+};
+use operations::{AccreditRegistrar, CreateRegistrar, InviteUser, Secret};
+use registry::{
+    auth::{Permission, Role},
+    types::dnssec::hex,
+};
+
+form! {
+    struct AccreditationForm(ctx, may_invite: bool) {
+        name: Text = "full-name" => required(),
+        handle: Text = "client-id" => hint("client-id-hint").required(),
+        iana: Optional<Number<u32>> = "iana-id",
+        url: Optional = "website",
+        email: Optional<Email>,
+        abuse_email: Optional<Email> = "abuse-email",
+        abuse_phone: Optional = "abuse-phone" => hint("accounts-phone-hint"),
+        password: Optional = "epp-password" => value("").hint("accounts-epp-password-hint"),
+        reason: Reason,
+        user: Text = "user-name"
+            => heading("accounts-first-user").hint("accounts-first-user-hint").only_if(may_invite),
+        user_email: Optional<Email> = "accounts-email"
+            => hint(users::invitation_hint(ctx)).only_if(may_invite),
+        language: Optional = "accounts-language" => select(users::languages(ctx)).only_if(may_invite),
+    }
+}
+
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let fields = AccreditationForm::fields(ctx, ctx.has_permission(Permission::UserManage));
+    Ok(Page::new("registrars", ctx.t("accredit"))
+        .breadcrumb("/registrars", ctx.t("menu-registrars"))
+        .form(Form::review(ctx, "/registrars/new", fields).back(ctx, "/registrars")))
+}
+
+pub async fn create(ctx: RequestContext) -> PageResult {
+    let page = page(&ctx)?;
+    let input = AccreditationForm::parse(&ctx).or_show(&page)?;
+
+    // nobody learns this password; the registrar sets its own on the page Access
+    let unknown = || hex(&ctx.panel.random_bytes::<32>());
+    let registrar = CreateRegistrar {
+        handle: input.handle,
+        name: input.name,
+        iana_id: input.iana,
+        url: input.url,
+        whois_server: None,
+        rdap_url: None,
+        abuse_email: input.abuse_email,
+        abuse_phone: input.abuse_phone,
+        address: None,
+        phone: None,
+        fax: None,
+        email: input.email,
+        certificate: None,
+        allow_from: Vec::new(),
+        sessions_max: None,
+        password: Secret::new(input.password.unwrap_or_else(unknown)),
+    };
+
+    let title = ctx.t_args("accredit-title", &[("name", registrar.name.as_str().into())]);
+    let dialog = |to: String| Dialog::new(title, ctx.t("accredit-button"), to).back("/registrars/new");
+    let name = input.user.to_lowercase();
+    let email = input.user_email;
+    if name.is_empty() && email.is_none() {
+        let dialog = dialog(registrar::path(&registrar.handle));
+        return preview::propose(&ctx, with_reason(&ctx, registrar), dialog, Some(page)).await;
+    }
+
+    let dialog = dialog(users::path(&name));
+    let user = InviteUser {
+        name,
+        role: Some(Role::Owner.as_str().into()),
+        registrar: Some(registrar.handle.clone()),
+        email,
+        until: None,
+        language: input.language,
+    };
+    preview::propose(&ctx, with_reason(&ctx, AccreditRegistrar { registrar, user }), dialog, Some(page)).await
+}

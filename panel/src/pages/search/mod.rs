@@ -1,0 +1,265 @@
+//! One search for everything. An exact name or a single hit opens at once.
+//!
+//! A search may not read tables. It uses the queries of `registry` and `operations`.
+
+mod contacts;
+pub mod hits;
+pub(crate) mod indexes;
+
+use super::domain;
+use crate::{
+    components::{Alert, Block, Card, Icon, Inline, Line, Page, Section, Severity},
+    i18n::Texts,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    pages,
+    request_context::RequestContext,
+    server::percent_encode,
+};
+use askama::Template;
+use command_log::CommandQuery;
+use hits::{Hit, HitGroup, Limits};
+use indexes::RoidLookup;
+use registry::{
+    DomainName, SvTrid,
+    auth::{self, Permission},
+    billing::{self, InvoiceNumber},
+    contact, host, registrar, tld,
+    types::roid,
+    view::{
+        self,
+        roid_search::{self, RoidObject},
+    },
+};
+
+const LISTED: Limits = Limits { hits: 10, has_all_references: true, has_older: false };
+const SUGGESTED: Limits = Limits { hits: 3, has_all_references: false, has_older: false };
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let typed = ctx.query.get("q");
+    // Handles and transaction identifiers can look like names, and keep their case.
+    let searched = view::search_text(typed);
+    let text = if searched.eq_ignore_ascii_case(typed) { typed } else { searched.as_str() };
+    let owned = text.to_owned();
+    if ctx.query.get("as") == "suggestions" {
+        indexes::refresh(&ctx);
+        return Ok(PageResponse::Fragment(ctx.blocking(move |ctx| suggest(ctx, &owned)).await?));
+    }
+    if text.parse::<SvTrid>().is_ok() && ctx.has_permission(Permission::EppRead) {
+        return Ok(PageResponse::Redirect(format!("/epp?q={}", percent_encode(text))));
+    }
+    let wants_list = ctx.query.get("as") == "list";
+    let exact = find_exact(&ctx, text)?;
+    if let Some(to) = exact.clone().filter(|_| !wants_list) {
+        return Ok(PageResponse::Redirect(to));
+    }
+
+    let limits = Limits { has_older: ctx.query.has("older"), ..LISTED };
+    let (groups, skips_older) = ctx.blocking(move |ctx| hits::find(ctx, &owned, limits)).await?;
+    let only = match groups.as_slice() {
+        [] => exact,
+        [group] if group.hits.len() == 1 && !wants_list => Some(group.hits[0].href.clone()),
+        _ => None,
+    };
+    let are_people_pending = indexes::are_people_pending(&ctx, text).await;
+    let people = if are_people_pending { None } else { contacts::card(&ctx, text).await? };
+    if let Some(to) = only.filter(|_| people.is_none() && (!are_people_pending || groups.is_empty())) {
+        return Ok(PageResponse::Redirect(to));
+    }
+    let is_empty = groups.is_empty() && people.is_none();
+
+    let mut is_roid_pending = false;
+    if is_empty && searches_roid_index(&ctx, text) {
+        match indexes::find_roid(&ctx, text).await? {
+            RoidLookup::Pending => is_roid_pending = true,
+            RoidLookup::Done(found) => {
+                if let Some(to) = page_of(&ctx, found)? {
+                    return Ok(PageResponse::Redirect(to));
+                }
+            }
+        }
+    }
+
+    // The command log is tried last, because that reads the most.
+    if is_empty && let Some(to) = find_by_cltrid(&ctx, text).await {
+        return Ok(PageResponse::Redirect(to));
+    }
+
+    let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
+    if is_roid_pending {
+        return Ok(page.block(pending_alert(&ctx, "search-indexing")).into());
+    }
+
+    if are_people_pending {
+        page = page.block(pending_alert(&ctx, "search-people-indexing"));
+    } else if is_empty {
+        let mut line = Line::from(ctx.t("search-nothing"));
+        let name = registrable_name(&ctx, text)?.map(|name| domain::unicode(&name));
+        let label = || view::to_ascii(text).is_ok() && !text.is_empty() && !text.contains(['.', '@', ' ']);
+        if let Some(name) = name.or_else(|| label().then(|| text.to_owned()))
+            && crate::routes::can_open(&ctx, "/domains/new")
+        {
+            line = line.and(Inline::link(
+                format!("/domains/new?names={}", percent_encode(&name)),
+                ctx.t("search-register"),
+            ));
+        }
+        page = page.block(Alert::new(Severity::Info, line));
+    }
+
+    page.blocks.extend(people.map(Block::Card));
+    for (at, group) in groups.into_iter().enumerate() {
+        let line = |hit: Hit| {
+            Line::from(Inline::object_link(hit.href, hit.name)).and(Inline::Muted(hit.hint)).and(hit.status)
+        };
+        page = page.block(
+            Card::new(format!("hits-{at}"), group.title)
+                .section(Section::Paragraphs(group.hits.into_iter().map(line).collect())),
+        );
+    }
+    if skips_older {
+        let link = Inline::link(hits::list_url(typed) + "&older=1", ctx.t("search-older"));
+        page = page.block(Alert::new(Severity::Info, Line::from(ctx.t("search-older-skipped")).and(link)));
+    }
+    Ok(page.into())
+}
+
+/// Says with the text `id` that an index is not ready, and links to the same search.
+fn pending_alert(ctx: &RequestContext, id: &str) -> Alert {
+    Alert::new(
+        Severity::Info,
+        Line::from(ctx.t(id)).and(Inline::link(ctx.url.as_str(), ctx.t("search-again"))),
+    )
+}
+
+/// The domain at or above a name: `bakery.test` for `www.bakery.test`.
+fn registrable_name(ctx: &RequestContext, text: &str) -> Result<Option<DomainName>, PageError> {
+    Ok(match view::parse_name(text).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()? {
+        Some(tld::NameLocation::Registrable { name, .. } | tld::NameLocation::Below { domain: name, .. }) => {
+            Some(name)
+        }
+        _ => None,
+    })
+}
+
+/// The EPP command to which a client gave this identifier.
+async fn find_by_cltrid(ctx: &RequestContext, text: &str) -> Option<String> {
+    if text.contains(char::is_whitespace) || text.is_empty() || !ctx.has_permission(Permission::EppRead) {
+        return None;
+    }
+    let query = CommandQuery {
+        registrar: ctx.registrar().map(|id| id.0),
+        words: vec![text.to_owned()],
+        most: 1,
+        ..CommandQuery::default()
+    };
+    let (found, _) = ctx.panel.services.control.command_log(query).await;
+    let record = found.records.into_iter().find(|record| record.cltrid == text)?;
+    Some(format!("/epp?only=all&q={}&id={}", percent_encode(text), percent_encode(&record.svtrid)))
+}
+
+/// The page of the object with exactly this name.
+fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageError> {
+    let tenant = ctx.tenant()?;
+    if ctx.has_permission(Permission::DomainRead)
+        && let Ok(name) = view::parse_name(text)
+    {
+        let above = registrable_name(ctx, text)?.map(RoidObject::Domain);
+        for object in [Some(RoidObject::Domain(name.clone())), Some(RoidObject::Host(name)), above] {
+            if let Some(path) = page_of(ctx, object)? {
+                return Ok(Some(path));
+            }
+        }
+    }
+
+    if ctx.has_permission(Permission::ContactRead)
+        && let Some((_, contact)) = contact::find_effective(&ctx.view, text)?
+        && tenant.covers(contact.sponsor)
+    {
+        return Ok(Some(format!("/contacts/{}", contact.handle)));
+    }
+
+    if ctx.has_permission(Permission::RegistrarRead)
+        && let Some((id, registrar)) = registrar::by_handle(&ctx.view, text)?
+        && tenant.covers(id)
+    {
+        return Ok(Some(format!("/registrars/{}", registrar.handle)));
+    }
+
+    if ctx.has_permission(Permission::AccountRead)
+        && let Some(number) = InvoiceNumber::parse(text)
+            .or_else(|| billing::PaymentReference::find_all(text).first()?.invoice())
+        && billing::invoice(&ctx.view, number)?.is_some_and(|invoice| tenant.covers(invoice.registrar))
+    {
+        return Ok(Some(pages::billing::invoice::path(number)));
+    }
+
+    if ctx.has_permission(Permission::UserRead)
+        && let Some(user) = auth::user_by_name(&ctx.view, text)?
+        && (ctx.is_staff() || user.registrar == ctx.registrar())
+    {
+        return Ok(Some(format!("/people/{}", user.name)));
+    }
+
+    if roid::is_roid(text) { page_of(ctx, roid_search::find(&ctx.view, text)?) } else { Ok(None) }
+}
+
+/// The page of an object, if the user may see it.
+fn page_of(ctx: &RequestContext, object: Option<RoidObject>) -> Result<Option<String>, PageError> {
+    let (sponsor, permission, path) = match object {
+        None => return Ok(None),
+        Some(RoidObject::Domain(name)) => (
+            registry::domain::find_effective(&ctx.view, &name)?.map(|it| it.sponsor),
+            Permission::DomainRead,
+            domain::path(name.as_str()),
+        ),
+        Some(RoidObject::Host(name)) => (
+            host::info::find_effective(&ctx.view, &name)?.map(|(_, it)| it.sponsor),
+            Permission::DomainRead,
+            format!("/hosts/{name}"),
+        ),
+        Some(RoidObject::Contact(handle)) => (
+            contact::find_effective(&ctx.view, &handle)?.map(|(_, it)| it.sponsor),
+            Permission::ContactRead,
+            super::contact::path(&handle),
+        ),
+    };
+    let tenant = ctx.tenant()?;
+    Ok((ctx.has_permission(permission) && sponsor.is_some_and(|id| tenant.covers(id))).then_some(path))
+}
+
+/// A name such as `shop24-online` has the form of a ROID too, so only a text with a capital letter waits for the index.
+fn searches_roid_index(ctx: &RequestContext, text: &str) -> bool {
+    roid::is_roid(text) && text.contains(char::is_uppercase) && ctx.has_permission(Permission::DomainRead)
+}
+
+#[derive(Template)]
+#[template(path = "suggestions.html")]
+struct Suggestions {
+    texts: Texts,
+    groups: Vec<HitGroup>,
+    /// For screen readers.
+    count: String,
+    all_url: String,
+}
+
+/// Suggestions name no people, because each search for them is audited.
+fn suggest(ctx: &RequestContext, text: &str) -> Result<String, PageError> {
+    let (mut groups, _) = hits::find(ctx, text, SUGGESTED)?;
+    if let Some(href) = find_exact(ctx, text)?
+        && groups.iter().flat_map(|group| &group.hits).all(|hit| hit.href != href)
+    {
+        groups.insert(
+            0,
+            HitGroup {
+                title: ctx.t("search-exact"),
+                icon: "arrow",
+                hits: vec![Hit::new(href, text.to_owned())],
+            },
+        );
+    }
+    let count: usize = groups.iter().map(|group| group.hits.len()).sum();
+    let count = ctx.t_args("search-suggestions", &[("n", count.into())]);
+    let all_url = hits::list_url(ctx.query.get("q"));
+    Ok(Suggestions { texts: ctx.texts, groups, count, all_url }.to_string())
+}

@@ -1,0 +1,186 @@
+//! The form for new prices. It adds a row with its own start date to the TLD's price list.
+
+use super::editor::DraftEditor;
+use crate::{
+    components::{Field, FieldKind, Line, Page},
+    forms::{self, Amount, CurrencyCode, Date, Optional, OrShow, Text, field_errors, form},
+    page_error::PageError,
+    page_response::PageResult,
+    request_context::RequestContext,
+};
+use registry::{
+    DAY_MS, Timestamp,
+    billing::{Buyer, Currency, Money, Price, PriceRow, PriceScope, PricedCommand, STANDARD},
+};
+
+const GROUP_PREFIX: &str = "group:";
+
+form! {
+    struct RowForm(ctx, currencies: &[Currency], classes: &str, earliest: Timestamp) {
+        currency: CurrencyCode => or_query()
+            .or(currencies.first().map(ToString::to_string).unwrap_or_default())
+            .with(|field| offer_currencies(ctx, field, currencies)),
+        class: Text = "price-class" => or_query().or(STANDARD).required()
+            .hint_text(ctx.t_args("price-classes", &[("all", classes.into())])),
+        from: Date = "price-from" => or_query().or(earliest.date()).required()
+            .hint_text(ctx.t_args("price-from-hint", &[("date", ctx.texts.date(earliest).into())])),
+        whom: Text = "price-whom" => or_query().hint("price-whom-hint"),
+    }
+}
+
+/// The first currency of a TLD is typed.
+fn offer_currencies(ctx: &RequestContext, field: Field, all: &[Currency]) -> Field {
+    if all.is_empty() {
+        return field.hint(ctx.t("currency-hint")).required();
+    }
+    field.kind(FieldKind::Select(all.iter().map(|code| (code.to_string(), code.to_string())).collect()))
+}
+
+/// What the form says, or else the link that opened it.
+fn chosen<'c>(ctx: &'c RequestContext, name: &str) -> &'c str {
+    if ctx.form.has(name) { ctx.form.get(name) } else { ctx.query.get(name) }
+}
+
+/// Who pays the price: everybody, a group of registrars, or one registrar.
+fn parse_scope(text: &str) -> PriceScope {
+    match text.strip_prefix(GROUP_PREFIX) {
+        _ if text.is_empty() => PriceScope::Everybody,
+        Some(group) => PriceScope::Group(group.trim().into()),
+        None => PriceScope::Registrar(text.into()),
+    }
+}
+
+fn buyer(scope: &PriceScope) -> Buyer {
+    match scope {
+        PriceScope::Everybody => Buyer::default(),
+        PriceScope::Group(group) => Buyer { handle: String::new(), group: Some(group.to_string()) },
+        PriceScope::Registrar(handle) => Buyer { handle: handle.to_string(), group: None },
+    }
+}
+
+/// The prices that apply at an instant, in the order of [`PricedCommand::ALL`].
+fn prices_at(
+    base: &DraftEditor,
+    currency: Currency,
+    class: &str,
+    scope: &PriceScope,
+    at: Timestamp,
+) -> [Option<Money>; 4] {
+    let buyer = buyer(scope);
+    let pricing = base.policy.pricing(currency, &buyer, at);
+    PricedCommand::ALL.map(|column| pricing.total(class, column, 1))
+}
+
+/// The first day on which any price may rise. The first prices of a TLD begin today, because its domains may expire today.
+fn earliest_start(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
+    if !base.tld.policy.is_priced() {
+        return Timestamp(ctx.state_time().0.div_euclid(DAY_MS) * DAY_MS);
+    }
+    let days = base.policy.notice_days;
+    let notice = i64::from(days.create.max(days.renew)) + 1;
+    Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + notice) * DAY_MS)
+}
+
+/// The prices that apply to the form's currency, class, buyer and day.
+fn price_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
+    let currency =
+        Currency::parse(&chosen(ctx, "currency").to_uppercase()).or(base.policy.currencies.first().copied());
+    let day = operations::parse_time(chosen(ctx, "from")).unwrap_or_else(|| earliest_start(ctx, base));
+    let prices = currency
+        .map(|currency| prices_at(base, currency, class_name(ctx), &parse_scope(chosen(ctx, "whom")), day));
+
+    let fields = PricedCommand::ALL.into_iter().zip(prices.unwrap_or_default()).map(|(column, price)| {
+        let word = column.as_str();
+        let text = price.map(|money| money.currency.format_amount(money.units)).unwrap_or_default();
+        forms::field::<Amount>(ctx, word, &format!("price-{word}"))
+            .value(text)
+            .hint(if column == PricedCommand::Restore { "price-restore-hint" } else { "price-year-hint" })
+            .build()
+    });
+    fields.collect()
+}
+
+fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
+    let mut classes: Vec<String> = base.policy.price.iter().map(|row| row.class.to_string()).collect();
+    classes.push(STANDARD.into());
+    classes.sort_unstable();
+    classes.dedup();
+
+    let mut fields =
+        RowForm::fields(ctx, &base.policy.currencies, &classes.join(", "), earliest_start(ctx, base));
+    fields.extend(forms::edit::fields(ctx, price_fields(ctx, base)));
+    Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld.name.to_string().into())]))
+        .breadcrumb("/prices", ctx.t("menu-prices"))
+        .subtitle(ctx.t("new-prices-lede"))
+        .form(
+            base.form(ctx, "prices", fields)
+                .back(ctx, if base.draft.is_some() { base.back() } else { "/prices".into() }),
+        )
+}
+
+fn class_name(ctx: &RequestContext) -> &str {
+    Some(chosen(ctx, "class")).filter(|class| !class.is_empty()).unwrap_or(STANDARD)
+}
+
+pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(page(ctx, &DraftEditor::from_request(ctx)?))
+}
+
+/// The new row, or the text that says what is wrong.
+fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line> {
+    let RowForm { currency, from, whom, .. } = RowForm::parse(ctx)?;
+    let class = class_name(ctx);
+    let scope = parse_scope(&whom);
+
+    let now = prices_at(base, currency, class, &scope, from);
+    let mut prices = [const { None }; 4];
+    for (at, column) in PricedCommand::ALL.into_iter().enumerate() {
+        let Some(Money { units, .. }) = forms::read::<Optional<Amount>>(ctx, column.as_str(), "", None)?
+        else {
+            continue;
+        };
+        if !(0..=Money::MAX).contains(&units) {
+            return Err(field_errors::at(column.as_str(), ctx.t("amount-unreadable")));
+        }
+        // prices that stay the same need no row of their own
+        if now[at].is_none_or(|money| money.units != units) {
+            prices[at] = Some(Price::Year(units));
+        }
+    }
+    if prices.iter().all(Option::is_none) {
+        return Err(ctx.t("prices-same").into());
+    }
+
+    let [create, renew, transfer, restore] = prices;
+    let from = Some(from).filter(|from| *from > ctx.state_time());
+    Ok(PriceRow {
+        currency,
+        class: class.into(),
+        whom: scope,
+        phase: None,
+        from,
+        until: None,
+        create,
+        renew,
+        transfer,
+        restore,
+    })
+}
+
+pub async fn save(mut ctx: RequestContext) -> PageResult {
+    let base = DraftEditor::from_request(&ctx)?;
+
+    // The form may have been opened with the prices of another currency or class. They fill only what has no price yet.
+    let mut stored = price_fields(&ctx, &base);
+    stored.retain(|field| !field.value.is_empty());
+    forms::edit::keep_edits(&mut ctx.form, &stored);
+
+    let page = page(&ctx, &base);
+    let row = parse_row(&ctx, &base).or_show(&page)?;
+    let mut policy = base.policy.clone();
+    if !policy.currencies.contains(&row.currency) {
+        policy.currencies.push(row.currency);
+    }
+    policy.price.push(row);
+    base.save(&ctx, &policy, page).await
+}

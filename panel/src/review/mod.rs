@@ -1,0 +1,13 @@
+//! The review before each change: a dry run, what it shows, the confirmation, and the notice afterwards.
+//!
+//! It may not work out a command's result itself. The dry run uses the rule that will execute it.
+
+pub(crate) mod bulk_preview;
+pub(crate) mod command_title;
+pub(crate) mod done_notice;
+pub(crate) mod dry_run;
+pub(crate) mod effect_cards;
+pub(crate) mod policy;
+pub(crate) mod preview;
+mod summary;
+pub(crate) mod warnings;

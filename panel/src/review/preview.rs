@@ -1,0 +1,637 @@
+//! Every change is previewed on the newest state and shown to the user. Only after confirmation is it executed,
+//! exactly once.
+//!
+//! The preview page contains the whole command, sealed. So any node can execute exactly what the user read, and
+//! nothing is lost while there is no leader. The page also contains the command's svTRID: a second click returns the
+//! outcome of the first one.
+
+use super::{
+    done_notice,
+    dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal, lacks_only_approval},
+    effect_cards, summary,
+};
+use crate::{
+    auth::login,
+    components::{Alert, Block, Button, Card, Form, Inline, Page, Property, Section, Severity},
+    forms::{self, Checkbox, StaffReason, Text, field_errors, form},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    refusal_messages,
+    request_context::RequestContext,
+};
+use operations::{ApiError, Mutation, Prepared, approval_request};
+use registry::{
+    Command, Freshness, MINUTE_MS, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
+    audit::history::CommandPreview,
+    auth::{self, required_permission},
+    engine::journal,
+    view,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use storage::View;
+
+/// How long a preview can be confirmed. An older one is computed and shown again.
+const PREVIEW_TTL_MS: i64 = 30 * MINUTE_MS;
+/// Outcomes of older commands may be forgotten. Then the journal is searched.
+const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
+
+/// The texts and links of a preview page.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Dialog {
+    /// `Renew example.test`
+    title: String,
+    button: String,
+    /// Whether the command stops something or can't be undone.
+    destructive: bool,
+    /// The page with the form.
+    back: String,
+    /// The page that follows when the command is done.
+    done: String,
+    /// What the command does, if no form has said it.
+    explanation: Option<String>,
+    /// A label and a secret, which the user sees once it is valid.
+    secret: Option<(String, String)>,
+    /// The label of a checkbox that the user must check.
+    acknowledgement: Option<String>,
+    /// The commands that are executed before and after the main one.
+    before: Vec<Step>,
+    after: Vec<Step>,
+    /// Whether its button stands on the page that has shown the effects, so that no preview follows the second factor.
+    is_inline: bool,
+}
+
+impl Dialog {
+    /// A dialog that leads to the page `to`, whether the user confirms or goes back.
+    pub fn new(title: String, button: String, to: impl Into<String>) -> Dialog {
+        let done = to.into();
+        Dialog { title, button, back: done.clone(), done, ..Dialog::default() }
+    }
+
+    #[must_use]
+    pub fn back(self, back: impl Into<String>) -> Dialog {
+        Dialog { back: back.into(), ..self }
+    }
+
+    #[must_use]
+    pub fn destructive(self, destructive: bool) -> Dialog {
+        Dialog { destructive, ..self }
+    }
+
+    #[must_use]
+    pub fn explain(self, explanation: String) -> Dialog {
+        Dialog { explanation: Some(explanation), ..self }
+    }
+
+    /// Shows a secret after the command is done.
+    #[must_use]
+    pub fn reveal(self, label: String, secret: impl Into<String>) -> Dialog {
+        Dialog { secret: Some((label, secret.into())), ..self }
+    }
+
+    /// Makes the user check a box with this label before confirming.
+    #[must_use]
+    pub fn acknowledge(self, label: String) -> Dialog {
+        Dialog { acknowledgement: Some(label), ..self }
+    }
+
+    /// Adds free commands that run before and after the main one, with the same confirmation.
+    #[must_use]
+    pub fn with_steps(self, before: Vec<Step>, after: Vec<Step>) -> Dialog {
+        Dialog { before, after, ..self }
+    }
+}
+
+form! {
+    /// The reason for a change, which only staff are asked for.
+    pub struct ReasonForm {
+        reason: StaffReason,
+    }
+}
+
+form! {
+    struct ConfirmationForm(ctx, sealed: &str, acknowledgement: Option<&str>) {
+        ticket: Text => hidden(sealed),
+        acknowledged: Checkbox
+            => label(acknowledgement.unwrap_or_default().into()).value("").only_if(acknowledgement.is_some()),
+    }
+}
+
+/// A request without a reason of its own, and the reason that the journal gets.
+pub struct WithReason<M>(M, String);
+
+/// Adds the form's field `reason` to a request.
+pub fn with_reason<M>(ctx: &RequestContext, request: M) -> WithReason<M> {
+    WithReason(request, ReasonForm::parse(ctx).map(|form| form.reason).unwrap_or_default())
+}
+
+impl<M: Mutation> Mutation for WithReason<M> {
+    async fn prepare(self, context: &operations::Context) -> Result<Prepared, ApiError> {
+        let mut prepared = self.0.prepare(context).await?;
+        prepared.reason = self.1;
+        Ok(prepared)
+    }
+}
+
+/// What the browser keeps until the user confirms.
+#[derive(Serialize, Deserialize)]
+struct Ticket {
+    command: Command,
+    /// Staff must give a reason; for others it is empty.
+    reason: String,
+    dialog: Dialog,
+    svtrid: SvTrid,
+    at: Timestamp,
+    /// The fingerprint of everything that the command would change, and of its price.
+    fingerprint: [u8; 32],
+    /// Whether it needs four-eyes approval.
+    needs_approval: bool,
+}
+
+impl Ticket {
+    fn new(
+        ctx: &RequestContext,
+        command: Command,
+        reason: String,
+        dialog: Dialog,
+        review: &Review,
+    ) -> Ticket {
+        Ticket {
+            command,
+            reason,
+            dialog,
+            svtrid: ctx.panel.services.svtrids.next(),
+            at: ctx.panel.services.backend.now(),
+            fingerprint: fingerprint(&review.main),
+            needs_approval: review.needs_approval,
+        }
+    }
+}
+
+const SEAL_KIND: &str = "panel plan";
+
+fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
+    let owner = &ctx.current_user()?.user.name;
+    forms::sealed_field::open(ctx, SEAL_KIND, owner, text).ok_or(PageError::NotFound)
+}
+
+/// Prepares a request and shows what it would do. If it is invalid or would be refused, `form` is shown again with the
+/// error; without a form, a page that leads back.
+pub async fn propose(
+    ctx: &RequestContext,
+    request: impl Mutation,
+    dialog: Dialog,
+    form: Option<Page>,
+) -> PageResult {
+    show(ctx, request.prepare(&ctx.operation_context()?).await, dialog, form).await
+}
+
+/// Like [`propose`], for a request that is prepared already.
+pub async fn show(
+    ctx: &RequestContext,
+    prepared: Result<Prepared, ApiError>,
+    dialog: Dialog,
+    form: Option<Page>,
+) -> PageResult {
+    let back = dialog.back.clone();
+    let title = dialog.title.clone();
+    let alert = match build(ctx, prepared, dialog).await? {
+        Ok(page) => return Ok(page.into()),
+        Err(alert) => alert,
+    };
+
+    let form = if form.is_some() { form } else { crate::forms::typed_input::object_form(ctx, &back).await };
+    let form = form.unwrap_or_else(|| Page::new("", title).button(Button::new(back, ctx.t("back"))));
+    Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))))
+}
+
+/// The page that shows what a command would do, or the alert that says why it can't.
+pub async fn build(
+    ctx: &RequestContext,
+    prepared: Result<Prepared, ApiError>,
+    dialog: Dialog,
+) -> Result<Result<Page, Alert>, PageError> {
+    let Prepared { mut command, reason, .. } = match prepared {
+        Ok(prepared) => prepared,
+        Err(error) => return Ok(Err(error_alert(ctx, error)?)),
+    };
+    let view = ctx.latest_view().await;
+    let review = Review::new(ctx, &view, &mut command, &reason, &dialog)?;
+    if let Some(refusal) = review.refusal() {
+        let has_steps = !(dialog.before.is_empty() && dialog.after.is_empty());
+        return Ok(Err(if has_steps { step_alert(ctx, refusal) } else { refusal_alert(ctx, refusal) }));
+    }
+    let ticket = Ticket::new(ctx, command, reason, dialog, &review);
+    Ok(Ok(preview_page(ctx, view, &ticket, &review).await?))
+}
+
+/// The button that executes a command, for a page that shows its effects on `ctx.view` itself. `None`: it would be refused.
+pub fn inline_form(
+    ctx: &RequestContext,
+    prepared: Prepared,
+    dialog: Dialog,
+) -> Result<Option<Form>, PageError> {
+    let Prepared { mut command, reason, .. } = prepared;
+    let review = Review::new(ctx, &ctx.view, &mut command, &reason, &dialog)?;
+    if review.refusal().is_some() {
+        return Ok(None);
+    }
+    let ticket = Ticket::new(ctx, command, reason, Dialog { is_inline: true, ..dialog }, &review);
+    let sealed = forms::sealed_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, &ticket)?;
+    let form = Form::new("/apply", ConfirmationForm::fields(ctx, &sealed, None), ticket.dialog.button);
+    Ok(Some(Form { is_primary: true, ..form }))
+}
+
+/// Executes a harmless change at once, without a review, and leads to the page `to`. If the request is invalid or is
+/// refused, `form` is shown again with the error.
+pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, form: Page) -> PageResult {
+    let refused = |alert| Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
+    let prepared = match request.prepare(&ctx.operation_context()?).await {
+        Ok(prepared) => prepared,
+        Err(error) => return refused(error_alert(ctx, error)?),
+    };
+    let by = ctx.current_user()?.user.actor(&prepared.reason);
+    let services = &ctx.panel.services;
+    let svtrid = services.svtrids.next();
+    match services.backend.submit(prepared.command, by, svtrid).await? {
+        Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, svtrid).await),
+        Outcome::Refused(refusal) => refused(refusal_alert(ctx, &refusal)),
+        failed => refused(Alert::new(Severity::Error, failure_message(ctx, &failed))),
+    }
+}
+
+/// The alert for a request that the user can correct.
+pub fn error_alert(ctx: &RequestContext, error: ApiError) -> Result<Alert, PageError> {
+    if let Some(refusal) = &error.refusal {
+        return Ok(refusal_alert(ctx, refusal));
+    }
+    // The reason of an invalid request usually begins with the name of its field.
+    let field = match error.reason.trim_end_matches("_unusable") {
+        "record_owner" => "ds".to_owned(),
+        name => name.to_owned(),
+    };
+    match PageError::from(error) {
+        PageError::Invalid(message) => Ok(Alert::new(Severity::Error, field_errors::at(&field, message))),
+        error => Err(error),
+    }
+}
+
+/// The dry run of a command and its steps.
+struct Review {
+    before: Vec<CommandPreview>,
+    main: CommandPreview,
+    after: Vec<CommandPreview>,
+    needs_approval: bool,
+}
+
+impl Review {
+    fn new(
+        ctx: &RequestContext,
+        view: &View,
+        command: &mut Command,
+        reason: &str,
+        dialog: &Dialog,
+    ) -> Result<Review, PageError> {
+        let mut dry_run = DryRun::new(ctx, view, reason)?;
+        let before = dry_run.run_steps(&dialog.before)?;
+        let (main, needs_approval) = dry_run.complete_and_run(command)?;
+
+        // An approval holds one command, so nothing could run the steps that depend on it.
+        let mut after = dry_run.run_steps(&dialog.after)?;
+        if needs_approval && let Some(first) = after.first_mut() {
+            first.outcome = Outcome::Refused(Refusal::ApprovalRequired);
+        }
+        Ok(Review { before, main, after, needs_approval })
+    }
+
+    fn of_ticket(ctx: &RequestContext, view: &View, ticket: &mut Ticket) -> Result<Review, PageError> {
+        Review::new(ctx, view, &mut ticket.command, &ticket.reason, &ticket.dialog)
+    }
+
+    fn refusal(&self) -> Option<&Refusal> {
+        first_refusal(self.before.iter().chain([&self.main]).chain(&self.after))
+    }
+}
+
+async fn preview_page(
+    ctx: &RequestContext,
+    view: View,
+    ticket: &Ticket,
+    review: &Review,
+) -> Result<Page, PageError> {
+    let dialog = &ticket.dialog;
+    let needs_approval = ticket.needs_approval;
+    let sealed = forms::sealed_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, ticket)?;
+
+    let mut page = Page::new("", dialog.title.clone())
+        .subtitle(crate::components::Line::from(dialog.explanation.clone()).and(ctx.t("plan-lede")))
+        .block(steps_block(ctx, needs_approval))
+        .block(Block::Stats(summary::stats(ctx, &[&review.main], needs_approval)?));
+    page.blocks.extend(effect_cards::blocks(ctx, view, &ticket.command, &review.main).await?);
+    if !ticket.reason.is_empty() {
+        let reason = vec![Property::new(ctx.t("reason"), ticket.reason.as_str())];
+        page = page.block(Card::untitled().section(Section::Properties(reason)));
+    }
+    let creates_contact = dialog.before.iter().any(|step| matches!(step.command, Command::ContactCreate(_)));
+    if needs_approval && creates_contact {
+        page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
+    }
+    let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));
+    page.blocks.extend(effect_cards::step_cards(ctx, steps)?);
+
+    let fields = ConfirmationForm::fields(ctx, &sealed, dialog.acknowledgement.as_deref());
+    let button = if needs_approval { ctx.t("send-for-approval") } else { dialog.button.clone() };
+    let form = Form { is_confirmation: true, ..Form::new("/apply", fields, button) }
+        .destructive(dialog.destructive && !needs_approval)
+        .hint(ctx.t("plan-hint"))
+        .back(ctx, &dialog.back);
+    Ok(page.block(Block::ConfirmBar(form)))
+}
+
+/// Details, review, done.
+pub fn steps_block(ctx: &RequestContext, needs_approval: bool) -> Block {
+    let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
+    let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
+    Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 }
+}
+
+/// The preview once more, below a warning that says why nothing was done.
+async fn retry_response(ctx: &RequestContext, view: View, mut ticket: Ticket, warning: String) -> PageResult {
+    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
+    let page = preview_page(ctx, view, &ticket, &review).await?;
+    Ok(PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Warn, warning)))))
+}
+
+/// Whether a preview is so old that the user must see it again.
+pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
+    ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
+}
+
+/// Goes on after step-up authentication, which has given the session a new `cookie`.
+///
+/// # Errors
+/// The ticket was altered, or belongs to another user.
+pub async fn resume(ctx: &RequestContext, text: &str, cookie: String) -> PageResult {
+    let ticket = open_ticket(ctx, text)?;
+    if ticket.dialog.is_inline {
+        return Ok(match Box::pin(execute_ticket(ctx, ticket)).await? {
+            PageResponse::Redirect(to) => PageResponse::RedirectWithCookie { to, cookie },
+            PageResponse::Page(page) | PageResponse::InvalidForm(page) => {
+                PageResponse::PageWithCookie { page, cookie }
+            }
+            other => other,
+        });
+    }
+    Ok(PageResponse::PageWithCookie { page: Box::new(reopen(ctx, text).await?), cookie })
+}
+
+/// Shows a preview again, after a sign-in or a second factor.
+pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
+    let mut ticket = open_ticket(ctx, text)?;
+    let view = ctx.latest_view().await;
+    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
+    preview_page(ctx, view, &ticket, &review).await
+}
+
+/// Executes a confirmed command.
+pub async fn apply(ctx: RequestContext) -> PageResult {
+    let ConfirmationForm { ticket: text, acknowledged } = ConfirmationForm::parse(&ctx)?;
+    let ticket = open_ticket(&ctx, &text)?;
+    let current = ctx.current_user()?;
+    let by = current.user.actor(&ticket.reason);
+    let now = ctx.panel.services.backend.now();
+
+    // A critical command needs step-up even if its preview found that no second user has to approve it.
+    if !current.session.is_stepped_up(now)
+        && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
+    {
+        return Ok(login::step_up_page(&ctx, ("ticket", &text)).into());
+    }
+
+    if ticket.dialog.acknowledgement.is_some() && !acknowledged {
+        return retry_response(&ctx, ctx.view.clone(), ticket, ctx.t("review-not-acknowledged")).await;
+    }
+    Box::pin(execute_ticket(&ctx, ticket)).await
+}
+
+async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult {
+    let by = ctx.current_user()?.user.actor(&ticket.reason);
+    let now = ctx.panel.services.backend.now();
+
+    // The user may have confirmed before, on any node. Only the newest state is sure to show that, so there is no
+    // fallback to the local one.
+    let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
+        Ok(view) => view,
+        Err(error) => return unavailable_response(ctx, ticket, &error).await,
+    };
+
+    // Earlier outcomes are looked up before the dry run: what was already executed would be tried on top of its
+    // own effects, and appear refused or changed.
+    let steps = ticket.dialog.before.iter().chain(&ticket.dialog.after).map(|step| step.svtrid);
+    let ids = steps.chain([ticket.svtrid]).collect();
+    let mut known = find_outcomes(ctx, view.clone(), ids, ticket.at).await?;
+    drop_executed(&mut ticket.dialog.before, &known);
+    drop_executed(&mut ticket.dialog.after, &known);
+    let outcome = known.remove(&ticket.svtrid);
+
+    // The user agreed to the effects and the price in the preview. If they have changed, or the preview has
+    // expired, the user must confirm a new one.
+    if outcome.is_none() {
+        let review = Review::of_ticket(ctx, &view, &mut ticket)?;
+        if let Some(refusal) = review.refusal() {
+            return outcome_response(ctx, &ticket, Outcome::Refused(refusal.clone())).await;
+        }
+
+        let fingerprint = fingerprint(&review.main);
+        let needs_approval = review.needs_approval;
+        if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval)
+            || is_expired(ctx, ticket.at)
+        {
+            let svtrid = ctx.panel.services.svtrids.next();
+            let fresh = Ticket { svtrid, at: now, fingerprint, needs_approval, ..ticket };
+            return retry_response(ctx, view, fresh, ctx.t("plan-stale")).await;
+        }
+    }
+
+    drop(view);
+
+    // A known outcome also goes through `submit`, which then runs only the steps that are left.
+    match submit(ctx, &by, &ticket, outcome).await {
+        Ok((outcome, None)) => outcome_response(ctx, &ticket, outcome).await,
+        Ok((_, Some(failed))) => {
+            let text = ctx.t_args("review-partly-done", &[("why", failure_message(ctx, &failed).into())]);
+            let button = Button::new(ticket.dialog.done, ctx.t("continue")).primary();
+            let page = Page::new("", ticket.dialog.title).block(Alert::new(Severity::Warn, text));
+            Ok(PageResponse::InvalidForm(Box::new(page.button(button))))
+        }
+        Err(error) => unavailable_response(ctx, ticket, &error).await,
+    }
+}
+
+/// Executes a command with its steps. `known` is its outcome if it was submitted before. Returns its outcome, and that
+/// of a later step that failed.
+async fn submit(
+    ctx: &RequestContext,
+    by: &registry::Actor,
+    ticket: &Ticket,
+    known: Option<Outcome>,
+) -> Result<(Outcome, Option<Outcome>), Unavailable> {
+    if let Some(failed) = execute_steps(ctx, by, &ticket.dialog.before).await? {
+        return Ok((failed, None));
+    }
+    let command = ticket.command.clone();
+    let command = if ticket.needs_approval { approval_request(command) } else { command };
+    let outcome = match known {
+        Some(outcome) => outcome,
+        None => ctx.panel.services.backend.submit(command, by.clone(), ticket.svtrid).await?,
+    };
+    let is_executed = matches!(outcome, Outcome::Done(_)) && !ticket.needs_approval;
+    let after = if is_executed { ticket.dialog.after.as_slice() } else { &[] };
+    Ok((outcome, execute_steps(ctx, by, after).await?))
+}
+
+async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
+    retry_response(ctx, ctx.view.clone(), ticket, refusal_messages::unavailable_message(ctx.texts, error))
+        .await
+}
+
+/// The outcomes of the commands that were submitted already. `since`: when they were previewed.
+pub async fn find_outcomes(
+    ctx: &RequestContext,
+    view: View,
+    mut ids: BTreeSet<SvTrid>,
+    since: Timestamp,
+) -> Result<BTreeMap<SvTrid, Outcome>, PageError> {
+    let mut found = BTreeMap::new();
+    for id in &ids {
+        found.extend(journal::remembered(&view, id)?.map(|outcome| (*id, outcome)));
+    }
+    ids.retain(|id| !found.contains_key(id));
+    let age = ctx.panel.services.backend.now().0 - since.0;
+    if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
+        return Ok(found);
+    }
+    let search = net::blocking(move || view::journal_outcomes(&view, ids, since));
+    found.extend(search.await.map_err(PageError::internal)??);
+    Ok(found)
+}
+
+/// Commands that grant rights, redirect payments, erase data or change a portfolio. The user must enter a code first.
+fn requires_step_up(ticket: &Ticket) -> bool {
+    ticket.needs_approval
+        || matches!(
+            ticket.command,
+            Command::RegistrarUpdate(_)
+                | Command::SellerSet(_)
+                | Command::RegistrarPassword(_)
+                | Command::RegistrarCreate(_)
+                | Command::UserAdd(_)
+                | Command::UserUpdate(_)
+                | Command::UserSecrets(_)
+                | Command::UserRemove(_)
+                | Command::RoleChange(_)
+                | Command::UserInvite(_)
+                | Command::UserEmailSet(_)
+                | Command::RegistrarAccredit(_)
+                | Command::SubjectErase(_)
+                | Command::AttachmentErase(_)
+                | Command::PolicySet(_)
+                | Command::ApprovalGrant(_)
+                | Command::BulkStart(_)
+        )
+}
+
+/// Why a command was not executed.
+pub fn failure_message(ctx: &RequestContext, outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
+        Outcome::Expired | Outcome::Superseded => ctx.t("outcome-late"),
+        Outcome::Internal | Outcome::Done(_) => ctx.t("outcome-internal"),
+    }
+}
+
+async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcome) -> PageResult {
+    let Dialog { title, back, done, secret, .. } = &ticket.dialog;
+    let Outcome::Done(reply) = outcome else {
+        let button = Button::new(back.clone(), ctx.t("back")).primary();
+        let alert = Alert::new(Severity::Error, failure_message(ctx, &outcome));
+        let page = Page::new("", title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button);
+        return Ok(PageResponse::InvalidForm(Box::new(page)));
+    };
+
+    let to = match reply.split_fees().0 {
+        RegistryReply::ApprovalRequested { number, .. } if ctx.is_staff() => format!("/approvals/{number}"),
+        RegistryReply::ApplicationCreated { id, .. } => crate::pages::launch::path(id),
+        RegistryReply::BulkStarted { number } => crate::pages::bulk::path(number),
+        RegistryReply::CaseOpened { number } => crate::pages::cases::path(number),
+        RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
+        _ => done.clone(),
+    };
+
+    // A redirect would lose the secret, so it is shown in this response.
+    let Some((label, secret)) = secret else {
+        return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await);
+    };
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    let secret = Section::Properties(vec![Property::new(label.clone(), Inline::Code(secret.clone()))]);
+    Ok(Page::new("", title.clone())
+        .button(Button::new(to, ctx.t("continue")).primary())
+        .block(done_notice::for_change(&latest, ticket.svtrid))
+        .block(Card::untitled().section(secret).footer(ctx.t("done-secret-hint")))
+        .into())
+}
+
+/// Leads to a page that says what a change did, once this node has applied it.
+pub async fn redirect_when_visible(
+    ctx: &RequestContext,
+    to: &str,
+    svtrid: impl std::fmt::Display,
+) -> PageResponse {
+    ctx.latest_view().await;
+    let sign = if to.contains('?') { '&' } else { '?' };
+    PageResponse::Redirect(format!("{to}{sign}done={svtrid}"))
+}
+
+/// Whether a request would be accepted now. Pages have no buttons for commands that would be refused.
+pub async fn would_succeed(ctx: &RequestContext, request: impl Mutation) -> bool {
+    let Ok(context) = ctx.operation_context() else { return false };
+    request.prepare(&context).await.is_ok_and(|prepared| check(ctx, &prepared.command).is_ok())
+}
+
+/// Tries a command.
+///
+/// # Errors
+/// [`PageError::Forbidden`] if the user's role doesn't allow it, or else the refusal.
+pub fn check(ctx: &RequestContext, command: &Command) -> Result<(), PageError> {
+    let by = ctx.current_user()?.user.actor("");
+    if required_permission(command, &by).is_some_and(|permission| !ctx.has_permission(permission)) {
+        return Err(PageError::Forbidden);
+    }
+    match registry::engine::apply::dry_run(&ctx.view, &by, command, ctx.panel.services.backend.now())?.0 {
+        Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }) => Ok(()),
+        outcome if lacks_only_approval(command, &outcome) => Ok(()),
+        Outcome::Refused(refusal) => Err(PageError::Refused(refusal)),
+        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
+    }
+}
+
+/// The alert above a form that was refused.
+pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
+    let advice = refusal_messages::advice(ctx.texts, refusal.reason());
+    let sentences: Vec<String> =
+        [refusal_messages::refusal_message(ctx.texts, refusal)].into_iter().chain(advice).collect();
+    Alert::new(Severity::Error, field_errors::of_refusal(refusal, sentences.join(" ")))
+}
+
+/// Shows a form again, with the reason why it was refused.
+pub fn refused(ctx: &RequestContext, form: Page, refusal: &Refusal) -> PageResult {
+    Ok(PageResponse::InvalidForm(Box::new(form.alert(refusal_alert(ctx, refusal)))))
+}
+
+/// The alert above a form whose command has steps.
+pub fn step_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
+    match refusal {
+        Refusal::ApprovalRequired => Alert::new(Severity::Error, ctx.t("review-hosts-need-approval")),
+        _ => refusal_alert(ctx, refusal),
+    }
+}
