@@ -7,7 +7,7 @@ use crate::{
     Cli,
     output::{
         columns::KeyValues,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
 };
 use admin::CallError;

@@ -1,6 +1,6 @@
 //! Sends a request that reads the whole journal, and shows its progress.
 
-use crate::output::{Progress, output_and_error::CliError};
+use crate::output::{Progress, result::CliError};
 use admin::{CallError, Client};
 use operations::{ApiError, Operation, ProgressLine};
 

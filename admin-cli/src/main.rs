@@ -16,8 +16,8 @@ mod target_node;
 mod tests;
 
 use crate::{
-    input::time_spans::{self, Spans},
-    output::output_and_error::{CliError, CommandOutput},
+    input::time_spans::Spans,
+    output::result::{CliError, CommandOutput},
 };
 use clap::{Arg, ArgAction, ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use operations::command_hint;
@@ -85,26 +85,26 @@ enum Command {
     Doctor(commands::doctor::DoctorArgs),
     /// Check links, indexes, counters and deadlines against the rows, and repair them.
     #[command(subcommand)]
-    Data(commands::data::DataCommand),
+    Data(commands::integrity::data::DataCommand),
     /// Backups: create, list, check, remove and restore them.
     #[command(subcommand)]
     Backup(crate::commands::backup::BackupCommand),
     /// The hold after a restore: no zone is published, no mail is sent and no backup is made until you resume them.
     #[command(subcommand)]
-    RestoreHold(crate::commands::restore_hold::RestoreHoldCommand),
+    RestoreHold(crate::commands::backup::restore_hold::RestoreHoldCommand),
     /// The background jobs of the nodes.
     #[command(subcommand)]
-    Jobs(commands::background_jobs::JobsCommand),
+    Jobs(commands::cluster::jobs::JobsCommand),
     /// Mail to registrants: see the queue, send a test, report bounces.
     #[command(subcommand)]
     Mail(crate::commands::mail::MailCommand),
     Drill(crate::commands::drill::DrillArgs),
     /// The registry's time, and the nodes' clocks.
     #[command(subcommand)]
-    Clock(crate::commands::clock::ClockCommand),
+    Clock(crate::commands::cluster::clock::ClockCommand),
     /// The registry's name, colour and logo in the control panel and on the look-up page.
     #[command(subcommand)]
-    Branding(commands::branding::BrandingCommand),
+    Branding(commands::tld::branding::BrandingCommand),
     /// Maintenance that is announced to registrars.
     #[command(subcommand)]
     Maintenance(commands::notices::MaintenanceCommand),
@@ -116,7 +116,7 @@ enum Command {
     Tld(crate::commands::tld::TldCommand),
     /// DNS publishing: the status of each zone, name server providers, and changes that a check stopped.
     #[command(subcommand)]
-    Zone(crate::commands::zone_publishing::ZoneCommand),
+    Zone(crate::commands::zone::ZoneCommand),
     /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
     #[command(alias = "money")]
@@ -132,41 +132,41 @@ enum Command {
     Transaction(commands::billing::lists::TransactionCommand),
     /// The prices of the TLDs: list or show them.
     #[command(subcommand)]
-    Price(commands::price::PriceCommand),
+    Price(commands::billing::price::PriceCommand),
     /// The promotions of the TLDs: list or show them.
     #[command(subcommand)]
-    Promotion(commands::promotion::PromotionCommand),
+    Promotion(commands::billing::promotion::PromotionCommand),
     /// Monthly figures, ICANN's monthly reports, and a copy for SQL.
     #[command(subcommand)]
-    Report(commands::monthly_reports::ReportCommand),
+    Report(commands::reports::ReportCommand),
     /// Allocation tokens, which unlock reserved names or give a discount.
     #[command(subcommand)]
-    Token(crate::commands::allocation_token::TokenCommand),
+    Token(crate::commands::billing::allocation_token::TokenCommand),
     /// Registrars: onboard, change or suspend them.
     #[command(subcommand)]
     Registrar(crate::commands::registrar::RegistrarCommand),
     /// Users: their roles, permissions and credentials.
     #[command(subcommand)]
     #[command(alias = "person")]
-    User(crate::commands::user::UserCommand),
+    User(crate::commands::auth::user::UserCommand),
     /// Roles: the named sets of permissions that users have.
     #[command(subcommand)]
-    Role(crate::commands::role::RoleCommand),
+    Role(crate::commands::auth::role::RoleCommand),
     /// Commands that wait for four-eyes approval.
     #[command(subcommand)]
-    Approval(crate::commands::approval::ApprovalCommand),
+    Approval(crate::commands::auth::approval::ApprovalCommand),
     /// The encryption (sealing) keys of personal data: back them up, replace them, retire old ones.
     #[command(subcommand)]
-    Keys(crate::commands::encryption_keys::KeysCommand),
+    Keys(crate::commands::cluster::sealing_keys::KeysCommand),
     /// Domains: find, show, register, change, delete, restore or move them.
     #[command(subcommand)]
     Domain(crate::commands::domain::DomainCommand),
     /// Pending transfers of domains: list or show them. `domain transfer` answers one.
     #[command(subcommand)]
-    Transfer(commands::transfer::TransferCommand),
+    Transfer(commands::domain::transfer::TransferCommand),
     /// Applications of a sunrise or landrush: list and decide them, upload an auction's results.
     #[command(subcommand)]
-    Application(crate::commands::application::ApplicationCommand),
+    Application(crate::commands::launch::ApplicationCommand),
     /// Hosts: list, show, create, change or delete them.
     #[command(subcommand)]
     Host(crate::commands::host::HostCommand),
@@ -178,13 +178,13 @@ enum Command {
     Privacy(crate::commands::privacy::PrivacyCommand),
     /// Cases about abuse, court orders and disputes, and their measures.
     #[command(subcommand)]
-    Case(crate::commands::case::CaseCommand),
+    Case(crate::commands::cases::CaseCommand),
     /// Undo many changes at once, such as those made with a stolen password.
     #[command(subcommand)]
     Undo(crate::commands::undo::UndoCommand),
     /// Alarms for registrars whose domains change or leave unusually fast.
     #[command(subcommand)]
-    Alarm(crate::commands::alarm::AlarmCommand),
+    Alarm(crate::commands::audit::alarm::AlarmCommand),
     /// Registry locks, which only the registrant's lock contacts can lift.
     #[command(subcommand)]
     RegistryLock(crate::commands::registry_lock::RegistryLockCommand),
@@ -198,7 +198,7 @@ enum Command {
     Disclosure(crate::commands::disclosure::DisclosureCommand),
     /// Show who changed an object, when, why, and its earlier values. Works for deleted objects, too.
     #[command(subcommand)]
-    History(crate::commands::object_history::HistoryCommand),
+    History(crate::commands::audit::history::HistoryCommand),
     /// Take over TLDs from another registry, step by step: their data, zones, serials and DNSSEC keys.
     #[command(subcommand)]
     Move(commands::migration::MoveCommand),
@@ -219,25 +219,25 @@ enum Command {
     InvalidValues(output::list::ListOptions),
     /// The audit log: list the commands in the journal, or show one.
     #[command(subcommand)]
-    Audit(commands::journal_and_outcome::AuditCommand),
+    Audit(commands::audit::journal::AuditCommand),
     /// Find the outcome of a command whose response was lost.
-    Outcome(crate::commands::journal_and_outcome::OutcomeArgs),
+    Outcome(crate::commands::audit::journal::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
-    Journal(crate::commands::journal_and_outcome::JournalArgs),
+    Journal(crate::commands::audit::journal::JournalArgs),
     /// Speak EPP with a server, as a registrar does.
     Epp(Box<crate::commands::epp::EppArgs>),
     /// Run ICANN's registry tests against an EPP server or an escrow deposit.
     #[command(subcommand)]
     Rst(crate::commands::icann_rst::RstCommand),
     /// Write the manual pages of all commands.
-    Manual(crate::commands::man_pages_and_completion::ManualArgs),
+    Manual(crate::commands::manual::ManualArgs),
     /// Print a script that completes commands in your shell.
-    Completion(crate::commands::man_pages_and_completion::CompletionArgs),
+    Completion(crate::commands::manual::CompletionArgs),
 }
 
 /// The definition of all commands, with the final help texts.
 fn command_line() -> clap::Command {
-    command_line_with(&Spans::new(time_spans::local_time()))
+    command_line_with(&Spans::new(input::time_spans::local_time()))
 }
 
 fn command_line_with(spans: &Spans) -> clap::Command {
@@ -266,7 +266,7 @@ fn parse(matches: &ArgMatches) -> Result<Cli, clap::Error> {
 
 /// Parses the program's arguments. Spans count from the registry's time.
 async fn parse_arguments() -> Result<Cli, clap::Error> {
-    let spans = Spans::new(time_spans::local_time());
+    let spans = Spans::new(input::time_spans::local_time());
     let cli = parse(&command_line_with(&spans).try_get_matches()?)?;
     if spans.resolved().is_empty() {
         return Ok(cli);
@@ -274,7 +274,7 @@ async fn parse_arguments() -> Result<Cli, clap::Error> {
 
     output::set_json(cli.json);
     let client = cli.target.with_environment().and_then(|target| target.client()).ok();
-    let spans = Spans::new(time_spans::registry_time(client.as_ref()).await);
+    let spans = Spans::new(input::time_spans::registry_time(client.as_ref()).await);
     let cli = parse(&command_line_with(&spans).try_get_matches()?)?;
     for sentence in spans.resolved() {
         output::aside(&sentence);
@@ -326,7 +326,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Status => {
             commands::cluster::ClusterCommand::Status { digest: false, recompute: false }.run(target).await
         }
-        Command::Whoami => commands::user::whoami(target).await,
+        Command::Whoami => commands::auth::user::whoami(target).await,
         Command::Promotion(command) => command.run(target).await,
         Command::Transfer(command) => command.run(target).await,
         Command::Doctor(command) => command.run(target).await,
@@ -372,7 +372,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Export(command) => command.run(target).await,
         Command::Duty(command) => command.run(target).await,
         Command::Tmch(command) => command.run(target).await,
-        Command::InvalidValues(options) => commands::invalid_values::run(target, &options).await,
+        Command::InvalidValues(options) => commands::integrity::invalid_values::run(target, &options).await,
         Command::Outcome(command) => command.run(target).await,
         Command::Journal(command) => command.run(target).await,
         Command::Epp(command) => command.run(target, cli.json),

@@ -1,6 +1,6 @@
 //! The global options that choose the node which gets a request.
 
-use crate::output::{self, output_and_error::CliError};
+use crate::output::{self, result::CliError};
 use admin::Client;
 use clap::Args;
 use config::{ClusterFile, InstalledService, TlsCredentials, command_hint, environment, is_listening, paths};

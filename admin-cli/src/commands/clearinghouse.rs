@@ -6,7 +6,7 @@ use crate::{
         Progress,
         columns::{KeyValues, columns, or_dash},
         list::ListArgs,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -2,13 +2,13 @@
 
 use crate::{
     commands::{
-        domain::hold_lock_and_fee_args::is_measure_unknown,
-        object_history::{AsOfArgs, ObjectArgs, reveal_as_of},
+        audit::history::{AsOfArgs, ObjectArgs, reveal_as_of},
+        domain::presets::is_measure_unknown,
     },
     output::{
         columns::{KeyValues, or_dash},
         list::ListArgs,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

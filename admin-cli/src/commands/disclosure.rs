@@ -6,7 +6,7 @@ use crate::{
         columns::{KeyValues, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
         list::{ListArgs, ListOptions},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

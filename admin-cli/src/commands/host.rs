@@ -1,11 +1,11 @@
 //! `namingo-admin host …`
 
 use crate::{
-    commands::object_history::{AsOfArgs, ObjectArgs, show_as_of},
+    commands::audit::history::{AsOfArgs, ObjectArgs, show_as_of},
     output::{
         columns::KeyValues,
         list::ListArgs,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -3,7 +3,7 @@
 use crate::{
     output::{
         columns::{KeyValues, columns},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -4,7 +4,7 @@ use crate::{
     output::{
         columns::KeyValues,
         list::ListOptions,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

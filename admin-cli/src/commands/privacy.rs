@@ -4,7 +4,7 @@ use crate::{
     long_request::call_with_progress,
     output::{
         columns::KeyValues,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -4,7 +4,7 @@ use crate::{
     output::{
         columns::KeyValues,
         list::{ListArgs, ListOptions, page_by_key},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

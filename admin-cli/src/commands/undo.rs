@@ -5,7 +5,7 @@ use crate::{
         Progress,
         columns::{KeyValues, columns, or_dash},
         list::{ListOptions, parse_cursor},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

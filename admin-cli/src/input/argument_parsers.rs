@@ -1,7 +1,7 @@
 //! Parsers for arguments that are more than their type's `FromStr`.
 
 use super::{SMALL_FILE_MAX, read_bytes};
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use config::{CertificateError, ClientCertificate};
 use registry::auth::TotpSecret;
 use std::{path::Path, sync::Arc};

@@ -5,7 +5,7 @@ use crate::{
         self,
         table_file::{self, located},
     },
-    output::{self, output_and_error::CliError},
+    output::{self, result::CliError},
 };
 use operations::{ListKind, NameList, NameListError, label_list_columns::normalize_label};
 use std::{collections::HashSet, path::Path};

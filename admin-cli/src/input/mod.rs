@@ -7,7 +7,7 @@ pub(crate) mod password;
 pub(crate) mod table_file;
 pub(crate) mod time_spans;
 
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use std::{
     fs::File,
     io::{self, BufRead, Read},

@@ -1,7 +1,7 @@
 //! Files with OpenPGP keys, binary or armored.
 
 use super::{SMALL_FILE_MAX, invalid, password, read_bytes};
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use clap::Args;
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use std::path::{Path, PathBuf};

@@ -1,6 +1,6 @@
 //! Gets a new password: from standard input, the terminal, the command line, or at random.
 
-use crate::output::{generated_secrets::GeneratedSecrets, output_and_error::CliError};
+use crate::output::{generated_secrets::GeneratedSecrets, result::CliError};
 use clap::Args;
 use operations::Secret;
 use ring::rand::{SecureRandom, SystemRandom};

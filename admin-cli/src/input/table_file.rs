@@ -1,6 +1,9 @@
 //! Reads a table that a command names, and reports on it as `FILE:LINE: message`.
 
-use crate::{input, output, output::output_and_error::CliError};
+use crate::{
+    input,
+    output::{self, result::CliError},
+};
 use spreadsheet::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
 use std::{fmt::Display, path::Path};
 

@@ -1,7 +1,7 @@
 //! Prints secrets that were generated here. Nobody else knows them, so they are shown even if their command still waits
 //! for four-eyes approval.
 
-use super::output_and_error::{CliError, CommandOutput};
+use super::result::{CliError, CommandOutput};
 use admin::CallError;
 use config::command_hint;
 use operations::{ApiError, ApiErrorKind, Receipt};

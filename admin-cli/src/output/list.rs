@@ -6,7 +6,7 @@
 use super::{
     IS_JSON,
     columns::{KeyValues, table},
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::CallError;
 use clap::{Args, ValueEnum};

@@ -4,7 +4,7 @@
 pub(crate) mod columns;
 pub(crate) mod generated_secrets;
 pub(crate) mod list;
-pub(crate) mod output_and_error;
+pub(crate) mod result;
 pub(crate) mod streamed_list;
 
 use registry::types::unsafe_chars::is_unprintable;
@@ -62,8 +62,8 @@ pub fn data(bytes: &[u8]) -> io::Result<()> {
 }
 
 /// Prints a file that is not text. With `--json`, the response is printed instead.
-pub fn binary(bytes: &[u8]) -> Result<(), output_and_error::CliError> {
-    use output_and_error::CliError;
+pub fn binary(bytes: &[u8]) -> Result<(), result::CliError> {
+    use result::CliError;
     match (IS_JSON.load(Ordering::Relaxed), io::stdout().is_terminal()) {
         (true, _) => Ok(()),
         (false, true) => {

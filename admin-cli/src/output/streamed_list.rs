@@ -2,7 +2,7 @@
 
 use super::{
     IS_JSON,
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use serde::Serialize;
 use std::{io::ErrorKind, sync::atomic::Ordering};

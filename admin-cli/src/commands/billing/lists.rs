@@ -5,7 +5,7 @@ use crate::{
     output::{
         columns::{columns, or_dash},
         list::{ListArgs, ListOptions, page_by_key, parse_cursor},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -1,16 +1,19 @@
 //! `namingo-admin billing …`: accounts, payments, manual entries, statements and invoices.
 
+pub(crate) mod allocation_token;
 pub(crate) mod bank_statements;
 pub(crate) mod lists;
-pub(crate) mod month_end_and_reports;
-pub(crate) mod payment_and_entry_files;
+mod month_end;
+mod posting_files;
+pub(crate) mod price;
+pub(crate) mod promotion;
 pub(crate) mod seller_details;
 
 use crate::{
     output::{
         columns::columns,
         list::ListArgs,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
         streamed_list::StreamedList,
     },
     target_node::TargetNode,
@@ -125,7 +128,7 @@ pub enum BillingCommand {
         namingo-admin billing close 2027-03 --dry-run\n  \
         namingo-admin billing close 2027-03\n  \
         namingo-admin billing close 2027-03 --rate USD=0.9217")]
-    Close(month_end_and_reports::CloseArgs),
+    Close(month_end::CloseArgs),
     /// List invoices, the newest first.
     #[command(
         after_long_help = "Examples:\n  namingo-admin billing invoices\n  namingo-admin billing invoices --credit-notes"
@@ -146,7 +149,7 @@ pub enum BillingCommand {
         namingo-admin billing reconcile\n  \
         namingo-admin billing reconcile 2027-03")]
     #[command(alias = "check")]
-    Reconcile(month_end_and_reports::ReconcileArgs),
+    Reconcile(month_end::ReconcileArgs),
     /// A month's promotions, tokens, early access fees, premium names or own prices, as CSV.
     #[command(
         after_long_help = "Example:\n  namingo-admin billing report promotions 2027-03 > promotions.csv"
@@ -258,7 +261,7 @@ impl BillingCommand {
                 CommandOutput::receipt(&client.call(&request).await?, "the reminder is queued")
             }
             BillingCommand::Reconcile(check) => check.run(&client).await,
-            BillingCommand::Report(request) => month_end_and_reports::report(&client, &request).await,
+            BillingCommand::Report(request) => month_end::report(&client, &request).await,
         }
     }
 }
@@ -271,12 +274,8 @@ impl AdjustArgs {
                 client.call(&PostEntry { registrar, amount, of: self.of, reason }).await?
             }
             _ => {
-                payment_and_entry_files::post_manual_entries(
-                    client,
-                    &self.file.unwrap_or_else(|| "-".into()),
-                    reason,
-                )
-                .await?
+                posting_files::post_manual_entries(client, &self.file.unwrap_or_else(|| "-".into()), reason)
+                    .await?
             }
         };
         match posted.waits {
@@ -297,7 +296,7 @@ impl PayArgs {
             let receipt = client.call(&PostPayment { registrar, amount, reference }).await?;
             return CommandOutput::new(&receipt, format!("posted (svTRID {})", receipt.svtrid));
         }
-        payment_and_entry_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
+        posting_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
     }
 }
 

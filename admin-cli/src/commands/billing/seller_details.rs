@@ -2,7 +2,7 @@
 
 use crate::output::{
     columns::{KeyValues, or_dash},
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Args;

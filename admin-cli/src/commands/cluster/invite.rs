@@ -2,12 +2,12 @@
 
 use crate::{
     commands::cluster::{
-        add_remove_renew_node::{add, warn_of_local_backups},
         known_nodes::KnownNodes,
+        membership::{add, warn_of_local_backups},
     },
     output::{
         self,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::{CONFIG_HELP, TargetNode},
 };

@@ -1,8 +1,7 @@
 //! Which machines have a node already. `cluster.toml` alone can't say, because each machine has its own copy.
 
 use crate::{
-    commands::cluster::add_remove_renew_node::call_any_node, output::output_and_error::CliError,
-    target_node::TargetNode,
+    commands::cluster::membership::call_any_node, output::result::CliError, target_node::TargetNode,
 };
 use config::{ClusterFile, ConfiguredRole, Host, NodeAddress, join::is_prepared};
 use operations::{MemberStatus, ShowClusterStatus};

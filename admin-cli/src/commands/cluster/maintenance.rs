@@ -2,7 +2,7 @@
 
 use super::status;
 use crate::{
-    output::output_and_error::{CliError, CommandOutput},
+    output::result::{CliError, CommandOutput},
     target_node::TargetNode,
 };
 use config::command_hint;

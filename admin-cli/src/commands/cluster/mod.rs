@@ -1,17 +1,20 @@
 //! `namingo-admin cluster …`
 
-pub(crate) mod add_remove_renew_node;
+pub(crate) mod clock;
 pub(crate) mod invite;
+pub(crate) mod jobs;
 mod known_nodes;
 mod maintenance;
+pub(crate) mod membership;
 pub(crate) mod recover;
 pub(crate) mod rejoin_steps;
 pub(crate) mod replace_node;
+pub(crate) mod sealing_keys;
 mod status;
 pub(crate) mod upgrade;
 
 use crate::{
-    output::output_and_error::{CliError, CommandOutput},
+    output::result::{CliError, CommandOutput},
     target_node::{CONFIG_HELP, TargetNode},
 };
 use clap::Subcommand;
@@ -110,7 +113,7 @@ pub enum ClusterCommand {
         --raft 192.0.2.4:7001 --admin 192.0.2.4:7091 --epp 0.0.0.0:700\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 cluster add-node --role edge \\\n    \
         --raft 198.51.100.7:7001 --admin 198.51.100.7:7091 --whois 0.0.0.0:43")]
-    AddNode(Box<add_remove_renew_node::AddNodeArgs>),
+    AddNode(Box<membership::AddNodeArgs>),
     /// Remove a node for ever, for example one that lost its disk.
     ///
     /// Its number is never used again, and its certificate is refused. If the node runs, it stops by itself.
@@ -136,7 +139,7 @@ pub enum ClusterCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster renew-certificate 4 --config cluster.toml\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 cluster renew-certificate 4")]
-    RenewCertificate(add_remove_renew_node::RenewCertificateArgs),
+    RenewCertificate(membership::RenewCertificateArgs),
     /// Enable the features of a new version, once every node runs it.
     ///
     /// Raises the cluster's feature level, which never falls. Until then, each node can go back to the version before.
@@ -181,7 +184,7 @@ impl ClusterCommand {
             }
             ClusterCommand::Invite(invite) => Box::pin(invite.run(target)).await,
             ClusterCommand::AddNode(add) => add.run(target).await,
-            ClusterCommand::RemoveNode(request) => add_remove_renew_node::remove(target, &request).await,
+            ClusterCommand::RemoveNode(request) => membership::remove(target, &request).await,
             ClusterCommand::ReplaceNode(replace) => replace.run(target).await,
             ClusterCommand::RenewCertificate(renew) => renew.run(target).await,
             ClusterCommand::Recover(recover) => recover.run(target).await,

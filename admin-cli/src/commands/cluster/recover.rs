@@ -1,10 +1,10 @@
 //! `namingo-admin cluster recover`
 
 use crate::{
-    commands::{backup::render_bootstrap, restore_loss::RestoreLossReport},
+    commands::backup::{render_bootstrap, restore_loss::RestoreLossReport},
     output::{
         columns::{columns, or_dash},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -4,8 +4,8 @@
 //! completes a replacement that was interrupted or waited for an approval.
 
 use crate::{
-    commands::cluster::add_remove_renew_node::{api_role, failed},
-    output::output_and_error::{CliError, CommandOutput},
+    commands::cluster::membership::{api_role, failed},
+    output::result::{CliError, CommandOutput},
     target_node::{CONFIG_HELP, TargetNode},
 };
 use admin::{CallError, Client};

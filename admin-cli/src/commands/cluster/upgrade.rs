@@ -3,7 +3,7 @@
 use crate::{
     output::{
         columns::{columns, or_dash},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

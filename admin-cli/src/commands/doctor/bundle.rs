@@ -1,6 +1,6 @@
 //! Writes the archive for a bug report. It leaves out every text that a user or an outside service has written.
 
-use crate::output::output_and_error::{CliError, CommandOutput};
+use crate::output::result::{CliError, CommandOutput};
 use admin::{CallError, Client};
 use config::ClusterFile;
 use operations::{ListZones, RunDoctor, ShowClusterStatus, ShowJobs};

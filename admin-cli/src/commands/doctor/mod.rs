@@ -5,7 +5,7 @@ mod bundle;
 use crate::{
     output::{
         self,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -1,27 +1,28 @@
 //! `namingo-admin domain …`
 
-pub(crate) mod hold_lock_and_fee_args;
-pub(crate) mod list_search_count;
+pub(crate) mod list;
 mod pending_creates;
+pub(crate) mod presets;
+pub(crate) mod transfer;
 
 use crate::{
-    commands::object_history::{AsOfArgs, ObjectArgs, show_as_of},
+    commands::audit::history::{AsOfArgs, ObjectArgs, show_as_of},
     output::{
         columns::{KeyValues, columns, or_dash},
         list::{ListArgs, ListOptions},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
 use admin::Client;
 use clap::{ArgGroup, Args, Subcommand};
-use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, render_change, update};
 use operations::{
     ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
     DeletePreview, DomainAvailability, DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions,
     ListPendingCreates, MoveDomain, NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain,
     SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
 };
+use presets::{ChargeArgs, DomainArgs, render_change, update};
 use registry::{host::Dependents, view::both_forms};
 
 #[derive(Debug, Subcommand)]
@@ -45,15 +46,15 @@ pub enum DomainCommand {
         namingo-admin domain list --registrar alpha --expires-before 2027-04-01\n  \
         namingo-admin domain list --expiring 14d\n  \
         namingo-admin domain list --tld example --status serverHold")]
-    List(list_search_count::ListArgs),
+    List(list::ListArgs),
     /// Find domains by a part of their names.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain search bank --tld example\n  \
         namingo-admin domain search 'shop*'")]
-    Search(list_search_count::SearchArgs),
+    Search(list::SearchArgs),
     /// Count domains: all, or those that match the filters.
     #[command(after_long_help = "Example:\n  namingo-admin domain count --registrar alpha")]
-    Count(list_search_count::CountArgs),
+    Count(list::CountArgs),
     /// Show who changed a domain, when and why, with the earlier values.
     #[command(after_long_help = "Example:\n  namingo-admin domain history shop.example")]
     History(ObjectArgs),

@@ -3,7 +3,7 @@
 use crate::output::{
     columns::or_dash,
     list::ListArgs,
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
 use operations::{ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView};

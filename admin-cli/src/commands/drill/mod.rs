@@ -5,7 +5,7 @@ mod html_report;
 use crate::{
     output::{
         columns::columns,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -1,6 +1,6 @@
 //! The launch extension (RFC 8334) of the EPP client's commands.
 
-use crate::{input, output::output_and_error::CliError};
+use crate::{input, output::result::CliError};
 use clap::Args;
 use epp_client::command_xml::{elements, escape};
 use std::path::PathBuf;

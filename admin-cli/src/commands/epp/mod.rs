@@ -6,8 +6,11 @@ pub mod server_options;
 mod subcommands_to_frames;
 
 use crate::{
-    input, output,
-    output::output_and_error::{CliError, CommandOutput},
+    input,
+    output::{
+        self,
+        result::{CliError, CommandOutput},
+    },
     target_node::TargetNode,
 };
 use clap::{Args, Parser};

@@ -1,6 +1,6 @@
 //! Prints an EPP response as text or JSON.
 
-use crate::output::{one_line, output_and_error::CliError};
+use crate::output::{one_line, result::CliError};
 use epp_client::XmlElement;
 use registry::view::both_forms;
 use serde::Serialize;

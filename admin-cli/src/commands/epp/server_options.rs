@@ -1,6 +1,6 @@
 //! Options for choosing an EPP server and its login.
 
-use crate::{input::password, output::output_and_error::CliError, target_node::TargetNode};
+use crate::{input::password, output::result::CliError, target_node::TargetNode};
 use clap::Args;
 use config::{CertificateSource, ClusterFile, NodeAddress, ServerChain, TlsService, paths};
 use epp_client::{Identity, Login, Server, Trust, tls};

@@ -1,7 +1,7 @@
 //! The EPP client's commands, and the frames that they send.
 
 use super::launch_args::{LaunchArgs, claims_check_element};
-use crate::{input, output::output_and_error::CliError};
+use crate::{input, output::result::CliError};
 use clap::{Args, Subcommand, ValueEnum};
 use epp_client::{
     EppResponse, Session,

@@ -1,7 +1,7 @@
 //! The texts of the files.
 
 use super::{NameServer, Setup, is_inside, spaced};
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use config::{ClusterFile, ConfiguredRole, Host, NodeAddress};
 use registry::DomainName;
 use serde_json::{Value, json};

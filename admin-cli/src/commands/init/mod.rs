@@ -4,7 +4,7 @@ mod files;
 mod questions;
 mod start;
 
-use crate::output::output_and_error::{CliError, CommandOutput};
+use crate::output::result::{CliError, CommandOutput};
 use clap::Args;
 use config::{ConfiguredRole, Host, command_hint::quote, service_start};
 use registry::DomainName;

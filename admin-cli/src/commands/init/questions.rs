@@ -3,7 +3,7 @@
 use super::{InitArgs, name};
 use crate::{
     input,
-    output::{self, output_and_error::CliError},
+    output::{self, result::CliError},
 };
 use config::Host;
 use std::io::{self, IsTerminal};

@@ -1,6 +1,6 @@
 //! `init --start`: makes this machine the only node of a new cluster.
 
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use admin::Client;
 use config::{ClusterFile, paths, service_start};
 use operations::ListKeys;

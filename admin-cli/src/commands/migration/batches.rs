@@ -5,7 +5,7 @@
 //! subordinate hosts are imported without name servers, and get them at the end.
 
 use super::read_source_files::{ImportSource, SourceItem};
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use escrow::{ObjectRecord, RecordKind};
 use std::sync::Arc;
 use tokio::sync::mpsc;

@@ -1,7 +1,7 @@
 //! What an import ignores, assumes or changes, counted by text.
 
 use super::refusal_lists::ListFile;
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use escrow::{FileLocation, RecordKind, SourceReport};
 use operations::ImportEffect;
 use serde::Serialize;

@@ -6,7 +6,7 @@ use super::{
     read_source_files::{SourceItem, find, lookup},
     source_index::{SourceIndex, registrars},
 };
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use admin::Client;
 use escrow::{ObjectRecord, RecordKind, RecordMeta};
 use operations::{FindExisting, ImportEffect::Assumed};

@@ -5,17 +5,17 @@ use super::{
     batches::{Batches, ImportPhase},
     change_notes::{NoteGroup, Notes, ReadSummary, note},
     check_references::provenance_of,
-    contact_prefix_and_purged_hosts::{PURGED_WITH_DOMAIN, Rewrite},
     expected_after_import::ExpectedState,
     export::{ExportItem, receive},
     read_source_files::{ImportSource, SourceItem, find, lookup},
     record_step,
     refusal_lists::{ImportFinding, ImportFindings},
+    rewrite::{PURGED_WITH_DOMAIN, Rewrite},
     temp_file_store::Spool,
 };
 use crate::output::{
     Progress,
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Args;

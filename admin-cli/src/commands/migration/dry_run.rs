@@ -9,7 +9,7 @@ use super::{
 };
 use crate::output::{
     columns::columns,
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
 use config::command_hint::quote;

@@ -8,11 +8,11 @@ use super::{
     batches::{Batches, ImportPhase},
     change_notes::{Note, Notes, note},
     check_references::{ObjectKey, check_external_references, dependencies, provenance_of},
-    contact_prefix_and_purged_hosts::{LOSES_NAME_SERVER, PURGED_WITH_DOMAIN, Rewrite},
     read_source_files::{ImportSource, SourceItem, find, lookup},
     refusal_lists::{ImportFinding, ImportFindings},
+    rewrite::{LOSES_NAME_SERVER, PURGED_WITH_DOMAIN, Rewrite},
 };
-use crate::output::{Progress, output_and_error::CliError};
+use crate::output::{Progress, result::CliError};
 use admin::Client;
 use escrow::{FileLocation, ObjectRecord, RecordKind, ReservedRecord};
 use operations::ImportEffect::{Assumed, Changed, Ignored, Purged};

@@ -7,7 +7,6 @@ mod batches;
 mod change_notes;
 mod check_references;
 mod compare;
-mod contact_prefix_and_purged_hosts;
 mod dry_run;
 mod expected_after_import;
 mod export;
@@ -17,6 +16,7 @@ mod normalize_records;
 mod read_source_files;
 mod refusal_lists;
 mod repair_contacts;
+mod rewrite;
 mod send_import;
 mod source_index;
 mod temp_file_store;
@@ -29,7 +29,7 @@ use crate::{
     output::{
         columns::or_dash,
         list::ListOptions,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -6,7 +6,7 @@ use super::{
     refusal_lists::ImportFindings,
     source_index::SourceIndex,
 };
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use admin::Client;
 use data_encoding::HEXUPPER;
 use delivery::ryde;

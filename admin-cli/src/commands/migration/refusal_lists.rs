@@ -1,6 +1,6 @@
 //! Lists of refused or differing objects: the first ones on the screen, and all of them in a file.
 
-use crate::output::{one_line, output_and_error::CliError};
+use crate::output::{one_line, result::CliError};
 use escrow::{FileLocation, RecordKind};
 use serde::Serialize;
 use std::{

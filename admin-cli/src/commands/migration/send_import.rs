@@ -11,12 +11,9 @@ use super::{
     record_step,
     refusal_lists::ImportFinding,
 };
-use crate::{
-    output,
-    output::{
-        Progress,
-        output_and_error::{CliError, CommandOutput},
-    },
+use crate::output::{
+    self, Progress,
+    result::{CliError, CommandOutput},
 };
 use admin::{CallError, Client};
 use clap::Args;

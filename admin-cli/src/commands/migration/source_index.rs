@@ -7,7 +7,7 @@ use super::{
     normalize_records::loses_hold,
     refusal_lists::ImportFinding,
 };
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource};
 use operations::{ImportEffect::Ignored, ImportTld};
 use std::{

@@ -1,6 +1,6 @@
 //! Keeps objects in a temporary file, so that millions of them need little memory.
 
-use crate::output::output_and_error::CliError;
+use crate::output::result::CliError;
 use escrow::{ObjectRecord, RecordKind};
 use std::{
     fs::{self, File, OpenOptions},

@@ -3,7 +3,7 @@
 use crate::output::{
     columns::{columns, or_dash},
     list::{ListArgs, ShowArgs},
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Subcommand;

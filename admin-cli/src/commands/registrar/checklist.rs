@@ -2,7 +2,7 @@
 
 use crate::output::{
     columns::{columns, or_dash},
-    output_and_error::{CliError, CommandOutput},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
 use operations::{ChecklistItemView, ChecklistView, ShowChecklists};

@@ -5,7 +5,7 @@ use crate::{
     output::{
         columns::columns,
         generated_secrets::{GeneratedSecrets, Submission},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
 };
 use admin::Client;

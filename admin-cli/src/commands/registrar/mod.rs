@@ -7,13 +7,13 @@ pub(crate) mod move_all;
 mod onboard;
 
 use crate::{
-    commands::object_history::ObjectArgs,
+    commands::audit::history::ObjectArgs,
     input::{argument_parsers, password::PasswordArgs},
     output::{
         columns::{KeyValues, or_dash},
         generated_secrets::Submission,
         list::{ListArgs, ListOptions},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -1,11 +1,10 @@
 //! `namingo-admin registrar move-all`: moves thousands of domains in steps.
 
 use crate::{
-    commands::domain::list_search_count,
-    output,
+    commands::domain::list,
     output::{
-        Progress,
-        output_and_error::{CliError, CommandOutput},
+        self, Progress,
+        result::{CliError, CommandOutput},
     },
 };
 use admin::Client;
@@ -14,18 +13,14 @@ use operations::{DomainCriteria, MovePortfolio, PortfolioMoved};
 pub async fn run(client: &Client, step: &MovePortfolio) -> Result<CommandOutput, CliError> {
     let remaining = DomainCriteria { registrar: Some(step.from.clone()), ..DomainCriteria::default() };
     if output::is_interactive() {
-        output::note(&format!(
-            "{} has {} domains",
-            step.from,
-            list_search_count::count(client, &remaining).await?
-        ));
+        output::note(&format!("{} has {} domains", step.from, list::count(client, &remaining).await?));
     }
     let mut progress = Progress::default();
     loop {
         let moved = client.call(step).await?;
         progress.show(&render_progress(&moved));
         if !moved.more {
-            let left = list_search_count::count(client, &remaining).await?;
+            let left = list::count(client, &remaining).await?;
             return Ok(CommandOutput::new(&moved, render(step, &moved, left))?.with_success(left == 0));
         }
     }

@@ -1,11 +1,11 @@
 //! `namingo-admin registrar onboard`
 
 use crate::{
-    commands::user::render_invitation,
+    commands::auth::user::render_invitation,
     input::password::PasswordArgs,
     output::{
         generated_secrets::Submission,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
 };
 use admin::{CallError, Client};

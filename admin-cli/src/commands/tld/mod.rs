@@ -1,5 +1,6 @@
 //! `namingo-admin tld …`
 
+pub(crate) mod branding;
 pub(crate) mod label_list_progress;
 pub(crate) mod policy;
 
@@ -9,7 +10,7 @@ use crate::{
         Progress,
         columns::KeyValues,
         list::{ListArgs, ListOptions, page_by_key},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -2,12 +2,11 @@
 
 use crate::{
     commands::tld::label_list_progress::ListProgressWatcher,
-    input,
-    input::table_file,
+    input::{self, table_file},
     output::{
         columns::{KeyValues, columns},
         list::ListArgs,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
 };
 use admin::{CallError, Client};

@@ -5,7 +5,7 @@ use super::{
     steps::Move,
     zone_file::{ZoneContent, ZoneRecord},
 };
-use crate::output::output_and_error::{CliError, CommandOutput};
+use crate::output::result::{CliError, CommandOutput};
 use domain::base::iana::Rtype;
 use operations::ExportZone;
 use registry::import::ImportStep;

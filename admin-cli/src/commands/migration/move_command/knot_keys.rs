@@ -3,7 +3,7 @@
 use super::zone_file::{Apex, ZoneContent};
 use crate::{
     input,
-    output::output_and_error::{CliError, CommandOutput},
+    output::result::{CliError, CommandOutput},
 };
 use clap::Args;
 use data_encoding::BASE64;

@@ -8,7 +8,7 @@ mod steps;
 mod zone_file;
 
 use crate::{
-    output::output_and_error::{CliError, CommandOutput},
+    output::result::{CliError, CommandOutput},
     target_node::TargetNode,
 };
 use clap::{Args, Subcommand, builder::PossibleValuesParser};

@@ -2,10 +2,10 @@
 
 use super::{start::parse_zone, steps::Move, zone_file::ZoneContent};
 use crate::{
-    commands::zone_servers,
+    commands::zone,
     output::{
         Progress,
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
 };
 use operations::{CheckZones, DecideZone, ListZones, PublicationDecision, ZoneState, ZoneView};
@@ -133,7 +133,7 @@ fn transfer_problems(zone: &ZoneView, old_serial: Option<u32>) -> Vec<String> {
             (None, Some((serial, old))) if !is_later(serial, old) => {
                 problems.push(format!("{address} has the serial {serial}, which is not above the old {old}"));
                 problems.extend(
-                    zone_servers::signer_step(zone, old.wrapping_add(SERIAL_MARGIN))
+                    zone::servers::signer_step(zone, old.wrapping_add(SERIAL_MARGIN))
                         .filter(|_| !server.behind_signer),
                 );
             }

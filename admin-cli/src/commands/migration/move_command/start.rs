@@ -7,7 +7,7 @@ use crate::{
         tld::policy,
     },
     input,
-    output::output_and_error::{CliError, CommandOutput},
+    output::result::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Args;

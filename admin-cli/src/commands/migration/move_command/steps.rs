@@ -9,7 +9,7 @@ use crate::{
     output::{
         self,
         columns::{columns, or_dash},
-        output_and_error::{CliError, CommandOutput},
+        result::{CliError, CommandOutput},
     },
 };
 use admin::Client;

@@ -1,6 +1,6 @@
 //! Reads zone files (RFC 1035 section 5) into a form in which they can be compared.
 
-use crate::{input, output::output_and_error::CliError};
+use crate::{input, output::result::CliError};
 use config::command_hint::quote;
 use domain::{
     base::{

@@ -1,0 +1,114 @@
+//! `namingo-admin billing close`, `reconcile` and `report`: the end of a month.
+
+use crate::{
+    commands::billing::lists::render_invoices,
+    long_request::call_with_progress,
+    output::{
+        columns::columns,
+        result::{CliError, CommandOutput},
+    },
+};
+use admin::Client;
+use clap::Args;
+use config::command_hint;
+use operations::{
+    CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ShowReport, StreamReconciliation,
+};
+use std::fmt::Write;
+
+#[derive(Debug, Args)]
+pub struct CloseArgs {
+    #[command(flatten)]
+    request: CloseMonth,
+    /// What one unit of a currency costs in the seller's currency, as USD=0.9217
+    #[arg(long, value_name = "CURRENCY=RATE")]
+    rate: Vec<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct ReconcileArgs {
+    /// The month, as 2027-03 [default: only whether the ledger balances]
+    month: Option<String>,
+}
+
+impl CloseArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let rate =
+            |text: &String| text.split_once('=').map(|(code, rate)| (code.to_owned(), rate.to_owned()));
+        let form = || CliError::Usage("a rate is written as USD=0.9217".into());
+        let rates = self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?;
+        let request = CloseMonth { rates, ..self.request };
+        let closed = client.call(&request).await?;
+        let mut waiting: String = closed.held.iter().map(|of| format!("needs attention: {of}\n")).collect();
+        for (number, characters) in &closed.missing_characters {
+            let named = Vec::from_iter(characters.chars().map(|c| format!("{c} (U+{:04X})", u32::from(c))))
+                .join(", ");
+            let _ = writeln!(
+                waiting,
+                "warning: the PDF of {number} can't show {named}; add a font to `cluster.invoice_fonts`"
+            );
+        }
+        let complete = closed.held.is_empty();
+        let issued = if closed.invoices.is_empty() {
+            command_hint::complete(
+                "No new invoices. `namingo-admin billing invoices` lists the earlier ones.\n",
+            )
+        } else if request.dry_run {
+            render_invoices(&closed.invoices)
+                + "This is a draft. Nothing was issued, and the numbers can still change.\n"
+        } else {
+            render_invoices(&closed.invoices)
+        };
+        Ok(CommandOutput::new(&closed, issued + &waiting)?.with_success(complete))
+    }
+}
+
+impl ReconcileArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let Some(month) = self.month else {
+            let discrepancies =
+                call_with_progress(client, &StreamReconciliation {}, &ReconcileLedger {}).await?;
+            let text = if discrepancies.is_empty() {
+                "the ledger balances".into()
+            } else {
+                discrepancies.join("\n")
+            };
+            return Ok(CommandOutput::new(&discrepancies, text)?.with_success(discrepancies.is_empty()));
+        };
+        let report = client.call(&ReconcileMonth { month }).await?;
+        let complete = report.wrong.is_empty();
+        Ok(CommandOutput::new(&report, render(&report))?.with_success(complete))
+    }
+}
+
+fn render(report: &MonthReconciled) -> String {
+    let rows: Vec<_> = report
+        .accounts
+        .iter()
+        .map(|a| [a.name.clone(), a.opening.clone(), a.moved.clone(), a.closing.clone()])
+        .collect();
+    let mut text = columns(["ACCOUNT", "BEFORE", "IN THE MONTH", "AFTER"], &rows);
+    if !report.union_sales.is_empty() {
+        text += "\nSales with reversed charge, for the sales list:\n";
+        text += &columns(["REGISTRAR", "VAT NUMBER", "NET"], &report.union_sales);
+    }
+    text += "\nCompare the bank's account with its statement.\n";
+    for (mark, lines) in [("warning", &report.look), ("WRONG", &report.wrong)] {
+        for line in lines {
+            let _ = writeln!(text, "{mark}: {}", command_hint::complete(line));
+        }
+    }
+    if report.wrong.is_empty() {
+        text += "Accounts, entries and invoices agree.\n";
+    }
+    text
+}
+
+pub async fn report(client: &Client, request: &ShowReport) -> Result<CommandOutput, CliError> {
+    let report = client.call(request).await?;
+    let line = |cells: &Vec<String>| {
+        spreadsheet::line(cells.iter().map(|text| spreadsheet::CsvCell::number_or_text(text)))
+    };
+    let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
+    CommandOutput::data(&report, text)
+}
