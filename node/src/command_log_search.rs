@@ -1,6 +1,6 @@
 //! Searches the EPP command logs of all nodes.
 
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use command_log::{CommandLog, CommandMatches, CommandQuery, CommandRecord};
 use futures_util::future::join_all;
 use raft::RaftRole;

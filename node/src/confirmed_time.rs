@@ -3,7 +3,7 @@
 //! The leader checks its clock after it has read the time for a command, so no unconfirmed jump reaches the state.
 //! Asking for `clock_state()` would not do, because it shows a jump only after the next probe.
 
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use registry::{Actor, Backend, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable};
 use std::{
     sync::Arc,

@@ -1,6 +1,6 @@
 //! Tells the control panel how registrars connect to EPP, and who is connected.
 
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use config::{CertificateSource, ClusterFile, ServerChain, TlsService, paths};
 use epp::OpenSessions;
 use futures_util::future::join_all;

@@ -3,60 +3,38 @@
 //!
 //! Not here: rules of the registry, wire formats, consensus. See `docs/explanation/architecture.md`.
 
-mod admin_listeners;
 mod backups;
-mod case_metrics;
 mod certificates;
-mod check_command;
+mod cli;
 mod command_log_search;
 mod confirmed_time;
+mod consensus;
 mod data_dir;
-mod defect_metrics;
-mod deliveries;
 mod demo;
 mod dev;
 mod dev_mode;
-mod dns_notify;
-mod dnssec_metrics;
 mod doctor;
 mod drills;
+mod duties;
 mod epp_connections;
 mod fatal_error;
 mod fault_injection;
 mod fleet;
 mod health;
-mod health_and_metrics_http;
 mod jobs;
-mod join_and_step_down;
-mod join_command;
 mod keys;
-mod logging;
-mod mail_metrics;
-mod mail_settings_and_job;
-mod man_pages_and_completion;
-mod mass_change_metrics;
 mod metrics;
 mod node_control;
-mod open_files_and_huge_pages;
-#[cfg(feature = "otlp")]
-mod otlp;
 mod partition_member;
 mod partitioned_edge;
-mod peer_request_dispatch;
-mod pending_create_metrics;
-mod public_servers;
-mod quarantine_on_divergence;
-mod raft_startup;
+mod process;
+mod quarantine;
 mod random;
 mod registry_clock;
 mod self_repair;
-mod self_restart;
-mod start_and_stop;
-mod stop_signal;
-mod systemd;
-mod tokio_runtimes;
+mod servers;
+mod start;
 mod translation_files;
-mod zone_metrics;
 
 use clap::{Args, CommandFactory, Parser, Subcommand};
 use config::{ClusterFile, command_hint, environment};
@@ -96,14 +74,14 @@ enum Command {
     /// It also works while the node runs. Run it as the node's user, to see what that user can't read.
     ///
     /// Example: namingo-node check --config cluster.toml --id 1
-    Check(check_command::CheckArgs),
+    Check(cli::check::CheckArgs),
     /// Make this machine a node, with a token from `namingo-admin cluster invite`.
     ///
     /// It creates the node's keys, and fetches its certificate, cluster.toml and the secrets of its role. On a machine
     /// that has joined, it changes nothing.
     ///
     /// Example: namingo-node join --start --token-file b.example.net.token
-    Join(join_command::JoinArgs),
+    Join(cli::join::JoinArgs),
     /// Print the built-in texts as a basis for your own, or check your translation files.
     ///
     /// Example: namingo-node translations panel > texts/panel/is.ftl
@@ -111,11 +89,11 @@ enum Command {
     /// Write the manual pages into a directory.
     ///
     /// Example: namingo-node manual /usr/local/share/man/man1
-    Manual(man_pages_and_completion::ManualArgs),
+    Manual(cli::manual::ManualArgs),
     /// Print a script that completes commands in your shell.
     ///
     /// Example: namingo-node completion bash > ~/.local/share/bash-completion/completions/namingo-node
-    Completion(man_pages_and_completion::CompletionArgs),
+    Completion(cli::manual::CompletionArgs),
 }
 
 #[derive(Args)]
@@ -203,11 +181,11 @@ impl RunArgs {
             }
             None => Vec::from_iter(ClusterFile::load(&path).ok()),
         };
-        systemd::supervise(|| self.run(demo), clusters)
+        process::systemd::supervise(|| self.run(demo), clusters)
     }
 
     fn run(self, demo: DevMode) -> fatal_error::NodeResult {
-        let _signals = stop_signal::exit_on_signal_during_start()?;
+        let _signals = process::stop_signal::exit_on_signal_during_start()?;
         let socket_dir = self.socket_dir.clone().or_else(|| environment::path(environment::SOCKET_DIR));
         if let Some(partitions) = self.partitions() {
             return partitioned_edge::run(&partitions, socket_dir.as_deref(), demo);
@@ -222,7 +200,7 @@ impl RunArgs {
                 environment::NODE
             );
         }
-        start_and_stop::run(&self.config(), id, socket_dir.as_deref(), demo)
+        start::run(&self.config(), id, socket_dir.as_deref(), demo)
     }
 }
 
@@ -273,12 +251,12 @@ pub fn main() -> ExitCode {
         | Command::Completion(_) => (None, true),
     };
 
-    logging::start(node, &logging::filter(is_quiet));
+    process::logging::start(node, &process::logging::filter(is_quiet));
     install_panic_hook();
     tls_provider::install_default();
     // Before the wait, so that a node also ends with `dev` while it is down for a drill.
     let demo = if matches!(cli.command, Command::Run(_)) { DevMode::from_parent() } else { Ok(DevMode::Off) };
-    self_restart::wait_for_downtime();
+    process::restart::wait_for_downtime();
 
     let result = match cli.command {
         Command::Dev(args) => dev::run(&dev::DevOptions {
@@ -304,7 +282,7 @@ pub fn main() -> ExitCode {
         Command::Completion(args) => args.run(Cli::command()),
     };
 
-    logging::flush();
+    process::logging::flush();
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
@@ -322,9 +300,9 @@ fn install_panic_hook() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         report(info);
-        let serves = std::thread::current().name() == Some(tokio_runtimes::SERVE_THREAD);
+        let serves = std::thread::current().name() == Some(process::runtimes::SERVE_THREAD);
         if !serves && !registry::engine::apply::is_inside_rule() && !storage::is_inside_state_file() {
-            logging::flush();
+            process::logging::flush();
             std::process::abort();
         }
     }));

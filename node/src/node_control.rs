@@ -1,8 +1,8 @@
 //! Gives the operations access to consensus and the node's jobs.
 
 use crate::{
-    backups::BackupService, command_log_search, drills::DrillRunner, jobs::Elections, keys::KeyRing,
-    metrics::NodeMetrics, raft_startup::RaftNode,
+    backups::BackupService, command_log_search, consensus::RaftNode, drills::DrillRunner, jobs::Elections,
+    keys::KeyRing, metrics::NodeMetrics,
 };
 use async_trait::async_trait;
 use command_log::{CommandLog, CommandMatches, CommandQuery};
@@ -257,7 +257,7 @@ impl NodeControl for NodeController {
         &self,
         view: &storage::View,
     ) -> Result<operations::DepositServices, storage::StorageError> {
-        crate::deliveries::deposit_services(view, self.rdap_url.as_deref())
+        crate::duties::deposit_services(view, self.rdap_url.as_deref())
     }
 
     fn webhooks_config(&self) -> config::WebhooksConfig {

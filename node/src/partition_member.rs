@@ -1,6 +1,6 @@
 //! The partitions of an edge that follows several clusters: the state of each, and which of them answers for a TLD.
 
-use crate::{certificates::ChallengeExchange, public_servers, raft_startup::RaftNode};
+use crate::{certificates::ChallengeExchange, consensus::RaftNode, servers};
 use config::{NodeSection, PartitionSection};
 use net::{Partitions, Route, Shutdown};
 use registry::{Backend, Freshness, view::ViewCache};
@@ -218,7 +218,7 @@ impl PartitionMember {
         let partitions = &self.table.partitions;
         let cache = ViewCache::default();
         let mut was_current = None;
-        public_servers::offer_counters(cluster, &self.public);
+        servers::public::offer_counters(cluster, &self.public);
         loop {
             let asked = Instant::now();
             let is_confirmed = cluster.view(Freshness::Linearizable).await.is_ok();

@@ -4,10 +4,11 @@
 //! first gets a state, and the node neither serves nor votes. The marker goes last, so a crash repeats the repair.
 
 use crate::{
+    consensus,
     data_dir::{store_options, write_durably},
     fatal_error::{DamageCause, FatalError, NodeResult},
-    health_and_metrics_http::{self, plain},
-    quarantine_on_divergence, raft_startup,
+    quarantine,
+    servers::{self, status::plain},
 };
 use backup::{Rebuild, RebuildError, RebuiltState};
 use config::{ClusterFile, ConfiguredRole, KnownMembers, NodeBundle};
@@ -90,7 +91,7 @@ impl<'a> SelfRepair<'a> {
         if damage.damage() == Some(DamageCause::Disk) && is_repeated && !self.peers().is_empty() {
             let reason =
                 format!("{damage}. This is the second damage within a day, so check the disk and the memory");
-            let error = quarantine_on_divergence::record(&self.bundle.dir, &reason);
+            let error = quarantine::record(&self.bundle.dir, &reason);
             let id = self.bundle.node;
             return Err(FatalError::new(format!(
                 "{error}; replace it: `namingo-admin cluster replace-node {id}`"
@@ -190,7 +191,7 @@ impl<'a> SelfRepair<'a> {
             registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
             let text = "the state file is damaged: this node is getting a new one\n";
             let pages = Box::new(move |_: &hyper::Uri| plain(StatusCode::SERVICE_UNAVAILABLE, text));
-            tasks.spawn(health_and_metrics_http::open(address, registry, metrics, pages).await?);
+            tasks.spawn(servers::status::open(address, registry, metrics, pages).await?);
         }
         Ok(tasks)
     }
@@ -217,7 +218,7 @@ impl<'a> SelfRepair<'a> {
                 next_rebuild = Instant::now() + REBUILD_RETRY;
             }
             // The peers may be started after this node, so its start must not wait for them.
-            crate::systemd::report_started("waiting for a peer, to repair the state file");
+            crate::process::systemd::report_started("waiting for a peer, to repair the state file");
             sleep(pause).await;
             pause = (2 * pause).min(RETRY_MAX);
         }
@@ -244,7 +245,7 @@ impl<'a> SelfRepair<'a> {
 
     async fn fetch(&self, peer: u64, address: String, disk: &DirDisk, log: &Log) -> Result<(), RepairError> {
         // TLS checks who the peer is. Which certificates were withdrawn is in the damaged file.
-        let net = raft_startup::peer_network(self.bundle, Arc::new(|_, _| PeerCertificateStatus::Good));
+        let net = consensus::peer_network(self.bundle, Arc::new(|_, _| PeerCertificateStatus::Good));
         let download = StateDownload::begin(net, peer, address, log).await?;
 
         // Nothing is deleted before a peer has offered its state.

@@ -1,7 +1,7 @@
 //! The job that archives the log.
 
 use super::{BackupService, BackupServiceError};
-use crate::raft_startup::is_on_hold;
+use crate::consensus::is_on_hold;
 use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
 use registry::Timestamp;

@@ -5,11 +5,11 @@
 //! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
 
 mod check;
-mod full_backup_and_prune;
+mod full;
 mod log_archive;
 mod newest;
 
-use crate::{jobs::Jobs, metrics::NodeMetrics, raft_startup::RaftNode};
+use crate::{consensus::RaftNode, jobs::Jobs, metrics::NodeMetrics};
 use backup::{
     ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,
     ClusterMarker,
@@ -329,7 +329,7 @@ fn register_job(jobs: &Jobs, name: &str, spec: JobSpec) -> Job {
 }
 
 fn is_active(cluster: &RaftNode) -> bool {
-    crate::raft_startup::may_act_externally(cluster)
+    crate::consensus::may_act_externally(cluster)
         && repository_settings::load(&cluster.store().view()).is_ok()
 }
 

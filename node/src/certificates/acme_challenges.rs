@@ -1,7 +1,7 @@
 //! Shares the answers to ACME challenges between nodes, because the server's validation may reach any node that has the
 //! name. They go straight to the other nodes and not through the log, so an edge can order too.
 
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use acme::{Challenge, Challenges};
 use config::ClusterFile;
 use futures_util::future::join_all;

@@ -1,7 +1,7 @@
 //! The jobs that get and renew this node's certificates from the ACME server.
 
 use super::{Certificates, ChallengeExchange, ServerCertificate, acme_file, acme_names};
-use crate::{fatal_error::FatalError, raft_startup::RaftNode, random::random_u64};
+use crate::{consensus::RaftNode, fatal_error::FatalError, random::random_u64};
 use acme::{AcmeError, CertificateFile, Client, RenewalSchedule, Settings, unix_time};
 use config::{CertificateSource, ClusterFile, TlsService, paths};
 use job::{Job, JobRegistry, JobSpec};

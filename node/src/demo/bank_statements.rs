@@ -1,6 +1,6 @@
 //! The registrars' payments, as they arrive on bank statements.
 
-use super::{Seeder, tlds_and_registrars::euros};
+use super::{Seeder, setup::euros};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Timestamp,

@@ -3,7 +3,7 @@
 //! Each is named with its status and its message, which has its subject. So another problem of the same zone, or the same
 //! problem of another zone, is not expected.
 
-use super::{HISTORY_TLDS, REGISTRARS, tld_names, tlds_and_registrars};
+use super::{HISTORY_TLDS, REGISTRARS, setup, tld_names};
 use config::ClusterFile;
 use operations::FindingStatus::{self, Failure, Unknown, Warning};
 
@@ -58,7 +58,7 @@ fn of_registrars() -> Vec<(FindingStatus, String)> {
         all.push((Failure, format!("{handle} has no account in EUR,")));
         all.push((Warning, format!("{handle} has never logged in.")));
     }
-    for (handle, _) in tlds_and_registrars::REGISTRARS {
+    for (handle, _) in setup::REGISTRARS {
         all.push((Warning, format!("{handle} has unread poll messages,")));
     }
     all

@@ -2,7 +2,7 @@
 
 use super::{
     Seeder,
-    tlds_and_registrars::{self, MAIN_REGISTRAR},
+    setup::{self, MAIN_REGISTRAR},
 };
 use crate::jobs::JobError;
 use registry::{
@@ -27,7 +27,7 @@ pub async fn stage(seeder: &Seeder<'_>) -> Result<(), JobError> {
         seeder.execute(Command::HostCreate(Box::new(create)), actor.clone()).await?;
     }
 
-    let own = tlds_and_registrars::name_servers(MAIN_REGISTRAR);
+    let own = setup::name_servers(MAIN_REGISTRAR);
     let part =
         |hosts: Vec<String>| DomainAddRem { hosts: NameServers::Objects(hosts), ..DomainAddRem::default() };
     let mut done = 0;

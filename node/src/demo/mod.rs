@@ -5,7 +5,7 @@
 //! by it that the data is complete.
 
 mod bank_statements;
-mod cases_and_locks;
+mod cases;
 mod expected_findings;
 mod fake_names;
 mod incident;
@@ -14,12 +14,12 @@ mod pending_work;
 mod refused_logins;
 mod restricted_tlds;
 mod sandbox;
-mod tlds_and_registrars;
+mod setup;
 mod year_of_history;
 
 pub use expected_findings::expected_findings;
 pub use minimal_data::{REGISTRARS, USERS, domain_name, tld_names};
-pub use tlds_and_registrars::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
+pub use setup::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
 
 use crate::{
     jobs::{JobError, Jobs},
@@ -113,7 +113,7 @@ async fn fill(
     if has_history {
         pending_work::fill(&seeder).await?;
         restricted_tlds::fill(&seeder).await?;
-        cases_and_locks::fill(&seeder).await?;
+        cases::fill(&seeder).await?;
         if has_incident {
             incident::stage(&seeder).await?;
         }

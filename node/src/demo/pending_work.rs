@@ -1,6 +1,6 @@
 //! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
 
-use super::{Seeder, cases_and_locks, fake_names, tlds_and_registrars};
+use super::{Seeder, cases, fake_names, setup};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, CommandField, Reply, RuleError, Staff,
@@ -36,8 +36,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let colleague =
         |reason: &str| Actor::Operator { who: Staff::User("colleague".into()), reason: reason.into() };
 
-    let credit =
-        ManualEntry { registrar: "tulip".into(), money: tlds_and_registrars::euros(15_000), corrects: None };
+    let credit = ManualEntry { registrar: "tulip".into(), money: setup::euros(15_000), corrects: None };
     let request = ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) };
     seeder
         .execute(Command::ApprovalRequest(request), colleague("Our share of their spring campaign"))
@@ -108,7 +107,7 @@ async fn add_webhook(seeder: &Seeder<'_>, own: &str) -> Result<(), JobError> {
     let create = WebhookCreate {
         url: format!("{own}stand-in-for-northwind"),
         event_types: vec!["domain.dnssec_failed".into()],
-        secret: cases_and_locks::seal(seeder, &secret)?,
+        secret: cases::seal(seeder, &secret)?,
         sealed_url: None,
     };
     seeder.execute(Command::WebhookCreate(Box::new(create)), Actor::Registrar(registrar)).await.map(drop)

@@ -1,6 +1,6 @@
 //! The smallest registrar can't log in: its client has an old password.
 
-use super::{Seeder, tlds_and_registrars::REGISTRARS};
+use super::{Seeder, setup::REGISTRARS};
 use crate::{jobs::JobError, registry_clock};
 use command_log::{CommandLog, CommandRecord};
 use registry::{MINUTE_MS, registrar};

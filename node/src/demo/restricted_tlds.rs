@@ -1,6 +1,6 @@
 //! A TLD with internationalized names and variants, and one below it in which staff approve each name.
 
-use super::{MAIN_REGISTRAR, Seeder, minimal_data, tlds_and_registrars::name_servers};
+use super::{MAIN_REGISTRAR, Seeder, minimal_data, setup::name_servers};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command,

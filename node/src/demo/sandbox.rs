@@ -1,6 +1,6 @@
 //! What `dev --sandbox` adds to the minimal data: prices, money and an IDN table.
 
-use super::{Seeder, minimal_data::submit_idempotent, restricted_tlds::TABLE, tlds_and_registrars::euros};
+use super::{Seeder, minimal_data::submit_idempotent, restricted_tlds::TABLE, setup::euros};
 use crate::jobs::JobError;
 use registry::{
     Command,

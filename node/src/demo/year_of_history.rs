@@ -5,7 +5,7 @@
 
 use super::{
     Seeder, bank_statements, fake_names, minimal_data,
-    tlds_and_registrars::{self, REGISTRARS},
+    setup::{self, REGISTRARS},
 };
 use crate::{jobs::JobError, random::random, registry_clock};
 use command_log::{CommandLog, CommandRecord};
@@ -67,7 +67,7 @@ pub async fn play(
 ) -> Result<(), JobError> {
     let mut history = History {
         seeder,
-        actors: tlds_and_registrars::create(seeder).await?,
+        actors: setup::create(seeder).await?,
         present: registry_clock::now(),
         labels: 0,
         domains: Vec::new(),
@@ -163,7 +163,7 @@ impl History<'_> {
                 continue;
             }
             let name = format!("{label}.demo");
-            let hosts = tlds_and_registrars::name_servers(REGISTRARS[registrar].0);
+            let hosts = setup::name_servers(REGISTRARS[registrar].0);
             orders.push((registrar, minimal_data::domain(name.clone(), hosts, None, None)));
             self.domains.push(name);
         }
@@ -191,7 +191,7 @@ impl History<'_> {
             &format!("owner@{label}.example"),
         );
         orders.push((registrar, minimal_data::contact(self.seeder, &handle, &data, None)?));
-        let hosts = tlds_and_registrars::name_servers(REGISTRARS[registrar].0);
+        let hosts = setup::name_servers(REGISTRARS[registrar].0);
         self.next_step
             .push((registrar, minimal_data::domain(format!("{label}.town"), hosts, Some(&handle), None)));
         Ok(())

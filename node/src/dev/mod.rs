@@ -20,9 +20,9 @@ pub use startup_banner::logins_help;
 use crate::{
     dev_mode::{DevMode, DevSettings},
     fatal_error::{FatalError, NodeResult},
-    logging,
+    process::logging,
     random::random_u128,
-    start_and_stop,
+    start,
 };
 use registry::Timestamp;
 use std::{io::Write, path::PathBuf};
@@ -89,7 +89,7 @@ pub fn run(options: &DevOptions) -> NodeResult {
     }
 
     if options.voters == 1 && options.edges == 0 {
-        return start_and_stop::run(&file.path, 1, None, mode);
+        return start::run(&file.path, 1, None, mode);
     }
     let log_filter = logging::filter(!options.is_minimal);
     let nodes = child_processes::nodes(&clusters, &edges, settings);

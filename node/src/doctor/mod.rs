@@ -5,12 +5,12 @@
 
 mod certificates;
 mod configured_names;
-mod job_and_metric;
+mod job;
 mod peers;
-mod ports_and_rdap;
+mod public_services;
 mod zones;
 
-pub use job_and_metric::start;
+pub use job::start;
 
 use crate::{backups::BackupService, dev_mode::CLUSTER_NAME, jobs::Jobs};
 use command_log::CommandLog;

@@ -1,7 +1,7 @@
 //! Requests that inject faults in other nodes, and their responses.
 
 use super::{DrillError, DrillRunner};
-use crate::{fault_injection::FAULT_DURATION_MAX, self_restart};
+use crate::{fault_injection::FAULT_DURATION_MAX, process};
 use raft::{AppRequestError, RaftRole, network::PeerCallError};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -108,7 +108,7 @@ impl DrillRunner {
             DrillRequest::Die { down_ms } => {
                 tokio::spawn(async move {
                     sleep(KILL_DELAY).await;
-                    let error = self_restart::restart(ms(down_ms));
+                    let error = process::restart::restart(ms(down_ms));
                     tracing::error!(%error, "this node could not be killed for the drill; it goes on");
                 });
             }

@@ -11,11 +11,11 @@ mod write_probe;
 
 use crate::{
     backups::BackupService,
+    consensus::RaftNode,
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
     health::Readiness,
     jobs::Jobs,
-    raft_startup::RaftNode,
     random::random_u64,
 };
 use config::{ClusterFile, NodeBundle};

@@ -1,7 +1,7 @@
 //! A node's own part in the drill `damaged-disk`. The damage is real, and is found and repaired like any other.
 
 use super::DrillError;
-use crate::{fault_injection::FaultInjector, raft_startup::RaftNode};
+use crate::{consensus::RaftNode, fault_injection::FaultInjector};
 use config::NodeBundle;
 use raft::RaftRole;
 use std::{

@@ -1,6 +1,6 @@
 //! Writes continuously during a drill. The writes change nothing. They go through the node that observes the drill.
 
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use operations::DrillReport;
 use registry::{Actor, Backend, Command, SvTridGenerator};
 use std::{

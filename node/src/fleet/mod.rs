@@ -10,10 +10,10 @@ pub use metrics::FleetCollector;
 pub use orders::ORDER_REQUEST;
 
 use crate::{
+    consensus::RaftNode,
     drills::DrillRunner,
     health::{Readiness, query_rates::QueryRates},
     jobs::Jobs,
-    raft_startup::RaftNode,
 };
 use config::{BootstrapManifest, ClusterFile, NodeBundle, NodeSection};
 use leader_preference::ChosenLeader;

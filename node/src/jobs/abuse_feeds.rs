@@ -78,7 +78,7 @@ impl Jobs {
         let mut job = self.outgoing_job(&job_name, spec);
         let progress = job.progress();
         // a leader that changes more often than the feed is read would otherwise never read it
-        while !crate::raft_startup::may_act_externally(&self.cluster) {
+        while !crate::consensus::may_act_externally(&self.cluster) {
             tokio::time::sleep(super::POLL_INTERVAL).await;
         }
         job.next_in(Duration::ZERO);

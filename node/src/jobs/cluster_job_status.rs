@@ -1,7 +1,7 @@
 //! Collects the status of the jobs of all nodes, so that any voter or standby can show those of the leader. An edge
 //! may not send such requests.
 
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use futures_util::future::join_all;
 use job::{JobRegistry, JobStatus};
 use operations::{DateTime, JobView};

@@ -4,45 +4,42 @@
 
 mod abuse_feeds;
 mod api_token_use;
+mod billing;
 mod bulk_jobs;
-mod card_payments;
+mod cluster_events;
 mod contact_copy;
 mod das_index;
-mod data_check;
+mod integrity;
+pub(crate) mod mail_delivery;
+pub(crate) mod zone;
 
 pub mod cluster_job_status;
-mod compare_state_digests;
-mod dns_checks;
 mod domain_count;
 mod error;
 mod inbox_mail;
 mod index_build;
-mod log_leader_and_peer_changes;
 mod log_purge;
-mod month_end;
 pub mod monthly_figures;
 mod readiness_check;
 mod record_members;
 mod reencrypt;
 mod reseal_migrated_contacts;
 mod retention;
-mod state_scrub;
 mod usage_statistics;
 mod webhooks;
-mod zone_publish;
 
-pub use card_payments::stripe_account;
-pub use data_check::DataChecker;
-pub use dns_checks::DnsChecks;
+pub use billing::card_payments::stripe_account;
+pub use cluster_events::Elections;
 pub use error::JobError;
-pub use log_leader_and_peer_changes::Elections;
+pub use integrity::data_check::DataChecker;
+pub use zone::dns_checks::DnsChecks;
 
 use crate::{
+    consensus::{RaftNode, may_act_externally},
     dev_mode::{CLUSTER_NAME, DevMode},
     health::Readiness,
     keys::KeyRing,
     metrics::NodeMetrics,
-    raft_startup::{RaftNode, may_act_externally},
     random::{random, random_u128},
 };
 use config::{BootstrapManifest, ClusterFile, NodeBundle, OPERATOR, RepositoryConfig};

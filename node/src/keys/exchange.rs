@@ -6,7 +6,7 @@
 //! A node accepts a key only if the replicated state has its fingerprint. No node can request a key.
 
 use super::{KeyRing, KeyRingError, Secret};
-use crate::raft_startup::RaftNode;
+use crate::consensus::RaftNode;
 use config::SealingKeys;
 use futures_util::future::join_all;
 use raft::RaftRole;

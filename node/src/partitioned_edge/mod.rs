@@ -9,11 +9,13 @@ use crate::{
     fatal_error::{FatalError, NodeResult, Persistence},
     fault_injection,
     health::{Drain, Readiness},
-    open_files_and_huge_pages,
     partition_member::{PartitionMember, PartitionTable},
-    public_servers::{self, QueryDependencies, Servers},
-    start_and_stop::{self, AfterStop},
-    stop_signal, tokio_runtimes,
+    process::{self, stop_signal},
+    servers::{
+        self,
+        public::{QueryDependencies, Servers},
+    },
+    start::{self, AfterStop},
 };
 use config::{ClusterFile, NodeBundle, PartitionSection, PartitionsFile};
 use futures_util::future::OptionFuture;
@@ -33,10 +35,10 @@ use tokio::{runtime::Handle, signal::unix::Signal, task::JoinSet};
 pub fn run(path: &Path, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
     let file = PartitionsFile::load(path)?;
     let clusters = file.load_clusters()?;
-    start_and_stop::load_translations(&clusters[0])?;
-    let threads = tokio_runtimes::serve()?;
+    start::load_translations(&clusters[0])?;
+    let threads = process::runtimes::serve()?;
     let result = threads.block_on(serve(&file, &clusters, socket_dir, demo));
-    tokio_runtimes::shutdown(threads);
+    process::runtimes::shutdown(threads);
     result?.finish()
 }
 
@@ -48,19 +50,18 @@ async fn serve(
 ) -> Result<AfterStop, FatalError> {
     let first = &clusters[0];
     let node = file.partitions[0].node;
-    open_files_and_huge_pages::prepare(&first.limits);
-    let load = |(section, cluster): (&PartitionSection, _)| {
-        start_and_stop::repair_and_load_bundle(cluster, section.node)
-    };
+    process::settings::prepare(&first.limits);
+    let load =
+        |(section, cluster): (&PartitionSection, _)| start::repair_and_load_bundle(cluster, section.node);
 
     // Errors are kept per partition, so that one unusable bundle doesn't stop the others.
     let bundles: Vec<_> = file.partitions.iter().zip(clusters).map(load).collect();
     check_distinct(file, &bundles)?;
     let table = Arc::new(PartitionTable::new(&file.partitions));
-    let (mut registry, node_metrics, metrics) = start_and_stop::register_metrics();
+    let (mut registry, node_metrics, metrics) = start::register_metrics();
     let job_registry = job::JobRegistry::new(fault_injection::job_speedup(first)?);
     registry.register_collector(Box::new(job_registry.clone()));
-    let secrets: Vec<String> = bundles.iter().flatten().map(public_servers::cursor_secret).collect();
+    let secrets: Vec<String> = bundles.iter().flatten().map(servers::public::cursor_secret).collect();
     let challenges = ChallengeExchange::new(first, node);
     let dependencies = QueryDependencies {
         partitions: table.partitions.clone(),
@@ -147,11 +148,10 @@ fn run_member(
         created.map_err(|e| FatalError::with_context(dir.display(), e)).map(|()| dir)
     };
     let socket_dir = socket_dir.map(create).transpose()?;
-    let consensus = tokio_runtimes::consensus()?;
-    let node =
-        start_and_stop::serve(&file, bundle, socket_dir.as_deref(), demo, consensus.handle(), Some(member));
+    let consensus = process::runtimes::consensus()?;
+    let node = start::serve(&file, bundle, socket_dir.as_deref(), demo, consensus.handle(), Some(member));
     let result = Handle::current().block_on(node);
-    tokio_runtimes::shutdown(consensus);
+    process::runtimes::shutdown(consensus);
     result
 }
 

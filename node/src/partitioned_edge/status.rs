@@ -2,8 +2,11 @@
 
 use crate::{
     health::{NotServing, Readiness, ServingQuery},
-    health_and_metrics_http::{self, PLAIN, StatusResponse, serving_page, verdict, with_type},
     partition_member::{PartitionState, PartitionStatus, PartitionTable, TLD_PROBLEMS},
+    servers::{
+        self,
+        status::{PLAIN, StatusResponse, serving_page, verdict, with_type},
+    },
 };
 use hyper::{StatusCode, Uri};
 use net::{BindError, Metrics};
@@ -28,7 +31,7 @@ pub async fn open(
 ) -> Result<impl Future<Output = ()> + use<>, BindError> {
     registry.register_collector(Box::new(PartitionCollector(table.clone())));
     let pages = Box::new(move |uri: &Uri| page(uri, &table.status(), &readiness));
-    health_and_metrics_http::open(address, registry, metrics, pages).await
+    servers::status::open(address, registry, metrics, pages).await
 }
 
 fn page(uri: &Uri, all: &[PartitionStatus], readiness: &[Arc<Readiness>]) -> StatusResponse {

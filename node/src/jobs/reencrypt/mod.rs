@@ -10,7 +10,7 @@ mod scan;
 mod tests;
 
 use super::{JobError, Jobs};
-use crate::{keys::FIRST_EPOCH, raft_startup::RaftNode};
+use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,

@@ -1,7 +1,7 @@
 //! Sends the events of a batch one after the other, and reports the attempts in one command.
 
 use super::{NAME, Sender, find_batches::Batch, probes::FailedProbe};
-use crate::{jobs::JobError, raft_startup::may_act_externally, random::random, registry_clock};
+use crate::{consensus::may_act_externally, jobs::JobError, random::random, registry_clock};
 use http_client::{Addresses, Client, ClientOptions, Method, Response, header};
 use operations::{EventPayload, WebhookTarget, signature_header};
 use registry::{

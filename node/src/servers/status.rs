@@ -1,0 +1,169 @@
+//! `/metrics`, `/healthz`, `/readyz` and `/servingz` over plain HTTP, only for the operator's network.
+
+use crate::{
+    consensus::RaftNode,
+    health::{Readiness, ServingQuery, resources},
+    metrics::{NodeStats, RaftCollector},
+    process::logging,
+};
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper::{Method, Request, Response, StatusCode, Uri, body::Incoming, header, service::service_fn};
+use net::{
+    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, Service,
+    http_connection::{ConnectionMetrics, HttpLimits},
+};
+use prometheus_client::registry::Registry;
+use std::{convert::Infallible, future::Future, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
+
+/// Enough for a few scrapers and an operator.
+const LIMITS: ListenerLimits = ListenerLimits {
+    connections: 64,
+    connections_per_source: 32,
+    handshake: Duration::from_secs(1),
+    drain: Duration::ZERO,
+    timeout: ClientTimeouts { idle: HTTP_LIMITS.head_timeout, write: HTTP_LIMITS.write_timeout },
+};
+
+const HTTP_LIMITS: HttpLimits = HttpLimits {
+    head_timeout: Duration::from_secs(10),
+    head_bytes: 16 * 1024,
+    headers: 64,
+    write_timeout: Duration::from_secs(10),
+    max_age: Duration::from_secs(600),
+    close_timeout: Duration::from_secs(10),
+    allows_half_close: false,
+};
+
+pub const PLAIN: &str = "text/plain; charset=utf-8";
+
+pub type StatusResponse = Response<Full<Bytes>>;
+/// Answers every path but `/metrics` and `/healthz`.
+pub type StatusPages = Box<dyn Fn(&Uri) -> StatusResponse + Send + Sync>;
+
+/// The data behind the endpoint.
+pub struct StatusServer {
+    pub registry: Registry,
+    pub readiness: Arc<Readiness>,
+    pub metrics: Metrics,
+    /// The directory with this node's files.
+    pub dir: PathBuf,
+}
+
+impl StatusServer {
+    /// Binds the port. The returned future serves until it is dropped, so the endpoint also works while the node stops.
+    ///
+    /// # Errors
+    /// The port can't be bound.
+    pub async fn open(
+        mut self,
+        address: SocketAddr,
+        cluster: RaftNode,
+    ) -> Result<impl Future<Output = ()> + use<>, BindError> {
+        let readiness = self.readiness.clone();
+        let dir = self.dir.clone();
+        let stats = move || NodeStats {
+            status: cluster.status(),
+            has_quorum: readiness.has_quorum(),
+            ready: readiness.is_ready(),
+            disk: resources::disk_space(&dir),
+            memory: cluster.store().stats(),
+            writes: cluster.write_stats(),
+            fast_failovers: cluster.fast_failovers(),
+            log_lines_lost: logging::dropped_lines(),
+        };
+        self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));
+
+        let readiness = self.readiness;
+        let pages = Box::new(move |uri: &Uri| match uri.path() {
+            "/readyz" => match readiness.check() {
+                Ok(()) => verdict(true, "ready\n".into()),
+                Err(reason) => verdict(false, format!("{reason}\n")),
+            },
+            "/servingz" => serving_page(uri, |query| {
+                let (passes, reason) = query.evaluate(readiness.check_serving(query.max_age));
+                verdict(passes, format!("{reason}\n"))
+            }),
+            _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz, /readyz and /servingz\n"),
+        });
+
+        open(address, self.registry, self.metrics, pages).await
+    }
+}
+
+struct Endpoint {
+    registry: Registry,
+    metrics: Metrics,
+    pages: StatusPages,
+}
+
+/// Binds a status port. The returned future serves until it is dropped.
+///
+/// # Errors
+/// The port can't be bound.
+pub async fn open(
+    address: SocketAddr,
+    registry: Registry,
+    metrics: Metrics,
+    pages: StatusPages,
+) -> Result<impl Future<Output = ()> + use<>, BindError> {
+    let listener = Listener::bind(address, Service::Status, LIMITS, metrics.clone()).await?;
+    Ok(serve(listener, Arc::new(Endpoint { registry, metrics, pages })))
+}
+
+async fn serve(listener: Listener, server: Arc<Endpoint>) {
+    let (_kept, never) = net::shutdown();
+    let connection = move |stream, _peer, shutdown| {
+        let server = server.clone();
+        async move {
+            let metrics = ConnectionMetrics { service: Service::Status, metrics: server.metrics.clone() };
+            let handler = service_fn(move |request| {
+                let server = server.clone();
+                async move { Ok::<_, Infallible>(server.respond(&request)) }
+            });
+            net::http_connection::serve_connection(stream, handler, HTTP_LIMITS, &metrics, shutdown).await;
+        }
+    };
+    listener.serve(PlainTcp, never, connection).await;
+}
+
+impl Endpoint {
+    fn respond(&self, request: &Request<Incoming>) -> StatusResponse {
+        if !matches!(*request.method(), Method::GET | Method::HEAD) {
+            return plain(StatusCode::METHOD_NOT_ALLOWED, "GET or HEAD\n");
+        }
+        match request.uri().path() {
+            "/metrics" => match net::metrics::exposition(&self.registry) {
+                Ok(text) => with_type(StatusCode::OK, net::metrics::CONTENT_TYPE, text.into()),
+                Err(error) => {
+                    tracing::error!(%error, "metrics can't be written");
+                    plain(StatusCode::INTERNAL_SERVER_ERROR, "metrics can't be written\n")
+                }
+            },
+            "/healthz" => plain(StatusCode::OK, "alive\n"),
+            _ => (self.pages)(request.uri()),
+        }
+    }
+}
+
+pub fn serving_page(uri: &Uri, page: impl FnOnce(ServingQuery) -> StatusResponse) -> StatusResponse {
+    match ServingQuery::parse(uri.query().unwrap_or_default()) {
+        Some(query) => page(query),
+        None => plain(StatusCode::BAD_REQUEST, "the parameters are max_age=SECONDS and degraded=allow\n"),
+    }
+}
+
+pub fn verdict(passes: bool, reason: String) -> StatusResponse {
+    with_type(if passes { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }, PLAIN, reason.into())
+}
+
+pub fn plain(status: StatusCode, text: &'static str) -> StatusResponse {
+    with_type(status, PLAIN, text.into())
+}
+
+pub fn with_type(status: StatusCode, media: &'static str, body: Bytes) -> StatusResponse {
+    let mut response = Response::new(Full::new(body));
+    *response.status_mut() = status;
+    response.headers_mut().insert(header::CONTENT_TYPE, header::HeaderValue::from_static(media));
+    response
+}

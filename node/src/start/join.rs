@@ -1,0 +1,105 @@
+//! How a node joins the cluster, catches up before it serves clients, and hands over leadership before it stops.
+
+use crate::consensus::RaftNode;
+use config::{NodeAddress, NodeBundle};
+use raft::{StartError, membership::bootstrap::InitialMember};
+use registry::{Backend, Freshness};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+use storage::Read;
+use tokio::time::{sleep, timeout};
+
+/// How long an edge waits for a leader. After that it serves its old data and says how old it is.
+const EDGE_LEADER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long it waits for the next entry from a leader that it hears.
+const EDGE_PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How long another voter may take to become leader.
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Bootstraps the cluster or joins it, unless this node is already a member.
+///
+/// # Errors
+/// The cluster does not accept this node.
+pub async fn bootstrap_or_join(
+    cluster: &RaftNode,
+    bundle: &NodeBundle,
+    own: &NodeAddress,
+) -> Result<(), StartError> {
+    let initial_members: BTreeMap<u64, InitialMember> =
+        bundle.manifest.node.iter().map(|(id, listed)| (*id, initial_member(listed))).collect();
+    match &bundle.joining {
+        None => cluster.bootstrap(&initial_members).await,
+        Some(joining) => {
+            let node = InitialMember { raft: own.to_string(), ..initial_member(&joining.node) };
+            let contacts = joining.contact.iter().map(|(id, at)| (*id, at.to_string())).collect();
+            cluster.join(node, contacts, &initial_members).await
+        }
+    }
+}
+
+fn initial_member(listed: &config::NodeSpec) -> InitialMember {
+    let role = match listed.role {
+        config::ConfiguredRole::Voter => raft::RaftRole::Voter,
+        config::ConfiguredRole::Standby => raft::RaftRole::Standby,
+        config::ConfiguredRole::Edge => raft::RaftRole::Edge,
+    };
+    InitialMember { role, raft: listed.addresses.raft.to_string() }
+}
+
+/// Waits until this node has applied everything that a leader confirms as committed after the start. So after a restart
+/// it never serves older data than before. If an edge finds no leader for a while, it serves the data that it has, if
+/// any.
+pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
+    let fresh = async {
+        while let Err(reason) = cluster.view(Freshness::Linearizable).await {
+            tracing::info!(%reason, "waiting to catch up");
+        }
+    };
+    if role != config::ConfiguredRole::Edge {
+        return fresh.await;
+    }
+    let stale = async {
+        while cluster.store().view().header().is_new() {
+            sleep(Duration::from_secs(1)).await;
+        }
+
+        // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
+        let mut applied = cluster.store().applied();
+        let mut applied_at = Instant::now();
+        while applied_at.elapsed() < EDGE_PROGRESS_TIMEOUT
+            && applied_at.elapsed().min(cluster.data_age().silence) < EDGE_LEADER_TIMEOUT
+        {
+            sleep(POLL_INTERVAL).await;
+            if cluster.store().applied() != applied {
+                applied = cluster.store().applied();
+                applied_at = Instant::now();
+            }
+        }
+        tracing::warn!("no leader is found; this edge serves what it has, and its answers may be old");
+    };
+    tokio::select! {
+        biased;
+        () = fresh => {}
+        () = stale => {}
+    }
+}
+
+/// Hands over leadership before a leader stops. Writes are then interrupted for less time than a failover takes.
+pub async fn step_down(cluster: &RaftNode) {
+    if !cluster.is_leader() {
+        return;
+    }
+    let Some(successor) = cluster.status().successor() else { return };
+    let handed = timeout(HANDOVER_TIMEOUT, cluster.transfer_leader(successor)).await;
+    let handed = handed.map(|handed| handed.map_err(|e| e.to_string()));
+    if let Err(reason) = handed.unwrap_or_else(|_| Err("it did not take over within a second".into())) {
+        tracing::info!(
+            to = successor,
+            reason,
+            "leadership is not handed over; the remaining voters will elect a leader"
+        );
+    }
+}
