@@ -1,7 +1,7 @@
 //! The control panel: the registry and its registrars in a browser.
 //!
-//! [`server`] authenticates a request, and [`routes`] says which permission its page needs. Each page is a file in `pages`.
-//! `components` and `templates/` define how it looks. Every change goes through `preview`, or `bulk_preview` for many domains.
+//! [`server`] authenticates a request, and [`routes`] says which permission its page needs. `pages` has a folder for each subject.
+//! `layout`, `components` and `templates/` define how a page looks. Every change goes through `review`.
 //!
 //! Pages work without scripts. All texts are in `lang/`. A form, declared with `forms`, fills a request of the
 //! crate `operations`, which builds the command. The rules of the registry are in `registry`.

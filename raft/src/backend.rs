@@ -283,7 +283,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     }
 
     /// Whether this node applies an acknowledged command without asking the leader. Asking is faster at an idle node. At a
-    /// busy one it would add requests, and keep the leader from combining its own (`request_batching`).
+    /// busy one it would add requests, and keep the leader from combining its own (`replication::batching`).
     async fn applies_soon(&self, svtrid: SvTrid) -> Result<bool, Unavailable> {
         // The watch comes first, so that no apply falls between the look-up and the wait.
         let mut watch = self.node.progress.watch(svtrid);

@@ -5,24 +5,9 @@
 //! submit ──► leader ──► openraft ──► log (fsync on a majority) ──► StateMachine ──► registry::apply_batch
 //! view   ──► read index at the leader ──► wait until applied here ──► a new View
 //! ```
-//! A module may only use modules in the lines below it, or after an arrow:
+//! Each folder is a part, and its `mod.rs` says what it does. `cluster` assembles the parts into a node, which the
+//! registry calls through `backend` and peers through `peer_service`. No modules form a cycle.
 //!
-//! ```text
-//! registry_backend   peer_service                               what the registry and peers call on a node
-//! cluster_handle                                                a node, assembled from its parts
-//! join, member_address_change ──► membership ──► bootstrap      who belongs to the cluster
-//! fast_failover                                                 elections when the leader's process is gone
-//! leader_eligibility ──► node_status ──► clock_trust            who may lead
-//! state_rebuild ──► repair_download ──► repair_source           a new state for a node with a damaged one
-//! state_digest_check, digest_offset, peer_client ──► snapshot_transfer ──► snapshot_parts
-//! append_pipeline   request_batching                            when entries are sent
-//! linearizable_read_queue ──► read_index
-//! non_consensus_requests   log_retention   lost_acknowledgements   recover_lost_cluster
-//! shared_node_state                                             identity, consensus, state, log, requests to peers
-//! validate_peer_messages ──► peer_messages                      the basis for consensus
-//! state_machine   log_store   network_trait   deadlines
-//! node_version   recent_entries
-//! ```
 //! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and
 //! [`network::Network`], so that a simulation can replace time and network. This crate knows nothing about domain
 //! names, EPP or the leader's jobs.

@@ -1,4 +1,4 @@
-//! One module for each noun of the command line: its arguments, its help, and how its responses are printed.
+//! The commands, by subject. Each noun of the command line has one module: its arguments, its help, and how its responses are printed.
 
 pub(crate) mod audit;
 pub(crate) mod auth;

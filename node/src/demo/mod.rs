@@ -1,7 +1,7 @@
 //! The demonstration data of `dev`, made by ordinary commands.
 //!
 //! `minimal_data` is what every `dev` registry has. A new one without `--minimal` first gets `year_of_history`, with
-//! its own `tlds_and_registrars`, and then `pending_work` for staff. `example.test` is registered last, so all nodes know
+//! its own `setup`, and then `pending_work` for staff. `example.test` is registered last, so all nodes know
 //! by it that the data is complete.
 
 mod bank_statements;

@@ -1,4 +1,4 @@
-//! The pages, one file for each kind of object. Users see only what belongs to their registrar.
+//! The pages, one folder or file for each subject. Users see only what belongs to their registrar.
 
 pub mod audit;
 pub mod auth;

@@ -1,6 +1,6 @@
 //! openraft's state machine: applies batches of committed entries as transactions of the registry.
 //!
-//! Apply doesn't wait for the disk. Memtables are frozen between batches and flushed in the background (`memtable_flusher.rs`).
+//! Apply doesn't wait for the disk. Memtables are frozen between batches and flushed in the background (`flusher.rs`).
 //! A snapshot is a handle on the flushed state; `snapshot_transfer.rs` transfers it.
 
 use super::progress::ApplyProgress;

@@ -16,7 +16,7 @@
 //! agreement takes the place of the pre-vote: no term or lease changes before it.
 //!
 //! A wrong guess costs an election, never correctness. The votes follow Raft's usual rules, and reads rely on stored
-//! votes, not on the lease (see `read_index`). If anything here fails, the election timeout still applies.
+//! votes, not on the lease (see `read::index`). If anything here fails, the election timeout still applies.
 
 use super::eligibility::Eligibility;
 use crate::{

@@ -2,7 +2,7 @@
 //!
 //! A certificate of the cluster is not enough: only members get answers. Until a node has a membership, it also answers
 //! the voters that it was told about. Anybody else may only send `Hello`, `Time` and `Join`. So a removed node is
-//! excluded although its certificate is still valid. `validate_peer_messages.rs` checks what members send.
+//! excluded although its certificate is still valid. `peer/validation.rs` checks what members send.
 
 use super::bootstrap::Bootstrap;
 use crate::{

@@ -1,4 +1,4 @@
-//! Sends this node's state to a peer whose own is damaged. The peer asks for each part; see `repair_download.rs`.
+//! Sends this node's state to a peer whose own is damaged. The peer asks for each part; see `download.rs`.
 //!
 //! Only one snapshot is sent to a peer at a time. So a transfer must keep up a rate, and a node that
 //! is not a voter yields to voters and can't begin one after the other.

@@ -1,7 +1,7 @@
 //! Registrant verification (NIS2, Article 28): what a domain's registrant must prove, by when, and what happens otherwise.
 //!
 //! A contact keeps a [`VerifiedClaim`] for each verified claim. A [`VerificationCase`] lists what a registrant must still prove in a TLD, and
-//! covers all affected domains. `triggers` opens cases, `remind_suspend_delete` handles their deadlines, and
+//! covers all affected domains. `triggers` opens cases, `scheduled_tasks` handles their deadlines, and
 //! `apply_results` closes them.
 
 mod affected_domains;

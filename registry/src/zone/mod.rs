@@ -2,7 +2,7 @@
 //!
 //! Only `records_of_name` decides which records a name has in a zone, based on the registry's tables. The published version
 //! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
-//! the journal, and [`ZonePublish`] updates the published version in batches. `publication_checks` checks each batch first,
+//! the journal, and [`ZonePublish`] updates the published version in batches. `publish::checks` checks each batch first,
 //! and `removal_guard` withholds mass removals. `reused_names` keeps old delegations from leading to a new registrant.
 //!
 //! `cds` and `findings` take in what the scanner sees at the name servers of domains.

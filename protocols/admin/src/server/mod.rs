@@ -1,4 +1,4 @@
-//! Serves the admin API. `unix_and_tls_listeners` accepts connections, `authenticate_caller` identifies the
+//! Serves the admin API. `listener` accepts connections, `authenticate_caller` identifies the
 //! caller, and `http` passes requests to [`operations::dispatch`].
 
 mod authenticate_caller;

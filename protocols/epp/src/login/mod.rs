@@ -2,7 +2,7 @@
 //!
 //! A registrar must come from an address that the operator allows. It authenticates with its password and, if
 //! required, with its certificate. If a credential is wrong, the log says which, but the client does not learn it.
-//! Sources with too many failures are refused without a check (`login_throttle`). A password that this node has accepted
+//! Sources with too many failures are refused without a check (`throttle`). A password that this node has accepted
 //! before is not hashed again (`password_cache`).
 //!
 //! This folder also protects the node from floods of logins. It may not know the commands that follow one.
