@@ -2,6 +2,7 @@
 
 pub mod admin_cli;
 pub mod api_client;
+pub mod calendar;
 pub mod epp_session;
 pub mod epp_transcript;
 #[allow(clippy::unwrap_used, clippy::missing_panics_doc, reason = "only tests use it")]

@@ -8,6 +8,7 @@ use std::{
 };
 use tests::{
     admin_cli::{admin, admin_args, admin_json},
+    calendar::date_in_years,
     name_servers::{NameServer, NameServerPorts, are_installed},
     test_cluster::TestCluster,
 };
@@ -18,10 +19,10 @@ fn sized<T>(small: T, full: T) -> T {
     if env::var_os("NAMINGO_LOST_NAMES").is_some() { full } else { small }
 }
 
-/// Imports delegated names from `n0` on, which all expire on 5 March 2027.
-fn import(registry: &TestCluster, tld: &str, count: usize) {
+/// Imports delegated names from `n0` on, which all have this expiry.
+fn import(registry: &TestCluster, tld: &str, count: usize, expiry: &str) {
     let folder = tempfile::tempdir().unwrap();
-    let rows = (0..count).map(|n| format!("n{n}.{tld},alpha,2027-03-05T12:00:00Z,ns.host.invalid\n"));
+    let rows = (0..count).map(|n| format!("n{n}.{tld},alpha,{expiry},ns.host.invalid\n"));
     let text = "name,registrar,expiry,name_servers\n".to_owned() + &rows.collect::<String>();
     fs::write(folder.path().join("domains.csv"), text).unwrap();
     fs::write(folder.path().join("hosts.csv"), "name,registrar\nns.host.invalid,alpha\n").unwrap();
@@ -69,7 +70,7 @@ fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
     let count = env::var("NAMINGO_PAUSED_NAMES").map_or(sized(300, 500_000), |text| text.parse().unwrap());
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     admin(&registry, "tld create isle --minimum-data");
-    import(&registry, "isle", count);
+    import(&registry, "isle", count, "2027-03-05T12:00:00Z");
     let expiry = [("at_expiry", "\"hold\""), ("auto_renew_grace_days", "0"), ("expired_hold_days", "10")];
     registry.set_policy("isle", &[&expiry[..], &[("dns", DNS)]].concat());
     wait_for("the zone is published", || zone(&registry, "isle")["serial"].is_number());
@@ -141,7 +142,7 @@ fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
     assert!(registry.stop());
     registry.configure("[node.1]", &format!("[dns_checks]\nwatch_every_s = {}\n\n[node.1]", sized(1, 60)));
     registry.restart(1, 0);
-    import(&registry, "example", count);
+    import(&registry, "example", count, &date_in_years(1));
     registry.set_policy("example", &[("dns", DNS)]);
     wait_for("the zone is published", || zone(&registry, "example")["serial"].is_number());
 

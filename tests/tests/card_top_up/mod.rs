@@ -8,6 +8,7 @@ use std::{fs, process::Command};
 use stripe_mock::StripeMock;
 use tests::{
     admin_cli::{admin, admin_json},
+    calendar,
     test_cluster::TestCluster,
 };
 
@@ -105,7 +106,8 @@ impl TopUps {
         self.expect(&["re_1 failed 30.00"]);
 
         // The Stripe account is in dollars.
-        let moved = |id: &str, amount: i64| json!({ "object": "balance_transaction", "id": id, "amount": amount, "currency": "usd", "created": 1_800_000_000 });
+        let now_s = calendar::now().0 / 1000;
+        let moved = |id: &str, amount: i64| json!({ "object": "balance_transaction", "id": id, "amount": amount, "currency": "usd", "created": now_s });
         self.mock.add(json!({
             "object": "dispute", "id": "dp_1", "amount": 2000, "currency": "eur", "payment_intent": "pi_2000",
             "balance_transactions": [moved("txn_1", -2310)],
@@ -129,7 +131,8 @@ impl TopUps {
     }
 
     fn a_partly_won_dispute_waits_for_staff(&mut self) {
-        let moved = |id: &str, amount: i64| json!({ "object": "balance_transaction", "id": id, "amount": amount, "currency": "usd", "created": 1_800_000_000 });
+        let now_s = calendar::now().0 / 1000;
+        let moved = |id: &str, amount: i64| json!({ "object": "balance_transaction", "id": id, "amount": amount, "currency": "usd", "created": now_s });
         self.mock.add(json!({
             "object": "dispute", "id": "dp_2", "amount": 10_000, "currency": "eur", "payment_intent": "pi_10000",
             "balance_transactions": [moved("txn_3", -11_000), moved("txn_4", 1100)],

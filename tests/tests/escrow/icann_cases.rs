@@ -4,7 +4,7 @@ use super::{run, set_destination, valid_xml, wait_for};
 use crate::icann_rst::PROFILES;
 use serde_json::Value;
 use std::{collections::BTreeSet, fs};
-use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
+use tests::{calendar::date_in_years, escrow_agent::EscrowAgent, test_cluster::TestCluster};
 
 /// Imports domains with everything that a kind of registry can have, and adds a deleted domain and reserved names.
 /// Hosts and contacts bring their ROIDs, because the repository ID of `dev` is not registered with IANA.
@@ -21,13 +21,14 @@ fn fill(registry: &TestCluster, agent: &EscrowAgent, tld: &str, import: usize) {
         "keys" => (String::new(), format!("257 3 15 {}=", "A".repeat(43))),
         _ => (format!("1 13 2 {}", "AB".repeat(32)), String::new()),
     };
+    let expiry = date_in_years(8);
     let files = [
         (
             "domains.csv",
             format!(
                 "name,expiry,registrar,registrant,admin,tech,name_servers,ds,keys\n\
-                 one.{tld},2035-01-01,beta,{beta},{servers},{ds},{key}\n\
-                 two.{tld},2035-01-01,alpha,{alpha},,,\ngone.{tld},2035-01-01,alpha,{alpha},,,\n"
+                 one.{tld},{expiry},beta,{beta},{servers},{ds},{key}\n\
+                 two.{tld},{expiry},alpha,{alpha},,,\ngone.{tld},{expiry},alpha,{alpha},,,\n"
             ),
         ),
         (

@@ -15,7 +15,11 @@ use std::{
     sync::LazyLock,
     time::{Duration, Instant},
 };
-use tests::{admin_cli::admin_args, test_cluster::TestCluster};
+use tests::{
+    admin_cli::admin_args,
+    calendar::{self, date_in_years},
+    test_cluster::TestCluster,
+};
 
 const LANGUAGES: [&str; 4] = ["en", "de", "fr", "nl"];
 /// The registrar of the demonstration that has something on every page.
@@ -113,6 +117,9 @@ struct Settings {
 static SETTINGS: LazyLock<Settings> = LazyLock::new(|| {
     toml::from_str(&crate::values::objects::read("tests/panel/crawler.toml")).expect("settings")
 });
+
+/// It is computed once, so that the start and the end in a form have the same day.
+static FUTURE_DATE: LazyLock<String> = LazyLock::new(|| date_in_years(12));
 
 fn route_of(url: &str) -> String {
     kind_of(url.split('?').next().unwrap_or_default()).trim_end_matches(['?', '&']).to_owned()
@@ -282,7 +289,7 @@ impl Crawler<'_> {
         if let Some(value) =
             SETTINGS.values.get(&route_of(&form.action)).and_then(|values| values.get(&field.name))
         {
-            return Some(value.replace("NUMBER", &number.to_string()));
+            return Some(value.replace("NUMBER", &number.to_string()).replace("{DATE}", &FUTURE_DATE));
         }
         let given =
             field.value.clone().or_else(|| (field.name == "acknowledged").then(|| "yes".to_owned()))?;
@@ -318,11 +325,11 @@ impl Crawler<'_> {
             ("percent" | "days", _) => "10".into(),
             ("password", _) => "Kq7.tR2_xW5+zD8m".into(),
             ("until", _) if action.ends_with("/pause") => in_twenty_days(),
-            ("until", _) if field.is_required => "2040-01-01".into(),
+            ("until", _) if field.is_required => date_in_years(13),
             ("reason" | "title", _) => "the crawler tries it".into(),
             _ if !field.is_required => String::new(),
             (_, "email") => format!("{unique}@crawler.example"),
-            (_, "date") => "2039-01-01".into(),
+            (_, "date") => FUTURE_DATE.clone(),
             (_, "number") => "1".into(),
             _ => unique,
         })
@@ -331,8 +338,8 @@ impl Crawler<'_> {
 
 /// Each pause must end later than the one before.
 fn in_twenty_days() -> String {
-    let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs();
-    registry::Timestamp(i64::try_from(now * 1000).unwrap()).plus_days(20).to_string()
+    let now_s = calendar::now().0 / 1000;
+    registry::Timestamp(now_s * 1000).plus_days(20).to_string()
 }
 
 fn first_of_each_kind(links: Vec<String>, samples: usize) -> Vec<String> {

@@ -6,7 +6,7 @@ use std::{
     fs,
     process::{Command, Stdio},
 };
-use tests::{epp_session::Session, test_cluster::TestCluster, text::assert_has};
+use tests::{calendar::date_in_years, epp_session::Session, test_cluster::TestCluster, text::assert_has};
 
 #[test]
 fn every_command_reads_the_same_forms() {
@@ -63,11 +63,10 @@ fn info_has_the_valid_form_of_an_imported_contact() {
     let folder = tempfile::TempDir::new().unwrap();
     let contacts = "id,registrar,int_name,int_city,int_country,email,show\nshown,alpha,Shown,Delft,NL,a@example.com,email voice email\n";
     fs::write(folder.path().join("contacts.csv"), contacts).unwrap();
-    fs::write(
-        folder.path().join("domains.csv"),
-        "name,registrar,expiry,registrant,admin,tech\nshown.test,alpha,2035-01-01,shown,shown,shown\n",
-    )
-    .unwrap();
+    let expiry = date_in_years(8);
+    let domains =
+        format!("name,registrar,expiry,registrant,admin,tech\nshown.test,alpha,{expiry},shown,shown,shown\n");
+    fs::write(folder.path().join("domains.csv"), domains).unwrap();
     run(&registry, 1, "import run --reason test", &[folder.path().to_str().unwrap()]);
 
     let info = "<info><info xmlns=\"urn:ietf:params:xml:ns:contact-1.0\"><id>shown</id></info></info>";
@@ -77,7 +76,8 @@ fn info_has_the_valid_form_of_an_imported_contact() {
 
 fn imports_whole_ds_records(registry: &TestCluster) {
     let folder = tempfile::TempDir::new().unwrap();
-    let rest = format!("alpha,2035-01-01,Signed.example. 60 IN DS 4711 13 2 ( {} )", "ab".repeat(32));
+    let expiry = date_in_years(8);
+    let rest = format!("alpha,{expiry},Signed.example. 60 IN DS 4711 13 2 ( {} )", "ab".repeat(32));
     let import = |name: &str| {
         fs::write(folder.path().join("domains.csv"), format!("name,registrar,expiry,ds\n{name},{rest}\n"))
             .unwrap();

@@ -9,9 +9,11 @@ use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
+    sync::LazyLock,
 };
 use tests::{
     api_client::ApiClient,
+    calendar::date_in_years,
     epp_session::{Session, TestEppResponse},
     test_cluster::TestCluster,
 };
@@ -221,6 +223,8 @@ fn by_registrar_api(registry: &TestCluster, objects: &[Object]) -> Vec<Verdict> 
     objects.iter().map(send).collect()
 }
 
+static EXPIRY: LazyLock<String> = LazyLock::new(|| date_in_years(8));
+
 /// `None`: there is no column for a fourth line of the street.
 fn import_row(object: &Object) -> Option<BTreeMap<String, &str>> {
     let constant: &[(&str, &str)] = match object.kind {
@@ -229,7 +233,7 @@ fn import_row(object: &Object) -> Option<BTreeMap<String, &str>> {
             ("registrar", "alpha"),
             ("admin", "demo-admin"),
             ("tech", "demo-tech"),
-            ("expiry", "2035-01-01"),
+            ("expiry", EXPIRY.as_str()),
         ],
         Kind::Registrar => &[],
     };
