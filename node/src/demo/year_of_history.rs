@@ -2,6 +2,9 @@
 //!
 //! The clock moves in steps of a day, or of several days where no chart shows single days. The commands of one step
 //! don't depend on each other and are submitted together. What must come after one of them waits for the next step.
+//!
+//! The random choices depend on today's weekday, because weekends have fewer registrations, but not on the date. So there
+//! are only seven histories of domains, and the tests can be run on all of them.
 
 use super::{
     Seeder, bank_statements, fake_names, minimal_data,
@@ -33,6 +36,9 @@ const LOGGED_DAYS: i64 = 7;
 const RISKY_DAYS: i64 = 45;
 /// Indexes into [`REGISTRARS`], each as often as its share of the market.
 const MARKET: [usize; 13] = [0, 1, 0, 2, 1, 0, 3, 0, 1, 2, 0, 4, 3];
+/// How many days each of the [`REGISTRARS`] takes to pay an invoice. Only the smallest is late. These are not random,
+/// because a random choice at the end of a month would make all later ones depend on the date.
+const PAYMENT_DAYS: [i64; REGISTRARS.len()] = [4, 8, 12, 6, 50];
 
 /// A command of the registrar with this index.
 type Order = (usize, Command);
@@ -283,14 +289,15 @@ impl History<'_> {
             for number in numbers {
                 let invoice = billing::invoice(&seeder.view(), number)?;
                 let Some(invoice) = invoice.filter(|invoice| invoice.payable > 0) else { continue };
+                let buyer = REGISTRARS.iter().position(|(handle, _)| invoice.buyer.handle == *handle);
+                let Some(buyer) = buyer else { continue };
 
-                // the smallest registrar is late, and the next one forgets the reference of its last invoice
+                // The second smallest registrar forgets the reference of its last invoice.
                 let is_last = now.plus_ms(31 * DAY_MS) >= self.present;
-                let days =
-                    if invoice.buyer.handle == REGISTRARS[4].0 { 50 } else { 4 + self.below(10) as i64 };
-                let (days, text) = match is_last && invoice.buyer.handle == REGISTRARS[3].0 {
-                    true => (0, "Domains".to_owned()),
-                    false => (days, PaymentReference::Invoice(number).printed()),
+                let (days, text) = if is_last && buyer == 3 {
+                    (0, "Domains".to_owned())
+                } else {
+                    (PAYMENT_DAYS[buyer], PaymentReference::Invoice(number).printed())
                 };
                 self.payments.push((now.plus_ms(days * DAY_MS), (invoice.payable, invoice.buyer.name, text)));
             }

@@ -21,7 +21,7 @@ const VARYING: [(&str, &str); 13] = [
     (r"node \d+ leads", "node # leads"),
     // A row of `cluster status` keeps its node, and loses the leader's star.
     (r"^(\d+)\*? voter ", "voter-${1} "),
-    // The demonstration's domains depend on the date.
+    // The demonstration's domains depend on the weekday.
     (r"\S+\.(demo|town|stadt)\b", "DOMAIN"),
     // An invoice number.
     (r"\d{4}-(\d{6})\b", "YEAR-${1}"),
