@@ -97,7 +97,7 @@ pub(crate) async fn load_incarnation(log: &Arc<Log>, fresh: u128) -> Result<u128
     }
     let (sender, response) = oneshot::channel();
     let bytes = codec::encode_record(&fresh).into();
-    log.put_meta(LogMetaKey::Incarnation, bytes, true, Box::new(move |result| drop(sender.send(result))));
+    log.put_meta(LogMetaKey::Incarnation, bytes, Box::new(move |result| drop(sender.send(result))));
     match response.await {
         Ok(Ok(())) => Ok(fresh),
         Ok(Err(e)) => Err(StorageError::Io(e).into()),

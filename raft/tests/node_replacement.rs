@@ -221,7 +221,7 @@ async fn voter_without_its_log_cannot_rejoin() {
     assert_start_refused(&mut harness, i).await;
     // a log that was created later doesn't have the incarnation that the cluster knows
     let log = Arc::new(Log::open(Arc::new(harness.machines[i].log_disk.clone())).unwrap());
-    log.put_meta(LogMetaKey::Incarnation, codec::encode_record(&77_u128).into(), true, Box::new(drop));
+    log.put_meta(LogMetaKey::Incarnation, codec::encode_record(&77_u128).into(), Box::new(drop));
     log.flush().unwrap();
     drop(log);
     assert_start_refused(&mut harness, i).await;

@@ -65,7 +65,7 @@ fn sample_log(disk: &SimDisk, segment_bytes: u64) -> Log {
     let log = open_log(disk, segment_bytes);
     let entries = (0..6).map(|i| (i, bytes(&format!("entry {i}")))).collect();
     log.append(entries, Box::new(|r| r.unwrap()));
-    log.put_meta(LogMetaKey::Vote, bytes("old vote"), true, Box::new(|r| r.unwrap()));
+    log.put_meta(LogMetaKey::Vote, bytes("old vote"), Box::new(|r| r.unwrap()));
     log.flush().unwrap();
     log
 }
@@ -102,14 +102,14 @@ fn append_is_atomic() {
 
 #[test]
 fn vote_is_atomic() {
-    every_step_of(|log, done| log.put_meta(LogMetaKey::Vote, bytes("new vote"), true, done));
+    every_step_of(|log, done| log.put_meta(LogMetaKey::Vote, bytes("new vote"), done));
 }
 
 #[test]
 fn truncate_and_append_are_atomic() {
     every_step_of(|log, done| {
         log.truncate_after(Some(2), Box::new(drop));
-        log.put_meta(LogMetaKey::Committed, bytes("commit"), false, Box::new(drop));
+        log.put_meta_deferred(LogMetaKey::Committed, bytes("commit"), Box::new(drop));
         log.append(vec![(3, bytes("another branch"))], done);
     });
 }

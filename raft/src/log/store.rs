@@ -49,7 +49,10 @@ impl<C> LogStore<C> {
     async fn write_and_wait(&self, queue: impl FnOnce(&Log, storage::WriteCallback)) -> io::Result<()> {
         let (sender, response) = oneshot::channel();
         queue(&self.log, Box::new(move |result| drop(sender.send(result))));
-        response.await.unwrap_or_else(|_| Err(io::Error::other("the log writer has stopped")))
+        match response.await {
+            Ok(result) => result,
+            Err(_) => Err(io::Error::other("the log writer has stopped")),
+        }
     }
 }
 
@@ -67,10 +70,12 @@ pub(crate) fn purged(log: &Log) -> io::Result<Option<LogId>> {
 /// # Errors
 /// The log can't be read.
 pub(crate) fn last_log_id(log: &Log) -> io::Result<Option<LogId>> {
-    match log.bounds()? {
-        (_, Some((_, last))) => Ok(Some(read_record::<RaftEntry>(&last)?.log_id)),
-        (purged, None) => purged.map(|bytes| read_record(&bytes)).transpose(),
+    let (purged, last) = log.bounds()?;
+    if let Some((_, record)) = last {
+        let entry: RaftEntry = read_record(&record)?;
+        return Ok(Some(entry.log_id));
     }
+    purged.map(|bytes| read_record(&bytes)).transpose()
 }
 
 /// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries.
@@ -81,20 +86,26 @@ pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 /// # Errors
 /// The log can't be read.
 pub fn read_commands(log: &Log, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
-    let mut taken = 0;
+    let mut bytes = 0;
     let mut found = Vec::new();
     for from in range.clone().step_by(READ_STEP) {
-        let step = log.read(from..range.end.min(from + READ_STEP as u64))?;
-        if step.is_empty() {
+        let to = range.end.min(from + READ_STEP as u64);
+        let records = log.read(from..to)?;
+        if records.is_empty() {
             break;
         }
-        for bytes in step {
-            taken += bytes.len();
-            if taken > max_bytes && !found.is_empty() {
+
+        for record in records {
+            bytes += record.len();
+            if bytes > max_bytes && !found.is_empty() {
                 return Ok(found);
             }
-            let RaftEntry { log_id, payload } = read_record(&bytes)?;
-            let command = if let Payload::Normal(entry) = payload { Some(entry) } else { None };
+
+            let RaftEntry { log_id, payload } = read_record(&record)?;
+            let command = match payload {
+                Payload::Normal(command) => Some(command),
+                Payload::Blank | Payload::Membership(_) => None,
+            };
             found.push((log_id.index, command));
         }
     }
@@ -106,9 +117,15 @@ pub fn read_commands(log: &Log, range: Range<u64>, max_bytes: usize) -> io::Resu
 /// # Errors
 /// The record can't be read.
 pub(crate) fn committed(log: &Log) -> io::Result<Option<u64>> {
-    let record = log.get_meta(LogMetaKey::Committed);
-    let committed: Option<LogId> = record.map_or(Ok(None), |bytes| read_record(&bytes))?;
-    Ok(committed.map(|id| id.index))
+    Ok(committed_log_id(log)?.map(|id| id.index))
+}
+
+fn committed_log_id(log: &Log) -> io::Result<Option<LogId>> {
+    match log.get_meta(LogMetaKey::Committed) {
+        // The record itself holds an `Option`.
+        Some(record) => read_record(&record),
+        None => Ok(None),
+    }
 }
 
 pub(crate) fn vote(log: &Log) -> io::Result<Option<Vote>> {
@@ -119,37 +136,59 @@ fn read_record<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     codec::decode_record(bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
+fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
+    let start = match range.start_bound() {
+        Bound::Included(index) => *index,
+        Bound::Excluded(index) => index + 1,
+        Bound::Unbounded => 0,
+    };
+    let end = match range.end_bound() {
+        Bound::Included(index) => index.saturating_add(1),
+        Bound::Excluded(index) => *index,
+        Bound::Unbounded => u64::MAX,
+    };
+    start..end
+}
+
 impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
     /// For the state machine, which reads each entry once.
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
     ) -> io::Result<Vec<RaftEntry>> {
-        let start = match range.start_bound() {
-            Bound::Included(i) => *i,
-            Bound::Excluded(i) => i + 1,
-            Bound::Unbounded => 0,
-        };
-        let end = match range.end_bound() {
-            Bound::Included(i) => i.saturating_add(1),
-            Bound::Excluded(i) => *i,
-            Bound::Unbounded => u64::MAX,
-        };
-        let records = self.log.read(start..end)?;
-        let entry =
-            |(record, index)| self.recent().take(index, record).map_or_else(|| read_record(record), Ok);
-        records.iter().zip(start..).map(entry).collect()
+        let range = half_open(&range);
+        let records = self.log.read(range.clone())?;
+
+        let mut entries = Vec::with_capacity(records.len());
+        for (record, index) in records.iter().zip(range) {
+            let recent = self.recent().take(index, record);
+            match recent {
+                Some(entry) => entries.push(entry),
+                None => entries.push(read_record(record)?),
+            }
+        }
+        Ok(entries)
     }
 
     /// For replication: as many entries as fit in one message, but at least one.
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<RaftEntry>> {
-        let mut entries = self.log.read_limited(start..end, APPEND_BYTES_MAX)?;
-        if entries.len() > 1 && entries.iter().map(|entry| entry.len()).sum::<usize>() > APPEND_BYTES_MAX {
-            entries.pop();
+        // The log also returns the record that crosses the limit.
+        let mut records = self.log.read_limited(start..end, APPEND_BYTES_MAX)?;
+        let bytes: usize = records.iter().map(|record| record.len()).sum();
+        if bytes > APPEND_BYTES_MAX && records.len() > 1 {
+            records.pop();
         }
-        let entry =
-            |(record, index)| self.recent().get(index, record).map_or_else(|| read_record(record), Ok);
-        entries.iter().zip(start..).map(entry).collect()
+
+        let mut entries = Vec::with_capacity(records.len());
+        for (record, index) in records.iter().zip(start..) {
+            // The entry stays among the recent ones, for the other peers and for apply.
+            let recent = self.recent().get(index, record);
+            match recent {
+                Some(entry) => entries.push(entry),
+                None => entries.push(read_record(record)?),
+            }
+        }
+        Ok(entries)
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
@@ -170,42 +209,45 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let bytes = codec::encode_shared_record(vote);
-        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, true, done)).await
+        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, done)).await
     }
 
     /// Returns without waiting for the disk, because openraft awaits this before every apply. The record stays in order
     /// behind the appends.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let bytes = codec::encode_shared_record(&committed);
-        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Committed, bytes, false, done)).await
+        self.write_and_wait(|log, done| log.put_meta_deferred(LogMetaKey::Committed, bytes, done)).await
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        let committed = self.log.get_meta(LogMetaKey::Committed);
-        committed.map_or(Ok(None), |bytes| read_record(&bytes))
+        committed_log_id(&self.log)
     }
 
+    /// Returns once the entries are queued and readable. `flushed` tells openraft when they are durable.
     async fn append<I>(&mut self, entries: I, flushed: IOFlushed<C>) -> io::Result<()>
     where
         I: IntoIterator<Item = RaftEntry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let mut traced = TraceSpans::new("log");
-        let entry = |entry: RaftEntry| {
-            if let Payload::Normal(entry) = &entry.payload {
-                traced.add(&entry.request);
+        let mut spans = TraceSpans::new("log");
+        let entries = entries.into_iter();
+        let (count, _) = entries.size_hint();
+        let mut records = Vec::with_capacity(count);
+        for entry in entries {
+            if let Payload::Normal(stamped) = &entry.payload {
+                spans.add(&stamped.request);
             }
-            let index = entry.log_id.index;
             let record = codec::encode_shared_record(&entry);
-            self.recent().insert(record.clone(), entry);
-            (index, record)
-        };
-        let entries = entries.into_iter().map(entry).collect();
+            records.push((entry.log_id.index, record.clone()));
+            self.recent().insert(record, entry);
+        }
+
         let done = move |result| {
-            let _durable = traced;
+            // The spans end with this callback, so that they include the sync.
+            let _spans = spans;
             flushed.io_completed(result);
         };
-        self.log.append(entries, Box::new(done));
+        self.log.append(records, Box::new(done));
         Ok(())
     }
 

@@ -172,7 +172,7 @@ pub(crate) fn continue_log(log: &Log, last: LogId) -> Result<(), RepairError> {
     // Peers reject a node whose log is of a later leader than its vote. That leader's first message would do the same.
     if log::store::vote(log)?.is_none_or(|vote| vote.leader_id < last.leader_id) {
         let vote = codec::encode_record(&Vote { leader_id: last.leader_id, committed: true });
-        write_durably(log, |done| log.put_meta(LogMetaKey::Vote, vote.into(), true, done))?;
+        write_durably(log, |done| log.put_meta(LogMetaKey::Vote, vote.into(), done))?;
     }
     // Another entry was committed in this place, so those from here on never will be.
     if own.is_some() {

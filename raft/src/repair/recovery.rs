@@ -40,8 +40,8 @@ pub fn bootstrap_from_state(
     store.begin().commit(index, codec::encode_record(&head).into());
     flush_store(store)?;
     let record = |value: Vec<u8>| -> Arc<[u8]> { value.into() };
-    log.put_meta(LogMetaKey::Incarnation, record(codec::encode_record(&incarnation)), true, Box::new(drop));
-    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&Vote::new(TERM, id))), true, Box::new(drop));
+    log.put_meta(LogMetaKey::Incarnation, record(codec::encode_record(&incarnation)), Box::new(drop));
+    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&Vote::new(TERM, id))), Box::new(drop));
     log.purge(index, record(codec::encode_record(&last)), Box::new(drop));
     log.flush().map_err(StorageError::Io)
 }

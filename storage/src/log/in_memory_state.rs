@@ -62,6 +62,15 @@ impl WriteJob {
     }
 }
 
+/// Which queued jobs are a reason to write.
+#[derive(Clone, Copy)]
+pub(super) enum WriteTrigger {
+    /// Only one whose callback waits for the sync. Deferred records are written along with it.
+    AwaitedJob,
+    /// A deferred record too.
+    AnyJob,
+}
+
 pub(super) fn failed(reason: &str) -> io::Error {
     io::Error::other(format!("the log has failed: restart the node ({reason})"))
 }
@@ -253,10 +262,15 @@ impl LogState {
     }
 
     /// The next jobs to write; `None` if there is nothing to write now.
-    pub(super) fn take_batch(&mut self, everything: bool) -> Option<Vec<WriteJob>> {
-        if self.failed.is_some() || !(self.has_work() || everything && !self.queue.is_empty()) {
+    pub(super) fn take_batch(&mut self, trigger: WriteTrigger) -> Option<Vec<WriteJob>> {
+        let is_due = match trigger {
+            WriteTrigger::AwaitedJob => self.durable_jobs > 0,
+            WriteTrigger::AnyJob => !self.queue.is_empty(),
+        };
+        if self.failed.is_some() || !is_due {
             return None;
         }
+
         let mut batch = Vec::new();
         let mut bytes = 0;
         while bytes < BATCH_BYTES {

@@ -20,7 +20,7 @@ use crate::{
     lock_ignoring_poison::lock,
     store::MonotonicClock,
 };
-use in_memory_state::{LogState, WriteJob};
+use in_memory_state::{LogState, WriteJob, WriteTrigger};
 use serde::{Deserialize, Serialize};
 use std::{
     io,
@@ -193,16 +193,17 @@ impl Log {
         self.submit(WriteJob::Purge { upto, id, done });
     }
 
-    /// Sets a metadata record. If `durable`, `done` is called after the sync. Otherwise `done` is called at once, and
-    /// the record is written with the next durable write, in the order of the queue.
-    pub fn put_meta(&self, key: LogMetaKey, v: Arc<[u8]>, durable: bool, done: WriteCallback) {
-        if durable {
-            self.submit(WriteJob::Meta { key, v, done: Some(done) });
-        } else {
-            let queued =
-                lock(&self.state).push(WriteJob::Meta { key, v, done: None }, self.options.queue_bytes);
-            done(queued.map_err(|(_, e)| e));
-        }
+    /// Sets a metadata record. `done` is called after the sync.
+    pub fn put_meta(&self, key: LogMetaKey, value: Arc<[u8]>, done: WriteCallback) {
+        self.submit(WriteJob::Meta { key, v: value, done: Some(done) });
+    }
+
+    /// Sets a metadata record without a sync of its own. `done` is called at once, and the record is written with the
+    /// next durable write, in the order of the queue.
+    pub fn put_meta_deferred(&self, key: LogMetaKey, value: Arc<[u8]>, done: WriteCallback) {
+        let job = WriteJob::Meta { key, v: value, done: None };
+        let queued = lock(&self.state).push(job, self.options.queue_bytes);
+        done(queued.map_err(|(_, error)| error));
     }
 
     pub fn get_meta(&self, key: LogMetaKey) -> Option<Arc<[u8]>> {
@@ -221,7 +222,8 @@ impl Log {
 
     /// Whether more than [`LogOptions::backlog_bytes`] wait for the writer.
     pub fn is_writer_behind(&self) -> bool {
-        self.queued().1 > self.options.backlog_bytes
+        let (_, bytes) = self.queued();
+        bytes > self.options.backlog_bytes
     }
 
     /// Whether so much was appended after the entry at `index` that it has left the memory.
@@ -238,15 +240,15 @@ impl Log {
 
     /// Waits until there is work, the writer should stop, or `timeout` has passed. Returns whether there is work.
     pub fn wait(&self, timeout: Duration) -> bool {
-        let s = lock(&self.state);
-        let idle = |s: &mut LogState| !s.has_work() && !s.stopping;
-        let waited = self.work.wait_timeout_while(s, timeout, idle);
-        waited.unwrap_or_else(std::sync::PoisonError::into_inner).0.has_work()
+        let is_idle = |state: &mut LogState| !state.has_work() && !state.stopping;
+        let waited = self.work.wait_timeout_while(lock(&self.state), timeout, is_idle);
+        let (state, _) = waited.unwrap_or_else(std::sync::PoisonError::into_inner);
+        state.has_work()
     }
 
     /// Makes queued jobs durable in one write, then calls their callbacks. Returns `false` if nothing needs the disk.
     pub fn write_step(&self) -> bool {
-        self.write(false)
+        self.write(WriteTrigger::AwaitedJob)
     }
 
     /// Writes everything in the queue, including records that would have waited for the next durable write.
@@ -254,8 +256,12 @@ impl Log {
     /// # Errors
     /// The failure of this or an earlier write.
     pub fn flush(&self) -> io::Result<()> {
-        while self.write(true) {}
-        lock(&self.state).check()
+        loop {
+            let has_written = self.write(WriteTrigger::AnyJob);
+            if !has_written {
+                return lock(&self.state).check();
+            }
+        }
     }
 
     /// Makes the record of [`LogOptions::records_end`] survive a power failure. Writes don't wait for it.
@@ -265,19 +271,30 @@ impl Log {
         }
     }
 
-    fn write(&self, everything: bool) -> bool {
+    /// Writes one batch. Returns `false` if there was none.
+    fn write(&self, trigger: WriteTrigger) -> bool {
+        // The file is locked before the batch is taken, so that batches reach it in the order of the queue.
         let mut writer = self.file.writer();
-        let Some(batch) = lock(&self.state).take_batch(everything) else { return false };
+        let batch = lock(&self.state).take_batch(trigger);
+        let Some(batch) = batch else { return false };
+
+        // The state is not locked during the sync, so appends and reads go on.
         let started = (self.options.clock)();
-        let written = catch_unwind(AssertUnwindSafe(|| writer.commit(&batch)))
-            .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic)));
+        let written = match catch_unwind(AssertUnwindSafe(|| writer.commit(&batch))) {
+            Ok(written) => written,
+            Err(panic) => Err(StorageError::panicked(&*panic)),
+        };
+
         match written {
             Ok(last) => {
                 if let Some(observe) = &self.options.on_commit {
                     observe((self.options.clock)().saturating_sub(started));
                 }
+                // This comes first, so that whoever a callback wakes finds its entries in `synced`.
                 lock(&self.state).committed(last, self.options.tail_bytes);
-                batch.into_iter().filter_map(WriteJob::into_callback).for_each(|done| done(Ok(())));
+                for done in batch.into_iter().filter_map(WriteJob::into_callback) {
+                    done(Ok(()));
+                }
             }
             Err(error) => self.fail(&error, batch),
         }
@@ -288,22 +305,21 @@ impl Log {
     /// acknowledged.
     fn fail(&self, error: &StorageError, batch: Vec<WriteJob>) {
         tracing::error!(%error, "the log can't be written: this node must stop");
-        let (queued, reason) = {
-            let mut s = lock(&self.state);
-            (s.fail(&error.to_string()), error.to_string())
-        };
+        let reason = error.to_string();
+        let queued = lock(&self.state).fail(&reason);
         for done in batch.into_iter().chain(queued).filter_map(WriteJob::into_callback) {
             done(Err(in_memory_state::failed(&reason)));
         }
     }
 
+    /// Queues a job and wakes the writer. If the job is refused, its callback gets the reason at once.
     fn submit(&self, job: WriteJob) {
-        let refused = lock(&self.state).push(job, self.options.queue_bytes);
-        match refused {
+        let queued = lock(&self.state).push(job, self.options.queue_bytes);
+        match queued {
             Ok(()) => self.work.notify_all(),
-            Err((job, e)) => {
+            Err((job, error)) => {
                 if let Some(done) = job.into_callback() {
-                    done(Err(e));
+                    done(Err(error));
                 }
             }
         }

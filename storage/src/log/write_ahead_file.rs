@@ -172,17 +172,18 @@ impl WriteGuard<'_> {
         let mut ops: Vec<Op> = batch.iter().filter_map(op).collect();
 
         let current = lock(&file.index).current().segment.clone();
-        let bytes = writer.offset;
-        let begun = if bytes >= file.dir.segment_bytes {
-            let (segment, begin) = file.next_segment(writer)?;
-            ops.insert(0, Op::SegmentStart(begin));
+        let current_bytes = writer.offset;
+        let new_segment = if current_bytes >= file.dir.segment_bytes {
+            let (segment, start) = file.next_segment(writer)?;
+            ops.insert(0, Op::SegmentStart(start));
             writer.offset = 0;
             Some(segment)
         } else {
             None
         };
 
-        let segment = begun.as_ref().unwrap_or(&current);
+        // The whole batch is one frame, so it costs one sync.
+        let segment = new_segment.as_ref().unwrap_or(&current);
         let location = FrameLocation { segment: segment.number, offset: writer.offset };
         let mut buffer = std::mem::take(&mut writer.buffer);
         buffer.clear();
@@ -191,9 +192,9 @@ impl WriteGuard<'_> {
         file.dir.write_and_sync(&segment.file, location.offset, &mut buffer)?;
 
         // The old segment is marked as full only once the new one is durable.
-        if begun.is_some() {
+        if new_segment.is_some() {
             file.dir.sync_dir()?;
-            file.dir.mark_full(&current, bytes)?;
+            file.dir.mark_full(&current, current_bytes)?;
         }
         if let Some(end) = &file.durable_end {
             end.advance(FrameLocation { offset: writer.offset, ..location });
@@ -205,36 +206,42 @@ impl WriteGuard<'_> {
         }
 
         // The index changes only after the sync, so that it never points to data that isn't durable.
-        ops.iter().for_each(|op| writer.metadata.apply(op));
+        for op in &ops {
+            writer.metadata.apply(op);
+        }
         let keep_from = writer.metadata.keep_from();
-        // otherwise `recycle` would think that somebody is reading it
-        drop(current);
-        let (last, freed) = {
-            let mut index = lock(&file.index);
-            if let Some(segment) = begun {
-                index.begin(segment);
-            }
-            index.apply(&ops, &items);
-            (index.last(), index.free(keep_from))
-        };
+        let mut index = lock(&file.index);
+        if let Some(segment) = new_segment {
+            index.begin(segment);
+        }
+        index.apply(&ops, &items);
+        let last_entry = index.last();
+        let freed = index.free(keep_from);
+        drop(index);
 
-        // This happens outside the index lock, so that readers don't wait for the disk.
+        // Segments are recycled outside the index lock, so that readers don't wait for the disk. `current` may be
+        // among them, and would look like a reader's handle.
+        drop(current);
         for segment in freed {
             file.recycle(segment, &mut writer.spare)?;
         }
-        Ok(last.max(keep_from.checked_sub(1)))
+
+        let last_purged = keep_from.checked_sub(1);
+        Ok(last_entry.max(last_purged))
     }
 }
 
+/// What a frame records of a job. `None` for an append without entries.
 fn op(job: &WriteJob) -> Option<Op> {
-    Some(match job {
+    match job {
         WriteJob::Append { entries, .. } => {
-            Op::Append { first: entries.first()?.0, count: entries.len() as u64 }
+            let (first, _) = entries.first()?;
+            Some(Op::Append { first: *first, count: entries.len() as u64 })
         }
-        WriteJob::Truncate { last, .. } => Op::Truncate { last: *last },
-        WriteJob::Purge { upto, id, .. } => Op::Purge { upto: *upto, id: id.clone() },
-        WriteJob::Meta { key, v, .. } => Op::Meta { key: *key, value: v.clone() },
-    })
+        WriteJob::Truncate { last, .. } => Some(Op::Truncate { last: *last }),
+        WriteJob::Purge { upto, id, .. } => Some(Op::Purge { upto: *upto, id: id.clone() }),
+        WriteJob::Meta { key, v, .. } => Some(Op::Meta { key: *key, value: v.clone() }),
+    }
 }
 
 fn entries(job: &WriteJob) -> impl Iterator<Item = (u64, &[u8])> {

@@ -10,6 +10,9 @@ use std::{
     time::Duration,
 };
 
+/// How long the thread sleeps before it looks for work by itself. New work and a stop wake it earlier.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
+
 /// Runs `write_step` in a thread until it is stopped or dropped.
 pub struct LogWriter {
     log: Arc<Log>,
@@ -22,8 +25,10 @@ impl Log {
     /// # Errors
     /// If the system can't create a thread.
     pub fn spawn_writer(self: &Arc<Self>) -> io::Result<LogWriter> {
+        // An earlier writer of this log may have been stopped.
         lock(&self.state).stopping = false;
         self.options.space.resume();
+
         let log = self.clone();
         let thread = std::thread::Builder::new().name("log-writer".to_owned()).spawn(move || log.run())?;
         Ok(LogWriter { log: self.clone(), thread: Some(thread) })
@@ -31,18 +36,24 @@ impl Log {
 
     /// Marks the log as failed if a callback panics. Otherwise the log would accept writes and never answer.
     fn run(&self) {
-        if let Err(panic) = catch_unwind(AssertUnwindSafe(|| self.write_until_stopped())) {
+        let result = catch_unwind(AssertUnwindSafe(|| self.write_until_stopped()));
+        if let Err(panic) = result {
             self.fail(&StorageError::panicked(&*panic), Vec::new());
         }
     }
 
     fn write_until_stopped(&self) {
         loop {
-            while self.write_step() {}
+            // Jobs that arrive during one sync share the next. A stop takes effect only once none is left.
+            let has_written = self.write_step();
+            if has_written {
+                continue;
+            }
+
             if lock(&self.state).stopping {
                 return;
             }
-            self.wait(Duration::from_secs(1));
+            self.wait(IDLE_TIMEOUT);
         }
     }
 }
@@ -61,10 +72,12 @@ impl LogWriter {
 
     fn join(&mut self) {
         lock(&self.log.state).stopping = true;
+        // The thread may be waiting for disk space, or for work.
         self.log.options.space.give_up();
         self.log.work.notify_all();
+
         if let Some(thread) = self.thread.take() {
-            // a panic there has already become a failure of the log
+            // A panic there has already become a failure of the log.
             let _ = thread.join();
         }
     }

@@ -116,11 +116,11 @@ proptest! {
                     now.entries.retain(|i, _| *i > upto);
                 }
                 Step::Vote(v) => {
-                    log.put_meta(LogMetaKey::Vote, vec![v].into(), true, unchecked());
+                    log.put_meta(LogMetaKey::Vote, vec![v].into(), unchecked());
                     now.vote = Some(v);
                 }
                 Step::Committed(v) => {
-                    log.put_meta(LogMetaKey::Committed, vec![v].into(), false, unchecked());
+                    log.put_meta_deferred(LogMetaKey::Committed, vec![v].into(), unchecked());
                     now.committed = Some(v);
                 }
                 Step::Write => {

@@ -73,9 +73,9 @@ fn an_entry_is_readable_at_once_and_acknowledged_after_the_sync() {
 fn callbacks_run_in_call_order() {
     let log = Log::open(Arc::new(SimDisk::new())).unwrap();
     let results = Results::default();
-    log.put_meta(LogMetaKey::Vote, bytes("v"), true, results.done("vote"));
+    log.put_meta(LogMetaKey::Vote, bytes("v"), results.done("vote"));
     log.append(vec![entry(3, "a"), entry(4, "b")], results.done("append"));
-    log.put_meta(LogMetaKey::Committed, bytes("c"), false, results.done("committed"));
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("c"), results.done("committed"));
     log.truncate_after(Some(3), results.done("truncate"));
     log.purge(3, bytes("id"), results.done("purge"));
     assert_eq!(results.all(), [("committed", true)], "the commit index never waits for the disk");
@@ -89,22 +89,22 @@ fn callbacks_run_in_call_order() {
 fn the_commit_index_is_written_with_the_next_entry() {
     let disk = SimDisk::new();
     let log = Log::open(Arc::new(disk.clone())).unwrap();
-    log.put_meta(LogMetaKey::Committed, bytes("1"), false, ignore());
-    log.put_meta(LogMetaKey::Committed, bytes("2"), false, ignore());
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("1"), ignore());
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("2"), ignore());
     assert!(!log.has_work() && !log.write_step(), "alone it is not worth a sync");
     assert_eq!(log.queued().0, 1, "of a run of them the newest is enough");
     assert_eq!(log.get_meta(LogMetaKey::Committed), Some(bytes("2")));
     log.append(vec![entry(0, "a")], ignore());
     write_all(&log);
     log.append(vec![entry(1, "b")], ignore());
-    log.put_meta(LogMetaKey::Committed, bytes("3"), false, ignore());
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("3"), ignore());
     disk.crash();
     let log = Log::open(Arc::new(disk.clone())).unwrap();
     assert_eq!(
         (log.get_meta(LogMetaKey::Committed), texts(&log, 0..9)),
         (Some(bytes("2")), vec!["a".to_owned()])
     );
-    log.put_meta(LogMetaKey::Committed, bytes("4"), false, ignore());
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("4"), ignore());
     log.flush().unwrap();
     disk.crash();
     assert_eq!(Log::open(Arc::new(disk.clone())).unwrap().get_meta(LogMetaKey::Committed), Some(bytes("4")));
@@ -224,8 +224,8 @@ fn a_failed_sync_fails_everything_after_it() {
     assert!(log.write_step());
     disk.heal();
     log.append(vec![entry(2, "late")], results.done("late"));
-    log.put_meta(LogMetaKey::Vote, bytes("v"), true, results.done("vote"));
-    log.put_meta(LogMetaKey::Committed, bytes("c"), false, results.done("committed"));
+    log.put_meta(LogMetaKey::Vote, bytes("v"), results.done("vote"));
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("c"), results.done("committed"));
     assert_eq!(
         results.all(),
         [("kept", true), ("lost", false), ("late", false), ("vote", false), ("committed", false)]
@@ -276,7 +276,7 @@ fn the_writer_thread_acknowledges_and_stops_with_nothing_left() {
         }
         let acknowledged: Vec<(u64, bool)> = rx.iter().take(100).collect();
         assert_eq!(acknowledged, (0..100).map(|i| (i, true)).collect::<Vec<_>>());
-        log.put_meta(LogMetaKey::Committed, bytes("last"), false, ignore());
+        log.put_meta_deferred(LogMetaKey::Committed, bytes("last"), ignore());
         writer.stop().unwrap();
         assert!(commits.load(Ordering::Relaxed) > 0);
         log.append(vec![entry(100, "after the stop")], ignore());

@@ -105,16 +105,11 @@ impl LegacyData {
 
     pub(super) fn write_log(&self, new: &Log) -> Result<(), Error> {
         for (key, value) in &self.meta {
-            new.put_meta(*key, value.clone(), true, Box::new(drop));
+            new.put_meta(*key, value.clone(), Box::new(drop));
         }
         if let Some(applied) = self.head.applied {
             new.purge(applied.index, codec::encode_record(&applied).into(), Box::new(drop));
-            new.put_meta(
-                LogMetaKey::Committed,
-                codec::encode_record(&Some(applied)).into(),
-                true,
-                Box::new(drop),
-            );
+            new.put_meta(LogMetaKey::Committed, codec::encode_record(&Some(applied)).into(), Box::new(drop));
         }
         if !self.undecided.is_empty() {
             new.append(self.undecided.clone(), Box::new(drop));
