@@ -3,6 +3,7 @@
 use crate::{
     Key, StorageError, TableMeta, Tx, key,
     read_trait::{Direction, LookupHint, RawRead, rows},
+    transaction::RowChange,
     write_set::RowKey,
 };
 use serde::{Deserialize, Serialize};
@@ -62,7 +63,7 @@ impl Tx {
         if old == value {
             return Ok(());
         }
-        self.write(table, || (RowKey::new(&key.0), old, value))
+        self.write(table, || RowChange { key: RowKey::new(&key.0), old, new: value })
     }
 }
 

@@ -54,14 +54,13 @@ impl View {
     /// # Errors
     /// `StorageError::Misuse` if the store was opened without the table.
     pub fn revision(&self, table: TableMeta) -> Result<u64, StorageError> {
-        Ok(self.layers.active.revision(self.layers.state_file.catalog.slot(table)?))
+        let slot = self.layers.state_file.catalog.slot(table)?;
+        Ok(self.layers.active.revision(slot))
     }
-}
 
-impl View {
     /// A transaction on this state that can't be published. It shows what a change would do.
     pub fn draft(&self) -> Tx {
-        Tx::new(self.layers.clone(), false)
+        Tx::new(self.layers.clone())
     }
 }
 

@@ -21,16 +21,39 @@ use std::{
     sync::Arc,
 };
 
+/// A state with writes on top of it. Only a [`WriteBatch`] can publish them.
 pub struct Tx {
     header: StateHeader,
     writes: WriteSet,
-    /// `next_id` and `digest` without the draft.
-    savepoint: (u64, u128),
+    savepoint: Savepoint,
     layers: Arc<Layers>,
     /// Empty, unless this is a batch.
     cache: RowCache,
+    /// See [`crate::StoreOptions::assert_fresh`].
     asserts_old_values: bool,
+    /// Set during each read and write. A panic leaves it set, which tells where the panic came from.
     in_storage: Cell<bool>,
+}
+
+/// The fields of the header that [`Tx::undo`] restores, as they were before the draft.
+struct Savepoint {
+    next_id: u64,
+    digest: u128,
+}
+
+impl Savepoint {
+    fn of(header: &StateHeader) -> Savepoint {
+        Savepoint { next_id: header.next_id, digest: header.digest }
+    }
+}
+
+/// One write, encoded. The value of an index's key is empty.
+pub(crate) struct RowChange {
+    pub(crate) key: RowKey,
+    /// `None`: the row is new.
+    pub(crate) old: Option<Vec<u8>>,
+    /// `None`: the row is removed.
+    pub(crate) new: Option<Vec<u8>>,
 }
 
 /// The only way to change the store. Only one can be open; it belongs to the thread that applies the log.
@@ -40,16 +63,16 @@ pub struct WriteBatch<'s> {
 }
 
 impl Tx {
-    pub(crate) fn new(layers: Arc<Layers>, asserts_old_values: bool) -> Tx {
+    pub(crate) fn new(layers: Arc<Layers>) -> Tx {
         let header = layers.header.clone();
-        let savepoint = (header.next_id, header.digest);
+        let savepoint = Savepoint::of(&header);
         Tx {
             header,
             writes: WriteSet::default(),
             savepoint,
             layers,
             cache: RowCache::default(),
-            asserts_old_values,
+            asserts_old_values: false,
             in_storage: Cell::new(false),
         }
     }
@@ -57,7 +80,7 @@ impl Tx {
     /// Keeps what was written since the last call.
     pub fn keep(&mut self) {
         self.writes.keep();
-        self.savepoint = (self.header.next_id, self.header.digest);
+        self.savepoint = Savepoint::of(&self.header);
     }
 
     /// The active memtable with what was written.
@@ -77,7 +100,8 @@ impl Tx {
     /// Discards what was written since the last [`Tx::keep`], including new object numbers. The state time stays.
     pub fn undo(&mut self) {
         self.writes.undo();
-        (self.header.next_id, self.header.digest) = self.savepoint;
+        self.header.next_id = self.savepoint.next_id;
+        self.header.digest = self.savepoint.digest;
         self.in_storage.set(false);
     }
 
@@ -108,8 +132,17 @@ impl Tx {
     ///
     /// # Errors
     /// `StorageError::Misuse` if the table is not in the store's list, as for all writes.
-    pub fn insert<K: Key, V: Record>(&mut self, t: &Table<K, V>, k: &K, v: &V) -> Result<(), StorageError> {
-        self.write(t.meta(), || (RowKey::of(k), None, Some(codec::encode_record(v))))
+    pub fn insert<K: Key, V: Record>(
+        &mut self,
+        table: &Table<K, V>,
+        key: &K,
+        value: &V,
+    ) -> Result<(), StorageError> {
+        self.write(table.meta(), || RowChange {
+            key: RowKey::of(key),
+            old: None,
+            new: Some(codec::encode_record(value)),
+        })
     }
 
     /// Replaces a row. `old` must be its current value; the digest needs it.
@@ -118,13 +151,15 @@ impl Tx {
     /// As [`Tx::insert`].
     pub fn replace<K: Key, V: Record>(
         &mut self,
-        t: &Table<K, V>,
-        k: &K,
+        table: &Table<K, V>,
+        key: &K,
         old: &V,
         new: &V,
     ) -> Result<(), StorageError> {
-        self.write(t.meta(), || {
-            (RowKey::of(k), Some(codec::encode_record(old)), Some(codec::encode_record(new)))
+        self.write(table.meta(), || RowChange {
+            key: RowKey::of(key),
+            old: Some(codec::encode_record(old)),
+            new: Some(codec::encode_record(new)),
         })
     }
 
@@ -132,24 +167,33 @@ impl Tx {
     ///
     /// # Errors
     /// As [`Tx::insert`].
-    pub fn remove<K: Key, V: Record>(&mut self, t: &Table<K, V>, k: &K, old: &V) -> Result<(), StorageError> {
-        self.write(t.meta(), || (RowKey::of(k), Some(codec::encode_record(old)), None))
+    pub fn remove<K: Key, V: Record>(
+        &mut self,
+        table: &Table<K, V>,
+        key: &K,
+        old: &V,
+    ) -> Result<(), StorageError> {
+        self.write(table.meta(), || RowChange {
+            key: RowKey::of(key),
+            old: Some(codec::encode_record(old)),
+            new: None,
+        })
     }
 
     /// Adds a key to an index. It must not exist yet.
     ///
     /// # Errors
     /// As [`Tx::insert`].
-    pub fn add<K: Key>(&mut self, t: &Index<K>, k: &K) -> Result<(), StorageError> {
-        self.write(t.meta(), || (RowKey::of(k), None, Some(Vec::new())))
+    pub fn add<K: Key>(&mut self, index: &Index<K>, key: &K) -> Result<(), StorageError> {
+        self.write(index.meta(), || RowChange { key: RowKey::of(key), old: None, new: Some(Vec::new()) })
     }
 
     /// Removes a key from an index. It must exist.
     ///
     /// # Errors
     /// As [`Tx::insert`].
-    pub fn remove_key<K: Key>(&mut self, t: &Index<K>, k: &K) -> Result<(), StorageError> {
-        self.write(t.meta(), || (RowKey::of(k), Some(Vec::new()), None))
+    pub fn remove_key<K: Key>(&mut self, index: &Index<K>, key: &K) -> Result<(), StorageError> {
+        self.write(index.meta(), || RowChange { key: RowKey::of(key), old: Some(Vec::new()), new: None })
     }
 
     /// Whether the panic that was just caught came from storage, and not from the caller's rules.
@@ -157,42 +201,40 @@ impl Tx {
         self.in_storage.get()
     }
 
+    /// `encode` runs in here, so that a panic of the codec counts as one of storage.
     pub(crate) fn write(
         &mut self,
         meta: TableMeta,
-        parts: impl FnOnce() -> (RowKey, Option<Vec<u8>>, Option<Vec<u8>>),
+        encode: impl FnOnce() -> RowChange,
     ) -> Result<(), StorageError> {
         self.in_storage.set(true);
-        let (key, old, new) = parts();
-        let done = self.put(meta, key, old.as_deref(), new);
+        let result = self.put(meta, encode());
         self.in_storage.set(false);
-        done
+        result
     }
 
-    fn put(
-        &mut self,
-        meta: TableMeta,
-        key: RowKey,
-        old: Option<&[u8]>,
-        new: Option<Vec<u8>>,
-    ) -> Result<(), StorageError> {
+    fn put(&mut self, meta: TableMeta, change: RowChange) -> Result<(), StorageError> {
+        let RowChange { key, old, new } = change;
         let slot = self.layers.state_file.catalog.slot(meta)?;
         if self.asserts_old_values {
-            self.assert_old(meta, key.as_bytes(), old)?;
+            self.assert_old(meta, key.as_bytes(), old.as_deref())?;
         }
+
+        // The digest is the sum of the hashes of all replicated rows, so a write updates it without reading anything.
         if meta.kind == TableKind::Replicated {
-            let hash = |v: &[u8]| state_digest::hash_row(meta.id, key.as_bytes(), v);
-            let removed = old.map_or(0, hash);
+            let hash = |value: &[u8]| state_digest::hash_row(meta.id, key.as_bytes(), value);
+            let removed = old.as_deref().map_or(0, hash);
             let added = new.as_deref().map_or(0, hash);
             self.header.digest = self.header.digest.wrapping_sub(removed).wrapping_add(added);
         }
+
         self.writes.put(slot, key, new);
         Ok(())
     }
 
     /// For the digest, callers must pass the correct old value. Tests check it here.
     fn assert_old(&self, meta: TableMeta, key: &[u8], old: Option<&[u8]>) -> Result<(), StorageError> {
-        let stored = self.source().find(meta, key, LookupHint::Present, |b| Ok(b.to_vec()))?;
+        let stored = self.source().find(meta, key, LookupHint::Present, |bytes| Ok(bytes.to_vec()))?;
         assert!(
             stored.as_deref() == old,
             "table {}, key {key:02x?}: the caller says the old value is {old:02x?}, stored is {stored:02x?}",
@@ -218,9 +260,12 @@ impl Read for Tx {}
 
 impl<'s> WriteBatch<'s> {
     pub(crate) fn new(store: &'s Store, layers: Arc<Layers>) -> WriteBatch<'s> {
+        // The batch owns the cache until it is dropped, so that its reads need no lock.
         let mut cache = std::mem::take(&mut *lock(&store.row_cache));
         cache.begin(&layers.active);
-        WriteBatch { tx: Tx { cache, ..Tx::new(layers, store.asserts_old_values()) }, store }
+
+        let tx = Tx { cache, asserts_old_values: store.asserts_old_values(), ..Tx::new(layers) };
+        WriteBatch { tx, store }
     }
 
     /// Publishes the batch: new readers see all of it. `index` is its last log entry. `meta` is data that the consensus
@@ -229,9 +274,10 @@ impl<'s> WriteBatch<'s> {
     /// # Panics
     /// If `index` is lower than that of an earlier batch.
     pub fn commit(mut self, index: u64, meta: Arc<[u8]>) {
-        self.tx.keep();
         let tx = &mut self.tx;
+        tx.keep();
         assert!(index >= tx.header.index, "log index {index} after {}", tx.header.index);
+
         let header = StateHeader { index, meta, ..tx.header.clone() };
         let active = tx.memtable();
         tx.cache.commit(&tx.writes, &active);

@@ -9,10 +9,11 @@ use crate::{
     StateHeader, StorageError, Store,
     key_filter::{ChangeRecorder, FingerprintChange, Fingerprints, Loading},
     lock_ignoring_poison::lock,
-    memtable::{Memtable, Row, RowMap},
+    memtable::{Memtable, Row, SortedRun},
     read_view::{FrozenMemtable, Layers},
     state_file::{self, StateFile, TableWriter},
 };
+use redb::WriteTransaction;
 use std::sync::{Arc, atomic::Ordering};
 
 /// How many flushed memtables and old fingerprints to keep until their last reader is done. Freeing them takes
@@ -68,6 +69,7 @@ impl FlushState {
     }
 }
 
+/// Keeps a value until its readers are done. Beyond the limit, the oldest one is left to its last reader.
 pub(crate) fn retire<T>(retired: &mut Vec<Arc<T>>, one: Arc<T>) {
     retired.push(one);
     if retired.len() > RETIRED_MAX {
@@ -75,6 +77,7 @@ pub(crate) fn retire<T>(retired: &mut Vec<Arc<T>>, one: Arc<T>) {
     }
 }
 
+/// Frees the values that no reader holds any more.
 fn sweep<T>(retired: &mut Vec<Arc<T>>) {
     retired.retain(|one| Arc::strong_count(one) > 1);
 }
@@ -86,9 +89,9 @@ impl Store {
     /// # Errors
     /// Any error of the file. The node must then stop, because redb accepts no more writes.
     pub fn flush(&self, log_synced: Option<u64>) -> Result<FlushOutcome, StorageError> {
-        let done = self.commit_flush(log_synced)?;
+        let outcome = self.commit_flush(log_synced)?;
         self.publish_flush();
-        Ok(done)
+        Ok(outcome)
     }
 
     /// The first half: the durable commit. Readers still use memory. After a crash the rows are in the file.
@@ -98,23 +101,30 @@ impl Store {
     pub fn commit_flush(&self, log_synced: Option<u64>) -> Result<FlushOutcome, StorageError> {
         let mut state = lock(&self.flush_state);
         state.sweep();
+
         let layers = self.layers.load_full();
-        let Some(frozen) = layers.flushing.as_ref().filter(|_| state.committed.is_none()) else {
+        let Some(frozen) = &layers.flushing else { return Ok(FlushOutcome::Nothing) };
+        if state.committed.is_some() {
+            // This memtable is in the file already, and only waits for `publish_flush`.
             return Ok(FlushOutcome::Nothing);
-        };
+        }
+
         let needs = frozen.header.index;
-        if log_synced.is_none_or(|synced| synced < needs) {
+        let is_log_durable = log_synced.is_some_and(|synced| synced >= needs);
+        if !is_log_durable {
             return Ok(FlushOutcome::LogBehind { needs });
         }
+
+        // The guard turns a panic of redb into an error that reports damage.
         let recorder = self.recorder(&state, layers.fingerprints.as_deref());
-        let write = || {
-            let file = state.converted.clone().unwrap_or_else(|| layers.state_file.clone());
-            state.converted = self.convert_if_due(&file)?.map(Arc::new).or(state.converted.take());
-            self.write_memtable(state.converted.as_ref().unwrap_or(&file), frozen, recorder)
-        };
-        let written = layers.state_file.db.file.guard(write)?;
+        let written = layers.state_file.db.file.guard(|| {
+            let file = self.file_to_write(&mut state, &layers.state_file)?;
+            self.write_memtable(&file, frozen, recorder)
+        })?;
         let Some(committed) = written else { return Ok(FlushOutcome::Cancelled) };
-        (state.committed, state.converted) = (Some(committed), None);
+
+        state.committed = Some(committed);
+        state.converted = None;
         Ok(FlushOutcome::Done { header: frozen.header.clone(), rows: frozen.rows.rows })
     }
 
@@ -122,22 +132,41 @@ impl Store {
     pub fn publish_flush(&self) -> bool {
         let mut state = lock(&self.flush_state);
         let Some(CommittedFlush { state_file, changes }) = state.committed.take() else { return false };
-        // the state file and the fingerprints change only under this lock
+
+        // The state file and the fingerprints change only under the lock on `flush_state`, so this value stays current.
         let before = self.layers.load().fingerprints.clone();
         let fingerprints = self.fingerprints_after_flush(&mut state, before, changes);
-        let mut retired = None;
-        self.publish_with(|l| {
-            retired = l.flushing.as_ref().map(|d| d.rows.clone());
-            Some(Layers { flushing: None, state_file, fingerprints, ..l.clone() })
+
+        // Readers lose the memtable and get the file with its rows in one step.
+        let mut flushed = None;
+        self.publish_with(|layers| {
+            flushed = layers.flushing.as_ref().map(|frozen| frozen.rows.clone());
+            Some(Layers { flushing: None, state_file, fingerprints, ..layers.clone() })
         });
-        if let Some(rows) = retired {
-            retire(&mut state.retired, rows);
+
+        if let Some(memtable) = flushed {
+            retire(&mut state.retired, memtable);
         }
         state.sweep();
         true
     }
 
-    /// Returns `None` if it was cancelled.
+    /// The newest state of the file, converted to blocks first if that is due. A conversion is durable by itself, so
+    /// `state` remembers it in case this flush is cancelled.
+    fn file_to_write(
+        &self,
+        state: &mut FlushState,
+        published: &Arc<StateFile>,
+    ) -> Result<Arc<StateFile>, StorageError> {
+        let newest = state.converted.as_ref().unwrap_or(published).clone();
+        let Some(converted) = self.convert_if_due(&newest)? else { return Ok(newest) };
+
+        let converted = Arc::new(converted);
+        state.converted = Some(converted.clone());
+        Ok(converted)
+    }
+
+    /// Writes all tables in one transaction. Returns `None` if it was cancelled.
     fn write_memtable(
         &self,
         current: &StateFile,
@@ -145,52 +174,118 @@ impl Store {
         mut recorder: Option<ChangeRecorder>,
     ) -> Result<Option<CommittedFlush>, StorageError> {
         if frozen.rows.rows >= self.options.reclaim_rows {
-            // redb reuses the pages that the last flush replaced only after another commit
+            // redb reuses the pages that the last flush replaced only after another commit.
             state_file::begin_write(&current.db)?.commit()?;
         }
 
-        let w = state_file::begin_write(&current.db)?;
+        let transaction = state_file::begin_write(&current.db)?;
         let _working = self.throttle.start();
-        for (slot, meta) in self.catalog.metas().iter().enumerate() {
-            let Some(changes) = frozen.rows.map(slot).map(RowMap::to_run) else { continue };
-            let old = current.table(slot);
-            let mut rows = old.map_or(0, |old| old.rows);
-            let mut recorder = recorder.as_mut().filter(|recorder| recorder.tracks(slot));
-            let written = |(key, value): Row<'_>, existed: bool| {
-                rows = (rows + u64::from(value.is_some())).saturating_sub(existed.into());
-                if let Some(recorder) = &mut recorder {
-                    recorder.record(slot, key, existed, value.is_some());
-                }
-            };
-
-            let mut is_cancelled = false;
-            let paced = changes.iter().enumerate().map_while(|(n, change)| {
-                if n % ROWS_PER_STEP == 0 {
-                    is_cancelled |= self.cancel_flush.load(Ordering::Acquire);
-                    self.throttle.pause();
-                }
-                self.throttle.count_row();
-                (!is_cancelled).then_some(change)
-            });
-
-            let writer = TableWriter::open(&w, meta, current.layout)?;
-            writer.merge(old, paced.fuse(), changes.rows, written).map_err(|e| e.with_row(meta.name, &[]))?;
-
-            // A cancelled merge succeeds with only some of the rows, so it must not be committed.
-            if is_cancelled {
+        for slot in 0..self.catalog.metas().len() {
+            let Some(changes) = frozen.rows.map(slot) else { continue };
+            let outcome =
+                self.write_table(&transaction, current, slot, &changes.to_run(), recorder.as_mut())?;
+            if outcome == TableOutcome::Cancelled {
+                // Dropping the transaction discards the tables before this one too.
                 return Ok(None);
             }
-            state_file::put_row_count(&w, meta, rows)?;
         }
 
         // The header is committed with the rows, so the file's index always matches its content.
-        state_file::put_header(&w, &frozen.header)?;
-        w.commit()?;
+        state_file::put_header(&transaction, &frozen.header)?;
+        transaction.commit()?;
 
         let state_file = Arc::new(StateFile::open(current.db.clone(), current.catalog.clone())?);
-        Ok(Some(CommittedFlush {
-            state_file,
-            changes: recorder.map(|recorder| recorder.changes).unwrap_or_default(),
-        }))
+        let changes = recorder.map(|recorder| recorder.changes).unwrap_or_default();
+        Ok(Some(CommittedFlush { state_file, changes }))
+    }
+
+    /// Merges `changes` into the table in `slot`, and stores its new number of rows.
+    fn write_table(
+        &self,
+        transaction: &WriteTransaction,
+        current: &StateFile,
+        slot: usize,
+        changes: &SortedRun,
+        recorder: Option<&mut ChangeRecorder>,
+    ) -> Result<TableOutcome, StorageError> {
+        let meta = &self.catalog.metas()[slot];
+        let old = current.table(slot);
+        let mut tally = TableTally {
+            slot,
+            rows: old.map_or(0, |old| old.rows),
+            recorder: recorder.filter(|recorder| recorder.tracks(slot)),
+        };
+        let mut paced = PacedRows { store: self, rows: changes.iter().fuse(), taken: 0, is_cancelled: false };
+
+        let writer = TableWriter::open(transaction, meta, current.layout)?;
+        writer
+            .merge(old, &mut paced, changes.rows, |row, existed| tally.count(row, existed))
+            .map_err(|error| error.with_row(meta.name, &[]))?;
+
+        // A cancelled merge succeeds with only some of the rows, so it must not be committed.
+        if paced.is_cancelled {
+            return Ok(TableOutcome::Cancelled);
+        }
+        state_file::put_row_count(transaction, meta, tally.rows)?;
+        Ok(TableOutcome::Written)
+    }
+}
+
+#[derive(PartialEq, Eq)]
+enum TableOutcome {
+    Written,
+    Cancelled,
+}
+
+/// Follows which keys a merge adds to a table, and which it removes.
+struct TableTally<'r> {
+    slot: usize,
+    /// How many rows the table has so far.
+    rows: u64,
+    /// `None` if the table has no fingerprints.
+    recorder: Option<&'r mut ChangeRecorder>,
+}
+
+impl TableTally<'_> {
+    /// Counts a written row. `existed`: the table had a row with its key before.
+    fn count(&mut self, (key, value): Row<'_>, existed: bool) {
+        let exists = value.is_some();
+        if exists && !existed {
+            self.rows += 1;
+        } else if existed && !exists {
+            self.rows = self.rows.saturating_sub(1);
+        }
+
+        if let Some(recorder) = &mut self.recorder {
+            recorder.record(self.slot, key, existed, exists);
+        }
+    }
+}
+
+/// Hands rows to a merge at the throttle's pace. Ends early if the flush is cancelled.
+struct PacedRows<'s, I> {
+    store: &'s Store,
+    rows: I,
+    taken: usize,
+    is_cancelled: bool,
+}
+
+impl<I: Iterator> Iterator for PacedRows<'_, I> {
+    type Item = I::Item;
+
+    fn next(&mut self) -> Option<I::Item> {
+        if self.is_cancelled {
+            return None;
+        }
+        let row = self.rows.next()?;
+
+        if self.taken.is_multiple_of(ROWS_PER_STEP) {
+            self.is_cancelled = self.store.cancel_flush.load(Ordering::Acquire);
+            self.store.throttle.pause();
+        }
+        self.taken += 1;
+        self.store.throttle.count_row();
+
+        if self.is_cancelled { None } else { Some(row) }
     }
 }
