@@ -1,4 +1,8 @@
 //! Implements [`registry::Backend`] for the cluster: views, and commands that take effect exactly once.
+//!
+//! A command passes three steps here. `submit` admits it at the node that received it. A `Submission` sends it to the
+//! leader, again and again if necessary. `propose` runs on the leader, and hands it to openraft. A repeat is harmless:
+//! apply recognizes its svTRID, and answers with the first outcome.
 
 use crate::{
     apply::progress::OutcomeWatch,
@@ -13,7 +17,7 @@ use crate::{
     },
     read::queue::READ_TIMEOUT,
     repair::digest_check::DigestComparison,
-    type_config::TypeConfig,
+    type_config::{AppliedOutcome, NodeInfo, TypeConfig},
 };
 use futures_util::future::{Either, FusedFuture, select};
 use openraft::{
@@ -21,7 +25,7 @@ use openraft::{
     type_config::{TypeConfigExt, alias::InstantOf},
 };
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, Reply, Request, StampedRequest, SvTrid, Timestamp,
+    Actor, Backend, Command, Freshness, Outcome, Refusal, Reply, Request, StampedRequest, SvTrid, Timestamp,
     Unavailable,
     engine::{feature_level, journal, trace_spans::TraceSpan},
 };
@@ -33,9 +37,9 @@ const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long to wait for one leader before the command is sent again.
 const SEND_TIMEOUT: Duration = Duration::from_secs(3);
 /// Pause before a command is sent again.
-const RETRY: Duration = Duration::from_millis(20);
+const RETRY_PAUSE: Duration = Duration::from_millis(20);
 /// The longest pause while the leader is overloaded. It doubles each time.
-const RETRY_MAX: Duration = Duration::from_millis(320);
+const RETRY_PAUSE_MAX: Duration = Duration::from_millis(320);
 /// How long a tick waits for a flush. It is short, because nodes are ready only while entries come.
 const TICK_PAUSE_MAX: Duration = Duration::from_millis(500);
 /// The leader rejects commands from nodes whose clock differs by more than this.
@@ -81,40 +85,34 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
     async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
         let _span = TraceSpan::of("submit", &by, svtrid);
         let request = Request { svtrid, issued: self.inner.node.time(), by, command };
-        if feature_level::refusal_for(&self.inner.node.store.view(), &request)?.is_some() {
-            // Another node may have acknowledged a raise that this one has not applied yet.
-            let view = Box::pin(self.view(Freshness::Linearizable)).await?;
-            if let Some(refusal) = feature_level::refusal_for(&view, &request)? {
-                return Ok(Outcome::Refused(refusal));
-            }
+        if let Some(refusal) = self.feature_level_refusal(&request).await? {
+            return Ok(Outcome::Refused(refusal));
         }
 
-        let backpressure = &self.inner.backpressure;
+        // One deadline covers the wait for a permit here and the wait for one at the leader.
         let permit_deadline = C::now() + PERMIT_TIMEOUT;
-        let _permit = backpressure.acquire_write::<C>(&request.by).await.map_err(|overload| {
-            backpressure.count_refusal(overload);
-            self.inner.explain(Unavailable::Busy)
-        })?;
+        let _permit = match self.inner.backpressure.acquire_write::<C>(&request.by).await {
+            Ok(permit) => permit,
+            Err(overload) => return Err(self.inner.refuse_for(overload)),
+        };
+
+        // A command expires some time after it was issued. The wait for the permit doesn't count.
         let request = Request { issued: self.inner.node.time(), ..request };
+
+        // The watch begins before the command is sent, so that it can't miss the apply.
         let watch = self.inner.node.progress.watch(svtrid);
         let transfer_time = transfer_time(peer::messages::encode(&request).len());
-        let mut submission = Submission { inner: &self.inner, watch, transfer_time, sent: false };
-        let sent = submission.run(&request, permit_deadline).await;
+        let mut submission = Submission { inner: &self.inner, watch, transfer_time };
 
-        // The outcome can overtake a large entry on its way back to this node, and the caller's next read would fail.
-        if sent.is_ok()
-            && !transfer_time.is_zero()
-            && !self.is_leader()
-            && !submission.watch.outcome.is_terminated()
-        {
-            drop(C::timeout(transfer_time, &mut submission.watch.outcome).await);
-        }
-        sent.map_err(|error| {
-            if let SubmitError::Overloaded(overload) = error {
-                backpressure.count_refusal(overload);
+        let result = submission.run(&request, permit_deadline).await;
+        match result {
+            Ok(outcome) => {
+                submission.wait_for_large_entry().await;
+                Ok(outcome)
             }
-            self.inner.explain(error.into())
-        })
+            Err(SubmitError::Overloaded(overload)) => Err(self.inner.refuse_for(overload)),
+            Err(SubmitError::Unavailable(reason)) => Err(self.inner.explain(reason)),
+        }
     }
 }
 
@@ -136,6 +134,18 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             outcome => Err(Unavailable::Storage(format!("a checkpoint had the outcome {outcome:?}"))),
         }
     }
+
+    /// The refusal for a request that needs a higher feature level than the cluster has.
+    async fn feature_level_refusal(&self, request: &Request) -> Result<Option<Refusal>, Unavailable> {
+        if feature_level::refusal_for(&self.inner.node.store.view(), request)?.is_none() {
+            return Ok(None);
+        }
+
+        // Another node may have acknowledged a raise that this one has not applied yet. This case is rare, and the
+        // box keeps its future out of that of every command.
+        let view = Box::pin(self.view(Freshness::Linearizable)).await?;
+        Ok(feature_level::refusal_for(&view, request)?)
+    }
 }
 
 /// Why there is no outcome.
@@ -145,124 +155,119 @@ enum SubmitError {
     Unavailable(Unavailable),
 }
 
-impl From<SubmitError> for Unavailable {
-    fn from(error: SubmitError) -> Unavailable {
-        match error {
-            SubmitError::Overloaded(_) => Unavailable::Busy,
-            SubmitError::Unavailable(reason) => reason,
-        }
-    }
-}
-
 /// Sends a command until its outcome is known or the time limit is reached.
 struct Submission<'a, C: TypeConfig, N: Network> {
     inner: &'a Inner<C, N>,
+    /// Gets the outcome when this node applies the command, even if the leader's response is lost.
     watch: OutcomeWatch,
+    /// Zero, unless the command is large.
     transfer_time: Duration,
-    /// The command may have been proposed, so an outcome may exist.
-    sent: bool,
 }
 
 impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
     async fn run(
         &mut self,
-        command: &Request,
+        request: &Request,
         permit_deadline: InstantOf<C>,
     ) -> Result<Outcome, SubmitError> {
-        let until = C::now() + SUBMIT_TIMEOUT + self.transfer_time;
-        let mut refused = Unavailable::NoLeader;
-        let mut overloaded = None;
-        let mut pause = RETRY;
+        let deadline = C::now() + SUBMIT_TIMEOUT + self.transfer_time;
+        let mut may_be_in_log = false;
+        let mut reason = Unavailable::NoLeader;
+        let mut last_overload = None;
+        let mut pause = RETRY_PAUSE;
 
-        while C::now() < until {
-            let submitted = self.attempt(command).await;
-            overloaded = match submitted {
-                Some(SubmitResponse::Busy) => Some(Overload::Memory),
-                Some(SubmitResponse::TooManyProposals) => Some(Overload::Leader),
-                _ => None,
-            };
-
-            // Only a command that can't be in the log may be refused for overload.
-            if overloaded.is_some() && !self.sent && C::now() >= permit_deadline {
-                break;
-            }
-
-            pause = if overloaded.is_some() { (pause * 2).min(RETRY_MAX) } else { RETRY };
-            match submitted {
-                Some(SubmitResponse::Outcome(outcome)) => return Ok(outcome),
-                Some(SubmitResponse::ClockHeld) => refused = Unavailable::ClockHeld,
-                Some(SubmitResponse::ClockOff { by_ms }) => {
-                    if !matches!(refused, Unavailable::ClockDiffers { .. }) {
-                        tracing::warn!(svtrid = %command.svtrid, by_ms, "not proposed: the leader's clock differs");
+        while C::now() < deadline {
+            last_overload = None;
+            let response = self.attempt(request).await;
+            match response {
+                SubmitResponse::Outcome(outcome) => return Ok(outcome),
+                SubmitResponse::NotLeader => {}
+                SubmitResponse::Unknown => may_be_in_log = true,
+                SubmitResponse::Busy => last_overload = Some(Overload::Memory),
+                SubmitResponse::TooManyProposals => last_overload = Some(Overload::Leader),
+                SubmitResponse::ClockHeld => reason = Unavailable::ClockHeld,
+                SubmitResponse::ClockOff { by_ms } => {
+                    let is_logged = matches!(reason, Unavailable::ClockDiffers { .. });
+                    if !is_logged {
+                        tracing::warn!(svtrid = %request.svtrid, by_ms, "not proposed: the leader's clock differs");
                     }
-                    refused = Unavailable::ClockDiffers { by_ms };
+                    reason = Unavailable::ClockDiffers { by_ms };
                 }
-                Some(SubmitResponse::Busy | SubmitResponse::TooManyProposals | SubmitResponse::NotLeader)
-                | None => {}
-                Some(SubmitResponse::Unknown) => self.sent = true,
             }
 
-            if let Some(outcome) = self.pause(pause).await {
+            if last_overload.is_some() {
+                // Only a command that can't be in the log may be refused for overload.
+                if !may_be_in_log && C::now() >= permit_deadline {
+                    break;
+                }
+                pause = (pause * 2).min(RETRY_PAUSE_MAX);
+            } else {
+                pause = RETRY_PAUSE;
+            }
+
+            // An earlier attempt may still succeed during the pause.
+            let applied = self.pause(pause).await;
+            if let Some(outcome) = applied {
                 return Ok(outcome);
             }
         }
 
         // A command that may have reached the log can still be applied, so its outcome is unknown.
-        Err(match overloaded {
-            _ if self.sent => SubmitError::Unavailable(Unavailable::Unknown { svtrid: command.svtrid }),
-            Some(overload) => SubmitError::Overloaded(overload),
-            None => SubmitError::Unavailable(refused),
-        })
-    }
-
-    /// Sends the command to the leader. Returns early if this node applies the command, or if the leader changes.
-    /// `None` if there is no leader.
-    async fn attempt(&mut self, command: &Request) -> Option<SubmitResponse> {
-        let node = &self.inner.node;
-        let (id, leader) = node.leader()?;
-        let outcome = &mut self.watch.outcome;
-        let lane = if self.transfer_time.is_zero() { TrafficClass::Forward } else { TrafficClass::Upload };
-
-        let send = async {
-            if id == node.id {
-                return self.inner.propose(command.clone(), node.now(), self.transfer_time).await;
-            }
-
-            let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
-            // A request that was never accepted can't be in the log, but one whose answer was lost can.
-            match node.call_on(lane, id, &leader, &request, SEND_TIMEOUT).await {
-                Ok(submitted) => submitted,
-                Err(
-                    PeerCallError::Unreachable(_)
-                    | PeerCallError::ConnectionRefused(_)
-                    | PeerCallError::Refused(_),
-                ) => SubmitResponse::NotLeader,
-                Err(PeerCallError::Lost(_)) => SubmitResponse::Unknown,
-            }
-        };
-
-        let answered = pin!(async {
-            // A deposed leader may have replicated the command already, so its outcome is unknown.
-            match select(pin!(send), pin!(node.leader_changed(id))).await {
-                Either::Left((submitted, _)) => submitted,
-                Either::Right(((), _)) => SubmitResponse::Unknown,
-            }
-        });
-        match select(answered, outcome).await {
-            Either::Left((submitted, _)) => Some(submitted),
-            Either::Right((Ok(outcome), _)) => Some(SubmitResponse::Outcome(outcome)),
-            Either::Right((Err(_), answered)) => Some(answered.await),
+        if may_be_in_log {
+            return Err(SubmitError::Unavailable(Unavailable::Unknown { svtrid: request.svtrid }));
+        }
+        match last_overload {
+            Some(overload) => Err(SubmitError::Overloaded(overload)),
+            None => Err(SubmitError::Unavailable(reason)),
         }
     }
 
+    /// Sends the command to the leader once. Returns early if this node applies the command, or if the leader changes.
+    async fn attempt(&mut self, request: &Request) -> SubmitResponse {
+        let inner = self.inner;
+        let Some((leader_id, leader)) = inner.node.leader() else {
+            return SubmitResponse::NotLeader;
+        };
+
+        let transfer_time = self.transfer_time;
+        let response = pin!(async {
+            let sending = pin!(inner.send_to_leader(leader_id, &leader, request, transfer_time));
+            let leader_changed = pin!(inner.node.leader_changed(leader_id));
+            match select(sending, leader_changed).await {
+                Either::Left((response, _)) => response,
+                // A deposed leader may have replicated the command already, so its outcome is unknown.
+                Either::Right(((), _)) => SubmitResponse::Unknown,
+            }
+        });
+
+        match select(response, &mut self.watch.outcome).await {
+            Either::Left((response, _)) => response,
+            Either::Right((Ok(outcome), _)) => SubmitResponse::Outcome(outcome),
+            // Another submission of the same command has taken over the watch.
+            Either::Right((Err(_), response)) => response.await,
+        }
+    }
+
+    /// Sleeps. Returns early, with the outcome, if this node applies the command.
     async fn pause(&mut self, length: Duration) -> Option<Outcome> {
         match select(&mut self.watch.outcome, pin!(C::sleep(length))).await {
             Either::Left((Ok(outcome), _)) => Some(outcome),
-            Either::Left((Err(_), rest)) => {
-                rest.await;
+            // Another submission of the same command has taken over the watch.
+            Either::Left((Err(_), rest_of_pause)) => {
+                rest_of_pause.await;
                 None
             }
             Either::Right(_) => None,
+        }
+    }
+
+    /// Gives this node time to apply a large command. The outcome can overtake the entry on its way back from the
+    /// leader, and the caller's next read would fail.
+    async fn wait_for_large_entry(&mut self) {
+        let is_large = !self.transfer_time.is_zero();
+        if is_large && !self.inner.node.is_leader() && !self.watch.outcome.is_terminated() {
+            // The outcome is known, so a timeout is no error.
+            drop(C::timeout(self.transfer_time, &mut self.watch.outcome).await);
         }
     }
 }
@@ -272,14 +277,17 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     async fn catch_up(&self) -> Result<(), Unavailable> {
         let until = C::now() + READ_TIMEOUT;
         let index = self.reads.index(until).await?;
-        if self.node.progress.applied() < index {
-            // A distant node may have spent its time on finding a new leader.
-            let round_trip = self.node.leader().and_then(|(id, _)| self.node.net.round_trip(id));
-            let limit = deadlines::for_distance(until - C::now(), round_trip);
-            let reached = C::timeout(limit, self.node.progress.wait(index)).await;
-            reached.ok().and_then(Result::ok).ok_or(Unavailable::NoLeader)?;
+        if self.node.progress.applied() >= index {
+            return Ok(());
         }
-        Ok(())
+
+        // A distant node may have spent its time on finding a new leader.
+        let round_trip = self.node.leader().and_then(|(id, _)| self.node.net.round_trip(id));
+        let limit = deadlines::for_distance(until - C::now(), round_trip);
+        match C::timeout(limit, self.node.progress.wait(index)).await {
+            Ok(Ok(())) => Ok(()),
+            Ok(Err(_)) | Err(_) => Err(Unavailable::NoLeader),
+        }
     }
 
     /// Whether this node applies an acknowledged command without asking the leader. Asking is faster at an idle node. At a
@@ -293,19 +301,55 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         if self.node.progress.watched_count() < BUSY_COMMANDS {
             return Ok(false);
         }
-        Ok(matches!(C::timeout(COMMIT_NOTICE_TIMEOUT, &mut watch.outcome).await, Ok(Ok(_))))
+
+        let applied = C::timeout(COMMIT_NOTICE_TIMEOUT, &mut watch.outcome).await;
+        Ok(matches!(applied, Ok(Ok(_))))
+    }
+
+    /// Counts a write that is refused because of `overload`, and returns the reason for its client.
+    fn refuse_for(&self, overload: Overload) -> Unavailable {
+        self.backpressure.count_refusal(overload);
+        self.explain(Unavailable::Busy)
     }
 
     /// If this node's disk is full or its state is damaged, reports that as the reason: it can't follow a leader then.
     fn explain(&self, reason: Unavailable) -> Unavailable {
-        match reason {
-            Unavailable::NoLeader | Unavailable::Busy if self.node.store.space().is_full() => {
-                Unavailable::DiskFull
-            }
-            Unavailable::NoLeader | Unavailable::Busy => {
-                self.node.store.damage().map_or(reason, Unavailable::from)
-            }
-            reason => reason,
+        if !matches!(reason, Unavailable::NoLeader | Unavailable::Busy) {
+            return reason;
+        }
+        if self.node.store.space().is_full() {
+            return Unavailable::DiskFull;
+        }
+        match self.node.store.damage() {
+            Some(damage) => Unavailable::from(damage),
+            None => reason,
+        }
+    }
+
+    /// Hands a command to the leader, which may be this node.
+    async fn send_to_leader(
+        &self,
+        leader_id: u64,
+        leader: &NodeInfo,
+        request: &Request,
+        transfer_time: Duration,
+    ) -> SubmitResponse {
+        if leader_id == self.node.id {
+            return self.propose(request.clone(), self.node.now(), transfer_time).await;
+        }
+
+        // Large commands have their own connection, so that small ones don't wait behind them.
+        let lane = if transfer_time.is_zero() { TrafficClass::Forward } else { TrafficClass::Upload };
+        let message = PeerRequest::Submit { command: Box::new(request.clone()), sent: self.node.now() };
+        match self.node.call_on(lane, leader_id, leader, &message, SEND_TIMEOUT).await {
+            Ok(response) => response,
+            // A request that was never accepted can't be in the log, but one whose response was lost can.
+            Err(
+                PeerCallError::Unreachable(_)
+                | PeerCallError::ConnectionRefused(_)
+                | PeerCallError::Refused(_),
+            ) => SubmitResponse::NotLeader,
+            Err(PeerCallError::Lost(_)) => SubmitResponse::Unknown,
         }
     }
 
@@ -313,65 +357,81 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     async fn pace_tasks(&self) {
         let until = C::now() + TICK_PAUSE_MAX;
         while self.node.store.should_tasks_wait() && C::now() < until {
-            C::sleep(RETRY).await;
+            C::sleep(RETRY_PAUSE).await;
         }
     }
 
-    /// Adds the time to a command and proposes it, if this node leads.
+    /// Whether memory, disk or log can't take a command of `by` now.
+    fn is_full_for(&self, by: &Actor) -> bool {
+        let store = &self.node.store;
+        if store.pressure() != WritePressure::Free || self.eligibility.log_is_behind() {
+            return true;
+        }
+
+        // No flush frees the volatile tables. Only applied entries do, so the leader's own jobs must get through.
+        by.registrar().is_some() && store.is_volatile_full()
+    }
+
+    /// Adds the time to a command and proposes it, if this node leads. `sent` is the time on the sender's clock.
     pub(crate) async fn propose(
         &self,
-        command: Request,
+        request: Request,
         sent: Timestamp,
         transfer_time: Duration,
     ) -> SubmitResponse {
-        let _span = TraceSpan::of("lead", &command.by, command.svtrid);
-        let by_ms = ahead_ms(sent, self.node.now());
+        let _span = TraceSpan::of("lead", &request.by, request.svtrid);
+
         // A long time in transit looks like a clock that is behind. The rules refuse a command that is too old.
-        let may_be_in_transit = (-TRANSIT_MAX_MS..0).contains(&by_ms) && !transfer_time.is_zero();
+        let by_ms = ahead_ms(sent, self.node.now());
+        let is_large = !transfer_time.is_zero();
+        let may_be_in_transit = is_large && (-TRANSIT_MAX_MS..0).contains(&by_ms);
         if by_ms.abs() > CLOCK_MAX_MS && !may_be_in_transit {
             return SubmitResponse::ClockOff { by_ms };
         }
 
-        if matches!(command.command, Command::Tick { .. }) {
+        if matches!(request.command, Command::Tick { .. }) {
             self.pace_tasks().await;
         }
-        let is_full = || {
-            self.node.store.pressure() != WritePressure::Free
-                || self.eligibility.log_is_behind()
-                || (command.by.registrar().is_some() && self.node.store.is_volatile_full())
-        };
-        let permit = match self.backpressure.acquire_proposal::<C>(&command.by, is_full).await {
+
+        let is_full = || self.is_full_for(&request.by);
+        let permit = match self.backpressure.acquire_proposal::<C>(&request.by, is_full).await {
             Ok(permit) => permit,
             Err(Overload::Memory) => return SubmitResponse::Busy,
             Err(Overload::Leader | Overload::Node) => return SubmitResponse::TooManyProposals,
         };
 
-        // the command's own node has applied the new feature level, and this one has not yet
-        if !matches!(feature_level::refusal_for(&self.node.store.view(), &command), Ok(None)) {
+        // The sender has checked the feature level, so it has applied a raise that this node has not applied yet.
+        // `NotLeader` makes it try again.
+        let level_refusal = feature_level::refusal_for(&self.node.store.view(), &request);
+        if !matches!(level_refusal, Ok(None)) {
             return SubmitResponse::NotLeader;
         }
 
+        // The time is read after all waits. Every node applies the command with it, whatever its own clock says.
         let at = self.node.time();
         if !self.eligibility.clocks.may_propose(&self.node, at) {
             return SubmitResponse::ClockHeld;
         }
 
+        // The write owns its data, so that it can outlive this call.
         let raft = self.node.raft.clone();
-        let mut write =
-            Box::pin(async move { raft.client_write(StampedRequest { at, request: command }).await });
-        let written = C::timeout(SEND_TIMEOUT + transfer_time, &mut write).await;
-        if written.is_err() {
-            // the proposal may still succeed, so it keeps its permit until it ends
+        let mut write = Box::pin(async move { raft.client_write(StampedRequest { at, request }).await });
+        let Ok(written) = C::timeout(SEND_TIMEOUT + transfer_time, &mut write).await else {
+            // The proposal may still succeed, so it keeps its permit until it ends.
             drop(C::spawn(async move {
                 drop(write.await);
                 drop(permit);
             }));
-        }
+            return SubmitResponse::Unknown;
+        };
 
         match written {
-            Ok(Ok(response)) => response.data.0.map_or(SubmitResponse::Unknown, SubmitResponse::Outcome),
-            Ok(Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_)))) => SubmitResponse::NotLeader,
-            Ok(Err(_)) | Err(_) => SubmitResponse::Unknown,
+            Ok(response) => match response.data {
+                AppliedOutcome(Some(outcome)) => SubmitResponse::Outcome(outcome),
+                AppliedOutcome(None) => SubmitResponse::Unknown,
+            },
+            Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => SubmitResponse::NotLeader,
+            Err(_) => SubmitResponse::Unknown,
         }
     }
 }

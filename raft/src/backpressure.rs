@@ -75,8 +75,17 @@ pub(crate) struct Backpressure {
     limits: WriteLimits,
     writes: Arc<Semaphore>,
     proposals: Arc<Semaphore>,
+    /// How many wait for a permit of `writes`.
     waiting: AtomicU64,
-    refused: [AtomicU64; 3],
+    refused: RefusalCounters,
+}
+
+/// The counters behind [`RefusedWrites`].
+#[derive(Default)]
+struct RefusalCounters {
+    node: AtomicU64,
+    leader: AtomicU64,
+    memory: AtomicU64,
 }
 
 impl Backpressure {
@@ -86,12 +95,12 @@ impl Backpressure {
             writes: Arc::new(Semaphore::new(limits.writes)),
             proposals: Arc::new(Semaphore::new(limits.proposals)),
             waiting: AtomicU64::new(0),
-            refused: Default::default(),
+            refused: RefusalCounters::default(),
         }
     }
 
     /// Waits until `by` can start another write, at most [`PERMIT_TIMEOUT`]. The write counts until the permit is
-    /// dropped.
+    /// dropped. Only registrars need one.
     pub(crate) async fn acquire_write<C: TypeConfig>(
         &self,
         by: &Actor,
@@ -99,12 +108,13 @@ impl Backpressure {
         if by.registrar().is_none() {
             return Ok(None);
         }
-        // newcomers can't overtake: freed permits go to those who are already waiting
+
+        // Newcomers can't overtake: freed permits go to those who are already waiting.
         if let Ok(permit) = self.writes.clone().try_acquire_owned() {
             return Ok(Some(permit));
         }
-        self.waiting.fetch_add(1, Ordering::Relaxed);
-        let _counted = WaitingGuard(&self.waiting);
+
+        let _waiting = WaitingGuard::new(&self.waiting);
         match C::timeout(PERMIT_TIMEOUT, self.writes.clone().acquire_owned()).await {
             Ok(Ok(permit)) => Ok(Some(permit)),
             Ok(Err(_)) | Err(_) => Err(Overload::Node),
@@ -122,20 +132,11 @@ impl Backpressure {
         let permit = match by {
             Actor::System | Actor::Operator { .. } => None,
             Actor::Registrar(_) | Actor::Token { .. } | Actor::User { .. } => {
-                Some(match self.proposals.clone().try_acquire_owned() {
-                    Ok(permit) => permit,
-                    Err(_) => {
-                        match C::timeout(PROPOSAL_PERMIT_TIMEOUT, self.proposals.clone().acquire_owned())
-                            .await
-                        {
-                            Ok(Ok(permit)) => permit,
-                            Ok(Err(_)) | Err(_) => return Err(Overload::Leader),
-                        }
-                    }
-                })
+                Some(self.proposal_permit::<C>().await?)
             }
         };
 
+        // A registrar keeps its permit meanwhile, which limits how many wait here.
         while is_full() {
             if C::now() >= until {
                 return Err(Overload::Memory);
@@ -145,33 +146,62 @@ impl Backpressure {
         Ok(permit)
     }
 
+    async fn proposal_permit<C: TypeConfig>(&self) -> Result<OwnedSemaphorePermit, Overload> {
+        // Usually one is free, and no timer is needed.
+        if let Ok(permit) = self.proposals.clone().try_acquire_owned() {
+            return Ok(permit);
+        }
+
+        match C::timeout(PROPOSAL_PERMIT_TIMEOUT, self.proposals.clone().acquire_owned()).await {
+            Ok(Ok(permit)) => Ok(permit),
+            Ok(Err(_)) | Err(_) => Err(Overload::Leader),
+        }
+    }
+
     /// Counts a write that was answered with `Busy`.
     pub(crate) fn count_refusal(&self, overload: Overload) {
-        self.refused[overload as usize].fetch_add(1, Ordering::Relaxed);
+        let counter = match overload {
+            Overload::Node => &self.refused.node,
+            Overload::Leader => &self.refused.leader,
+            Overload::Memory => &self.refused.memory,
+        };
+        counter.fetch_add(1, Ordering::Relaxed);
     }
 
     pub(crate) fn stats(&self) -> BackpressureStats {
-        let taken = |all: usize, left: usize| u64::try_from(all.saturating_sub(left)).unwrap_or(u64::MAX);
-        let refused = |overload: Overload| self.refused[overload as usize].load(Ordering::Relaxed);
         BackpressureStats {
-            in_progress: taken(self.limits.writes, self.writes.available_permits()),
+            in_progress: permits_in_use(&self.writes, self.limits.writes),
             waiting: self.waiting.load(Ordering::Relaxed),
-            proposals: taken(self.limits.proposals, self.proposals.available_permits()),
+            proposals: permits_in_use(&self.proposals, self.limits.proposals),
             refused: RefusedWrites {
-                node: refused(Overload::Node),
-                leader: refused(Overload::Leader),
-                memory: refused(Overload::Memory),
+                node: self.refused.node.load(Ordering::Relaxed),
+                leader: self.refused.leader.load(Ordering::Relaxed),
+                memory: self.refused.memory.load(Ordering::Relaxed),
             },
         }
     }
 }
 
-/// Counts a waiting write until it is dropped.
-struct WaitingGuard<'a>(&'a AtomicU64);
+fn permits_in_use(semaphore: &Semaphore, limit: usize) -> u64 {
+    let in_use = limit.saturating_sub(semaphore.available_permits());
+    u64::try_from(in_use).unwrap_or(u64::MAX)
+}
+
+/// Counts a waiting write until it is dropped, so that the count stays right if the wait is cancelled.
+struct WaitingGuard<'a> {
+    waiting: &'a AtomicU64,
+}
+
+impl<'a> WaitingGuard<'a> {
+    fn new(waiting: &'a AtomicU64) -> WaitingGuard<'a> {
+        waiting.fetch_add(1, Ordering::Relaxed);
+        WaitingGuard { waiting }
+    }
+}
 
 impl Drop for WaitingGuard<'_> {
     fn drop(&mut self) {
-        self.0.fetch_sub(1, Ordering::Relaxed);
+        self.waiting.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
