@@ -168,15 +168,25 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     async fn append_in_order(&self, append: AppendEntriesRequest<C>, has_predecessor: bool) -> Vec<u8> {
         if has_predecessor {
             let previous = append.prev_log_id.map(|id| id.index);
-            let mut metrics = self.node.raft.metrics();
-            let arrival = async {
-                while metrics.borrow_watched().last_log_index < previous && metrics.changed().await.is_ok() {}
-            };
-            if C::timeout(PREDECESSOR_TIMEOUT, arrival).await.is_err() {
+            let arrived = C::timeout(PREDECESSOR_TIMEOUT, self.wait_for_log_index(previous)).await;
+            if arrived.is_err() {
                 return encode_error("the append before this one has not arrived");
             }
         }
-        encode_result(self.node.raft.append_entries(append).await.as_ref().map(HintedResponse::new::<C>))
+
+        let result = self.node.raft.append_entries(append).await;
+        encode_result(result.as_ref().map(HintedResponse::new::<C>))
+    }
+
+    /// Waits until consensus has taken the entries up to `index`, or has stopped.
+    async fn wait_for_log_index(&self, index: Option<u64>) {
+        let mut metrics = self.node.raft.metrics();
+        while metrics.borrow_watched().last_log_index < index {
+            let changed = metrics.changed().await;
+            if changed.is_err() {
+                return;
+            }
+        }
     }
 
     /// openraft overrides its lease only for a transfer from the leader that it follows. The request doesn't name that

@@ -37,14 +37,18 @@ pub(crate) fn batch_requests<C: TypeConfig>(
     role: RaftRole,
     requests: impl Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
 ) -> impl Stream<Item = AppendEntriesRequest<C>> + Send + 'static {
-    let first = Batcher { leader_state, peer, role, requests: requests.fuse(), last: None };
-    stream::unfold(first, |mut batcher| async { Some((batcher.next().await?, batcher)) })
+    let batcher = Batcher { leader_state, peer, role, requests: requests.fuse(), last: None };
+    stream::unfold(batcher, |mut batcher| async move {
+        let request = batcher.next().await?;
+        Some((request, batcher))
+    })
 }
 
 struct Batcher<C: TypeConfig, S> {
     leader_state: Arc<LeaderState<C>>,
     peer: u64,
     role: RaftRole,
+    /// Consensus builds each request when it is asked for one. So a later request has more entries.
     requests: Fuse<S>,
     last: Option<LastRequest<C>>,
 }
@@ -58,6 +62,14 @@ struct LastRequest<C: TypeConfig> {
     has_backlog: bool,
 }
 
+impl<C: TypeConfig> LastRequest<C> {
+    fn new(request: &AppendEntriesRequest<C>) -> LastRequest<C> {
+        let announced = request.leader_commit.map_or(0, |committed| committed.index);
+        let has_backlog = request.entries.last().is_some_and(|entry| entry.log_id.index < announced);
+        LastRequest { at: C::now(), entries: request.entries.len(), announced, has_backlog }
+    }
+}
+
 impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C, S> {
     async fn next(&mut self) -> Option<AppendEntriesRequest<C>> {
         // Consensus has just got the last response. If it runs first, the next request has the new commit index.
@@ -65,34 +77,48 @@ impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C
             yield_once().await;
         }
 
-        let is_edge = self.role == RaftRole::Edge;
-        let has_more = |last: &LastRequest<C>| last.has_backlog || !is_edge && last.entries >= LARGE_BATCH;
-        // don't delay the first request: it may be a probe, and consensus waits for its response
-        let request = match self.last.take().filter(|last| !has_more(last)) {
-            Some(last) if !is_edge && self.leader_state.needs(self.peer) => {
-                self.with_entries(last.announced).await?
-            }
-            Some(last) => {
-                let until = pin!(C::sleep_until(last.at + if is_edge { EDGE_DELAY } else { DELAY }));
-                select(pin!(self.leader_state.wants_more_than(self.peer, last.announced)), until).await;
-                self.requests.next().await?
-            }
+        let last = self.last.take();
+        let request = match last {
+            // The first request is not delayed: it may be a probe, and consensus waits for its response.
             None => self.requests.next().await?,
+            Some(last) if self.has_much_to_send(&last) => self.requests.next().await?,
+            Some(last) if self.writes_wait_for_peer() => self.next_with_entries(last.announced).await?,
+            Some(last) => self.next_after_delay(&last).await?,
         };
-        let announced = request.leader_commit.map_or(0, |committed| committed.index);
-        let has_backlog = request.entries.last().is_some_and(|entry| entry.log_id.index < announced);
-        self.last =
-            Some(LastRequest { at: C::now(), entries: request.entries.len(), announced, has_backlog });
+
+        self.last = Some(LastRequest::new(&request));
         Some(request)
     }
 
-    /// The next request. If it has no entries, waits a moment for some.
-    async fn with_entries(&mut self, announced: u64) -> Option<AppendEntriesRequest<C>> {
+    fn is_edge(&self) -> bool {
+        self.role == RaftRole::Edge
+    }
+
+    fn has_much_to_send(&self, last: &LastRequest<C>) -> bool {
+        last.has_backlog || (!self.is_edge() && last.entries >= LARGE_BATCH)
+    }
+
+    fn writes_wait_for_peer(&self) -> bool {
+        !self.is_edge() && self.leader_state.needs(self.peer)
+    }
+
+    /// The next request, once the delay since the last one has passed or a reader at the peer waits.
+    async fn next_after_delay(&mut self, last: &LastRequest<C>) -> Option<AppendEntriesRequest<C>> {
+        let delay = if self.is_edge() { EDGE_DELAY } else { DELAY };
+        let time_is_up = pin!(C::sleep_until(last.at + delay));
+        select(pin!(self.leader_state.wants_more_than(self.peer, last.announced)), time_is_up).await;
+        self.requests.next().await
+    }
+
+    /// The next request. If it has no entries, waits a moment for some, unless a reader at the peer waits.
+    async fn next_with_entries(&mut self, announced: u64) -> Option<AppendEntriesRequest<C>> {
         let mut request = self.requests.next().await?;
         let mut time_is_up = pin!(C::sleep(DELAY));
         while request.entries.is_empty() {
-            let is_wanted = pin!(self.leader_state.wants_more_than(self.peer, announced));
-            match select(self.requests.next(), select(is_wanted, &mut time_is_up)).await {
+            let reader_waits = pin!(self.leader_state.wants_more_than(self.peer, announced));
+            let must_send = select(reader_waits, &mut time_is_up);
+            match select(self.requests.next(), must_send).await {
+                // The newer request has the commit index too, so the empty one is not needed.
                 Either::Left((Some(newer), _)) => request = newer,
                 Either::Left((None, _)) | Either::Right(_) => break,
             }

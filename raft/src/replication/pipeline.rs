@@ -7,7 +7,7 @@
 use crate::type_config::TypeConfig;
 use futures_util::{
     Stream, StreamExt,
-    stream::{self, FuturesOrdered},
+    stream::{self, Fuse, FuturesOrdered},
 };
 use openraft::{
     raft::AppendEntriesRequest,
@@ -19,13 +19,14 @@ use std::{collections::VecDeque, time::Duration};
 const WINDOW_BYTES: usize = 4 << 20;
 /// Enough for an append after each pause, over 600 ms and a full queue.
 const WINDOW_APPENDS: usize = 256;
+/// How long entries gather behind an append that has no response yet.
 const PAUSE: Duration = Duration::from_millis(5);
 
 /// Sends single appends.
 pub(crate) trait AppendSender<C: TypeConfig>: Sync {
     type Response: Send;
 
-    /// Returns the request's size in bytes, and the call.
+    /// Returns the request's size in bytes, and the call. `has_predecessor`: an earlier append is still in flight.
     fn send(
         &self,
         append: AppendEntriesRequest<C>,
@@ -51,13 +52,21 @@ struct InFlight<C: TypeConfig> {
 
 impl<C: TypeConfig> Window<C> {
     fn has_room(&self, can_pipeline: bool) -> bool {
+        if self.appends.is_empty() {
+            return true;
+        }
+        if !can_pipeline || !self.has_response {
+            return false;
+        }
+
         let bytes: usize = self.appends.iter().map(|append| append.bytes).sum();
-        let is_full = bytes >= WINDOW_BYTES || self.appends.len() >= WINDOW_APPENDS;
-        self.appends.is_empty() || can_pipeline && self.has_response && !is_full
+        bytes < WINDOW_BYTES && self.appends.len() < WINDOW_APPENDS
     }
 
+    /// The end of the newest append's pause, unless it is over.
     fn pause_until(&self) -> Option<InstantOf<C>> {
-        self.appends.back()?.pause_until.filter(|until| C::now() < *until)
+        let until = self.appends.back()?.pause_until?;
+        if C::now() < until { Some(until) } else { None }
     }
 }
 
@@ -66,36 +75,72 @@ pub(crate) fn pipeline<'s, C: TypeConfig, P: AppendSender<C>>(
     sender: &'s P,
     requests: impl Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 's,
 ) -> impl Stream<Item = P::Response> + Send + 's {
-    let window = Window::<C> { appends: VecDeque::new(), has_response: false };
-    let start = (requests.fuse(), window, FuturesOrdered::new());
-    stream::unfold(start, move |(mut requests, mut window, mut calls)| async move {
+    let pipeline = Pipeline {
+        sender,
+        start_call: P::send,
+        requests: requests.fuse(),
+        window: Window::<C> { appends: VecDeque::new(), has_response: false },
+        calls: FuturesOrdered::new(),
+    };
+    stream::unfold(pipeline, |mut pipeline| async move {
+        let response = pipeline.next_response().await?;
+        Some((response, pipeline))
+    })
+}
+
+struct Pipeline<'s, C: TypeConfig, P, S, Call: Future> {
+    sender: &'s P,
+    /// Always [`AppendSender::send`]. The type of its calls has no name, so this field binds it to `Call`.
+    start_call: fn(&'s P, AppendEntriesRequest<C>, bool) -> (usize, Call),
+    requests: Fuse<S>,
+    window: Window<C>,
+    /// One for each append in the window, in the same order.
+    calls: FuturesOrdered<Call>,
+}
+
+impl<C, P, S, Call> Pipeline<'_, C, P, S, Call>
+where
+    C: TypeConfig,
+    P: AppendSender<C>,
+    S: Stream<Item = AppendEntriesRequest<C>> + Unpin,
+    Call: Future,
+{
+    /// Sends appends until the oldest one has its response. `None` when the requests have ended and all are answered.
+    async fn next_response(&mut self) -> Option<Call::Output> {
         loop {
-            let may_send = !requests.is_done() && window.has_room(sender.can_pipeline());
-            let pause_until = window.pause_until();
-            let next_request = async {
+            let may_send = !self.requests.is_done() && self.window.has_room(self.sender.can_pipeline());
+            let pause_until = self.window.pause_until();
+            let requests = &mut self.requests;
+            let next_request = async move {
                 if let Some(until) = pause_until {
                     C::sleep_until(until).await;
                 }
                 requests.next().await
             };
 
+            // Responses come first, because a write may wait for one. A fixed order also keeps simulations repeatable.
             tokio::select! {
                 biased;
-                Some(response) = calls.next() => {
-                    window.appends.pop_front();
-                    window.has_response = true;
-                    return Some((response, (requests, window, calls)));
+                Some(response) = self.calls.next() => {
+                    self.window.appends.pop_front();
+                    self.window.has_response = true;
+                    return Some(response);
                 }
-                Some(append) = next_request, if may_send => {
-                    let pause_until = (!append.entries.is_empty()).then(|| C::now() + PAUSE);
-                    let (bytes, call) = sender.send(append, !calls.is_empty());
-                    window.appends.push_back(InFlight { bytes, pause_until });
-                    calls.push_back(call);
-                }
+                Some(append) = next_request, if may_send => self.send(append),
                 else => return None,
             }
         }
-    })
+    }
+
+    fn send(&mut self, append: AppendEntriesRequest<C>) {
+        let is_commit_notice = append.entries.is_empty();
+        let pause_until = if is_commit_notice { None } else { Some(C::now() + PAUSE) };
+        let has_predecessor = !self.calls.is_empty();
+
+        let (bytes, call) = (self.start_call)(self.sender, append, has_predecessor);
+        self.window.appends.push_back(InFlight { bytes, pause_until });
+        self.calls.push_back(call);
+    }
 }
 
 #[cfg(test)]
