@@ -59,7 +59,7 @@ fn describe_other_log(known_by: Option<u64>) -> String {
 /// Checks that the log belongs to the state. A new log beside an older state lacks the node's vote and what it
 /// acknowledged. (At a first start both are new.)
 pub(crate) fn ensure_own_log(id: u64, log: &Log, store: &Store) -> Result<(), StartError> {
-    let (_, membership) = state_machine::replication_meta(store.view().header())?;
+    let membership = state_machine::replication_meta(store.view().header())?.membership;
     let known = membership.membership().get_node(&id).map(|member| member.incarnation);
     let own = log.get_meta(LogMetaKey::Incarnation).map(|bytes| codec::decode_record(&bytes)).transpose()?;
     let lost = match own {

@@ -42,26 +42,14 @@ impl Flusher {
         on_error: FlushErrorCallback,
         on_flush: FlushCallback,
     ) -> io::Result<Flusher> {
+        // An earlier flusher of this store may have been halted.
         store.space().resume();
         store.set_stopping(false);
+
         let stop = Arc::new(AtomicBool::new(false));
-        let s = store.clone();
-        let l = log.clone();
-        let halt = stop.clone();
-        let thread = thread::Builder::new().name("drain".into()).spawn(move || {
-            let mut end_synced = Instant::now();
-            while !halt.load(Ordering::Acquire) {
-                if end_synced.elapsed() >= END_SYNC_INTERVAL {
-                    l.sync_end();
-                    end_synced = Instant::now();
-                }
-                if let Err(error) = step(&s, &l, &on_flush) {
-                    on_error(error.to_string());
-                    return;
-                }
-                thread::sleep(POLL_INTERVAL);
-            }
-        })?;
+        let worker =
+            Worker { stop: stop.clone(), store: store.clone(), log: log.clone(), on_error, on_flush };
+        let thread = thread::Builder::new().name("drain".into()).spawn(move || worker.run())?;
         Ok(Flusher { stop, store, log, thread: Some(thread) })
     }
 
@@ -71,29 +59,36 @@ impl Flusher {
     /// A storage error, or a log that doesn't become durable in time.
     pub fn finish(mut self) -> Result<(), StorageError> {
         self.halt();
-        // the log never had an entry, for example before the bootstrap: there is nothing to flush
+
+        // The log never had an entry, for example before the bootstrap: there is nothing to flush.
         if self.log.synced().is_none() {
             return Ok(());
         }
-        let until = Instant::now() + STOP_TIMEOUT;
-        let none: FlushCallback = Arc::new(|_, _| {});
-        // twice: first what was already frozen, then the rest
-        for _ in 0..2 {
-            self.store.freeze();
-            while step(&self.store, &self.log, &none)? == StepOutcome::WaitingForLog {
-                if Instant::now() > until {
-                    return Err(StorageError::Io(io::Error::new(
-                        io::ErrorKind::TimedOut,
-                        "the log does not become durable",
-                    )));
-                }
-                thread::sleep(Duration::from_millis(2));
-            }
-        }
-        Ok(())
+
+        // Only one memtable can be frozen at a time. If one already is, the first round flushes it, and the second
+        // the rest.
+        let deadline = Instant::now() + STOP_TIMEOUT;
+        self.freeze_and_flush(deadline)?;
+        self.freeze_and_flush(deadline)
     }
 
-    /// If a flush waits for disk space, it gives up: the log still has its data.
+    /// Flushes one memtable on the calling thread. Waits for the log until `deadline`.
+    fn freeze_and_flush(&self, deadline: Instant) -> Result<(), StorageError> {
+        self.store.freeze();
+        loop {
+            let outcome = self.store.flush(self.log.synced())?;
+            if !matches!(outcome, FlushOutcome::LogBehind { .. }) {
+                return Ok(());
+            }
+            if Instant::now() > deadline {
+                let error = io::Error::new(io::ErrorKind::TimedOut, "the log does not become durable");
+                return Err(StorageError::Io(error));
+            }
+            thread::sleep(Duration::from_millis(2));
+        }
+    }
+
+    /// Ends the thread. If a flush waits for disk space, it gives up: the log still has its data.
     fn halt(&mut self) {
         self.stop.store(true, Ordering::Release);
         self.store.space().give_up();
@@ -110,21 +105,38 @@ impl Drop for Flusher {
     }
 }
 
-#[derive(PartialEq, Eq)]
-enum StepOutcome {
-    Done,
-    WaitingForLog,
+/// What the thread works with.
+struct Worker {
+    stop: Arc<AtomicBool>,
+    store: Arc<Store>,
+    log: Arc<Log>,
+    on_error: FlushErrorCallback,
+    on_flush: FlushCallback,
 }
 
-fn step(store: &Store, log: &Log, on_flush: &FlushCallback) -> Result<StepOutcome, StorageError> {
-    let began = Instant::now();
-    match store.flush(log.synced())? {
-        FlushOutcome::LogBehind { .. } => Ok(StepOutcome::WaitingForLog),
-        FlushOutcome::Done { rows, .. } => {
-            on_flush(rows, began.elapsed());
-            Ok(StepOutcome::Done)
+impl Worker {
+    fn run(&self) {
+        let mut end_synced_at = Instant::now();
+        while !self.stop.load(Ordering::Acquire) {
+            if end_synced_at.elapsed() >= END_SYNC_INTERVAL {
+                self.log.sync_end();
+                end_synced_at = Instant::now();
+            }
+
+            let began = Instant::now();
+            let outcome = self.store.flush(self.log.synced());
+            match outcome {
+                Ok(FlushOutcome::Done { rows, .. }) => (self.on_flush)(rows, began.elapsed()),
+                // The next round looks again.
+                Ok(FlushOutcome::Nothing | FlushOutcome::LogBehind { .. } | FlushOutcome::Cancelled) => {}
+                Err(error) => {
+                    (self.on_error)(error.to_string());
+                    return;
+                }
+            }
+
+            thread::sleep(POLL_INTERVAL);
         }
-        FlushOutcome::Nothing | FlushOutcome::Cancelled => Ok(StepOutcome::Done),
     }
 }
 

@@ -20,6 +20,7 @@ use registry::{
     Command, Outcome, Reply, StampedRequest,
     engine::{apply::CommittedEntry, defect, feature_level, journal, scheduler, trace_spans::TraceSpans},
 };
+use serde::{Deserialize, Serialize};
 use std::{io, marker::PhantomData, sync::Arc, time::Duration};
 use storage::{Read, SnapshotError, StorageError, Store, WritePressure, codec};
 
@@ -42,7 +43,28 @@ pub struct StateMachine<C> {
 }
 
 /// The data that replication stores in every header.
-pub(crate) type ReplicationMeta = (Option<LogId>, Membership);
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(from = "StoredMeta", into = "StoredMeta")]
+pub(crate) struct ReplicationMeta {
+    /// The last applied entry. `None` before the first.
+    pub(crate) last_log_id: Option<LogId>,
+    pub(crate) membership: Membership,
+}
+
+/// A [`ReplicationMeta`] is stored as a pair, so that [`next_steps`] can encode its parts separately.
+type StoredMeta = (Option<LogId>, Membership);
+
+impl From<StoredMeta> for ReplicationMeta {
+    fn from((last_log_id, membership): StoredMeta) -> ReplicationMeta {
+        ReplicationMeta { last_log_id, membership }
+    }
+}
+
+impl From<ReplicationMeta> for StoredMeta {
+    fn from(meta: ReplicationMeta) -> StoredMeta {
+        (meta.last_log_id, meta.membership)
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ApplyStats {
@@ -95,45 +117,39 @@ impl<C: TypeConfig> StateMachine<C> {
         Err(io::Error::other(reason))
     }
 
+    /// Applies entries in one transaction, and wakes those who wait for them.
     fn apply_chunk(&mut self, chunk: Vec<EntryResponder<C>>) -> io::Result<()> {
         let began = C::now();
+        // The guard borrows a clone, because `self` changes while it is held.
         let progress = self.progress.clone();
         let _guard = progress.state_lock()?;
 
         let (entries, responders): (Vec<RaftEntry>, Vec<Option<ApplyResponder<C>>>) =
             chunk.into_iter().unzip();
-        let mut traced = TraceSpans::new("apply");
+        let mut spans = TraceSpans::new("apply");
         for entry in &entries {
             let Payload::Normal(StampedRequest { request, .. }) = &entry.payload else { continue };
             if let Command::LevelRaise(raise) = &request.command {
                 // This check precedes the write, so that the node never stores a state that it can't read.
                 self.ensure_readable(raise.to)?;
             }
-            traced.add(request);
+            spans.add(request);
         }
+
+        // This calls the registry's `apply_batch`, and keeps a view for escrow if the entries cross a midnight.
         let steps = next_steps(&mut self.head, entries);
-
-        let outcomes = progress.midnight.apply(&self.store, &steps).map_err(|error| {
-            tracing::error!(%error, "the state can't be written; this node stops");
-            io::Error::other(error)
-        })?;
-
-        // answer the proposer first: who gets the outcome elsewhere stops waiting for consensus
-        for (responder, outcome) in responders.into_iter().zip(&outcomes) {
-            if let Some(responder) = responder {
-                responder.send(AppliedOutcome(outcome.clone()));
+        let outcomes = match progress.midnight.apply(&self.store, &steps) {
+            Ok(outcomes) => outcomes,
+            Err(error) => {
+                tracing::error!(%error, "the state can't be written; this node stops");
+                return Err(io::Error::other(error));
             }
-        }
-        for (step, outcome) in steps.iter().zip(&outcomes) {
-            if let (Some(entry), Some(outcome)) = (&step.entry, outcome) {
-                self.progress.resolve(&entry.request.svtrid, outcome);
-            }
-        }
-        if let Some(last) = steps.last() {
-            self.progress.reached(last.index);
-        }
+        };
+        self.wake_waiters(responders, &steps, &outcomes);
 
-        self.store.count_tasks(outcomes.iter().flatten().map(task_count).sum());
+        // A memtable can be frozen only between batches.
+        let tasks = outcomes.iter().flatten().map(task_count).sum();
+        self.store.count_tasks(tasks);
         if self.store.should_freeze() {
             self.store.freeze();
         }
@@ -141,6 +157,31 @@ impl<C: TypeConfig> StateMachine<C> {
         let internal = self.count_internal_errors(&steps, &outcomes).map_err(io::Error::other)?;
         (self.on_apply)(ApplyStats { entries: steps.len(), internal, took: C::now() - began });
         Ok(())
+    }
+
+    /// Wakes proposers, then sessions, then readers. The three lists have one item for each entry.
+    fn wake_waiters(
+        &self,
+        responders: Vec<Option<ApplyResponder<C>>>,
+        steps: &[CommittedEntry],
+        outcomes: &[Option<Outcome>],
+    ) {
+        // Proposers come first: one that gets the outcome from its session's watch stops waiting for consensus.
+        for (responder, outcome) in responders.into_iter().zip(outcomes) {
+            if let Some(responder) = responder {
+                responder.send(AppliedOutcome(outcome.clone()));
+            }
+        }
+
+        for (step, outcome) in steps.iter().zip(outcomes) {
+            if let (Some(entry), Some(outcome)) = (&step.entry, outcome) {
+                self.progress.resolve(&entry.request.svtrid, outcome);
+            }
+        }
+
+        if let Some(last) = steps.last() {
+            self.progress.reached(last.index);
+        }
     }
 
     /// A small machine has one thread for consensus. Without a pause, a node with a backlog would miss its heartbeats.
@@ -159,34 +200,45 @@ impl<C: TypeConfig> StateMachine<C> {
         steps: &[CommittedEntry],
         outcomes: &[Option<Outcome>],
     ) -> Result<usize, StorageError> {
-        let defects = |(step, outcome): (&CommittedEntry, &Option<Outcome>)| match outcome {
-            Some(Outcome::Internal) => Ok(1),
-            Some(Outcome::Done(Reply::Ticked { done: 1.., .. })) => {
-                scheduler::postponed_count(&self.store.view(), step.index)
+        let mut count = 0;
+        for (step, outcome) in steps.iter().zip(outcomes) {
+            match outcome {
+                Some(Outcome::Internal) => count += 1,
+                // A tick succeeds even if some of its tasks fail. The journal has those.
+                Some(Outcome::Done(Reply::Ticked { done: 1.., .. })) => {
+                    count += scheduler::postponed_count(&self.store.view(), step.index)?;
+                }
+                _ => {}
             }
-            _ => Ok(0),
-        };
-        steps.iter().zip(outcomes).map(defects).sum()
+        }
+        Ok(count)
     }
 
     fn snapshot(&self) -> io::Result<Snapshot> {
         let snapshot = self.store.snapshot();
-        let (last_log_id, last_membership) = replication_meta(snapshot.header()).map_err(io::Error::other)?;
+        let stored = replication_meta(snapshot.header()).map_err(io::Error::other)?;
         Ok(Snapshot {
-            meta: Meta { last_log_id, last_membership },
+            meta: Meta { last_log_id: stored.last_log_id, last_membership: stored.membership },
             snapshot: SnapshotHandle::Flushed(Arc::new(snapshot)),
         })
     }
 }
 
+/// How many scheduled tasks an entry has run.
 fn task_count(outcome: &Outcome) -> usize {
-    if let Outcome::Done(Reply::Ticked { done, .. }) = outcome { *done as usize } else { 0 }
+    match outcome {
+        Outcome::Done(Reply::Ticked { done, .. }) => *done as usize,
+        _ => 0,
+    }
 }
 
 /// A registrar's command writes a few rows. One entry of the scheduler, an import or a bulk job writes thousands, and a
 /// thousand of those in one transaction would not fit a small machine.
 fn may_write_much(entry: &RaftEntry) -> bool {
-    matches!(&entry.payload, Payload::Normal(entry) if entry.request.by.registrar().is_none())
+    match &entry.payload {
+        Payload::Normal(stamped) => stamped.request.by.registrar().is_none(),
+        Payload::Blank | Payload::Membership(_) => false,
+    }
 }
 
 /// Waits while the memtables are full. That slows down a node whose memory is smaller than the leader's. A node that is
@@ -199,24 +251,25 @@ async fn wait_for_flush<C: TypeConfig>(store: &Store, progress: &ApplyProgress) 
 
 /// Turns the entries that follow `head` into what the registry applies, and moves `head` to the last one.
 pub(crate) fn next_steps(head: &mut ReplicationMeta, entries: Vec<RaftEntry>) -> Vec<CommittedEntry> {
-    // It rarely changes, and is larger than most commands.
-    let mut membership = codec::encode_record(&head.1);
+    // The membership is encoded only when it changes. That is rare, and it is larger than most commands.
+    let mut encoded_membership = codec::encode_record(&head.membership);
     let mut steps = Vec::with_capacity(entries.len());
-    for entry in entries {
-        let id = entry.log_id;
-        head.0 = Some(id);
-        let command = match entry.payload {
+
+    for RaftEntry { log_id, payload } in entries {
+        head.last_log_id = Some(log_id);
+        let command = match payload {
             Payload::Blank => None,
-            Payload::Normal(entry) => Some(entry),
+            Payload::Normal(command) => Some(command),
             Payload::Membership(members) => {
-                head.1 = Membership::new(Some(id), members);
-                membership = codec::encode_record(&head.1);
+                head.membership = Membership::new(Some(log_id), members);
+                encoded_membership = codec::encode_record(&head.membership);
                 None
             }
         };
-        let meta = codec::encode_shared_pair(&head.0, &membership);
-        steps.push(CommittedEntry { index: id.index, meta, entry: command });
+        let meta = codec::encode_shared_pair(&head.last_log_id, &encoded_membership);
+        steps.push(CommittedEntry { index: log_id.index, meta, entry: command });
     }
+
     debug_assert!(steps.last().is_none_or(|last| *last.meta == *codec::encode_record(&*head)));
     steps
 }
@@ -233,7 +286,11 @@ pub fn rebuild_outcomes(store: &Store) -> Result<(), StorageError> {
 }
 
 pub(crate) fn replication_meta(header: &storage::StateHeader) -> Result<ReplicationMeta, StorageError> {
-    if header.meta.is_empty() { Ok(ReplicationMeta::default()) } else { codec::decode_record(&header.meta) }
+    // A new state has applied nothing yet.
+    if header.meta.is_empty() {
+        return Ok(ReplicationMeta::default());
+    }
+    codec::decode_record(&header.meta)
 }
 
 impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
@@ -241,7 +298,7 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
     type SnapshotBuilder = SnapshotBuilder<C>;
 
     async fn applied_state(&mut self) -> io::Result<(Option<LogId>, Membership)> {
-        Ok(self.head.clone())
+        Ok((self.head.last_log_id, self.head.membership.clone()))
     }
 
     async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
@@ -250,9 +307,10 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
     {
         let mut chunk = Vec::new();
         while let Some(item) = entries.next().await {
-            let item = item?;
-            let ends_chunk = may_write_much(&item.0);
-            chunk.push(item);
+            let (entry, responder) = item?;
+            let ends_chunk = may_write_much(&entry);
+            chunk.push((entry, responder));
+
             if ends_chunk || chunk.len() == BATCH_MAX {
                 let began = C::now();
                 self.apply_chunk(std::mem::take(&mut chunk))?;
@@ -260,6 +318,7 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
                 wait_for_flush::<C>(&self.store, &self.progress).await;
             }
         }
+
         if !chunk.is_empty() {
             self.apply_chunk(chunk)?;
             wait_for_flush::<C>(&self.store, &self.progress).await;
@@ -268,7 +327,7 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
     }
 
     async fn try_create_snapshot_builder(&mut self, _force: bool) -> Option<SnapshotBuilder<C>> {
-        Some(SnapshotBuilder(StateMachine {
+        let machine = StateMachine {
             store: self.store.clone(),
             progress: self.progress.clone(),
             on_apply: self.on_apply.clone(),
@@ -276,7 +335,8 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
             release: self.release.clone(),
             worked: Duration::ZERO,
             _config: PhantomData,
-        }))
+        };
+        Some(SnapshotBuilder { machine })
     }
 
     async fn get_snapshot_builder(&mut self) -> SnapshotBuilder<C> {
@@ -288,8 +348,12 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
         let progress = self.progress.clone();
         let _guard = progress.state_lock()?;
         install(&self.store, snapshot).map_err(io::Error::other)?;
-        self.ensure_readable(feature_level::current(&self.store.view()).map_err(io::Error::other)?)?;
+
+        // The entry that raised the feature level may be inside the snapshot, where apply never sees it.
+        let level = feature_level::current(&self.store.view()).map_err(io::Error::other)?;
+        self.ensure_readable(level)?;
         rebuild_outcomes(&self.store).map_err(io::Error::other)?;
+
         let header = self.store.view().header().clone();
         self.head = replication_meta(&header).map_err(io::Error::other)?;
         self.progress.reached(header.index);
@@ -298,7 +362,11 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
         let snapshot = self.snapshot()?;
-        Ok(snapshot.meta.last_log_id.is_some().then_some(snapshot))
+        if snapshot.meta.last_log_id.is_none() {
+            // Nothing has been flushed yet.
+            return Ok(None);
+        }
+        Ok(Some(snapshot))
     }
 }
 
@@ -323,9 +391,11 @@ pub(crate) async fn wait_until_flushed<C: TypeConfig>(
     progress: &ApplyProgress,
 ) -> io::Result<()> {
     let target = store.view().header().clone();
-    // a state without entries has index 0, and so does the first entry: only `meta` distinguishes them
+    // A state without entries has index 0, and so does the first entry: only `meta` distinguishes them.
     let covers = |flushed: &storage::StateHeader| flushed.index > target.index || flushed.meta == target.meta;
+
     while !covers(&store.flushed_header()) {
+        // The freeze is repeated, because it does nothing while an earlier memtable is still flushing.
         {
             let _guard = progress.state_lock()?;
             store.freeze();
@@ -337,14 +407,16 @@ pub(crate) async fn wait_until_flushed<C: TypeConfig>(
 
 /// Builds snapshots that cover everything applied at the time of the request, because openraft then purges the log up
 /// to there.
-pub struct SnapshotBuilder<C>(StateMachine<C>);
+pub struct SnapshotBuilder<C> {
+    machine: StateMachine<C>,
+}
 
 impl<C: TypeConfig> RaftSnapshotBuilder<C> for SnapshotBuilder<C> {
     type SnapshotData = SnapshotHandle;
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
-        wait_until_flushed::<C>(&self.0.store, &self.0.progress).await?;
-        self.0.snapshot()
+        wait_until_flushed::<C>(&self.machine.store, &self.machine.progress).await?;
+        self.machine.snapshot()
     }
 }
 

@@ -30,6 +30,6 @@ fn status_in(view: &View, id: u64, certificate: &[u8; 32]) -> Result<PeerCertifi
 }
 
 fn is_member(view: &View, id: u64) -> Result<bool, StorageError> {
-    let (_, membership) = replication_meta(view.header())?;
+    let membership = replication_meta(view.header())?.membership;
     Ok(membership.membership().get_node(&id).is_some())
 }

@@ -229,9 +229,10 @@ impl SnapshotOffer {
     /// Whether openraft's description of the snapshot matches the header of its state.
     pub(crate) fn is_consistent(&self) -> bool {
         let Meta { last_log_id, last_membership } = &self.meta;
-        let is_same = |(id, membership)| id == *last_log_id && membership == *last_membership;
         last_log_id.is_some_and(|id| id.index == self.index)
-            && replication_meta(&self.header()).is_ok_and(is_same)
+            && replication_meta(&self.header()).is_ok_and(|stored| {
+                stored.last_log_id == *last_log_id && stored.membership == *last_membership
+            })
     }
 }
 

@@ -117,7 +117,7 @@ impl<N: Network> StateDownload<N> {
         let min_index = log::store::purged(log)?.map_or(0, |id| id.index);
         let offer: RepairOffer = peer.call(PeerRequest::RepairBegin { min_index }, OFFER_TIMEOUT).await?;
 
-        let (last, _) = replication_meta(&offer.header)?;
+        let last = replication_meta(&offer.header)?.last_log_id;
         let last = last.filter(|id| id.index == offer.header.index).ok_or(RepairError::ContradictsLog)?;
         ensure_fits(log, last)?;
         Ok(StateDownload { peer, offer, last })

@@ -96,21 +96,21 @@ impl StateRebuild {
     /// The log doesn't continue the state, the members are unknown, or the disk failed or is full.
     pub fn finish(mut self, nodes: &[u64]) -> Result<u128, RepairError> {
         if let Some(purged) = log::store::purged(&self.log)?
-            && self.head.0.is_none_or(|own| own.index < purged.index)
+            && self.head.last_log_id.is_none_or(|own| own.index < purged.index)
         {
-            if self.head.0.is_none() || self.store.applied() != purged.index {
+            if self.head.last_log_id.is_none() || self.store.applied() != purged.index {
                 return Err(RepairError::Gap { reached: self.store.applied(), purged: purged.index });
             }
-            self.head.0 = Some(purged);
+            self.head.last_log_id = Some(purged);
         }
-        self.head.0.map_or(Ok(()), |last| ensure_fits(&self.log, last))?;
+        self.head.last_log_id.map_or(Ok(()), |last| ensure_fits(&self.log, last))?;
 
         self.apply_log()?;
         if self.may_lack_membership && !self.has_expected_members(nodes)? {
             return Err(RepairError::UnknownMembers);
         }
 
-        if let Some(last) = self.head.0 {
+        if let Some(last) = self.head.last_log_id {
             self.store.begin().commit(last.index, codec::encode_shared_record(&self.head));
             flush_store(&self.store)?;
             continue_log(&self.log, last)?;
@@ -125,7 +125,7 @@ impl StateRebuild {
     fn apply_log(&mut self) -> Result<(), RepairError> {
         let end = log::store::committed(&self.log)?.map_or(0, |index| index + 1);
         loop {
-            let from = self.head.0.map_or(0, |id| id.index + 1);
+            let from = self.head.last_log_id.map_or(0, |id| id.index + 1);
             let mut entries = Vec::new();
             for bytes in self.log.read(from..end.clamp(from, from + BATCH as u64))? {
                 let entry: RaftEntry = codec::decode_record(&bytes)?;
@@ -155,7 +155,7 @@ impl StateRebuild {
     /// is allocated before it joins and marked before it is expelled, so the state shows each change of the voters.
     fn has_expected_members(&self, configured: &[u64]) -> Result<bool, StorageError> {
         let view = self.store.view();
-        let membership = self.head.1.membership();
+        let membership = self.head.membership.membership();
         let members: BTreeSet<u64> = membership.nodes().map(|(id, _)| *id).collect();
         let voters: BTreeSet<u64> = membership.voter_ids().collect();
 

@@ -36,7 +36,8 @@ pub fn bootstrap_from_state(
     let members = BTreeMap::from([(id, NodeInfo { role: RaftRole::Voter, incarnation, raft })]);
     let membership = openraft::Membership::new(vec![BTreeSet::from([id])], members)
         .map_err(|e| StorageError::Misuse(format!("no cluster of node {id}: {e}")))?;
-    let head: ReplicationMeta = (Some(last), Membership::new(Some(last), membership));
+    let head =
+        ReplicationMeta { last_log_id: Some(last), membership: Membership::new(Some(last), membership) };
     store.begin().commit(index, codec::encode_record(&head).into());
     flush_store(store)?;
     let record = |value: Vec<u8>| -> Arc<[u8]> { value.into() };
@@ -62,7 +63,7 @@ pub fn flush_store(store: &Store) -> Result<(), StorageError> {
 /// # Errors
 /// The replication data in the header can't be read.
 pub fn stored_members(header: &StateHeader) -> Result<BTreeMap<u64, NodeInfo>, StorageError> {
-    let (_, membership) = state_machine::replication_meta(header)?;
+    let membership = state_machine::replication_meta(header)?.membership;
     Ok(membership.membership().nodes().map(|(id, node)| (*id, node.clone())).collect())
 }
 
