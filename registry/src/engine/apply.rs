@@ -7,7 +7,7 @@
 //! Every other storage error may be this node's alone, and stops it. So does a panic inside a storage call.
 
 use crate::{
-    Actor, Command, Feature, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp,
+    Actor, Command, Feature, Outcome, Refusal, Reply, Request, RuleError, StampedRequest, Timestamp,
     auth::{self, approval},
     billing,
     crypto::keys,
@@ -15,8 +15,8 @@ use crate::{
         defect::{self, DefectCause},
         event::Event,
         journal::{self, JournalSubject, JournalWriter},
-        rule::{Rule, RuleContext},
-        scheduler::{self, OverdueResult, TaskKind, TaskTarget},
+        rule::{Rule, RuleContext, RunningTask},
+        scheduler::{self, OverdueResult, TaskTarget},
     },
     registrar, tld,
 };
@@ -65,35 +65,47 @@ pub fn is_inside_rule() -> bool {
 pub fn apply_batch(store: &Store, steps: &[CommittedEntry]) -> Result<Vec<Option<Outcome>>, StorageError> {
     let Some(last) = steps.last() else { return Ok(Vec::new()) };
     let mut batch = store.begin();
-    let outcome = |step: &CommittedEntry| {
-        step.entry.as_ref().map(|entry| apply(&mut batch, step.index, entry)).transpose()
-    };
-    let outcomes = steps.iter().map(outcome).collect::<Result<_, _>>()?;
+
+    let mut outcomes = Vec::with_capacity(steps.len());
+    for step in steps {
+        let outcome = match &step.entry {
+            Some(entry) => Some(apply(&mut batch, step.index, entry)?),
+            None => None,
+        };
+        outcomes.push(outcome);
+    }
 
     // No outcome depends on when expired ones are deleted, so one search serves the whole batch.
-    let purge_limit =
-        steps.iter().filter_map(|step| step.entry.as_ref()).map(|entry| match entry.request.command {
-            Command::Heartbeat | Command::Tick { .. } => PURGE_MAX_IDLE,
-            _ => PURGE_MAX,
-        });
-    journal::purge_outcomes(&mut batch, purge_limit.sum())?;
+    let limit = steps.iter().map(purge_limit).sum();
+    journal::purge_outcomes(&mut batch, limit)?;
 
     batch.commit(last.index, last.meta.clone());
     Ok(outcomes)
 }
 
+/// How many expired outcomes may be deleted for this entry.
+fn purge_limit(step: &CommittedEntry) -> usize {
+    let Some(entry) = &step.entry else { return 0 };
+    match entry.request.command {
+        Command::Heartbeat | Command::Tick { .. } => PURGE_MAX_IDLE,
+        _ => PURGE_MAX,
+    }
+}
+
+/// Applies the entry with this log index.
 fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, StorageError> {
     let request = &entry.request;
-    // state time never runs backwards
-    let last = Timestamp(tx.header().state_time);
-    let at = entry.at.max(last);
+
+    // State time never runs backwards, even if a new leader's clock is behind the old one's.
+    let previous_time = Timestamp(tx.header().state_time);
+    let at = entry.at.max(previous_time);
     tx.set_state_time(at.0);
 
     // A refusal must undo nothing that came before this entry.
     tx.keep();
 
     let mut writer = JournalWriter::new(index, at, request);
-    tld::pause_after_outage(tx, &mut writer, last)?;
+    tld::pause_after_outage(tx, &mut writer, previous_time)?;
 
     // A request can enter the log twice. The repeat gets the first outcome, and is not executed again.
     if let Some(outcome) = journal::remembered(tx, &request.svtrid)? {
@@ -104,35 +116,61 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
         Command::Heartbeat => Ok(Outcome::Done(Reply::Ok)),
         Command::Tick { limit } => scheduler::tick(tx, *limit, &mut writer).map(Outcome::Done),
         Command::Checkpoint => Ok(Outcome::Done(Reply::Checkpoint { index, digest: tx.header().digest })),
+        // Outcomes are remembered only for a while, so an older request could be a repeat that nobody recognizes.
         _ if !journal::is_timely(request.issued, at) => Ok(Outcome::Expired),
-        command => {
-            let approved = approval::journal_subject(tx, command, &request.by)?;
-            let (outcome, events) =
-                execute_command(tx, &mut writer, &request.by, command, billing::post_charges)?;
-            if !matches!(outcome, Outcome::Superseded | Outcome::Expired) {
-                let subject = approved.filter(|_| matches!(outcome, Outcome::Done(_)));
-                let subject = subject.unwrap_or_else(|| JournalSubject::from_request(request));
-                if matches!(outcome, Outcome::Done(_)) {
-                    defect::resolve(&*tx, &subject.command, &subject.object);
-                    // Its rule can't do this, because previews run that too.
-                    if &*subject.command == "data_repair" {
-                        defect::resolve_all(&*tx);
-                    }
-                }
-                if needs_no_row(tx, command, &outcome, &events)? {
-                    tx.keep();
-                    return Ok(outcome);
-                }
-                let row = writer.next_key();
-                writer.write_command(tx, request, subject, outcome.clone(), events)?;
-                // `journal::has_only_tasks` must know whatever writes rows after a command's.
-                crate::sandbox::follow_command(tx, &mut writer, row)?;
-                if let (Command::BulkStep(step), Outcome::Done(_)) = (command, &outcome) {
-                    crate::bulk::run_step(tx, &mut writer, step)?;
-                }
-            }
-            Ok(outcome)
-        }
+        _ => apply_command(tx, &mut writer, request),
+    }
+}
+
+/// Executes a command that has a rule, and writes its journal row.
+fn apply_command(
+    tx: &mut Tx,
+    writer: &mut JournalWriter,
+    request: &Request,
+) -> Result<Outcome, StorageError> {
+    let command = &request.command;
+
+    let approved_subject = approval::journal_subject(tx, command, &request.by)?;
+    let (outcome, events) = execute_command(tx, writer, &request.by, command, billing::post_charges)?;
+
+    let is_done = match outcome {
+        Outcome::Done(_) => true,
+        Outcome::Refused(_) | Outcome::Internal => false,
+        // The command was neither carried out nor refused, so the journal has nothing to record.
+        Outcome::Superseded | Outcome::Expired => return Ok(outcome),
+    };
+
+    // A grant that succeeds is recorded as the approved command, and one that fails as itself.
+    let subject = match approved_subject {
+        Some(approved) if is_done => approved,
+        _ => JournalSubject::from_request(request),
+    };
+    if is_done {
+        resolve_defects(tx, &subject);
+    }
+
+    if needs_no_row(tx, command, &outcome, &events)? {
+        // Otherwise the writing of the row keeps the draft.
+        tx.keep();
+        return Ok(outcome);
+    }
+    let row = writer.next_key();
+    writer.write_command(tx, request, subject, outcome.clone(), events)?;
+
+    // `journal::has_only_tasks` must know whatever writes rows after a command's.
+    crate::sandbox::follow_command(tx, writer, row)?;
+    if is_done && let Command::BulkStep(step) = command {
+        crate::bulk::run_step(tx, writer, step)?;
+    }
+    Ok(outcome)
+}
+
+/// Forgets the defects that the success of a command disproves.
+fn resolve_defects(tx: &Tx, subject: &JournalSubject) {
+    defect::resolve(tx, &subject.command, &subject.object);
+    // Its rule can't do this, because previews run that too.
+    if &*subject.command == "data_repair" {
+        defect::resolve_all(tx);
     }
 }
 
@@ -144,9 +182,12 @@ fn needs_no_row(
     outcome: &Outcome,
     events: &[Event],
 ) -> Result<bool, StorageError> {
-    let is_note =
-        matches!((command, outcome), (Command::WebhookRecord(_), Outcome::Done(_))) && events.is_empty();
-    Ok(is_note && Feature::WebhookAttemptsLeaveNoRow.is_on(tx)?)
+    let is_webhook_record = matches!(command, Command::WebhookRecord(_));
+    let is_done = matches!(outcome, Outcome::Done(_));
+    if !is_webhook_record || !is_done || !events.is_empty() {
+        return Ok(false);
+    }
+    Feature::WebhookAttemptsLeaveNoRow.is_on(tx)
 }
 
 /// The outcome that a command would have at `at`, and the events that it would cause. Nothing is changed. Used for dry
@@ -173,24 +214,40 @@ pub fn early_refusal(
     at: Timestamp,
 ) -> Result<Option<Refusal>, StorageError> {
     let (mut tx, mut writer) = begin_dry_run(view, at)?;
-    match execute_command(&mut tx, &mut writer, by, command, billing::check_payment)? {
-        (Outcome::Refused(refusal), _) => Ok(Some(refusal)),
-        (Outcome::Internal, _) => writer.inconsistency.map_or(Ok(None), Err),
-        _ => Ok(None),
+    let (outcome, _) = execute_command(&mut tx, &mut writer, by, command, billing::check_payment)?;
+    match outcome {
+        Outcome::Refused(refusal) => Ok(Some(refusal)),
+        Outcome::Internal => match writer.inconsistency {
+            Some(error) => Err(error),
+            None => Ok(None),
+        },
+        Outcome::Done(_) | Outcome::Expired | Outcome::Superseded => Ok(None),
     }
 }
 
 /// A draft and a journal writer for the next log entry, as if it came at `at`.
 pub(crate) fn begin_dry_run(view: &View, at: Timestamp) -> Result<(Tx, JournalWriter), StorageError> {
+    let previous_time = Timestamp(view.header().state_time);
     let mut tx = view.draft();
     tx.set_state_time(at.0);
-    let mut writer = JournalWriter::dry(tx.header().index + 1, Timestamp(tx.header().state_time));
-    tld::pause_after_outage(&mut tx, &mut writer, Timestamp(view.header().state_time))?;
+
+    let next_index = tx.header().index + 1;
+    let mut writer = JournalWriter::dry(next_index, Timestamp(tx.header().state_time));
+    tld::pause_after_outage(&mut tx, &mut writer, previous_time)?;
     Ok((tx, writer))
 }
 
 /// Takes or checks the payment for a rule that has succeeded.
 type PaymentFn = fn(&mut RuleContext<'_>, &dyn Rule, Reply) -> Result<Reply, RuleError>;
+
+/// What becomes of a command that needs a second user's approval.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ApprovalMode {
+    /// It is refused.
+    Enforced,
+    /// It runs. For previews, which show what a command will do once it is approved.
+    Assumed,
+}
 
 /// Executes a command. Overdue tasks of the objects that it touches run first.
 pub(crate) fn execute_command(
@@ -200,33 +257,29 @@ pub(crate) fn execute_command(
     command: &Command,
     pay: PaymentFn,
 ) -> Result<(Outcome, Vec<Event>), StorageError> {
-    execute(tx, writer, by, command, pay, false)
+    execute(tx, writer, by, command, pay, ApprovalMode::Enforced)
 }
 
-/// `assumes_approval` is for previews, which show what a command will do once a second user has approved it.
+/// Like [`execute_command`], with a choice about approvals.
 pub(crate) fn execute(
     tx: &mut Tx,
     writer: &mut JournalWriter,
     by: &Actor,
     command: &Command,
     pay: PaymentFn,
-    assumes_approval: bool,
+    approval_mode: ApprovalMode,
 ) -> Result<(Outcome, Vec<Event>), StorageError> {
     let Some(rule) = command.rule() else { return Ok((Outcome::Done(Reply::Ok), Vec::new())) };
+    // The rule of a conditional command checks the conditions. All else depends on the command inside.
     let command = command.unconditional();
 
-    let mut steps = scheduler::OVERDUE_MAX;
+    // The rule starts again after each object whose overdue tasks had to run. All rounds share one budget of tasks.
+    let mut task_budget = scheduler::OVERDUE_MAX;
     for _ in 0..=scheduler::OVERDUE_MAX {
-        let admitted = |ctx: &mut RuleContext<'_>| {
-            authorize(ctx, command, rule)?;
-            let approval = approval::ApprovalCheck::begin(ctx, command)?.filter(|_| !assumes_approval);
-            let reply = rule.apply(ctx)?;
-            let reply = pay(ctx, rule, reply)?;
-            approval.map_or(Ok(()), |check| check.finish(ctx, command))?;
-            Ok(reply)
-        };
+        let run = |ctx: &mut RuleContext<'_>| run_rule(ctx, command, rule, pay, approval_mode);
+        let attempted = attempt(tx, by, writer.at(), writer, None, run)?;
 
-        let outcome = match attempt(tx, by, writer.at(), writer, None, admitted)? {
+        let outcome = match attempted {
             Attempt::Done(reply, events) => return Ok((Outcome::Done(reply), events)),
             Attempt::Refused(refusal) => Outcome::Refused(refusal),
             Attempt::Superseded => Outcome::Superseded,
@@ -235,7 +288,8 @@ pub(crate) fn execute(
                 Outcome::Internal
             }
             Attempt::Overdue(object) => {
-                match scheduler::run_overdue(tx, writer, object, writer.at(), &mut steps)? {
+                let result = scheduler::run_overdue(tx, writer, object, writer.at(), &mut task_budget)?;
+                match result {
                     OverdueResult::Done => continue,
                     OverdueResult::Postponed => Outcome::Internal,
                     OverdueResult::Unfinished => Outcome::Expired,
@@ -248,11 +302,36 @@ pub(crate) fn execute(
     Ok((Outcome::Expired, Vec::new()))
 }
 
+/// Runs a command's rule with the steps around it: authorization, payment and approval.
+fn run_rule(
+    ctx: &mut RuleContext<'_>,
+    command: &Command,
+    rule: &dyn Rule,
+    pay: PaymentFn,
+    approval_mode: ApprovalMode,
+) -> Result<Reply, RuleError> {
+    authorize(ctx, command, rule)?;
+
+    // Whether a command needs approval depends on the state before the rule, and on the rule's effects.
+    let approval_check = approval::ApprovalCheck::begin(ctx, command)?;
+    let reply = rule.apply(ctx)?;
+    let reply = pay(ctx, rule, reply)?;
+    if approval_mode == ApprovalMode::Enforced
+        && let Some(check) = approval_check
+    {
+        check.finish(ctx, command)?;
+    }
+    Ok(reply)
+}
+
 /// The checks before every rule: the actor is permitted, and the data was sealed with keys that are in use.
 pub(crate) fn authorize(ctx: &RuleContext<'_>, command: &Command, rule: &dyn Rule) -> Result<(), RuleError> {
     registrar::ensure_not_suspended(ctx, ctx.by)?;
     auth::ensure_permitted(ctx, ctx.by, command, ctx.at)?;
-    rule.epochs().into_iter().flatten().try_for_each(|epoch| keys::ensure_epoch_in_use(ctx, epoch))
+    for epoch in rule.epochs().into_iter().flatten() {
+        keys::ensure_epoch_in_use(ctx, epoch)?;
+    }
+    Ok(())
 }
 
 /// The result of a rule.
@@ -272,7 +351,7 @@ pub(crate) fn attempt<T>(
     by: &Actor,
     at: Timestamp,
     writer: &JournalWriter,
-    task: Option<(TaskKind, &TaskTarget)>,
+    task: Option<RunningTask<'_>>,
     rule: impl FnOnce(&mut RuleContext<'_>) -> Result<T, RuleError>,
 ) -> Result<Attempt<T>, StorageError> {
     let mut ctx = RuleContext::new(tx, by, at, writer, task);
@@ -288,12 +367,15 @@ pub(crate) fn attempt<T>(
     let events = std::mem::take(&mut ctx.events);
     let attempt = match result {
         Ok(Ok(done)) => return Ok(Attempt::Done(done, events)),
-        Ok(Err(RuleError::Storage(error))) if error.is_defect() => Attempt::Defect(DefectCause::Rows(error)),
-        Ok(Err(RuleError::Storage(error))) => return Err(error),
-        Err(panic) if tx.was_inside_storage() => return Err(StorageError::panicked(&*panic)),
         Ok(Err(RuleError::Refused(refusal))) => Attempt::Refused(refusal),
         Ok(Err(RuleError::Superseded)) => Attempt::Superseded,
         Ok(Err(RuleError::Overdue(object))) => Attempt::Overdue(object),
+
+        // Every node meets the same defect, so the command can have an outcome. Other failures of storage may be this
+        // node's alone: it must stop, or its state would differ from the others'.
+        Ok(Err(RuleError::Storage(error))) if error.is_defect() => Attempt::Defect(DefectCause::Rows(error)),
+        Ok(Err(RuleError::Storage(error))) => return Err(error),
+        Err(panic) if tx.was_inside_storage() => return Err(StorageError::panicked(&*panic)),
         Err(_) => {
             tracing::error!(row = ?writer.next_key(), "a rule panicked; its command was answered as an internal error");
             Attempt::Defect(DefectCause::Panic)

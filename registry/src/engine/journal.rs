@@ -286,20 +286,26 @@ impl JournalWriter {
     fn write(&mut self, tx: &mut Tx, row: &JournalRow) -> Result<JournalKey, StorageError> {
         let key = self.next_key();
         self.step = self.step.checked_add(1).expect("one log entry writes fewer than 65,536 journal rows");
-        if self.writes {
-            let alarm = mass_changes::count_row(tx, row)?;
-            let with_alarm = (!alarm.is_empty())
-                .then(|| JournalRow { events: [row.events.clone(), alarm].concat(), ..row.clone() });
-            let row = with_alarm.as_ref().unwrap_or(row);
-            tx.insert(&JOURNAL, &key, row)?;
-            crate::indexes::update(tx, &key, None, Some(row))?;
-            event::enqueue_messages(tx, key, &row.events)?;
-        } else {
+
+        if !self.writes {
             // Messages and objects share one counter, and a dry run must give objects their real numbers.
             for _ in row.events.iter().flat_map(event::recipients) {
                 tx.next_id();
             }
+            return Ok(key);
         }
+
+        // An alarm is stored in the row that raises it. That is rare, so only then is the row copied.
+        let alarm = mass_changes::count_row(tx, row)?;
+        let row = if alarm.is_empty() {
+            row
+        } else {
+            &JournalRow { events: [row.events.clone(), alarm].concat(), ..row.clone() }
+        };
+
+        tx.insert(&JOURNAL, &key, row)?;
+        crate::indexes::update(tx, &key, None, Some(row))?;
+        event::enqueue_messages(tx, key, &row.events)?;
         Ok(key)
     }
 }

@@ -194,12 +194,13 @@ impl RuleContext<'_> {
         key: &K,
         name: &R::Name,
         old: Option<&R>,
-        new: Option<&'r mut R>,
+        mut new: Option<&'r mut R>,
     ) -> Result<Option<&'r R>, StorageError> {
-        let new = new.map(|new| {
+        // A record points to the journal row of its last change, and that row to the one before.
+        if let Some(new) = &mut new {
             new.set_row(self.row);
-            &*new
-        });
+        }
+        let new: Option<&'r R> = new.map(|new| &*new);
 
         let change = match (old, new) {
             (None, None) => return Ok(None),

@@ -61,6 +61,13 @@ impl<R: Rule + ?Sized> Rule for Box<R> {
     }
 }
 
+/// A scheduled task while its rule runs.
+#[derive(Clone, Copy)]
+pub(crate) struct RunningTask<'t> {
+    pub(crate) kind: TaskKind,
+    pub(crate) target: &'t TaskTarget,
+}
+
 /// What a rule works with: the state, which it reads and writes, and the events that it reports.
 pub struct RuleContext<'t> {
     tx: &'t mut Tx,
@@ -72,7 +79,7 @@ pub struct RuleContext<'t> {
     /// The server's identifier of the command.
     pub svtrid: SvTrid,
     /// The scheduled task that is running; `None` for a command.
-    task: Option<(TaskKind, &'t TaskTarget)>,
+    task: Option<RunningTask<'t>>,
     pub(crate) events: Vec<Event>,
     /// The client's terms: fee and allocation token.
     pub(crate) terms: PurchaseTerms,
@@ -97,9 +104,14 @@ impl<'t> RuleContext<'t> {
         by: &'t Actor,
         at: Timestamp,
         writer: &JournalWriter,
-        task: Option<(TaskKind, &'t TaskTarget)>,
+        task: Option<RunningTask<'t>>,
     ) -> RuleContext<'t> {
-        let aged = writer.aged.as_ref().filter(|(aged, _)| task.is_some_and(|(_, own)| own == aged));
+        // Only the aged object's own tasks see moved dates. Those of other objects may run in between.
+        let aged_ms = match (&writer.aged, task) {
+            (Some((aged, ms)), Some(task)) if task.target == aged => *ms,
+            _ => 0,
+        };
+
         RuleContext {
             tx,
             by,
@@ -110,7 +122,7 @@ impl<'t> RuleContext<'t> {
             events: Vec::new(),
             terms: PurchaseTerms::default(),
             charges: PendingCharges::default(),
-            aged_ms: aged.map_or(0, |(_, ms)| *ms),
+            aged_ms,
             bulk: None,
             objects_changed: 0,
             is_staff_undo: false,
@@ -121,15 +133,21 @@ impl<'t> RuleContext<'t> {
     /// Whether the next task of an object must run first. Before a command, this is every overdue task. Before
     /// another task, it is every task that sorts before that one.
     pub(crate) fn comes_after(&self, next: ScheduledTask, object: impl FnOnce() -> TaskTarget) -> bool {
-        match (next.at.cmp(&self.at), self.task) {
-            (Ordering::Equal, Some((kind, own))) => (next.kind, &object()) < (kind, own),
-            (order, _) => order != Ordering::Greater,
+        match next.at.cmp(&self.at) {
+            Ordering::Less => true,
+            Ordering::Greater => false,
+            Ordering::Equal => match self.task {
+                // Tasks of one instant run by kind, then by object. So no two of them wait for each other.
+                Some(RunningTask { kind, target: own }) => (next.kind, &object()) < (kind, own),
+                None => true,
+            },
         }
     }
 
     /// The key in the due table of the task that is running; `None` for a command.
     pub(crate) fn task_key(&self) -> Option<(i64, u8, TaskTarget)> {
-        self.task.map(|(kind, object)| ScheduledTask { at: self.at, kind }.key(object))
+        let task = self.task?;
+        Some(ScheduledTask { at: self.at, kind: task.kind }.key(task.target))
     }
 
     /// Does calendar arithmetic for a task. A domain that is being aged gets the result that it would get by waiting:
@@ -169,22 +187,17 @@ impl<'t> RuleContext<'t> {
         by: &Actor,
         rule: impl FnOnce(&mut RuleContext<'_>) -> Result<T, RuleError>,
     ) -> Result<T, RuleError> {
-        let events = std::mem::take(&mut self.events);
-        let at = self.at;
-        let row = self.row;
-        let svtrid = self.svtrid;
-        let terms = PurchaseTerms::default();
-        let charges = PendingCharges::default();
         let mut ctx = RuleContext {
             tx: &mut *self.tx,
             by,
-            at,
-            row,
-            svtrid,
+            at: self.at,
+            row: self.row,
+            svtrid: self.svtrid,
             task: None,
-            events,
-            terms,
-            charges,
+            // The inner rule appends to this list, which is taken back below.
+            events: std::mem::take(&mut self.events),
+            terms: PurchaseTerms::default(),
+            charges: PendingCharges::default(),
             aged_ms: self.aged_ms,
             bulk: self.bulk,
             objects_changed: 0,
@@ -222,14 +235,24 @@ impl<'t> RuleContext<'t> {
     ) -> Result<(), StorageError> {
         let old = sorted(old);
         let new = sorted(new);
-        old.iter()
-            .filter(|key| new.binary_search(key).is_err())
-            .try_for_each(|key| self.remove_key(index, key))?;
-        new.iter().filter(|key| old.binary_search(key).is_err()).try_for_each(|key| self.add(index, key))
+
+        for key in &old {
+            let is_kept = new.binary_search(key).is_ok();
+            if !is_kept {
+                self.remove_key(index, key)?;
+            }
+        }
+        for key in &new {
+            let is_indexed = old.binary_search(key).is_ok();
+            if !is_indexed {
+                self.add(index, key)?;
+            }
+        }
+        Ok(())
     }
 }
 
-/// Removes duplicates: a contact may have several roles.
+/// Also removes duplicates: a contact may have several roles.
 fn sorted<K: Key>(keys: impl IntoIterator<Item = K>) -> Vec<K> {
     let mut keys: Vec<K> = keys.into_iter().collect();
     keys.sort_unstable();

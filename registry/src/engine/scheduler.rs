@@ -15,7 +15,7 @@ use crate::{
         defect::{self, DefectCause},
         journal::{JournalWriter, TaskRun},
         refusal::RuleError,
-        rule::RuleContext,
+        rule::{RuleContext, RunningTask},
         tables::{DOMAIN, DUE, DUE_HEAD, JOURNAL},
     },
     idn, mail, tld,
@@ -479,7 +479,8 @@ pub(crate) fn run_overdue(
 
         // A task runs at its due time, so that its result doesn't depend on how late it is.
         let digest = tx.header().digest;
-        let attempted = attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)?;
+        let running = RunningTask { kind: next.kind, target: &object };
+        let attempted = attempt(tx, &Actor::System, next.at, writer, Some(running), task)?;
         let cause = match attempted {
             _ if is_stalled(tx, &attempted, digest, next)? => {
                 tx.undo();

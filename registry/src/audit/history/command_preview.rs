@@ -8,7 +8,7 @@ use crate::{
     domain::{self, DomainStage},
     engine::{
         actor::Actor,
-        apply,
+        apply::{self, ApprovalMode},
         command::Command,
         event::{Event, Payment},
         journal::{JournalKey, JournalWriter},
@@ -98,7 +98,7 @@ impl PreviewDraft {
 
     /// Tries a command. Its writes stay on the draft, unless it is refused.
     pub fn preview(&mut self, by: &Actor, command: &Command) -> Result<CommandPreview, StorageError> {
-        self.run(by, command, false)
+        self.run(by, command, ApprovalMode::Enforced)
     }
 
     /// Tries a command in its author's name, as it will run once a second user has approved it.
@@ -107,14 +107,14 @@ impl PreviewDraft {
         by: &Actor,
         command: &Command,
     ) -> Result<CommandPreview, StorageError> {
-        self.run(by, command, true)
+        self.run(by, command, ApprovalMode::Assumed)
     }
 
     fn run(
         &mut self,
         by: &Actor,
         command: &Command,
-        assumes_approval: bool,
+        approval_mode: ApprovalMode,
     ) -> Result<CommandPreview, StorageError> {
         self.index += 1;
         let mut writer = JournalWriter::dry(self.index, Timestamp(self.tx.header().state_time));
@@ -127,7 +127,7 @@ impl PreviewDraft {
         let held_before = self.held(&parties)?;
 
         let (outcome, events) =
-            apply::execute(&mut self.tx, &mut writer, by, command, billing::post_charges, assumes_approval)?;
+            apply::execute(&mut self.tx, &mut writer, by, command, billing::post_charges, approval_mode)?;
         self.tx.keep();
 
         let difference = |(registrar, after): (RegistrarId, Money)| {
