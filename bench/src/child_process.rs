@@ -113,6 +113,7 @@ pub fn signal(id: u32, signal: Signal) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use test_support::Deadline;
 
     #[test]
     fn a_program_ends_with_its_handle() {
@@ -131,7 +132,9 @@ mod tests {
         let mut command = Command::new("sh");
         command.args(["-c", "echo the reason >&2; exit 3"]);
         let mut program = ChildProcess::start(&mut command, &dir.path().join("log")).unwrap();
+        let deadline = Deadline::start();
         let error = loop {
+            deadline.check("the program ends");
             if let Err(error) = program.ensure_running() {
                 break error.to_string();
             }

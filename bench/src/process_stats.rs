@@ -128,7 +128,8 @@ fn holds_one_of(id: u32, sockets: &BTreeSet<PathBuf>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::{net::TcpListener, time::Instant};
+    use std::net::TcpListener;
+    use test_support::Deadline;
 
     #[test]
     fn who_listens_is_found_and_its_time_grows() {
@@ -136,10 +137,10 @@ mod tests {
         let found = Processes::listening_on(&[socket.local_addr().unwrap()]);
         assert!(found.0.contains(&std::process::id()), "{found:?}");
         let before = Processes::this().time().unwrap();
-        let started = Instant::now();
+        let deadline = Deadline::start();
         // uses two ticks of processor time, however long that takes on a busy machine
         while Processes::this().time().unwrap() < before + Duration::from_millis(20) {
-            assert!(started.elapsed() < Duration::from_secs(60));
+            deadline.check("the processor time grows");
         }
     }
 

@@ -5,6 +5,7 @@ use raft::{RaftRole, WriteLimits};
 use registry::{Actor, Backend, Freshness, Outcome, RegistrarId, Unavailable};
 use std::time::Duration;
 use storage::{Read, WritePressure};
+use test_support::Deadline;
 use tokio::task::JoinHandle;
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
@@ -31,11 +32,14 @@ async fn write_over_the_limit_waits_and_is_refused() {
     (1..=3).filter(|id| *id != leader.id()).for_each(|id| harness.cut(id));
     // without a majority no write can finish
     let writes: Vec<_> = (0..BOUND).map(|n| write(&harness, &leader, n)).collect();
+    let deadline = Deadline::start();
     while leader.write_stats().in_progress < BOUND as u64 {
+        deadline.check("the first writes are in progress");
         tokio::task::yield_now().await;
     }
     let late = write(&harness, &leader, BOUND);
     while leader.write_stats().waiting == 0 {
+        deadline.check("the late write waits");
         tokio::task::yield_now().await;
     }
     assert_eq!(late.await.unwrap(), Err(Unavailable::Busy));

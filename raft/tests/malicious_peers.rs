@@ -11,6 +11,7 @@ use std::{
     },
     time::Duration,
 };
+use test_support::Deadline;
 
 /// Elections that a busy machine may cause during a test. Each lie that is believed would cause one too.
 const ELECTIONS: u64 = 2;
@@ -79,9 +80,13 @@ async fn the_answers_of_a_learner_depose_nobody() {
             .harness
             .forge_responses(4, move || all[next.fetch_add(1, Ordering::Relaxed) % all.len()].clone());
         let mut round = 0;
-        while sent.load(Ordering::Relaxed) < 2 * count {
-            round += 1;
-            stage.assert_available(&format!("{role}{round}")).await;
+        for nth in 1..=2 * count {
+            let deadline = Deadline::start();
+            while sent.load(Ordering::Relaxed) < nth {
+                deadline.check(format_args!("forged response {nth} is sent"));
+                round += 1;
+                stage.assert_available(&format!("{role}{round}")).await;
+            }
         }
     }
 }
@@ -108,8 +113,12 @@ async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
         .harness
         .forge_responses(edge, move || all[next.fetch_add(1, Ordering::Relaxed) / 2 % all.len()].clone());
     stage.harness.join(edge, Edge).await.unwrap();
-    while sent.load(Ordering::Relaxed) < count {
-        stage.assert_available(&format!("told{}", sent.load(Ordering::Relaxed))).await;
+    for nth in 1..=count {
+        let deadline = Deadline::start();
+        while sent.load(Ordering::Relaxed) < nth {
+            deadline.check(format_args!("forged response {nth} is sent"));
+            stage.assert_available(&format!("told{}", sent.load(Ordering::Relaxed))).await;
+        }
     }
 }
 
@@ -144,7 +153,9 @@ async fn a_new_node_ignores_edges_and_removed_nodes() {
     stage.harness.restrict_access(new, Some(4));
     let harness = &stage.harness;
     let besieged = async {
+        let deadline = Deadline::start();
         while !harness.leader().await.status().members.contains_key(&new) {
+            deadline.check("the leader adds the new node");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         // the leader has added the node but can't reach it

@@ -10,6 +10,7 @@ use registry::{
 };
 use std::{sync::Arc, time::Duration};
 use storage::{Log, LogMetaKey, SimDisk, codec};
+use test_support::Deadline;
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
 
@@ -170,12 +171,11 @@ async fn a_node_that_was_away_listens_to_a_leader_that_joined_meanwhile() {
     harness.crash(at(&harness, away)).await;
     let new = harness.add(NodeRole::Voter).await;
     harness.join(new, RaftRole::Voter).await.unwrap();
-    let mut tries = 0;
+    let deadline = Deadline::start();
     while !harness.node(new).is_leader() {
         // a voter must compare its clock with the others before it can lead
         let handed = harness.node(leader).transfer_leader(new).await;
-        tries += 1;
-        assert!(tries < 100, "{handed:?}");
+        deadline.check(format_args!("the new voter leads: {handed:?}"));
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     write(&harness, &harness.node(new), "by-the-new-leader").await;

@@ -14,6 +14,7 @@ use std::{
     time::Duration,
 };
 use storage::{Read, codec};
+use test_support::Deadline;
 use tokio::{
     sync::watch,
     time::{sleep, timeout},
@@ -73,12 +74,11 @@ async fn complete(harness: &mut Harness, transfer: Transfer, rows: u64) {
     }
     harness.start(1).await;
     let edge = harness.node(2);
-    let arrival = async {
-        while edge.store().view().get(&FORMER_NAME, &(rows - 1)).unwrap() != Some(row(rows - 1)) {
-            sleep(Duration::from_millis(10)).await;
-        }
-    };
-    timeout(Duration::from_secs(120), arrival).await.expect("the rows arrive");
+    let deadline = Deadline::start();
+    while edge.store().view().get(&FORMER_NAME, &(rows - 1)).unwrap() != Some(row(rows - 1)) {
+        deadline.check("the rows arrive");
+        sleep(Duration::from_millis(10)).await;
+    }
     storage::verify_digest(&edge.store().view()).unwrap();
 }
 

@@ -5,6 +5,7 @@ use raft::RaftRole::{Edge, Voter};
 use registry::{Backend, Freshness, Outcome, RegistrarId, Unavailable, engine::tables::REGISTRAR_IANA};
 use std::{sync::Arc, time::Duration};
 use storage::{Disk, Log, LogMetaKey, Read, STATE_FILE};
+use test_support::Deadline;
 
 async fn write(harness: &Harness, id: u64, label: &str) {
     let node = harness.node(id);
@@ -57,7 +58,9 @@ async fn a_newer_state_supersedes_the_uncommitted_entries_of_a_former_leader() {
         let id = old.id();
         let last = old.status().last_log + uncommitted;
         harness.cut(id);
+        let deadline = Deadline::start();
         while old.status().last_log < last {
+            deadline.check("the former leader appends the entries");
             drop(
                 tokio::time::timeout(
                     Duration::from_millis(2),

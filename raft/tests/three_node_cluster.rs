@@ -9,6 +9,7 @@ use registry::{
 };
 use std::{sync::atomic::Ordering, time::Duration};
 use storage::Read;
+use test_support::Deadline;
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
 
@@ -224,10 +225,9 @@ async fn a_clock_that_jumps_or_a_long_gap_waits_for_the_operator() {
     harness.seed().await;
     let node = harness.node(1);
     harness.machines[0].ahead_ms.store(60_000, Ordering::Relaxed);
-    let mut waited = 0;
+    let deadline = Deadline::start();
     while !matches!(node.clock_state(), ClockState::Jumped { .. }) {
-        assert!(waited < 500, "the jump was not seen within 10 s");
-        waited += 1;
+        deadline.check("the node sees the jump");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     node.accept_clock().await.unwrap();
@@ -323,12 +323,11 @@ async fn a_leader_that_stepped_down_purges_what_it_kept_for_a_transfer() {
     let purged_before = harness.node(old).status().purged;
     harness.node(third).transfer_leader(third).await.unwrap();
     fill(&harness, "b").await;
-    let mut tries = 0;
+    let deadline = Deadline::start();
     while harness.node(old).status().purged < purged_before + 2_000 {
         harness.node(old).purge_log(0).await.unwrap();
         tokio::time::sleep(Duration::from_millis(20)).await;
-        tries += 1;
-        assert!(tries < 300, "purged up to {}, before {purged_before}", harness.node(old).status().purged);
+        deadline.check(format_args!("the old leader purges 2,000 entries after {purged_before}"));
     }
 }
 
@@ -372,10 +371,9 @@ async fn a_voter_that_may_not_lead_does_not_take_leadership_over() {
     let wrong = (1..=3).find(|id| *id != leader.id()).unwrap();
     let i = harness.machines.iter().position(|m| m.id == wrong).unwrap();
     harness.machines[i].ahead_ms.store(3_600_000, Ordering::Relaxed);
-    let mut waited = 0;
+    let deadline = Deadline::start();
     while harness.node(wrong).clock_state() != ClockState::Off {
-        waited += 1;
-        assert!(waited < 500, "the wrong clock was not seen within 10 s");
+        deadline.check("the voter sees that its clock is wrong");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     let vote = openraft::impls::Vote::new_committed(leader.status().term, leader.id());
@@ -395,16 +393,14 @@ async fn a_stopping_voter_gets_no_leadership() {
     let error = leader.transfer_leader(first).await.unwrap_err();
     assert!(matches!(error, raft::LeaderTransferError::Ineligible(_)), "{error}");
     // the leader would now choose the other voter
-    let mut waited = 0;
+    let deadline = Deadline::start();
     while leader.status().successor() != Some(second) {
-        waited += 1;
-        assert!(waited < 500, "the leader did not hear of it within 10 s");
+        deadline.check("the leader hears of the shutdown");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     // that voter may not know yet whether its own clock is right
     while let Err(reason) = leader.transfer_leader(second).await {
-        waited += 1;
-        assert!(waited < 500, "{reason}");
+        deadline.check(format_args!("the other voter takes over: {reason}"));
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     assert!(matches!(harness.submit(&leader, Harness::reserve("on")).await, Ok(Outcome::Done(_))));
@@ -420,8 +416,9 @@ async fn a_leader_whose_disk_stands_still_hands_over_and_may_lead_again() {
     // the other voters' disks still work; the stalled node can't store a vote, so it doesn't notice a new leader
     let via = harness.node(stalled.id() % 3 + 1);
     let mut written = 0;
+    let deadline = Deadline::start();
     while via.leader().is_none_or(|leader| leader == stalled.id()) {
-        assert!(written < 400, "it leads 20 s after its disk took the last entry");
+        deadline.check("the stalled leader hands over");
         let command = Harness::reserve(&format!("n{written}"));
         assert!(matches!(harness.submit(&via, command).await, Ok(Outcome::Done(_))));
         written += 1;
@@ -430,10 +427,9 @@ async fn a_leader_whose_disk_stands_still_hands_over_and_may_lead_again() {
     assert!(matches!(harness.submit(&via, Harness::reserve("on")).await, Ok(Outcome::Done(_))));
     assert!(via.transfer_leader(stalled.id()).await.is_err(), "leadership to a disk that stands still");
     harness.resume(i);
-    let mut waited = 0;
+    let deadline = Deadline::start();
     while via.transfer_leader(stalled.id()).await.is_err() {
-        waited += 1;
-        assert!(waited < 100, "it may not lead again");
+        deadline.check("the node may lead again");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }

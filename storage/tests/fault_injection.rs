@@ -13,6 +13,7 @@ use storage::{
     Disk, DiskSpace, FlushOutcome, Log, LogMetaKey, LogOptions, Read, SimDisk, Snapshot, StateHeader, Store,
     StoreOptions, WriteCallback, WritePressure, verify_digest,
 };
+use test_support::Deadline;
 
 /// Kinds of power failure: all unsynced data is lost, or a part of it chosen by a seed.
 const TEARS: [Option<u64>; 4] = [None, Some(1), Some(2), Some(3)];
@@ -221,9 +222,11 @@ fn an_interrupted_creation_of_a_state_can_be_repeated() {
     });
 }
 
-/// Waits for another thread. A test that hangs is stopped from outside.
-fn wait_until(mut condition: impl FnMut() -> bool) {
+/// Waits for another thread.
+fn wait_until(awaited: &str, mut condition: impl FnMut() -> bool) {
+    let deadline = Deadline::start();
     while !condition() {
+        deadline.check(awaited);
         std::thread::sleep(Duration::from_millis(1));
     }
 }
@@ -247,11 +250,11 @@ fn a_full_disk_delays_acknowledgements_and_needs_no_restart() {
         });
         log.append(vec![(i, bytes("waits"))], done);
     }
-    wait_until(|| space.is_full());
+    wait_until("a write meets the full disk", || space.is_full());
     assert_eq!((acknowledged.load(Ordering::Relaxed), log.synced()), (0, Some(49)));
     assert_eq!(log.read(0..99).unwrap().len(), 60, "reads go on, from the file and from memory");
     disk.heal();
-    wait_until(|| acknowledged.load(Ordering::Relaxed) == 10);
+    wait_until("the entries are acknowledged", || acknowledged.load(Ordering::Relaxed) == 10);
     assert_eq!((log.synced(), space.is_full()), (Some(59), false));
     writer.stop().unwrap();
     disk.crash();
@@ -292,7 +295,7 @@ fn flush_waits_for_space_while_reads_continue() {
     disk.full_after(4096);
     let flushing = store.clone();
     let flusher = std::thread::spawn(move || flushing.flush(Some(2)));
-    wait_until(|| space.is_full());
+    wait_until("a write meets the full disk", || space.is_full());
     assert_eq!(store.pressure(), WritePressure::StopProposing, "the leader takes nothing that can't be kept");
     // the first row comes from the file, the second from memory; apply continues too
     let view = store.view();

@@ -6,7 +6,7 @@ use storage::{
     FingerprintLoad, FingerprintOptions, Read, SimDisk, Store, StoreOptions, Table, TableMeta, View,
     codec::LEVEL, verify_digest,
 };
-use test_support::Rng;
+use test_support::{Deadline, Rng};
 
 type Key = (u16, String);
 type Rows = BTreeMap<Key, Text>;
@@ -291,7 +291,9 @@ fn the_conversion_waits_for_space_and_gives_way_to_a_stop() {
     thread::scope(|scope| {
         // redb doubles a file that has no free page, so even the plain flush may have to wait for space.
         let flush = scope.spawn(|| world.flush());
+        let deadline = Deadline::start();
         while !flush.is_finished() && !world.store.space().is_full() {
+            deadline.check("the flush ends or meets the full disk");
             thread::yield_now();
         }
         world.disk.heal();

@@ -13,6 +13,7 @@ use storage::{
     DirDisk, Disk, FlushOutcome, Log, Read, SimDisk, Snapshot, StorageError, Store, StoreOptions, Table,
     TableMeta, Tx, View, WritePressure, verify_digest,
 };
+use test_support::Deadline;
 
 fn open(disk: &SimDisk, options: StoreOptions) -> Result<Store, StorageError> {
     Store::open(Arc::new(disk.clone()), &TABLES, options)
@@ -378,11 +379,13 @@ fn a_real_directory_keeps_its_state() {
 #[test]
 fn reads_flushes_and_writes_run_concurrently() {
     let store = Arc::new(open(&SimDisk::new(), StoreOptions { freeze_rows: 64, ..options() }).unwrap());
+    let deadline = Deadline::start();
     std::thread::scope(|scope| {
         let flusher = store.clone();
         let reader = store.clone();
         scope.spawn(move || {
             while flusher.flushed_index() < 150 {
+                deadline.check("the last batch is flushed");
                 flusher.flush(Some(u64::MAX)).unwrap();
                 std::thread::yield_now();
             }
@@ -390,6 +393,7 @@ fn reads_flushes_and_writes_run_concurrently() {
         scope.spawn(move || {
             let mut seen = 0;
             while seen < 150 {
+                deadline.check("the reader sees the last batch");
                 let view = reader.view();
                 assert!(view.header().index >= seen);
                 seen = view.header().index;
@@ -401,6 +405,7 @@ fn reads_flushes_and_writes_run_concurrently() {
             write_names(&store, index, &format!("n{index:03}"), 2);
             if store.should_freeze() || index == 150 {
                 while !store.freeze() {
+                    deadline.check("the memtable can be frozen");
                     std::thread::yield_now();
                 }
             }

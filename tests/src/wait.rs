@@ -1,9 +1,6 @@
 //! Waits for something that another process does.
 
-use std::time::Duration;
-
-/// How long anything may take on a busy machine.
-pub const TIMEOUT: Duration = Duration::from_secs(150);
+pub use test_support::TIMEOUT;
 
 /// Like `assert!`, but waits up to [`TIMEOUT`] for the condition to become true.
 #[macro_export]

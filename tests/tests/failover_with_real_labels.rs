@@ -14,9 +14,11 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
+use test_support::Deadline;
 use tests::{
     epp_session::Session,
     test_cluster::{TestCluster, das},
+    wait_until,
 };
 
 const REGISTRARS: [&str; 3] = ["alpha", "beta", "gamma"];
@@ -112,7 +114,9 @@ fn work(n: usize, at: &[SocketAddr], labels: &[String], next: &AtomicUsize, resu
         let Some(label) = labels.get(next.fetch_add(1, Ordering::Relaxed)) else { return };
         let name = format!("{label}.example");
         let mut unknown = false;
+        let deadline = Deadline::start();
         loop {
+            deadline.check(format_args!("{name} is created or refused"));
             match create(&mut session, &name) {
                 Ok(CreateOutcome::Yes) => {
                     results.lock().unwrap().created.insert(name, owner);
@@ -208,9 +212,8 @@ fn verify(registry: &TestCluster, labels: &[String], results: &Results) {
 /// Waits until this node has applied what the leader has committed, because nodes answer from their own data.
 fn wait_for_log(registry: &TestCluster, node: u64) {
     let committed = registry.metric(registry.leader(), "namingo_raft_commit_index");
-    let until = Instant::now() + Duration::from_secs(10);
-    while registry.metric(node, "namingo_raft_applied_index") < committed {
-        assert!(Instant::now() < until, "node {node} does not catch up");
-        thread::sleep(Duration::from_millis(10));
-    }
+    wait_until!(
+        registry.metric(node, "namingo_raft_applied_index") >= committed,
+        "node {node} does not catch up"
+    );
 }

@@ -19,10 +19,12 @@ use std::{
     thread,
     time::Duration,
 };
+use test_support::Deadline;
 use tests::{
     admin_cli::admin_args,
     epp_session::Session,
     test_cluster::{TestCluster, connect, connect_from, das, http, whois},
+    wait_until,
 };
 
 const MIB: u64 = 1 << 20;
@@ -319,7 +321,9 @@ fn never_reads(at: SocketAddr, query: &[u8]) {
     set_socket_recv_buffer_size(&stream, 64 * 1024).unwrap();
     stream.set_write_timeout(Some(Duration::from_secs(120))).unwrap();
     let many = query.repeat(64 * 1024 / query.len());
+    let deadline = Deadline::start();
     loop {
+        deadline.check(format_args!("{at} disconnects a client that does not read"));
         match stream.write_all(&many) {
             Ok(()) => {}
             Err(e) => return assert!(!is_timeout(&e), "{at} waits for a client that does not read"),
@@ -350,7 +354,10 @@ fn clients_that_do_not_read_are_disconnected() {
                 "<epp xmlns=\"urn:ietf:params:xml:ns:epp-1.0\"><command><check>\
                  <check xmlns=\"urn:ietf:params:xml:ns:domain-1.0\">{names}</check></check></command></epp>"
             );
-            while session.send(check.as_bytes()).is_ok() {}
+            let deadline = Deadline::start();
+            while session.send(check.as_bytes()).is_ok() {
+                deadline.check("EPP disconnects a client that does not read");
+            }
         });
         assert_served(&registry, &mut beta, "during");
     });
@@ -406,18 +413,17 @@ fn many_sessions_create_in_parallel_without_failure() {
                 scope.spawn(move || {
                     let mut session = login(registry, n as u64 % 3 + 1, registrar);
                     ready.fetch_add(1, Ordering::SeqCst);
-                    while !begin.load(Ordering::SeqCst) {
-                        thread::sleep(Duration::from_millis(5));
-                    }
+                    wait_until!(begin.load(Ordering::SeqCst), "the other sessions do not log in");
                     let create = |k| session.create(&format!("s{n}-{k}.example")).unwrap();
                     let responses: Vec<_> = (0..NAMES).map(create).collect();
                     responses.into_iter().filter(|a| a.code != 1000).map(|a| a.xml).collect::<Vec<_>>()
                 })
             })
             .collect();
-        while ready.load(Ordering::SeqCst) < all.len() && !threads.iter().any(|t| t.is_finished()) {
-            thread::sleep(Duration::from_millis(20));
-        }
+        wait_until!(
+            ready.load(Ordering::SeqCst) == all.len() || threads.iter().any(|t| t.is_finished()),
+            "some sessions do not log in"
+        );
         begin.store(true, Ordering::SeqCst);
         threads.into_iter().flat_map(|one| one.join().unwrap()).collect()
     });

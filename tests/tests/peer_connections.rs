@@ -18,6 +18,7 @@ use std::{
     time::Duration,
 };
 use tempfile::TempDir;
+use test_support::Deadline;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpListener, TcpStream},
@@ -119,7 +120,9 @@ impl Proxy {
     /// Cuts all connections and waits until nothing arrives any more.
     async fn cut(&self) {
         self.cut.send_modify(|n| *n += 1);
+        let deadline = Deadline::start();
         while self.live.load(Ordering::SeqCst) > 0 {
+            deadline.check("the proxy cuts its connections");
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     }
@@ -185,10 +188,9 @@ impl Pair {
 
     /// Waits until none of the old connections transfers data.
     async fn is_cut(&self) {
-        let mut waited = 0;
+        let deadline = Deadline::start();
         while self.proxy.live.load(Ordering::SeqCst) > 0 {
-            waited += 1;
-            assert!(waited < 1_000, "a connection outlives the standing of its certificate");
+            deadline.check("the connections of the certificate end");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -252,13 +254,12 @@ async fn a_closed_port_and_a_proxy_without_backend_refuse_but_silence_does_not()
 async fn the_service_learns_of_each_connection_and_of_its_end() {
     let pair = Pair::new().await;
     let open = || pair.service.0.load(Ordering::SeqCst);
-    let falls_to = async |expected| {
-        let fallen = async {
-            while open() != expected {
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(20), fallen).await.unwrap();
+    let falls_to = async |expected: usize| {
+        let deadline = Deadline::start();
+        while open() != expected {
+            deadline.check(format_args!("the service counts {expected} connections"));
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
     };
     let first = pair.client();
     let second = pair.client();
@@ -321,10 +322,9 @@ async fn reconnecting_peer_holds_few_connections() {
     }
     let net = pair.client();
     assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
-    let mut waited = 0;
+    let deadline = Deadline::start();
     while pair.proxy.held.load(Ordering::SeqCst) > CONNECTIONS_MAX {
-        waited += 1;
-        assert!(waited < 200, "the server holds {} connections", pair.proxy.held.load(Ordering::SeqCst));
+        deadline.check(format_args!("the server holds at most {CONNECTIONS_MAX} connections"));
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the newest one lives");

@@ -27,7 +27,9 @@ def kill_import(one: Machine, command: str) -> None:
         process = one.start(f"exec {command} --socket-dir /mnt/relay")
         peers: dict[socket.socket, socket.socket] = {}
         data = b""
+        deadline = time.monotonic() + TIMEOUT_S
         while b'"name_servers":[[' not in data:
+            assert time.monotonic() < deadline, "the import does not reach its name servers"
             assert process.poll() is None, process.stdout.read()
             for ready in select.select([listener, *peers], [], [], 1)[0][:1]:
                 if ready is listener:

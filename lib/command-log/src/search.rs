@@ -130,6 +130,7 @@ mod tests {
         thread::sleep,
         time::{Duration, SystemTime},
     };
+    use test_support::Deadline;
 
     fn record(at: i64, registrar: u64, object: &str, code: u16) -> CommandRecord {
         let svtrid = format!("1-00-{at}");
@@ -196,7 +197,9 @@ mod tests {
             log.append_refused_login(record(at, 3, "alpha", 2200));
         }
         let has_both = |all: &[CommandRecord]| all[0].at == 250 && all[all.len() - 1].at == 0;
+        let deadline = Deadline::start();
         while !has_both(&wait_for_records(&log, 2)) {
+            deadline.check("the command and the last refused login are found");
             sleep(Duration::from_millis(100));
         }
         assert!(wait_for_records(&log, 2).len() < 12);
@@ -214,10 +217,12 @@ mod tests {
 
             let log = CommandLog::open(dir.path(), limits, move || confirmed_time).unwrap();
             log.append(record(1, 3, "a.test", 1000));
+            let deadline = Deadline::start();
             while log
                 .search(&CommandQuery { most: 1, ..CommandQuery::default() })
                 .map_or(true, |found| found.records.is_empty())
             {
+                deadline.check("the record is found");
                 sleep(Duration::from_millis(100));
             }
             assert_eq!(old.exists(), stays);
@@ -232,7 +237,9 @@ mod tests {
         for at in 0..100 {
             log.append(record(at, 3, "a.test", 1000));
         }
+        let deadline = Deadline::start();
         while wait_for_records(&log, 1)[0].at != 99 {
+            deadline.check("the last record is found");
             sleep(Duration::from_millis(100));
         }
         let bytes: u64 =

@@ -2,6 +2,7 @@
 
 #[cfg(feature = "tls")]
 mod accept_any_certificate;
+mod deadline;
 mod files_below;
 mod forged_snapshot;
 mod golden;
@@ -12,6 +13,7 @@ mod test_files;
 
 #[cfg(feature = "tls")]
 pub use accept_any_certificate::AcceptAnyCertificate;
+pub use deadline::{Deadline, TIMEOUT};
 pub use files_below::files_below;
 pub use forged_snapshot::forge_snapshot;
 pub use golden::{assert_golden, update_golden};

@@ -379,6 +379,7 @@ mod tests {
     use super::*;
     use std::time::Duration;
     use storage::Store;
+    use test_support::{Deadline, TIMEOUT};
 
     fn view() -> View {
         Store::memory(tables::ALL).view()
@@ -393,11 +394,12 @@ mod tests {
             async move {
                 let endless = move |_: &View, wanted: &dyn Fn() -> bool| {
                     began.send(()).unwrap();
-                    let timeout = std::time::Instant::now() + Duration::from_secs(10);
-                    while wanted() && std::time::Instant::now() < timeout {
+                    // This ends after the test's own deadline, because a panic would free the permit too.
+                    let deadline = Deadline::after(2 * TIMEOUT);
+                    while wanted() {
+                        deadline.check("the search is cancelled");
                         std::thread::yield_now();
                     }
-                    assert!(!wanted(), "nobody waits, and it goes on");
                     Ok(())
                 };
                 searches.run(view(), endless).await
@@ -408,11 +410,10 @@ mod tests {
         assert_eq!((error.kind, error.reason.as_str()), (ApiErrorKind::Unavailable, "busy"));
         first.abort();
         assert!(first.await.unwrap_err().is_cancelled());
-        let over = async {
-            while searches.run(view(), |_, _| Ok(())).await.is_err() {
-                tokio::time::sleep(Duration::from_millis(1)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(5), over).await.expect("the place is free again");
+        let deadline = Deadline::start();
+        while searches.run(view(), |_, _| Ok(())).await.is_err() {
+            deadline.check("another search may run");
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
     }
 }

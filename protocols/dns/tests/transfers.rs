@@ -12,6 +12,7 @@ use registry::{
     zone::{self, DnsState},
 };
 use std::{collections::BTreeSet, process::Command, sync::Arc, time::Duration};
+use test_support::Deadline;
 use tokio::time::timeout;
 use transfer_client::{Lines, Secondary};
 
@@ -185,8 +186,10 @@ async fn ixfr_never_waits_for_axfr() {
     for _ in 0..dns::FULL_TRANSFERS {
         stalled.push(client.stalled_axfr().await);
     }
-    // until no further AXFR can begin
-    while timeout(Duration::from_secs(1), client.axfr("example")).await.is_ok() {}
+    let deadline = Deadline::start();
+    while timeout(Duration::from_secs(1), client.axfr("example")).await.is_ok() {
+        deadline.check("no further AXFR can begin");
+    }
     (0..50).for_each(|_| registrar.send_random_command());
     registrar.publish();
     let differences = timeout(Duration::from_secs(40), client.ixfr("example", &mut serial, &mut copy)).await;

@@ -145,6 +145,7 @@ mod tests {
     use super::*;
     use registry::engine::tables;
     use storage::{SimDisk, StoreOptions};
+    use test_support::Deadline;
 
     #[test]
     fn flush_waiting_for_space_can_be_stopped() {
@@ -161,7 +162,9 @@ mod tests {
         let flag = failed.clone();
         let on_error: FlushErrorCallback = Arc::new(move |_| flag.store(true, Ordering::Release));
         let flusher = Flusher::spawn(store.clone(), log, on_error, Arc::new(|_, _| {})).unwrap();
+        let deadline = Deadline::start();
         while !store.space().is_full() {
+            deadline.check("the flush meets the full disk");
             thread::sleep(Duration::from_millis(1));
         }
         assert!(!failed.load(Ordering::Acquire), "waiting is no fault");

@@ -180,6 +180,7 @@ impl Drop for OutcomeWatch {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use test_support::Deadline;
 
     #[tokio::test]
     async fn wakes_those_whose_index_is_reached() {
@@ -187,7 +188,9 @@ mod tests {
         progress.wait(3).await.unwrap();
         let late = progress.clone();
         let waiter = tokio::spawn(async move { late.wait(5).await });
+        let deadline = Deadline::start();
         while progress.lock().indexes.is_empty() {
+            deadline.check("the task waits for its index");
             tokio::task::yield_now().await;
         }
         progress.reached(4);

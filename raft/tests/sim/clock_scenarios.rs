@@ -251,7 +251,11 @@ fn a_learner_that_answers_anything_deposes_nobody_and_can_come_back() {
             .collect();
         world.lock().network.liar = Some((4, all));
         let mut round = 0;
+        let until = world.elapsed() + Duration::from_secs(3600);
         while world.lock().network.lies < LIES {
+            if world.elapsed() > until {
+                return Err("the leader stops asking the node that lies".into());
+            }
             round += 1;
             assert_available(world, &leader, term, round).await?;
         }

@@ -25,6 +25,8 @@ use test_support::Rng;
 
 /// How long a confirmation of the clocks may take to arrive.
 const ACCEPT_LIMIT_MS: u64 = 1_500;
+/// In simulated time.
+const BOOTSTRAP_LIMIT: Duration = Duration::from_secs(600);
 
 fn ms(n: u64) -> Duration {
     Duration::from_millis(n)
@@ -39,7 +41,11 @@ impl World {
         for id in NODES {
             self.boot(id);
         }
+        let until = self.elapsed() + BOOTSTRAP_LIMIT;
         while self.nodes().len() < NODES.len() {
+            if self.elapsed() > until {
+                return Err("some node does not start".into());
+            }
             Sim::sleep(ms(5)).await;
             self.stop_at_violation()?;
         }
@@ -53,9 +59,9 @@ impl World {
         for founded in bootstrap {
             founded.await.map_err(|e| e.to_string())?.map_err(|e| e.to_string())?;
         }
-        loop {
-            if self.leader().is_some() {
-                break;
+        while self.leader().is_none() {
+            if self.elapsed() > until {
+                return Err("no node leads after the bootstrap".into());
             }
             Sim::sleep(ms(20)).await;
             self.stop_at_violation()?;

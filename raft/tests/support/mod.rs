@@ -30,6 +30,7 @@ use std::{
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 use storage::{Log, LogWriter, SimDisk, Store, StoreOptions, codec};
+use test_support::Deadline;
 
 pub type Node = Cluster<LiveConfig, MemNet>;
 
@@ -338,7 +339,9 @@ impl Harness {
         let leader = self.leader().await;
         let gone = self.submit(&leader, Command::NodeRemove(NodeRemove { id, role })).await;
         assert!(matches!(gone, Ok(Outcome::Done(_))), "{gone:?}");
+        let deadline = Deadline::start();
         while let Err(reason) = leader.remove(id).await {
+            deadline.check(format_args!("node {id} is removed: {reason}"));
             assert!(reason.to_string().contains("under way"), "{reason}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
@@ -346,7 +349,8 @@ impl Harness {
 
     /// Purges the log of every running node down to `keep_bytes`, and waits until each has purged something.
     pub async fn purge(&self, keep_bytes: u64) {
-        for _ in 0..500 {
+        let deadline = Deadline::start();
+        loop {
             let mut purged = true;
             for machine in self.machines.iter().filter(|m| m.running.is_some()) {
                 let Running { node, .. } = machine.running.as_ref().unwrap();
@@ -356,9 +360,9 @@ impl Harness {
             if purged {
                 return;
             }
+            deadline.check("every node purges its log");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        panic!("the log was not purged within 10 s");
     }
 
     /// Changes what a node says about itself and its peers.
@@ -412,21 +416,23 @@ impl Harness {
     pub async fn wait_until_flushed(&self, id: u64) {
         let node = self.node(id);
         let mut applied = node.store().applied();
+        let deadline = Deadline::start();
         loop {
+            deadline.check(format_args!("node {id} applies no more entries"));
             tokio::time::sleep(Duration::from_millis(100)).await;
             let before = std::mem::replace(&mut applied, node.store().applied());
             if before == applied {
                 break;
             }
         }
-        for _ in 0..500 {
+        loop {
             node.store().freeze();
             if node.store().flushed_index() >= applied {
                 return;
             }
+            deadline.check(format_args!("node {id} flushes its state"));
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        panic!("node {id} did not drain within 10 s");
     }
 
     pub fn cut(&self, id: u64) {
@@ -452,13 +458,14 @@ impl Harness {
 
     /// Waits for a leader and returns it.
     pub async fn leader(&self) -> Node {
-        for _ in 0..1000 {
+        let deadline = Deadline::start();
+        loop {
             if let Some(leader) = self.nodes().into_iter().find(|n| n.is_leader()) {
                 return leader;
             }
+            deadline.check("a node leads");
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
-        panic!("no leader within 10 s");
     }
 
     pub fn svtrid(&self, node: u64) -> SvTrid {

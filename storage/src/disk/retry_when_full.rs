@@ -133,6 +133,7 @@ pub(crate) fn is_full(e: &io::Error) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use test_support::Deadline;
 
     fn full() -> io::Result<()> {
         Err(io::ErrorKind::StorageFull.into())
@@ -188,7 +189,9 @@ mod tests {
         let space = DiskSpace::default();
         let waiting = space.clone();
         let writer = std::thread::spawn(move || waiting.retry_while_full(full));
+        let deadline = Deadline::start();
         while !space.is_full() {
+            deadline.check("the writer meets the full disk");
             std::thread::yield_now();
         }
         space.give_up();

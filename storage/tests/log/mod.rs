@@ -13,6 +13,7 @@ use std::{
     time::Duration,
 };
 use storage::{DirDisk, Disk, Log, LogMetaKey, LogOptions, SimDisk, StorageError, WriteCallback};
+use test_support::Deadline;
 
 fn bytes(s: &str) -> Arc<[u8]> {
     s.as_bytes().into()
@@ -292,7 +293,9 @@ fn panicking_callback_fails_the_log() {
     let log = Arc::new(Log::open(Arc::new(SimDisk::new())).unwrap());
     let writer = log.spawn_writer().unwrap();
     log.append(vec![entry(0, "x")], Box::new(|_| panic!("in a completion")));
+    let deadline = Deadline::start();
     while log.read(0..1).is_ok() {
+        deadline.check("the log fails");
         std::thread::yield_now();
     }
     let (tx, rx) = mpsc::channel();

@@ -3,6 +3,7 @@
 use crate::alerts::{corruption::alter, prometheus_harness::Prometheus};
 use registry::engine::tables::REGISTRAR_IANA;
 use std::{thread, time::Duration};
+use test_support::Deadline;
 use tests::{
     admin_cli::admin_args,
     test_cluster::{TestCluster, faketime},
@@ -58,7 +59,9 @@ fn wrong_clock_and_node_losses_fire_alerts() {
     let mut session = registry.session(leader, "alpha");
     registry.kill(6 - leader - other);
     prometheus.wait_firing("NobodyLeads");
+    let deadline = Deadline::start();
     while !prometheus.firing().iter().any(|(alert, _)| alert == "CommandsFail") {
+        deadline.check("CommandsFail fires");
         assert_ne!(session.create("nobody-leads.example").unwrap().code, 1000);
     }
     prometheus.wait_firing("CommandsFail");

@@ -2,6 +2,7 @@
 
 use crate::alerts::prometheus_harness::Prometheus;
 use std::{fs, process::Command, thread};
+use test_support::Deadline;
 use tests::{full_disk_tmpfs::SmallDisk, test_cluster::TestCluster};
 
 /// Replaces the functions of the C library that make writes durable by slower ones.
@@ -61,7 +62,9 @@ fn a_slow_disk_and_an_unread_log_are_noticed() {
     registry.spawn_unread(1);
     registry.wait_node(1);
     let mut session = registry.session(1, "alpha");
+    let deadline = Deadline::start();
     for n in 0.. {
+        deadline.check("LogLinesLost fires");
         session.create(&format!("unread-{n}.example")).unwrap();
         if n % 100 == 99 && prometheus.firing().iter().any(|(alert, _)| alert == "LogLinesLost") {
             break;

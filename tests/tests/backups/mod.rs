@@ -15,6 +15,7 @@ mod two_restores;
 use crate::dnssec::signed_registry::admin;
 use serde_json::Value;
 use std::{fs, process::Command};
+use test_support::Deadline;
 use tests::{
     process::printed,
     test_cluster::{TestCluster, program},
@@ -95,7 +96,9 @@ fn change(registry: &TestCluster, node: u64, name: &str) -> (String, Value) {
         let (_, output) = registry.admin(node, &["cluster", "status", "--digest", "--json"]);
         serde_json::from_str::<Value>(&output).unwrap_or_else(|e| panic!("{e}: {output}"))["majority"].clone()
     };
+    let deadline = Deadline::start();
     loop {
+        deadline.check("two digests in a row are equal");
         let before = digest();
         let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis();
         assert!(before.is_string());

@@ -6,6 +6,7 @@ use std::{
     sync::atomic::{AtomicUsize, Ordering},
     thread,
 };
+use test_support::Deadline;
 use tests::{
     admin_cli::admin,
     api_client::{ApiClient, ApiResponse},
@@ -179,7 +180,9 @@ fn renewals_survive_the_leader(registry: &mut TestCluster, nodes: &[ApiClient], 
                 acknowledged.fetch_add(1, Ordering::SeqCst);
             }
         });
+        let deadline = Deadline::start();
         while acknowledged.load(Ordering::SeqCst) == 0 && !client.is_finished() {
+            deadline.check("the first renewal is answered");
             thread::yield_now();
         }
         registry.kill(leader);

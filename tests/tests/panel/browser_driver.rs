@@ -13,6 +13,7 @@ use std::{
     path::Path,
     time::{Duration, Instant, SystemTime},
 };
+use test_support::Deadline;
 use tests::test_cluster::{TestCluster, connect};
 
 /// How long a page may take on a busy machine.
@@ -306,7 +307,9 @@ impl Browser {
             || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("a clock").as_secs() / 30;
         let number = step().max(self.code.get() + 1);
         // The registry also accepts the next code, because clocks differ.
+        let deadline = Deadline::start();
         while step() + 1 < number {
+            deadline.check("the next one-time code is valid");
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
         self.code.set(number);

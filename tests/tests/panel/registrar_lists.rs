@@ -5,6 +5,7 @@
 use crate::panel::{billing::PRICES, browser_driver::Browser};
 use panel::i18n::format_count;
 use std::{env, thread, time::Duration};
+use test_support::Deadline;
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const DOMAINS_PER_MESSAGE: usize = 15;
@@ -80,13 +81,14 @@ async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
         || session.info(&name(0)).expect("a response").text("domain:exDate").expect("an expiry").to_owned();
     let before = expiry();
     let kill_after_the_first_renewal = async {
+        let deadline = Deadline::start();
         while expiry() == before {
+            deadline.check("the first domain is renewed");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         registry.kill(2);
     };
-    let killing = tokio::time::timeout(Duration::from_secs(120), kill_after_the_first_renewal);
-    tokio::join!(browser.press("Renew"), killing).1.expect("a renewal");
+    tokio::join!(browser.press("Renew"), kill_after_the_first_renewal);
 
     let is_complete = async || {
         if browser.contains("Nothing is applied twice").await {

@@ -13,7 +13,7 @@ use std::{
 };
 use storage::{PageKind, STATE_FILE};
 use test_support::Rng;
-use tests::test_cluster::TestCluster;
+use tests::{test_cluster::TestCluster, wait_until};
 
 const PAGE_BYTES: usize = 4096;
 
@@ -178,9 +178,7 @@ fn run_seed(registry: &mut TestCluster, writes: &ContendedWrites, seed: u64) -> 
             rustix::process::Signal::KILL,
         )
         .unwrap();
-        while registry.take_exit_status(node).is_none() {
-            sleep(Duration::from_millis(5));
-        }
+        wait_until!(registry.take_exit_status(node).is_some(), "node {node} outlives its kill");
     }
 
     registry.spawn_node(node);
