@@ -3,9 +3,8 @@
 use crate::support::{Harness, Node};
 use raft::{RaftRole, WriteLimits};
 use registry::{Actor, Backend, Freshness, Outcome, RegistrarId, Unavailable};
-use std::time::Duration;
 use storage::{Read, WritePressure};
-use test_support::Deadline;
+use test_support::{Deadline, TIMEOUT};
 use tokio::task::JoinHandle;
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
@@ -111,7 +110,5 @@ async fn a_follower_whose_memory_is_full_takes_no_more_entries_and_can_be_stoppe
     let its = full.status().last_log;
     let all = leader.status().last_log;
     assert!(its + 500 < all, "it took {its} of {all} entries");
-    tokio::time::timeout(Duration::from_secs(10), full.stop())
-        .await
-        .expect("a stop does not wait for its disk");
+    tokio::time::timeout(TIMEOUT, full.stop()).await.expect("a stop does not wait for its disk");
 }

@@ -10,7 +10,7 @@ use registry::{
 };
 use std::{sync::Arc, time::Duration};
 use storage::{Log, LogMetaKey, SimDisk, codec};
-use test_support::Deadline;
+use test_support::{Deadline, TIMEOUT};
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
 
@@ -106,7 +106,7 @@ async fn a_removed_node_gets_no_answers() {
     wait_until_removed(&harness.node(4)).await;
     assert!(!harness.leader().await.status().members.contains_key(&4));
     let leader = harness.leader().await.id();
-    let asked = harness.node(4).status_of(leader, Duration::from_secs(5)).await;
+    let asked = harness.node(4).status_of(leader, TIMEOUT).await;
     assert!(matches!(asked, Err(PeerCallError::Refused(_))), "{asked:?}");
     assert!(harness.node(4).view(Freshness::Linearizable).await.is_err());
 

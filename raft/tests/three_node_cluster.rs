@@ -9,7 +9,7 @@ use registry::{
 };
 use std::{sync::atomic::Ordering, time::Duration};
 use storage::Read;
-use test_support::Deadline;
+use test_support::{Deadline, TIMEOUT};
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
 
@@ -266,7 +266,7 @@ async fn a_node_whose_state_differs_is_found_and_withdrawn() {
     tx.commit(header.index, header.meta);
     let found = harness.node(1).compare_digests(harness.svtrid(1), false).await.unwrap();
     assert_eq!(found.differing(), [4], "{found:?}");
-    let reason = tokio::time::timeout(Duration::from_secs(5), odd.quarantined()).await.unwrap();
+    let reason = tokio::time::timeout(TIMEOUT, odd.quarantined()).await.expect("the node is withdrawn");
     assert!(reason.contains("majority"), "{reason}");
 }
 
@@ -343,9 +343,8 @@ async fn leadership_is_not_handed_to_a_silent_voter_and_the_leader_goes_on() {
     assert_ne!(leader.status().successor(), Some(silent), "a silent voter inherits");
     let handed = leader.transfer_leader(silent).await;
     assert!(handed.is_err(), "handed to a voter that is not there");
-    let written =
-        tokio::time::timeout(Duration::from_secs(5), harness.submit(&leader, Harness::reserve("on"))).await;
-    assert!(matches!(written, Ok(Ok(Outcome::Done(_)))), "{written:?}");
+    let written = harness.submit(&leader, Harness::reserve("on")).await;
+    assert!(matches!(written, Ok(Outcome::Done(_))), "{written:?}");
     assert_eq!((leader.is_leader(), leader.status().term), (true, term), "it had to be elected again");
 }
 
@@ -358,9 +357,8 @@ async fn writes_continue_if_the_next_leader_dies_during_the_handover() {
     harness.cut_when_offered(successor);
     // it doesn't matter who leads in the end
     drop(leader.transfer_leader(successor).await);
-    let written =
-        tokio::time::timeout(Duration::from_secs(5), harness.submit(&leader, Harness::reserve("on"))).await;
-    assert!(matches!(written, Ok(Ok(Outcome::Done(_)))), "{written:?}");
+    let written = harness.submit(&leader, Harness::reserve("on")).await;
+    assert!(matches!(written, Ok(Outcome::Done(_))), "{written:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -6,6 +6,7 @@ use storage::{
     Disk, FlushOutcome, Read, SimDisk, SnapshotError, StateHeader, Store, StoreOptions, Table, View,
     compute_digest, verify_digest,
 };
+use test_support::{Deadline, TIMEOUT};
 
 fn open(disk: &SimDisk) -> Store {
     Store::open(Arc::new(disk.clone()), &TABLES, options()).unwrap()
@@ -340,7 +341,6 @@ fn within<T: Send + 'static>(limit: Duration, work: impl FnOnce() -> T + Send + 
 
 #[test]
 fn a_snapshot_without_disk_space_is_refused_and_deleted() {
-    const LIMIT: Duration = Duration::from_secs(5);
     let (header, stream) = export(&source(10));
     let disk = SimDisk::new();
     let store = Arc::new(open(&disk));
@@ -349,7 +349,7 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
         let receiver = store.clone();
         let stream = stream.clone();
         let header = header.clone();
-        let staged = within(LIMIT, move || receiver.stage(&mut stream.as_slice(), &header).map(drop));
+        let staged = within(TIMEOUT, move || receiver.stage(&mut stream.as_slice(), &header).map(drop));
         let reason = staged.expect("it waits for room that it takes itself").unwrap_err();
         assert!(matches!(&reason, SnapshotError::DiskFull), "{room}: {reason}");
         assert!(!disk.exists("state.new").unwrap() && !store.space().is_full(), "{room}");
@@ -362,9 +362,10 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
     disk.full_after(0);
     let flushing = store.clone();
     let flusher = std::thread::spawn(move || flushing.flush(Some(u64::MAX)).unwrap());
-    let until = std::time::Instant::now() + LIMIT;
+    let deadline = Deadline::start();
     while !store.space().is_full() {
-        assert!(std::time::Instant::now() < until && !flusher.is_finished(), "the drain does not wait");
+        deadline.check("the flush meets the full disk");
+        assert!(!flusher.is_finished(), "the flush does not wait");
         std::thread::yield_now();
     }
     disk.heal();

@@ -8,7 +8,7 @@ use std::{
 use tests::{
     admin_cli::admin_args,
     test_cluster::{TestCluster, das, http, whois},
-    wait_within,
+    wait_until, wait_within,
 };
 
 /// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
@@ -23,13 +23,11 @@ fn domain_created_at_one_node_is_visible_at_all() {
     session.register("walks.example");
     let acknowledged = Instant::now();
     for node in registry.nodes() {
-        while !whois(registry.at(node, 7043), "walks.example")
-            .unwrap()
-            .starts_with("Domain Name: walks.example")
-        {
-            assert!(acknowledged.elapsed() < Duration::from_secs(10), "node {node} does not answer the name");
-            sleep(Duration::from_millis(1));
-        }
+        let answer = || whois(registry.at(node, 7043), "walks.example").unwrap();
+        wait_until!(
+            answer().starts_with("Domain Name: walks.example"),
+            "node {node} does not answer the name"
+        );
         let (status, body) = http(registry.at(node, 7080), "GET", "/domain/walks.example").unwrap();
         assert!(
             status == 200 && body.contains("\"ldhName\":\"walks.example\""),

@@ -6,6 +6,7 @@ use std::{
     env, fs, thread,
     time::{Duration, Instant},
 };
+use test_support::Deadline;
 use tests::{
     admin_cli::{admin, admin_args, admin_json},
     calendar::date_in_years,
@@ -39,8 +40,9 @@ fn zone(registry: &TestCluster, name: &str) -> Value {
 
 fn wait_for(what: &str, mut condition: impl FnMut() -> bool) -> Duration {
     let began = Instant::now();
+    let deadline = Deadline::after(Duration::from_secs(sized(90, 900)));
     while !condition() {
-        assert!(began.elapsed() < Duration::from_secs(sized(90, 900)), "never: {what}");
+        deadline.check(what);
         thread::sleep(Duration::from_millis(sized(100, 1000)));
     }
     began.elapsed()

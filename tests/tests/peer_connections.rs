@@ -18,14 +18,15 @@ use std::{
     time::Duration,
 };
 use tempfile::TempDir;
-use test_support::Deadline;
+use test_support::{Deadline, TIMEOUT};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpListener, TcpStream},
     sync::watch,
 };
 
-const TIMEOUT: Duration = Duration::from_millis(1_500);
+/// For a call that gets no response. A connection must be silent for a second before it is replaced.
+const SHORT_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Connections from one address that may wait for their handshake.
 const HANDSHAKES_MAX: usize = 32;
 
@@ -196,8 +197,12 @@ impl Pair {
     }
 
     async fn call(&self, net: &TlsNetwork) -> Result<Vec<u8>, PeerCallError> {
+        self.call_within(net, TIMEOUT).await
+    }
+
+    async fn call_within(&self, net: &TlsNetwork, limit: Duration) -> Result<Vec<u8>, PeerCallError> {
         let there = NodeInfo { raft: self.proxy.at.to_string(), ..NodeInfo::default() };
-        net.call(2, &there, TrafficClass::Forward, b"hello".to_vec(), TIMEOUT).await
+        net.call(2, &there, TrafficClass::Forward, b"hello".to_vec(), limit).await
     }
 }
 
@@ -209,7 +214,7 @@ async fn dead_connection_is_replaced_for_next_call() {
         assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
         assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the same connection");
         pair.proxy.cut().await;
-        let lost = pair.call(&net).await;
+        let lost = pair.call_within(&net, SHORT_TIMEOUT).await;
         assert!(matches!(lost, Err(PeerCallError::Lost(_))), "{lost:?}");
         assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the wire is good again");
     }
@@ -308,8 +313,14 @@ async fn idle_handshakes_do_not_block_peers() {
         tcp.bind("127.0.0.2:0".parse().unwrap()).unwrap();
         silent.push(tcp.connect(pair.server_address).await.unwrap());
     }
-    // A call gives up earlier than a silent connection.
     assert_eq!(pair.call(&pair.client()).await, Ok(b"hello".to_vec()));
+
+    // The server accepts in order, so it has refused the others before it answered.
+    let is_open = |tcp: &&TcpStream| {
+        tcp.try_read(&mut [0]).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
+    };
+    let open = silent.iter().filter(is_open).count();
+    assert!(open <= HANDSHAKES_MAX, "one address has {open} silent connections");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -13,6 +13,7 @@ use registry::{
     registrar,
 };
 use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
+use test_support::TIMEOUT;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpSocket, UnixStream},
@@ -509,9 +510,10 @@ async fn idle_connections_do_not_lock_operators_out() {
     }
     node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    let answer = timeout(Duration::from_secs(5), client.call(&operations::ListTlds {})).await;
-    assert!(answer.expect("an answer before the silent ones are cut").is_ok());
-    // one source can have 16 connections; the others were closed at once
+    client.call(&operations::ListTlds {}).await.unwrap();
+
+    // One source can have 16 connections, and the others were closed at once. Had the answer waited until the silent
+    // ones are cut, more would be closed.
     let mut closed = 0;
     for tcp in &mut silent {
         let end = timeout(Duration::from_millis(10), tcp.read(&mut [0])).await;
@@ -541,13 +543,13 @@ async fn node_certificates_take_no_operator_slot() {
     }
     node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    let answer = timeout(Duration::from_secs(5), client.call(&operations::ListTlds {})).await;
-    assert!(answer.expect("an answer, whatever nodes come with a certificate of theirs").is_ok());
-    // each node is refused with an answer
+    client.call(&operations::ListTlds {}).await.unwrap();
+
+    // The oldest connection is still open, so the operator did not wait for its slot. A node is refused with an answer.
     let asking = b"POST /v1/tld.list HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
     nodes[0].write_all(asking).await.unwrap();
     let mut notified = String::new();
-    timeout(Duration::from_secs(5), nodes[0].read_to_string(&mut notified)).await.unwrap().unwrap();
+    timeout(TIMEOUT, nodes[0].read_to_string(&mut notified)).await.unwrap().unwrap();
     assert!(notified.starts_with("HTTP/1.1 403 "), "{notified}");
 }
 

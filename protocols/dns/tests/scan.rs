@@ -205,7 +205,7 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     assert!(asked >= total - faulty.len());
     assert!(asked_at_first_retry.load(Relaxed) > 10, "good servers waited for the silent one");
     assert!(unanswered < faulty.len(), "every domain waited for the silent server");
-    assert!(total as f64 / elapsed <= f64::from(RATE), "faster than the rate");
+    assert!(elapsed >= total as f64 / f64::from(RATE), "faster than the rate");
     assert!(peak < 96 * 1024);
 }
 

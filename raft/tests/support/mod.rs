@@ -30,7 +30,7 @@ use std::{
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 use storage::{Log, LogWriter, SimDisk, Store, StoreOptions, codec};
-use test_support::Deadline;
+use test_support::{Deadline, TIMEOUT};
 
 pub type Node = Cluster<LiveConfig, MemNet>;
 
@@ -402,10 +402,9 @@ impl Harness {
     /// Sends a request as node `from`. Returns whether it was answered without an error.
     pub async fn is_answered(&self, from: u64, to: u64, request: &PeerRequest) -> bool {
         let net = MemNet { from, shared: self.shared.clone() };
-        let limit = Duration::from_secs(5);
         let request = codec::encode_record(request);
         let response =
-            net.call(to, &NodeInfo::default(), TrafficClass::Forward, request, limit).await.unwrap();
+            net.call(to, &NodeInfo::default(), TrafficClass::Forward, request, TIMEOUT).await.unwrap();
         // the second byte, after the version, is 0 for a value and 1 for an error
         response[1] == 0
     }

@@ -14,13 +14,13 @@ use std::{
     env,
     path::{Path, PathBuf},
     process::{Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
+    time::Instant,
 };
-use tests::test_cluster::{TestCluster, das};
+use tests::{
+    test_cluster::{TestCluster, das},
+    wait_until,
+};
 
-/// How long a name may take to reach every node on a busy machine.
-const REPLICATION_TIMEOUT: Duration = Duration::from_secs(30);
 /// The first registrar registers a domain, the second receives it. Each with its password.
 const REGISTRARS: [&str; 4] = ["alpha", "alpha-secret", "beta", "beta-secret"];
 
@@ -78,17 +78,17 @@ fn run_lifecycle(label: &str, command: impl FnOnce(&str, &Path) -> Command) {
     let registered = Instant::now();
     let name = format!("{label}.test");
     for node in registry.nodes() {
-        assert_public(&registry, node, &name, registered);
+        assert_public(&registry, node, &name);
     }
     println!("{name}: answered by every node {} ms after the last command", registered.elapsed().as_millis());
 }
 
 /// Checks that a node's WHOIS, RDAP and DAS know the name, each with its usual client program.
-fn assert_public(registry: &TestCluster, node: u64, name: &str, registered: Instant) {
-    while das(registry.at(node, 7044), &[name.to_owned()]).unwrap() != ["registered"] {
-        assert!(registered.elapsed() < REPLICATION_TIMEOUT, "DAS of node {node} does not know {name}");
-        sleep(Duration::from_millis(1));
-    }
+fn assert_public(registry: &TestCluster, node: u64, name: &str) {
+    wait_until!(
+        das(registry.at(node, 7044), &[name.to_owned()]).unwrap() == ["registered"],
+        "DAS of node {node} does not know {name}"
+    );
     if let Some(whois) = tool("whois") {
         let port = registry.at(node, 7043).port().to_string();
         let printed = output(Command::new(whois).args(["-h", "127.0.0.1", "-p", &port, name]));

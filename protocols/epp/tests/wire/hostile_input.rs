@@ -1,11 +1,8 @@
-//! Tests the parser with hostile input: it never panics, and no frame takes it long.
+//! Tests the parser with hostile input: it never panics, and its limits refuse frames that would take it long.
 //!
 //! Set `NAMINGO_MUTATIONS` for more frames and `NAMINGO_SEED` for other ones.
 
-use std::{
-    fmt::Write,
-    time::{Duration, Instant},
-};
+use std::fmt::Write;
 
 use epp::{
     error::EppError,
@@ -142,15 +139,17 @@ fn bomb(depth: usize) -> String {
 }
 
 #[test]
-fn a_frame_of_too_many_namespaces_is_refused_at_once() {
+fn a_frame_of_too_many_namespaces_is_refused() {
     // A frame at the limit is parsed, and then refused because it is not EPP.
     assert_eq!(parse(bomb(2).as_bytes()).request.unwrap_err().stage, ParseStage::Schema);
-    let frame = bomb(31);
-    let started = Instant::now();
-    let refused = parse(frame.as_bytes()).request.unwrap_err();
-    let took = started.elapsed();
+
+    let refused = parse(bomb(31).as_bytes()).request.unwrap_err();
     assert_eq!(refused.stage, ParseStage::WellFormed, "{refused}");
-    assert!(took < Duration::from_millis(100), "it took {took:?}");
+    assert_eq!(refused.reason, "more than 64 namespace declarations are in force at once");
+
+    // The refusal comes before the slow look-ups: the frame's first kilobytes cause it alone.
+    let beginning = &bomb(31)[..4096];
+    assert_eq!(parse(beginning.as_bytes()).request.unwrap_err(), refused);
 }
 
 /// A frame may have 1 MiB. The response that refuses it is short, even if the text it repeats must be escaped.
