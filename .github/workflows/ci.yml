@@ -12,6 +12,9 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 
+env:
+  NAMINGO_EXPECTED_SKIPS: tests/expected-skips/github-ci.txt
+
 jobs:
   lint:
     runs-on: ubuntu-24.04
@@ -31,7 +34,11 @@ jobs:
       - run: apt-get update && apt-get install --yes --no-install-recommends python3-venv shellcheck
       - run: python3 -m venv tests/.venv
       - run: grep -oE '^(mypy|ruff)==[^ ]*' tests/clients/requirements.txt | xargs tests/.venv/bin/pip install
-      - run: tests/scripts/lint scripts site dependencies
+      - run: |
+          tests/scripts/lint scripts site dependencies 2>&1 | tee "$RUNNER_TEMP/lint.log"
+          tests/scripts/check-skips "$NAMINGO_EXPECTED_SKIPS" <"$RUNNER_TEMP/lint.log"
+        # With this, a failure before the pipe counts too.
+        shell: bash
       - uses: docker://rhysd/actionlint:1.7.12
 
   test:
