@@ -33,6 +33,32 @@ jobs:
           name: release
           path: target/dist
 
+  earlier-releases:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: rust:1.95-bookworm
+      # Tests make networks and mount disks, and leave the processes of killed nodes to be reaped.
+      options: --privileged --init
+    env:
+      NAMINGO_EXPECTED_SKIPS: tests/expected-skips/github-release.txt
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The earlier releases are built from their commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-nextest
+      - run: git config --global --add safe.directory "$PWD"
+      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2
+      - run: tests/scripts/build-old-version "$(grep -rhoP 'const LAST_RELEASE.*"\K[0-9.]+' tests/src)"
+      - run: tests/scripts/build-old-version 0.4.0
+      - run: >-
+          tests/run --test system -- mixed_cluster:: released_programs::
+          a_restored_cluster_upgrades voters_get_a_lost_or_damaged a_full_disk_stops_acknowledging
+
   image:
     needs: files
     strategy:
@@ -51,7 +77,7 @@ jobs:
       - run: docker run --rm namingo --version
 
   draft:
-    needs: image
+    needs: [image, earlier-releases]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

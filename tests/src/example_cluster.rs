@@ -17,7 +17,8 @@ pub fn this_release() -> PathBuf {
     program(THIS_RELEASE).parent().expect("a directory").to_owned()
 }
 
-pub const LAST_RELEASE: &str = "0.5.0";
+/// The other release in mixed clusters. `.github/workflows/release.yml` reads this line.
+pub const LAST_RELEASE: &str = "0.6.0";
 
 /// The directory with the real programs of an earlier release. Ask [`is_built`] first.
 pub fn earlier_release(version: &str) -> PathBuf {

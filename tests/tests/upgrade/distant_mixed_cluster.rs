@@ -33,6 +33,10 @@ fn assert_works(cluster: &mut WanCluster, loads: &[WriteLoad]) {
     assert_eq!(equal.count(), ROLES.len(), "{report}");
 }
 
+fn feature_level(cluster: &WanCluster) -> u64 {
+    cluster.admin_json(1, "cluster upgrade")["level"].as_u64().unwrap()
+}
+
 #[test]
 fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
     if !is_built(LAST_RELEASE) {
@@ -45,6 +49,7 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
     let mut cluster = WanCluster::bootstrap(wan, &earlier_release(LAST_RELEASE), &ROLES);
     let loads = Vec::from_iter((1..=STANDBY).map(|node| start_load(&cluster.wan, node)));
     assert_works(&mut cluster, &loads);
+    let released_level = feature_level(&cluster);
 
     // In the order of the guide: the edge first, and the leader last.
     cluster.programs = this_release();
@@ -56,12 +61,14 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
         assert_works(&mut cluster, &loads);
     }
 
-    let newest = format!("uses feature level {NEWEST}");
-    assert!(!cluster.admin(1, "cluster upgrade").contains(&newest));
-    cluster.wait_until("the level is raised", |cluster| {
-        cluster.try_admin(1, "cluster upgrade --yes").1.contains(&newest)
-    });
-    assert_works(&mut cluster, &loads);
+    assert_eq!(feature_level(&cluster), released_level, "only an operator raises the level");
+    if released_level < u64::from(NEWEST) {
+        let newest = format!("uses feature level {NEWEST}");
+        cluster.wait_until("the level is raised", |cluster| {
+            cluster.try_admin(1, "cluster upgrade --yes").1.contains(&newest)
+        });
+        assert_works(&mut cluster, &loads);
+    }
 
     let names = Vec::from_iter(loads.into_iter().flat_map(|load| load.stop().into_keys()));
     cluster.session(STANDBY).register("last.example");
