@@ -30,7 +30,7 @@ use tracing::{debug, error, info, warn};
 use crate::{
     client_cert_fingerprint::Fingerprint,
     connections_per_source::{SourceLimiter, SourcePermit},
-    metrics::{CloseReason, Metrics, Service},
+    metrics::{CloseReason, Metrics, OpenConnection, Service},
     network_access_list::AccessList,
     proxy_protocol,
     rate_limit::{QueryRates, RateLimiter},
@@ -126,8 +126,11 @@ impl Transport for Tls {
 
     async fn handshake(&self, tcp: TcpStream) -> io::Result<(Self::Stream, TlsInfo)> {
         enable_keepalive(&tcp)?;
-        let stream = TlsAcceptor::from(self.0.load_full()).accept(tcp).await?;
-        let connection = &stream.get_ref().1;
+        let config = self.0.load_full();
+        let stream = TlsAcceptor::from(config).accept(tcp).await?;
+
+        // A chain begins with the client's own certificate.
+        let (_tcp, connection) = stream.get_ref();
         let certificate = connection.peer_certificates().and_then(|chain| chain.first());
         let tls_info = TlsInfo {
             certificate: certificate.map(|certificate| Fingerprint::of(certificate)),
@@ -198,21 +201,23 @@ impl Listener {
         let failed = |cause| BindError { service, address, cause };
         let tcp = TcpListener::bind(address).await.map_err(failed)?;
         let address = tcp.local_addr().map_err(failed)?;
+
         // Accepted sockets inherit the option. The response then leaves with the end of the stream, in one packet.
         #[cfg(target_os = "linux")]
         if closes_after_one_response(service) {
             sockopt::set_tcp_cork(&tcp, true).map_err(|cause| failed(cause.into()))?;
         }
+
         let access = Arc::new(AccessList::default());
-        let rates = Arc::new(RateLimiter::new(Arc::clone(&access), QueryRates::default()));
-        Ok(Listener { tcp, address, service, limits, access, rate_limiter: rates, metrics })
+        let rate_limiter = Arc::new(RateLimiter::new(Arc::clone(&access), QueryRates::default()));
+        Ok(Listener { tcp, address, service, limits, access, rate_limiter, metrics })
     }
 
     /// Adds rules for networks and limits on their queries.
     #[must_use]
     pub fn with_access(self, access: Arc<AccessList>, queries: QueryRates) -> Listener {
-        let rates = Arc::new(RateLimiter::new(Arc::clone(&access), queries));
-        Listener { access, rate_limiter: rates, ..self }
+        let rate_limiter = Arc::new(RateLimiter::new(Arc::clone(&access), queries));
+        Listener { access, rate_limiter, ..self }
     }
 
     /// Counts queries together with another listener of the same service.
@@ -244,80 +249,136 @@ impl Listener {
         F: Future<Output = ()> + Send + 'static,
     {
         let name = self.service.as_str();
-        let shared = Arc::new((transport, handler));
-        let open = self.metrics.connections(self.service);
-        let mut sessions = JoinSet::new();
+        let drain = self.limits.drain;
+        let gauge = self.metrics.connections(self.service);
+        let admission = Admission::new(&self);
+        let server = Arc::new(Server {
+            transport,
+            handler,
+            admission: admission.clone(),
+            service: self.service,
+            metrics: self.metrics.clone(),
+            handshake_timeout: self.limits.handshake,
+        });
+
+        let mut tasks = JoinSet::new();
         let mut backoff = AcceptBackoff::default();
         let mut signal = shutdown.clone();
-        let mut requested = pin!(signal.requested());
+        let mut shutdown_requested = pin!(signal.requested());
         info!(service = name, address = %self.address, "listening");
 
-        let mut acceptor = Acceptor::new(self);
+        let mut acceptor = Acceptor::new(self, admission);
         loop {
+            // The shutdown comes first, so that a stopping node takes no more connections.
             let accepted = tokio::select! {
                 biased;
-                () = &mut requested => break,
+                () = &mut shutdown_requested => break,
                 accepted = acceptor.next() => accepted,
             };
 
-            // Not awaited: the end of each connection would wake this task.
-            while let Some(ended) = sessions.try_join_next() {
-                report(name, ended);
+            // Finished tasks are not awaited in the `select!`, or the end of each connection would wake this task.
+            while let Some(ended) = tasks.try_join_next() {
+                report_panic(name, ended);
             }
-            let (incoming, permit) = match accepted {
-                Ok(accepted) => accepted,
-                Err(cause) => {
-                    backoff.after(name, &cause).await;
-                    continue;
-                }
-            };
-            backoff.reset();
 
-            let opened = open.opened();
-            let connection = Arc::clone(&shared);
-            let Listener { limits: ListenerLimits { handshake, .. }, service, ref metrics, .. } =
-                acceptor.listener;
-            let metrics = metrics.clone();
-            let shutdown = shutdown.clone();
-            let admission = acceptor.admission.clone();
-
-            sessions.spawn(async move {
-                let _guard = (permit, opened);
-                let Some((tcp, address, _permits)) =
-                    incoming.resolve_client(&admission, service, &metrics, handshake).await
-                else {
-                    return;
-                };
-                let (transport, handler) = &*connection;
-                match accept_with_timeout(transport, tcp, service, handshake).await {
-                    Ok((stream, tls_info)) => handler(stream, Peer { address, tls_info }, shutdown).await,
-                    Err(cause) => {
-                        metrics.record_close(service, CloseReason::Handshake);
-                        crate::handshake_log::failed(service, address, &cause);
-                    }
+            match accepted {
+                Ok(Accepted { incoming, permit }) => {
+                    backoff.reset();
+                    let slot = Slot { _permit: permit, _in_gauge: gauge.opened() };
+                    tasks.spawn(Arc::clone(&server).serve_connection(incoming, slot, shutdown.clone()));
                 }
-            });
+                Err(cause) => backoff.after(name, &cause).await,
+            }
         }
 
         // The socket closes first, so that new clients are refused instead of waiting through the drain.
-        let drain = acceptor.listener.limits.drain;
         drop(acceptor);
-        finish(name, sessions, drain).await;
+        finish(name, tasks, drain).await;
     }
 }
 
 /// The listening socket, the free slots, and the connection that waits for one.
 struct Acceptor {
     listener: Listener,
-    permits: Arc<Semaphore>,
+    free_slots: Arc<Semaphore>,
     admission: Admission,
     waiting: Option<Incoming>,
 }
 
-/// A client's permits: one for its source, and one for its neighbourhood.
-type SourcePermits = (SourcePermit, SourcePermit);
+/// A new connection from which nothing was read yet.
+struct Incoming {
+    tcp: TcpStream,
+    address: SocketAddr,
+    origin: Origin,
+}
 
-/// Decides which clients may connect.
+/// Who opened a connection.
+enum Origin {
+    /// The client itself, which is admitted already.
+    Client(SourcePermits),
+    /// A trusted proxy, which has yet to name its client.
+    Proxy,
+}
+
+/// A new connection for which a slot is free.
+struct Accepted {
+    incoming: Incoming,
+    permit: OwnedSemaphorePermit,
+}
+
+/// One of the listener's slots. Dropping it frees the slot, and takes the connection out of the metrics.
+struct Slot {
+    _permit: OwnedSemaphorePermit,
+    _in_gauge: OpenConnection,
+}
+
+impl Acceptor {
+    fn new(listener: Listener, admission: Admission) -> Acceptor {
+        let free_slots = Arc::new(Semaphore::new(listener.limits.connections));
+        Acceptor { listener, free_slots, admission, waiting: None }
+    }
+
+    /// Returns the next connection, as soon as a slot is free. Safe to cancel: a connection that waits for a slot is
+    /// kept for the next call.
+    async fn next(&mut self) -> io::Result<Accepted> {
+        if self.waiting.is_none() {
+            self.waiting = Some(self.accept().await?);
+            if self.free_slots.available_permits() == 0 {
+                self.listener.metrics.record_waited(self.listener.service);
+            }
+        }
+
+        let permit = Arc::clone(&self.free_slots).acquire_owned().await.map_err(io::Error::other)?;
+        let incoming = self.waiting.take().expect("a connection was stored before the wait");
+        Ok(Accepted { incoming, permit })
+    }
+
+    /// Returns the next connection of a proxy or an admitted client. Others are closed at once, and take no slot.
+    async fn accept(&self) -> io::Result<Incoming> {
+        let service = self.listener.service;
+        loop {
+            let (tcp, address) = self.listener.tcp.accept().await?;
+
+            // Many clients share a proxy's address, so the limits apply to the client that it names.
+            if self.admission.access.is_proxy(address.ip()) {
+                return Ok(Incoming { tcp, address, origin: Origin::Proxy });
+            }
+
+            match self.admission.admit(address.ip()) {
+                Some(permits) => return Ok(Incoming { tcp, address, origin: Origin::Client(permits) }),
+                None => {
+                    self.listener.metrics.record_refused(service);
+                    debug!(service = service.as_str(), %address, "{REFUSED}");
+                }
+            }
+        }
+    }
+}
+
+/// The log's message for a client that is not admitted.
+const REFUSED: &str = "connection refused: its network may not connect, or has too many connections";
+
+/// Decides which clients may connect. Clones share the counts.
 #[derive(Clone)]
 struct Admission {
     access: Arc<AccessList>,
@@ -325,97 +386,110 @@ struct Admission {
     neighbourhoods: SourceLimiter,
 }
 
+/// Counts a connection for its client's networks, until it is dropped.
+struct SourcePermits {
+    _source: SourcePermit,
+    _neighbourhood: SourcePermit,
+}
+
 impl Admission {
+    fn new(listener: &Listener) -> Admission {
+        let ListenerLimits { connections, connections_per_source, .. } = listener.limits;
+        // A neighbourhood contains its sources, so its limit must not be the lower one.
+        let connections_per_neighbourhood = connections_per_source.max(connections / 2);
+        Admission {
+            access: Arc::clone(&listener.access),
+            sources: SourceLimiter::new(connections_per_source),
+            neighbourhoods: SourceLimiter::neighbourhoods(connections_per_neighbourhood),
+        }
+    }
+
     /// Returns `None` if the client's network is refused or already has too many connections.
     fn admit(&self, client: IpAddr) -> Option<SourcePermits> {
         if self.access.is_refused(client) {
             return None;
         }
-        self.sources.admit(client).zip(self.neighbourhoods.admit(client))
+        let source = self.sources.admit(client)?;
+        let neighbourhood = self.neighbourhoods.admit(client)?;
+        Some(SourcePermits { _source: source, _neighbourhood: neighbourhood })
     }
 }
 
-/// A new connection.
-struct Incoming {
-    tcp: TcpStream,
-    address: SocketAddr,
-    /// `None` for a proxy, until it has named its client.
-    admitted: Option<SourcePermits>,
+/// What the tasks of all connections share.
+struct Server<T, H> {
+    transport: T,
+    handler: H,
+    admission: Admission,
+    service: Service,
+    metrics: Metrics,
+    /// Applies once to a proxy's header, and once to the handshake.
+    handshake_timeout: Duration,
 }
 
-impl Incoming {
-    /// Returns the client, even if it is behind a proxy, and its permits. `None` if it may not connect.
-    async fn resolve_client(
-        mut self,
-        admission: &Admission,
-        service: Service,
-        metrics: &Metrics,
-        limit: Duration,
-    ) -> Option<(TcpStream, SocketAddr, SourcePermits)> {
-        let proxy = self.address;
-        let name = service.as_str();
-        if let Some(permits) = self.admitted {
-            return Some((self.tcp, proxy, permits));
-        }
+/// The client that a proxy has named.
+struct ProxiedClient {
+    address: SocketAddr,
+    permits: SourcePermits,
+}
 
-        let client = match timeout(limit, proxy_protocol::read_client_address(&mut self.tcp, proxy)).await {
+impl<T: Transport, H> Server<T, H> {
+    /// The task of one connection. Everything that waits for the client happens here, so that a slow one can't delay
+    /// the next accept.
+    async fn serve_connection<F>(self: Arc<Self>, incoming: Incoming, _slot: Slot, shutdown: Shutdown)
+    where
+        H: Fn(T::Stream, Peer, Shutdown) -> F,
+        F: Future<Output = ()>,
+    {
+        let Incoming { mut tcp, mut address, origin } = incoming;
+        let _permits = match origin {
+            Origin::Client(permits) => permits,
+            Origin::Proxy => {
+                let Some(client) = self.admit_proxied(&mut tcp, address).await else { return };
+                address = client.address;
+                client.permits
+            }
+        };
+
+        match self.handshake(tcp).await {
+            Ok((stream, tls_info)) => (self.handler)(stream, Peer { address, tls_info }, shutdown).await,
+            Err(cause) => {
+                self.metrics.record_close(self.service, CloseReason::Handshake);
+                crate::handshake_log::failed(self.service, address, &cause);
+            }
+        }
+    }
+
+    /// Reads a proxy's header. Returns `None` if it is unusable or late, or if its client may not connect.
+    async fn admit_proxied(&self, tcp: &mut TcpStream, proxy: SocketAddr) -> Option<ProxiedClient> {
+        let name = self.service.as_str();
+        let header = proxy_protocol::read_client_address(tcp, proxy);
+        let client = match timeout(self.handshake_timeout, header).await {
             Ok(Ok(client)) => client,
             Ok(Err(cause)) => {
-                metrics.record_close(service, CloseReason::Handshake);
+                self.metrics.record_close(self.service, CloseReason::Handshake);
                 warn!(service = name, %proxy, %cause, "a connection of a proxy can't be used");
                 return None;
             }
-            Err(_) => {
-                metrics.record_close(service, CloseReason::Handshake);
+            Err(_timed_out) => {
+                self.metrics.record_close(self.service, CloseReason::Handshake);
                 return None;
             }
         };
 
-        let permits = admission.admit(client.ip());
-        if permits.is_none() {
-            metrics.record_refused(service);
-            debug!(service = name, %client, "connection refused: its network may not connect, or has too many connections");
-        }
-        Some((self.tcp, client, permits?))
-    }
-}
-
-impl Acceptor {
-    fn new(listener: Listener) -> Acceptor {
-        let permits = Arc::new(Semaphore::new(listener.limits.connections));
-        let ListenerLimits { connections, connections_per_source, .. } = listener.limits;
-        let admission = Admission {
-            access: Arc::clone(&listener.access),
-            sources: SourceLimiter::new(connections_per_source),
-            neighbourhoods: SourceLimiter::neighbourhoods(connections_per_source.max(connections / 2)),
+        let Some(permits) = self.admission.admit(client.ip()) else {
+            self.metrics.record_refused(self.service);
+            debug!(service = name, %client, "{REFUSED}");
+            return None;
         };
-        Acceptor { listener, permits, admission, waiting: None }
+        Some(ProxiedClient { address: client, permits })
     }
 
-    /// Returns the next connection and its permit, as soon as one is free. Safe to cancel: a connection that waits for
-    /// a permit is kept for the next call.
-    async fn next(&mut self) -> io::Result<(Incoming, OwnedSemaphorePermit)> {
-        let Listener { service, ref metrics, .. } = self.listener;
-        loop {
-            if self.waiting.is_none() {
-                let (tcp, address) = self.listener.tcp.accept().await?;
-                let is_proxy = self.admission.access.is_proxy(address.ip());
-                let admitted = if is_proxy { None } else { self.admission.admit(address.ip()) };
-                if admitted.is_none() && !is_proxy {
-                    metrics.record_refused(service);
-                    debug!(service = service.as_str(), %address, "connection refused: its network may not connect, or has too many connections");
-                    continue;
-                }
-                self.waiting = Some(Incoming { tcp, address, admitted });
-                if self.permits.available_permits() == 0 {
-                    metrics.record_waited(service);
-                }
-            }
-            let permit = Arc::clone(&self.permits).acquire_owned().await.map_err(io::Error::other)?;
-            if let Some(incoming) = self.waiting.take() {
-                return Ok((incoming, permit));
-            }
+    async fn handshake(&self, tcp: TcpStream) -> io::Result<(T::Stream, TlsInfo)> {
+        if !closes_after_one_response(self.service) {
+            // Send small responses at once (no Nagle delay).
+            tcp.set_nodelay(true)?;
         }
+        timeout(self.handshake_timeout, self.transport.handshake(tcp)).await?
     }
 }
 
@@ -433,33 +507,23 @@ fn closes_after_one_response(service: Service) -> bool {
     service == Service::Whois
 }
 
-async fn accept_with_timeout<T: Transport>(
-    transport: &T,
-    tcp: TcpStream,
-    service: Service,
-    limit: Duration,
-) -> io::Result<(T::Stream, TlsInfo)> {
-    if !closes_after_one_response(service) {
-        // Send small responses at once (no Nagle delay).
-        tcp.set_nodelay(true)?;
-    }
-    timeout(limit, transport.handshake(tcp)).await?
-}
-
-async fn finish(name: &'static str, mut sessions: JoinSet<()>, limit: Duration) {
-    let drained = timeout(limit, async {
-        while let Some(ended) = sessions.join_next().await {
-            report(name, ended);
+/// Waits up to `drain` for the tasks of the open connections, and then ends the rest.
+async fn finish(name: &'static str, mut tasks: JoinSet<()>, drain: Duration) {
+    let all_ended = async {
+        while let Some(ended) = tasks.join_next().await {
+            report_panic(name, ended);
         }
-    });
-    if drained.await.is_err() {
-        warn!(service = name, left = sessions.len(), "connections did not finish in time and were closed");
-        sessions.shutdown().await;
+    };
+    let drained = timeout(drain, all_ended).await;
+
+    if drained.is_err() {
+        warn!(service = name, left = tasks.len(), "connections did not finish in time and were closed");
+        tasks.shutdown().await;
     }
     info!(service = name, "stopped");
 }
 
-fn report(name: &'static str, ended: Result<(), JoinError>) {
+fn report_panic(name: &'static str, ended: Result<(), JoinError>) {
     if let Err(cause) = ended
         && cause.is_panic()
     {
@@ -486,12 +550,17 @@ impl AcceptBackoff {
         if concerns_one_connection(cause) {
             return;
         }
-        let length = Self::FIRST.saturating_mul(1 << self.failures.min(10)).min(Self::LONGEST);
+
+        // Only the first failure in a row is logged, because the shortage may last.
         if self.failures == 0 {
             warn!(service = name, %cause, "accept failed; retrying with backoff");
         }
+
+        // The bound only keeps the shift from overflowing. The delay reaches its maximum earlier.
+        let doublings = self.failures.min(10);
+        let delay = Self::FIRST.saturating_mul(1 << doublings).min(Self::LONGEST);
         self.failures = self.failures.saturating_add(1);
-        sleep(length).await;
+        sleep(delay).await;
     }
 }
 
