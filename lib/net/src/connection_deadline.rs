@@ -84,8 +84,7 @@ impl ConnectionDeadline {
         let mut work = pin!(work);
         poll_fn(|cx| match work.as_mut().poll(cx) {
             Poll::Ready(done) => Poll::Ready(Ok(done)),
-            Poll::Pending if self.poll_shutdown(cx).is_ready() => Poll::Ready(Err(Interrupted::Shutdown)),
-            Poll::Pending => self.poll_deadline(cx).map(Err),
+            Poll::Pending => self.poll_interruption(cx).map(Err),
         })
         .await
     }
@@ -94,10 +93,19 @@ impl ConnectionDeadline {
         self.was_stopping || self.shutdown.has_changed()
     }
 
+    fn poll_interruption(&mut self, cx: &mut Context<'_>) -> Poll<Interrupted> {
+        match self.poll_shutdown(cx) {
+            Poll::Ready(()) => Poll::Ready(Interrupted::Shutdown),
+            Poll::Pending => self.poll_deadline(cx),
+        }
+    }
+
     fn poll_shutdown(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         if self.is_stopping() {
             return Poll::Ready(());
         }
+
+        // The signal wakes this task already. Polling it again would take a lock that connections share.
         if self.shutdown_waker.as_ref().is_some_and(|waker| waker.will_wake(cx.waker())) {
             return Poll::Pending;
         }
@@ -106,14 +114,15 @@ impl ConnectionDeadline {
     }
 
     fn poll_deadline(&mut self, cx: &mut Context<'_>) -> Poll<Interrupted> {
-        while self.timer.as_mut().poll(cx).is_ready() {
+        loop {
+            std::task::ready!(self.timer.as_mut().poll(cx));
             if self.deadline <= self.timer.deadline() {
                 return Poll::Ready(Interrupted::TimedOut);
             }
-            let deadline = self.deadline;
-            self.timer.as_mut().reset(deadline);
+
+            // The deadline has moved since the timer was set.
+            self.timer.as_mut().reset(self.deadline);
         }
-        Poll::Pending
     }
 }
 

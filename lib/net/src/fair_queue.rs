@@ -9,9 +9,16 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 pub(crate) struct FairQueue<K, W> {
     owners: BTreeMap<K, Owner<W>>,
     /// Owners with waiting members, sorted by their usage.
-    order: BTreeSet<(u64, K)>,
+    order: BTreeSet<Rank<K>>,
     /// The usage of the owner that was served last. Newcomers start from there, so an idle owner can't save up turns.
     level: u64,
+}
+
+/// An owner's place in the order. The fields are compared from the top, so the key only breaks ties.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank<K> {
+    usage: u64,
+    key: K,
 }
 
 #[derive(Debug)]
@@ -40,7 +47,7 @@ impl<K: Ord + Copy, W> FairQueue<K, W> {
         let Some(owner) = self.owners.get_mut(&key) else { return };
         owner.members -= 1;
         if owner.members == 0 {
-            self.order.remove(&(owner.usage, key));
+            self.order.remove(&Rank { usage: owner.usage, key });
             self.owners.remove(&key);
         }
     }
@@ -50,7 +57,7 @@ impl<K: Ord + Copy, W> FairQueue<K, W> {
         let Some(owner) = self.owners.get_mut(&key) else { return };
         if owner.waiting.is_empty() {
             owner.usage = owner.usage.max(self.level);
-            self.order.insert((owner.usage, key));
+            self.order.insert(Rank { usage: owner.usage, key });
         }
         owner.waiting.push_back(waiter);
     }
@@ -62,21 +69,27 @@ impl<K: Ord + Copy, W> FairQueue<K, W> {
             return None;
         }
         self.charge(key, usage_delta);
-        let (usage, next) = self.order.pop_first()?;
-        self.level = usage;
-        let owner = self.owners.get_mut(&next)?;
+
+        let first = self.order.pop_first()?;
+        self.level = first.usage;
+        let owner = self.owners.get_mut(&first.key)?;
         let waiter = owner.waiting.pop_front();
+
+        // The owner keeps its place for now. It is charged when this turn ends.
         if !owner.waiting.is_empty() {
-            self.order.insert((usage, next));
+            self.order.insert(first);
         }
         waiter
     }
 
+    /// Adds to the usage of `key`, and moves it back in the order if it waits.
     fn charge(&mut self, key: K, usage_delta: u64) {
         let Some(owner) = self.owners.get_mut(&key) else { return };
         let usage = owner.usage.max(self.level).saturating_add(usage_delta);
-        if self.order.remove(&(owner.usage, key)) {
-            self.order.insert((usage, key));
+
+        let is_waiting = self.order.remove(&Rank { usage: owner.usage, key });
+        if is_waiting {
+            self.order.insert(Rank { usage, key });
         }
         owner.usage = usage;
     }

@@ -89,6 +89,7 @@ impl<K: Ord + Copy> SchedulerHandle<K> {
         let mut work = pin!(work);
         let mut waiter = None;
         poll_fn(|cx| {
+            // The turn ends with this poll, so a session holds none while it waits for its client or the cluster.
             let _turn = ready!(self.poll_turn(&mut waiter, cx));
             Arc::clone(&self.share).enter(|| work.as_mut().poll(cx))
         })
@@ -108,10 +109,13 @@ impl<K: Ord + Copy> SchedulerHandle<K> {
                 drop(state);
                 return Poll::Ready(Turn::begin(self));
             }
+
+            // Join the queue under the same lock. Otherwise a turn could become free in between, and wake nobody.
             let (grant, granted) = oneshot::channel();
             state.waiting.push(self.key, grant);
             *waiter = Some(Waiter { member: self, granted });
         }
+
         if let Some(waiting) = waiter {
             // An error is impossible: a sender is only dropped after use, or by this member.
             let _ = ready!(Pin::new(&mut waiting.granted).poll(cx));
@@ -120,20 +124,22 @@ impl<K: Ord + Copy> SchedulerHandle<K> {
         Poll::Ready(Turn::begin(self))
     }
 
-    /// Ends a turn that took `nanos` nanoseconds, and starts the next member's.
-    fn pass_on(&self, mut nanos: u64) {
+    /// Ends a turn that took `used_ns`, and starts the next member's.
+    fn pass_on(&self, mut used_ns: u64) {
         loop {
             let mut state = self.scheduler.lock();
-            let Some(next) = state.waiting.next(self.key, nanos) else {
+            let Some(grant) = state.waiting.next(self.key, used_ns) else {
                 state.free += 1;
                 return;
             };
             drop(state);
-            if next.send(()).is_ok() {
-                return;
+
+            // The turn goes straight to the waiter and never counts as free, so no newcomer can take it first.
+            match grant.send(()) {
+                Ok(()) => return,
+                // The member left in the meantime: try the next one, and charge nothing more.
+                Err(()) => used_ns = 0,
             }
-            // The member left in the meantime: try the next one, and charge nothing more.
-            nanos = 0;
         }
     }
 }
@@ -153,8 +159,10 @@ struct Waiter<'m, K: Ord + Copy> {
 impl<K: Ord + Copy> Drop for Waiter<'_, K> {
     /// If the turn came but was not used, passes it on.
     fn drop(&mut self) {
+        // Close first, so that no turn can arrive after the check.
         self.granted.close();
-        if self.granted.try_recv().is_ok() {
+        let has_unused_turn = self.granted.try_recv().is_ok();
+        if has_unused_turn {
             self.member.pass_on(0);
         }
     }
@@ -174,8 +182,9 @@ impl<'m, K: Ord + Copy> Turn<'m, K> {
 
 impl<K: Ord + Copy> Drop for Turn<'_, K> {
     fn drop(&mut self) {
-        let nanos = u64::try_from(self.started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-        self.member.pass_on(nanos.saturating_add(self.member.share.take_used_ns()));
+        let polled_ns = u64::try_from(self.started.elapsed().as_nanos()).unwrap_or(u64::MAX);
+        let blocking_ns = self.member.share.take_used_ns();
+        self.member.pass_on(polled_ns.saturating_add(blocking_ns));
     }
 }
 

@@ -82,13 +82,14 @@ pub async fn serve_connection<W, S, B>(
         Err(interruption) => interruption,
     };
 
+    // The connection is too old, or the node stops. The current request may still finish.
     connection.as_mut().graceful_shutdown();
     match timeout(limits.close_timeout, connection).await {
         Ok(ended) => metrics.record_end(&ended),
-        Err(_) => {
-            // When the node is stopping, this is not counted.
-            if matches!(interruption, Interrupted::TimedOut) {
-                metrics.metrics.record_close(metrics.service, CloseReason::Stalled);
+        Err(_timed_out) => {
+            // The metric counts what clients cause, and a shutdown is not their doing.
+            if interruption == Interrupted::TimedOut {
+                metrics.record_close(CloseReason::Stalled);
             }
             debug!(service = metrics.service.as_str(), "a connection did not end in time and was closed");
         }
@@ -112,10 +113,10 @@ pub async fn serve_http2_connection<W, S, B>(
     B: Body<Data = bytes::Bytes, Error = Infallible> + Send + 'static,
 {
     let started = Instant::now();
-    let last_request = Arc::new(Mutex::new(started));
-    let touched = Arc::clone(&last_request);
+    let last_request = LastRequest::new(started);
+    let recorder = last_request.clone();
     let service = hyper::service::service_fn(move |request: Request<Incoming>| {
-        *touched.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+        recorder.record();
         service.call(request)
     });
 
@@ -126,17 +127,20 @@ pub async fn serve_http2_connection<W, S, B>(
         .max_header_list_size(u32::try_from(limits.head_bytes).unwrap_or(u32::MAX));
     let mut connection = pin!(http.serve_connection(stream, service));
 
+    // hyper's timeout for request heads exists only for HTTP/1.1. Here the deadline does its work: whenever it passes,
+    // it moves to what is left of the idle time or the connection's age.
     let mut deadline = ConnectionDeadline::new(shutdown, limits.head_timeout);
     loop {
-        let interruption = match deadline.with_timeout_or_shutdown(connection.as_mut()).await {
+        match deadline.with_timeout_or_shutdown(connection.as_mut()).await {
             Ok(ended) => return metrics.record_end(&ended),
-            Err(interruption) => interruption,
-        };
+            Err(Interrupted::Shutdown) => break,
+            Err(Interrupted::TimedOut) => {}
+        }
 
-        let idle = last_request.lock().unwrap_or_else(PoisonError::into_inner).elapsed();
-        let left =
-            limits.head_timeout.saturating_sub(idle).min(limits.max_age.saturating_sub(started.elapsed()));
-        if interruption == Interrupted::Shutdown || left.is_zero() {
+        let idle_left = limits.head_timeout.saturating_sub(last_request.elapsed());
+        let age_left = limits.max_age.saturating_sub(started.elapsed());
+        let left = idle_left.min(age_left);
+        if left.is_zero() {
             break;
         }
         deadline.reset(left);
@@ -145,7 +149,25 @@ pub async fn serve_http2_connection<W, S, B>(
     connection.as_mut().graceful_shutdown();
     match timeout(limits.close_timeout, connection).await {
         Ok(ended) => metrics.record_end(&ended),
-        Err(_) => metrics.metrics.record_close(metrics.service, CloseReason::Idle),
+        Err(_timed_out) => metrics.record_close(CloseReason::Idle),
+    }
+}
+
+/// When the last request of an HTTP/2 connection arrived. Clones share it.
+#[derive(Clone)]
+struct LastRequest(Arc<Mutex<Instant>>);
+
+impl LastRequest {
+    fn new(at: Instant) -> LastRequest {
+        LastRequest(Arc::new(Mutex::new(at)))
+    }
+
+    fn record(&self) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+    }
+
+    fn elapsed(&self) -> Duration {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).elapsed()
     }
 }
 
@@ -154,15 +176,22 @@ impl ConnectionMetrics {
         let Err(cause) = ended else { return };
         debug!(service = self.service.as_str(), %cause, "connection ended");
         if let Some(reason) = close_reason(cause) {
-            self.metrics.record_close(self.service, reason);
+            self.record_close(reason);
         }
+    }
+
+    fn record_close(&self, reason: CloseReason) {
+        self.metrics.record_close(self.service, reason);
     }
 }
 
 /// Returns the reason if the client caused the end. A broken connection is nobody's fault.
 fn close_reason(cause: &hyper::Error) -> Option<CloseReason> {
-    let failed = cause.source().and_then(|source| source.downcast_ref::<io::Error>());
-    if failed.is_some_and(|failed| failed.kind() == io::ErrorKind::TimedOut) {
+    // `WriteTimeout` fails with an I/O error. hyper's own timeout is the one for the request head.
+    let io_error = cause.source().and_then(|source| source.downcast_ref::<io::Error>());
+    let is_write_timeout = io_error.is_some_and(|error| error.kind() == io::ErrorKind::TimedOut);
+
+    if is_write_timeout {
         Some(CloseReason::Stalled)
     } else if cause.is_timeout() {
         Some(CloseReason::Idle)
