@@ -37,7 +37,7 @@ pub struct FrameBudget {
 /// Memory taken from the budget, until it is dropped.
 #[derive(Debug)]
 pub struct Reservation {
-    _all: OwnedSemaphorePermit,
+    _total: OwnedSemaphorePermit,
     _share: Option<OwnedSemaphorePermit>,
 }
 
@@ -49,8 +49,8 @@ const SHARES: usize = 4;
 impl FrameBudget {
     /// Creates a budget. It must have room for one frame of the greatest length.
     pub fn new(bytes: usize) -> FrameBudget {
-        let share = (bytes / SHARES).max(FRAME_MAX).min(bytes) / UNIT;
-        FrameBudget { total: Arc::new(Semaphore::new(bytes / UNIT)), quota: Quota::new(share) }
+        let share_bytes = (bytes / SHARES).max(FRAME_MAX).min(bytes);
+        FrameBudget { total: Arc::new(Semaphore::new(bytes / UNIT)), quota: Quota::new(share_bytes / UNIT) }
     }
 
     /// Waits for the registrar's own share first, so that the registrar never asks the common budget for more than
@@ -61,11 +61,12 @@ impl FrameBudget {
             Some(share) => Some(share.acquire(units).await.map_err(io::Error::other)?),
             None => None,
         };
-        let all = Arc::clone(&self.total).acquire_many_owned(units).await.map_err(io::Error::other)?;
-        Ok(Reservation { _all: all, _share: share })
+        let total = Arc::clone(&self.total).acquire_many_owned(units).await.map_err(io::Error::other)?;
+        Ok(Reservation { _total: total, _share: share })
     }
 }
 
+/// Reads and writes the frames of one connection.
 #[derive(Debug)]
 pub struct FrameStream<S> {
     stream: S,
@@ -78,6 +79,14 @@ pub struct FrameStream<S> {
     reservation: Option<Reservation>,
     /// The registrar's share of the budget, once the registrar is known.
     share: Option<QuotaMember<u64>>,
+}
+
+/// How far a frame is read when its header is known.
+enum Progress {
+    /// The document is small, and in the buffer.
+    Complete,
+    /// The document is long, and still unread.
+    NeedsMemory { body_bytes: usize },
 }
 
 /// Why no frame was received or sent.
@@ -164,62 +173,85 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
     /// # Errors
     /// [`FrameError`]. After an error other than [`FrameError::OutOfMemory`] nothing more can be read.
     pub async fn recv(&mut self) -> Result<Option<&[u8]>, FrameError> {
+        // The first byte is read alone, because the frame's time limit begins with it.
         let mut header = [0; HEADER_BYTES];
-        if self.stream.read(&mut header[..1]).await? == 0 {
+        let read_bytes = self.stream.read(&mut header[..1]).await?;
+        if read_bytes == 0 {
             return Ok(None);
         }
+
         let frame_timeout = self.frame_timeout;
-        if let Some(body) = timeout(frame_timeout, self.read_header_and_small_body(&mut header)).await?? {
-            self.reserve_or_skip(body).await?;
-            timeout(frame_timeout, self.read_body(body)).await??;
+        let progress = timeout(frame_timeout, self.read_header_and_small_body(&mut header)).await??;
+        if let Progress::NeedsMemory { body_bytes } = progress {
+            // The wait for memory is not the client's fault, so the time limit begins again after it.
+            self.reserve_or_skip(body_bytes).await?;
+            timeout(frame_timeout, self.read_body(body_bytes)).await??;
         }
         Ok(Some(&self.buffer))
     }
 
-    /// Reads the rest of a short frame. Its buffer grows with what arrives, not with what was announced. For a long
-    /// frame it reads only the header and returns the length of the document.
+    /// Reads the rest of the header, and the document if it is small.
     async fn read_header_and_small_body(
         &mut self,
         header: &mut [u8; HEADER_BYTES],
-    ) -> Result<Option<usize>, FrameError> {
+    ) -> Result<Progress, FrameError> {
         self.stream.read_exact(&mut header[1..]).await?;
-        let bytes = u32::from_be_bytes(*header);
-        let length = usize::try_from(bytes).unwrap_or(usize::MAX);
-        if length <= HEADER_BYTES {
-            return Err(FrameError::TooShort(bytes));
-        }
-        if length > self.bytes_max {
-            return Err(FrameError::TooLong { bytes, bytes_max: self.bytes_max });
-        }
+        let body_bytes = self.body_bytes(*header)?;
+
+        // The buffer still has the previous document, unless the caller has released it.
         drop(self.release());
-        let body = length - HEADER_BYTES;
-        if body > SMALL_FRAME_MAX {
-            return Ok(Some(body));
+
+        if body_bytes > SMALL_FRAME_MAX {
+            return Ok(Progress::NeedsMemory { body_bytes });
         }
-        self.read_body(body).await.map(|()| None)
+        self.read_body(body_bytes).await?;
+        Ok(Progress::Complete)
     }
 
-    /// Takes memory for a long document before reading it. If none becomes free in time, reads and discards the
-    /// document, so that the next one can be found.
-    async fn reserve_or_skip(&mut self, body: usize) -> Result<(), FrameError> {
-        let taking = self.budget.reserve(self.share.as_ref(), body);
-        if let Ok(taken) = timeout(self.frame_timeout, taking).await {
-            self.reservation = Some(taken?);
-            self.buffer.reserve_exact(body);
-            return Ok(());
+    /// Validates a header, and returns the length of its document.
+    fn body_bytes(&self, header: [u8; HEADER_BYTES]) -> Result<usize, FrameError> {
+        let announced = u32::from_be_bytes(header);
+        let frame_bytes = usize::try_from(announced).unwrap_or(usize::MAX);
+        if frame_bytes <= HEADER_BYTES {
+            return Err(FrameError::TooShort(announced));
         }
-        let mut passed_over = (&mut self.stream).take(body as u64);
-        let read =
-            timeout(self.frame_timeout, tokio::io::copy(&mut passed_over, &mut tokio::io::sink())).await??;
-        if read < body as u64 {
-            return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
+        if frame_bytes > self.bytes_max {
+            return Err(FrameError::TooLong { bytes: announced, bytes_max: self.bytes_max });
         }
-        Err(FrameError::OutOfMemory)
+        Ok(frame_bytes - HEADER_BYTES)
     }
 
-    async fn read_body(&mut self, body: usize) -> Result<(), FrameError> {
-        let read = (&mut self.stream).take(body as u64).read_to_end(&mut self.buffer).await?;
-        if read < body { Err(io::Error::from(io::ErrorKind::UnexpectedEof).into()) } else { Ok(()) }
+    /// Takes memory for a long document before reading it. If none becomes free in time, skips the document, so that
+    /// the next one can be found.
+    async fn reserve_or_skip(&mut self, body_bytes: usize) -> Result<(), FrameError> {
+        let reserving = self.budget.reserve(self.share.as_ref(), body_bytes);
+        let Ok(reserved) = timeout(self.frame_timeout, reserving).await else {
+            timeout(self.frame_timeout, self.skip_body(body_bytes)).await??;
+            return Err(FrameError::OutOfMemory);
+        };
+
+        self.reservation = Some(reserved?);
+        self.buffer.reserve_exact(body_bytes);
+        Ok(())
+    }
+
+    /// Reads a document into the buffer. That grows with what arrives, so a header alone takes no memory.
+    async fn read_body(&mut self, body_bytes: usize) -> io::Result<()> {
+        let mut body = (&mut self.stream).take(body_bytes as u64);
+        let read_bytes = body.read_to_end(&mut self.buffer).await?;
+        if read_bytes < body_bytes {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        Ok(())
+    }
+
+    async fn skip_body(&mut self, body_bytes: usize) -> io::Result<()> {
+        let mut body = (&mut self.stream).take(body_bytes as u64);
+        let skipped_bytes = tokio::io::copy(&mut body, &mut tokio::io::sink()).await?;
+        if skipped_bytes < body_bytes as u64 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        Ok(())
     }
 
     /// Sends a document.
@@ -228,17 +260,21 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
     /// [`FrameError`], also if the client does not read it in time.
     pub async fn send(&mut self, document: Vec<u8>) -> Result<(), FrameError> {
         let length = u32::try_from(document.len() + HEADER_BYTES).map_err(io::Error::other)?;
+
         // Send everything with one write, because over TLS each write is a record, a system call and a packet. This
         // also avoids a second copy.
         let mut frame = document;
         frame.splice(0..0, length.to_be_bytes());
-        timeout(self.frame_timeout, async {
-            self.stream.write_all(&frame).await?;
-            self.stream.flush().await
-        })
-        .await
-        .map_err(|_| FrameError::Stalled)??;
-        Ok(())
+
+        match timeout(self.frame_timeout, self.write_frame(&frame)).await {
+            Ok(written) => written.map_err(FrameError::Io),
+            Err(_timed_out) => Err(FrameError::Stalled),
+        }
+    }
+
+    async fn write_frame(&mut self, frame: &[u8]) -> io::Result<()> {
+        self.stream.write_all(frame).await?;
+        self.stream.flush().await
     }
 
     /// Reads the rest of a refused frame for a short time.

@@ -18,23 +18,29 @@ pub async fn serve<B: Backend>(
     // The counters for alarms must exist before the first event.
     let codes = [ResultCode::Ok, ResultCode::Failed].map(ResultCode::number);
     service.metrics.init_epp_counters(request_parser::METRIC_NAMES, &codes, Refusal::REASONS);
-    let watching = Arc::clone(&service);
-    let watched = backend.clone();
-    let handler = move |stream, peer, shutdown| {
-        session::serve(stream, peer, shutdown, backend.clone(), Arc::clone(&service))
-    };
-    let confirming = async {
-        match &watching.local_checks {
-            Some(local) => local.keep_confirmed(&watched).await,
-            None => std::future::pending().await,
+
+    let handler = {
+        let backend = backend.clone();
+        let service = Arc::clone(&service);
+        move |stream, peer, shutdown| {
+            session::serve(stream, peer, shutdown, backend.clone(), Arc::clone(&service))
         }
     };
-    let has_session = |registrar| !watching.sessions.of_registrar(registrar).is_empty();
+    let has_session = |registrar| !service.sessions.of_registrar(registrar).is_empty();
 
+    // Only the listener ever returns. The other three serve its sessions, and are dropped with it.
     tokio::select! {
-        () = confirming => {}
-        () = watching.passwords.cache.remove_expired(has_session) => {}
+        () = confirm_local_checks(&backend, &service) => {}
+        () = service.passwords.cache.remove_expired(has_session) => {}
         () = listener.serve(tls, shutdown, handler) => {}
-        () = watching.sessions.watch(&watched, &watching.cache) => {}
+        () = service.sessions.watch(&backend, &service.cache) => {}
+    }
+}
+
+/// Keeps this node's state confirmed, if checks are answered from it. Never returns.
+async fn confirm_local_checks<B: Backend>(backend: &B, service: &EppService) {
+    match &service.local_checks {
+        Some(local_checks) => local_checks.keep_confirmed(backend).await,
+        None => std::future::pending().await,
     }
 }

@@ -24,7 +24,7 @@ use crate::{
     frame::{FrameError, FrameStream},
     greeting::{self, ServiceMenu},
     request_parser::{self, EppRequest},
-    response::{Response, result_code::ResultCode},
+    response::{Response, ResponseBody, result_code::ResultCode},
     shared_state::EppService,
     xml::Ns,
 };
@@ -81,6 +81,37 @@ impl LoggedInClient {
     }
 }
 
+/// What becomes of the connection after a frame.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Connection {
+    KeepOpen,
+    Close,
+}
+
+/// What the logs and metrics need to know about the frame that is being answered.
+struct Transaction {
+    svtrid: SvTrid,
+    span: TraceSpan,
+    started: Instant,
+    /// A copy of the frame for the command log. Empty if there is no such log, or the frame is too long for it.
+    sent: Vec<u8>,
+}
+
+/// The result of a command, or of a frame that is not valid.
+struct Handled {
+    /// The command's name in logs and metrics.
+    name: &'static str,
+    /// The name of its object for the command log. Empty if there is no such log.
+    object: String,
+    result: Result<ResponseBody, EppError>,
+}
+
+/// A document to send, and what follows it.
+struct Answer {
+    xml: Vec<u8>,
+    connection: Connection,
+}
+
 /// Handles a connection until either side ends it.
 pub async fn serve<B, S>(stream: S, peer: Peer, shutdown: Shutdown, backend: B, service: Arc<EppService>)
 where
@@ -96,133 +127,145 @@ where
         limits.transfer,
         service.frame_budget.clone(),
     );
-    let mut session = Session {
-        backend,
-        command_metrics: service.metrics.commands(),
-        service,
-        peer,
-        client: None,
-        login_failures: 0,
-        is_known_flood: false,
-        login_cause: None,
-        logged_logins: 0,
-        wrong_authinfos: 0,
-        writes_done: 0,
-        last_write: None,
-        guard: None,
-    };
+    let mut session = Session::new(backend, service, peer);
 
     debug!(peer = %peer.address, "connected");
     let ended = session.run(&mut frames, shutdown).await;
-
-    // An orderly close would only wait again for a client that has stopped reading.
-    let reads = !matches!(ended, Err(FrameError::Stalled));
-    if let Err(cause) = ended {
-        session.report_frame_error(&mut frames, &cause).await;
+    if let Err(cause) = &ended {
+        session.report_frame_error(&mut frames, cause).await;
     }
 
-    // Do this before the client can notice the end, because it may reconnect at once.
+    // Free the registrar's slot before the client can notice the end, because it may reconnect at once.
     session.guard = None;
-    if reads {
+
+    // An orderly close would only wait again for a client that has stopped reading.
+    let is_stalled = matches!(ended, Err(FrameError::Stalled));
+    if !is_stalled {
         frames.close().await;
     }
     debug!(peer = %peer.address, "disconnected");
 }
 
 impl<B: Backend> Session<B> {
+    fn new(backend: B, service: Arc<EppService>, peer: Peer) -> Session<B> {
+        Session {
+            backend,
+            command_metrics: service.metrics.commands(),
+            service,
+            peer,
+            client: None,
+            login_failures: 0,
+            is_known_flood: false,
+            login_cause: None,
+            logged_logins: 0,
+            wrong_authinfos: 0,
+            writes_done: 0,
+            last_write: None,
+            guard: None,
+        }
+    }
+
+    /// Greets the client, and answers its frames until the connection ends.
     async fn run<S: AsyncRead + AsyncWrite + Unpin>(
         &mut self,
         frames: &mut FrameStream<S>,
         shutdown: Shutdown,
     ) -> Result<(), FrameError> {
         frames.send(self.greeting().await).await?;
+
+        // Before the login, the time limit counts from the greeting, whatever the client sends. All such clients
+        // share the turns of one key.
         let mut deadline = ConnectionDeadline::new(shutdown, self.service.limits.login);
         let mut scheduler = self.service.scheduler.register(None);
+
         loop {
-            // Before the login, the time limit counts from the greeting, whatever the client sends.
+            // After the login, the registrar's own limits apply, and each frame renews the idle time.
             if let Some(client) = &self.client {
                 scheduler.set_key(Some(client.id.0));
                 frames.set_registrar(client.id);
                 frames.set_max_bytes(self.service.limits.frame_bytes_max);
                 deadline.reset(self.service.limits.idle);
             }
-            if scheduler.run(self.exchange(frames, &mut deadline)).await? {
+
+            let connection = scheduler.run(self.exchange(frames, &mut deadline)).await?;
+            if connection == Connection::Close {
                 return Ok(());
             }
         }
     }
 
-    /// Waits for a frame and answers it. Returns whether the connection ends.
+    /// Waits for a frame and answers it.
     async fn exchange<S: AsyncRead + AsyncWrite + Unpin>(
         &mut self,
         frames: &mut FrameStream<S>,
         deadline: &mut ConnectionDeadline,
-    ) -> Result<bool, FrameError> {
-        // When the node stops, the current command is finished, but no new one is accepted.
-        let next = async {
-            tokio::select! {
-                biased;
-                () = ended(self.guard.as_ref()) => Ok(None),
-                frame = frames.recv() => frame,
-            }
-        };
-        let frame = match deadline.with_timeout_or_shutdown(next).await {
-            Ok(Err(FrameError::OutOfMemory)) => {
+    ) -> Result<Connection, FrameError> {
+        let frame = match next_frame(frames, deadline, self.guard.as_ref()).await {
+            Ok(Some(frame)) => frame,
+            Ok(None) => return Ok(Connection::Close),
+            Err(FrameError::OutOfMemory) => {
                 frames.send(self.out_of_memory_response()).await?;
-                return Ok(false);
+                return Ok(Connection::KeepOpen);
             }
-            Ok(frame) => frame?,
-            Err(Interrupted::Shutdown) => None,
-            Err(Interrupted::TimedOut) => return Err(FrameError::Idle),
+            Err(cause) => return Err(cause),
         };
-        let Some(frame) = frame else { return Ok(true) };
 
+        let transaction = self.begin_transaction(frame);
+        let parsed = request_parser::parse(frame);
+
+        // The parsed command may be as large as its frame, so its memory stays reserved until it is done. But a client
+        // that is slow to read the response must not hold it.
+        let reservation = frames.release();
+        let answer = self.respond(parsed, &transaction).await;
+        drop(reservation);
+
+        frames.send(answer.xml).await?;
+        Ok(answer.connection)
+    }
+
+    fn begin_transaction(&self, frame: &[u8]) -> Transaction {
         let started = Instant::now();
         let svtrid = self.service.svtrids.next();
         let span = TraceSpan::root(svtrid);
-        let read = request_parser::parse(frame);
         let is_logged = self.service.command_log.is_some() && frame.len() <= command_log::FRAME_MAX;
         let sent = if is_logged { frame.to_vec() } else { Vec::new() };
-
-        let reservation = frames.release();
-        let (xml, ends) = self.respond(read, svtrid, &span, started, &sent).await;
-        drop(reservation);
-        frames.send(xml).await?;
-        Ok(ends)
+        Transaction { svtrid, span, started, sent }
     }
 
-    /// Returns the response to a frame, and whether the connection ends after it.
-    async fn respond(
-        &mut self,
-        read: request_parser::ParsedFrame,
-        svtrid: SvTrid,
-        span: &TraceSpan,
-        started: Instant,
-        sent: &[u8],
-    ) -> (Vec<u8>, bool) {
-        let request_parser::ParsedFrame { cltrid, request } = read;
-        let (name, object, result) = match request {
+    /// Carries out what a frame asks for, and records it in the logs and metrics.
+    async fn respond(&mut self, parsed: request_parser::ParsedFrame, transaction: &Transaction) -> Answer {
+        let svtrid = transaction.svtrid;
+        let started = transaction.started;
+
+        let Handled { name, object, result } = match parsed.request {
             Ok(EppRequest::Hello) => {
                 self.command_metrics.count("hello", ResultCode::Ok.number(), started.elapsed());
-                return (self.greeting().await, false);
+                return Answer { xml: self.greeting().await, connection: Connection::KeepOpen };
             }
             Ok(EppRequest::Command(command)) => {
-                let object = if self.service.command_log.is_some() {
-                    command.body.object_name().to_owned()
-                } else {
-                    String::new()
-                };
-                (command.body.name(), object, Box::pin(self.dispatch(*command, svtrid)).await)
+                let name = command.body.name();
+                let is_logged = self.service.command_log.is_some();
+                let object = if is_logged { command.body.object_name().to_owned() } else { String::new() };
+                // Boxed, so that the future of an idle session stays small.
+                let result = Box::pin(self.dispatch(*command, svtrid)).await;
+                Handled { name, object, result }
             }
-            Err(syntax) => ("invalid", String::new(), Err(EppError::from(syntax))),
+            Err(syntax) => {
+                Handled { name: "invalid", object: String::new(), result: Err(EppError::from(syntax)) }
+            }
         };
 
-        let response = Response { result, cltrid, svtrid };
-        span.record_result(name, response.code().number());
+        let response = Response { result, cltrid: parsed.cltrid, svtrid };
+        transaction.span.record_result(name, response.code().number());
         let xml = response.to_xml();
+
+        // The command log comes first: it reads `is_known_flood`, which `record` clears.
+        let sent = transaction.sent.as_slice();
         self.log_exchange(Exchange { name, object, sent, response: &response, xml: &xml, started }).await;
         self.record(name, &response, started);
-        (xml, response.ends_session())
+
+        let connection = if response.ends_session() { Connection::Close } else { Connection::KeepOpen };
+        Answer { xml, connection }
     }
 
     /// Returns the response to a frame that was skipped for lack of memory.
@@ -233,11 +276,12 @@ impl<B: Backend> Session<B> {
         response.to_xml()
     }
 
+    /// Counts a response in the metrics, and writes its line to the node's log.
     fn record(&mut self, name: &'static str, response: &Response, started: Instant) {
         let code = response.code().number();
         let took = started.elapsed();
+        let refusal = response.refusal();
         self.command_metrics.count(name, code, took);
-        let refusal = response.result.as_ref().err().and_then(|error| error.refusal);
         if let Some(word) = refusal {
             self.service.metrics.record_refusal(word);
         }
@@ -247,37 +291,58 @@ impl<B: Backend> Session<B> {
         let svtrid = response.svtrid;
         let peer = self.peer.address;
         let ms = took.as_millis();
+
+        // `tracing` needs the level as a constant.
         macro_rules! log_at {
             ($level:ident) => {
                 $level!(%svtrid, client, %peer, verb = name, code, refusal, cltrid, ms, "answered")
             };
         }
+        if self.is_notable(name, refusal) {
+            log_at!(info);
+        } else {
+            log_at!(debug);
+        }
 
-        // Reads are by far the most frequent commands and change nothing, so they appear only in the debug log. Wrong
-        // authInfos are always logged. Before the login only login attempts are logged, and not all of a flood.
-        // Otherwise strangers could fill the log.
-        let guesses = [Refusal::AuthInfoWrong, Refusal::AuthInfoThrottled].map(|refusal| refusal.reason());
-        let guessed = refusal.is_some_and(|refusal| guesses.contains(&refusal));
-        let is_anonymous =
-            self.client.is_none() && (name != "login" || std::mem::take(&mut self.is_known_flood));
-        if is_anonymous || (is_read(name) && !guessed) { log_at!(debug) } else { log_at!(info) }
+        // The flag is about one login, which is answered now.
+        self.is_known_flood = false;
+    }
+
+    /// Whether a command appears in the normal log, and not only in the debug log.
+    fn is_notable(&self, name: &str, refusal: Option<&str>) -> bool {
+        // Strangers must not be able to fill the log. So only their logins appear, and not all of a flood.
+        if self.client.is_none() {
+            return name == "login" && !self.is_known_flood;
+        }
+
+        // Somebody may be guessing an authInfo, which works with a read too.
+        let guesses = [Refusal::AuthInfoWrong.reason(), Refusal::AuthInfoThrottled.reason()];
+        if refusal.is_some_and(|refusal| guesses.contains(&refusal)) {
+            return true;
+        }
+
+        // Reads are by far the most frequent commands, and change nothing.
+        !is_read(name)
     }
 
     /// Returns the greeting. It uses this node's own data, so it never waits for a leader.
     async fn greeting(&self) -> Vec<u8> {
-        let fallback = ServiceMenu { objects: vec![Ns::Domain], extensions: vec![Ns::SecDns] };
-        let menu = match self.backend.view(Freshness::Local).await {
-            Ok(view) => ServiceMenu::read(&view).map_err(Unavailable::from),
-            Err(unavailable) => Err(unavailable),
+        let menu = match self.service_menu().await {
+            Ok(menu) => menu,
+            Err(cause) => {
+                warn!(%cause, "the greeting lacks the service menu, because the state can't be read");
+                ServiceMenu { objects: vec![Ns::Domain], extensions: vec![Ns::SecDns] }
+            }
         };
-        let menu = menu.unwrap_or_else(|cause| {
-            warn!(%cause, "the greeting lacks the service menu, because the state can't be read");
-            fallback
-        });
         greeting::to_xml(&self.service.name, (self.service.clock)(), &menu)
     }
 
-    /// Tells the client why the connection ends after a frame error.
+    async fn service_menu(&self) -> Result<ServiceMenu, Unavailable> {
+        let view = self.backend.view(Freshness::Local).await?;
+        ServiceMenu::read(&view).map_err(Unavailable::from)
+    }
+
+    /// Records why the connection ends. If a frame's length was the cause, also tells the client.
     async fn report_frame_error<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         frames: &mut FrameStream<S>,
@@ -285,21 +350,21 @@ impl<B: Backend> Session<B> {
     ) {
         let svtrid = self.service.svtrids.next();
         debug!(%svtrid, peer = %self.peer.address, %cause, "connection ended");
-        let close_reason = match cause {
-            FrameError::TooShort(_) | FrameError::TooLong { .. } => Some(CloseReason::Malformed),
-            FrameError::Idle => Some(CloseReason::Idle),
-            FrameError::Stalled => Some(CloseReason::Stalled),
-            FrameError::OutOfMemory | FrameError::Io(_) => None,
-        };
-        close_reason
-            .into_iter()
-            .for_each(|close_reason| self.service.metrics.record_close(Service::Epp, close_reason));
-        if matches!(cause, FrameError::TooShort(_) | FrameError::TooLong { .. }) {
-            let error = EppError::new(ResultCode::FailedEnding, cause.to_string());
-            let response = Response { result: Err(error), cltrid: None, svtrid };
-            // The connection ends in any case, so ignore errors.
-            let _ = frames.send(response.to_xml()).await;
-            frames.discard().await;
+
+        let metrics = &self.service.metrics;
+        match cause {
+            FrameError::TooShort(_) | FrameError::TooLong { .. } => {
+                metrics.record_close(Service::Epp, CloseReason::Malformed);
+                let error = EppError::new(ResultCode::FailedEnding, cause.to_string());
+                let response = Response { result: Err(error), cltrid: None, svtrid };
+                // The connection ends in any case, so ignore errors.
+                let _ = frames.send(response.to_xml()).await;
+                frames.discard().await;
+            }
+            FrameError::Idle => metrics.record_close(Service::Epp, CloseReason::Idle),
+            FrameError::Stalled => metrics.record_close(Service::Epp, CloseReason::Stalled),
+            // The metric counts only what the client is to blame for.
+            FrameError::OutOfMemory | FrameError::Io(_) => {}
         }
     }
 
@@ -310,18 +375,28 @@ impl<B: Backend> Session<B> {
         Ok(view)
     }
 
+    /// Returns a view of what this node has applied so far. It never waits for a leader.
+    pub(crate) async fn local_view(&self) -> Result<storage::View, EppError> {
+        self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))
+    }
+
     /// Checks before every command whether the client still has access, from this node's own data.
     pub(crate) async fn ensure_access(&self) -> Result<(), EppError> {
-        self.check_access(&self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))?)
+        let view = self.local_view().await?;
+        self.check_access(&view)
     }
 
     fn check_access(&self, view: &storage::View) -> Result<(), EppError> {
         let Some(client) = &self.client else { return Ok(()) };
         let access =
             self.service.cache.access(view, client.id).map_err(|error| from_rule_error(error.into()))?;
-        let result =
-            (*access).as_ref().map(|access| access.validate(&self.client_info(), self.backend.now()));
-        result.unwrap_or(Err(Refusal::Suspended)).map_err(|refusal| EppError::refused(&refusal))
+
+        let verdict = match &*access {
+            Some(rules) => rules.validate(&self.client_info(), self.backend.now()),
+            // The view has no such registrar.
+            None => Err(Refusal::Suspended),
+        };
+        verdict.map_err(|refusal| EppError::refused(&refusal))
     }
 
     pub(crate) fn client_info(&self) -> ClientInfo {
@@ -340,8 +415,31 @@ fn is_read(name: &str) -> bool {
     name == "poll:req" || name.ends_with(":check") || name.ends_with(":info")
 }
 
-/// Completes when the session must end because its registrar has lost access.
-async fn ended(guard: Option<&SessionGuard>) {
+/// Waits for the next frame. Returns `None` if the client has closed the connection, its registrar has lost access, or
+/// the node stops. Only this wait is interrupted, so a command that has begun is always finished.
+async fn next_frame<'f, S: AsyncRead + AsyncWrite + Unpin>(
+    frames: &'f mut FrameStream<S>,
+    deadline: &mut ConnectionDeadline,
+    guard: Option<&SessionGuard>,
+) -> Result<Option<&'f [u8]>, FrameError> {
+    let frame_unless_revoked = async move {
+        // The revocation comes first, so that it wins over a frame that is waiting already.
+        tokio::select! {
+            biased;
+            () = access_revoked(guard) => Ok(None),
+            frame = frames.recv() => frame,
+        }
+    };
+
+    match deadline.with_timeout_or_shutdown(frame_unless_revoked).await {
+        Ok(received) => received,
+        Err(Interrupted::Shutdown) => Ok(None),
+        Err(Interrupted::TimedOut) => Err(FrameError::Idle),
+    }
+}
+
+/// Completes when the session must end because its registrar has lost access. Before the login it never does.
+async fn access_revoked(guard: Option<&SessionGuard>) {
     match guard {
         Some(guard) => guard.ended().await,
         None => std::future::pending().await,
