@@ -139,28 +139,33 @@ pub(crate) const METRIC_NAMES: &[&str] = &[
     "foreign",
 ];
 
+/// The length of `trIDStringType`.
+const CLTRID_CHARS_MIN: usize = 3;
+const CLTRID_CHARS_MAX: usize = 64;
+
 /// The commands of RFC 5730.
 const COMMAND_NAMES: [&str; 10] =
     ["check", "create", "delete", "info", "login", "logout", "poll", "renew", "transfer", "update"];
 
+/// Parses a frame. A refusal is part of the result, because its response repeats the client's identifier too.
 pub fn parse(frame: &[u8]) -> ParsedFrame {
     match parse_document(frame, &XmlLimits::default()) {
         Ok(root) => {
-            ParsedFrame { cltrid: root.child("command").and_then(find_cltrid), request: request(&root) }
+            let cltrid = root.child("command").and_then(find_cltrid);
+            ParsedFrame { cltrid, request: request(&root) }
         }
         Err(syntax) => ParsedFrame { cltrid: recover_cltrid(frame), request: Err(syntax) },
     }
 }
 
+/// Parses `eppType`, of which a client may send `hello` and `command`.
 fn request(root: &Element<'_>) -> Result<EppRequest, SyntaxError> {
     if !root.is(&Ns::Epp, "epp") {
-        let uri = Ns::Epp;
-        return Err(SyntaxError::schema(
-            root,
-            format!("the root must be 'epp' of the namespace {}", uri.uri()),
-        ));
+        let reason = format!("the root must be 'epp' of the namespace {}", Ns::Epp.uri());
+        return Err(SyntaxError::schema(root, reason));
     }
     check_command_is_known(root)?;
+
     root.seq(|s| match s.opt("hello", |_| Ok(EppRequest::Hello))? {
         Some(hello) => Ok(hello),
         None => s.one("command", command),
@@ -170,17 +175,23 @@ fn request(root: &Element<'_>) -> Result<EppRequest, SyntaxError> {
 /// Refuses unknown commands before the schema is checked: they get code 2000, whatever they contain.
 fn check_command_is_known(root: &Element<'_>) -> Result<(), SyntaxError> {
     let Some(first) = root.children.first() else { return Ok(()) };
+
+    // The schema allows these, but only a server sends the first two, and we support no protocol extension.
     if ["greeting", "response", "extension"].iter().any(|other| first.is(&Ns::Epp, other)) {
         return Err(SyntaxError::unknown_command(first));
     }
-    let element = if first.is(&Ns::Epp, "command") { first.children.first() } else { None };
-    let known = |element: &Element<'_>| element.ns == Ns::Epp && COMMAND_NAMES.contains(&element.local);
-    let missing =
-        |element: &Element<'_>| element.ns == Ns::Epp && matches!(element.local, "extension" | "clTRID");
-    match element {
-        Some(element) if !known(element) && !missing(element) => Err(SyntaxError::unknown_command(element)),
-        _ => Ok(()),
+    if !first.is(&Ns::Epp, "command") {
+        return Ok(());
     }
+
+    // A command that is missing is not unknown. The check of the schema reports it.
+    let Some(element) = first.children.first() else { return Ok(()) };
+    let is_missing = element.ns == Ns::Epp && matches!(element.local, "extension" | "clTRID");
+    let is_known = element.ns == Ns::Epp && COMMAND_NAMES.contains(&element.local);
+    if is_missing || is_known {
+        return Ok(());
+    }
+    Err(SyntaxError::unknown_command(element))
 }
 
 /// What a command contains besides its body.
@@ -191,13 +202,17 @@ struct CommandExtras<'e, 'f> {
 
 /// Parses `commandType`.
 fn command(element: &Element<'_>) -> Result<EppRequest, SyntaxError> {
+    // These two follow the body in the frame, but the body's parser needs them.
     let extensions = Extensions::from_element(element.child("extension"))?;
     let mut extras = CommandExtras { extensions, cltrid: find_cltrid(element) };
+
     element.seq(|s| {
         let body = command_body(s, &mut extras)?;
         let extension = extras.extensions.finish()?;
+
+        // Both were read above. This checks their position, and refuses an identifier that is not valid.
         s.opt("extension", |_| Ok(()))?;
-        s.opt("clTRID", token(3, 64))?;
+        s.opt("clTRID", token(CLTRID_CHARS_MIN, CLTRID_CHARS_MAX))?;
         Ok(EppRequest::Command(Box::new(EppCommand { body, extension })))
     })
 }
@@ -238,17 +253,15 @@ fn transfer(element: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result
     })
 }
 
+/// Returns the element inside a command such as `create`, whose namespace says which kind of object it is about.
 fn object<'e, 'f>(element: &Element<'f>, s: &mut Seq<'e, 'f>) -> Result<&'e Element<'f>, SyntaxError> {
     let object = s.foreign().ok_or_else(|| s.expected("an object"))?;
+
     // DEVIATION: the schema would take any element of the namespace here.
-    if matches!(object.ns, Ns::Domain | Ns::Host | Ns::Contact | Ns::Funds | Ns::Maintenance)
-        && object.local != element.local
-    {
-        let command = element.local;
-        return Err(SyntaxError::schema(
-            object,
-            format!("'{command}' must hold an element of the same name"),
-        ));
+    let is_known = matches!(object.ns, Ns::Domain | Ns::Host | Ns::Contact | Ns::Funds | Ns::Maintenance);
+    if is_known && object.local != element.local {
+        let reason = format!("'{}' must hold an element of the same name", element.local);
+        return Err(SyntaxError::schema(object, reason));
     }
     Ok(object)
 }
@@ -263,7 +276,8 @@ fn object_command(
         (Ns::Domain, "info") => info(object, extras),
         (Ns::Domain, "create") => {
             let cltrid = extras.cltrid.as_deref();
-            with_terms(domain::create::parse(object, &mut extras.extensions, cltrid)?, "create", extras)
+            let write = domain::create::parse(object, &mut extras.extensions, cltrid)?;
+            with_terms(write, "create", extras)
         }
         (Ns::Domain, "delete") => {
             domain::delete::parse(object, &mut extras.extensions, extras.cltrid.as_deref())
@@ -334,7 +348,7 @@ fn unsupported_object(object: &Element<'_>) -> Result<CommandBody, SyntaxError> 
 
 /// Returns the command's identifier, wherever it is in the command.
 fn find_cltrid(command: &Element<'_>) -> Option<String> {
-    token(3, 64)(command.child("clTRID")?).ok()
+    token(CLTRID_CHARS_MIN, CLTRID_CHARS_MAX)(command.child("clTRID")?).ok()
 }
 
 /// Finds the identifier in a frame that is not valid XML: the text in the only `clTRID` element, if it is plain.
@@ -342,12 +356,27 @@ fn recover_cltrid(frame: &[u8]) -> Option<String> {
     let text = std::str::from_utf8(frame).ok()?;
     let (before, rest) = text.split_once("clTRID>")?;
     let (value, after) = rest.split_once("</")?;
-    let tag = before.rsplit('<').next()?;
-    let plain =
-        !value.contains(['<', '>', '&']) && value.chars().all(|c| !c.is_control() || c.is_whitespace());
-    let only = after.matches("clTRID>").count() == 1 && !tag.contains(['/', '>', ' ']);
+
+    // The name must be that of a start tag, with at most a prefix before it. Only the end tag may repeat it.
+    let prefix = before.rsplit('<').next()?;
+    let is_start_tag = !prefix.contains(['/', '>', ' ']);
+    let is_only_one = after.matches("clTRID>").count() == 1;
+    if !is_start_tag || !is_only_one {
+        return None;
+    }
+
+    // Without a parser, we can't tell what markup or a reference stands for.
+    let has_markup = value.contains(['<', '>', '&']);
+    let has_control = value.chars().any(|c| c.is_control() && !c.is_whitespace());
+    if has_markup || has_control {
+        return None;
+    }
+
     let value = collapse(value);
-    (plain && only && (3..=64).contains(&value.chars().count())).then(|| value.into_owned())
+    if !(CLTRID_CHARS_MIN..=CLTRID_CHARS_MAX).contains(&value.chars().count()) {
+        return None;
+    }
+    Some(value.into_owned())
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use registry::{
 
 use super::read::{ReadContext, ReadFn};
 use crate::{
-    error::{CommandError, EppError, from_outcome, from_rule_error, unavailable},
+    error::{CommandError, EppError, from_outcome, from_rule_error},
     ext::{fee, launch::create::CreateForm},
     query_counts::counter_of,
     response::{ResponseBody, error_value::CommandSubject},
@@ -23,14 +23,13 @@ pub struct WriteCommand {
     pub name: &'static str,
     subject: CommandSubject,
     build: Builder,
+    /// Turns the registry's reply into the response.
     respond: fn(Reply) -> ResponseBody,
     /// The fee and the token from the client.
     pub(crate) terms: PurchaseTerms,
     /// The launch extension of a create. Its mark is not verified yet.
     pub(crate) launch: Option<Box<CreateForm>>,
 }
-
-type SealFn = Box<dyn FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send>;
 
 /// Creates the registry's command.
 enum Builder {
@@ -42,6 +41,9 @@ enum Builder {
     Compared(ReadFn<Command>),
 }
 
+type SealFn = Box<dyn FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send>;
+
+/// The last parameter is the cluster's feature level.
 type ValidateFn =
     Box<dyn FnOnce(&EppService, &LoggedInClient, &Repository, u8) -> Result<Command, CommandError> + Send>;
 
@@ -98,9 +100,7 @@ impl WriteCommand {
         let build = Builder::Compared(Box::new(|ctx| Box::pin(ready(build(ctx)))));
         WriteCommand::with_builder(name, subject, build, response)
     }
-}
 
-impl WriteCommand {
     /// The name or handle of the command's object.
     pub(crate) fn object_name(&self) -> &str {
         self.subject.name()
@@ -123,6 +123,79 @@ pub fn skips_dry_run(command: &Command, writes_done: u32) -> bool {
 }
 
 impl<B: Backend> Session<B> {
+    /// Builds the registry's command, carries it out, and returns its response.
+    pub(crate) async fn write(
+        &mut self,
+        request: WriteCommand,
+        client: &LoggedInClient,
+        svtrid: SvTrid,
+    ) -> Result<ResponseBody, EppError> {
+        let WriteCommand { name, subject, build, respond, terms, launch } = request;
+        let built = self.build_command(build, &subject, client).await?;
+
+        // A command counts as an attempt even if it could not be built.
+        let counter = match &built {
+            Ok(command) => Counter::of(command),
+            Err(_) => counter_of(name, false),
+        };
+        if let Some(counter) = counter {
+            self.count_attempt(counter, &subject, client).await;
+        }
+
+        let mut command = built.map_err(|error| error.into_epp_error(&subject))?;
+        if let Some(form) = launch {
+            // Boxed, so that the futures of all other writes stay small.
+            Box::pin(self.attach_launch(&mut command, *form)).await?;
+        }
+        command = command.with_terms(terms);
+        self.attach_identity_check(&mut command).await?;
+
+        let outcome = self.execute(command, client.actor(), svtrid).await;
+        let (reply, fees) = from_outcome(outcome, &subject)?.split_fees();
+
+        // The gaining registrar's copies of the contacts are made after the transfer, by another command.
+        if let Reply::DomainTransferred(transfer) = &reply
+            && transfer.status.is_approval()
+        {
+            self.wait_for_copies(subject.name()).await;
+        }
+
+        let response = self.add_registrant_state(name, subject.name(), client, respond(reply)).await;
+        match fees {
+            Some(fees) => Ok(fee::extend(name, None, fees, response)),
+            // DEVIATION: RFC 8748 section 3.5 wants the balance for hosts and contacts, too.
+            None => Ok(response),
+        }
+    }
+
+    /// Gives a builder the state that it needs, and returns its result.
+    ///
+    /// # Errors
+    /// The builder did not run, because the state can't be read or the client has lost its access.
+    async fn build_command(
+        &self,
+        builder: Builder,
+        subject: &CommandSubject,
+        client: &LoggedInClient,
+    ) -> Result<Result<Command, CommandError>, EppError> {
+        match builder {
+            Builder::Sealed(build) => Ok(build(&self.service, client)),
+            Builder::Validated(build) => {
+                let view = self.local_view().await?;
+                let repository = self.service.cache.repository(&view).map_err(from_rule_error)?;
+                let level = feature_level::current(&view).map_err(|error| from_rule_error(error.into()))?;
+                Ok(build(&self.service, client, &repository, level))
+            }
+            Builder::Compared(build) => self.with_view(build, subject, client).await,
+        }
+    }
+
+    /// Counts a command for the monthly activity report. A command does not fail because it can't be counted.
+    async fn count_attempt(&self, counter: Counter, subject: &CommandSubject, client: &LoggedInClient) {
+        let Ok(view) = self.backend.view(Freshness::Local).await else { return };
+        self.backend.count(&view, counter, client.id, &[subject.name()]);
+    }
+
     /// Carries out a command. Refused commands are kept out of the log by a dry run, which costs as much as the rule
     /// itself. A session whose writes keep succeeding saves that for its creates, until one is refused.
     async fn execute(&mut self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
@@ -131,55 +204,11 @@ impl<B: Backend> Session<B> {
         } else {
             registry::execute(&self.backend, command, by, svtrid).await
         };
-        let is_done = matches!(outcome, Ok(Outcome::Done(_)));
-        self.writes_done = if is_done { self.writes_done.saturating_add(1) } else { 0 };
-        outcome
-    }
 
-    pub(crate) async fn write(
-        &mut self,
-        request: WriteCommand,
-        client: &LoggedInClient,
-        svtrid: SvTrid,
-    ) -> Result<ResponseBody, EppError> {
-        let built = match request.build {
-            Builder::Sealed(build) => build(&self.service, client),
-            Builder::Validated(build) => {
-                let view = self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))?;
-                let repository = self.service.cache.repository(&view).map_err(from_rule_error)?;
-                let level = feature_level::current(&view).map_err(|fault| from_rule_error(fault.into()))?;
-                build(&self.service, client, &repository, level)
-            }
-            Builder::Compared(build) => self.with_view(build, &request.subject, client).await?,
+        self.writes_done = match outcome {
+            Ok(Outcome::Done(_)) => self.writes_done.saturating_add(1),
+            _ => 0,
         };
-
-        // A command counts as an attempt even if it could not be built.
-        let counter = built.as_ref().map_or_else(|_| counter_of(request.name, false), Counter::of);
-        if let (Some(counter), Ok(view)) = (counter, self.backend.view(Freshness::Local).await) {
-            self.backend.count(&view, counter, client.id, &[request.subject.name()]);
-        }
-
-        let mut command = built.map_err(|error| error.into_epp_error(&request.subject))?;
-        if let Some(form) = request.launch {
-            // Boxed, so that the futures of all other writes stay small.
-            Box::pin(self.attach_launch(&mut command, *form)).await?;
-        }
-        command = command.with_terms(request.terms);
-        self.attach_identity_check(&mut command).await?;
-        let outcome = self.execute(command, client.actor(), svtrid).await;
-        let (reply, fees) = from_outcome(outcome, &request.subject)?.split_fees();
-
-        if matches!(&reply, Reply::DomainTransferred(transfer) if transfer.status.is_approval()) {
-            self.wait_for_copies(request.subject.name()).await;
-        }
-
-        let response = self
-            .add_registrant_state(request.name, request.subject.name(), client, (request.respond)(reply))
-            .await;
-        Ok(match fees {
-            Some(fees) => fee::extend(request.name, None, fees, response),
-            // DEVIATION: RFC 8748 section 3.5 wants the balance for hosts and contacts, too.
-            None => response,
-        })
+        outcome
     }
 }
