@@ -4,7 +4,7 @@ use registry::{Outcome, Refusal, Reply, RuleError, Unavailable, crypto::seal::Se
 use tracing::error;
 
 use crate::{
-    response::{XmlFragment, error_value::CommandSubject, result_code::ResultCode},
+    response::{ResponsePart, error_value::CommandSubject, result_code::ResultCode},
     xml::{ErrorValue, Ns, SyntaxError},
 };
 
@@ -18,7 +18,7 @@ pub struct EppError {
     /// The registry's name for the refusal. `None` if the command did not reach a rule, or if something failed.
     pub refusal: Option<&'static str>,
     /// Data for extensions that the client announced.
-    pub extensions: Vec<(Ns, XmlFragment)>,
+    pub extensions: Vec<ResponsePart>,
 }
 
 impl EppError {

@@ -6,7 +6,7 @@ use registry::Timestamp;
 
 use crate::{
     error::EppError,
-    response::{XmlFragment, result_code::ResultCode},
+    response::{ResponsePart, XmlFragment, result_code::ResultCode},
     secret_string::SecretText,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
@@ -151,7 +151,7 @@ impl SecurityEvent {
 }
 
 /// Returns `loginSecDataType` for the response to a login. `None` if there are no events.
-pub fn data(events: Vec<SecurityEvent>) -> Option<(Ns, XmlFragment)> {
+pub fn data(events: Vec<SecurityEvent>) -> Option<ResponsePart> {
     if events.is_empty() {
         return None;
     }
@@ -160,5 +160,5 @@ pub fn data(events: Vec<SecurityEvent>) -> Option<(Ns, XmlFragment)> {
             events.iter().for_each(|event| event.write(w));
         });
     };
-    Some((Ns::LoginSec, XmlFragment::new(write)))
+    Some(ResponsePart { ns: Ns::LoginSec, fragment: XmlFragment::new(write) })
 }

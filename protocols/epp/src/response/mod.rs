@@ -18,6 +18,7 @@ use result_code::ResultCode;
 /// Longest reason that is sent, in characters. Those of the registry's rules are shorter.
 const REASON_CHARS: usize = 1000;
 
+/// The content of the response to a command that succeeded.
 #[derive(Debug, Default)]
 pub struct ResponseBody {
     pub code: ResultCode,
@@ -26,10 +27,10 @@ pub struct ResponseBody {
     /// The content of `resData`.
     pub data: Option<XmlFragment>,
     /// The content of `extension`.
-    pub extensions: Vec<(Ns, XmlFragment)>,
+    pub extensions: Vec<ResponsePart>,
     pub queue: Option<MessageQueue>,
     /// Parts of a message from namespaces that the client did not announce.
-    pub unhandled: Vec<(Ns, XmlFragment)>,
+    pub unhandled: Vec<ResponsePart>,
 }
 
 /// A piece of a response, as a function that writes it.
@@ -39,6 +40,10 @@ impl XmlFragment {
     pub fn new(write: impl Fn(&mut XmlWriter) + Send + Sync + 'static) -> XmlFragment {
         XmlFragment(Box::new(write))
     }
+
+    fn write(&self, w: &mut XmlWriter) {
+        (self.0)(w);
+    }
 }
 
 impl fmt::Debug for XmlFragment {
@@ -47,20 +52,33 @@ impl fmt::Debug for XmlFragment {
     }
 }
 
+/// A fragment with its namespace, which decides whether a client gets it.
+#[derive(Debug)]
+pub struct ResponsePart {
+    pub ns: Ns,
+    pub fragment: XmlFragment,
+}
+
 /// The state of the client's message queue.
 #[derive(Debug)]
 pub struct MessageQueue {
     pub count: u64,
     /// The ID of the oldest message.
     pub id: u64,
-    /// The time and text of the message. Only in the response to `poll op="req"`.
-    pub message: Option<(Timestamp, String)>,
+    /// That message. Only in the response to `poll op="req"`.
+    pub message: Option<QueuedMessage>,
+}
+
+#[derive(Debug)]
+pub struct QueuedMessage {
+    pub queued_at: Timestamp,
+    pub text: String,
 }
 
 impl ResponseBody {
     /// A successful response. `write` writes the content of `resData`.
     pub fn with_data(write: impl Fn(&mut XmlWriter) + Send + Sync + 'static) -> ResponseBody {
-        ResponseBody { data: Some(XmlFragment(Box::new(write))), ..ResponseBody::default() }
+        ResponseBody { data: Some(XmlFragment::new(write)), ..ResponseBody::default() }
     }
 
     #[must_use]
@@ -74,7 +92,7 @@ impl ResponseBody {
         ns: Ns,
         write: impl Fn(&mut XmlWriter) + Send + Sync + 'static,
     ) -> ResponseBody {
-        self.extensions.push((ns, XmlFragment(Box::new(write))));
+        self.extensions.push(ResponsePart { ns, fragment: XmlFragment::new(write) });
         self
     }
 
@@ -82,7 +100,7 @@ impl ResponseBody {
     /// a claims check would seem to have found nothing.
     #[must_use]
     pub fn retain_announced(mut self, announced: &[Ns]) -> ResponseBody {
-        self.extensions.retain(|(ns, _)| announced.contains(ns) || *ns == Ns::Launch);
+        self.extensions.retain(|part| announced.contains(&part.ns) || part.ns == Ns::Launch);
         self
     }
 
@@ -92,13 +110,19 @@ impl ResponseBody {
     #[must_use]
     pub fn move_unhandled(mut self, announced: &[Ns], object: &Ns) -> ResponseBody {
         if !announced.contains(object) {
-            self.unhandled.extend(self.data.take().map(|data| (object.clone(), data)));
+            let data = self.data.take();
+            if let Some(fragment) = data {
+                self.unhandled.push(ResponsePart { ns: object.clone(), fragment });
+            }
         }
-        let extensions = std::mem::take(&mut self.extensions);
-        let (known, unknown): (Vec<_>, Vec<_>) =
-            extensions.into_iter().partition(|(ns, _)| announced.contains(ns));
-        self.extensions = known;
-        self.unhandled.extend(unknown);
+
+        for part in std::mem::take(&mut self.extensions) {
+            if announced.contains(&part.ns) {
+                self.extensions.push(part);
+            } else {
+                self.unhandled.push(part);
+            }
+        }
         self
     }
 }
@@ -119,6 +143,14 @@ impl Response {
         }
     }
 
+    /// The registry's name for the refusal, if a rule refused the command.
+    pub(crate) fn refusal(&self) -> Option<&'static str> {
+        match &self.result {
+            Ok(_) => None,
+            Err(error) => error.refusal,
+        }
+    }
+
     /// Whether the server closes the connection after this response (RFC 5730: code 1500, or 2500 and above).
     pub fn ends_session(&self) -> bool {
         let number = self.code().number();
@@ -128,72 +160,92 @@ impl Response {
     pub fn to_xml(&self) -> Vec<u8> {
         let mut writer = XmlWriter::document();
         writer.element("epp", &[("xmlns", Ns::Epp.uri())], |w| {
-            w.element("response", &[], |w| {
-                self.write_result(w);
-                match &self.result {
-                    Ok(body) => body.write(w),
-                    Err(error) => write_extensions(w, &error.extensions),
-                }
-                w.element("trID", &[], |w| {
-                    if let Some(cltrid) = &self.cltrid {
-                        w.leaf("clTRID", cltrid);
-                    }
-                    w.plain("svTRID", self.svtrid);
-                });
-            });
+            w.element("response", &[], |w| self.write(w));
         });
         writer.finish()
     }
 
-    /// Writes the result. Shortens the reason, because it may contain text from the client. That can be as long as a
-    /// frame, and several times longer when escaped.
-    fn write_result(&self, w: &mut XmlWriter) {
-        let code = self.code();
-        w.element("result", &[("code", &code.number().to_string())], |w| {
-            let error = match &self.result {
-                Ok(body) => {
-                    match &body.note {
-                        Some(note) => w.leaf("msg", &format!("{}: {note}", code.message())),
-                        None => w.leaf("msg", code.message()),
-                    }
-                    return body.unhandled.iter().for_each(|(ns, fragment)| write_unhandled(w, ns, fragment));
-                }
-                Err(error) => error,
-            };
+    /// Writes the content of `responseType`, in the order of the schema.
+    fn write(&self, w: &mut XmlWriter) {
+        match &self.result {
+            Ok(body) => write_success(w, body),
+            Err(error) => write_failure(w, error),
+        }
 
-            let reason = error.reason.char_indices().nth(REASON_CHARS);
-            let reason = reason.map_or(&*error.reason, |(end, _)| &error.reason[..end]);
-            match &error.value {
-                Some(value) => {
-                    w.leaf("msg", code.message());
-                    w.element("extValue", &[], |w| {
-                        w.element("value", &[], |w| write_error_value(w, value));
-                        w.leaf("reason", reason);
-                    });
-                }
-                // `extValue` requires a value. Without one, the reason can only follow the standard text.
-                None => w.leaf("msg", &format!("{}: {reason}", code.message())),
+        w.element("trID", &[], |w| {
+            if let Some(cltrid) = &self.cltrid {
+                w.leaf("clTRID", cltrid);
             }
+            w.plain("svTRID", self.svtrid);
         });
     }
 }
 
-impl ResponseBody {
-    fn write(&self, w: &mut XmlWriter) {
-        if let Some(queue) = &self.queue {
-            write_queue(w, queue);
+fn write_success(w: &mut XmlWriter, body: &ResponseBody) {
+    write_result(w, body.code, |w| {
+        write_message(w, body.code, body.note.as_deref());
+        for part in &body.unhandled {
+            write_unhandled(w, part);
         }
-        if let Some(data) = &self.data {
-            w.element("resData", &[], |w| data.0(w));
+    });
+
+    if let Some(queue) = &body.queue {
+        write_queue(w, queue);
+    }
+    if let Some(data) = &body.data {
+        w.element("resData", &[], |w| data.write(w));
+    }
+    write_extensions(w, &body.extensions);
+}
+
+fn write_failure(w: &mut XmlWriter, error: &EppError) {
+    let reason = shortened(&error.reason);
+    write_result(w, error.code, |w| match &error.value {
+        Some(value) => {
+            write_message(w, error.code, None);
+            w.element("extValue", &[], |w| {
+                w.element("value", &[], |w| write_error_value(w, value));
+                w.leaf("reason", reason);
+            });
         }
-        write_extensions(w, &self.extensions);
+        // `extValue` requires a value. Without one, the reason can only follow the standard text.
+        None => write_message(w, error.code, Some(reason)),
+    });
+
+    write_extensions(w, &error.extensions);
+}
+
+/// Shortens a reason, because it may contain text from the client. That can be as long as a frame, and several times
+/// longer when escaped.
+fn shortened(reason: &str) -> &str {
+    match reason.char_indices().nth(REASON_CHARS) {
+        Some((end, _)) => &reason[..end],
+        None => reason,
     }
 }
 
-fn write_extensions(w: &mut XmlWriter, extensions: &[(Ns, XmlFragment)]) {
-    if !extensions.is_empty() {
-        w.element("extension", &[], |w| extensions.iter().for_each(|(_, fragment)| fragment.0(w)));
+fn write_result(w: &mut XmlWriter, code: ResultCode, write_content: impl FnOnce(&mut XmlWriter)) {
+    w.element("result", &[("code", &code.number().to_string())], write_content);
+}
+
+/// Writes the standard text of a code, followed by `detail`.
+fn write_message(w: &mut XmlWriter, code: ResultCode, detail: Option<&str>) {
+    match detail {
+        Some(detail) => w.leaf("msg", &format!("{}: {detail}", code.message())),
+        None => w.leaf("msg", code.message()),
     }
+}
+
+fn write_extensions(w: &mut XmlWriter, extensions: &[ResponsePart]) {
+    // The schema forbids an empty `extension`.
+    if extensions.is_empty() {
+        return;
+    }
+    w.element("extension", &[], |w| {
+        for part in extensions {
+            part.fragment.write(w);
+        }
+    });
 }
 
 fn write_queue(w: &mut XmlWriter, queue: &MessageQueue) {
@@ -202,17 +254,17 @@ fn write_queue(w: &mut XmlWriter, queue: &MessageQueue) {
     let attributes = [("count", count.as_str()), ("id", id.as_str())];
     match &queue.message {
         None => w.empty("msgQ", &attributes),
-        Some((at, text)) => w.element("msgQ", &attributes, |w| {
-            w.plain("qDate", at);
-            w.leaf("msg", text);
+        Some(message) => w.element("msgQ", &attributes, |w| {
+            w.plain("qDate", message.queued_at);
+            w.leaf("msg", &message.text);
         }),
     }
 }
 
-fn write_unhandled(w: &mut XmlWriter, ns: &Ns, fragment: &XmlFragment) {
+fn write_unhandled(w: &mut XmlWriter, part: &ResponsePart) {
     w.element("extValue", &[], |w| {
-        w.element("value", &[], |w| fragment.0(w));
-        w.leaf("reason", &format!("{} not in login services", ns.uri()));
+        w.element("value", &[], |w| part.fragment.write(w));
+        w.leaf("reason", &format!("{} not in login services", part.ns.uri()));
     });
 }
 
