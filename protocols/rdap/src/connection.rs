@@ -7,7 +7,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use hyper::{Request, body::Incoming, service::service_fn};
+use hyper::{Request, body::Incoming, http::request::Parts, service::service_fn};
 use net::{
     ClientTimeouts, RateLimit, Service, Shutdown,
     http_connection::{ConnectionMetrics, HttpLimits},
@@ -31,13 +31,6 @@ const ENDING_TIME: Duration = Duration::from_secs(10);
 /// A thread is under load when its requests follow each other within this time.
 const LOAD_INTERVAL: Duration = Duration::from_micros(200);
 
-/// Call it once for each request.
-fn is_under_load() -> bool {
-    thread_local!(static LAST_REQUEST: Cell<Option<Instant>> = const { Cell::new(None) });
-    let now = Instant::now();
-    LAST_REQUEST.replace(Some(now)).is_some_and(|last| now - last < LOAD_INTERVAL)
-}
-
 /// What is known about the other side of a connection.
 pub(crate) struct Client {
     pub rate_limit: RateLimit,
@@ -45,6 +38,13 @@ pub(crate) struct Client {
     pub is_http2: bool,
 }
 
+/// What the requests of one connection share. It is one value, so that a request clones only one `Arc`.
+struct Connection<B> {
+    repositories: Arc<Repositories<B>>,
+    client: Client,
+}
+
+/// Answers the requests of a connection until either side ends it.
 pub(crate) async fn serve_connection<W, B>(
     stream: W,
     repositories: Arc<Repositories<B>>,
@@ -68,29 +68,53 @@ pub(crate) async fn serve_connection<W, B>(
     let metrics = ConnectionMetrics { service: Service::Rdap, metrics };
 
     let is_http2 = client.is_http2;
-    let shared = Arc::new((repositories, client));
+    let connection = Arc::new(Connection { repositories, client });
     let service = service_fn(move |request: Request<Incoming>| {
-        let shared = Arc::clone(&shared);
-        let (mut request, _) = request.into_parts();
-        async move {
-            // Under load, a thread reads all waiting requests, then answers them all, then sends the responses. Each
-            // step finds its code in the processor's cache. A lone request would only wait behind other services.
-            let is_batched = is_under_load();
-            if is_batched {
-                yield_now().await;
-            }
-            let response = http_handler::respond(&mut request, &shared.0, &shared.1).await;
-            if is_batched {
-                yield_now().await;
-            }
-            Ok::<_, Infallible>(response)
-        }
+        let connection = Arc::clone(&connection);
+        let (mut head, _body) = request.into_parts();
+        async move { Ok::<_, Infallible>(connection.respond(&mut head).await) }
     });
 
+    // Boxed, so that a connection takes only the memory that its own version of HTTP needs.
     if is_http2 {
         Box::pin(net::http_connection::serve_http2_connection(stream, service, limits, &metrics, shutdown))
             .await;
     } else {
         Box::pin(net::http_connection::serve_connection(stream, service, limits, &metrics, shutdown)).await;
+    }
+}
+
+impl<B: Backend> Connection<B> {
+    async fn respond(&self, request: &mut Parts) -> http_handler::HttpResponse {
+        // Under load, a thread reads all waiting requests, then answers them all, then sends the responses. Each
+        // step finds its code in the processor's cache. A lone request would only wait behind other services.
+        let load = record_arrival();
+        if load == Load::High {
+            yield_now().await;
+        }
+        let response = http_handler::respond(request, &self.repositories, &self.client).await;
+        if load == Load::High {
+            yield_now().await;
+        }
+        response
+    }
+}
+
+/// How closely the requests of one thread follow each other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Load {
+    Low,
+    High,
+}
+
+/// Records that a request has arrived on this thread, and returns the thread's load.
+fn record_arrival() -> Load {
+    thread_local!(static LAST_ARRIVAL: Cell<Option<Instant>> = const { Cell::new(None) });
+
+    let now = Instant::now();
+    let previous = LAST_ARRIVAL.replace(Some(now));
+    match previous {
+        Some(previous) if now - previous < LOAD_INTERVAL => Load::High,
+        _ => Load::Low,
     }
 }

@@ -1,4 +1,6 @@
-//! Answers HTTP requests.
+//! Answers HTTP requests: finds the query, asks the partitions that may have its object, and sets the headers.
+//!
+//! The futures of rare requests are boxed, so that the future of a plain look-up stays small.
 
 use std::time::Instant;
 
@@ -6,17 +8,19 @@ use bytes::Bytes;
 use http_body_util::Full;
 use hyper::{
     Method, Response, StatusCode,
+    body::Body,
     header::{
-        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, HeaderValue,
-        RETRY_AFTER, VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
+        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE,
+        HeaderMap, HeaderValue, RETRY_AFTER, VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
     },
     http::request::Parts,
 };
 use net::Selection;
 use registry::{
-    Backend, Freshness,
+    Backend, DomainName, Freshness,
     view::{DasStatus, das},
 };
+use storage::View;
 
 use crate::{
     connection::Client,
@@ -39,93 +43,123 @@ pub(crate) async fn respond<B: Backend>(
         Some(resource) => Box::pin(lookup::respond(resource, request, repositories, client)).await,
         None => respond_rdap(request, repositories, client).await,
     };
+
     let headers = response.headers_mut();
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+
+    // At the root, a browser gets the look-up page in its language, and other clients get JSON.
     if request.uri.path() == "/" {
         headers.insert(VARY, HeaderValue::from_static("Accept, Accept-Language"));
     }
+
+    // Only with HTTP/1.1 does hyper leave the body out.
     if request.method == Method::HEAD && client.is_http2 {
-        // Only with HTTP/1.1 does hyper leave the body out.
-        let length = hyper::body::Body::size_hint(&std::mem::take(response.body_mut())).lower();
-        response.headers_mut().insert(hyper::header::CONTENT_LENGTH, length.into());
+        let body = std::mem::take(response.body_mut());
+        let length = body.size_hint().lower();
+        response.headers_mut().insert(CONTENT_LENGTH, length.into());
     }
     response
 }
 
+/// Answers every request that is not for the look-up page.
 async fn respond_rdap<B: Backend>(
     request: &mut Parts,
     repositories: &Repositories<B>,
     client: &Client,
 ) -> HttpResponse {
     let started = Instant::now();
-    let query = accept(request);
+    let query = parse_query(request);
     let selection = repositories.select(query.as_ref().ok());
     let token = bearer_token(request);
     let has_token = token.is_some();
 
-    let answer = match (client.rate_limit.take(1), query) {
+    // A request that is not valid counts against the limit too.
+    let allowance = client.rate_limit.take(1);
+    let result = match (allowance, query) {
         (Err(seconds), _) => Err(RdapError::TooMany { seconds }),
-        (Ok(()), Ok(query)) => answer(request, repositories, selection, client, &query, token).await,
         (Ok(()), Err(error)) => Err(error),
+        (Ok(()), Ok(query)) => answer(request, repositories, selection, client, &query, token).await,
     };
 
-    let wait_s = answer.as_ref().err().and_then(RdapError::retry_after_s);
-    let service = repositories.main_service();
-    let answer = match answer {
+    let retry_after_s = result.as_ref().err().and_then(RdapError::retry_after_s);
+    let answer = match result {
         Ok(answer) => answer,
-        Err(error) => {
-            let (service, view) = match repositories.first(selection) {
-                Some(Repository { backend, service }) => (service, backend.view(Freshness::Local).await.ok()),
-                None => (service, None),
-            };
-            error.to_response(&ResponseContext::new(service, request.uri.path(), view.as_ref()))
-        }
+        Err(error) => error_response(request, repositories, selection, &error).await,
     };
 
-    service.responses.count(answer.label, 1);
-    service.responses.record_duration(started.elapsed());
+    let metrics = &repositories.main_service().responses;
+    metrics.count(answer.label, 1);
+    metrics.record_duration(started.elapsed());
+
+    // hyper parses the next request into the response's map, so one map serves a whole connection.
+    let mut headers = std::mem::take(&mut request.headers);
+    headers.clear();
+    insert_headers(&mut headers, &answer);
+
+    // A response to a token can contain personal data, which no cache may keep.
+    if has_token {
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    }
+    if let Some(seconds) = retry_after_s {
+        headers.insert(RETRY_AFTER, seconds.into());
+    }
 
     let mut response = Response::new(Full::new(answer.body));
     *response.status_mut() = answer.status;
+    *response.headers_mut() = headers;
+    response
+}
 
-    // hyper parses the next request into the response's map, so one map serves a whole connection.
-    let headers = response.headers_mut();
-    std::mem::swap(headers, &mut request.headers);
-    headers.clear();
+/// Sets the headers that follow from the response alone.
+fn insert_headers(headers: &mut HeaderMap, answer: &RdapResponse) {
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(answer.media_type));
 
     // RFC 7480 section 5.6 recommends this, so that clients in a browser can read the response.
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
+
+    // HTTP requires these with their statuses.
     if answer.status == StatusCode::METHOD_NOT_ALLOWED {
         headers.insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
     }
     if answer.status == StatusCode::UNAUTHORIZED {
         headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
     }
-
-    // A response to a token can contain personal data, which no cache may keep.
-    if has_token {
-        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    }
-    if let Some(seconds) = wait_s {
-        headers.insert(RETRY_AFTER, seconds.into());
-    }
-    response
 }
 
-fn accept(request: &Parts) -> Result<Query, RdapError> {
+/// Writes an error with the notices of the first repository that the query is for. It works without any state too,
+/// because the error may be that none can be read.
+async fn error_response<B: Backend>(
+    request: &Parts,
+    repositories: &Repositories<B>,
+    selection: Selection,
+    error: &RdapError,
+) -> RdapResponse {
+    let path = request.uri.path();
+    let Some(Repository { backend, service }) = repositories.first(selection) else {
+        return error.to_response(&ResponseContext::new(repositories.main_service(), path, None));
+    };
+    let view = backend.view(Freshness::Local).await.ok();
+    error.to_response(&ResponseContext::new(service, path, view.as_ref()))
+}
+
+fn parse_query(request: &Parts) -> Result<Query, RdapError> {
     if !matches!(request.method, Method::GET | Method::HEAD) {
         return Err(RdapError::Method);
     }
     Ok(Query::parse(request.uri.path())?)
 }
 
-/// Other schemes are ignored: they may be meant for a proxy.
+/// Returns the token of the header `Authorization`. Other schemes are ignored: they may be meant for a proxy.
 fn bearer_token(request: &Parts) -> Option<&str> {
-    let (scheme, token) = request.headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
-    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+    let authorization = request.headers.get(AUTHORIZATION)?.to_str().ok()?;
+    let (scheme, token) = authorization.split_once(' ')?;
+    if !scheme.eq_ignore_ascii_case("bearer") {
+        return None;
+    }
+    Some(token.trim())
 }
 
+/// Answers a valid query of a client that is within its rate limit.
 async fn answer<B: Backend>(
     request: &Parts,
     repositories: &Repositories<B>,
@@ -134,11 +168,7 @@ async fn answer<B: Backend>(
     query: &Query,
     token: Option<&str>,
 ) -> Result<RdapResponse, RdapError> {
-    for (index, _) in repositories.partitions.backends(selection) {
-        if let (Some(observer), Some(kind)) = (&repositories.services[index].observer, query.kind()) {
-            observer(kind, query.name());
-        }
-    }
+    notify_observers(repositories, selection, query);
 
     // Only nodes with keys accept tokens, and they have one repository.
     let first = repositories.first(selection).ok_or(RdapError::Unavailable)?;
@@ -147,60 +177,108 @@ async fn answer<B: Backend>(
         None => None,
     };
 
-    match query {
-        Query::Search(class) => {
-            return Box::pin(search::respond(request, repositories, client, *class, account.is_some())).await;
+    if let Query::Domain(name) = query
+        && disclosure::states_ground(request)
+    {
+        let Some(account) = &account else {
+            return Err(RdapError::Unauthorized("A ground needs the token of a requester account."));
+        };
+        // If there is nothing to disclose, the query gets the public response.
+        let disclosed = Box::pin(disclosure::respond(request, &first, account, name)).await?;
+        if let Some(disclosed) = disclosed {
+            return Ok(disclosed);
         }
-        Query::Help => return Box::pin(help(request, repositories, selection)).await,
-        Query::Domain(name) if disclosure::states_ground(request) => {
-            let account =
-                account.ok_or(RdapError::Unauthorized("A ground needs the token of a requester account."))?;
-            if let Some(disclosed) = Box::pin(disclosure::respond(request, &first, &account, name)).await? {
-                return Ok(disclosed);
-            }
-        }
-        _ => {}
     }
 
+    match query {
+        Query::Search(class) => {
+            Box::pin(search::respond(request, repositories, client, *class, account.is_some())).await
+        }
+        Query::Help => Box::pin(help(request, repositories, selection)).await,
+        _ => look_up_in_partitions(request, repositories, selection, query).await,
+    }
+}
+
+/// Reports a query to the statistics of each partition that it is for.
+fn notify_observers<B>(repositories: &Repositories<B>, selection: Selection, query: &Query) {
+    let Some(kind) = query.kind() else { return };
+    for (index, _backend) in repositories.partitions.backends(selection) {
+        if let Some(observer) = &repositories.services[index].observer {
+            observer(kind, query.name());
+        }
+    }
+}
+
+/// Asks the selected partitions in turn, until one has the object.
+async fn look_up_in_partitions<B: Backend>(
+    request: &Parts,
+    repositories: &Repositories<B>,
+    selection: Selection,
+    query: &Query,
+) -> Result<RdapResponse, RdapError> {
     // Clients read a 404 as "available", so it is sent only if every partition that may have the object answered.
     let mut failure = if selection.is_conclusive { RdapError::NotFound } else { RdapError::Unavailable };
+
     for (index, backend) in repositories.partitions.backends(selection) {
-        match look_up(request, &Repository { backend, service: &repositories.services[index] }, query).await {
+        let repository = Repository { backend, service: &repositories.services[index] };
+        match look_up(request, &repository, query).await {
             Ok(Some(found)) => return Ok(found),
             Ok(None) => {}
-            Err(RdapError::Withheld(_)) if !matches!(failure, RdapError::NotFound) => {}
+            // This is a 404 too. It is more exact than the plain one, but must not hide a failure.
+            Err(withheld @ RdapError::Withheld(_)) => {
+                if matches!(failure, RdapError::NotFound) {
+                    failure = withheld;
+                }
+            }
             Err(error) => failure = error,
         }
     }
     Err(failure)
 }
 
+/// Returns the response from one repository, or `None` if that has no such object.
 async fn look_up<B: Backend>(
     request: &Parts,
-    &Repository { backend, service }: &Repository<'_, B>,
+    repository: &Repository<'_, B>,
     query: &Query,
 ) -> Result<Option<RdapResponse>, RdapError> {
     if let Query::DropList(tld) = query {
-        return Box::pin(drop_list::respond(&Repository { backend, service }, tld)).await;
+        return Box::pin(drop_list::respond(repository, tld)).await;
     }
 
-    let view = backend.view(Freshness::Local).await?;
+    let service = repository.service;
+    let view = repository.backend.view(Freshness::Local).await?;
     let context = |db| ResponseContext::new(service, request.uri.path(), db);
-    Ok(match query {
-        Query::Domain(name) => {
-            let found = context(None).domain(&view, name)?;
-            if found.is_none()
-                && let status @ (DasStatus::Reserved | DasStatus::Blocked) = das(&view, name.as_str())?
-            {
-                return Err(RdapError::Withheld(status.as_str()));
-            }
-            found
-        }
+    let found = match query {
+        // A domain's response follows the rules of its own TLD, so the context needs no view.
+        Query::Domain(name) => look_up_domain(&context(None), &view, name)?,
         Query::NameServer(name) => context(Some(&view)).name_server(&view, name)?,
         Query::Entity(handle) => context(Some(&view)).entity(&view, handle)?,
         Query::IdnTables { tld, file } => idn_tables::respond(&view, &service.base_url, tld, file)?,
+        // These were answered earlier.
         Query::Help | Query::Search(_) | Query::DropList(_) => None,
-    })
+    };
+    Ok(found)
+}
+
+/// Returns the response for a registered domain, or `None` if there is none.
+///
+/// # Errors
+/// [`RdapError::Withheld`] if the name is reserved or blocked, so that nobody takes it for available.
+fn look_up_domain(
+    context: &ResponseContext<'_>,
+    view: &View,
+    name: &DomainName,
+) -> Result<Option<RdapResponse>, RdapError> {
+    if let Some(found) = context.domain(view, name)? {
+        return Ok(Some(found));
+    }
+
+    let status = das(view, name.as_str())?;
+    match status {
+        DasStatus::Reserved | DasStatus::Blocked => Err(RdapError::Withheld(status.as_str())),
+        _ => Ok(None),
+    }
 }
 
 /// Describes what any open partition offers.

@@ -8,6 +8,7 @@ const PATH_MAX: usize = 1024;
 /// Longest entity handle in bytes.
 const HANDLE_MAX: usize = 255;
 
+/// What the path of a request asks for.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Query {
     Domain(DomainName),
@@ -95,12 +96,14 @@ impl Query {
             ("nameservers", None) => Ok(Query::Search(SearchClass::NameServers)),
             ("entities", None) => Ok(Query::Search(SearchClass::Entities)),
             ("drop-list", Some(file)) => {
-                Ok(Query::DropList(name(file.strip_suffix(".csv").ok_or(RequestError::NotOffered)?)?))
+                let tld = file.strip_suffix(".csv").ok_or(RequestError::NotOffered)?;
+                Ok(Query::DropList(name(tld)?))
             }
             ("idn", Some(object)) => {
                 let (tld, file) = object.split_once('/').unwrap_or((object, ""));
                 Ok(Query::IdnTables { tld: name(tld)?, file: percent_decode(file)? })
             }
+            // Addresses and AS numbers belong to other registries. A longer path of a search is a reverse search.
             ("ips" | "autnums", _)
             | ("ip" | "autnum", Some(_))
             | ("domains" | "nameservers" | "entities", _) => Err(RequestError::NotImplemented),
@@ -121,20 +124,22 @@ impl Query {
 
     /// `None` if it is no query of RDAP.
     pub(crate) fn kind(&self) -> Option<QueryKind> {
-        Some(match self {
-            Query::Domain(_) => QueryKind::Domain,
-            Query::NameServer(_) => QueryKind::NameServer,
-            Query::Entity(_) => QueryKind::Entity,
-            Query::Help => QueryKind::Help,
-            Query::Search(SearchClass::Domains) => QueryKind::DomainSearch,
-            Query::Search(SearchClass::NameServers) => QueryKind::NameServerSearch,
-            Query::Search(SearchClass::Entities) => QueryKind::EntitySearch,
-            Query::IdnTables { .. } | Query::DropList(_) => return None,
-        })
+        match self {
+            Query::Domain(_) => Some(QueryKind::Domain),
+            Query::NameServer(_) => Some(QueryKind::NameServer),
+            Query::Entity(_) => Some(QueryKind::Entity),
+            Query::Help => Some(QueryKind::Help),
+            Query::Search(SearchClass::Domains) => Some(QueryKind::DomainSearch),
+            Query::Search(SearchClass::NameServers) => Some(QueryKind::NameServerSearch),
+            Query::Search(SearchClass::Entities) => Some(QueryKind::EntitySearch),
+            Query::IdnTables { .. } | Query::DropList(_) => None,
+        }
     }
 }
 
+/// Parses a domain name, given as A-labels or U-labels.
 fn name(object: &str) -> Result<DomainName, RequestError> {
+    // Decoding makes a copy, which a name without escapes doesn't need.
     let parsed = if object.contains('%') {
         view::parse_name(&percent_decode(object)?)
     } else {
@@ -145,8 +150,10 @@ fn name(object: &str) -> Result<DomainName, RequestError> {
 
 fn handle(object: &str) -> Result<String, RequestError> {
     let handle = percent_decode(object)?;
-    let is_valid = (1..=HANDLE_MAX).contains(&handle.len()) && !handle.contains(char::is_control);
-    if is_valid { Ok(handle) } else { Err(RequestError::Handle) }
+    if handle.is_empty() || handle.len() > HANDLE_MAX || handle.contains(char::is_control) {
+        return Err(RequestError::Handle);
+    }
+    Ok(handle)
 }
 
 /// RFC 3986 section 2.1.

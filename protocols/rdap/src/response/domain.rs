@@ -36,14 +36,31 @@ struct VisibleDomain<'a> {
 impl<'a> VisibleDomain<'a> {
     fn new(domain: &'a PublicDomain, panel_url: Option<&str>) -> VisibleDomain<'a> {
         let contacts = contact::visible(domain);
-        let is_hidden =
-            domain.registrant.as_ref().is_some_and(|registrant| registrant.public.email.is_none());
-        let panel_url = panel_url.filter(|_| domain.has_contact_form && is_hidden);
-        let contact_form = panel_url.map(|panel| format!("{panel}message?domain={}", domain.name));
+        let contact_form = contact_form_url(domain, panel_url);
+
         // ICANN's conformance tool accepts only the removal of the address from a registry (-65403).
-        let redacted = redaction::for_contacts(&contacts, contact_form.is_some() && !domain.icann);
-        VisibleDomain { redacted, contacts, domain, contact_form }
+        let is_email_replaced = contact_form.is_some() && !domain.icann;
+        let redacted = redaction::for_contacts(&contacts, is_email_replaced);
+        VisibleDomain { domain, contacts, redacted, contact_form }
     }
+
+    /// Estimates the bytes of everything but the preamble and the registrar.
+    fn estimated_bytes(&self) -> usize {
+        let items = self.contacts.len() + self.domain.name_servers.len() + self.domain.ds.len();
+        let redacted_bytes: usize = self.redacted.iter().map(|part| part.len()).sum();
+        DOMAIN_BYTES + items * ITEM_BYTES + redacted_bytes
+    }
+}
+
+/// Returns the address of the form for writing to the registrant, if there is one and the response needs it.
+fn contact_form_url(domain: &PublicDomain, panel_url: Option<&str>) -> Option<String> {
+    let panel_url = panel_url?;
+    let registrant = domain.registrant.as_ref()?;
+    let is_email_public = registrant.public.email.is_some();
+    if !domain.has_contact_form || is_email_public {
+        return None;
+    }
+    Some(format!("{panel_url}message?domain={}", domain.name))
 }
 
 impl ResponseContext<'_> {
@@ -52,7 +69,8 @@ impl ResponseContext<'_> {
         let Some(domain) = view::domain(db, &self.service.cache, name)? else { return Ok(None) };
         let registrar = self.registrar_template(db, &domain.registrar)?;
         let visible = VisibleDomain::new(&domain, self.service.panel_url.as_deref());
-        Ok(Some(RdapResponse::found(self.write_domain(&visible, &registrar, view::state_time(db)))))
+        let body = self.write_domain(&visible, &registrar, view::state_time(db));
+        Ok(Some(RdapResponse::found(body)))
     }
 
     /// Returns the response for a domain with disclosed data.
@@ -61,65 +79,64 @@ impl ResponseContext<'_> {
         // The domain is from an earlier view, so its registrar must not enter the cache.
         let registrar = self.encode_registrar(&domain.registrar);
         let mut body = self.write_domain(&visible, &registrar, view::state_time(db));
-        body.extend_from_slice(b",\"remarks\":");
-        encode_onto(
-            &mut body,
-            &[Notice { title: "Disclosure", kind: None, description: vec![remark], links: Vec::new() }],
-        );
+
+        let notice = Notice { title: "Disclosure", kind: None, description: vec![remark], links: Vec::new() };
+        append(&mut body, [r#","remarks":"#]);
+        encode_onto(&mut body, &[notice]);
         RdapResponse::found(body)
     }
 
+    /// Writes the response without its closing brace, so that the caller can add members. `at` is the time of the data.
     fn write_domain(&self, visible: &VisibleDomain<'_>, registrar: &Template, at: Timestamp) -> Vec<u8> {
-        let heads = self.service.preambles(visible.domain.icann);
-        let head = if visible.redacted.is_empty() { &heads.domain } else { &heads.redacted };
-        let redacted_bytes: usize = visible.redacted.iter().map(|part| part.len()).sum();
-
         let domain = visible.domain;
         let uri = self.escaped_uri();
-        let encoded_bytes = head.filled_len(uri) + registrar.filled_len(uri) + redacted_bytes;
-        let items = visible.contacts.len() + domain.name_servers.len() + domain.ds.len();
-        let mut body = Vec::with_capacity(encoded_bytes + DOMAIN_BYTES + items * ITEM_BYTES);
 
-        head.fill(&mut body, uri);
-        body.push(b',');
-        write_identity(&mut body, domain);
-        append_optional(&mut body, "variants", variants(domain).map(|variants| [variants]));
-        status_mapping::write(&mut body, &domain.statuses);
+        // A response with redactions must name their extension in its conformance.
+        let is_redacted = !visible.redacted.is_empty();
+        let preambles = self.service.preambles(domain.icann);
+        let preamble = if is_redacted { &preambles.redacted } else { &preambles.domain };
 
-        append(&mut body, [r#","entities":["#]);
-        registrar.fill(&mut body, uri);
-        self.write_end(&mut body, visible, at);
-        body
-    }
+        let capacity = preamble.filled_len(uri) + registrar.filled_len(uri) + visible.estimated_bytes();
+        let mut body = Vec::with_capacity(capacity);
+        let out = &mut body;
+        preamble.fill(out, uri);
+        out.push(b',');
 
-    /// Writes what follows the registrar, without the closing brace. `at` is the time of the data.
-    fn write_end(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, at: Timestamp) {
-        for (role, found) in &visible.contacts {
-            out.push(b',');
-            let form = visible.contact_form.as_deref().filter(|_| *role == contact::Role::Registrant);
-            self.write_contact(out, *role, found, form);
-        }
-        out.push(b']');
-
-        let domain = visible.domain;
-        let dated = [
-            ("registration", Some(domain.created)),
-            ("expiration", Some(domain.expiry)),
-            ("last changed", domain.updated),
-            ("transfer", domain.transferred),
-            (LAST_UPDATE, Some(at)),
-        ];
-        write_events(out, &dated);
-        append_array(out, "nameservers", &domain.name_servers, |out, server| {
-            self.write_name_server(out, server);
-        });
+        write_identity(out, domain);
+        append_optional(out, "variants", variants(domain));
+        status_mapping::write(out, &domain.statuses);
+        self.write_entities(out, visible, registrar);
+        write_all_events(out, domain, at);
+        self.write_name_servers(out, domain);
         append(out, [r#","secureDNS":"#]);
         encode_onto(out, &secure_dns(&domain.ds, &domain.keys));
         self.write_links(out, domain);
-
-        if !visible.redacted.is_empty() {
+        if is_redacted {
             append_array(out, "redacted", &visible.redacted, |out, part| out.extend_from_slice(part));
         }
+        body
+    }
+
+    /// Writes the registrar, then the contacts. Redactions can refer to a contact by its position in this order.
+    fn write_entities(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, registrar: &Template) {
+        append(out, [r#","entities":["#]);
+        registrar.fill(out, self.escaped_uri());
+
+        for (role, found) in &visible.contacts {
+            let form = match role {
+                contact::Role::Registrant => visible.contact_form.as_deref(),
+                contact::Role::Contact(_) => None,
+            };
+            out.push(b',');
+            self.write_contact(out, *role, found, form);
+        }
+        out.push(b']');
+    }
+
+    fn write_name_servers(&self, out: &mut Vec<u8>, domain: &PublicDomain) {
+        append_array(out, "nameservers", &domain.name_servers, |out, server| {
+            self.write_name_server(out, server);
+        });
     }
 
     /// Writes the links to this response and to the registrar's own response for the domain.
@@ -139,9 +156,7 @@ impl ResponseContext<'_> {
         write_identity(out, domain);
         status_mapping::write(out, &domain.statuses);
         write_events(out, &[("registration", Some(domain.created)), ("expiration", Some(domain.expiry))]);
-        append_array(out, "nameservers", &domain.name_servers, |out, server| {
-            self.write_name_server(out, server);
-        });
+        self.write_name_servers(out, domain);
         self.write_inner_links(out, "domain", &domain.name);
         out.push(b'}');
     }
@@ -155,6 +170,19 @@ fn write_identity(out: &mut Vec<u8>, domain: &PublicDomain) {
     append_optional(out, "unicodeName", to_unicode(&domain.name));
 }
 
+/// Writes the domain's events, and `at` as the time of the data.
+fn write_all_events(out: &mut Vec<u8>, domain: &PublicDomain, at: Timestamp) {
+    let dated = [
+        ("registration", Some(domain.created)),
+        ("expiration", Some(domain.expiry)),
+        ("last changed", domain.updated),
+        ("transfer", domain.transferred),
+        (LAST_UPDATE, Some(at)),
+    ];
+    write_events(out, &dated);
+}
+
+/// Writes those of the events that have a date.
 fn write_events(out: &mut Vec<u8>, dated: &[(&'static str, Option<Timestamp>)]) {
     append_array(out, "events", dated_events(dated), |out, event| {
         append(out, [r#"{"eventAction":""#, event.event_action, r#"","eventDate":""#]);
@@ -163,35 +191,46 @@ fn write_events(out: &mut Vec<u8>, dated: &[(&'static str, Option<Timestamp>)]) 
     });
 }
 
-/// Blocked variants are not listed: there can be millions.
-fn variants(domain: &PublicDomain) -> Option<Variants<'_>> {
+/// Returns the member `variants`, with the registered ones as its only group. Blocked variants are not listed: there
+/// can be millions.
+fn variants(domain: &PublicDomain) -> Option<[Variants<'_>; 1]> {
+    if domain.variants.is_empty() {
+        return None;
+    }
+
     let names = domain
         .variants
         .iter()
         .map(|name| VariantName { ldh_name: name.as_str(), unicode_name: to_unicode(name) });
-    (!domain.variants.is_empty()).then(|| Variants {
+    Some([Variants {
         relation: ["registered", "conjoined"],
         idn_table: domain.idn_table.as_deref(),
         variant_names: names.collect(),
-    })
+    }])
 }
 
 fn secure_dns(ds: &[Ds], keys: &[DnsKey]) -> SecureDns {
-    let ds_data = |ds: &Ds| DsData {
-        key_tag: ds.key_tag,
-        algorithm: ds.algorithm,
-        digest_type: ds.digest_type,
-        digest: ds.digest_hex(),
-    };
-    let key_data = |key: &DnsKey| KeyData {
-        flags: key.flags,
-        protocol: key.protocol,
-        public_key: STANDARD.encode(&key.key),
-        algorithm: key.algorithm,
-    };
     SecureDns {
         delegation_signed: !ds.is_empty(),
         ds_data: ds.iter().map(ds_data).collect(),
         key_data: keys.iter().map(key_data).collect(),
+    }
+}
+
+fn ds_data(ds: &Ds) -> DsData {
+    DsData {
+        key_tag: ds.key_tag,
+        algorithm: ds.algorithm,
+        digest_type: ds.digest_type,
+        digest: ds.digest_hex(),
+    }
+}
+
+fn key_data(key: &DnsKey) -> KeyData {
+    KeyData {
+        flags: key.flags,
+        protocol: key.protocol,
+        public_key: STANDARD.encode(&key.key),
+        algorithm: key.algorithm,
     }
 }
