@@ -28,6 +28,9 @@ const REGISTRARS: usize = 1024;
 const HOSTS: usize = 8192;
 const CONTACTS: usize = 32_768;
 
+/// The key in a cache that has only one value.
+const ONLY_KEY: u64 = 0;
+
 /// A cache for the views of one store, one per server. Its results always match the view.
 pub struct ViewCache {
     tlds: RevisionCache<TldCache>,
@@ -64,6 +67,8 @@ pub struct PollHead {
 
 impl Default for ViewCache {
     fn default() -> ViewCache {
+        // Each cache names the tables whose changes outdate its values. A table that is missing here means stale
+        // responses. The last two also watch the row of each value.
         ViewCache {
             tlds: RevisionCache::new(&[TLD.meta()], 1),
             repository: RevisionCache::new(&[REPOSITORY.meta()], 1),
@@ -80,26 +85,32 @@ impl Default for ViewCache {
 
 impl ViewCache {
     pub fn tlds(&self, view: &View) -> Result<Arc<TldCache>, StorageError> {
-        self.tlds.get(view, 0, || TldCache::load(view))
+        self.tlds.get(view, ONLY_KEY, || TldCache::load(view))
     }
 
     /// # Errors
     /// As [`repository_settings::load`].
     pub fn repository(&self, view: &View) -> Result<Arc<Repository>, RuleError> {
-        self.repository.get(view, 0, || repository_settings::load(view))
+        self.repository.get(view, ONLY_KEY, || repository_settings::load(view))
     }
 
     pub(super) fn das(&self, view: &View) -> Result<Arc<DasInputs>, StorageError> {
+        // The time is the key, because a task can become overdue while no table changes.
         let at = super::state_time(view);
-        let load = || {
-            let tlds = self.tlds(view)?;
-            let mut applied_tlds = Vec::new();
-            for (_, tld) in tlds.names().filter(|(_, tld)| tld.policy.has_launch()) {
-                applied_tlds.extend(crate::launch::has_undecided(view, tld.id)?.then_some(tld.id));
+        self.das.get(view, at.0.cast_unsigned(), || self.load_das(view, at))
+    }
+
+    fn load_das(&self, view: &View, at: Timestamp) -> Result<DasInputs, StorageError> {
+        let tlds = self.tlds(view)?;
+        let mut applied_tlds = Vec::new();
+        for (_, tld) in tlds.names() {
+            if tld.policy.has_launch() && crate::launch::has_undecided(view, tld.id)? {
+                applied_tlds.push(tld.id);
             }
-            Ok(DasInputs { tlds, is_due: scheduler::is_due(view, at)?, applied_tlds })
-        };
-        self.das.get(view, at.0.cast_unsigned(), load)
+        }
+
+        let is_due = scheduler::is_due(view, at)?;
+        Ok(DasInputs { tlds, is_due, applied_tlds })
     }
 
     /// The policies that a TLD has had, at most the newest 200.
@@ -139,10 +150,12 @@ impl ViewCache {
     /// The head of a registrar's queue: [`queue::first`] without the message. Adding or removing a message always
     /// changes the queue's own row, too, so the revision of that table shows every change.
     pub fn poll_head(&self, view: &View, registrar: RegistrarId) -> Result<Option<PollHead>, StorageError> {
-        let first = || {
-            let first = queue::first(view, registrar)?;
-            Ok::<_, StorageError>(first.map(|(id, _, count)| PollHead { count, id }))
-        };
-        self.poll_head.get(view, registrar.0, first).map(|poll_head| *poll_head)
+        let head = self.poll_head.get(view, registrar.0, || load_poll_head(view, registrar))?;
+        Ok(*head)
     }
+}
+
+fn load_poll_head(view: &View, registrar: RegistrarId) -> Result<Option<PollHead>, StorageError> {
+    let Some((id, _message, count)) = queue::first(view, registrar)? else { return Ok(None) };
+    Ok(Some(PollHead { count, id }))
 }

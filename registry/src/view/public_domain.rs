@@ -85,39 +85,51 @@ pub struct HostObject {
     pub statuses: Vec<&'static str>,
 }
 
-/// A registered domain as it is at the view's state time.
+/// A registered domain as it is at the view's state time. `None` if the name is not registered here.
 pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<PublicDomain>, RuleError> {
     let tlds = cache.tlds(db)?;
     let Some(RegistrableRef { tld, .. }) = tlds.registrable(name.as_str().as_bytes()) else {
         return Ok(None);
     };
     let Some(domain) = find_effective(db, name)? else { return Ok(None) };
+    let policy = &tld.policy;
 
-    let suffix = &cache.repository(db)?.roid_suffix;
-    let linked = LinkedObjects { db, cache, name, suffix };
-    let registrant = domain.registrant.map(|id| linked.contact(id, &tld.policy.publish));
+    let repository = cache.repository(db)?;
+    let statuses = statuses(db, name, &domain, policy)?;
+    let registrar = cache.registrar(db, domain.sponsor)?;
+
+    let linked = LinkedObjects { db, cache, name, suffix: &repository.roid_suffix };
+    let registrant = match domain.registrant {
+        Some(id) => linked.contact(id, &policy.publish)?,
+        None => None,
+    };
+    let contacts = linked.contacts(&domain)?;
+    let name_servers = linked.name_servers(&domain)?;
+
+    // Only IDN tables define variants, so other TLDs are spared the read.
+    let variants = if policy.idn.is_empty() { Vec::new() } else { idn::registered_variants(db, tld, name)? };
+    let idn_table = idn::table_of(db, tld, name.label())?.map(|table| table.tag().to_owned());
+
+    let roid = roid::domain(&domain, tld);
+    let keys = if policy.dnssec == DnssecInterface::Key { domain.keys } else { Vec::new() };
     Ok(Some(PublicDomain {
         name: name.clone(),
-        roid: roid::domain(&domain, tld),
-        icann: tld.policy.icann,
-        statuses: statuses(db, name, &domain, &tld.policy)?,
-        registrar: cache.registrar(db, domain.sponsor)?,
+        roid,
+        icann: policy.icann,
+        statuses,
+        registrar,
         created: domain.created,
         updated: domain.updated,
         transferred: domain.transferred,
         expiry: domain.expiry,
-        registrant: registrant.transpose()?.flatten(),
-        has_contact_form: tld.policy.contact_form && domain.registrant.is_some(),
-        contacts: linked.contacts(&domain)?,
-        name_servers: linked.name_servers(&domain)?,
-        variants: if tld.policy.idn.is_empty() {
-            Vec::new()
-        } else {
-            idn::registered_variants(db, tld, name)?
-        },
-        idn_table: idn::table_of(db, tld, name.label())?.map(|table| table.tag().to_owned()),
+        registrant,
+        has_contact_form: policy.contact_form && domain.registrant.is_some(),
+        contacts,
+        name_servers,
         ds: domain.ds,
-        keys: if tld.policy.dnssec == DnssecInterface::Key { domain.keys } else { Vec::new() },
+        keys,
+        variants,
+        idn_table,
     }))
 }
 
@@ -129,7 +141,9 @@ pub(super) fn statuses(
     policy: &Policy,
 ) -> Result<Vec<&'static str>, StorageError> {
     let at = Timestamp(db.header().state_time);
-    let mut words = domain.status_names(policy, at, verification::is_suspended(db, name, domain, policy)?);
+    let is_suspended = verification::is_suspended(db, name, domain, policy)?;
+
+    let mut words = domain.status_names(policy, at, is_suspended);
     for status in domain.rgp_statuses(at) {
         if !words.contains(&status.name) {
             words.push(status.name);
@@ -142,7 +156,9 @@ pub(super) fn statuses(
 struct LinkedObjects<'a> {
     db: &'a View,
     cache: &'a ViewCache,
+    /// The domain, which the report of a defect names.
     name: &'a DomainName,
+    /// The repository's suffix for ROIDs.
     suffix: &'a str,
 }
 
@@ -151,9 +167,14 @@ impl LinkedObjects<'_> {
         &self,
         domain: &Domain,
     ) -> Result<Vec<(ContactRole, Arc<PublicDomainContact>)>, StorageError> {
+        // A TLD publishes more only of the registrant.
+        let publish = BTreeSet::new();
+
         let mut all = Vec::with_capacity(domain.contacts.len());
         for (role, id) in &domain.contacts {
-            all.extend(self.contact(*id, &BTreeSet::new())?.map(|contact| (*role, contact)));
+            if let Some(contact) = self.contact(*id, &publish)? {
+                all.push((*role, contact));
+            }
         }
         Ok(all)
     }
@@ -164,8 +185,12 @@ impl LinkedObjects<'_> {
         id: ContactId,
         publish: &BTreeSet<Claim>,
     ) -> Result<Option<Arc<PublicDomainContact>>, StorageError> {
-        let load = || view_of(self.db, self.suffix, id, &contact::load_linked(self.db, id)?, publish);
-        // The cache has what every TLD and role may show.
+        let load = || {
+            let contact = contact::load_linked(self.db, id)?;
+            view_of(self.db, self.suffix, id, &contact, publish)
+        };
+
+        // All TLDs and roles share the cache, so it has only what all of them may show.
         let found = if publish.is_empty() {
             self.cache.contacts.get(self.db, &CONTACT, &id, id.0, load)
         } else {
@@ -179,8 +204,12 @@ impl LinkedObjects<'_> {
         for id in &domain.hosts {
             let load = || name_server(self.db, self.suffix, *id);
             let found = self.cache.name_servers.get(self.db, &HOST, id, id.0, load);
-            all.extend(defect::contain(self.db, defect::READ, self.name, found)?);
+            if let Some(server) = defect::contain(self.db, defect::READ, self.name, found)? {
+                all.push(server);
+            }
         }
+
+        // Host attributes are part of the domain's own row, so there is nothing to read or to share.
         for HostAttribute { name, addresses } in &domain.attributes {
             all.push(Arc::new(NameServerView {
                 name: name.clone(),
@@ -193,6 +222,7 @@ impl LinkedObjects<'_> {
     }
 }
 
+/// Returns what the public may see of a contact, in a TLD that also publishes the claims in `publish`.
 pub(super) fn view_of(
     db: &impl Read,
     suffix: &str,
@@ -201,16 +231,27 @@ pub(super) fn view_of(
     publish: &BTreeSet<Claim>,
 ) -> Result<PublicDomainContact, StorageError> {
     let public = contact.public.in_tld(publish).without_blanks();
-    let is_named = public.postal.iter().any(|p| p.name.is_some() || p.org.is_some());
-    let is_queryable = is_named && contact::is_found_by_roid(db, id, contact)?;
-    let roid = is_named.then(|| roid::of_contact(id, contact, suffix));
-    Ok(PublicDomainContact { roid, is_queryable, public, encoded: EncodedForm::default() })
+    let encoded = EncodedForm::default();
+
+    // The ROID would show which domains belong to the same unnamed contact.
+    let is_named = public.postal.iter().any(|postal| postal.name.is_some() || postal.org.is_some());
+    if !is_named {
+        return Ok(PublicDomainContact { roid: None, is_queryable: false, public, encoded });
+    }
+
+    let is_queryable = contact::is_found_by_roid(db, id, contact)?;
+    let roid = roid::of_contact(id, contact, suffix);
+    Ok(PublicDomainContact { roid: Some(roid), is_queryable, public, encoded })
 }
 
-/// The host is always `linked`, because this domain uses it.
 fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerView, StorageError> {
     let host = host::load_linked(db, id)?;
-    let statuses = host.statuses.words(false, true);
+
+    // The host is always `linked`, because this domain uses it.
+    let is_linked = true;
+    let is_pending_transfer = false;
+    let statuses = host.statuses.words(is_pending_transfer, is_linked);
+
     Ok(NameServerView {
         object: Some(HostObject { roid: roid::of_host(id, &host, suffix), statuses }),
         name: host.name,
