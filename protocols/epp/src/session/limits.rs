@@ -1,22 +1,15 @@
-//! Ends the sessions of registrars that have lost their access. On every node, one task checks all sessions against the
-//! node's current state. A session ends if its registrar is suspended, its certificate is withdrawn, or its address is
-//! no longer allowed.
+//! The list of this node's sessions that are logged in. It limits how many each registrar may have.
 //!
-//! Not here: `session` checks the same before each command.
+//! Not here: `revocation` decides which of them must end.
 
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
 };
 
-use registry::{Backend, Freshness, RegistrarId, Timestamp, registrar::ClientInfo, view::ViewCache};
-use storage::{StorageError, View};
-use tokio::{sync::Notify, time::sleep};
-use tracing::{info, warn};
-
-/// How often the task checks. Idle sessions end within a second.
-const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+use registry::{RegistrarId, Timestamp, registrar::ClientInfo};
+use tokio::sync::Notify;
+use tracing::info;
 
 /// The sessions at this node that are logged in, by registrar. Clones share them. The listener limits their total
 /// number, and the operator sets a limit for each registrar.
@@ -89,31 +82,13 @@ impl OpenSessions {
             .collect()
     }
 
-    /// Checks all sessions repeatedly, until the task is dropped.
-    pub async fn watch<B: Backend>(&self, backend: &B, cache: &ViewCache) {
-        loop {
-            sleep(CHECK_INTERVAL).await;
-            let Ok(view) = backend.view(Freshness::Local).await else { continue };
-            if let Err(error) = self.check_all(&view, cache, backend.now()) {
-                warn!(%error, "registrars can't be read");
-            }
-        }
-    }
-
-    fn check_all(&self, view: &View, cache: &ViewCache, at: Timestamp) -> Result<(), StorageError> {
-        let present: Vec<RegistrarId> = self.lock().by_registrar.keys().copied().collect();
-        for registrar in present {
-            if let Some(access) = &*cache.access(view, registrar)? {
-                self.end(registrar, |client_info| {
-                    access.validate(client_info, at).err().map(|refusal| refusal.reason())
-                });
-            }
-        }
-        Ok(())
+    /// The registrars that have a session.
+    pub(super) fn registrars(&self) -> Vec<RegistrarId> {
+        self.lock().by_registrar.keys().copied().collect()
     }
 
     /// Asks a registrar's sessions to finish if `reason` returns one.
-    fn end(&self, registrar: RegistrarId, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
+    pub(super) fn end(&self, registrar: RegistrarId, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
         let table = self.lock();
         for session in table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values) {
             if let Some(why) = reason(&session.info.client) {
@@ -146,6 +121,7 @@ impl Drop for SessionGuard {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::time::Duration;
 
     #[tokio::test]
     async fn ends_only_revoked_sessions_and_frees_their_slots() {

@@ -8,6 +8,7 @@
 
 mod exchange_log;
 pub mod limits;
+mod revocation;
 
 use std::{sync::Arc, time::Instant};
 
