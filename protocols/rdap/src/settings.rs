@@ -1,4 +1,5 @@
-//! The operator's settings for the service.
+//! The service of one repository: the operator's settings, and the caches whose content depends on them or on that
+//! repository's state.
 
 use std::sync::Arc;
 
