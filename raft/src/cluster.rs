@@ -73,6 +73,82 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) counters: registry::QueryCounters,
 }
 
+impl<C: TypeConfig, N: Network> Inner<C, N> {
+    /// Adds to `node` the parts that are built on top of consensus.
+    fn new(node: Arc<Node<C, N>>, config: &RaftConfig) -> Inner<C, N> {
+        let eligibility = Arc::new(Eligibility::new(node.clone(), config.tolerance));
+        Inner {
+            members: Arc::new(Members::new(node.clone())),
+            failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
+            eligibility,
+            backpressure: Backpressure::new(config.bounds),
+            reads: ReadQueue::new(),
+            digests: DigestChecker::new(node.clone(), config.work),
+            offsets: OffsetCheck::new(node.clone(), config.work),
+            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
+            repairs: Arc::new(RepairSource::new(node.clone(), config.work)),
+            svtrids: OnceLock::new(),
+            handler: Handler::default(),
+            counters: registry::QueryCounters::default(),
+            node,
+        }
+    }
+}
+
+/// Connects openraft with the log, the state and the network. Consensus does not run yet.
+async fn build_node<C: TypeConfig, N: Network>(
+    config: &RaftConfig,
+    incarnation: u128,
+    store: Arc<Store>,
+    log: Arc<Log>,
+    net: N,
+) -> Result<Arc<Node<C, N>>, StartError> {
+    let progress = Arc::new(ApplyProgress::new(store.applied()));
+    let state_machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
+        .with_release(config.release.clone());
+
+    let snapshot_sender = Arc::new(SnapshotSender::default());
+    let leader_state = Arc::new(LeaderState::new(config.id));
+    let peers = PeerClientFactory {
+        net: net.clone(),
+        snapshot_sender: snapshot_sender.clone(),
+        leader_state: leader_state.clone(),
+        work: config.work,
+    };
+    let log_store = LogStore::<C>::new(log.clone());
+
+    // The state file ends at its last flush. While openraft is built, it applies the committed entries after that.
+    let began = C::now();
+    let flushed = store.applied();
+    let raft = Raft::build(config.id, config.to_openraft()?, peers, log_store, state_machine)
+        .await
+        .map_err(|error| StartError::Raft(error.to_string()))?;
+    let entries = store.applied() - flushed;
+    tracing::info!(entries, took_ms = (C::now() - began).as_millis(), "start: replayed the log");
+
+    // openraft needs the leader's state for its peers, so that state can get openraft's metrics only now.
+    leader_state.set_metrics(raft.metrics());
+
+    let wall_at_start = (config.clock)();
+    Ok(Arc::new(Node {
+        id: config.id,
+        incarnation,
+        release: config.release.clone(),
+        commit_times: Mutex::new(CommitTimes::new(store.applied())),
+        raft,
+        store,
+        log,
+        progress,
+        leader_state,
+        snapshot_sender,
+        net,
+        clock: config.clock.clone(),
+        time: config.time.clone(),
+        started: StartTime::now(wall_at_start),
+        services: OnceLock::new(),
+    }))
+}
+
 impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// Starts consensus with an opened log and state. The caller must also run the log's writer, the flush and
     /// [`Cluster::serve_reads`].
@@ -85,85 +161,37 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         log: Arc<Log>,
         net: N,
     ) -> Result<Cluster<C, N>, StartError> {
+        // The checks come before an incarnation is stored, because they recognize a new log by its lack of one.
         startup_checks::ensure_own_log(config.id, &log, &store)?;
         startup_checks::ensure_no_gap(config.id, &log, &store)?;
         startup_checks::ensure_readable(&log, &store, &config.release)?;
 
-        // Recent outcomes are kept in memory, and are needed to recognize a command that is sent again.
+        // Recent outcomes are kept only in memory, and are needed to recognize a command that is sent again. The log
+        // may have such a command, so this comes before its replay.
         let began = C::now();
         rebuild_outcomes(&store)?;
         tracing::info!(took_ms = (C::now() - began).as_millis(), "start: read the end of the journal");
 
         let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
-        let progress = Arc::new(ApplyProgress::new(store.applied()));
-        let machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
-            .with_release(config.release.clone());
+        let node = build_node::<C, N>(&config, incarnation, store, log, net).await?;
+        let inner = Arc::new(Inner::new(node, &config));
 
-        let snapshot_sender = Arc::new(SnapshotSender::default());
-        let leader_state = Arc::new(LeaderState::new(config.id));
-        let peers = PeerClientFactory {
-            net: net.clone(),
-            snapshot_sender: snapshot_sender.clone(),
-            leader_state: leader_state.clone(),
-            work: config.work,
-        };
-        let entries = LogStore::<C>::new(log.clone());
-        let began = C::now();
-        let flushed = store.applied();
-        let raft = Raft::build(config.id, config.to_openraft()?, peers, entries, machine)
-            .await
-            .map_err(|e| StartError::Raft(e.to_string()))?;
-        let entries = store.applied() - flushed;
-        tracing::info!(entries, took_ms = (C::now() - began).as_millis(), "start: replayed the log");
-        leader_state.set_metrics(raft.metrics());
-
-        let wall_at_start = (config.clock)();
-        let node = Arc::new(Node {
-            id: config.id,
-            incarnation,
-            release: config.release,
-            commit_times: Mutex::new(CommitTimes::new(store.applied())),
-            raft,
-            store,
-            log,
-            progress,
-            leader_state,
-            snapshot_sender,
-            net,
-            clock: config.clock,
-            time: config.time,
-            started: StartTime::now(wall_at_start),
-            services: OnceLock::new(),
-        });
-
-        let eligibility = Arc::new(Eligibility::new(node.clone(), config.tolerance));
-        let inner = Arc::new(Inner {
-            members: Arc::new(Members::new(node.clone())),
-            failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
-            eligibility,
-            backpressure: Backpressure::new(config.bounds),
-            reads: ReadQueue::new(),
-            digests: DigestChecker::new(node.clone(), config.work),
-            offsets: OffsetCheck::new(node.clone(), config.work),
-            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
-            repairs: Arc::new(RepairSource::new(node.clone(), config.work)),
-            svtrids: OnceLock::new(),
-            handler: Handler::default(),
-            counters: Default::default(),
-            node,
-        });
-
-        // no election before the clock agrees with a majority of the voters
+        // No election may begin before the clock agrees with a majority of the voters. The watcher below finds that
+        // out, and then allows elections.
         inner.node.raft.runtime_config().elect(false);
         inner.node.raft.run();
 
-        // a log with entries is this node's own, because it contains its incarnation
-        if inner.node.raft.is_initialized().await.map_err(|e| StartError::Raft(e.to_string()))? {
+        // A log with entries is this node's own, because it contains its incarnation. So the node may vote at once.
+        let has_entries =
+            inner.node.raft.is_initialized().await.map_err(|error| StartError::Raft(error.to_string()))?;
+        if has_entries {
             inner.members.bootstrap.settle();
         }
 
         // The reference is weak, so that this task doesn't keep the node alive.
-        drop(C::spawn(leadership::eligibility::watch(Arc::downgrade(&inner.eligibility))));
+        let watcher = leadership::eligibility::watch(Arc::downgrade(&inner.eligibility));
+        drop(C::spawn(watcher));
+
         Ok(Cluster { inner })
     }
 
@@ -175,20 +203,19 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     pub async fn bootstrap(&self, initial_members: &BTreeMap<u64, InitialMember>) -> Result<(), StartError> {
         let Inner { node, members, .. } = &*self.inner;
         members.bootstrap.set_initial_members(initial_members);
-        let own = initial_members.get(&node.id).cloned();
-        let own = own.ok_or_else(|| {
-            StartError::Config(format!("node {} is not one of the initial voters", node.id))
-        })?;
-        let voters: BTreeMap<u64, InitialMember> = initial_members
-            .iter()
-            .filter(|(_, f)| f.role == RaftRole::Voter)
-            .map(|(id, f)| (*id, f.clone()))
-            .collect();
+
+        let Some(own) = initial_members.get(&node.id) else {
+            return Err(StartError::Config(format!("node {} is not one of the initial voters", node.id)));
+        };
+        let mut voters = initial_members.clone();
+        voters.retain(|_, member| member.role == RaftRole::Voter);
+
         if own.role == RaftRole::Voter {
-            return members.bootstrap.run(node, &voters).await;
+            members.bootstrap.run(node, &voters).await
+        } else {
+            let contacts = voters.iter().map(|(id, voter)| (*id, voter.raft.clone())).collect();
+            self.join(own.clone(), contacts, initial_members).await
         }
-        let contacts = voters.iter().map(|(id, member)| (*id, member.raft.clone())).collect();
-        self.join(own, contacts, initial_members).await
     }
 
     /// Joins the cluster with the role in `own`. `contacts` are the voters that this node knows about. Returns at once

@@ -60,47 +60,75 @@ fn describe_other_log(known_by: Option<u64>) -> String {
 /// acknowledged. (At a first start both are new.)
 pub(crate) fn ensure_own_log(id: u64, log: &Log, store: &Store) -> Result<(), StartError> {
     let membership = state_machine::replication_meta(store.view().header())?.membership;
-    let known = membership.membership().get_node(&id).map(|member| member.incarnation);
-    let own = log.get_meta(LogMetaKey::Incarnation).map(|bytes| codec::decode_record(&bytes)).transpose()?;
-    let lost = match own {
-        None => !store.view().header().is_new(),
-        Some(own) => known.is_some_and(|known: u128| known != own),
+    let expected = membership.membership().get_node(&id).map(|member| member.incarnation);
+
+    let is_lost = match (stored_incarnation(log)?, expected) {
+        // A log gets its incarnation at the first start, so this one is new.
+        (None, _) => !store.view().header().is_new(),
+        (Some(own), Some(expected)) => own != expected,
+        // The state doesn't list this node, and so says nothing about its log.
+        (Some(_), None) => false,
     };
-    if lost { Err(StartError::LogLost { id, known_by: None }) } else { Ok(()) }
+    if is_lost {
+        return Err(StartError::LogLost { id, known_by: None });
+    }
+    Ok(())
 }
 
 /// Checks that the log continues where the state ends. Nobody would send missing entries again, because the cluster
 /// believes that this node has them.
 pub(crate) fn ensure_no_gap(id: u64, log: &Log, store: &Store) -> Result<(), StartError> {
     let state = store.view().header().index;
-    match log::store::purged(log).map_err(StorageError::Io)? {
-        Some(purged) if purged.index > state => {
-            Err(StartError::StateLost { id, state, purged: purged.index })
-        }
-        _ => Ok(()),
+    let Some(purged) = log::store::purged(log).map_err(StorageError::Io)? else {
+        // The log is complete, so it continues any state.
+        return Ok(());
+    };
+
+    if purged.index > state {
+        return Err(StartError::StateLost { id, state, purged: purged.index });
     }
+    Ok(())
 }
 
 /// Checks that this release can read the state and the end of the log.
 pub(crate) fn ensure_readable(log: &Log, store: &Store, release: &NodeRelease) -> Result<(), StartError> {
     let (_, last) = log.bounds().map_err(StorageError::Io)?;
-    // a record begins with its level
-    let logged = last.and_then(|(_, entry)| entry.first().copied()).unwrap_or_default();
-    let level = feature_level::current(&store.view())?.max(logged);
-    release.unsupported_reason(level).map_or(Ok(()), |reason| Err(StartError::Newer(reason)))
+    let log_level = match last {
+        // A record begins with its level.
+        Some((_index, record)) => record.first().copied().unwrap_or(0),
+        None => 0,
+    };
+    let state_level = feature_level::current(&store.view())?;
+
+    // The log can be ahead of the state, and already have a higher level.
+    match release.unsupported_reason(state_level.max(log_level)) {
+        Some(reason) => Err(StartError::Newer(reason)),
+        None => Ok(()),
+    }
 }
 
-/// Returns the log's incarnation, or stores a new one. A node that loses its log also loses its incarnation.
+/// Returns the log's incarnation, or stores `fresh` as that. A node that loses its log also loses its incarnation.
 pub(crate) async fn load_incarnation(log: &Arc<Log>, fresh: u128) -> Result<u128, StartError> {
-    if let Some(bytes) = log.get_meta(LogMetaKey::Incarnation) {
-        return Ok(codec::decode_record(&bytes)?);
+    if let Some(stored) = stored_incarnation(log)? {
+        return Ok(stored);
     }
-    let (sender, response) = oneshot::channel();
+
+    // It must be on disk before a peer hears of it. Otherwise a crash would look like the loss of the log.
     let bytes = codec::encode_record(&fresh).into();
-    log.put_meta(LogMetaKey::Incarnation, bytes, Box::new(move |result| drop(sender.send(result))));
-    match response.await {
+    let (sender, written) = oneshot::channel();
+    let on_written = Box::new(move |result| drop(sender.send(result)));
+    log.put_meta(LogMetaKey::Incarnation, bytes, on_written);
+
+    match written.await {
         Ok(Ok(())) => Ok(fresh),
-        Ok(Err(e)) => Err(StorageError::Io(e).into()),
+        Ok(Err(error)) => Err(StorageError::Io(error).into()),
         Err(_) => Err(StartError::Raft("the log writer is not running".into())),
+    }
+}
+
+fn stored_incarnation(log: &Log) -> Result<Option<u128>, StartError> {
+    match log.get_meta(LogMetaKey::Incarnation) {
+        Some(bytes) => Ok(Some(codec::decode_record(&bytes)?)),
+        None => Ok(None),
     }
 }
