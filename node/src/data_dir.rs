@@ -5,12 +5,12 @@ use crate::{
     metrics::NodeMetrics,
 };
 use config::{MemoryBudget, NodeBundle};
-use raft::Flusher;
+use raft::{FlushCallback, FlushErrorCallback, Flusher};
 use registry::engine::tables;
 use std::{
     fs::{self, File},
     io,
-    path::Path,
+    path::{Path, PathBuf},
     sync::Arc,
     time::Instant,
 };
@@ -57,64 +57,25 @@ impl NodeData {
         metrics: &NodeMetrics,
         errors: mpsc::UnboundedSender<String>,
     ) -> Result<NodeData, FatalError> {
-        let dir = bundle.dir.join(&bundle.manifest.repository.name);
+        let dir = repository_dir(bundle);
         let began = Instant::now();
-        run_migration(bundle.node, check(bundle)?)?;
 
+        // The check writes nothing, so files that are refused stay as they are.
+        let checked = check(bundle)?;
+        run_migration(bundle.node, checked)?;
+
+        // This locks the directory, so no other process writes to it from here on.
         let disk = Arc::new(DirDisk::open(&dir)?);
-        ensure_file(&dir, OWNER_FILE, &owner_line(bundle))?;
-        if let Err(error) = ensure_file(&dir, OWNER_COPY, &owner_line(bundle)) {
-            tracing::warn!(%error, "the owner file could not be copied");
-        }
-        // It only improves an error message, so a full disk must not end the node here.
-        if let Err(error) = ensure_file(&dir, upgrade::VERSION_FILE, &format!("{}\n", upgrade::VERSION)) {
-            tracing::warn!(%error, "the version could not be recorded");
-        }
+        record_owner(&dir, bundle)?;
+        record_version(&dir);
 
         // Log and state are on the same disk, so they share this.
         let space = DiskSpace::default();
-        let synced = metrics.clone();
-        let log_options = LogOptions {
-            on_commit: Some(Arc::new(move |took| synced.observe_fsync(took))),
-            space: space.clone(),
-            records_end: true,
-            tail_bytes: memory.log as usize,
-            backlog_bytes: memory.log as usize,
-            ..LogOptions::default()
-        };
-        let log = Arc::new(Log::open_with(disk.clone(), log_options)?);
-        let spawn_error = |e: std::io::Error| FatalError::with_context("a thread could not be started", e);
-        let writer = log.spawn_writer().map_err(spawn_error)?;
+        let log = Arc::new(Log::open_with(disk.clone(), log_options(memory, space.clone(), metrics))?);
+        let writer = log.spawn_writer().map_err(thread_error)?;
 
-        let error_sender = errors.clone();
-        let on_fault: ErrorCallback = Arc::new(move |fault| drop(error_sender.send(fault.to_string())));
-        let fingerprints = FingerprintOptions {
-            tables: tables::FINGERPRINTED,
-            optional_tables: tables::FINGERPRINTED_IF_ROOM,
-            bytes_max: memory.fingerprints as usize,
-        };
-        let sleep: SleepFn = Arc::new(std::thread::sleep);
-        let options = StoreOptions {
-            on_error: Some(on_fault),
-            space,
-            fingerprints,
-            sleep: Some(sleep),
-            ..store_options(memory)
-        };
-        let store =
-            Arc::new(Store::open(disk, tables::ALL, options).map_err(|error| match error.is_damage() {
-                true => FatalError::damaged(DamageCause::Disk, error),
-                false => error.into(),
-            })?);
-
-        let flush_metrics = metrics.clone();
-        let flusher = Flusher::spawn(
-            store.clone(),
-            log.clone(),
-            Arc::new(move |reason| drop(errors.send(reason))),
-            Arc::new(move |rows, took| flush_metrics.observe_flush(rows, took)),
-        )
-        .map_err(spawn_error)?;
+        let store = Arc::new(open_store(disk, memory, space, errors.clone())?);
+        let flusher = spawn_flusher(&store, &log, metrics, errors).map_err(thread_error)?;
 
         tracing::info!(took_ms = began.elapsed().as_millis(), "start: opened the log and the state file");
         Ok(NodeData { log, store, writer, flusher })
@@ -128,14 +89,74 @@ impl NodeData {
 
     /// Returns the damage to the state file if there is any, because `error` may be only one of its effects.
     pub fn root_cause(&self, error: FatalError, cause: DamageCause) -> FatalError {
-        self.store.damage().map_or(error, |damage| FatalError::damaged(cause, damage))
+        match self.store.damage() {
+            Some(damage) => FatalError::damaged(cause, damage),
+            None => error,
+        }
     }
 
     /// Writes everything to disk and closes the files.
     pub fn close(self) -> Result<(), FatalError> {
+        // The last flush waits until the log is durable, so the log's writer must outlive it.
         self.flusher.finish()?;
-        self.writer.stop().map_err(|e| FatalError::with_context("the log", e))
+        self.writer.stop().map_err(|error| FatalError::with_context("the log", error))
     }
+}
+
+fn log_options(memory: &MemoryBudget, space: DiskSpace, metrics: &NodeMetrics) -> LogOptions {
+    let metrics = metrics.clone();
+    LogOptions {
+        on_commit: Some(Arc::new(move |took| metrics.observe_fsync(took))),
+        space,
+        records_end: true,
+        tail_bytes: memory.log as usize,
+        backlog_bytes: memory.log as usize,
+        ..LogOptions::default()
+    }
+}
+
+fn open_store(
+    disk: Arc<DirDisk>,
+    memory: &MemoryBudget,
+    space: DiskSpace,
+    errors: mpsc::UnboundedSender<String>,
+) -> Result<Store, FatalError> {
+    let on_error: ErrorCallback = Arc::new(move |error| drop(errors.send(error.to_string())));
+    let sleep: SleepFn = Arc::new(std::thread::sleep);
+    let options = StoreOptions {
+        on_error: Some(on_error),
+        space,
+        fingerprints: FingerprintOptions {
+            tables: tables::FINGERPRINTED,
+            optional_tables: tables::FINGERPRINTED_IF_ROOM,
+            bytes_max: memory.fingerprints as usize,
+        },
+        sleep: Some(sleep),
+        ..store_options(memory)
+    };
+
+    match Store::open(disk, tables::ALL, options) {
+        Ok(store) => Ok(store),
+        // An error that is marked as damage makes the node repair its state.
+        Err(error) if error.is_damage() => Err(FatalError::damaged(DamageCause::Disk, error)),
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn spawn_flusher(
+    store: &Arc<Store>,
+    log: &Arc<Log>,
+    metrics: &NodeMetrics,
+    errors: mpsc::UnboundedSender<String>,
+) -> io::Result<Flusher> {
+    let metrics = metrics.clone();
+    let on_error: FlushErrorCallback = Arc::new(move |reason| drop(errors.send(reason)));
+    let on_flush: FlushCallback = Arc::new(move |rows, took| metrics.observe_flush(rows, took));
+    Flusher::spawn(store.clone(), log.clone(), on_error, on_flush)
+}
+
+fn thread_error(error: io::Error) -> FatalError {
+    FatalError::with_context("a thread could not be started", error)
 }
 
 /// Checks that the files belong to the bundle's node, and that this version can read them. Writes nothing.
@@ -143,7 +164,7 @@ impl NodeData {
 /// # Errors
 /// As [`NodeData::open`].
 pub fn check(bundle: &NodeBundle) -> Result<CheckedDataDir, FatalError> {
-    let dir = bundle.dir.join(&bundle.manifest.repository.name);
+    let dir = repository_dir(bundle);
     ensure_owner(&dir, &owner_line(bundle))?;
     Ok(upgrade::check(&dir, bundle.node)?)
 }
@@ -156,38 +177,74 @@ pub fn run_migration(node: u64, files: CheckedDataDir) -> Result<(), FatalError>
     if files.needs_migration() {
         tracing::info!(node, "the data is from before feature levels, and is migrated now");
     }
-    Ok(files.migrate(&mut |step| tracing::info!(node, "migration: {step}"))?)
+    files.migrate(&mut |step| tracing::info!(node, "migration: {step}"))?;
+    Ok(())
+}
+
+fn repository_dir(bundle: &NodeBundle) -> PathBuf {
+    bundle.dir.join(&bundle.manifest.repository.name)
 }
 
 fn owner_line(bundle: &NodeBundle) -> String {
     format!("cluster {}, node {}\n", bundle.cluster_id(), bundle.node)
 }
 
-/// Makes sure that a small file has this text.
+/// Writes the owner file and its copy. The node can run without the copy.
+fn record_owner(dir: &Path, bundle: &NodeBundle) -> Result<(), FatalError> {
+    let owner = owner_line(bundle);
+    ensure_file(dir, OWNER_FILE, &owner)?;
+    if let Err(error) = ensure_file(dir, OWNER_COPY, &owner) {
+        tracing::warn!(%error, "the owner file could not be copied");
+    }
+    Ok(())
+}
+
+/// The version only improves an error message, so a full disk must not end the node here.
+fn record_version(dir: &Path) {
+    let version = format!("{}\n", upgrade::VERSION);
+    if let Err(error) = ensure_file(dir, upgrade::VERSION_FILE, &version) {
+        tracing::warn!(%error, "the version could not be recorded");
+    }
+}
+
+/// Makes sure that a small file has this text. If it already has, nothing is written, so this works on a full disk.
 fn ensure_file(dir: &Path, name: &str, text: &str) -> Result<(), FatalError> {
     let path = dir.join(name);
-    if fs::read_to_string(&path).is_ok_and(|found| found == text) {
+    if has_text(&path, text) {
         return Ok(());
     }
-    write_durably(dir, &path, text).map_err(|e| FatalError::with_context(path.display(), e))
+    write_durably(dir, &path, text).map_err(|error| FatalError::with_context(path.display(), error))
+}
+
+fn has_text(path: &Path, text: &str) -> bool {
+    fs::read_to_string(path).is_ok_and(|found| found == text)
 }
 
 /// Checks that the files belong to this cluster and node. With another node's log, this node would vote wrongly.
 fn ensure_owner(dir: &Path, owner: &str) -> Result<(), FatalError> {
     let path = dir.join(OWNER_FILE);
-    match fs::read_to_string(&path) {
-        Ok(found) if found == owner => Ok(()),
-        _ if fs::read_to_string(dir.join(OWNER_COPY)).is_ok_and(|copy| copy == owner) => Ok(()),
-        Ok(found) => Err(FatalError::with_context(
-            dir.display(),
-            format!(
+    let recorded = fs::read_to_string(&path);
+    if recorded.as_ref().is_ok_and(|found| found == owner) {
+        return Ok(());
+    }
+
+    // If the copy is right, the owner file is only damaged. It is written again when the files are opened.
+    if has_text(&dir.join(OWNER_COPY), owner) {
+        return Ok(());
+    }
+
+    match recorded {
+        Ok(found) => {
+            let reason = format!(
                 "holds the data of {}, this is {}; use the directory that belongs to it",
                 found.trim_end(),
                 owner.trim_end()
-            ),
-        )),
-        Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(()),
-        Err(e) => Err(FatalError::with_context(path.display(), e)),
+            );
+            Err(FatalError::with_context(dir.display(), reason))
+        }
+        // A new directory has no owner yet.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(FatalError::with_context(path.display(), error)),
     }
 }
 
@@ -196,6 +253,8 @@ pub fn write_durably(dir: &Path, path: &Path, text: &str) -> io::Result<()> {
     let temporary = path.with_extension("new");
     fs::write(&temporary, text)?;
     File::open(&temporary)?.sync_all()?;
+
+    // The new name is durable only once the directory is.
     fs::rename(&temporary, path)?;
     File::open(dir)?.sync_all()
 }

@@ -1,17 +1,17 @@
 //! The threads of a node. Consensus has separate ones, so that queries can't delay its heartbeats.
 
 use crate::fatal_error::FatalError;
-use std::{io, thread::available_parallelism, time::Duration};
+use std::{thread::available_parallelism, time::Duration};
 use tokio::runtime::{Builder, Runtime};
 
 /// The name of the threads for connections and jobs.
 pub const SERVE_THREAD: &str = "serve";
 /// Maximum threads for consensus. With few cores a second thread would not help: by the time it runs, the first has done
 /// the work.
-const CONSENSUS_MAX: usize = 2;
+const CONSENSUS_THREADS_MAX: usize = 2;
 /// Serving threads in addition to one per core. Registrars' sessions never use all threads. So public queries and
 /// network events need not wait for a command.
-const SPARE: usize = 1;
+const SPARE_THREADS: usize = 1;
 /// How long tasks may take to end when the node stops.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 /// When an idle thread for blocking work ends. Such threads take turns, so with Tokio's ten seconds a light load would keep
@@ -20,12 +20,12 @@ const KEEP_ALIVE: Duration = Duration::from_millis(100);
 
 /// For connections, queries and jobs.
 pub fn serve() -> Result<Runtime, FatalError> {
-    runtime(SERVE_THREAD, cores() + SPARE)
+    runtime(SERVE_THREAD, cores() + SPARE_THREADS)
 }
 
 /// For the consensus of one cluster.
 pub fn consensus() -> Result<Runtime, FatalError> {
-    runtime("raft", (cores() / 2).clamp(1, CONSENSUS_MAX))
+    runtime("raft", (cores() / 2).clamp(1, CONSENSUS_THREADS_MAX))
 }
 
 /// Stops the threads and drops the tasks that still run.
@@ -38,11 +38,11 @@ fn cores() -> usize {
 }
 
 fn runtime(name: &str, threads: usize) -> Result<Runtime, FatalError> {
-    let built = Builder::new_multi_thread()
+    Builder::new_multi_thread()
         .worker_threads(threads)
         .thread_name(name)
         .thread_keep_alive(KEEP_ALIVE)
         .enable_all()
-        .build();
-    built.map_err(|e: io::Error| FatalError::with_context("threads can't be started", e))
+        .build()
+        .map_err(|error| FatalError::with_context("threads can't be started", error))
 }

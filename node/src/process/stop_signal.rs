@@ -8,6 +8,7 @@ use crate::{
 use net::Shutdown;
 use std::{
     future::pending,
+    io,
     path::Path,
     process,
     sync::atomic::{AtomicBool, Ordering},
@@ -19,6 +20,10 @@ use tokio::{
     task::JoinSet,
 };
 
+/// The signals that ask a node to stop.
+const STOP_SIGNALS: [SignalKind; 2] = [SignalKind::terminate(), SignalKind::interrupt()];
+
+/// Whether one of them has arrived.
 static IS_SIGNALLED: AtomicBool = AtomicBool::new(false);
 /// Whether the node waits for the signals, and stops gracefully.
 static IS_WAITING: AtomicBool = AtomicBool::new(false);
@@ -41,25 +46,41 @@ pub async fn wait_for_stop(
     tasks: &mut JoinSet<()>,
     stop: Option<Shutdown>,
 ) -> NodeResult {
-    let requested = async {
-        let Some(mut stop) = stop else { return wait_for_signal().await };
-        stop.requested().await;
-        Ok(())
-    };
+    // If several have happened, the first in this list is reported. Storage comes before consensus, which fails
+    // as its effect.
     tokio::select! {
         biased;
-        result = requested => result,
-        Some(reason) = errors.recv() => Err(FatalError::with_context("storage failed; this node stops", reason)),
-        reason = cluster.quarantined() => {
-            let error = quarantine::record(dir, &reason);
-            Err(FatalError::new(format!("{error}; replace it: `namingo-admin cluster replace-node {}`", cluster.id()))
-                .with_persistence(Persistence::Lasting))
+        result = wait_for_request(stop) => result,
+        Some(reason) = errors.recv() => {
+            Err(FatalError::with_context("storage failed; this node stops", reason))
         }
-        () = cluster.rebuild_requested() => Err(FatalError::damaged(DamageCause::Digest, "the digest misses the rows")),
+        reason = cluster.quarantined() => Err(record_quarantine(dir, cluster.id(), &reason)),
+        () = cluster.rebuild_requested() => {
+            Err(FatalError::damaged(DamageCause::Digest, "the digest misses the rows"))
+        }
         reason = cluster.removed() => Err(FatalError::new(reason).with_persistence(Persistence::Lasting)),
-        reason = cluster.failed() => Err(FatalError::with_context("consensus failed; this node stops", reason)),
+        reason = cluster.failed() => {
+            Err(FatalError::with_context("consensus failed; this node stops", reason))
+        }
         failure = wait_for_panic(tasks) => Err(failure),
     }
+}
+
+async fn wait_for_request(stop: Option<Shutdown>) -> NodeResult {
+    match stop {
+        Some(mut stop) => {
+            stop.requested().await;
+            Ok(())
+        }
+        None => wait_for_signal().await,
+    }
+}
+
+/// Marks the node's directory, so that the node doesn't start again. Returns the error to stop with.
+fn record_quarantine(dir: &Path, node: u64, reason: &str) -> FatalError {
+    let error = quarantine::record(dir, reason);
+    let message = format!("{error}; replace it: `namingo-admin cluster replace-node {node}`");
+    FatalError::new(message).with_persistence(Persistence::Lasting)
 }
 
 /// Waits for SIGTERM or SIGINT.
@@ -67,15 +88,17 @@ pub async fn wait_for_stop(
 /// # Errors
 /// Signals can't be handled.
 pub async fn wait_for_signal() -> NodeResult {
-    let mut term = listen(SignalKind::terminate())?;
-    let mut int = listen(SignalKind::interrupt())?;
+    let mut terminate = listen(SignalKind::terminate())?;
+    let mut interrupt = listen(SignalKind::interrupt())?;
+    // These two are dropped when the node stops for another reason. A signal must still prevent its restart.
     record_signals()?;
+    // This comes last, so that there is no moment in which nobody acts on a signal.
     IS_WAITING.store(true, Ordering::Release);
 
     tokio::select! {
         biased;
-        _ = term.recv() => Ok(()),
-        _ = int.recv() => Ok(()),
+        _ = terminate.recv() => Ok(()),
+        _ = interrupt.recv() => Ok(()),
     }
 }
 
@@ -101,32 +124,47 @@ pub fn exit_on_signal_during_start() -> Result<Option<Runtime>, FatalError> {
     }
 
     let runtime = signal_runtime()?;
-    for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
-        let mut signals = runtime.block_on(async { listen(kind) })?;
-        runtime.spawn(async move {
-            if signals.recv().await.is_some() && !IS_WAITING.load(Ordering::Acquire) {
-                process::exit(0);
-            }
-        });
+    for kind in STOP_SIGNALS {
+        // Only code inside a runtime can listen for a signal.
+        let signals = runtime.block_on(async { listen(kind) })?;
+        runtime.spawn(exit_unless_waiting(signals));
     }
     Ok(Some(runtime))
 }
 
+async fn exit_unless_waiting(mut signals: Signal) {
+    let received = signals.recv().await;
+    if received.is_some() && !IS_WAITING.load(Ordering::Acquire) {
+        process::exit(0);
+    }
+}
+
 fn signal_runtime() -> Result<Runtime, FatalError> {
-    let built = Builder::new_multi_thread().worker_threads(1).enable_all().build();
-    built.map_err(|e| FatalError::with_context("signals can't be listened for", e))
+    // It needs a thread of its own, because its tasks must run while the caller blocks.
+    Builder::new_multi_thread().worker_threads(1).enable_all().build().map_err(signal_error)
 }
 
 fn record_signals() -> NodeResult {
-    for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
-        let mut signals = listen(kind)?;
-        tokio::spawn(async move { IS_SIGNALLED.fetch_or(signals.recv().await.is_some(), Ordering::Release) });
+    for kind in STOP_SIGNALS {
+        let signals = listen(kind)?;
+        tokio::spawn(record_signal(signals));
     }
     Ok(())
 }
 
+async fn record_signal(mut signals: Signal) {
+    let received = signals.recv().await;
+    if received.is_some() {
+        IS_SIGNALLED.store(true, Ordering::Release);
+    }
+}
+
 fn listen(kind: SignalKind) -> Result<Signal, FatalError> {
-    signal(kind).map_err(|e| FatalError::with_context("signals can't be listened for", e))
+    signal(kind).map_err(signal_error)
+}
+
+fn signal_error(error: io::Error) -> FatalError {
+    FatalError::with_context("signals can't be listened for", error)
 }
 
 /// Completes when a task has panicked, because the node must not continue without it.
@@ -138,5 +176,7 @@ async fn wait_for_panic(tasks: &mut JoinSet<()>) -> FatalError {
             return FatalError::with_context("a part of this node panicked; it stops", error);
         }
     }
+
+    // A task may end when its work is done, so having none left is no failure.
     pending().await
 }
