@@ -6,7 +6,7 @@ use super::{assert_none, source_scanner::rust};
 const NOT_PRODUCT: [&str; 3] = ["admin-cli/src/tests", "bench", "tests"];
 /// Files that may have a text as an error, with the reason.
 const EXCEPTIONS: [(&str, &str); 1] =
-    [("node/src/lib.rs", "value parsers, whose errors only clap sees and prints")];
+    [("node/src/cli/dev.rs", "value parsers, whose errors only clap sees and prints")];
 
 /// The lines, counted from 1, on which a `Result` with a text as its error begins.
 fn text_errors(code: &str) -> Vec<usize> {
