@@ -13,7 +13,7 @@ use crate::{
     process::{self, stop_signal},
     servers::{
         self,
-        public::{QueryDependencies, Servers},
+        public::{QueryDependencies, QueryServers, Servers},
     },
     start::{self, AfterStop},
 };
@@ -76,7 +76,7 @@ async fn serve(
         services: None,
     };
     let (stop_servers, shutdown) = net::shutdown();
-    let (mut servers, certificates) = Servers::open_queries(dependencies, &shutdown).await?;
+    let QueryServers { mut servers, certificates } = Servers::open_queries(dependencies, &shutdown).await?;
 
     // These are loaded before any partition starts, so that a drain holds throughout a restart.
     let node_dirs =

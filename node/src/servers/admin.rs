@@ -23,12 +23,11 @@ impl AdminListeners {
         socket_dir: Option<&Path>,
     ) -> Result<AdminListeners, FatalError> {
         let unix = UnixSocket::bind(&bundle.dir.join(paths::ADMIN_SOCKET))?;
-        // Whoever finds the shared socket must find this too. Without it, commands go by the service's settings.
-        if let Some(Err(error)) = socket_dir.map(|dir| InstalledService::announce(dir, file, bundle.node)) {
-            tracing::warn!(%error, "commands can't see which files this node uses");
-        }
-        let shared =
-            socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
+        let shared = match socket_dir {
+            Some(dir) => Some(bind_shared(dir, file, bundle.node)?),
+            None => None,
+        };
+
         let section = &file.nodes[&bundle.node];
         let address = section.listen_address(&section.addresses.admin);
         let tls = TlsSocket::bind(address, config::pki::tls::server_config(bundle)?).await?;
@@ -45,4 +44,14 @@ impl AdminListeners {
             server.serve_tls(self.tls, shutdown)
         );
     }
+}
+
+/// Binds the socket for users who may not enter the data directory.
+fn bind_shared(dir: &Path, file: &ClusterFile, node: u64) -> Result<UnixSocket, FatalError> {
+    // Whoever finds the socket must find this too, so it comes first. Without it, commands go by the
+    // service's settings.
+    if let Err(error) = InstalledService::announce(dir, file, node) {
+        tracing::warn!(%error, "commands can't see which files this node uses");
+    }
+    Ok(UnixSocket::bind(&paths::shared_socket(dir, node))?)
 }
