@@ -15,7 +15,7 @@ use crate::{
         self,
         public::{QueryDependencies, QueryServers, Servers},
     },
-    start::{self, AfterStop},
+    start::{self, AfterStop, RegisteredMetrics, StartContext},
 };
 use config::{ClusterFile, NodeBundle, PartitionSection, PartitionsFile};
 use futures_util::future::OptionFuture;
@@ -58,7 +58,7 @@ async fn serve(
     let bundles: Vec<_> = file.partitions.iter().zip(clusters).map(load).collect();
     check_distinct(file, &bundles)?;
     let table = Arc::new(PartitionTable::new(&file.partitions));
-    let (mut registry, node_metrics, metrics) = start::register_metrics();
+    let RegisteredMetrics { mut registry, node: node_metrics, net: metrics } = RegisteredMetrics::new();
     let job_registry = job::JobRegistry::new(fault_injection::job_speedup(first)?);
     registry.register_collector(Box::new(job_registry.clone()));
     let secrets: Vec<String> = bundles.iter().flatten().map(servers::public::cursor_secret).collect();
@@ -149,8 +149,15 @@ fn run_member(
     };
     let socket_dir = socket_dir.map(create).transpose()?;
     let consensus = process::runtimes::consensus()?;
-    let node = start::serve(&file, bundle, socket_dir.as_deref(), demo, consensus.handle(), Some(member));
-    let result = Handle::current().block_on(node);
+    let context = StartContext {
+        file: &file,
+        bundle,
+        socket_dir: socket_dir.as_deref(),
+        dev_mode: demo,
+        raft_threads: consensus.handle(),
+        partition: Some(member),
+    };
+    let result = Handle::current().block_on(start::serve(&context));
     process::runtimes::shutdown(consensus);
     result
 }

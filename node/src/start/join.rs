@@ -1,4 +1,4 @@
-//! How a node joins the cluster, catches up before it serves clients, and hands over leadership before it stops.
+//! How a node joins the cluster, and catches up before it serves clients.
 
 use crate::consensus::RaftNode;
 use config::{NodeAddress, NodeBundle};
@@ -9,15 +9,13 @@ use std::{
     time::{Duration, Instant},
 };
 use storage::Read;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// How long an edge waits for a leader. After that it serves its old data and says how old it is.
 const EDGE_LEADER_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long it waits for the next entry from a leader that it hears.
 const EDGE_PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// How long another voter may take to become leader.
-const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Bootstraps the cluster or joins it, unless this node is already a member.
 ///
@@ -53,53 +51,46 @@ fn initial_member(listed: &config::NodeSpec) -> InitialMember {
 /// it never serves older data than before. If an edge finds no leader for a while, it serves the data that it has, if
 /// any.
 pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
-    let fresh = async {
-        while let Err(reason) = cluster.view(Freshness::Linearizable).await {
-            tracing::info!(%reason, "waiting to catch up");
-        }
-    };
     if role != config::ConfiguredRole::Edge {
-        return fresh.await;
+        return wait_until_current(cluster).await;
     }
-    let stale = async {
-        while cluster.store().view().header().is_new() {
-            sleep(Duration::from_secs(1)).await;
-        }
 
-        // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
-        let mut applied = cluster.store().applied();
-        let mut applied_at = Instant::now();
-        while applied_at.elapsed() < EDGE_PROGRESS_TIMEOUT
-            && applied_at.elapsed().min(cluster.data_age().silence) < EDGE_LEADER_TIMEOUT
-        {
-            sleep(POLL_INTERVAL).await;
-            if cluster.store().applied() != applied {
-                applied = cluster.store().applied();
-                applied_at = Instant::now();
-            }
-        }
-        tracing::warn!("no leader is found; this edge serves what it has, and its answers may be old");
-    };
     tokio::select! {
         biased;
-        () = fresh => {}
-        () = stale => {}
+        () = wait_until_current(cluster) => {}
+        () = wait_until_leaderless(cluster) => {
+            tracing::warn!("no leader is found; this edge serves what it has, and its answers may be old");
+        }
     }
 }
 
-/// Hands over leadership before a leader stops. Writes are then interrupted for less time than a failover takes.
-pub async fn step_down(cluster: &RaftNode) {
-    if !cluster.is_leader() {
-        return;
+async fn wait_until_current(cluster: &RaftNode) {
+    // The read itself waits for a leader, so the loop needs no pause.
+    while let Err(reason) = cluster.view(Freshness::Linearizable).await {
+        tracing::info!(%reason, "waiting to catch up");
     }
-    let Some(successor) = cluster.status().successor() else { return };
-    let handed = timeout(HANDOVER_TIMEOUT, cluster.transfer_leader(successor)).await;
-    let handed = handed.map(|handed| handed.map_err(|e| e.to_string()));
-    if let Err(reason) = handed.unwrap_or_else(|_| Err("it did not take over within a second".into())) {
-        tracing::info!(
-            to = successor,
-            reason,
-            "leadership is not handed over; the remaining voters will elect a leader"
-        );
+}
+
+/// Completes when an edge has data, and can't expect more soon.
+async fn wait_until_leaderless(cluster: &RaftNode) {
+    while cluster.store().view().header().is_new() {
+        sleep(Duration::from_secs(1)).await;
+    }
+
+    // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
+    let mut applied = cluster.store().applied();
+    let mut applied_at = Instant::now();
+    loop {
+        let without_progress = applied_at.elapsed();
+        let without_leader = without_progress.min(cluster.data_age().silence);
+        if without_progress >= EDGE_PROGRESS_TIMEOUT || without_leader >= EDGE_LEADER_TIMEOUT {
+            return;
+        }
+
+        sleep(POLL_INTERVAL).await;
+        if cluster.store().applied() != applied {
+            applied = cluster.store().applied();
+            applied_at = Instant::now();
+        }
     }
 }

@@ -1,331 +1,263 @@
-//! Runs a node: opens files, starts consensus, servers and jobs, and later stops them in reverse order.
+//! Runs a node, from its configuration to its stop. `serve_until_stopped` has the steps in their order, and the files
+//! beside this one have the details.
 //!
-//! Only `main`, `check`, `dev` and `partitioned_edge` use this module.
-//!
-//! This folder assembles the parts. It may not know the command line.
+//! This folder assembles the parts. It may not know the command line. Only `cli`, `dev` and `partitioned_edge` use it.
 
+mod bundle;
+mod context;
 mod join;
+mod metrics;
+mod parts;
+mod peer_server;
+mod raft_startup;
+mod serving;
+mod stop;
+
+pub use bundle::{ensure_bootstrap_address, load_bundle, repair_and_load_bundle};
+pub use context::StartContext;
+pub use metrics::RegisteredMetrics;
+pub use stop::AfterStop;
 
 use crate::{
-    backups::BackupService,
-    certificates::{self, ChallengeExchange},
-    consensus::{self, RaftNode},
+    certificates,
+    consensus::RaftNode,
     data_dir::NodeData,
-    demo,
     dev_mode::DevMode,
-    doctor::{self, Observer},
-    drills::DrillRunner,
+    doctor,
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
-    fleet::{Fleet, FleetCollector},
-    health::{Drain, Readiness},
-    jobs::{self, Jobs, stripe_account, zone::dnssec_metrics::DnssecCollector},
+    jobs::Jobs,
     keys::KeyRing,
-    metrics::{
-        NodeMetrics, mail::MailCollector, mass_changes::MassChangeCollector,
-        pending_creates::PendingCreateCollector, zones::ZoneCollector,
-    },
-    node_control::NodeController,
-    partition_member::PartitionMember,
-    process::{self, stop_signal, systemd},
-    quarantine,
-    random::random_u64,
+    metrics::NodeMetrics,
+    process::{runtimes, settings, stop_signal, systemd},
     self_repair::SelfRepair,
-    servers::{self, admin::AdminListeners, public::Servers, status::StatusServer},
+    servers::{
+        admin::AdminListeners,
+        public::{self, ServerDependencies},
+        status::StatusServer,
+    },
+    translation_files,
 };
-use command_log::CommandLog;
-use config::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG, spare_copies};
-use futures_util::future::OptionFuture;
-use join::{bootstrap_or_join, catch_up, step_down};
-use operations::Services;
+use config::{ClusterFile, command_hint::ConnectionOptions, spare_copies};
+use parts::{ExternalAccounts, NodeParts};
 use prometheus_client::registry::Registry;
-use registry::{SvTridGenerator, view::ViewCache};
+use registry::view::ViewCache;
 use std::{
-    path::Path,
-    sync::Arc,
-    time::{Duration, Instant},
+    collections::BTreeMap,
+    future::pending,
+    path::{self, Path},
+    time::Instant,
 };
-use tokio::{runtime, sync::mpsc, task::JoinSet};
+use stop::{RunningNode, StopCause};
+use tokio::{signal::unix::Signal, sync::mpsc, task::JoinSet};
 
-/// Runs a node until it is asked to stop.
+/// Runs a node as the only one of this process, until it is asked to stop.
 ///
 /// # Errors
 /// Why it could not start, or why it stopped.
-pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
+pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, dev_mode: DevMode) -> NodeResult {
     let file = ClusterFile::load(config)?;
+    // This comes first, because the errors below may already suggest a command.
     hint_options(&file, id).install();
+
     load_translations(&file)?;
     finance::load_fallback_fonts(&file.invoice_fonts())
         .map_err(|error| FatalError::with_context("cluster.invoice_fonts", error))?;
     let bundle = repair_and_load_bundle(&file, id)?;
-    process::settings::prepare(&file.limits);
-    let threads = process::runtimes::serve()?;
-    let consensus = process::runtimes::consensus()?;
-    let result = threads.block_on(serve(&file, &bundle, socket_dir, demo, consensus.handle(), None));
-    process::runtimes::shutdown(threads);
-    process::runtimes::shutdown(consensus);
-    result?.finish()
+
+    settings::prepare(&file.limits);
+    let serve_runtime = runtimes::serve()?;
+    let raft_runtime = runtimes::consensus()?;
+
+    let context = StartContext {
+        file: &file,
+        bundle: &bundle,
+        socket_dir,
+        dev_mode,
+        raft_threads: raft_runtime.handle(),
+        partition: None,
+    };
+    let result = serve_runtime.block_on(serve(&context));
+
+    // After an error too: a runtime that is only dropped waits for its blocking tasks without a limit.
+    runtimes::shutdown(serve_runtime);
+    runtimes::shutdown(raft_runtime);
+
+    let after_stop = result?;
+    after_stop.finish()
 }
 
-pub fn load_translations(file: &ClusterFile) -> NodeResult {
-    if let Some(dir) = file.translations_dir() {
-        crate::translation_files::load(&dir)?.iter().for_each(|warning| tracing::warn!("{warning}"));
-    }
-    Ok(())
-}
-
-/// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
-fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions {
-    let absolute = |path: &Path| std::path::absolute(path).ok();
-    let config = absolute(&file.path);
-    let data_dir = absolute(&file.data_dir());
-    command_hint::ConnectionOptions {
-        config,
-        data_dir,
-        node: Some(id),
-        ..command_hint::ConnectionOptions::default()
-    }
-}
-
-pub fn register_metrics() -> (Registry, NodeMetrics, net::Metrics) {
-    let mut registry = Registry::default();
-    let node = NodeMetrics::register(&mut registry);
-    let services = net::Metrics::register(&mut registry);
-    (registry, node, services)
-}
-
-/// Publishes the node's addresses and when its certificates expire. A partition also publishes its TLDs.
-fn publish_node_info(
-    cluster: &RaftNode,
-    section: &NodeSection,
-    partition: Option<&PartitionMember>,
-    bundle: &NodeBundle,
-    metrics: &NodeMetrics,
-) {
-    let shared = partition.iter().flat_map(|member| member.public.listeners());
-    let listeners = shared.filter(|(service, _)| *service != "metrics").chain(section.listeners());
-    cluster
-        .set_service_addresses(listeners.map(|(service, at)| (service.to_owned(), at.to_string())).collect());
-    if let Some(member) = partition {
-        member.read_tlds(cluster, &ViewCache::default(), false);
-    }
-    for (name, certificate) in
-        [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]
-    {
-        metrics.set_certificate_expiry(name, config::expiry_of(certificate));
-    }
-}
-
-/// What to do after a graceful stop.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AfterStop {
-    Exit,
-    Restart,
-}
-
-impl AfterStop {
-    pub fn finish(self) -> NodeResult {
-        match self {
-            AfterStop::Exit => Ok(()),
-            AfterStop::Restart if stop_signal::is_signalled() => Ok(()),
-            AfterStop::Restart => {
-                crate::process::logging::flush();
-                Err(FatalError::with_context(
-                    "this node can't start again",
-                    process::restart::restart(Duration::ZERO),
-                ))
-            }
-        }
-    }
-}
-
-/// [`load_bundle`], after replacing damaged manifests and certificates with their copies.
-pub fn repair_and_load_bundle(file: &ClusterFile, id: u64) -> Result<NodeBundle, FatalError> {
-    for path in spare_copies::restore_damaged(&file.node_dir(id))? {
-        tracing::error!(file = %path.display(), "a damaged file was replaced with its copy; check the disk");
-    }
-    load_bundle(file, id)
-}
-
-/// Loads the node's bundle and checks that the node may start with it.
-pub fn load_bundle(file: &ClusterFile, id: u64) -> Result<NodeBundle, FatalError> {
-    if !file.nodes.contains_key(&id) {
-        let known: Vec<String> = file.nodes.keys().map(u64::to_string).collect();
-        let reason = format!("there is no [node.{id}]; known are {}", known.join(", "));
-        return Err(FatalError::with_context(file.path.display(), reason));
-    }
-    let bundle = NodeBundle::load(&file.node_dir(id), id)?;
-    quarantine::ensure_not_quarantined(&bundle.dir, id)?;
-    if bundle.manifest.cluster_name != file.name {
-        let owner =
-            format!("{}: belongs to the cluster \"{}\"", bundle.dir.display(), bundle.manifest.cluster_name);
-        return Err(FatalError::with_context(
-            owner,
-            format!("{} describes \"{}\"", file.path.display(), file.name),
-        ));
-    }
-    file.ensure_sandbox_matches(bundle.manifest.repository.sandbox)?;
-    Ok(bundle)
-}
-
-/// Checks that an initial member listens where the others expect it. Until there is a cluster, they know no other address.
-pub fn ensure_bootstrap_address(file: &ClusterFile, bundle: &NodeBundle) -> Result<(), FatalError> {
-    let configured = &file.nodes[&bundle.node].addresses.raft;
-    match bundle.manifest.node.get(&bundle.node).map(|listed| &listed.addresses.raft) {
-        Some(listed) if listed != configured => Err(FatalError::with_context(
-            format!("{}: node.{}.raft", file.path.display(), bundle.node),
-            format!(
-                "{configured} is not where the other initial members look for this node: its bundle says {listed}. It can \
-                 move once it is a member"
-            ),
-        )),
-        _ => Ok(()),
-    }
-}
-
-/// Runs a node until it stops. With `partition`, the process has other nodes too, and handles the signals.
+/// Runs a node until it stops. If an earlier run found its state damaged, it repairs that first.
 ///
 /// # Errors
 /// As [`run`].
-pub async fn serve(
-    file: &ClusterFile,
-    bundle: &NodeBundle,
-    socket_dir: Option<&Path>,
-    demo: DevMode,
-    raft_threads: &runtime::Handle,
-    partition: Option<&PartitionMember>,
-) -> Result<AfterStop, FatalError> {
-    let repair = SelfRepair::new(file, bundle);
-    let stop = partition.map(|member| member.stop.clone());
-    let stopped = OptionFuture::from(stop.map(|mut stop| async move { stop.requested().await }));
+pub async fn serve(context: &StartContext<'_>) -> Result<AfterStop, FatalError> {
+    // A repair may wait for a peer without a limit, so a stop must be able to end it. Both steps are large futures,
+    // which the boxes keep off the stack.
+    let repair = SelfRepair::new(context.file, context.bundle);
     tokio::select! {
         biased;
         result = Box::pin(repair.run_if_scheduled()) => result?,
-        Some(()) = stopped => return Ok(AfterStop::Exit),
+        () = wait_for_partition_stop(context) => return Ok(AfterStop::Exit),
     }
 
-    match Box::pin(serve_until_stopped(file, bundle, socket_dir, demo, raft_threads, partition)).await {
-        // The repair gets a new process, in which nothing is left of the old state.
-        Err(error) if error.damage().is_some() => repair.schedule(&error).map(|()| AfterStop::Restart),
+    let result = Box::pin(serve_until_stopped(context)).await;
+    match result {
+        Err(error) if error.damage().is_some() => {
+            // The repair gets a new process, in which nothing is left of the old state.
+            repair.schedule(&error)?;
+            Ok(AfterStop::Restart)
+        }
         result => result,
     }
 }
 
-async fn serve_until_stopped(
-    file: &ClusterFile,
-    bundle: &NodeBundle,
-    socket_dir: Option<&Path>,
-    demo: DevMode,
-    raft_threads: &runtime::Handle,
-    partition: Option<&PartitionMember>,
-) -> Result<AfterStop, FatalError> {
+/// Starts the parts of a node, serves clients until there is a reason to stop, and stops the parts in reverse order.
+///
+/// An early return drops the variables in reverse order too: `tasks` are aborted before `data` ends its threads.
+async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, FatalError> {
+    let StartContext { file, bundle, dev_mode, .. } = *context;
+    let section = context.section();
     let began = Instant::now();
-    let section = &file.nodes[&bundle.node];
-    let hangups = certificates::listen_for_sighup(demo)?.filter(|_| partition.is_none());
-    let (mut registry, node_metrics, net_metrics) = register_metrics();
-    let (error_sender, mut errors) = mpsc::unbounded_channel();
 
-    // Bind the ports for peers and operators first, so that a second process for the same node ends here.
-    let peers = consensus::listen(section.listen_address(&section.addresses.raft)).await?;
-    servers::public::preflight(file, bundle.node).await?;
-    let mail_settings = jobs::mail_delivery::settings(file, bundle.node)?;
-    let stripe = stripe_account(file, bundle.node)?;
-    let data = open_data(file, bundle, &node_metrics, error_sender)?;
-    let ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
+    // SIGHUP ends a process that doesn't handle it, so this comes before the slow steps.
+    let hangups = listen_for_sighup(context)?;
+    let mut metrics = RegisteredMetrics::new();
+    let (error_sender, mut storage_errors) = mpsc::unbounded_channel();
 
-    let injector = FaultInjector::default();
-    let cluster = consensus::start(file, bundle, demo, &data, &injector, &node_metrics, raft_threads).await?;
-    publish_node_info(&cluster, section, partition, bundle, &node_metrics);
+    // The peers' port is bound first, so that a second process for the same node ends here. The checks follow,
+    // because opening the files can take long, and the operator should see a wrong setting at once.
+    let peer_listener = peer_server::listen(section).await?;
+    public::preflight(file, bundle.node).await?;
+    let accounts = ExternalAccounts::load(file, bundle.node)?;
+
+    let data = open_data(context, &metrics.node, error_sender)?;
+    let key_ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
+
+    // Consensus starts. The addresses are part of this node's status, so they are set before a peer can ask for it.
+    let faults = FaultInjector::default();
+    let cluster = raft_startup::start(context, &data, &faults, &metrics.node).await?;
+    publish_addresses(context, &cluster);
+    publish_tlds(context, &cluster);
+    metrics.set_bundle_expiry(bundle);
+
     let mut tasks = JoinSet::new();
     tasks.spawn(cluster.serve_reads());
-    consensus::serve_peers(&mut tasks, peers, bundle, &cluster, &injector, &net_metrics, raft_threads)?;
+    peer_server::spawn(&mut tasks, peer_listener, context, &cluster, &faults, &metrics.net)?;
 
-    // No job begins on a node that can't be administered.
-    let admin = AdminListeners::bind(file, bundle, socket_dir).await?;
-    let command_log = open_command_log(bundle, &cluster, section.addresses.epp.is_some());
-    let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics, partition)?;
-    jobs.start(&mut tasks, file, bundle, demo, command_log.clone(), mail_settings.clone());
-    tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
-    if demo != DevMode::Off {
-        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir(), demo.has_incident()));
-    }
-    let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
-    let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector.clone(), &backups)?;
-    let challenges = challenge_exchange(file, bundle.node, partition);
-    let observer =
-        Observer::new(file, &jobs, &backups, mail_settings.clone(), command_log.clone(), stripe.clone());
-    let queries = partition.map_or(&net_metrics, |member| &member.public_metrics);
-    let fleet = Fleet::start(&mut tasks, file, bundle, &jobs, &drills, queries);
-    register_collectors(&mut registry, &jobs, &fleet, file.mail.is_some());
-    servers::peer_requests::register_handler(&jobs, &drills, &challenges, &observer, &fleet);
+    // The sockets are bound before the jobs start, so that no job begins on a node that can't be administered.
+    let admin = AdminListeners::bind(file, bundle, context.socket_dir).await?;
+    let NodeParts { jobs, services, backups, challenges, command_log, mut restarts } =
+        parts::start(&mut tasks, context, &cluster, key_ring, &faults, &accounts, &mut metrics)?;
 
+    // Operators are served before the node is ready, so that they can see what it waits for.
     let (trigger, shutdown) = net::shutdown();
-    let services = build_services(file, bundle, &jobs, ServiceParts { observer, drills, fleet });
-    doctor::start(&mut tasks, &mut registry, section.role, &jobs, &services);
-    tasks.spawn(admin.serve(services.clone(), net_metrics.clone(), shutdown.clone()));
-
-    if let Some(address) = section.addresses.metrics {
-        let readiness = jobs.readiness.clone();
-        let metrics = net_metrics.clone();
-        let page = StatusServer { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
-        tasks.spawn(page.open(address, cluster.clone()).await?);
-    }
-
+    tasks.spawn(admin.serve(services.clone(), metrics.net.clone(), shutdown.clone()));
+    open_status_port(&mut tasks, context, &jobs, metrics.registry, &metrics.net).await?;
     tasks.spawn(systemd::report_started_without_cluster());
-    let mut open = None;
-    let stop = partition.map(|member| member.stop.clone());
-    let serving = async {
-        // This wait runs inside the `select!` below, so that a node that never gets ready can still be stopped.
-        become_ready(&jobs, bundle, section, demo).await?;
-        let parts = servers::public::ServerDependencies {
-            services,
-            metrics: net_metrics,
-            node_metrics,
-            hangups,
-            challenges,
-            cursor_secret: servers::public::cursor_secret(bundle),
-            command_log,
-            verification_provider: mail_settings.and_then(|settings| settings.provider),
-            stripe,
-            login_key: demo.login_key(),
-        };
-        let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
-        report_ready(&jobs, began);
-        OptionFuture::from(partition.map(|member| member.follow(&cluster))).await;
-        Err(servers.wait_for_failure().await)
+
+    let dependencies = ServerDependencies {
+        services,
+        metrics: metrics.net,
+        node_metrics: metrics.node,
+        hangups,
+        challenges,
+        cursor_secret: public::cursor_secret(bundle),
+        command_log,
+        verification_provider: accounts.mail.and_then(|mail| mail.provider),
+        stripe: accounts.stripe,
+        login_key: dev_mode.login_key(),
     };
 
-    let result = tokio::select! {
+    // The wait for the cluster is part of `serve_clients`, so a node that never gets ready can still be stopped.
+    // The servers are kept out here, because they must outlive that future to finish their commands.
+    let mut servers = None;
+    let stop = context.partition_stop();
+    let stopped = stop_signal::wait_for_stop(&cluster, &mut storage_errors, &bundle.dir, &mut tasks, stop);
+    let serving = serving::serve_clients(context, &jobs, dependencies, &shutdown, &mut servers, began);
+    let ended = tokio::select! {
         biased;
-        result = stop_signal::wait_for_stop(&cluster, &mut errors, &bundle.dir, &mut tasks, stop) => result.map(|()| AfterStop::Exit),
+        result = stopped => result.map(|()| AfterStop::Exit),
         Some(()) = restarts.recv() => Ok(AfterStop::Restart),
-        result = serving => result,
+        failure = serving => Err(failure),
     };
-    let result = result.map_err(|error| data.root_cause(error, injector.damage_cause()));
-    if let (Some(member), Err(reason)) = (partition, &result) {
-        member.table.fail(member.index, reason);
+
+    // A damaged state file shows as all kinds of errors. Only one that names the damage leads to a repair.
+    let ended = ended.map_err(|error| data.root_cause(error, faults.damage_cause()));
+
+    // The servers of an edge go on for its other partitions. They must not answer from this one while it stops.
+    if let Some(member) = context.partition
+        && let Err(error) = &ended
+    {
+        member.table.fail(member.index, error);
     }
 
-    // A node that has failed may have a damaged log.
-    let archiver = if result.is_ok() { Some(&*backups) } else { None };
-    let closed = stop_and_close(&jobs, &trigger, open, tasks, data, archiver).await;
-    result.and_then(|then| closed.map(|()| then))
+    let cause = if ended.is_ok() { StopCause::Request } else { StopCause::Failure };
+    let node = RunningNode { jobs: &jobs, backups: &backups, trigger: &trigger, servers, tasks, data };
+    let closed = node.stop(cause).await;
+
+    // If both have failed, the reason for the stop tells the operator more.
+    let after_stop = ended?;
+    closed?;
+    Ok(after_stop)
 }
 
+/// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
+fn hint_options(file: &ClusterFile, id: u64) -> ConnectionOptions {
+    ConnectionOptions {
+        config: path::absolute(&file.path).ok(),
+        data_dir: path::absolute(file.data_dir()).ok(),
+        node: Some(id),
+        ..ConnectionOptions::default()
+    }
+}
+
+/// Loads the operator's own texts, if there are any, for the whole process.
+pub fn load_translations(file: &ClusterFile) -> NodeResult {
+    let Some(dir) = file.translations_dir() else { return Ok(()) };
+
+    let warnings = translation_files::load(&dir)?;
+    for warning in warnings {
+        tracing::warn!("{warning}");
+    }
+    Ok(())
+}
+
+/// Completes when the edge stops this partition. For any other node it never does: a signal ends its process.
+async fn wait_for_partition_stop(context: &StartContext<'_>) {
+    match context.partition_stop() {
+        Some(mut stop) => stop.requested().await,
+        None => pending().await,
+    }
+}
+
+fn listen_for_sighup(context: &StartContext<'_>) -> Result<Option<Signal>, FatalError> {
+    // The edge already listens, and reloads the certificates for all its partitions.
+    if context.partition.is_some() {
+        return Ok(None);
+    }
+    certificates::listen_for_sighup(context.dev_mode)
+}
+
+/// Opens the log and the state. `errors` receives their later failures.
 fn open_data(
-    file: &ClusterFile,
-    bundle: &NodeBundle,
+    context: &StartContext<'_>,
     metrics: &NodeMetrics,
     errors: mpsc::UnboundedSender<String>,
 ) -> Result<NodeData, FatalError> {
+    let StartContext { file, bundle, .. } = *context;
     if let Some(shortage) = doctor::memory_shortage(file, bundle.node) {
         tracing::warn!("{} {}", shortage.message(bundle.node), shortage.step(bundle.node));
     }
+
     let data = NodeData::open(bundle, &file.memory_budget(bundle.node), metrics, errors)?;
     metrics.set_last_repair(SelfRepair::new(file, bundle).last_repair());
+
+    // A member may move. Only the log shows whether this node is one, so this check needs the open files.
     if !data.is_initialized()? {
         ensure_bootstrap_address(file, bundle)?;
     }
+
     // A full disk must not end the node here.
     if let Err(error) = spare_copies::save(&bundle.dir) {
         tracing::warn!(%error, "the manifests and certificates could not be copied");
@@ -333,176 +265,52 @@ fn open_data(
     Ok(data)
 }
 
-/// The partitions of an edge share their challenges, because they share their ports.
-fn challenge_exchange(
-    file: &ClusterFile,
-    node: u64,
-    partition: Option<&PartitionMember>,
-) -> ChallengeExchange {
-    let shared = partition.and_then(|member| member.challenges.clone());
-    shared.unwrap_or_else(|| ChallengeExchange::new(file, node))
-}
+/// Puts the addresses of this node's services into its status.
+fn publish_addresses(context: &StartContext<'_>, cluster: &RaftNode) {
+    let mut addresses = BTreeMap::new();
 
-fn report_ready(jobs: &Jobs, began: Instant) {
-    jobs.readiness.set_serving(true);
-    tracing::info!(node = jobs.cluster.id(), took_ms = began.elapsed().as_millis(), "ready");
-    systemd::report_started("serving");
-}
-
-async fn stop_serving(jobs: &Jobs, trigger: &net::ShutdownTrigger, servers: Option<Servers>) {
-    tracing::info!(node = jobs.cluster.id(), "stopping");
-    jobs.readiness.set_serving(false);
-    jobs.cluster.begin_shutdown();
-    trigger.request();
-    OptionFuture::from(servers.map(Servers::join)).await;
-}
-
-/// Joins the cluster, and waits until this node has all that it needs to serve clients.
-async fn become_ready(jobs: &Jobs, bundle: &NodeBundle, section: &NodeSection, demo: DevMode) -> NodeResult {
-    bootstrap_or_join(&jobs.cluster, bundle, &section.addresses.raft).await?;
-    catch_up(&jobs.cluster, section.role).await;
-    jobs.key_ring.ensure_complete().await?;
-    jobs.reseal_migrated().await?;
-    if demo != DevMode::Off {
-        demo::wait_until_seeded(jobs).await;
+    // A partition shares the public services of the edge. Their section is that of the first partition, whose metrics
+    // are not shared.
+    if let Some(member) = context.partition {
+        for (service, address) in member.public.listeners() {
+            if service != "metrics" {
+                addresses.insert(service.to_owned(), address.to_string());
+            }
+        }
     }
-    Ok(())
+
+    // The node's own addresses come last, so that they replace those of the first partition.
+    for (service, address) in context.section().listeners() {
+        addresses.insert(service.to_owned(), address.to_string());
+    }
+    cluster.set_service_addresses(addresses);
 }
 
-/// The background jobs, before they start.
-fn build_jobs(
-    file: &ClusterFile,
-    bundle: &NodeBundle,
-    cluster: &RaftNode,
-    key_ring: Arc<KeyRing>,
-    metrics: &NodeMetrics,
-    partition: Option<&PartitionMember>,
-) -> Result<Jobs, FatalError> {
-    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
-    let readiness = match partition {
-        Some(member) => member.readiness.clone(),
-        None => Arc::new(Readiness::new(Arc::new(Drain::load(vec![bundle.dir.clone()])))),
-    };
-    Ok(Jobs {
-        dns_checks: Arc::new(crate::jobs::DnsChecks::new(&file.dns_checks, cluster, svtrids.clone())),
-        data_checker: Arc::new(crate::jobs::DataChecker::new(metrics)),
-        job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
-        elections: crate::jobs::Elections::default(),
-        epp_sessions: epp::OpenSessions::default(),
-        cluster: cluster.clone(),
-        svtrids,
-        key_ring,
-        readiness,
-        rdap_url: crate::duties::rdap_url(file),
-        metrics: metrics.clone(),
-    })
+/// Tells the edge which TLDs a partition has in its state. No leader has confirmed that state yet.
+fn publish_tlds(context: &StartContext<'_>, cluster: &RaftNode) {
+    if let Some(member) = context.partition {
+        let is_confirmed = false;
+        member.read_tlds(cluster, &ViewCache::default(), is_confirmed);
+    }
 }
 
-/// The parts of a node that [`build_services`] needs besides its jobs.
-struct ServiceParts {
-    observer: Arc<Observer>,
-    drills: Arc<DrillRunner>,
-    fleet: Arc<Fleet>,
-}
-
-/// What the administration API and the control panel work with.
-fn build_services(
-    file: &ClusterFile,
-    bundle: &NodeBundle,
+/// Serves metrics and health checks, if the node has an address for them.
+async fn open_status_port(
+    tasks: &mut JoinSet<()>,
+    context: &StartContext<'_>,
     jobs: &Jobs,
-    parts: ServiceParts,
-) -> Arc<Services> {
-    let ServiceParts { observer, drills, fleet } = parts;
-    let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
-    let keys = key_ring.keys().clone();
-    let repository = bundle.manifest.repository.name.clone();
-
-    let control = Arc::new(NodeController {
-        cluster: cluster.clone(),
-        bootstrap: Arc::new(bundle.manifest.clone()),
-        credentials: bundle.credentials.clone(),
-        svtrids: svtrids.clone(),
-        key_ring,
-        backups: observer.backups.clone(),
-        drills,
-        fleet,
-        mail: observer.mail.clone(),
-        dns_checks: jobs.dns_checks.clone(),
-        data_checker: jobs.data_checker.clone(),
-        metrics,
-        job_registry,
-        elections,
-        command_log: observer.command_log.clone(),
-        observer,
-        rdap_url: jobs.rdap_url.clone(),
-        epp_sessions: jobs.epp_sessions.clone(),
-        file: Arc::new(file.clone()),
-    });
-
-    Arc::new(Services::new(cluster, control, keys, repository, svtrids))
-}
-
-/// Adds the metrics that are read from the state.
-fn register_collectors(registry: &mut Registry, jobs: &Jobs, fleet: &Arc<Fleet>, has_mail_server: bool) {
-    let store = jobs.cluster.store();
-    let watch = jobs.dns_checks.secondaries.clone();
-    registry.register_collector(Box::new(FleetCollector(fleet.clone())));
-    registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch }));
-    registry.register_collector(Box::new(PendingCreateCollector(store.clone())));
-    registry.register_collector(Box::new(MassChangeCollector(store.clone())));
-    registry.register_collector(Box::new(DnssecCollector {
-        store: store.clone(),
-        checks: jobs.dns_checks.clone(),
-    }));
-    registry.register_collector(Box::new(crate::metrics::cases::CaseCollector(store.clone())));
-    registry.register_collector(Box::new(crate::metrics::defects::DefectCollector(store.clone())));
-    registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
-    registry.register_collector(Box::new(crate::duties::DutyCollector {
-        store: store.clone(),
-        keys: jobs.key_ring.keys().clone(),
-    }));
-    registry.register_collector(Box::new(jobs.job_registry.clone()));
-}
-
-/// Opens the command log, if this node serves EPP.
-fn open_command_log(bundle: &NodeBundle, cluster: &RaftNode, serves_epp: bool) -> Option<CommandLog> {
-    let dir = bundle.dir.join(COMMAND_LOG);
-    let clock = crate::confirmed_time::system_clock(cluster);
-    let opened =
-        serves_epp.then(|| CommandLog::open(&dir, command_log::RetentionLimits::default(), clock))?;
-    opened
-        .inspect_err(
-            |reason| tracing::warn!(%reason, dir = %dir.display(), "the command log could not be opened"),
-        )
-        .ok()
-}
-
-async fn stop_and_close(
-    jobs: &Jobs,
-    trigger: &net::ShutdownTrigger,
-    servers: Option<Servers>,
-    mut tasks: JoinSet<()>,
-    data: NodeData,
-    archiver: Option<&BackupService>,
+    registry: Registry,
+    metrics: &net::Metrics,
 ) -> NodeResult {
-    let cluster = &jobs.cluster;
-    let was_archiver = archiver.is_some_and(BackupService::is_archiver);
-    // The servers stop first, because commands in progress still need consensus.
-    stop_serving(jobs, trigger, servers).await;
-    // When all voters stop at once, leadership can leave this node or reach it meanwhile.
-    let archiver = archiver.filter(|backups| was_archiver || backups.is_archiver());
+    let Some(address) = context.section().addresses.metrics else { return Ok(()) };
 
-    step_down(cluster).await;
-    tasks.shutdown().await;
-    if cluster.disk_is_full() {
-        // Consensus may be waiting for this write and would not notice that it must stop.
-        cluster.store().space().give_up();
-    }
-    cluster.stop().await;
-    // By now nothing more is applied, and the other voters don't wait for this node.
-    if let Some(backups) = archiver {
-        backups.archive_before_exit().await;
-    }
-    let closed = tokio::task::spawn_blocking(move || data.close()).await;
-    closed.unwrap_or_else(|e| Err(FatalError::with_context("closing the files", e)))
+    let server = StatusServer {
+        registry,
+        readiness: jobs.readiness.clone(),
+        metrics: metrics.clone(),
+        dir: context.bundle.dir.join(&context.file.repository.name),
+    };
+    let serving = server.open(address, jobs.cluster.clone()).await?;
+    tasks.spawn(serving);
+    Ok(())
 }

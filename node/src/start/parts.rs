@@ -1,0 +1,206 @@
+//! Starts the parts of a node that work on top of consensus, and connects them: jobs, backups, drills, and the services
+//! behind the administration API.
+
+use super::{context::StartContext, metrics::RegisteredMetrics};
+use crate::{
+    backups::BackupService,
+    certificates::ChallengeExchange,
+    confirmed_time,
+    consensus::RaftNode,
+    demo,
+    dev_mode::DevMode,
+    doctor::{self, Observer},
+    drills::DrillRunner,
+    duties,
+    fatal_error::FatalError,
+    fault_injection::{self, FaultInjector},
+    fleet::Fleet,
+    health::{Drain, Readiness},
+    jobs::{DataChecker, DnsChecks, Elections, Jobs, mail_delivery, stripe_account},
+    keys::KeyRing,
+    metrics::NodeMetrics,
+    node_control::NodeController,
+    random::random_u64,
+    servers::peer_requests,
+};
+use command_log::{CommandLog, RetentionLimits};
+use config::{ClusterFile, paths::COMMAND_LOG};
+use job::JobRegistry;
+use operations::Services;
+use registry::SvTridGenerator;
+use std::sync::Arc;
+use tokio::{sync::mpsc, task::JoinSet};
+
+/// The registry's accounts with other systems, as far as they are configured. An edge has none.
+pub struct ExternalAccounts {
+    pub mail: Option<mail::MailSettings>,
+    pub stripe: Option<Arc<stripe::Stripe>>,
+}
+
+impl ExternalAccounts {
+    /// # Errors
+    /// A setting is wrong, or a secret can't be read.
+    pub fn load(file: &ClusterFile, node: u64) -> Result<ExternalAccounts, FatalError> {
+        let mail = mail_delivery::settings(file, node)?;
+        let stripe = stripe_account(file, node)?;
+        Ok(ExternalAccounts { mail, stripe })
+    }
+}
+
+/// The parts that the servers and the stop need.
+pub struct NodeParts {
+    pub jobs: Jobs,
+    pub services: Arc<Services>,
+    pub backups: Arc<BackupService>,
+    pub challenges: ChallengeExchange,
+    pub command_log: Option<CommandLog>,
+    /// A message here is a drill's request to stop gracefully and start again.
+    pub restarts: mpsc::UnboundedReceiver<()>,
+}
+
+/// Starts each part after those that it uses. Their work runs in `tasks`.
+///
+/// # Errors
+/// The jobs' speed is set wrongly, or the files of an interrupted drill can't be removed.
+pub fn start(
+    tasks: &mut JoinSet<()>,
+    context: &StartContext<'_>,
+    cluster: &RaftNode,
+    key_ring: Arc<KeyRing>,
+    faults: &FaultInjector,
+    accounts: &ExternalAccounts,
+    metrics: &mut RegisteredMetrics,
+) -> Result<NodeParts, FatalError> {
+    let StartContext { file, bundle, dev_mode, .. } = *context;
+    let ExternalAccounts { mail, stripe } = accounts;
+
+    // The jobs don't wait until the node is ready. It may lead before that, and under `dev` it waits for their data.
+    let command_log = open_command_log(context, cluster);
+    let jobs = build_jobs(context, cluster, key_ring, &metrics.node)?;
+    jobs.start(tasks, file, bundle, dev_mode, command_log.clone(), mail.clone());
+    tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
+    if dev_mode != DevMode::Off {
+        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir(), dev_mode.has_incident()));
+    }
+
+    let backups = BackupService::start(tasks, file, bundle, &jobs);
+    let (drills, restarts) = DrillRunner::prepare(file, bundle, &jobs, faults.clone(), &backups)?;
+    let challenges = challenge_exchange(context);
+    let observer = Observer::new(file, &jobs, &backups, mail.clone(), command_log.clone(), stripe.clone());
+
+    // The public queries of a partition are counted by the edge, whose servers answer them.
+    let query_metrics = match context.partition {
+        Some(member) => &member.public_metrics,
+        None => &metrics.net,
+    };
+    let fleet = Fleet::start(tasks, file, bundle, &jobs, &drills, query_metrics);
+
+    // Now all parts exist that Prometheus, other nodes and operators ask.
+    metrics.register_collectors(file, &jobs, &fleet);
+    peer_requests::register_handler(&jobs, &drills, &challenges, &observer, &fleet);
+    let services = build_services(context, &jobs, observer, drills, fleet);
+    doctor::start(tasks, &mut metrics.registry, context.section().role, &jobs, &services);
+
+    Ok(NodeParts { jobs, services, backups, challenges, command_log, restarts })
+}
+
+/// Opens the record of EPP commands, if this node serves EPP. If that fails, the node serves without it.
+fn open_command_log(context: &StartContext<'_>, cluster: &RaftNode) -> Option<CommandLog> {
+    let serves_epp = context.section().addresses.epp.is_some();
+    if !serves_epp {
+        return None;
+    }
+
+    let dir = context.bundle.dir.join(COMMAND_LOG);
+    let clock = confirmed_time::system_clock(cluster);
+    match CommandLog::open(&dir, RetentionLimits::default(), clock) {
+        Ok(command_log) => Some(command_log),
+        Err(reason) => {
+            tracing::warn!(%reason, dir = %dir.display(), "the command log could not be opened");
+            None
+        }
+    }
+}
+
+/// What the background jobs share. None of them runs yet.
+fn build_jobs(
+    context: &StartContext<'_>,
+    cluster: &RaftNode,
+    key_ring: Arc<KeyRing>,
+    metrics: &NodeMetrics,
+) -> Result<Jobs, FatalError> {
+    let StartContext { file, bundle, .. } = *context;
+
+    // The random number keeps a restarted node from repeating the svTRIDs of an earlier run.
+    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
+    let readiness = match context.partition {
+        Some(member) => member.readiness.clone(),
+        None => {
+            let drain = Arc::new(Drain::load(vec![bundle.dir.clone()]));
+            Arc::new(Readiness::new(drain))
+        }
+    };
+
+    Ok(Jobs {
+        dns_checks: Arc::new(DnsChecks::new(&file.dns_checks, cluster, svtrids.clone())),
+        data_checker: Arc::new(DataChecker::new(metrics)),
+        job_registry: JobRegistry::new(fault_injection::job_speedup(file)?),
+        elections: Elections::default(),
+        epp_sessions: epp::OpenSessions::default(),
+        cluster: cluster.clone(),
+        svtrids,
+        key_ring,
+        readiness,
+        rdap_url: duties::rdap_url(file),
+        metrics: metrics.clone(),
+    })
+}
+
+/// The first partition of an edge shares the ACME challenges of the process, which has the public ports.
+fn challenge_exchange(context: &StartContext<'_>) -> ChallengeExchange {
+    if let Some(member) = context.partition
+        && let Some(shared) = &member.challenges
+    {
+        return shared.clone();
+    }
+    ChallengeExchange::new(context.file, context.bundle.node)
+}
+
+/// What the administration API and the control panel work with.
+fn build_services(
+    context: &StartContext<'_>,
+    jobs: &Jobs,
+    observer: Arc<Observer>,
+    drills: Arc<DrillRunner>,
+    fleet: Arc<Fleet>,
+) -> Arc<Services> {
+    let StartContext { file, bundle, .. } = *context;
+
+    let control = Arc::new(NodeController {
+        file: Arc::new(file.clone()),
+        bootstrap: Arc::new(bundle.manifest.clone()),
+        credentials: bundle.credentials.clone(),
+
+        cluster: jobs.cluster.clone(),
+        svtrids: jobs.svtrids.clone(),
+        key_ring: jobs.key_ring.clone(),
+        dns_checks: jobs.dns_checks.clone(),
+        data_checker: jobs.data_checker.clone(),
+        metrics: jobs.metrics.clone(),
+        job_registry: jobs.job_registry.clone(),
+        elections: jobs.elections.clone(),
+        rdap_url: jobs.rdap_url.clone(),
+        epp_sessions: jobs.epp_sessions.clone(),
+
+        backups: observer.backups.clone(),
+        mail: observer.mail.clone(),
+        command_log: observer.command_log.clone(),
+        observer,
+        drills,
+        fleet,
+    });
+
+    let keys = jobs.key_ring.keys().clone();
+    let repository = bundle.manifest.repository.name.clone();
+    Arc::new(Services::new(jobs.cluster.clone(), control, keys, repository, jobs.svtrids.clone()))
+}
