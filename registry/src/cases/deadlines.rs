@@ -3,7 +3,7 @@
 
 use super::{ACTION_HOURS, CaseState, CaseStep, DomainCase, by_number, write};
 use crate::{
-    HOUR_MS, Timestamp,
+    HOUR_MS, TaskName, Timestamp,
     crypto::document,
     engine::{
         event::{Event, StaffAlert},
@@ -53,7 +53,7 @@ pub(crate) fn next_task(db: &impl Read, number: u64) -> Result<Option<ScheduledT
 }
 
 /// Runs the task that is due at this instant. Returns its name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<TaskName, RuleError> {
     let old = by_number(ctx, number)?.ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
     let (alert, task) = match old.state {
@@ -61,17 +61,17 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<&'stati
             new.reporter.take().map_or(Ok(()), |id| document::erase(ctx, id))?;
             ctx.count_changed(new.attachments.iter().map(|it| it.parts.len()).sum());
             new.attachments.drain(..).try_for_each(|it| it.erase(ctx))?;
-            (None, "case_reporter_erase")
+            (None, TaskName::CaseReporterErase)
         }
         CaseState::Referred => {
             new.return_to_staff(ctx, CaseState::Unanswered);
             new.log(ctx, CaseStep::Unanswered, None, old.awaited.clone());
-            (Some(StaffAlert::CaseUnanswered { case: number }), "case_unanswered")
+            (Some(StaffAlert::CaseUnanswered { case: number }), TaskName::CaseUnanswered)
         }
         _ => {
             new.alert = old.due.filter(|due| *due > ctx.at);
             let alert = |due| StaffAlert::CaseDeadline { case: number, category: old.category, due };
-            (old.due.map(alert), "case_deadline")
+            (old.due.map(alert), TaskName::CaseDeadline)
         }
     };
 

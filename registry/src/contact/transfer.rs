@@ -3,7 +3,7 @@
 
 use super::{Contact, by_handle, find, find_effective, write};
 use crate::{
-    ContactId, Feature, RegistrarId,
+    ContactId, Feature, RegistrarId, TaskName,
     audit::history::{self, ObjectKind},
     engine::{
         actor::Actor,
@@ -207,18 +207,18 @@ pub(crate) fn reassign(
 
 /// Runs a contact's overdue task: an unanswered transfer, or an unconfirmed new e-mail address. Returns the task's
 /// name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, handle: &str) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, handle: &str) -> Result<TaskName, RuleError> {
     let (id, old) = by_handle(ctx, handle)?.ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
     let Some(pending) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) else {
         new.end_email_change(ctx, false);
         write(ctx, id, Some(&old), Some(&mut new))?;
-        return Ok("email_change_deadline");
+        return Ok(TaskName::EmailChangeDeadline);
     };
     let (status, cause) = pending.at_deadline(ctx)?;
     new.end_transfer(ctx, status, cause)?;
     write(ctx, id, Some(&old), Some(&mut new))?;
-    Ok("transfer_deadline")
+    Ok(TaskName::TransferDeadline)
 }
 
 /// The last transfer of a contact (RFC 5733 section 3.1.3). Visible to its sponsor, both parties, and whoever proves

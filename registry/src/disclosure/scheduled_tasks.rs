@@ -5,7 +5,7 @@ use super::{
     send_email, write,
 };
 use crate::{
-    DisclosureId,
+    DisclosureId, TaskName,
     engine::{
         event::{Event, StaffAlert},
         refusal::RuleError,
@@ -44,12 +44,12 @@ impl DisclosureRequest {
 }
 
 /// Runs the next task of a request. Returns its name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Result<TaskName, RuleError> {
     let old = by_number(ctx, number)?.ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
     let Some(received) = old.received else {
         write(ctx, number, Some(&old), None)?;
-        return Ok("disclosure_lapse");
+        return Ok(TaskName::DisclosureLapse);
     };
 
     let step = match &mut new.decision {
@@ -62,22 +62,22 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Resul
                 name,
                 due,
             })));
-            "disclosure_warning"
+            TaskName::DisclosureWarning
         }
         Some(answer)
             if answer.notify_at.is_some_and(|notify_at| notify_at <= ctx.at) && !answer.is_notified =>
         {
             answer.is_notified = true;
             send_email(ctx, number, &mut new, MailNoticeKind::Disclosed { request: number })?;
-            "disclosure_tell"
+            TaskName::DisclosureTell
         }
         Some(answer) if new.documents.copy.is_some() && answer.at.plus_ms(COLLECT_MS) <= ctx.at => {
             new.documents.copy = None;
-            "disclosure_close"
+            TaskName::DisclosureClose
         }
         Some(_) => {
             new.documents = DisclosureDocuments::default();
-            "disclosure_forget"
+            TaskName::DisclosureForget
         }
     };
 

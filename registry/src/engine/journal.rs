@@ -3,6 +3,7 @@
 //! provides the [`crate::audit::history`] of every object.
 
 use crate::{
+    TaskName,
     audit::{
         history::{field_text, fields_before},
         mass_changes,
@@ -75,6 +76,11 @@ struct JournalRowStart {
 }
 
 impl JournalRow {
+    /// The task that the row names. `None` for a command, and for a name that this release doesn't know.
+    pub fn task_name(&self) -> Option<TaskName> {
+        TaskName::parse(&self.command)
+    }
+
     /// The fields that changed, with their old values, in words. Fields of objects other than the row's own are
     /// prefixed with the object. Hosts have their present names.
     pub fn fields(&self, db: &View) -> Result<Vec<(String, String)>, StorageError> {
@@ -478,7 +484,8 @@ const SKIPPED_ROWS_MIN: u16 = 32;
 pub fn has_only_tasks(db: &impl Read, index: u64) -> Result<bool, StorageError> {
     let key: JournalKey = (index, 0);
     let Some(first) = db.get(&JOURNAL, &key)? else { return Ok(false) };
-    Ok(first.due.is_some() && &*first.command != "outage_pause" && !crate::sandbox::is_sandbox(db)?)
+    let is_pause = first.task_name() == Some(TaskName::OutagePause);
+    Ok(first.due.is_some() && !is_pause && !crate::sandbox::is_sandbox(db)?)
 }
 
 /// The result of a search.

@@ -5,6 +5,10 @@
 //! rows: by instant, then transfer deadlines first, then by name. So the result is the same either way, and no two
 //! tasks wait for each other.
 
+mod task_name;
+
+pub use task_name::TaskName;
+
 use crate::{
     DisclosureId, Feature, Outcome, RegistrarId, Reply, TldId, billing,
     contact::{self, ValueHash},
@@ -29,8 +33,6 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Key, Read, Record, StorageError, Tx, View};
 
-/// The journal's name for a task that was postponed because of a bug.
-pub const POSTPONED: &str = "put_off";
 /// How long it is postponed: a day.
 pub const RETRY_MS: i64 = DAY_MS;
 /// How many tasks one tick runs at most.
@@ -239,7 +241,7 @@ pub fn is_due(db: &impl Read, at: Timestamp) -> Result<bool, StorageError> {
 /// How many tasks the tick with this log index postponed because of a bug.
 pub fn postponed_count(db: &impl Read, index: u64) -> Result<usize, StorageError> {
     let rows = db.range(&JOURNAL, (index, 0)..(index + 1, 0));
-    rows.map(|row| Ok(usize::from(&*row?.1.command == POSTPONED))).sum()
+    rows.map(|row| Ok(usize::from(row?.1.task_name() == Some(TaskName::Postponed)))).sum()
 }
 
 fn first(db: &impl Read, at: Timestamp) -> Result<Option<TaskKey>, StorageError> {
@@ -472,9 +474,9 @@ pub(crate) fn run_overdue(
         *budget = left;
 
         let task = |ctx: &mut RuleContext<'_>| {
-            let command = run_task(ctx, &object)?;
+            let name = run_task(ctx, &object)?;
             billing::post_task_charges(ctx)?;
-            Ok((command, ctx.objects_changed))
+            Ok((name.as_str(), ctx.objects_changed))
         };
 
         // A task runs at its due time, so that its result doesn't depend on how late it is.
@@ -529,7 +531,7 @@ fn is_stalled<T>(
 }
 
 /// Runs the overdue task of an object. Returns the task's name in the journal.
-fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static str, RuleError> {
+fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<TaskName, RuleError> {
     match object {
         TaskTarget::Domain(name) => match domain::find(ctx, name)? {
             Some(domain) => domain::run_task(ctx, name, &domain),
@@ -568,7 +570,13 @@ fn postpone(tx: &mut Tx, writer: &mut JournalWriter, object: &TaskTarget) -> Res
     let outcome = Outcome::Internal;
     writer.write_task(
         tx,
-        TaskRun { command: POSTPONED, object: object.to_string(), at: next.at, outcome, events: Vec::new() },
+        TaskRun {
+            command: TaskName::Postponed.as_str(),
+            object: object.to_string(),
+            at: next.at,
+            outcome,
+            events: Vec::new(),
+        },
     )
 }
 

@@ -3,7 +3,7 @@
 
 use super::{IdnTableRef, TableSet, label_rows, stored_tables, table_set};
 use crate::{
-    DomainName, RuleError, Timestamp, TldId,
+    DomainName, RuleError, TaskName, Timestamp, TldId,
     engine::{
         rule::RuleContext,
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
@@ -133,7 +133,7 @@ pub(crate) fn next_task(db: &impl Read, tld: TldId) -> Result<Option<ScheduledTa
 
 /// Indexes the next labels, and puts the new tables into force after the last one. Returns the task's name in the
 /// journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, tld: TldId) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, tld: TldId) -> Result<TaskName, RuleError> {
     let mut state = IdnState::load(ctx, tld)?;
     let mut change = state.change.clone().ok_or(RuleError::Superseded)?;
 
@@ -163,5 +163,5 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, tld: TldId) -> Result<&'static
     }
 
     write(ctx, tld, Some(&state))?;
-    Ok("idn_index")
+    Ok(TaskName::IdnIndex)
 }

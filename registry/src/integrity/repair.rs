@@ -5,7 +5,7 @@
 
 use super::check::{Check, Row, checks};
 use crate::{
-    Refusal, Reply, RuleError, Timestamp,
+    Refusal, Reply, RuleError, TaskName, Timestamp,
     engine::{
         rule::{Rule, RuleContext},
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
@@ -109,12 +109,12 @@ impl Rule for DataRepair {
 }
 
 /// Repairs the next rows. Returns the task's name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>) -> Result<TaskName, RuleError> {
     let state = RepairState::load(&*ctx)?;
     step(ctx, &checks(), state)?;
     // one step for each log entry
     ctx.count_changed(REPAIRED_MAX);
-    Ok("data_repair_step")
+    Ok(TaskName::DataRepairStep)
 }
 
 fn find<'c>(checks: &'c [Check], span: &RepairSpan) -> Result<&'c Check, RuleError> {

@@ -8,7 +8,7 @@ use super::{
     record_registration,
 };
 use crate::{
-    Actor, Feature, Refusal, RegistrarId, Reply, RuleError, SvTrid,
+    Actor, Feature, Refusal, RegistrarId, Reply, RuleError, SvTrid, TaskName,
     billing::{self, Money, PricedBy, Quote},
     contact,
     crypto::{document, keys},
@@ -132,12 +132,12 @@ pub(crate) fn next_task(db: &impl Read, id: u64) -> Result<Option<ScheduledTask>
 }
 
 /// Runs at the end of an application's phase, and after it has won an auction. Returns the task's name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<TaskName, RuleError> {
     let old = load_indexed(ctx, id)?;
     let tld = old.load_tld(ctx)?;
     if let Some(extended) = old.running_phase(ctx, &tld.policy, ctx.at)? {
         write(ctx, Some(&old), Some(&Application { due: Some(extended.until), ..old.clone() }))?;
-        return Ok("application_extend");
+        return Ok(TaskName::ApplicationExtend);
     }
 
     // Where staff approve every create, they approve sole applications, too.
@@ -149,7 +149,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static st
             Ok(new) => {
                 reject_contenders(ctx, &old)?;
                 allocate(ctx, &tld, &old, new, old.award.and_then(|award| award.price))?;
-                return Ok("application_allocate");
+                return Ok(TaskName::ApplicationAllocate);
             }
             // Staff see the reason when they try to allocate it.
             Err(RuleError::Refused(_)) => {}
@@ -163,7 +163,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static st
     if new.status != old.status {
         notify(ctx, &tld, &new)?;
     }
-    Ok("application_refer")
+    Ok(TaskName::ApplicationRefer)
 }
 
 impl Application {

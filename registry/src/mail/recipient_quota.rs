@@ -2,7 +2,7 @@
 
 use super::{Mail, MailNotice, MailNoticeKind, MailRecipient};
 use crate::{
-    DAY_MS,
+    DAY_MS, TaskName,
     contact::ValueHash,
     engine::{
         event::{Event, StaffAlert},
@@ -177,7 +177,7 @@ pub(crate) fn spend_quota(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Resu
 }
 
 /// Sends the notices that waited for a mailbox. Returns the task's name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<TaskName, RuleError> {
     let old = ctx
         .get(&RECIPIENT_QUOTA, &mailbox)?
         .filter(|old| !old.waiting.is_empty())
@@ -217,7 +217,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
         }
     }
 
-    Ok("mail_delayed")
+    Ok(TaskName::MailDelayed)
 }
 
 /// Whether a queued notice still has its recipient and is still true. Nobody is asked for what they have answered since.

@@ -3,7 +3,7 @@
 
 use super::{MaintenancePlan, NoticeError};
 use crate::{
-    CommandField, DAY_MS, DomainName, Refusal, RegistrarId, Reply, RuleError, Timestamp,
+    CommandField, DAY_MS, DomainName, Refusal, RegistrarId, Reply, RuleError, TaskName, Timestamp,
     engine::{
         event::Event,
         rule::{Rule, RuleContext},
@@ -217,11 +217,11 @@ pub(crate) fn next_task(db: &impl Read, id: u64) -> Result<Option<ScheduledTask>
 }
 
 /// Returns the task's name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<TaskName, RuleError> {
     let old = ctx.get(&MAINTENANCE, &id)?.ok_or(RuleError::Superseded)?;
     let Some(event) = old.next else {
         write(ctx, id, Some(&old), None)?;
-        return Ok("maintenance_purge");
+        return Ok(TaskName::MaintenancePurge);
     };
 
     notify(ctx, Some(&old.item), Some(&old.item), event)?;
@@ -233,7 +233,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static st
         _ => MaintenanceRow::open(item, ctx.at),
     };
     write(ctx, id, Some(&old), Some(&new))?;
-    Ok(if new.next.is_some() { "maintenance_reminder" } else { "maintenance_end" })
+    Ok(if new.next.is_some() { TaskName::MaintenanceReminder } else { TaskName::MaintenanceEnd })
 }
 
 fn write(

@@ -10,7 +10,7 @@ pub use change::{LockAction, NewLockChange, RegistryLockAct};
 pub use fee::yearly_fee;
 
 use crate::{
-    Actor, DomainName, Timestamp,
+    Actor, DomainName, TaskName, Timestamp,
     crypto::document,
     domain::{self, Domain},
     engine::{
@@ -160,16 +160,16 @@ pub(crate) fn ensure_current(ctx: &RuleContext<'_>, name: &DomainName) -> Result
 }
 
 /// Runs the task that is due at this instant. Returns its name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<TaskName, RuleError> {
     let (old, found) = by_name(ctx, name)?.zip(domain::find(ctx, name)?).ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
     let (event, task) = if new.unlocked_until.take_if(|until| *until <= ctx.at).is_some() {
-        (Some(LockEvent::Locked), "lock_relock")
+        (Some(LockEvent::Locked), TaskName::LockRelock)
     } else if new.request.take_if(|request| request.until <= ctx.at).is_some() {
-        (Some(LockEvent::Lapsed), "lock_request_lapse")
+        (Some(LockEvent::Lapsed), TaskName::LockRequestLapse)
     } else {
         new.renews = Some(fee::charge(ctx, name, &found)?);
-        (None, "lock_renew")
+        (None, TaskName::LockRenew)
     };
     save(ctx, name, &found, Some(&old), &new, event)?;
     Ok(task)

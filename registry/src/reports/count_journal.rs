@@ -5,7 +5,7 @@
 
 use super::figures::{self, Figure, FiguresCount, FiguresCursor};
 use crate::{
-    DomainName, Feature, Outcome, RegistrarId, Reply, TldId,
+    DomainName, Feature, Outcome, RegistrarId, Reply, TaskName, TldId,
     audit::history::{self, ObjectKind},
     domain::{self, DomainPrevious, DomainStage, TransferInfo, TransferStatus},
     engine::{
@@ -195,7 +195,7 @@ impl<'v> JournalCounter<'v> {
         row: &JournalRow,
         was: &DomainPrevious,
     ) -> Result<(), StorageError> {
-        let moves_dates = [crate::sandbox::SHIFT_TASK, tld::DEFER_TASK].contains(&&*row.command);
+        let moves_dates = matches!(row.task_name(), Some(TaskName::SandboxShift | TaskName::Defer));
         let is_deadline = row.due.is_some() && row.bulk.is_none() && !moves_dates;
         if is_deadline && matches!(was.stage, Some(DomainStage::PendingRestore { .. })) {
             let sponsor = was.sponsor.or(self.sponsor(row)?);

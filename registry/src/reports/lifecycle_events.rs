@@ -8,7 +8,7 @@ use super::{
     figures::FiguresCursor,
 };
 use crate::{
-    DomainId, DomainName, RegistrarId, Reply,
+    DomainId, DomainName, RegistrarId, Reply, TaskName,
     audit::history::ObjectKind,
     domain::{self, DomainPrevious, DomainStage},
     engine::{
@@ -17,7 +17,6 @@ use crate::{
         record_with_history::RecordChange,
         tables::{ENDED, JOURNAL},
     },
-    sandbox::SHIFT_TASK,
     tld,
     types::{
         roid,
@@ -295,10 +294,13 @@ fn kind_after_stage(row: &JournalRow, was: &DomainStage) -> Option<LifecycleEven
     if matches!(reply(row), Some(Reply::DomainRestored { report_until: None })) {
         return Some(LifecycleEventKind::Restore);
     }
-    let stays = charges(row).next().is_some() || [SHIFT_TASK, "domain_exempt"].contains(&&*row.command);
+    let task = row.task_name();
+    let stays = charges(row).next().is_some()
+        || task == Some(TaskName::SandboxShift)
+        || &*row.command == "domain_exempt";
     match was {
-        _ if [crate::tld::DEFER_TASK, crate::domain::EXPIRE_IN_ZONE_TASK].contains(&&*row.command) => None,
-        DomainStage::Active | DomainStage::Expired { .. } if &*row.command == "expire" => {
+        _ if matches!(task, Some(TaskName::Defer | TaskName::ExpireInZone)) => None,
+        DomainStage::Active | DomainStage::Expired { .. } if task == Some(TaskName::Expire) => {
             Some(LifecycleEventKind::Expire)
         }
         DomainStage::Active => Some(LifecycleEventKind::Delete),

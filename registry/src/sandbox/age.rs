@@ -5,7 +5,7 @@
 
 use super::{Parties, SandboxError, is_sandbox, parties};
 use crate::{
-    Actor, CommandField, DAY_MS, DomainName, Outcome, Refusal, Reply, RuleError, Timestamp,
+    Actor, CommandField, DAY_MS, DomainName, Outcome, Refusal, Reply, RuleError, TaskName, Timestamp,
     domain::{self, Domain, DomainStage},
     engine::{
         apply::{Attempt, attempt},
@@ -19,8 +19,6 @@ use storage::{Read, StorageError, Tx};
 
 /// Ten years.
 pub const AGE_DAYS_MAX: u16 = 3653;
-/// The journal's name for one move of the dates.
-pub(crate) const SHIFT_TASK: &str = "sandbox_shift";
 
 /// Ages one of the caller's domains, or one that it has requested from the counterparty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,7 +95,13 @@ pub(super) fn run(
         let outcome = Outcome::Done(Reply::Ok);
         writer.write_task(
             tx,
-            TaskRun { command: SHIFT_TASK, object: name.to_string(), at: now, outcome, events },
+            TaskRun {
+                command: TaskName::SandboxShift.as_str(),
+                object: name.to_string(),
+                at: now,
+                outcome,
+                events,
+            },
         )?;
         aged_ms += step_ms;
 

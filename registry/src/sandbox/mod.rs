@@ -9,8 +9,8 @@ mod counterparty;
 mod poll_samples;
 mod trigger;
 
+pub(crate) use age::ensure_valid_label;
 pub use age::{AGE_DAYS_MAX, SandboxAge};
-pub(crate) use age::{SHIFT_TASK, ensure_valid_label};
 pub use balance::SandboxBalance;
 pub use checklist::{ChecklistItem, PassedCheck, checklist};
 pub use counterparty::{COUNTERPARTY, OFFER_AUTHINFO, SandboxOffer, SandboxRequest};

@@ -5,7 +5,7 @@
 
 use super::{Tld, all, by_name, write};
 use crate::{
-    Actor, CommandField, DomainName, HOUR_MS, Outcome, Refusal, Reply, RuleError, Timestamp,
+    Actor, CommandField, DomainName, HOUR_MS, Outcome, Refusal, Reply, RuleError, TaskName, Timestamp,
     engine::{
         apply::{Attempt, attempt},
         event::Event,
@@ -24,8 +24,6 @@ use storage::{Read, StorageError, Tx};
 pub const PAUSE_DAYS_MAX: u16 = 30;
 /// How long a TLD is paused after an outage.
 const OUTAGE_PAUSE_DAYS: u16 = 7;
-/// The journal's name for a task that has only moved its deadline.
-pub(crate) const DEFER_TASK: &str = "defer";
 
 /// The last pause of a TLD. It stays stored after its end, because tasks may run late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -148,10 +146,12 @@ pub(crate) fn pause_after_outage(
             Attempt::Done((), events) => {
                 let outcome = Outcome::Done(Reply::Ok);
                 let object = name.to_string();
-                writer
-                    .write_task(tx, TaskRun { command: "outage_pause", object, at: now, outcome, events })?;
+                let command = TaskName::OutagePause.as_str();
+                writer.write_task(tx, TaskRun { command, object, at: now, outcome, events })?;
             }
-            Attempt::Defect(cause) => writer.report_defect(tx, "outage_pause", name.as_str(), cause),
+            Attempt::Defect(cause) => {
+                writer.report_defect(tx, TaskName::OutagePause.as_str(), name.as_str(), cause);
+            }
             Attempt::Refused(_) | Attempt::Superseded | Attempt::Overdue(_) => {}
         }
     }

@@ -6,7 +6,7 @@ use super::{
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    ContactId, DAY_MS, Feature, RegistrarId,
+    ContactId, DAY_MS, Feature, RegistrarId, TaskName,
     contact::{self, Contact},
     engine::{
         outcome::Reply,
@@ -92,10 +92,7 @@ pub(crate) fn next_revocation_task(
 }
 
 /// Revokes the next batch of a registrar's attestations. Returns the task's name in the journal.
-pub(crate) fn run_revocation_task(
-    ctx: &mut RuleContext<'_>,
-    id: RegistrarId,
-) -> Result<&'static str, RuleError> {
+pub(crate) fn run_revocation_task(ctx: &mut RuleContext<'_>, id: RegistrarId) -> Result<TaskName, RuleError> {
     let old = ctx.get(&REVOCATION, &id)?.ok_or(RuleError::Superseded)?;
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
 
@@ -118,7 +115,7 @@ pub(crate) fn run_revocation_task(
                 Some(old),
                 Some(AttestationRevocation { after: last, next: ctx.at.plus_ms(DAY_MS), ..old }),
             )?;
-            return Ok("distrust");
+            return Ok(TaskName::Distrust);
         }
 
         let revoked = attested_claims(&contact, id, old.since);
@@ -137,7 +134,7 @@ pub(crate) fn run_revocation_task(
     let is_full = !is_over && Feature::SizeIndexes.is_on(&*ctx)?;
     ctx.count_changed(if is_full { scheduler::TICK_MAX.into() } else { asked });
     write(ctx, id, Some(old), (!is_over).then_some(AttestationRevocation { after: last, ..old }))?;
-    Ok("distrust")
+    Ok(TaskName::Distrust)
 }
 
 /// The claims that are verified only by this registrar's attestation.

@@ -7,7 +7,7 @@ use super::{
     notifications::{email_registrant, notify},
 };
 use crate::{
-    ContactId, DAY_MS, Feature,
+    ContactId, DAY_MS, Feature, TaskName,
     contact::{self, Contact},
     domain,
     engine::{
@@ -84,7 +84,7 @@ pub(crate) fn run_task(
     ctx: &mut RuleContext<'_>,
     handle: &str,
     tld_name: &DomainName,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     // registrants share the suspension limit and sometimes a mailbox, so the order matters
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
     if !tlds.get(tld_name).is_some_and(|tld| tld.is_pause_end(ctx.at)) {
@@ -103,7 +103,7 @@ pub(crate) fn run_task(
     if deferred != old {
         deferred.schedule(ctx.at);
         write(ctx, &key, Some(&old), Some(&deferred))?;
-        return Ok(crate::tld::DEFER_TASK);
+        return Ok(TaskName::Defer);
     }
 
     if old.is_suspended() && old.next >= old.deadline() {
@@ -114,7 +114,7 @@ pub(crate) fn run_task(
     let names = current_affected(ctx, &key, Some(&old))?;
     if names.count == 0 {
         end(ctx, &key, &contact, &old, CaseTransition::Empty)?;
-        return Ok("verify_end");
+        return Ok(TaskName::VerifyEnd);
     }
 
     if old.next < old.deadline() {
@@ -130,7 +130,7 @@ pub(crate) fn run_task(
             &names,
             MailNoticeKind::Reminder { out: new.is_suspended() },
         )?;
-        return Ok("verify_reminder");
+        return Ok(TaskName::VerifyReminder);
     }
 
     if !may_suspend(ctx, &key, policy, names.inside)? {
@@ -145,11 +145,11 @@ pub(crate) fn run_task(
             tld: tld_name,
             names,
         })));
-        return Ok("verify_brake");
+        return Ok(TaskName::VerifyBrake);
     }
 
     suspend(ctx, &key, &contact, &old, &names)?;
-    Ok("verify_hold")
+    Ok(TaskName::VerifyHold)
 }
 
 /// Whether so many names may leave the zone today. Counts them if they may.
@@ -204,7 +204,7 @@ fn delete(
     key: &CaseKey,
     contact: &Contact,
     old: &VerificationCase,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let (names, last) = next_batch(ctx, key, old, DELETED_MAX)?;
     ctx.count_changed(names.len());
     let mut lapsed = false;
@@ -218,7 +218,7 @@ fn delete(
         };
         if !domain::delete_unverified(ctx, name, domain, VerificationStatus::Lapsed { missing: old.wanted })?
         {
-            return Ok("purge_hosts");
+            return Ok(TaskName::PurgeHosts);
         }
         lapsed = true;
     }
@@ -236,7 +236,7 @@ fn delete(
             ctx.count_changed(scheduler::TICK_MAX.into());
         }
         write(ctx, key, Some(old), Some(&VerificationCase { after: last, ..old.clone() }))?;
-        return Ok("verify_delete");
+        return Ok(TaskName::VerifyDelete);
     }
 
     let left = current_affected(ctx, key, Some(old))?;
@@ -248,7 +248,7 @@ fn delete(
             old,
             if old.after.is_some() || lapsed { CaseTransition::Lapsed } else { CaseTransition::Empty },
         )?;
-        return Ok("verify_delete");
+        return Ok(TaskName::VerifyDelete);
     }
 
     // The cursor is reset, so that the next run visits the locked domains again.
@@ -258,7 +258,7 @@ fn delete(
     let tld_name = key.tld.clone();
     let names = left.count;
     ctx.emit(Event::StaffAlert(Box::new(StaffAlert::Locked { registrant, tld: tld_name, names })));
-    Ok("verify_delete")
+    Ok(TaskName::VerifyDelete)
 }
 
 /// A name that was to be deleted may be deleted now: this is done at this instant.
@@ -309,10 +309,7 @@ pub(crate) fn end_all(ctx: &mut RuleContext<'_>, tld_name: &DomainName) -> Resul
 }
 
 /// Ends the next cases of a TLD that no longer verifies.
-pub(crate) fn run_tld_task(
-    ctx: &mut RuleContext<'_>,
-    tld_name: &DomainName,
-) -> Result<&'static str, RuleError> {
+pub(crate) fn run_tld_task(ctx: &mut RuleContext<'_>, tld_name: &DomainName) -> Result<TaskName, RuleError> {
     let old = ctx.get(&SUSPENSION_LIMIT, tld_name)?.ok_or(RuleError::Superseded)?;
     let (since, after) = old.ending.ok_or(RuleError::Superseded)?;
 
@@ -336,5 +333,5 @@ pub(crate) fn run_tld_task(
 
     let new = SuspensionLimit { ending: last.map(|id| (since, id)), ..old.clone() };
     write_limit(ctx, tld_name, Some(&old), &new)?;
-    Ok("verify_end")
+    Ok(TaskName::VerifyEnd)
 }

@@ -2,7 +2,7 @@
 
 use super::{CaseTransition, RegistrantEvent, VerificationStatus};
 use crate::{
-    DAY_MS, TldId,
+    DAY_MS, TaskName, TldId,
     engine::{event::Event, journal::JournalRow, record_with_history::RecordChange, tables::VERIFY_COUNT},
     poll::message::PollMessage,
     types::{
@@ -69,7 +69,7 @@ pub(crate) fn count(row: &JournalRow, tlds: &[(DomainName, TldId)], counts: &mut
                 add(Some(tld_name), "names-out", state.cases.iter().map(|case| case.names).sum());
             }
             Event::Notice { message: PollMessage::DomainAutoDeleted { domain, .. }, .. }
-                if &*row.command == "verify_delete" =>
+                if row.task_name() == Some(TaskName::VerifyDelete) =>
             {
                 add(domain.name.parent().as_ref(), "names-deleted", 1);
             }

@@ -3,7 +3,7 @@
 
 use super::charges_of_command::entry;
 use crate::{
-    RegistrarId, TldId,
+    RegistrarId, TaskName, TldId,
     billing::{LedgerEntry, LedgerEntryKind, Money},
     engine::{
         event::EventKey,
@@ -101,7 +101,7 @@ pub(crate) fn next_task(db: &impl Read, key: MonthKey) -> Result<Option<Schedule
 }
 
 /// Processes some names of a month, the latest first.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, key: MonthKey) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, key: MonthKey) -> Result<TaskName, RuleError> {
     let (registrar, zone, month) = key;
     let names = ctx.get(&ADD_GRACE, &key)?.unwrap_or_default();
     let free = match tld::by_id(ctx, zone)? {
@@ -135,5 +135,5 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, key: MonthKey) -> Result<&'sta
     if left.deleted == 0 {
         scheduler::reschedule(ctx, &TaskTarget::AddGrace(registrar, zone, month), Some(end_of(month)), None)?;
     }
-    Ok("add_grace_limit")
+    Ok(TaskName::AddGraceLimit)
 }

@@ -11,6 +11,7 @@
 
 use super::Undo;
 use crate::{
+    TaskName,
     audit::{
         history::{BeforeAndAfter, ChangeValues, ObjectChange},
         selection::ChangeType,
@@ -23,6 +24,7 @@ use crate::{
 pub(super) struct Link<P> {
     pub key: JournalKey,
     pub command: Box<str>,
+    pub task: Option<TaskName>,
     pub kinds: Vec<ChangeType>,
     pub before: P,
     pub after: P,
@@ -71,6 +73,7 @@ impl Undo<'_> {
             Some(Link {
                 key: change.key,
                 command: change.row.command.clone(),
+                task: change.row.task_name(),
                 kinds: change.kinds.clone(),
                 before: values.before.clone()?,
                 after: values.after.clone()?,

@@ -2,7 +2,7 @@
 
 use super::{Undo, chain::Link, contact, sorted};
 use crate::{
-    ContactId, DomainName,
+    ContactId, DomainName, TaskName,
     audit::{
         history::{ChangeValues, ObjectChange},
         selection::ChangeType,
@@ -11,7 +11,7 @@ use crate::{
         BulkField, LeftReason, PlanError,
         plan::{Group, Target},
     },
-    domain::{self, DELETE_AT_EXPIRY_TASK, Domain, DomainPrevious, DomainStage},
+    domain::{self, Domain, DomainPrevious, DomainStage},
     types::epp_status::Status,
 };
 
@@ -62,7 +62,8 @@ impl Undo<'_> {
         for link in links.iter_mut().rev() {
             if cancels(&link.after) && !cancels(&link.before) {
                 cause = (link.is_selected, link.selected_by.clone());
-            } else if &*link.command == DELETE_AT_EXPIRY_TASK && link.key.0 <= self.planner.order.reviewed {
+            } else if link.task == Some(TaskName::DeleteAtExpiry) && link.key.0 <= self.planner.order.reviewed
+            {
                 (link.is_selected, link.selected_by) = cause.clone();
             }
         }

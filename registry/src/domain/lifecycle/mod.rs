@@ -13,7 +13,7 @@ pub(crate) mod loss_warning;
 
 use super::{Domain, PendingCreate, TransferStatus, find_without_hosts, variant_sets, write};
 use crate::{
-    Feature, Refusal,
+    Feature, Refusal, TaskName,
     engine::{
         event::{BillableService, Event, Payment},
         refusal::RuleError,
@@ -34,11 +34,6 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;
-
-/// The journal's name for the expiry of a domain that stays in the zone.
-pub(crate) const EXPIRE_IN_ZONE_TASK: &str = "expire_in_zone";
-/// The journal's name for the deletion of a domain that its registrar has cancelled.
-pub(crate) const DELETE_AT_EXPIRY_TASK: &str = "delete_at_expiry";
 
 /// The stage of a domain's lifecycle, and when it ends. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -150,7 +145,7 @@ pub(crate) fn run_task(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     old: &Domain,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
 
     if tld.paused_until(ctx.at).is_some() {
@@ -158,7 +153,7 @@ pub(crate) fn run_task(
         new.defer_deadlines(&tld);
         if new != *old {
             write(ctx, name, Some(old), Some(&mut new))?;
-            return Ok(tld::DEFER_TASK);
+            return Ok(TaskName::Defer);
         }
     }
 
@@ -169,19 +164,19 @@ pub(crate) fn run_task(
         new.end_transfer(ctx, name, &tld, status, cause)?;
         write(ctx, name, Some(old), Some(&mut new))?;
         variant_sets::follow_transfer(ctx, &tld, name, old, &new)?;
-        return Ok("transfer_deadline");
+        return Ok(TaskName::TransferDeadline);
     }
 
     if old.stage == DomainStage::Active && crate::restriction::yield_at_expiry(ctx, name, old)? {
-        return Ok("urs_expiry");
+        return Ok(TaskName::UrsExpiry);
     }
 
     match (&old.stage, tld.policy.at_expiry) {
         (DomainStage::PendingCreate(_), _) => {
             if Feature::PurgeUnlinksHosts.is_on(ctx)? && !host::unlink_subordinates(ctx, name)? {
-                return Ok("purge_hosts");
+                return Ok(TaskName::PurgeHosts);
             }
-            purge(ctx, name, old).map(|()| "create_deadline")
+            purge(ctx, name, old).map(|()| TaskName::CreateDeadline)
         }
         (DomainStage::Active, _) if super::is_exempt(ctx, name)? => renew_exempt(ctx, name, old, &tld),
         (DomainStage::Active | DomainStage::Expired { .. }, AtExpiry::Renew)
@@ -201,12 +196,12 @@ pub(crate) fn run_task(
                 ..old.clone()
             };
             write(ctx, name, Some(old), Some(&mut new))?;
-            Ok("pending_delete")
+            Ok(TaskName::PendingDelete)
         }
         (DomainStage::Redemption { deleted_by, .. } | DomainStage::PendingDelete { deleted_by, .. }, _) => {
             // Hosts are unlinked in batches, so the task stays due until all are done.
             if !host::unlink_subordinates(ctx, name)? {
-                return Ok("purge_hosts");
+                return Ok(TaskName::PurgeHosts);
             }
 
             // The sponsor's delete was answered as pending, so its message must name that transaction.
@@ -222,7 +217,7 @@ pub(crate) fn run_task(
             };
             ctx.notify(old.sponsor, message);
             purge(ctx, name, old)?;
-            Ok("purge")
+            Ok(TaskName::Purge)
         }
     }
 }
@@ -234,7 +229,7 @@ fn auto_renew(
     name: &DomainName,
     old: &Domain,
     tld: &Tld,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let mut new = old.clone();
     let policy = &tld.policy;
     let expiry = ctx.by_calendar(old.expiry, |expiry| expiry.plus_years(1));
@@ -244,7 +239,7 @@ fn auto_renew(
     ctx.notify(old.sponsor, PollMessage::DomainAutoRenewed { name: name.to_string(), expiry, refund_until });
     verification::on_renew(ctx, name, tld, &mut new)?;
     write(ctx, name, Some(old), Some(&mut new))?;
-    Ok("auto_renew")
+    Ok(TaskName::AutoRenew)
 }
 
 /// Adds a year without a ledger entry. It has no grace period, since there is nothing to refund.
@@ -253,7 +248,7 @@ fn renew_exempt(
     name: &DomainName,
     old: &Domain,
     tld: &Tld,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let expiry = ctx.by_calendar(old.expiry, |expiry| expiry.plus_years(1));
     let mut new = Domain { expiry, ..old.clone() };
     // The monthly reports count renewals by this event, as in a TLD without prices.
@@ -268,7 +263,7 @@ fn renew_exempt(
     );
     verification::on_renew(ctx, name, tld, &mut new)?;
     write(ctx, name, Some(old), Some(&mut new))?;
-    Ok("auto_renew")
+    Ok(TaskName::AutoRenew)
 }
 
 fn expire(
@@ -276,7 +271,7 @@ fn expire(
     name: &DomainName,
     old: &Domain,
     tld: &Tld,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let is_cancelled = old.is_cancelled(&tld.policy);
     // A cancellation can end after the expiry, in a pause or by a transfer. The domain then gets the rest of its days.
     let expired = if old.stage == DomainStage::Active { ctx.at } else { old.expiry.min(ctx.at) };
@@ -287,7 +282,7 @@ fn expire(
         write(ctx, name, Some(old), Some(&mut new))?;
         let domain = new.state(ctx, name, tld, ctx.at)?;
         ctx.notify(old.sponsor, PollMessage::DomainExpiredInZone { domain, until });
-        return Ok(EXPIRE_IN_ZONE_TASK);
+        return Ok(TaskName::ExpireInZone);
     }
     if let Some(until) = tld.paused_until(ctx.at) {
         write(
@@ -296,7 +291,7 @@ fn expire(
             Some(old),
             Some(&mut Domain { stage: DomainStage::Expired { until }, ..old.clone() }),
         )?;
-        return Ok(tld::DEFER_TASK);
+        return Ok(TaskName::Defer);
     }
 
     if is_cancelled {
@@ -304,10 +299,10 @@ fn expire(
         if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.requested < old.expiry) {
             let stage = DomainStage::Expired { until: transfer.action };
             write(ctx, name, Some(old), Some(&mut Domain { stage, ..old.clone() }))?;
-            return Ok(tld::DEFER_TASK);
+            return Ok(TaskName::Defer);
         }
         let task = auto_delete(ctx, name, old, tld, DeletedBy::Scheduler)?;
-        return Ok(if task == "auto_delete" { DELETE_AT_EXPIRY_TASK } else { task });
+        return Ok(if task == TaskName::AutoDelete { TaskName::DeleteAtExpiry } else { task });
     }
 
     let wait = tld.policy.expired_hold_days;
@@ -319,7 +314,7 @@ fn expire(
     loss_warning::send(ctx, name, old, &new.stage, &tld.policy)?;
     write(ctx, name, Some(old), Some(&mut new))?;
     ctx.notify(old.sponsor, PollMessage::DomainExpired { domain: new.state(ctx, name, tld, ctx.at)?, until });
-    Ok("expire")
+    Ok(TaskName::Expire)
 }
 
 /// Deletes a domain without a command from the sponsor: its hold has ended, or its restore report did not arrive.
@@ -329,11 +324,11 @@ fn auto_delete(
     old: &Domain,
     tld: &Tld,
     deleted_by: DeletedBy,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let stage = stage_after_delete(ctx, &tld.policy, deleted_by);
     // before any notification: this may take several steps
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
-        return Ok("purge_hosts");
+        return Ok(TaskName::PurgeHosts);
     }
     let mut new = old.clone();
     new.end_transfer(ctx, name, tld, TransferStatus::ServerCancelled, TransferEndCause::Expiry)?;
@@ -373,19 +368,19 @@ fn begin_deletion(
     old: &Domain,
     mut new: Domain,
     stage: Option<DomainStage>,
-) -> Result<&'static str, RuleError> {
+) -> Result<TaskName, RuleError> {
     let Some(stage) = stage else {
         let domain = old.state(ctx, name, tld, ctx.at)?;
         ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until: None, gone: true });
         purge(ctx, name, old)?;
-        return Ok("purge");
+        return Ok(TaskName::Purge);
     };
     new.stage = stage;
     write(ctx, name, Some(old), Some(&mut new))?;
     let until = if let DomainStage::Redemption { until, .. } = new.stage { Some(until) } else { None };
     let domain = new.state(ctx, name, tld, ctx.at)?;
     ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until, gone: false });
-    Ok("auto_delete")
+    Ok(TaskName::AutoDelete)
 }
 
 /// The stage that follows a delete; `None`: the name is free at once.

@@ -5,7 +5,7 @@
 //! a new TLD, a scheduled task reads all domains for entries that are missing.
 
 use crate::{
-    DomainName, Feature, RuleError, Timestamp,
+    DomainName, Feature, RuleError, TaskName, Timestamp,
     domain::HostAttribute,
     engine::{
         rule::RuleContext,
@@ -161,13 +161,13 @@ pub(crate) fn start_scan(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> 
     Ok(())
 }
 
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>) -> Result<&'static str, StorageError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>) -> Result<TaskName, StorageError> {
     if let Some(position) = ctx.get(&ATTRIBUTE_SCAN, &0)? {
         scan(ctx, position)?;
     }
     // One step is the work of a whole tick.
     ctx.count_changed(scheduler::TICK_MAX.into());
-    Ok("attribute_scan")
+    Ok(TaskName::AttributeScan)
 }
 
 fn scan(

@@ -175,7 +175,7 @@ fn panicking_renewal_is_postponed_and_others_run() {
     let rows = view.range(&JOURNAL, ..).map(|row| row.unwrap().1);
     let of_poison: Vec<JournalRow> = rows.filter(|row| &*row.object == "poison.example").collect();
     let [_, postponed] = &of_poison[..] else { panic!("{of_poison:?}") };
-    assert_eq!((&*postponed.command, &postponed.outcome), (scheduler::POSTPONED, &Outcome::Internal));
+    assert_eq!((&*postponed.command, &postponed.outcome), ("put_off", &Outcome::Internal));
     assert_eq!((postponed.due, postponed.at, &postponed.by), (Some(due_at), fixture.now(), &Actor::System));
     verify_digest(&view).unwrap();
 }

@@ -8,7 +8,7 @@
 
 use super::{list_versions::last_change, reserve_label::store};
 use crate::{
-    TldId,
+    TaskName, TldId,
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
@@ -254,11 +254,11 @@ pub(crate) fn next_list_task(db: &impl Read, number: u64) -> Result<Option<Sched
 }
 
 /// Writes or discards the first part of a change. Returns the task's name in the journal.
-pub(crate) fn run_list_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<&'static str, RuleError> {
+pub(crate) fn run_list_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<TaskName, RuleError> {
     let old = ctx.get(&LIST_CHANGE, &number)?.ok_or(RuleError::Superseded)?;
     let (state, name) = match old.state {
-        ListState::Committed(_) => (old.state, "list_write"),
-        ListState::Staged | ListState::Discarded => (ListState::Discarded, "list_discard"),
+        ListState::Committed(_) => (old.state, TaskName::ListWrite),
+        ListState::Staged | ListState::Discarded => (ListState::Discarded, TaskName::ListDiscard),
     };
     let Some((key, part)) = part_of(ctx, number, "")? else {
         write(ctx, number, Some(&old), None)?;
