@@ -60,9 +60,9 @@ fn nearness(path: &str, used_in: &SourceFile) -> (bool, bool, usize) {
 fn texts(sources: &[&SourceFile]) -> BTreeMap<String, bool> {
     let types: Vec<Definition<'_>> = sources.iter().copied().flat_map(definitions).collect();
     let table = sources.iter().copied().find(|source| source.path == COMMANDS).unwrap();
-    let rows =
-        table.text.lines().filter(|line| line.contains("\" since ")).filter_map(|row| row.split_once('('));
-    let mut queue: Vec<_> = rows.flat_map(|(_, carried)| words(carried)).map(|name| (name, table)).collect();
+    let rows = table.text.lines().filter(|line| line.contains("\" since "));
+    let carried = rows.filter_map(|row| row.split(['(', ')']).nth(1));
+    let mut queue: Vec<_> = carried.flat_map(words).map(|name| (name, table)).collect();
 
     let mut seen = BTreeSet::new();
     let mut texts = BTreeMap::new();

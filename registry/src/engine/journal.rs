@@ -3,7 +3,7 @@
 //! provides the [`crate::audit::history`] of every object.
 
 use crate::{
-    TaskName,
+    CommandFamily, CommandKind, TaskName,
     audit::{
         history::{field_text, fields_before},
         mass_changes,
@@ -53,7 +53,7 @@ pub struct JournalRow {
     pub by: Actor,
     /// Who approved it, if a second user had to. Then `svtrid` is that of the approval.
     pub approver: Option<Actor>,
-    /// [`crate::Command::name`], or the name of the task.
+    /// [`crate::Command::name`], or the name of the task. It is text, so that a row with an unknown name stays readable.
     pub command: Box<str>,
     pub object: Box<str>,
     pub outcome: Outcome,
@@ -76,6 +76,16 @@ struct JournalRowStart {
 }
 
 impl JournalRow {
+    /// The command that the row names. `None` for a task, and for a name that this release doesn't know.
+    pub fn command_kind(&self) -> Option<CommandKind> {
+        CommandKind::from_name(&self.command)
+    }
+
+    /// The family of [`JournalRow::command_kind`].
+    pub fn command_family(&self) -> Option<CommandFamily> {
+        self.command_kind().map(CommandKind::family)
+    }
+
     /// The task that the row names. `None` for a command, and for a name that this release doesn't know.
     pub fn task_name(&self) -> Option<TaskName> {
         TaskName::parse(&self.command)

@@ -1,6 +1,7 @@
 //! The client's terms for a command: the most that it will pay, and its allocation token.
 
 use crate::{
+    CommandKind,
     billing::{Decimal, Money, TokenHash},
     domain::{DomainCreate, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate},
     engine::{
@@ -58,14 +59,14 @@ impl Purchase {
         }
     }
 
-    /// The name of the command itself. The journal, logs and metrics use only this one.
-    pub(crate) fn name(&self) -> &'static str {
+    /// The kind of the command itself. The journal, logs and metrics use only its name.
+    pub(crate) fn kind(&self) -> CommandKind {
         match self {
-            Purchase::Create(_) => "domain_create",
-            Purchase::Renew(_) => "domain_renew",
-            Purchase::Transfer(_) => "domain_transfer",
-            Purchase::Restore(_) => "domain_restore",
-            Purchase::Update(_) => "domain_update",
+            Purchase::Create(_) => CommandKind::DomainCreate,
+            Purchase::Renew(_) => CommandKind::DomainRenew,
+            Purchase::Transfer(_) => CommandKind::DomainTransfer,
+            Purchase::Restore(_) => CommandKind::DomainRestore,
+            Purchase::Update(_) => CommandKind::DomainUpdate,
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{LostChange, LostKind};
 use crate::{
-    Actor, Command, Outcome,
+    Actor, CommandKind, Outcome,
     audit::history::field_text,
     auth::approval,
     billing::LedgerEntryKind,
@@ -39,11 +39,10 @@ pub(super) fn of_row(
     lost: &View,
     row: &JournalRow,
 ) -> Result<Vec<LostChange>, StorageError> {
-    let declared = Command::LOSSES.iter().find(|(name, _)| **name == *row.command);
-    let kind = match declared {
+    let kind = match row.command_kind().map(CommandKind::loss) {
         _ if !matches!(row.outcome, Outcome::Done(_)) => return Ok(Vec::new()),
-        Some((_, Loss::Listed(kind))) => *kind,
-        Some((_, Loss::Objects)) if row.by.is_operator() => LostKind::Decision,
+        Some(Loss::Listed(kind)) => kind,
+        Some(Loss::Objects) if row.by.is_operator() => LostKind::Decision,
         _ => return Ok(Vec::new()),
     };
 
