@@ -10,7 +10,10 @@ use crate::{
     request_context::RequestContext,
     server::percent_encode,
 };
-use registry::audit::history::{self, ChangeKind, FieldChange, HistoryEntry, HistoryPage, ObjectKind};
+use registry::{
+    CommandKind, TaskName,
+    audit::history::{self, ChangeKind, FieldChange, HistoryEntry, HistoryPage, ObjectKind},
+};
 
 /// Entries on a page of the History tab, and on the overview.
 const ENTRIES: usize = 50;
@@ -82,7 +85,8 @@ fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> Timeli
     }
 
     // A TLD's first policy has every key.
-    let has_values = entry.change_kind == ChangeKind::Changed || is_detailed && entry.command != "tld_create";
+    let is_new_tld = entry.command_kind() == Some(CommandKind::TldCreate);
+    let has_values = entry.change_kind == ChangeKind::Changed || is_detailed && !is_new_tld;
     let is_only_secret = matches!(entry.changes.as_slice(), [FieldChange { before: None, after: None, .. }]);
     let changes = entry.changes.iter().filter(|_| has_values && !is_only_secret).map(|one| change(ctx, one));
     let (icon, title) = sentence(ctx, entry);
@@ -112,7 +116,9 @@ fn change(ctx: &RequestContext, change: &FieldChange) -> Change {
 /// An icon, and what happened.
 fn sentence(ctx: &RequestContext, entry: &HistoryEntry) -> (&'static str, String) {
     match entry.change_kind {
-        ChangeKind::Created if entry.command == "domain_create" => return ("plus", ctx.t("did-created")),
+        ChangeKind::Created if entry.command_kind() == Some(CommandKind::DomainCreate) => {
+            return ("plus", ctx.t("did-created"));
+        }
         ChangeKind::Created => return ("plus", ctx.t("change-created")),
         ChangeKind::Deleted => return ("trash", ctx.t("did-deleted")),
         ChangeKind::Changed => {}
@@ -123,7 +129,7 @@ fn sentence(ctx: &RequestContext, entry: &HistoryEntry) -> (&'static str, String
         let [from, to] = [from, to].map(|handle| registrar::name_of(ctx, handle));
         return ("swap", ctx.t_args("object-transferred", &[("from", from.into()), ("to", to.into())]));
     }
-    if let Some(transfer) = field("transfer").filter(|_| entry.command.contains("transfer")) {
+    if let Some(transfer) = field("transfer").filter(|_| is_transfer(entry)) {
         let is_pending = transfer.after.as_ref().is_some_and(|text| text.contains("to be answered"));
         return (
             "swap",
@@ -143,14 +149,40 @@ fn sentence(ctx: &RequestContext, entry: &HistoryEntry) -> (&'static str, String
     match (field("DS records"), entry.changes.as_slice()) {
         (Some(FieldChange { before: None, .. }), _) => ("key", ctx.t("object-signed")),
         (Some(FieldChange { after: None, .. }), _) => ("key", ctx.t("object-unsigned")),
-        (_, [only]) if entry.command.ends_with("_update") => {
+        (_, [only]) if is_update(entry) => {
             let label = field_changes::field_label(ctx, only.field);
             ("edit", capitalize(&ctx.t_args("object-field-changed", &[("field", label.into())])))
         }
-        _ if entry.command.ends_with("renew") => ("renew", command_label(ctx, &entry.command)),
+        _ if is_renewal(entry) => ("renew", command_label(ctx, &entry.command)),
         _ => ("edit", command_label(ctx, &entry.command)),
     }
 }
+
+fn is_transfer(entry: &HistoryEntry) -> bool {
+    matches!(entry.command_kind(), Some(CommandKind::DomainTransfer | CommandKind::ContactTransfer))
+        || entry.task_name() == Some(TaskName::TransferDeadline)
+}
+
+fn is_update(entry: &HistoryEntry) -> bool {
+    matches!(
+        entry.command_kind(),
+        Some(
+            CommandKind::RegistrarUpdate
+                | CommandKind::DomainUpdate
+                | CommandKind::HostUpdate
+                | CommandKind::ContactUpdate
+                | CommandKind::UserUpdate
+                | CommandKind::CredentialsUpdate
+                | CommandKind::ApplicationUpdate
+        )
+    )
+}
+
+fn is_renewal(entry: &HistoryEntry) -> bool {
+    entry.command_kind() == Some(CommandKind::DomainRenew)
+        || matches!(entry.task_name(), Some(TaskName::AutoRenew | TaskName::LockRenew))
+}
+
 /// The author of a change. Registrars don't see the names of staff.
 pub fn actor_label(ctx: &RequestContext, by: &str) -> String {
     match by {

@@ -4,7 +4,7 @@ use super::invoices::parse_month;
 use crate::{ApiError, Context, DateTime, Query, context::scan};
 use clap::Args;
 use registry::{
-    Timestamp, TldId,
+    CommandKind, Timestamp, TldId,
     audit::history::{self, field_text},
     billing::{
         self, Buyer, Currency, LedgerEntryKind, PostedEntry, PriceScope, PricedBy, PricedCommand, STANDARD,
@@ -155,7 +155,7 @@ fn tokens(view: &View, month: Month) -> Result<BillingReport, ApiError> {
         let (_, row) = item?;
         let by = || field_text::actor(view, &row.by).map(|(name, _)| name);
         let at = DateTime(row.at).to_string();
-        if &*row.command == "token_create"
+        if row.command_kind() == Some(CommandKind::TokenCreate)
             && let registry::Outcome::Done(registry::Reply::TokenCreated { id }) = row.outcome
         {
             rows.push(vec![at.clone(), id.to_string(), "made".into(), by()?, row.object.to_string()]);

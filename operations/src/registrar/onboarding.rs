@@ -3,7 +3,7 @@
 use crate::{ApiError, Context, InviteUser, Mutation, Prepared, Secret, SetAccount};
 use clap::Args;
 use registry::{
-    Command, RegistrarId,
+    Command, CommandKind, RegistrarId,
     audit::history::{self, ChangeKind, ObjectKind},
     auth::sign_in::{OnboardedRegistrar, RegistrarOnboard},
     billing::{self, AccountSet},
@@ -148,9 +148,11 @@ pub(crate) fn has_password(view: &View, handle: &str) -> Result<bool, ApiError> 
             };
         for entry in page.entries {
             if entry.change_kind == ChangeKind::Created {
-                return Ok(entry.command != "import_part");
+                return Ok(entry.command_kind() != Some(CommandKind::ImportBatch));
             }
-            if entry.command != "reseal" && entry.changes.iter().any(|change| change.field == "password") {
+            if entry.command_kind() != Some(CommandKind::Reseal)
+                && entry.changes.iter().any(|change| change.field == "password")
+            {
                 return Ok(true);
             }
         }

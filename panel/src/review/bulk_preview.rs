@@ -497,7 +497,7 @@ fn result_page(
     let unknown = outcomes.iter().filter(|item| matches!(item, ItemOutcome::Unknown(_))).count();
     let can_undo = unknown == 0
         && all()
-            .any(|((_, command), item)| matches!(item, ItemOutcome::Done) && undo::covers(command.name()));
+            .any(|((_, command), item)| matches!(item, ItemOutcome::Done) && undo::covers(command.kind()));
     let mut page = Page::new("domains", ticket.batch.title.clone())
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .button(ticket.number.filter(|_| can_undo).and_then(|number| undo::button(ctx, number)))

@@ -5,7 +5,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Command,
+    Command, CommandFamily, CommandKind,
     billing::{Money, Purchase},
     cases::{self, CaseAction, Measure, MeasureOrder},
     domain::{DomainUpdate, TransferOp},
@@ -14,7 +14,7 @@ use registry::{
     view::unicode_name,
 };
 
-/// `object` stands for the command's object. `None`: [`by_name`] says it all.
+/// `object` stands for the command's object. `None`: [`by_kind`] says it all.
 pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<String> {
     let name = unicode_name(object).into_owned();
     let id = match command {
@@ -72,32 +72,42 @@ pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<Strin
     Some(ctx.t_args(id, &[("name", name.into())]))
 }
 
-/// The title that needs only a command's name and object, which is all that a decided approval keeps. A command that can
+/// The title that needs only a command's kind and object, which is all that a decided approval keeps. A command that can
 /// need approval has the text `will-NAME`.
-pub fn by_name(ctx: &RequestContext, command_name: &str, object: &str) -> Option<String> {
-    let id = match command_name {
-        "domain_create" => "register-title".to_owned(),
-        "domain_renew" => "act-renew-title".to_owned(),
-        "domain_delete" => "act-delete-title".to_owned(),
-        "domain_restore" => "act-restore-title".to_owned(),
-        "domain_update" => "act-update-title".to_owned(),
-        "registry_lock" => "will-override-lock".to_owned(),
-        "policy_apply" => "will-policy-set".to_owned(),
-        "registrar_accredit" | "registrar_onboard" => "will-registrar-create".to_owned(),
-        other => format!("will-{}", other.replace('_', "-")),
+pub fn by_kind(ctx: &RequestContext, kind: CommandKind, object: &str) -> Option<String> {
+    let id = match kind {
+        CommandKind::DomainCreate => "register-title".to_owned(),
+        CommandKind::DomainRenew => "act-renew-title".to_owned(),
+        CommandKind::DomainDelete => "act-delete-title".to_owned(),
+        CommandKind::DomainRestore => "act-restore-title".to_owned(),
+        CommandKind::DomainUpdate => "act-update-title".to_owned(),
+        CommandKind::RegistryLockAct => "will-override-lock".to_owned(),
+        CommandKind::PolicyApply => "will-policy-set".to_owned(),
+        CommandKind::RegistrarAccredit | CommandKind::RegistrarOnboard => "will-registrar-create".to_owned(),
+        other => format!("will-{}", other.name().replace('_', "-")),
     };
 
     // The journal puts an English noun before some objects.
     let bare = ["case ", "node ", "requester ", "bank transaction "]
         .iter()
         .find_map(|noun| object.strip_prefix(noun));
-    let name = match command_name.starts_with("registrar_")
-        || matches!(command_name, "billing_set" | "book" | "payment" | "account_set")
-    {
-        true => registrar::name_of(ctx, object),
-        false => unicode_name(bare.unwrap_or(object)).into_owned(),
+    let name = if is_about_registrar(kind) {
+        registrar::name_of(ctx, object)
+    } else {
+        unicode_name(bare.unwrap_or(object)).into_owned()
     };
     ctx.texts.find(&id, &[("name", name.into())])
+}
+
+fn is_about_registrar(kind: CommandKind) -> bool {
+    kind.family() == CommandFamily::Registrar
+        || matches!(
+            kind,
+            CommandKind::RegistrarSetBilling
+                | CommandKind::ManualEntry
+                | CommandKind::RecordPayment
+                | CommandKind::AccountSet
+        )
 }
 
 /// The titles that have one more value than the object's name.
@@ -112,12 +122,13 @@ fn with_value(ctx: &RequestContext, command: &Command, name: &str) -> Option<Str
         }
         Command::RegistrarMoveAll(it) => ("will-move-all-to", registrar::name_of(ctx, &it.to)),
         Command::PolicyApply(it) if !matches!(it.policy, NewPolicy::Set(_)) => {
-            return by_name(ctx, "tld_create", name);
+            return by_kind(ctx, CommandKind::TldCreate, name);
         }
         Command::LabelBatch(it) => {
             let [label] = it.labels.as_slice() else { return None };
-            let single = if it.note.is_some() { "mark_name" } else { "unmark_name" };
-            return by_name(ctx, single, &format!("{label}.{}", it.tld));
+            let single =
+                if it.note.is_some() { CommandKind::ReserveLabel } else { CommandKind::UnreserveLabel };
+            return by_kind(ctx, single, &format!("{label}.{}", it.tld));
         }
         _ => return None,
     };

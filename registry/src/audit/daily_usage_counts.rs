@@ -2,7 +2,7 @@
 //! nodes that answered them. Both go through the log, so that every node shows the same figures. They are a minute old.
 
 use crate::{
-    DAY_MS, RegistrarId, TldId, domain,
+    CommandKind, DAY_MS, RegistrarId, TldId, domain,
     engine::{
         event::Event,
         journal::{JournalKey, JournalRow},
@@ -267,7 +267,7 @@ fn add_to_day(
     let one = Usage::default();
     match change {
         // an imported domain was registered long ago
-        RecordChange::Created if &*row.command == "import_part" => {}
+        RecordChange::Created if row.command_kind() == Some(CommandKind::ImportBatch) => {}
         RecordChange::Created => add(sponsor(view, name, row)?, Usage { registered: 1, ..one }),
         RecordChange::Updated { was, .. } if was.sponsor.is_some() => {
             add(was.sponsor, Usage { gone: 1, ..one });

@@ -6,7 +6,7 @@ use super::{
     journal_search::first_at,
 };
 use crate::{
-    Actor, Feature, RegistrarId, SvTrid, Timestamp,
+    Actor, CommandKind, Feature, RegistrarId, SvTrid, Timestamp,
     domain::{DomainPrevious, DomainStage},
     engine::{
         event::Event,
@@ -262,7 +262,7 @@ fn types_of<W>(
 fn domain_types(row: &JournalRow, was: &DomainPrevious) -> Vec<(ChangeType, bool)> {
     let was_deleted = was.stage.as_ref().is_some_and(DomainStage::is_deleted);
     let is_transfer = was.transfer.is_some() || was.sponsor.is_some();
-    let is_delete = was.stage.is_some() && &*row.command == "domain_delete";
+    let is_delete = was.stage.is_some() && row.command_kind() == Some(CommandKind::DomainDelete);
     vec![
         (ChangeType::NameServers, was.hosts.is_some() || was.attributes.is_some()),
         (ChangeType::Dnssec, was.ds.is_some() || was.keys.is_some()),

@@ -2,7 +2,7 @@
 
 use super::{Domain, DomainStage, find, prohibited_actions::status_prohibits, write};
 use crate::{
-    Actor, ContactId, DomainName, Refusal, Reply, RuleError, Timestamp,
+    Actor, CommandKind, ContactId, DomainName, Refusal, Reply, RuleError, Timestamp,
     cases::{self, CaseState, Category},
     contact::{self, Contact},
     engine::{
@@ -125,7 +125,9 @@ fn has_recent_change(
     let has_new_registrant = has_changed::<Domain>(ctx, name.as_str(), domain.row, since, |row, was| {
         let Some(former) = was.registrant else { return Ok(false) };
         // A copy after a transfer is the same person, but lacks the history of its original.
-        let original = former.filter(|_| &*row.command == "contacts_copy").map(|id| ctx.get(&CONTACT, &id));
+        let original = former
+            .filter(|_| row.command_kind() == Some(CommandKind::ContactsCopy))
+            .map(|id| ctx.get(&CONTACT, &id));
         original.transpose()?.flatten().map_or(Ok(true), |original| has_new_address(&original))
     })?;
     Ok(has_new_registrant || has_new_address(registrant)?)

@@ -7,7 +7,8 @@
 //! Every other storage error may be this node's alone, and stops it. So does a panic inside a storage call.
 
 use crate::{
-    Actor, Command, Feature, Outcome, Refusal, Reply, Request, RuleError, StampedRequest, Timestamp,
+    Actor, Command, CommandKind, Feature, Outcome, Refusal, Reply, Request, RuleError, StampedRequest,
+    Timestamp,
     auth::{self, approval},
     billing,
     crypto::keys,
@@ -169,7 +170,7 @@ fn apply_command(
 fn resolve_defects(tx: &Tx, subject: &JournalSubject) {
     defect::resolve(tx, &subject.command, &subject.object);
     // Its rule can't do this, because previews run that too.
-    if &*subject.command == "data_repair" {
+    if CommandKind::from_name(&subject.command) == Some(CommandKind::DataRepair) {
         defect::resolve_all(tx);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::check::Inspection;
 use crate::{
-    ContactId, DomainName, Feature, HostId, Outcome, RegistrarId, TldId,
+    CommandKind, ContactId, DomainName, Feature, HostId, Outcome, RegistrarId, TldId,
     auth::{self, api_token::ApiTokenKey},
     billing::AgpCounts,
     contact::{self, Contact},
@@ -67,7 +67,8 @@ pub(crate) fn was_always_on(db: &Tx, feature: Feature) -> Result<bool, StorageEr
     // A bootstrap has two commands.
     for item in db.range(&JOURNAL, ..).take(2) {
         let (_, row) = item?;
-        let is_raise = &*row.command == "level_raise" && matches!(row.outcome, Outcome::Done(_));
+        let is_raise =
+            row.command_kind() == Some(CommandKind::LevelRaise) && matches!(row.outcome, Outcome::Done(_));
         let level = row.object.strip_prefix("level ").and_then(|level| level.parse::<u8>().ok());
         if is_raise && level.is_some_and(|level| feature.is_on_at(level)) {
             return Ok(true);

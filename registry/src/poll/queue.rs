@@ -1,7 +1,7 @@
 //! The message queue of a registrar (RFC 5730 section 2.9.2.3). Messages are read and acknowledged in order.
 
 use crate::{
-    RegistrarId,
+    CommandKind, RegistrarId,
     engine::{
         actor::Actor,
         defect,
@@ -98,7 +98,7 @@ fn load(db: &impl Read, key: EventKey) -> Result<QueuedMessage, StorageError> {
     }
     match row.events.swap_remove(n) {
         Event::Notice { message: content, .. } | Event::Broadcast { message: content, .. } => {
-            let is_sample = &*row.command == crate::sandbox::SAMPLE_COMMAND;
+            let is_sample = row.command_kind() == Some(CommandKind::SandboxPoll);
             let by = if is_sample { Actor::System } else { row.by };
             Ok(QueuedMessage { at: row.due.unwrap_or(row.at), content, by, svtrid: row.svtrid, is_sample })
         }

@@ -2,7 +2,7 @@
 
 use super::Registrar;
 use crate::{
-    Actor, Feature, RegistrarId, Timestamp,
+    Actor, CommandKind, Feature, RegistrarId, Timestamp,
     audit::history::{ObjectVersion, field_text, versions},
     auth::{self, User, api_token},
     engine::{
@@ -112,7 +112,7 @@ pub fn credentials(
 fn user_origin(view: &View, user: &User) -> Result<Option<(Actor, Timestamp)>, StorageError> {
     let history = versions(view, &user.name, Some(user.clone()), USER_VERSIONS_MAX)?;
     Ok(last_change(&history, &user.name, |version, _| {
-        matches!(&*version.row.command, "user_invite" | "person_secrets")
+        matches!(version.row.command_kind(), Some(CommandKind::UserInvite | CommandKind::UserSecrets))
             && version.row.by.user_name() != Some(user.name.as_str())
     }))
 }

@@ -5,7 +5,7 @@
 
 use super::figures::{self, Figure, FiguresCount, FiguresCursor};
 use crate::{
-    DomainName, Feature, Outcome, RegistrarId, Reply, TaskName, TldId,
+    CommandKind, DomainName, Feature, Outcome, RegistrarId, Reply, TaskName, TldId,
     audit::history::{self, ObjectKind},
     domain::{self, DomainPrevious, DomainStage, TransferInfo, TransferStatus},
     engine::{
@@ -251,7 +251,7 @@ pub(super) fn reply(row: &JournalRow) -> Option<&Reply> {
 
 /// The transfer of a domain that a row ends. At least one of its two registrars is notified.
 pub(super) fn ended_transfer(row: &JournalRow) -> Option<&TransferInfo> {
-    if matches!(&*row.command, "domain_move" | "registrar_move_all") {
+    if matches!(row.command_kind(), Some(CommandKind::DomainMove | CommandKind::RegistrarMoveAll)) {
         return None;
     }
     row.events.iter().find_map(|event| match event {

@@ -8,7 +8,7 @@ use super::{
     figures::FiguresCursor,
 };
 use crate::{
-    DomainId, DomainName, RegistrarId, Reply, TaskName,
+    CommandKind, DomainId, DomainName, RegistrarId, Reply, TaskName,
     audit::history::ObjectKind,
     domain::{self, DomainPrevious, DomainStage},
     engine::{
@@ -276,7 +276,9 @@ fn charges(row: &JournalRow) -> impl Iterator<Item = Payment> {
 /// A create is found by its charge, which a pending create gets only when it is approved.
 fn kind_of_change(row: &JournalRow, change: &RecordChange<DomainPrevious>) -> Option<LifecycleEventKind> {
     match change {
-        RecordChange::Created => (&*row.command == "import_part").then_some(LifecycleEventKind::Import),
+        RecordChange::Created => {
+            (row.command_kind() == Some(CommandKind::ImportBatch)).then_some(LifecycleEventKind::Import)
+        }
         RecordChange::Updated { was, .. } if was.sponsor.is_some() => Some(match ended_transfer(row) {
             Some(_) => LifecycleEventKind::Transfer,
             None => LifecycleEventKind::Move,
@@ -297,7 +299,7 @@ fn kind_after_stage(row: &JournalRow, was: &DomainStage) -> Option<LifecycleEven
     let task = row.task_name();
     let stays = charges(row).next().is_some()
         || task == Some(TaskName::SandboxShift)
-        || &*row.command == "domain_exempt";
+        || row.command_kind() == Some(CommandKind::DomainExempt);
     match was {
         _ if matches!(task, Some(TaskName::Defer | TaskName::ExpireInZone)) => None,
         DomainStage::Active | DomainStage::Expired { .. } if task == Some(TaskName::Expire) => {

@@ -3,7 +3,8 @@
 
 use super::is_sandbox;
 use crate::{
-    DomainName, Refusal, RegistrarId, Reply, RuleError, SvTrid, Timestamp,
+    CommandFamily, CommandKind, DomainName, Refusal, RegistrarId, Reply, RuleError, SvTrid, TaskName,
+    Timestamp,
     domain::{self, TransferStatus},
     engine::{
         event::Event,
@@ -85,7 +86,9 @@ pub(super) fn score(
     reply: &Reply,
 ) -> Result<(), StorageError> {
     // What the sandbox does for a registrar proves nothing about its software.
-    if !row.by.is_client() || row.command.starts_with("sandbox_") {
+    let is_simulated = row.command_family() == Some(CommandFamily::Sandbox)
+        || row.task_name() == Some(TaskName::SandboxShift);
+    if !row.by.is_client() || is_simulated {
         return Ok(());
     }
     for name in passed_items(tx, row, reply)? {
@@ -111,7 +114,7 @@ fn passed_items(db: &impl Read, row: &JournalRow, reply: &Reply) -> Result<Vec<&
             TransferStatus::ClientApproved => Some("transfer_out"),
             _ => None,
         },
-        _ => (&*row.command == "contact_update").then_some("contact_update"),
+        _ => (row.command_kind() == Some(CommandKind::ContactUpdate)).then_some("contact_update"),
     });
 
     let is_signed =
@@ -125,7 +128,7 @@ fn passed_items(db: &impl Read, row: &JournalRow, reply: &Reply) -> Result<Vec<&
                 items.extend(is_signed(name)?.then_some("dnssec_add"));
             }
             Event::Domain { name, change: RecordChange::Updated { was, .. } }
-                if &*row.command == "domain_update" =>
+                if row.command_kind() == Some(CommandKind::DomainUpdate) =>
             {
                 items.push("domain_update");
                 items.extend((was.ds.is_some() && is_signed(name)?).then_some("dnssec_add"));

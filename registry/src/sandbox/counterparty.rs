@@ -3,7 +3,7 @@
 
 use super::{SandboxError, parties};
 use crate::{
-    Actor, DAY_MS, DomainName, Outcome, RegistrarId, Reply, RuleError, billing,
+    Actor, CommandKind, DAY_MS, DomainName, Outcome, RegistrarId, Reply, RuleError, billing,
     contact::{ContactCreate, ContactData, Phone, PostalInfo, PostalInfoType, PreparedContact},
     crypto::seal::{Keys, NONCE_BYTES, SealError},
     domain::{
@@ -178,7 +178,7 @@ pub(super) fn answer_transfer(
     let Some(approve) = is_approved(name) else { return Ok(()) };
     let op = if approve { TransferOp::Approve } else { TransferOp::Reject };
     let answer = DomainTransfer { name: name.to_string(), op, period: None, proof: AuthProof::Missing };
-    run_as(tx, writer, Actor::Registrar(counterparty), "domain_transfer", &answer)
+    run_as(tx, writer, Actor::Registrar(counterparty), CommandKind::DomainTransfer, &answer)
 }
 
 /// Decides a pending create by the same labels, so that a registrar need not wait for staff.
@@ -188,7 +188,13 @@ pub(super) fn decide_create(
     name: &DomainName,
 ) -> Result<(), StorageError> {
     let Some(approve) = is_approved(name) else { return Ok(()) };
-    run_as(tx, writer, Actor::System, "domain_decide", &DomainDecide { name: name.to_string(), approve })
+    run_as(
+        tx,
+        writer,
+        Actor::System,
+        CommandKind::DomainDecide,
+        &DomainDecide { name: name.to_string(), approve },
+    )
 }
 
 /// Runs a rule with a journal row of its own. If it refuses, there was nothing for `by` to answer.
@@ -196,9 +202,10 @@ fn run_as(
     tx: &mut Tx,
     writer: &mut JournalWriter,
     by: Actor,
-    command: &'static str,
+    kind: CommandKind,
     rule: &dyn Rule,
 ) -> Result<(), StorageError> {
+    let command = kind.name();
     let at = writer.at();
     let mut budget = scheduler::OVERDUE_MAX;
     for _ in 0..scheduler::OVERDUE_MAX {

@@ -14,7 +14,7 @@ pub use age::{AGE_DAYS_MAX, SandboxAge};
 pub use balance::SandboxBalance;
 pub use checklist::{ChecklistItem, PassedCheck, checklist};
 pub use counterparty::{COUNTERPARTY, OFFER_AUTHINFO, SandboxOffer, SandboxRequest};
-pub use poll_samples::{SAMPLE_COMMAND, SAMPLE_KINDS, SandboxPoll, sample_kind};
+pub use poll_samples::{SAMPLE_KINDS, SandboxPoll, sample_kind};
 pub use trigger::{TRIGGER_PREFIX, Trigger};
 
 use crate::{

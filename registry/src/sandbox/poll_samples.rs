@@ -26,9 +26,6 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The messages in a journal row of this command are samples.
-pub const SAMPLE_COMMAND: &str = "sandbox_poll";
-
 const CONTACT: &str = "sample-contact";
 
 /// Queues sample messages for the caller.

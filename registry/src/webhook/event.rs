@@ -4,7 +4,7 @@
 //! that staff type, too. No rule depends on this module's choice of events.
 
 use crate::{
-    Outcome, RegistrarId, Reply, SvTrid, Timestamp,
+    CommandFamily, CommandKind, Outcome, RegistrarId, Reply, SvTrid, Timestamp,
     audit::{history::ObjectKind, journal_search},
     domain::{DomainState, TransferInfo, TransferStatus},
     engine::{
@@ -209,7 +209,7 @@ pub fn by_key(
     key: EventKey,
 ) -> Result<Option<RegistrarEvent>, StorageError> {
     let Some(row) = db.get(&JOURNAL, &key.row)? else { return Ok(None) };
-    if &*row.command == "webhook_test" && row.by.registrar() == Some(registrar) {
+    if row.command_kind() == Some(CommandKind::WebhookTest) && row.by.registrar() == Some(registrar) {
         return Ok(Some(RegistrarEvent::new(key, &row, registrar, subject("webhook", "test", &row.object))));
     }
     Ok(of_row(db, key.row, &row)?.into_iter().find(|event| event.key == key && event.registrar == registrar))
@@ -226,7 +226,7 @@ fn of_row(
 
     for (event, key) in row.events.iter().zip(&mut keys) {
         if let Event::Notice { message, .. } | Event::Broadcast { message, .. } = event {
-            let mark = if &*row.command == crate::sandbox::SAMPLE_COMMAND { "Sample: " } else { "" };
+            let mark = if row.command_kind() == Some(CommandKind::SandboxPoll) { "Sample: " } else { "" };
             let is_typed = matches!(message, PollMessage::Notice { .. } | PollMessage::Maintenance { .. });
             let text: String = format!("{mark}{message}").chars().take(MESSAGE_MAX).collect();
             all.extend(recipients(event).iter().map(|to| RegistrarEvent {
@@ -260,31 +260,33 @@ fn of_row(
 /// What a registrar's command did with the object that it named, or with a host that it created on the way. Other
 /// objects in the row may belong to other registrars.
 fn own_change(row: &JournalRow, reply: &Reply, event: &Event) -> Option<Subject> {
+    let command = row.command_kind();
+    let is_transfer = matches!(command, Some(CommandKind::DomainTransfer | CommandKind::ContactTransfer));
     let mut former_name = None;
-    let (object, name) = match event {
-        Event::Host { name, change: RecordChange::Created } if !row.command.ends_with("_transfer") => {
+    let (family, object, name) = match event {
+        Event::Host { name, change: RecordChange::Created } if !is_transfer => {
             return Some(subject("host", "created", name));
         }
         Event::Host { name, change } => {
             if let RecordChange::Updated { was, .. } = change {
                 former_name = was.name();
             }
-            ("host", name.as_str())
+            (CommandFamily::Host, "host", name.as_str())
         }
-        Event::Domain { name, .. } => ("domain", name.as_str()),
-        Event::Contact { name, .. } => ("contact", name.as_str()),
+        Event::Domain { name, .. } => (CommandFamily::Domain, "domain", name.as_str()),
+        Event::Contact { name, .. } => (CommandFamily::Contact, "contact", name.as_str()),
         _ => return None,
     };
 
-    let verb = row.command.strip_prefix(object)?;
+    let command = command.filter(|command| command.family() == family)?;
     let named = former_name.as_deref().unwrap_or(name).trim_end_matches('.');
     let is_named = row.object.trim_end_matches('.').eq_ignore_ascii_case(named);
-    is_named.then(|| subject(object, own_action(verb, reply), &name))
+    is_named.then(|| subject(object, own_action(command, reply), &name))
 }
 
-fn own_action(verb: &str, reply: &Reply) -> &'static str {
+fn own_action(command: CommandKind, reply: &Reply) -> &'static str {
     match reply {
-        Reply::Billed { reply, .. } => own_action(verb, reply),
+        Reply::Billed { reply, .. } => own_action(command, reply),
         Reply::DomainTransferred(transfer) | Reply::ContactTransferred(transfer) => {
             of_transfer(transfer).action
         }
@@ -292,9 +294,11 @@ fn own_action(verb: &str, reply: &Reply) -> &'static str {
         Reply::DomainRenewed { .. } => "renewed",
         Reply::DomainRestored { report_until: Some(_) } => "restore_requested",
         Reply::DomainRestored { report_until: None } => "restored",
-        _ if verb == "_create" => "created",
-        _ if verb == "_delete" => "deleted",
-        _ => "updated",
+        _ => match command {
+            CommandKind::DomainCreate | CommandKind::HostCreate | CommandKind::ContactCreate => "created",
+            CommandKind::DomainDelete | CommandKind::HostDelete | CommandKind::ContactDelete => "deleted",
+            _ => "updated",
+        },
     }
 }
 

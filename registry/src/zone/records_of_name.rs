@@ -1,6 +1,7 @@
 //! Decides which records a name has in a zone, according to the present state of the registry.
 
 use crate::{
+    CommandKind,
     engine::tables::{CDS_ACCEPTED, DOMAIN, ZONE},
     host,
     tld::{HostModel, NameLocation, ParentDs, TldCache},
@@ -43,7 +44,7 @@ pub(super) fn delegation(
     }
 
     let mut servers: Vec<_> = delegation.attributes.iter().map(|server| server.name.clone()).collect();
-    servers.extend(host::existing_names(db, "zone_publish", name, delegation.hosts)?);
+    servers.extend(host::existing_names(db, CommandKind::ZonePublish.name(), name, delegation.hosts)?);
     if servers.is_empty() {
         return Ok(Default::default());
     }

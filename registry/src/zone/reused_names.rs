@@ -9,7 +9,7 @@
 
 use super::{PublishedZone, WithheldRemoval, records};
 use crate::{
-    DomainName, Feature, domain,
+    CommandKind, DomainName, Feature, domain,
     engine::{
         journal::JournalKey,
         tables::{DOMAIN, TLD, ZONE},
@@ -31,7 +31,7 @@ fn dropped_providers(
         return Ok(BTreeSet::new());
     }
     if let Some(domain) = db.get(&DOMAIN, name)? {
-        let hosts = host::existing_names(db, "zone_publish", name, &domain.hosts)?;
+        let hosts = host::existing_names(db, CommandKind::ZonePublish.name(), name, &domain.hosts)?;
         servers.retain(|server| {
             !hosts.contains(server) && domain.attributes.iter().all(|it| it.name != *server)
         });

@@ -13,7 +13,7 @@ use crate::{
 };
 use operations::{DateTime, SelectChanges};
 use registry::{
-    Actor, DomainName, Outcome, RuleError,
+    Actor, CommandFamily, CommandKind, DomainName, Outcome, RuleError, TaskName,
     audit::{
         history::{self as changes, ObjectKind, field_text},
         selection::{ChangeType, changed_objects},
@@ -28,20 +28,20 @@ use std::collections::BTreeSet;
 /// How many rows a page examines. Only the registrar and the period narrow them beforehand.
 const SCANNED_MAX: usize = 10_000;
 /// The bookkeeping of background jobs. Only a search and the view of all entries show it.
-const ROUTINE: &[&str] = &[
-    "api_tokens_used",
-    "webhook_record",
-    "inbox_mail_send",
-    "index_build",
-    "bulk_step",
-    "usage_count",
-    "delegation_report",
-    "figures_count",
-    "query_count",
-    "mail_done",
-    "mail_place",
-    "session_touch",
-    "zone_publish",
+const ROUTINE: &[CommandKind] = &[
+    CommandKind::ApiTokensUsed,
+    CommandKind::WebhookRecord,
+    CommandKind::InboxMailSend,
+    CommandKind::IndexBuild,
+    CommandKind::BulkStep,
+    CommandKind::UsageCount,
+    CommandKind::DelegationReport,
+    CommandKind::FiguresCount,
+    CommandKind::QueryCount,
+    CommandKind::MailDone,
+    CommandKind::MailAdvance,
+    CommandKind::SessionTouch,
+    CommandKind::ZonePublish,
 ];
 
 /// The parameters that select changes.
@@ -91,8 +91,11 @@ fn filter(ctx: &RequestContext, query: &ListQuery) -> impl Fn(&JournalRow) -> bo
         let is_of_kind = match kind.as_str() {
             "all" => true,
             "refused" => !matches!(row.outcome, Outcome::Done(_)),
-            "sessions" => row.command.starts_with("session_") && &*row.command != "session_touch",
-            _ => !words.is_empty() || !ROUTINE.contains(&&*row.command),
+            "sessions" => {
+                row.command_family() == Some(CommandFamily::Session)
+                    && row.command_kind() != Some(CommandKind::SessionTouch)
+            }
+            _ => !words.is_empty() || !row.command_kind().is_some_and(|command| ROUTINE.contains(&command)),
         };
         let by = match row.by {
             Actor::Operator { .. } => "staff",
@@ -281,12 +284,18 @@ fn domain_link(ctx: &RequestContext, name: &str, row: &JournalRow) -> Result<Inl
     Ok(link_if_visible(ctx, name))
 }
 
+/// The objects of these rows are mostly positions of background jobs, which mean nothing to a reader.
+fn hides_object(row: &JournalRow) -> bool {
+    row.command_family() == Some(CommandFamily::Mail)
+        || row.command_kind() == Some(CommandKind::RetentionSweep)
+        || row.task_name() == Some(TaskName::MailDelayed)
+}
+
 fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<Cell>, PageError> {
     let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
     let by = actor_label(ctx, &by);
     let object = match &*row.object {
-        // These objects are positions of background jobs, which mean nothing to a reader.
-        _ if row.command.starts_with("mail_") || &*row.command == "retention_sweep" => None,
+        _ if hides_object(row) => None,
         name if name.contains('.') && !name.contains([' ', ':']) && name == name.to_lowercase() => {
             Some(domain_link(ctx, name, row)?)
         }

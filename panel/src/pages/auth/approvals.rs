@@ -29,7 +29,7 @@ use crate::{
 };
 use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
-    Command,
+    Command, CommandFamily, CommandKind,
     audit::history::{self, field_text},
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
     bulk::BulkWork,
@@ -68,9 +68,8 @@ fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inlin
 pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
     let planned = approval.planned.as_deref();
     let detailed = planned.and_then(|command| command_title::of(ctx, command, &approval.object));
-    if let Some(title) =
-        detailed.or_else(|| command_title::by_name(ctx, &approval.command_name, &approval.object))
-    {
+    let by_kind = || command_title::by_kind(ctx, approval.command_kind()?, &approval.object);
+    if let Some(title) = detailed.or_else(by_kind) {
         return title;
     }
     let id = format!("did-{}", approval.command_name.replace('_', "-"));
@@ -80,13 +79,23 @@ pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
 
 /// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
 fn is_same_batch(one: &Approval, other: &Approval) -> bool {
+    let Some(kind) = one.command_kind() else { return false };
     // Each of these has its own target, which one title would hide.
-    let has_target = ["domain_case_act", "domain_case_open", "domain_move", "domain_class"]
-        .contains(&one.command_name.as_str());
-    one.command_name.starts_with("domain_")
+    let has_target = matches!(
+        kind,
+        CommandKind::DomainCaseAct
+            | CommandKind::DomainCaseOpen
+            | CommandKind::DomainMove
+            | CommandKind::DomainSetClass
+    );
+    kind.family() == CommandFamily::Domain
         && !has_target
-        && one.command_name == other.command_name
+        && other.command_kind() == Some(kind)
         && one.author == other.author
+}
+
+fn is_about_domain(kind: CommandKind) -> bool {
+    kind.family() == CommandFamily::Domain || kind == CommandKind::RegistryLockAct
 }
 
 /// A request, which may stand for its whole batch. Its object then says how many more there are.
@@ -182,7 +191,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let link = routes::can_open(&ctx, "/cases/{id}")
             .then(|| Inline::link(cases::path(case), cases::title(&ctx, case)));
         properties.extend(link.map(|link| Property::new(ctx.t("approval-subject"), link)));
-    } else if approval.command_name.starts_with("domain_") || approval.command_name == "registry_lock" {
+    } else if approval.command_kind().is_some_and(is_about_domain) {
         properties.push(Property::new(ctx.t("approval-subject"), link_if_visible(&ctx, &approval.object)));
     }
     if let Some(decision) = &approval.decision {

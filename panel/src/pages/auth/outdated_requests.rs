@@ -16,7 +16,7 @@ use crate::{
 };
 use operations::{CommandDetails, Mutation, Prepared, RejectApproval};
 use registry::{
-    Actor, Command, Outcome, Refusal,
+    Actor, Command, CommandFamily, Outcome, Refusal,
     audit::history::{PreviewDraft, field_text},
     auth::approval::{Approval, ApprovalGrant},
     engine::apply,
@@ -45,25 +45,12 @@ pub struct Outdated {
     pub form: Option<Form>,
 }
 
-/// Whether a command says only what changes. Others have a whole object, and would take back what changed since.
-fn is_relative(command: &Command) -> bool {
-    ["domain_", "host_"].iter().any(|prefix| command.name().starts_with(prefix))
-        || matches!(
-            command,
-            Command::ReserveLabel(_)
-                | Command::UnreserveLabel(_)
-                | Command::LabelBatch(_)
-                | Command::SetPremiumClass(_)
-                | Command::TldPause(_)
-        )
-}
-
 /// The page on which the change is made again.
 fn form_path(ctx: &RequestContext, command: &Command) -> Option<String> {
     let (route, path) = match command {
         Command::PolicySet(set) => ("/zones/{zone}/rules", format!("/zones/{}/rules", set.tld)),
         Command::SellerSet(_) => ("/seller", "/seller".to_owned()),
-        _ if command.name().starts_with("registrar_") => {
+        _ if command.kind().family() == CommandFamily::Registrar => {
             registry::registrar::by_handle(&ctx.view, &command.object()).ok()??;
             ("/registrars/{handle}", registrar::path(&command.object()))
         }
@@ -87,7 +74,7 @@ pub async fn describe(
             blocks.extend(rebased.conflicts.map(Block::Card));
             blocks.extend(policy_drafts::differences(ctx, &rebased.request).await?);
         }
-    } else if is_relative(command) {
+    } else if command.kind().can_resend() {
         let now = ctx.panel.services.backend.now();
         let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
         can_resend = matches!(preview.outcome, Outcome::Done(_));
@@ -134,7 +121,7 @@ pub async fn send_again(ctx: &RequestContext, number: u64, approval: &Approval, 
             let Some(rebased) = rebased else { return back };
             rebased.request.prepare(&context).await
         }
-        _ if is_relative(command) => Ok(Prepared::new(command.clone())),
+        _ if command.kind().can_resend() => Ok(Prepared::new(command.clone())),
         _ => return back,
     };
 

@@ -81,7 +81,7 @@ fn journal_entries(ctx: &RequestContext) -> Result<BTreeMap<u64, Entry>, PageErr
             false => Inline::Strong(text),
         };
         let (author, _) = field_text::actor(&ctx.view, &row.by)?;
-        let can_undo = undo::covers(&row.command);
+        let can_undo = row.command_kind().is_some_and(undo::covers);
         all.insert(number, Entry { title, status: None, author, at: row.at, changes: 1, can_undo });
     }
     Ok(all)

@@ -18,6 +18,7 @@ use crate::{
 use operations::{
     BULK_GROUPS_MAX, BulkGroupView, BulkReview, BulkWorkSpec, Query, ReviewBulkJob, StartBulkJob,
 };
+use registry::CommandKind;
 use std::collections::BTreeSet;
 
 const FORM: &str = "undo";
@@ -37,8 +38,8 @@ form! {
 }
 
 /// Whether a bulk action of such commands can be undone.
-pub fn covers(command_name: &str) -> bool {
-    matches!(command_name, "domain_update" | "domain_delete" | "domain_restore")
+pub fn covers(kind: CommandKind) -> bool {
+    matches!(kind, CommandKind::DomainUpdate | CommandKind::DomainDelete | CommandKind::DomainRestore)
 }
 
 /// The button that undoes a bulk action.

@@ -14,7 +14,7 @@ use crate::{
 };
 use operations::RequestTransfer;
 use registry::{
-    DomainName, Refusal,
+    CommandKind, DomainName, Refusal,
     audit::history::ObjectKind,
     auth::Permission,
     domain::{Domain, TransferInfo, TransferStatus, find_effective},
@@ -66,7 +66,7 @@ pub fn actions(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Line
 
 /// The domain transfers that a journal row ended, as far as the user may see them.
 fn ended_transfer<'r>(row: &'r JournalRow, own: Option<&str>) -> Option<&'r TransferInfo> {
-    if &*row.command == registry::sandbox::SAMPLE_COMMAND {
+    if row.command_kind() == Some(CommandKind::SandboxPoll) {
         return None;
     }
     row.events.iter().find_map(|event| match event {

@@ -3,8 +3,8 @@
 use std::{fmt, future::ready};
 
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, Reply, SvTrid, Unavailable, billing::PurchaseTerms,
-    engine::feature_level, reports::Counter, tld::repository_settings::Repository,
+    Actor, Backend, Command, CommandKind, Freshness, Outcome, Reply, SvTrid, Unavailable,
+    billing::PurchaseTerms, engine::feature_level, reports::Counter, tld::repository_settings::Repository,
 };
 
 use super::read::{ReadContext, ReadFn};
@@ -119,7 +119,7 @@ const WRITES_WITH_DRY_RUN: u32 = 32;
 
 /// Whether a command enters the log without a dry run, after its client's last `writes_done` writes succeeded.
 pub fn skips_dry_run(command: &Command, writes_done: u32) -> bool {
-    writes_done >= WRITES_WITH_DRY_RUN && command.name() == "domain_create"
+    writes_done >= WRITES_WITH_DRY_RUN && command.kind() == CommandKind::DomainCreate
 }
 
 impl<B: Backend> Session<B> {

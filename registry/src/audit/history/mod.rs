@@ -19,7 +19,7 @@ pub(crate) use command_preview::losses;
 pub use command_preview::{CommandPreview, DomainLoss, ObjectDiff, PreviewDraft, preview_command};
 
 use crate::{
-    auth, contact, domain,
+    CommandKind, TaskName, auth, contact, domain,
     engine::{
         journal::JournalKey,
         record_with_history::{FieldTexts, RecordWithHistory},
@@ -78,6 +78,18 @@ pub struct HistoryEntry {
     pub object: String,
     pub change_kind: ChangeKind,
     pub changes: Vec<FieldChange>,
+}
+
+impl HistoryEntry {
+    /// The command that made the change. `None` for a task, and for a name that this release doesn't know.
+    pub fn command_kind(&self) -> Option<CommandKind> {
+        CommandKind::from_name(&self.command)
+    }
+
+    /// The task that made the change.
+    pub fn task_name(&self) -> Option<TaskName> {
+        TaskName::parse(&self.command)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -22,7 +22,7 @@ pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
 
 use crate::{
-    DAY_MS,
+    CommandKind, DAY_MS,
     engine::{
         actor::Actor,
         command::Command,
@@ -75,6 +75,11 @@ pub struct ApprovalDecision {
 }
 
 impl Approval {
+    /// The kind of its command, also after the decision. `None` for a name that this release doesn't know.
+    pub fn command_kind(&self) -> Option<CommandKind> {
+        CommandKind::from_name(&self.command_name)
+    }
+
     /// Whether somebody can still decide on it.
     pub fn is_pending(&self, at: Timestamp) -> bool {
         self.decision.is_none() && at < self.until

@@ -7,7 +7,7 @@ use super::{
     payment_reference::{INVOICES_MAX, Payer},
 };
 use crate::{
-    Timestamp,
+    CommandKind, Timestamp,
     billing::{
         Currency, InvoiceNumber, Money, RecordPayment, account, invoice,
         ledger::{
@@ -278,7 +278,9 @@ pub(super) fn posted_by_hand(db: &impl Read, first_day: Timestamp) -> Result<Vec
         let (index, step, n) = key?;
         match find_entry(db, EventKey { row: (index, step), n })? {
             Some(posted) if posted.at() < first_day.plus_ms(-BY_HAND_WINDOW_MS) => break,
-            posted => found.extend(posted.filter(|posted| &*posted.row.command == "payment")),
+            posted => found.extend(
+                posted.filter(|posted| posted.row.command_kind() == Some(CommandKind::RecordPayment)),
+            ),
         }
     }
     Ok(found)

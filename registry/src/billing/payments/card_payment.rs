@@ -3,6 +3,7 @@
 
 use super::bank_transaction::{BankBooking, BankImport, NewBankTransaction};
 use crate::{
+    CommandKind,
     billing::{
         RecordPayment,
         ledger::{entry::find_entry, payment::invalid},
@@ -48,7 +49,10 @@ impl BankBooking {
         // The reference alone proves nothing, because banks use one again.
         Ok(find_entry(db, key)?.is_some_and(|posted| {
             posted.row.by == Actor::System
-                && matches!(&*posted.row.command, "payment" | "card_payment")
+                && matches!(
+                    posted.row.command_kind(),
+                    Some(CommandKind::RecordPayment | CommandKind::CardPayment)
+                )
                 && posted.entry.money == self.money
         }))
     }

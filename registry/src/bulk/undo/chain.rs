@@ -11,7 +11,7 @@
 
 use super::Undo;
 use crate::{
-    TaskName,
+    CommandKind, TaskName,
     audit::{
         history::{BeforeAndAfter, ChangeValues, ObjectChange},
         selection::ChangeType,
@@ -23,7 +23,7 @@ use crate::{
 /// An update of an object, with all its values before and after. Lists of links have the newest first.
 pub(super) struct Link<P> {
     pub key: JournalKey,
-    pub command: Box<str>,
+    pub command: Option<CommandKind>,
     pub task: Option<TaskName>,
     pub kinds: Vec<ChangeType>,
     pub before: P,
@@ -72,7 +72,7 @@ impl Undo<'_> {
                 earlier.filter(|(_, scope)| self.scopes.selects(scope, &self.object.name, change));
             Some(Link {
                 key: change.key,
-                command: change.row.command.clone(),
+                command: change.row.command_kind(),
                 task: change.row.task_name(),
                 kinds: change.kinds.clone(),
                 before: values.before.clone()?,

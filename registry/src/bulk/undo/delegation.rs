@@ -7,7 +7,7 @@ use super::{
     sorted,
 };
 use crate::{
-    DomainName, HostId,
+    CommandKind, DomainName, HostId,
     bulk::{
         BulkField, LeftReason, PlanError,
         plan::{Group, Server, Target},
@@ -41,7 +41,7 @@ fn moves(link: &DomainLink) -> bool {
 }
 
 fn is_cds(link: &DomainLink) -> bool {
-    &*link.command == "cds_apply"
+    link.command == Some(CommandKind::CdsApply)
 }
 
 fn group(link: &DomainLink) -> Group {

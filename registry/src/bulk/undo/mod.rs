@@ -21,7 +21,7 @@ use super::{
     plan::{ObjectPlan, Planner},
 };
 use crate::{
-    Actor, DomainName, ObjectId, RegistrarId,
+    Actor, CommandKind, DomainName, ObjectId, RegistrarId,
     audit::{
         history::{ChangeValues, ChangedObject, ObjectChange, ObjectKind},
         selection::ChangeType,
@@ -208,7 +208,7 @@ impl<'u> Undo<'u> {
     fn changes(&self) -> Result<Vec<ObjectChange>, PlanError> {
         let mut changes = self.object.changes(self.planner.view, self.scopes.first_row)?;
         // A rotation of the keys writes the same data again.
-        changes.retain(|change| &*change.row.command != "reseal");
+        changes.retain(|change| change.row.command_kind() != Some(CommandKind::Reseal));
         Ok(changes)
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Undo, chain::Link};
 use crate::{
-    ContactId, RegistrarId,
+    CommandKind, ContactId, RegistrarId,
     audit::{
         history::{ObjectFinder, ObjectKind},
         selection::ChangeType,
@@ -138,7 +138,8 @@ impl Undo<'_> {
                 continue;
             }
             let request = links[n..].iter().find(|link| !is_pending(of(&link.before).2));
-            if let Some(request) = request.filter(|request| &*request.command == "domain_transfer")
+            if let Some(request) =
+                request.filter(|request| request.command == Some(CommandKind::DomainTransfer))
                 && self.any_got_selected_authinfo(&contacts(&request.before), losing, request.key)?
             {
                 self.plan.leave(BulkField::Transfer, LeftReason::Transferred);

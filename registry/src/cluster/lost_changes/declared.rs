@@ -73,7 +73,7 @@ pub(super) fn of_row(
 
 /// What to repeat a row's command with. `None` if the revocations cover all of it.
 fn subject_of(restored: &View, lost: &View, row: &JournalRow) -> Result<Option<String>, StorageError> {
-    if &*row.command == "approval_settings_set" {
+    if row.command_kind() == Some(CommandKind::ApprovalSettingsSet) {
         let old = approval::settings(restored)?;
         let new = approval::settings(lost)?;
         let is_revocation = |word: &str| match word.split_once('=') {
