@@ -4,7 +4,7 @@ use crate::Open;
 use registry::{
     Feature, Timestamp,
     billing::{Price, PriceRow},
-    tld::{DataModel, LifeStage, LifeStart, LifeStep, Policy, TransferContacts},
+    tld::{DataModel, LifeStage, LifeStart, LifeStep, Policy, TransferContacts, TransferCost},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -70,8 +70,7 @@ pub(super) fn warnings(old: Option<&Policy>, new: &Policy, level: u8) -> Vec<Str
     let all = [
         (
             has_keys
-                && new.transfer_years == 0
-                && !new.transfer_flat_fee
+                && new.transfer_cost(new.transfer_years) == TransferCost::Free
                 && new.price.iter().any(prices_transfer),
             "A transfer that adds no year is free, whatever its price. Set transfer_flat_fee = true to charge it.",
         ),

@@ -14,7 +14,7 @@ use registry::{
     DomainName, Timestamp,
     billing::{Buyer, Currency, Discount, Price, PriceRow, PriceScope, Promotion, STANDARD},
     registrar,
-    tld::{self, Policy},
+    tld::{self, Policy, TransferCost},
 };
 
 pub async fn list(ctx: RequestContext) -> PageResult {
@@ -194,7 +194,7 @@ fn transfer_price(ctx: &RequestContext, policy: &Policy, row: &PriceRow) -> Opti
         return Some(row.currency.format_amount(0));
     }
     let price = format_price(ctx, row.currency, row.transfer.as_ref()?);
-    if policy.transfer_years == 0 && !policy.transfer_flat_fee {
+    if policy.transfer_cost(policy.transfer_years) == TransferCost::Free {
         return Some(ctx.t_args("price-only-added-years", &[("price", price.into())]));
     }
     Some(price)

@@ -33,7 +33,7 @@ use registry::{
     DomainName,
     audit::history::ObjectKind,
     tld,
-    tld::{Policy, Tld},
+    tld::{Policy, Tld, TransferCost},
     view::{self, DomainFilter},
 };
 
@@ -217,10 +217,12 @@ fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)
             format!("{} {unanswered}", ctx.t_args("brief-transfer-text", &[("days", days(n))]))
         }
     };
-    let adds = match policy.transfer_years {
-        0 if policy.transfer_flat_fee => ctx.t("tld-transfer-flat"),
-        0 => ctx.t("tld-transfer-free"),
-        n => ctx.t_args("tld-transfer-adds", &[("n", i64::from(n).into())]),
+    let adds = match policy.transfer_cost(policy.transfer_years) {
+        TransferCost::Free => ctx.t("tld-transfer-free"),
+        TransferCost::FlatFee => ctx.t("tld-transfer-flat"),
+        TransferCost::AddedYears => {
+            ctx.t_args("tld-transfer-adds", &[("n", i64::from(policy.transfer_years).into())])
+        }
     };
 
     let contacts = match policy.data {

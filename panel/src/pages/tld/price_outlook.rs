@@ -10,7 +10,7 @@ use registry::{
     Timestamp,
     billing::{Buyer, Currency, PricedCommand, PricingContext, STANDARD, phase_at},
     registrar,
-    tld::Policy,
+    tld::{Policy, TransferCost},
 };
 use std::collections::BTreeSet;
 
@@ -27,8 +27,9 @@ fn buyer(ctx: &RequestContext) -> Result<Buyer, PageError> {
 fn prices_at(policy: &Policy, buyer: &Buyer, currency: Currency, at: Timestamp) -> [Option<i64>; 4] {
     let phase = phase_at(&policy.phases, at).map(|phase| &*phase.phase);
     let pricing = PricingContext { rows: &policy.price, currency, buyer, phase, at };
+    let transfer_cost = policy.transfer_cost(policy.transfer_years);
     PricedCommand::ALL.map(|command| match command {
-        PricedCommand::Transfer if policy.transfer_years == 0 && !policy.transfer_flat_fee => Some(0),
+        PricedCommand::Transfer if transfer_cost == TransferCost::Free => Some(0),
         _ => pricing.total(STANDARD, command, 1).map(|money| money.units),
     })
 }

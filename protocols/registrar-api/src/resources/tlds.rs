@@ -14,7 +14,7 @@ use registry::{
     billing::{Order, account_in},
     engine::event::BillableService,
     registrar,
-    tld::{self, AtExpiry, DataModel, DnssecInterface, HostModel, Policy},
+    tld::{self, AtExpiry, DataModel, DnssecInterface, HostModel, Policy, TransferCost},
     view::{state_time, unicode_name},
 };
 use schemars::JsonSchema;
@@ -169,9 +169,11 @@ async fn prices(call: Arc<Call>, _: Empty) -> Answer<Page<PriceClass>> {
         let prices = Prices {
             create: price(BillableService::Create, policy.create_years.0)?,
             renew: price(BillableService::Renew, 1)?,
-            transfer: match policy.transfer_years {
-                0 if !policy.transfer_flat_fee => Some(Amount::new(0, currency)),
-                years => price(BillableService::Transfer, years)?,
+            transfer: match policy.transfer_cost(policy.transfer_years) {
+                TransferCost::Free => Some(Amount::new(0, currency)),
+                TransferCost::FlatFee | TransferCost::AddedYears => {
+                    price(BillableService::Transfer, policy.transfer_years)?
+                }
             },
             restore: price(BillableService::Restore, 0)?,
         };

@@ -15,7 +15,7 @@ use crate::{
         tables::TOKEN,
     },
     tld,
-    tld::{LabelEntry, Policy, ReservationType, Tld},
+    tld::{LabelEntry, Policy, ReservationType, Tld, TransferCost},
     types::time::Timestamp,
 };
 use storage::{Read, View};
@@ -232,7 +232,7 @@ impl PricedDomain<'_> {
                 Ok(_) if self.domain.is_some_and(|it| it.is_transferable_in_redemption(policy)) => {
                     self.restore(view, at, phase.as_deref())?
                 }
-                Ok(0) if !policy.transfer_flat_fee => CommandFee::default(),
+                Ok(years) if policy.transfer_cost(years) == TransferCost::Free => CommandFee::default(),
                 years => self.priced(view, BillableService::Transfer, years, at, phase.as_deref())?,
             },
             FeeCommand::Restore => self.restore(view, at, phase.as_deref())?,

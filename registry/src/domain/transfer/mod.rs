@@ -23,7 +23,7 @@ use crate::{
     },
     mail::{self, MailNoticeKind},
     poll::message::{PollMessage, TransferEndCause},
-    tld::{self, Policy, Tld, UnansweredTransfer},
+    tld::{self, Policy, Tld, TransferCost, UnansweredTransfer},
     types::{
         authinfo::{AuthInfo, AuthProof},
         domain_name::DomainName,
@@ -80,7 +80,7 @@ impl Rule for DomainTransfer {
                 new.restore_by_transfer(ctx, &name, &tld)?;
             } else if !waits {
                 new.end_transfer(ctx, &name, &tld, TransferStatus::ServerApproved, TransferEndCause::NoWait)?;
-                if transfer.years == 0 && tld.policy.transfer_flat_fee {
+                if tld.policy.transfer_cost(transfer.years) == TransferCost::FlatFee {
                     ctx.charge(&new.item_without_years(&tld, BillableService::Transfer))?;
                 }
             } else {
@@ -248,23 +248,24 @@ impl Domain {
         tld: &Tld,
         transfer: &Transfer,
     ) -> Result<Option<Quote>, StorageError> {
-        if transfer.years == 0 {
-            let item = BillableItem {
+        let item = match tld.policy.transfer_cost(transfer.years) {
+            TransferCost::Free => return Ok(None),
+            TransferCost::FlatFee => BillableItem {
                 registrar: transfer.gaining,
                 ..self.item_without_years(tld, BillableService::Transfer)
-            };
-            return if tld.policy.transfer_flat_fee { ctx.reserve_funds(&item) } else { Ok(None) };
-        }
-        ctx.reserve_funds(&BillableItem {
-            tld,
-            class: self.class.as_deref(),
-            registrar: transfer.gaining,
-            service: BillableService::Transfer,
-            years: transfer.years,
-            grace_days: tld.policy.transfer_grace_days,
-            period: None,
-            agreed: None,
-        })
+            },
+            TransferCost::AddedYears => BillableItem {
+                tld,
+                class: self.class.as_deref(),
+                registrar: transfer.gaining,
+                service: BillableService::Transfer,
+                years: transfer.years,
+                grace_days: tld.policy.transfer_grace_days,
+                period: None,
+                agreed: None,
+            },
+        };
+        ctx.reserve_funds(&item)
     }
 
     /// Ends a pending transfer, if there is one, and notifies both registrars.
@@ -375,7 +376,12 @@ fn redeem_transfer_token(
     domain: &Domain,
     transfer: &Transfer,
 ) -> Result<(), RuleError> {
-    let is_charged = transfer.years > 0 || tld.policy.transfer_flat_fee && !domain.stage.is_deleted();
+    let is_charged = match tld.policy.transfer_cost(transfer.years) {
+        TransferCost::Free => false,
+        // The transfer of a deleted domain costs a restore instead.
+        TransferCost::FlatFee => !domain.stage.is_deleted(),
+        TransferCost::AddedYears => true,
+    };
     if !is_charged && ctx.terms.token.is_some() {
         return Err(Refusal::TokenWrong.into());
     }

@@ -21,6 +21,7 @@ pub(crate) mod pricing_settings;
 pub(crate) mod registrant_settings;
 pub(crate) mod search_access;
 pub(crate) mod set_policy;
+pub(crate) mod transfer_cost;
 pub(crate) mod validation;
 pub(crate) mod value_with_file_position;
 pub(crate) mod verification_settings;

@@ -13,11 +13,6 @@ impl Policy {
         !self.currencies.is_empty()
     }
 
-    /// Whether any transfer can cost the price list's `transfer`.
-    pub fn charges_transfers(&self) -> bool {
-        self.transfer_years_max > 0 || self.transfer_flat_fee
-    }
-
     /// The prices for a buyer at an instant.
     pub fn pricing<'a>(&'a self, currency: Currency, buyer: &'a Buyer, at: Timestamp) -> PricingContext<'a> {
         let phase = phase_at(&self.phases, at).map(|phase| &*phase.phase);
