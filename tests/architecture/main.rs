@@ -44,7 +44,7 @@ const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
     ("panel/src/pages/poll/sentences.rs: of", "a sentence for each message"),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
     ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
-    ("registry/src/auth/permission.rs: permissions", "a list for each role"),
+    ("registry/src/auth/role.rs: permissions", "a list for each role"),
     ("registry/src/poll/message.rs: fmt", "a sentence for each message"),
 ];
 

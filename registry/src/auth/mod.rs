@@ -13,6 +13,7 @@ mod custom_roles;
 mod panel_session;
 mod permission;
 mod required_permissions;
+mod role;
 pub mod sign_in;
 mod user_add;
 mod user_remove;
@@ -35,9 +36,10 @@ pub use panel_session::{
     PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
     SessionTouch, last_code, session, sessions, token,
 };
-pub use permission::{Permission, Role, Tenant};
+pub use permission::{Permission, Tenant};
 pub(crate) use required_permissions::ensure_permitted;
 pub use required_permissions::required_permission;
+pub use role::Role;
 pub use user_add::UserAdd;
 pub use user_remove::UserRemove;
 pub use user_secrets::UserSecrets;

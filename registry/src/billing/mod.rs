@@ -83,6 +83,8 @@ pub(crate) use crate::billing::{
 pub use money::{Currency, Decimal, Money};
 pub(crate) use pricing::purchase_terms::waived_fees;
 pub use pricing::{
-    promotion::{Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, PromotionStatus, SUNRISE, phase_at},
+    early_access::EarlyAccess,
+    launch_phase::{LaunchPhase, OPEN, SUNRISE, phase_at},
+    promotion::{Discount, Promotion, PromotionStatus},
     purchase_terms::{CommandWithTerms, FeeLimit, Purchase, PurchaseTerms},
 };

@@ -2,7 +2,7 @@
 
 use super::{
     DomainOrigin, Import, ImportCounts, ImportedContact, ImportedDomain, ImportedHost, ImportedLabel,
-    ImportedRegistrar, domain, load_open, provenance::Resolver, state_refusal,
+    ImportedRegistrar, domain, load_open, resolver::Resolver, state_refusal,
 };
 use crate::engine::{
     outcome::Reply,

@@ -1,6 +1,6 @@
 //! Contacts from another registry. Their data is sealed before it gets here.
 
-use super::{Provenance, provenance::Resolver};
+use super::{Provenance, resolver::Resolver};
 use crate::{
     ContactId, Feature,
     contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},

@@ -3,8 +3,9 @@
 use super::{
     DomainOrigin, Provenance,
     batch::invalid,
-    provenance::{ASSUMED_ID, ResolvedProvenance, Resolver},
+    provenance::ResolvedProvenance,
     reserved_name::priced_class,
+    resolver::{ASSUMED_ID, Resolver},
 };
 use crate::{
     ContactId, DAY_MS, DomainId, Feature, RegistrarId,

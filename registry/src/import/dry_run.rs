@@ -1,7 +1,7 @@
 //! A dry run of an import. It applies the same rules, but assumes that referenced objects exist, because an earlier batch
 //! may import them.
 
-use super::{Import, ImportCounts, ImportItem, provenance::Resolver};
+use super::{Import, ImportCounts, ImportItem, resolver::Resolver};
 use crate::{
     Actor, DomainName, Refusal, RuleError, Timestamp, contact,
     domain::{self, Domain},

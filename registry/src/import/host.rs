@@ -1,6 +1,6 @@
 //! Hosts from another registry.
 
-use super::{DomainOrigin, Provenance, provenance::Resolver};
+use super::{DomainOrigin, Provenance, resolver::Resolver};
 use crate::{
     Feature, HostId, domain,
     engine::{

@@ -20,6 +20,7 @@ mod provenance;
 mod record_export;
 mod registrar;
 mod reserved_name;
+mod resolver;
 
 pub use adopt_external_hosts::{ADOPTED_MAX, UnadoptedHost, unadopted_hosts};
 pub use batch::{BATCH_MAX, ImportBatch, ImportItem};

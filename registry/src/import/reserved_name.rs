@@ -1,6 +1,6 @@
 //! Names that another registry reserved, blocked or priced as premium.
 
-use super::{batch::invalid, provenance::Resolver};
+use super::{batch::invalid, resolver::Resolver};
 use crate::{
     Feature,
     billing::STANDARD,

@@ -9,6 +9,7 @@ mod allocation;
 mod application;
 mod auction;
 mod claims;
+mod delete;
 mod info;
 mod phase;
 mod registration;
@@ -27,6 +28,7 @@ pub use application::{
 pub(crate) use application::{ensure_current, ensure_not_applied_for, is_linked, linking, submit};
 pub use auction::{AuctionAllocate, WinningBid};
 pub use claims::{ACCEPTANCE_HOURS_MAX, ClaimsNotice, NoticeError, claim_key, trademark_key};
+pub use delete::ApplicationDelete;
 pub use info::{LaunchInfo, application_info, registration_info};
 pub use phase::{CLAIMS, PhaseKind, PhaseName, ensure_phase};
 pub use registration::LaunchRegistration;
@@ -36,4 +38,4 @@ pub(crate) use release::{
     has_recent_release, record_policy_change, record_release, record_released_own_names,
 };
 pub use signed_mark::{MarkError, SignedMark, ValidatorCertificate};
-pub use update::{ApplicationDelete, ApplicationUpdate};
+pub use update::ApplicationUpdate;

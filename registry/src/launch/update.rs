@@ -1,6 +1,6 @@
-//! Updates and withdraws undecided applications (RFC 8334 sections 3.4 and 3.5).
+//! Updates an undecided application (RFC 8334 section 3.4).
 
-use super::{Application, ApplicationRef, allocation::reject, application::write, contenders};
+use super::{Application, ApplicationRef, application::write};
 use crate::{
     Reply, RuleError,
     domain::DomainUpdate,
@@ -32,32 +32,6 @@ impl Rule for ApplicationUpdate {
             domain.row = ctx.row;
         }
         write(ctx, Some(&old), Some(&Application { domain, ..old.clone() }))?;
-        Ok(Reply::Ok)
-    }
-}
-
-/// Removes an application, and releases its price.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ApplicationDelete {
-    pub name: String,
-    pub application: ApplicationRef,
-}
-
-impl Rule for ApplicationDelete {
-    fn object(&self) -> String {
-        self.name.clone()
-    }
-
-    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
-        let old = self.application.load_undecided(ctx, &self.name)?;
-        let rejected = reject(ctx, &old)?;
-        write(ctx, Some(&rejected), None)?;
-
-        // The last contender no longer needs a decision.
-        if let [sole] = contenders(ctx, &old.name)?.as_slice() {
-            let due = sole.due.or(Some(ctx.at));
-            write(ctx, Some(sole), Some(&Application { due, ..sole.clone() }))?;
-        }
         Ok(Reply::Ok)
     }
 }

@@ -1,4 +1,4 @@
-//! The operator's decisions about the publication of a zone.
+//! The operator's decisions about the publication of a zone. A change of the policy can lift a hold, too.
 
 use super::{
     PublicationHold, PublishedZone, RemovalSource, ZoneCheckFailure, publish::write,

@@ -1,11 +1,10 @@
-//! Promotions, launch phases, and the early access fee.
+//! Promotions: temporary prices, and their discounts.
 
 use super::price_list::{PricePart, PriceScope};
 use crate::{
     billing::{Currency, Money},
     engine::event::BillableService,
-    launch::PhaseKind,
-    types::time::{HOUR_MS, Timestamp},
+    types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use storage::Record;
@@ -100,67 +99,5 @@ impl Discount {
         }
 
         Some(total)
-    }
-}
-
-/// A phase of a TLD's launch (RFC 8334).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LaunchPhase {
-    pub phase: Box<str>,
-    pub from: Timestamp,
-    pub until: Timestamp,
-    /// `None`: the phase only selects prices, unless it is called [`SUNRISE`].
-    #[serde(with = "storage::Since::<4>")]
-    pub kind: Option<PhaseKind>,
-    /// Whether its kind applies only to internationalized names.
-    #[serde(with = "storage::Since::<4>")]
-    pub idn_only: bool,
-    /// For claims: how long ago a notice may have been accepted.
-    #[serde(with = "storage::Since::<4>")]
-    pub acceptance_hours: Option<u16>,
-}
-
-impl LaunchPhase {
-    pub fn contains(&self, at: Timestamp) -> bool {
-        self.from <= at && at < self.until
-    }
-}
-
-/// The phase for trademark owners. Without a kind, it closes the TLD to registrars.
-pub const SUNRISE: &str = "sunrise";
-/// The name for the time outside all phases.
-pub const OPEN: &str = "open";
-
-/// The phase at an instant, apart from a claims period.
-pub fn phase_at(phases: &[LaunchPhase], at: Timestamp) -> Option<&LaunchPhase> {
-    phases.iter().find(|phase| phase.contains(at) && !phase.is_claims())
-}
-
-/// An extra fee that falls in steps.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EarlyAccess {
-    pub from: Timestamp,
-    /// The length of a step.
-    pub hours: u16,
-    pub steps: Vec<(Currency, Vec<i64>)>,
-}
-
-impl EarlyAccess {
-    pub fn fee(&self, currency: Currency, at: Timestamp) -> Option<i64> {
-        let (_, steps) = self.steps.iter().find(|(known, _)| *known == currency)?;
-        let passed = (at.0 - self.from.0).div_euclid(i64::from(self.hours.max(1)) * HOUR_MS);
-        steps.get(usize::try_from(passed).ok()?).copied()
-    }
-
-    /// When the last step ends.
-    pub fn until(&self) -> Timestamp {
-        let steps = self.steps.iter().map(|(_, steps)| steps.len()).max().unwrap_or_default();
-        let steps = i64::from(u16::try_from(steps).unwrap_or(u16::MAX));
-        self.from.plus_ms(steps * i64::from(self.hours.max(1)) * HOUR_MS)
-    }
-
-    /// Whether a fee applies now, but has no amount in this currency.
-    pub fn lacks_currency(&self, currency: Currency, at: Timestamp) -> bool {
-        self.fee(currency, at).is_none() && self.steps.iter().any(|(other, _)| self.fee(*other, at).is_some())
     }
 }
