@@ -4,10 +4,9 @@ use super::{DISCLOSED, KEY_BESIDE_DS, csv_row::Row};
 use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta,
-    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, canonical_name,
-    limits::FROM_DATES,
-    normalize_keywords,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, canonical_name, normalize_keywords,
     source_report::{Diagnostics, ObjectDiagnostics},
+    statuses::FROM_DATES,
 };
 use std::collections::{BTreeMap, HashMap};
 

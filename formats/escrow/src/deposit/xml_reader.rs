@@ -3,9 +3,9 @@
 use super::{URN, xml_charset_decoding, xml_element::Element};
 use crate::{
     census::element_key,
+    counting_reader::{BUFFER_BYTES, CountingReader, ReadCounter},
     error::{FileLocation, SourceError, display_name},
     input_file::InputFile,
-    limits::{BUFFER_BYTES, CountingReader, ReadCounter},
     source_report::Diagnostics,
 };
 use quick_xml::{
