@@ -1,5 +1,5 @@
-//! The SMTP server for the registry's mail, and the external provider that verifies registrants: the sections `[mail]`
-//! and `[service]` of `cluster.toml`. The leader uses them, so every voter needs the same ones.
+//! The SMTP server for the registry's mail: the section `[mail]` of `cluster.toml`. The leader uses it, so every voter
+//! needs the same one.
 
 use super::ParseChoiceError;
 use std::{path::PathBuf, str::FromStr};
@@ -55,12 +55,4 @@ pub struct MailConfig {
     pub staff: Option<String>,
     /// The base URL of the control panel as registrants reach it.
     pub pages: String,
-}
-
-/// The external verification provider.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ServiceConfig {
-    pub url: String,
-    /// The file with the secret that both sides sign with.
-    pub secret_file: PathBuf,
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod backup;
 pub(crate) mod dns_checks;
+pub(crate) mod election_profile;
 pub(crate) mod file;
 pub(crate) mod host;
 pub(crate) mod https;
@@ -12,6 +13,7 @@ pub(crate) mod memory;
 pub(crate) mod network_access;
 pub(crate) mod node_address;
 pub(crate) mod role;
+pub(crate) mod verification_provider;
 
 /// A word that is not one of those that its key allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

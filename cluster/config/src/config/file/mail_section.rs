@@ -1,12 +1,12 @@
-//! Reads and writes the sections `[mail]` and `[service]`.
+//! Reads and writes the section `[mail]`.
 
 use super::{
     ConfigError,
     parse::Section,
-    validate::{is_secure_url, parse_url},
+    validate::parse_url,
     write::{key, quoted},
 };
-use crate::{MailConfig, MailTls, ServiceConfig};
+use crate::{MailConfig, MailTls};
 use registry::{EmailAddress, HttpUrl};
 use std::{
     fmt::{self, Formatter},
@@ -17,7 +17,6 @@ use std::{
 
 const MAIL: &[&str] =
     &["server", "port", "tls", "user", "password_file", "from", "returns", "staff", "pages"];
-const SERVICE: &[&str] = &["url", "secret_file"];
 const PORT: RangeInclusive<u32> = 1..=65_535;
 
 pub(super) fn read(root: &Section<'_>) -> Result<Option<MailConfig>, ConfigError> {
@@ -81,16 +80,6 @@ fn is_loopback(server: &str) -> bool {
     server == "localhost" || server.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
-pub(super) fn read_service(root: &Section<'_>) -> Result<Option<ServiceConfig>, ConfigError> {
-    let Some(section) = root.optional_section("service", SERVICE)? else { return Ok(None) };
-    let url = section.text("url")?.to_owned();
-    if !is_secure_url(&url) {
-        let reason = "must be a URL with https, such as \"https://verify.example/namingo\"";
-        return Err(section.error("url", reason));
-    }
-    Ok(Some(ServiceConfig { url, secret_file: PathBuf::from(section.text("secret_file")?) }))
-}
-
 pub(super) fn write(f: &mut Formatter<'_>, config: &MailConfig) -> fmt::Result {
     f.write_str("\n[mail]\n")?;
     key(f, "server", &quoted(&config.server), "the server that takes our mail")?;
@@ -108,10 +97,4 @@ pub(super) fn write(f: &mut Formatter<'_>, config: &MailConfig) -> fmt::Result {
         key(f, "staff", &quoted(staff), "the registry's staff")?;
     }
     key(f, "pages", &quoted(&config.pages), "the control panel, as registrants reach it")
-}
-
-pub(super) fn write_service(f: &mut Formatter<'_>, config: &ServiceConfig) -> fmt::Result {
-    f.write_str("\n[service]\n")?;
-    key(f, "url", &quoted(&config.url), "the service that verifies registrants")?;
-    key(f, "secret_file", &quoted(&config.secret_file.to_string_lossy()), "both sides sign with it")
 }

@@ -15,6 +15,7 @@ mod limits_section;
 mod mail_section;
 mod parse;
 mod partitions_file;
+mod service_section;
 mod stripe_section;
 mod validate;
 mod webhooks_section;

@@ -4,7 +4,7 @@
 use super::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
     NodeSection, Placement, TermsOfUse, access_section, backup_section, https_keys, limits_section,
-    mail_section,
+    mail_section, service_section,
 };
 use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
 use std::{
@@ -176,7 +176,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
         webhooks: super::webhooks_section::read(root)?,
         backup: backup_section::read(root)?,
         mail: mail_section::read(root)?,
-        service: mail_section::read_service(root)?,
+        service: service_section::read(root)?,
         feeds: super::feed_sections::read(root)?,
         stripe: super::stripe_section::read(root)?,
         acme: https_keys::read_acme(root)?,

@@ -2,6 +2,7 @@
 
 use super::{
     ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section, mail_section,
+    service_section,
 };
 use std::fmt::{self, Display, Formatter, Write};
 
@@ -89,7 +90,7 @@ impl Display for ClusterFile {
             mail_section::write(f, config)?;
         }
         if let Some(config) = &self.service {
-            mail_section::write_service(f, config)?;
+            service_section::write(f, config)?;
         }
         if let Some(config) = &self.acme {
             https_keys::write_acme(f, config)?;
