@@ -1,7 +1,7 @@
 //! What all operations of a node share.
 
 use crate::{
-    NodeControl, audit::journal::SearchLimiter, auth::password_hasher::PasswordHasher,
+    NodeControl, audit::outcome::SearchLimiter, auth::password_hasher::PasswordHasher,
     contact::search::ContactIndex,
 };
 use net::FairScheduler;

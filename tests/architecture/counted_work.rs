@@ -22,7 +22,7 @@ const EXCEPTIONS: [(&str, &str, &str); 14] = [
     ("operations/src/doctor/value_check.rs", "spawn_blocking", "one scan at a time, for staff"),
     ("operations/src/migration/export_stream.rs", "spawn_blocking", "for staff"),
     ("operations/src/progress_stream.rs", "spawn", "for staff"),
-    ("operations/src/zone/status.rs", "spawn_blocking", "for staff"),
+    ("operations/src/zone/export.rs", "spawn_blocking", "for staff"),
     ("panel/src/auth/user_link.rs", "spawn", "it submits one command, after a throttle"),
     ("panel/src/pages/cases/attachments.rs", "spawn", "for staff"),
     ("panel/src/pages/doctor.rs", "spawn", "one run at a time, for staff"),

@@ -2,13 +2,15 @@
 
 mod as_of;
 mod change_selection;
-pub(crate) mod journal;
+mod journal;
 mod large_number;
 mod mass_changes;
 mod object_history;
+pub(crate) mod outcome;
 
 pub use as_of::*;
 pub use change_selection::*;
 pub use journal::*;
 pub use mass_changes::*;
 pub use object_history::*;
+pub use outcome::*;

@@ -1,98 +1,19 @@
-//! Runs the monthly invoicing, and returns invoices as documents.
+//! Lists invoices, and returns them as documents.
 
-use crate::{ApiError, ApiErrorKind, Context, Open, Query, Workflow, context::scan, invoice_xml};
+use crate::{ApiError, ApiErrorKind, Context, Open, Query, context::scan, invoice_xml};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use registry::{
-    Command, CommandField, Refusal, Reply,
-    billing::{
-        self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, InvoiceStatus, Money,
-        PaymentReference, TaxTreatment,
-    },
-    registrar,
+    CommandField, Refusal,
+    billing::{self, Invoice, InvoiceNumber, InvoiceStatus, Money, PaymentReference, TaxTreatment},
     types::time::Month,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use storage::View;
 
 /// How many invoices a page has.
 pub const INVOICES_LISTED_MAX: usize = 100;
-
-/// Issues the invoices and credit notes of a month.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct CloseMonth {
-    /// The month, as 2027-03
-    pub month: String,
-    /// What one unit of a currency costs in the seller's currency: `USD` → `0.9217`.
-    #[serde(default)]
-    #[arg(skip)]
-    pub rates: BTreeMap<String, String>,
-    /// Only show what would be issued
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[arg(long)]
-    pub dry_run: bool,
-}
-
-impl Workflow for CloseMonth {
-    async fn execute(self, context: &Context) -> Result<MonthClosed, ApiError> {
-        let month = parse_month(&self.month)?;
-        let rates = parse_rates(&self.rates)?;
-
-        let known = rates.clone();
-        let all =
-            scan(context.view().await?, move |view| Ok(billing::prepare_month_end(view, month, &known)?))
-                .await
-                .map_err(|error| explain_open_month(error, month))?;
-
-        let is_draft = self.dry_run;
-        let invoices = if is_draft {
-            let now = context.services().backend.now();
-            scan(context.view().await?, move |view| Ok(billing::draft_invoices(view, all, now)?)).await?
-        } else {
-            issue(context, all).await?
-        };
-
-        scan(context.latest_view().await?, move |view| {
-            let blocked = billing::blocked_invoices(view, month, &rates)?.into_iter();
-            let blocked = blocked.map(|account| {
-                let handle = registrar::handle_of(view, account.registrar)?;
-                Ok::<_, ApiError>(format!("{handle}: {}", account.missing))
-            });
-
-            // The invoices are issued by now, so a PDF that fails must not hide them.
-            let missing = invoices
-                .iter()
-                .filter_map(|one| Some((one.number.to_string(), finance::missing_characters(one).ok()?)));
-
-            Ok(MonthClosed {
-                missing_characters: missing.filter(|(_, characters)| !characters.is_empty()).collect(),
-                invoices: invoices
-                    .iter()
-                    .map(
-                        |one| {
-                            if is_draft { Ok(with_open(view, one, one.payable)) } else { to_view(view, one) }
-                        },
-                    )
-                    .collect::<Result<_, _>>()?,
-                held: blocked.collect::<Result<_, _>>()?,
-            })
-        })
-        .await
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct MonthClosed {
-    pub invoices: Vec<InvoiceView>,
-    /// Registrars whose invoice waits for a user, and what it lacks.
-    pub held: Vec<String>,
-    /// By invoice number, the characters that its PDF can't show until `cluster.invoice_fonts` has a font for them.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub missing_characters: BTreeMap<String, String>,
-}
 
 /// Lists invoices, newest first.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -224,55 +145,16 @@ pub struct InvoiceDocument {
     pub xml: String,
 }
 
-/// The refusal's own text fits only if it names an earlier month than the one to close.
-fn explain_open_month(mut error: ApiError, month: Month) -> ApiError {
-    if error.refusal.as_deref() == Some(&Refusal::MonthOpen { month: month.to_string() }) {
-        error.message = format!("{month} is not over yet; try again when it has ended in UTC");
-    }
-    error
-}
-
-async fn issue(context: &Context, closings: Vec<billing::MonthClose>) -> Result<Vec<Invoice>, ApiError> {
-    let mut numbers = Vec::new();
-    for closing in closings {
-        if let Reply::Invoiced { numbers: new } =
-            context.write(Command::MonthClose(Box::new(closing))).await?.reply
-        {
-            numbers.extend(new);
-        }
-    }
-    scan(context.latest_view().await?, move |view| {
-        let found = numbers.iter().filter_map(|number| billing::invoice(view, *number).transpose());
-        Ok(found.collect::<Result<Vec<_>, _>>()?)
-    })
-    .await
-}
-
 pub(crate) fn parse_month(text: &str) -> Result<Month, ApiError> {
     let form = || ApiError::bad_request("month", "a month is written as 2027-03");
     Month::parse(text).ok_or_else(form)
 }
 
-/// Exchange rates with up to six decimals.
-fn parse_rates(texts: &BTreeMap<String, String>) -> Result<ExchangeRates, ApiError> {
-    let rate = |(code, text): (&String, &String)| {
-        let millionths = Decimal::parse(text).and_then(|rate| rate.millionths()).filter(|rate| *rate > 0);
-        let form = || {
-            ApiError::bad_request(
-                "rates",
-                format!("{code}={text} is not an exchange rate such as USD=0.9217"),
-            )
-        };
-        Ok((Currency::parse(code).ok_or_else(form)?, millionths.ok_or_else(form)?))
-    };
-    texts.iter().map(rate).collect()
-}
-
-fn to_view(view: &View, invoice: &Invoice) -> Result<InvoiceView, ApiError> {
+pub(super) fn to_view(view: &View, invoice: &Invoice) -> Result<InvoiceView, ApiError> {
     Ok(with_open(view, invoice, billing::open_amount(view, invoice)?))
 }
 
-fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
+pub(super) fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
     let is_invoice = !invoice.number.is_credit;
     let is_payable = invoice.payable > 0;
     let sign = if invoice.number.is_credit { -1 } else { 1 };
@@ -298,19 +180,4 @@ fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
 pub(super) fn parse_number(text: &str) -> Result<InvoiceNumber, ApiError> {
     let form = || ApiError::bad_request("number", format!("{text:?} is not an invoice number"));
     InvoiceNumber::parse(text).ok_or_else(form)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_an_earlier_month_must_be_closed_first() {
-        let december = parse_month("2026-12").unwrap();
-        let message = |open: &str| {
-            explain_open_month(Refusal::MonthOpen { month: open.into() }.into(), december).message
-        };
-        assert!(message("2026-12").starts_with("2026-12 is not over yet"));
-        assert!(message("2026-11").starts_with("close 2026-11 first"));
-    }
 }

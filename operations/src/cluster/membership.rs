@@ -1,4 +1,4 @@
-//! Adding and removing nodes.
+//! Adds and removes nodes, and revokes their certificates.
 
 use crate::{ApiError, ApiErrorKind, Context, Workflow, values::certificate::parse_fingerprint};
 use clap::Args;

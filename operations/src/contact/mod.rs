@@ -3,9 +3,11 @@
 //! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
 
 mod create;
+mod list;
 pub(crate) mod search;
 
 pub use create::*;
+pub use list::*;
 pub use search::*;
 
 use crate::{

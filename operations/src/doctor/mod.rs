@@ -2,6 +2,7 @@
 //!
 //! The node makes the [`Observations`]. The modules for the five groups of checks compare them with the state.
 
+mod accept;
 mod cluster_checks;
 mod data_checks;
 mod dns_checks;
@@ -17,6 +18,7 @@ mod tmch_check;
 mod user_checks;
 mod value_check;
 
+pub use accept::*;
 pub use finding::*;
 pub use observations::*;
 pub use run::*;

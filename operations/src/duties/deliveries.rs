@@ -1,15 +1,12 @@
-//! What is due when, what was delivered, and sending again.
+//! Lists what is due when, and what was delivered.
 
 use super::DestinationView;
-use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, TmchDutyView, tld::show::find_tld,
-};
+use crate::{ApiError, Context, DateTime, Open, Query, TmchDutyView, tld::show::find_tld};
 use clap::{Args, ValueEnum};
 use data_encoding::HEXLOWER;
 use registry::{
-    Command, DomainName, Timestamp,
-    duties::{self, DeliveryId, DeliveryKind, DeliveryResend, Duty, DutyStatus},
-    types::time::Month,
+    DomainName, Timestamp,
+    duties::{self, DeliveryId, DeliveryKind, Duty, DutyStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -188,46 +185,5 @@ fn to_view(is_current: bool, duty: Duty) -> DutyView {
             message: it.message,
         }),
         error: record.error,
-    }
-}
-
-/// Sends a deposit or a report again. A deposit is written from the current state, with the next revision. A report is
-/// sent as it was.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct ResendDelivery {
-    /// What to send
-    #[arg(value_enum)]
-    pub kind: DutyKind,
-    /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
-    pub tld: String,
-    /// A date such as 2027-03-07, or a month such as 2027-03 [default: the latest]
-    #[arg(long, value_name = "PERIOD")]
-    pub period: Option<String>,
-    /// The reason, kept in the journal
-    #[arg(long, value_name = "TEXT")]
-    pub reason: String,
-}
-
-impl Mutation for ResendDelivery {
-    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let view = context.view().await?;
-        let kind = self.kind.delivery_kind();
-        let (tld, _) = find_tld(&view, &self.tld)?;
-        let now = Timestamp(view.header().state_time);
-        let period = match self.period.as_deref() {
-            Some(text) if kind.is_monthly() => Month::parse(text).map(Month::start),
-            Some(text) => crate::parse_time(text).map(duties::midnight),
-            None if kind.is_monthly() => Some(Month::of(Month::of(now).start().plus_ms(-1)).start()),
-            None => Some(
-                duties::destination(&view, &tld, kind.channel())?.map_or(now, |it| kind.period_at(&it, now)),
-            ),
-        };
-        let example = kind.period_name(now);
-        let period = period
-            .ok_or_else(|| ApiError::bad_request("period", format!("write the period like {example}")))?;
-        let resend = DeliveryResend { id: DeliveryId { tld, kind, period } };
-        Ok(Prepared::with_reason(Command::DeliveryResend(resend), self.reason))
     }
 }

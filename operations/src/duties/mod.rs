@@ -3,8 +3,10 @@
 mod deliveries;
 mod destinations;
 mod key_expiry;
+mod resend;
 mod ssh_keys;
 
 pub use deliveries::*;
 pub use destinations::*;
 pub use key_expiry::KeyExpiry;
+pub use resend::*;

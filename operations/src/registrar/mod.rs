@@ -16,7 +16,8 @@ use crate::{
     operation::MutationReply,
     values::{
         any_script,
-        certificate::{certificate_view, parse_certificate, parse_fingerprint, parse_networks},
+        certificate::{certificate_view, parse_certificate, parse_fingerprint},
+        network::parse_networks,
     },
 };
 use clap::Args;

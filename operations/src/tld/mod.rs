@@ -1,7 +1,11 @@
 //! Operations on TLDs, their policies and their labels.
 
 mod branding;
+mod contact_model;
+mod create;
+mod delete;
 pub mod label_list_columns;
+mod pause;
 pub(crate) mod policy;
 mod release_warnings;
 mod repository_settings;
@@ -9,6 +13,10 @@ mod reserved_names;
 pub(crate) mod show;
 
 pub use branding::*;
+pub use contact_model::*;
+pub use create::*;
+pub use delete::*;
+pub use pause::*;
 pub use policy::*;
 pub use repository_settings::*;
 pub use reserved_names::*;

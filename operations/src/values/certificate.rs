@@ -1,12 +1,10 @@
-//! Parses and formats the certificates and networks that operators enter.
+//! Parses and formats the client certificates that operators enter.
 
 use crate::{ApiError, DateTime, NodeControl, domain::input::decode_hex};
 use config::{ClientCertificate, PeerIdentity};
-use ipnet::IpNet;
 use registry::{Timestamp, registrar::AcceptedCertificate};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::net::IpAddr;
 
 /// The beginning of a certificate in PEM.
 const PEM: &str = "-----BEGIN";
@@ -73,20 +71,6 @@ pub(crate) fn parse_fingerprint(text: &str) -> Result<[u8; 32], ApiError> {
     decode_hex(&text.replace(':', "")).and_then(|bytes| bytes.try_into().ok()).ok_or_else(bad)
 }
 
-/// Parses networks such as `192.0.2.0/24`, or single addresses.
-pub(crate) fn parse_networks(texts: &[String]) -> Result<Vec<IpNet>, ApiError> {
-    let bad = |text: &String| {
-        let reason =
-            format!("{text:?} is neither an address nor a network such as 192.0.2.0/24 or 2001:db8::/48");
-        ApiError::bad_request("network", reason)
-    };
-    let read = |text: &String| {
-        let address = || text.parse::<IpAddr>().map(IpNet::from);
-        text.parse::<IpNet>().or_else(|_| address()).map_err(|_| bad(text))
-    };
-    texts.iter().map(read).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -103,16 +87,6 @@ mod tests {
         );
         for bad in ["", "00", &plain[1..], &format!("{plain}00"), &plain.replace('f', "g")] {
             assert!(parse_fingerprint(bad).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn parses_an_address_as_a_network() {
-        let read = |text: &str| parse_networks(&[text.to_owned()]).map(|all| all[0].to_string());
-        assert_eq!(read("192.0.2.1").unwrap(), "192.0.2.1/32");
-        assert_eq!(read("2001:db8::/48").unwrap(), "2001:db8::/48");
-        for bad in ["", "192.0.2", "192.0.2.0/33", "alpha.example", "192.0.2.0/24 "] {
-            assert!(read(bad).is_err(), "{bad}");
         }
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod any_script;
 pub(crate) mod certificate;
 mod date_time;
 pub(crate) mod name_lists;
+pub(crate) mod network;
 mod open_word;
 pub mod phone_number;
 mod secret_string;

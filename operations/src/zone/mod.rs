@@ -1,15 +1,19 @@
 //! Operations on DNS zones.
 
+mod decision;
 mod delegation_checks;
 mod dns_providers;
+mod export;
 mod server_config;
 mod server_serials;
 mod signing_view;
 mod status;
 mod withheld_removals;
 
+pub use decision::*;
 pub use delegation_checks::*;
 pub use dns_providers::*;
+pub use export::*;
 pub use server_config::*;
 pub use server_serials::*;
 pub use signing_view::*;

@@ -1,28 +1,18 @@
-//! Published zones: their state, the operator's decisions, and zone files.
+//! The state of each zone, and of the providers' servers.
 
 use super::{
     signing_view::{SigningView, signing_view},
     withheld_removals::{WithheldRemovalsView, describe_withheld, withheld_views},
 };
-use crate::{
-    ApiError, ApiErrorKind, Chunks, Context, DateTime, Mutation, Prepared, Query, Stream, context::scan,
-    tld::show::find_tld,
-};
-use bytes::Bytes;
-use clap::Args;
+use crate::{ApiError, Context, DateTime, Query, context::scan};
 use registry::{
-    Command, DomainName,
+    DomainName,
     zone::{self, ProblemKind, PublicationHold, PublishedZone, SigningProblem, SigningStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::io;
 use storage::{StorageError, View};
-use tokio::sync::mpsc;
 use words::words;
-
-/// How many chunks of a zone file can wait for the client.
-const BUFFERED_CHUNKS: usize = 4;
 
 /// Shows whether each zone is published, and which serials the providers' servers have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -137,76 +127,6 @@ pub struct SecondaryView {
     /// For how many seconds it has not had the newest version; `None`: it has it.
     pub behind_s: Option<u64>,
     pub error: Option<String>,
-}
-
-/// Freezes or unfreezes a zone, approves or discards the changes that a check stopped, or raises its serial.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct DecideZone {
-    /// The name of the zone.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
-    pub zone: String,
-    /// What to do.
-    pub decision: PublicationDecision,
-    /// Why this is done. The journal keeps it.
-    #[serde(default)]
-    pub reason: String,
-}
-
-impl Mutation for DecideZone {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let decision = match self.decision {
-            PublicationDecision::Freeze => zone::ZoneDecision::Freeze,
-            PublicationDecision::Thaw => zone::ZoneDecision::Unfreeze,
-            PublicationDecision::Approve => zone::ZoneDecision::Approve,
-            PublicationDecision::Discard => zone::ZoneDecision::Discard,
-            PublicationDecision::After(serial) => zone::ZoneDecision::RaiseSerial(serial),
-        };
-        let decide = zone::ZoneDecide { zone: self.zone, decision };
-        Ok(Prepared::with_optional_reason(Command::ZoneDecide(decide), self.reason))
-    }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum PublicationDecision {
-    Freeze,
-    Thaw,
-    Approve,
-    Discard,
-    /// The next serial must be higher than this one.
-    After(u32),
-}
-
-/// Exports the published zone as a zone file. The reply is text of any length.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct ExportZone {
-    /// The name of the zone
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
-    pub zone: String,
-}
-
-impl Stream for ExportZone {
-    /// Sends the file while it is being written, from one view of the state.
-    async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
-        let view = context.view().await?;
-        let (name, _) = find_tld(&view, &self.zone)?;
-        if zone::by_name(&view, &name)?.is_none_or(|zone| zone.is_partial) {
-            let reason = format!("the zone {name} is not published; `namingo-admin zone status` says why");
-            return Err(ApiError::new(ApiErrorKind::Refused, "zone_state", reason));
-        }
-        let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
-        let control = context.services().control.clone();
-        tokio::task::spawn_blocking(move || {
-            let mut emit = |chunk: String| chunks.blocking_send(Ok(Bytes::from(chunk))).is_ok();
-            if let Err(error) = control.zone_file(&view, &name, &mut emit) {
-                // break the connection, so that half a file doesn't look complete
-                let _ = chunks.blocking_send(Err(io::Error::other(error.to_string())));
-            }
-        });
-        Ok(text)
-    }
 }
 
 fn to_view(

@@ -1,5 +1,5 @@
-//! Reads a policy file: TOML with the keys of [`registry::tld::KEYS`], and the TLD that they are for. All errors are
-//! found at once, with their lines.
+//! Reads and writes a policy file: TOML with the keys of [`registry::tld::KEYS`], and the TLD that they are for. All
+//! errors are found at once, with their lines.
 
 use crate::{FileDiagnostic, values::any_script::Names};
 use registry::tld::{KEYS, Policy, PolicyError, PolicyReader, RawValue, SpannedValue, Tld};

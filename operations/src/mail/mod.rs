@@ -1,0 +1,11 @@
+//! Operations on the mail that the registry sends.
+//!
+//! They may not know SMTP or the texts of mails.
+
+mod bounce;
+mod queue;
+mod test_mail;
+
+pub use bounce::*;
+pub use queue::*;
+pub use test_mail::*;
