@@ -1,33 +1,15 @@
-//! The two sockets of the administration endpoint, and the loop that accepts their connections.
-//!
-//! On the Unix socket, the system identifies the calling user. Everybody who can enter the node's directory may
-//! connect. The directory has mode 0700 unless its owner changes that. On TCP, the client needs a certificate from the
-//! cluster's authority.
+//! The loop that accepts the connections of a socket, and limits how many are served.
 
 use super::{Server, authenticate_caller::Caller, http};
 use crate::SOCKET_PATH_MAX;
-use config::{PeerIdentity, pki::tls::identity_of};
 use net::{CloseReason, Shutdown, SourceLimiter};
-use nix::unistd::{Uid, User, geteuid};
-use rustls::ServerConfig;
-use std::{
-    fmt, fs,
-    future::Future,
-    io,
-    net::{IpAddr, SocketAddr},
-    os::unix::fs::{FileTypeExt, PermissionsExt},
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{future::Future, io, net::IpAddr, path::PathBuf, sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncRead, AsyncWrite},
-    net::{TcpListener, TcpStream, UnixListener, UnixStream},
     sync::{OwnedSemaphorePermit, Semaphore},
     task::{JoinError, JoinSet},
     time::{sleep, timeout},
 };
-use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tracing::{debug, error, info, warn};
 
 /// How many operators are served at the same time on each socket.
@@ -167,161 +149,6 @@ async fn accept<L: Listener>(
     let place = pending.clone().acquire_owned().await.map_err(io::Error::other)?;
     let (raw, source) = socket.accept().await?;
     Ok((raw, source, place))
-}
-
-/// The socket in the node's directory. Dropping the value deletes the file.
-#[derive(Debug)]
-pub struct UnixSocket {
-    listener: UnixListener,
-    path: PathBuf,
-}
-
-impl UnixSocket {
-    /// Binds the socket. One that a dead process left behind is replaced. Needs a tokio runtime.
-    ///
-    /// # Errors
-    /// The path is too long for a socket, another process uses it, or the file system reports an error.
-    pub fn bind(path: &Path) -> Result<UnixSocket, SocketError> {
-        let bytes = path.as_os_str().len();
-        if bytes > SOCKET_PATH_MAX {
-            return Err(SocketError::PathTooLong { path: path.to_owned(), bytes });
-        }
-        remove_stale_socket(path)?;
-        let failed = |cause| SocketError::Io { location: path.display().to_string(), cause };
-        let listener = UnixListener::bind(path).map_err(failed)?;
-        fs::set_permissions(path, fs::Permissions::from_mode(0o666)).map_err(failed)?;
-        Ok(UnixSocket { listener, path: path.to_owned() })
-    }
-}
-
-fn remove_stale_socket(path: &Path) -> Result<(), SocketError> {
-    let failed = |cause| SocketError::Io { location: path.display().to_string(), cause };
-    let Ok(found) = fs::symlink_metadata(path) else { return Ok(()) };
-    if !found.file_type().is_socket() {
-        return Err(failed(io::Error::new(
-            io::ErrorKind::AlreadyExists,
-            "a file that is not a socket is there",
-        )));
-    }
-    if std::os::unix::net::UnixStream::connect(path).is_ok() {
-        return Err(SocketError::InUse { location: path.display().to_string() });
-    }
-    fs::remove_file(path).map_err(failed)
-}
-
-impl Drop for UnixSocket {
-    fn drop(&mut self) {
-        // The next start replaces a file that is left behind.
-        let _ = fs::remove_file(&self.path);
-    }
-}
-
-impl Listener for UnixSocket {
-    type Raw = UnixStream;
-    type Stream = UnixStream;
-    type Authenticator = PeerCredentials;
-
-    async fn accept(&self) -> io::Result<(UnixStream, Option<IpAddr>)> {
-        self.listener.accept().await.map(|(stream, _)| (stream, None))
-    }
-
-    fn authenticator(&self) -> PeerCredentials {
-        PeerCredentials
-    }
-
-    fn location(&self) -> String {
-        self.path.display().to_string()
-    }
-}
-
-/// Asks the system which user is calling.
-pub(super) struct PeerCredentials;
-
-impl Authenticate<UnixStream, UnixStream> for PeerCredentials {
-    async fn authenticate(self, stream: UnixStream) -> io::Result<(UnixStream, Caller)> {
-        let user = Uid::from_raw(stream.peer_cred()?.uid());
-        if user.is_root() || user == geteuid() {
-            return Ok((stream, Caller::Owner));
-        }
-        // looking up a user may need the network
-        let found =
-            tokio::task::spawn_blocking(move || User::from_uid(user)).await.map_err(io::Error::other)??;
-        let name = found.map_or_else(|| user.to_string(), |found| found.name);
-        Ok((stream, Caller::UnixUser(name.into())))
-    }
-}
-
-/// The endpoint for operators on other machines.
-pub struct TlsSocket {
-    listener: TcpListener,
-    address: SocketAddr,
-    acceptor: TlsAcceptor,
-}
-
-impl fmt::Debug for TlsSocket {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "TlsSocket({})", self.address)
-    }
-}
-
-impl TlsSocket {
-    /// Binds the port. `config` comes from [`config::pki::tls::server_config`].
-    ///
-    /// # Errors
-    /// The port is in use, or can't be bound.
-    pub async fn bind(address: SocketAddr, config: Arc<ServerConfig>) -> Result<TlsSocket, SocketError> {
-        let failed = |cause: io::Error| {
-            let place = address.to_string();
-            match cause.kind() {
-                io::ErrorKind::AddrInUse => SocketError::InUse { location: place },
-                _ => SocketError::Io { location: place, cause },
-            }
-        };
-        let listener = TcpListener::bind(address).await.map_err(failed)?;
-        let address = listener.local_addr().map_err(failed)?;
-        Ok(TlsSocket { listener, address, acceptor: TlsAcceptor::from(config) })
-    }
-
-    /// The bound address. If port 0 was requested, it has the port that the system chose.
-    pub fn address(&self) -> SocketAddr {
-        self.address
-    }
-}
-
-impl Listener for TlsSocket {
-    type Raw = TcpStream;
-    type Stream = TlsStream<TcpStream>;
-    type Authenticator = MutualTls;
-
-    async fn accept(&self) -> io::Result<(TcpStream, Option<IpAddr>)> {
-        self.listener.accept().await.map(|(stream, address)| (stream, Some(address.ip())))
-    }
-
-    fn authenticator(&self) -> MutualTls {
-        MutualTls(self.acceptor.clone())
-    }
-
-    fn location(&self) -> String {
-        self.address.to_string()
-    }
-}
-
-/// Identifies the caller by certificate.
-pub(super) struct MutualTls(TlsAcceptor);
-
-impl Authenticate<TcpStream, TlsStream<TcpStream>> for MutualTls {
-    async fn authenticate(self, tcp: TcpStream) -> io::Result<(TlsStream<TcpStream>, Caller)> {
-        tcp.set_nodelay(true)?;
-        let stream = self.0.accept(tcp).await?;
-        let peer_cert = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
-        let fingerprint = peer_cert.map_or([0; 32], |certificate| net::Fingerprint::of(certificate).0);
-        let caller = match peer_cert.and_then(identity_of) {
-            Some(PeerIdentity::Admin(name)) => Caller::Certificate { name: name.into(), fingerprint },
-            Some(PeerIdentity::Node(id)) => Caller::Node(id),
-            None => return Err(io::Error::other("the certificate names no administrator")),
-        };
-        Ok((stream, caller))
-    }
 }
 
 /// Why the administration endpoint can't listen.

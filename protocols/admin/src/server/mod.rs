@@ -4,8 +4,12 @@
 mod authenticate_caller;
 mod http;
 mod listener;
+mod tls_socket;
+mod unix_socket;
 
-pub use listener::{SocketError, TlsSocket, UnixSocket};
+pub use listener::SocketError;
+pub use tls_socket::TlsSocket;
+pub use unix_socket::UnixSocket;
 
 use net::{Service, Shutdown, http_connection::ConnectionMetrics};
 use operations::Services;
