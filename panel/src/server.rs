@@ -2,7 +2,7 @@
 
 use crate::{
     asset,
-    auth::{csrf, login},
+    auth::{csrf, login, security_headers::add_security_headers},
     forms::{field_errors, file_upload, typed_input},
     i18n::Texts,
     layout::{self, public_frame},
@@ -146,7 +146,7 @@ fn immutable_file(file: Option<(impl AsRef<str>, impl Into<Body>)>) -> Response<
         return text_response(StatusCode::NOT_FOUND, "file not found");
     };
     let mut response: Response<Body> = Response::new(bytes.into());
-    csrf::add_security_headers(response.headers_mut(), true);
+    add_security_headers(response.headers_mut(), true);
     let media_type = HeaderValue::from_str(media_type.as_ref());
     response.headers_mut().extend(media_type.map(|value| (header::CONTENT_TYPE, value)));
     response
@@ -403,7 +403,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
         }
     };
 
-    csrf::add_security_headers(response.headers_mut(), false);
+    add_security_headers(response.headers_mut(), false);
     response
 }
 
@@ -454,7 +454,7 @@ fn redirect(to: &str) -> Response<Body> {
 pub fn text_response(status: StatusCode, text: &str) -> Response<Body> {
     let mut response = Response::new(Body::from(format!("{text}\n")));
     *response.status_mut() = status;
-    csrf::add_security_headers(response.headers_mut(), false);
+    add_security_headers(response.headers_mut(), false);
     response
         .headers_mut()
         .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));

@@ -1,10 +1,6 @@
-//! Protection against cross-site request forgery, and the security headers of responses.
+//! Protection against cross-site request forgery.
 
-use axum::http::{HeaderMap, HeaderValue, Method, header};
-
-/// Pages can load only the panel's own files.
-const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
-    form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types panel";
+use axum::http::{HeaderMap, Method};
 
 /// Whether a request has a safe method or comes from the panel itself, according to the browser's headers.
 pub fn is_same_origin(method: &Method, headers: &HeaderMap) -> bool {
@@ -20,24 +16,10 @@ pub fn is_same_origin(method: &Method, headers: &HeaderMap) -> bool {
     }
 }
 
-/// Adds the security headers. Browsers may cache an immutable response.
-pub fn add_security_headers(headers: &mut HeaderMap, is_immutable: bool) {
-    let cache = if is_immutable { "public, max-age=31536000, immutable" } else { "no-store" };
-    for (name, value) in [
-        (header::CONTENT_SECURITY_POLICY, CSP),
-        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        (header::REFERRER_POLICY, "same-origin"),
-        (header::STRICT_TRANSPORT_SECURITY, "max-age=31536000"),
-        (header::CACHE_CONTROL, cache),
-    ] {
-        headers.insert(name, HeaderValue::from_static(value));
-    }
-    headers.insert("cross-origin-opener-policy", HeaderValue::from_static("same-origin"));
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use axum::http::{HeaderValue, header};
 
     #[test]
     fn accepts_post_only_from_same_origin() {

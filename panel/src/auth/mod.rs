@@ -1,4 +1,4 @@
-//! Login, and protection against forged requests and guessing.
+//! Login, and protection against forged requests and guessing. Also the security headers of responses.
 
 pub(crate) mod csrf;
 pub(crate) mod demo_login_link;
@@ -8,4 +8,5 @@ pub(crate) mod login_throttle;
 pub(crate) mod new_credentials;
 pub(crate) mod passkey;
 pub(crate) mod second_factor;
+pub(crate) mod security_headers;
 pub(crate) mod user_link;

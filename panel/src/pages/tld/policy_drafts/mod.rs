@@ -3,14 +3,17 @@
 
 mod editor;
 mod launch_form;
+mod period_form;
+mod phase_form;
 mod policy_form;
 mod price_form;
 pub(crate) mod promotion_form;
 
 pub use launch_form::{form as launch_form, save as save_launch};
+pub use phase_form::{add_phase, phase_form};
 pub use policy_form::{form as policy_form, save as save_policy};
 pub use price_form::{form as price_form, save as save_prices};
-pub use promotion_form::{add_phase, add_promotion, phase_form, promotion_form};
+pub use promotion_form::{add_promotion, promotion_form};
 
 use crate::{
     components::{

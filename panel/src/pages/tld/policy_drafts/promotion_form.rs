@@ -1,37 +1,27 @@
-//! Forms for promotions and launch phases. A new one can begin as a copy of an earlier one.
+//! The form for a new promotion. It begins with the values of the last one.
 
-use super::editor::DraftEditor;
+use super::{
+    editor::DraftEditor,
+    period_form::{PeriodForm, page, period},
+};
 use crate::{
-    components::{Block, Field, Page},
-    forms::{Date, FieldType, Invalid, Number, Optional, Options, OrShow, Parsed, Text, Words, form},
+    components::Page,
+    forms::{FieldType, Invalid, Number, Optional, OrShow, Parsed, Text, Words, form},
     page_error::PageError,
     page_response::PageResult,
     request_context::{Params, RequestContext},
 };
 use registry::{
-    DAY_MS, Timestamp,
-    billing::{Discount, LaunchPhase, PriceScope, Promotion, STANDARD},
+    billing::{Discount, PriceScope, Promotion, STANDARD},
     engine::event::BillableService,
-    launch::PhaseKind,
 };
 
-const MONTH_DAYS: i64 = 30;
 const SERVICES: [(&str, BillableService); 4] = [
     ("create", BillableService::Create),
     ("renew", BillableService::Renew),
     ("transfer", BillableService::Transfer),
     ("restore", BillableService::Restore),
 ];
-/// Phases that RFC 8334 names.
-const PHASES: [&str; 5] = ["sunrise", "landrush", "claims", "limited", "custom"];
-
-form! {
-    /// Both forms have these after their second field.
-    struct PeriodForm(ctx) {
-        from: Date = "first-day" => initial(day_after(ctx, 1)).hint("first-day-hint").required(),
-        until: Date = "end-day" => initial(day_after(ctx, 1 + MONTH_DAYS)).hint("end-day-hint").required(),
-    }
-}
 
 form! {
     struct PromotionForm(ctx, service: &str, percent: u8, years: u8, classes: &str, group: &str) {
@@ -45,13 +35,6 @@ form! {
     }
 }
 
-form! {
-    struct PhaseForm(ctx, kinds: Options) {
-        phase: Text => initial("landrush").select_words("phase-{}", PHASES),
-        kind: Text = "phase-rules" => select(kinds),
-    }
-}
-
 /// From 1 to 100, with or without its sign.
 enum Percent {}
 
@@ -62,20 +45,6 @@ impl FieldType for Percent {
         let number = form.get(name).trim_end_matches('%').trim().parse().ok();
         number.filter(|percent| (1..=100).contains(percent)).ok_or(Invalid("percent-unreadable"))
     }
-}
-
-fn day_after(ctx: &RequestContext, days: i64) -> String {
-    Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + days) * DAY_MS).date()
-}
-
-fn period(ctx: &RequestContext, page: &Page) -> Result<PeriodForm, PageError> {
-    let period = PeriodForm::parse(ctx).ok().filter(|it| it.from < it.until);
-    period.ok_or_else(|| page.error_at("until", ctx.t("days-unreadable")))
-}
-
-fn page(ctx: &RequestContext, base: &DraftEditor, word: &str, mut fields: Vec<Field>) -> Page {
-    fields.splice(2..2, PeriodForm::fields(ctx));
-    base.page(ctx, word, &format!("new-{word}-title"), fields).subtitle(ctx.t(&format!("new-{word}-lede")))
 }
 
 fn promotion_page(ctx: &RequestContext, base: &DraftEditor) -> Page {
@@ -121,37 +90,5 @@ pub async fn add_promotion(ctx: RequestContext) -> PageResult {
         limit: input.limit,
         limit_each: None,
     });
-    base.save(&ctx, &policy, page).await
-}
-
-fn phase_page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let option = |word: &str| (word.to_owned(), ctx.t(&format!("phase-kind-{word}")));
-    let mut kinds = vec![(String::new(), ctx.t("phase-kind-none"))];
-    kinds.extend(PhaseKind::ALL.map(|kind| option(kind.as_str())));
-    let mut page = page(ctx, base, "phase", PhaseForm::fields(ctx, kinds));
-    page.blocks.splice(..0, crate::pages::tld::timeline(ctx, &base.policy).map(Block::Card));
-    page
-}
-
-pub fn phase_form(ctx: &RequestContext) -> Result<Page, PageError> {
-    Ok(phase_page(ctx, &DraftEditor::from_request(ctx)?))
-}
-
-pub async fn add_phase(ctx: RequestContext) -> PageResult {
-    let base = DraftEditor::from_request(&ctx)?;
-    let page = phase_page(&ctx, &base);
-    let PeriodForm { from, until } = period(&ctx, &page)?;
-    let PhaseForm { phase, kind } = PhaseForm::parse(&ctx)?;
-
-    let mut policy = base.policy.clone();
-    policy.phases.push(LaunchPhase {
-        phase: phase.into(),
-        from,
-        until,
-        kind: PhaseKind::parse(&kind),
-        idn_only: false,
-        acceptance_hours: None,
-    });
-    policy.phases.sort_by_key(|phase| phase.from);
     base.save(&ctx, &policy, page).await
 }
