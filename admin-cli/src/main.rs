@@ -219,9 +219,9 @@ enum Command {
     InvalidValues(output::list::ListOptions),
     /// The audit log: list the commands in the journal, or show one.
     #[command(subcommand)]
-    Audit(commands::audit::journal::AuditCommand),
+    Audit(commands::audit::AuditCommand),
     /// Find the outcome of a command whose response was lost.
-    Outcome(crate::commands::audit::journal::OutcomeArgs),
+    Outcome(crate::commands::audit::outcome::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
     Journal(crate::commands::audit::journal::JournalArgs),
     /// Speak EPP with a server, as a registrar does.
@@ -232,7 +232,7 @@ enum Command {
     /// Write the manual pages of all commands.
     Manual(crate::commands::manual::ManualArgs),
     /// Print a script that completes commands in your shell.
-    Completion(crate::commands::manual::CompletionArgs),
+    Completion(crate::commands::completion::CompletionArgs),
 }
 
 /// The definition of all commands, with the final help texts.

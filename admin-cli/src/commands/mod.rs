@@ -7,6 +7,7 @@ pub(crate) mod billing;
 pub(crate) mod cases;
 pub(crate) mod clearinghouse;
 pub(crate) mod cluster;
+pub(crate) mod completion;
 pub(crate) mod contact;
 pub(crate) mod disclosure;
 pub(crate) mod doctor;

@@ -1,53 +1,17 @@
-//! `namingo-admin outcome` and `namingo-admin journal`
+//! `namingo-admin journal`
 
 use crate::{
     output::{
-        columns::KeyValues,
         list::ListOptions,
         result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
-use clap::{Args, Subcommand};
-use operations::{
-    FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow, SearchJournal,
-};
+use clap::Args;
+use operations::{JournalCursor, JournalRowView, JournalView, PositionedJournalRow, SearchJournal};
 
 /// The most rows that a node sends at once.
 const PAGE_ROWS: u16 = 1000;
-
-#[derive(Debug, Subcommand)]
-pub enum AuditCommand {
-    /// List the latest commands and who ran them, or those that match. The same as `journal`.
-    #[command(after_long_help = "Example:\n  namingo-admin audit list --user ada --format csv")]
-    List(Box<JournalArgs>),
-    /// Show one command by its svTRID. The same as `outcome`.
-    #[command(after_long_help = "Example:\n  namingo-admin audit show 1-00c0ffee00c0ffee-42")]
-    Show(OutcomeArgs),
-}
-
-impl AuditCommand {
-    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        match self {
-            AuditCommand::List(args) => args.run(target).await,
-            AuditCommand::Show(args) => args.run(target).await,
-        }
-    }
-}
-
-/// Find the outcome of a command whose response was lost.
-///
-/// A command that is not found may still be on its way for 60 seconds after it was issued; after that the answer "not
-/// found" is final. Exit status 1 means "not found". The journal is searched as far back as --since says; a node
-/// searches for one operator at a time.
-#[derive(Debug, Args)]
-#[command(after_long_help = "Examples:\n  \
-    namingo-admin outcome 1-00c0ffee00c0ffee-42\n  \
-    namingo-admin outcome 1-00c0ffee00c0ffee-42 --since 2026-11-24")]
-pub struct OutcomeArgs {
-    #[command(flatten)]
-    request: FindOutcome,
-}
 
 /// Show who did what: the last commands, or those that match, newest first.
 ///
@@ -66,43 +30,15 @@ pub struct JournalArgs {
     options: ListOptions,
 }
 
-impl OutcomeArgs {
-    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let view = target.client()?.call(&self.request).await?;
-        let found = view.row.is_some();
-        Ok(CommandOutput::new(&view, render_lookup(&self.request.svtrid, &view))?.with_success(found))
-    }
-}
-
-fn render_lookup(svtrid: &str, view: &OutcomeView) -> String {
-    let Some(row) = &view.row else {
-        return format!(
-            "{svtrid} is not a write, or was not executed up to {}.\nA write that was issued before {} (60 s earlier) \
-             never will be; otherwise ask again in a minute.\nThe journal was searched for writes issued since {}; for \
-             an older one use --since.",
-            view.state_time, view.settled_before, view.since
-        );
-    };
-    KeyValues::default()
-        .with("outcome", &render_outcome(row))
-        .with("command", &format!("{} {}", row.verb, row.object))
-        .with("by", &author(row))
-        .with("issued", &row.issued)
-        .with("executed", &row.at)
-        .with("svTRID", &row.svtrid)
-        .with_each("before", row.changes.iter().map(|change| format!("{}: {}", change.field, change.old)))
-        .text()
-}
-
 /// Who did it, who approved it, and why.
-fn author(row: &JournalRowView) -> String {
+pub(super) fn author(row: &JournalRowView) -> String {
     let approver = row.approver.iter().map(|approver| format!(", approved by {approver}"));
     let reason = Some(&row.reason).filter(|reason| !reason.is_empty()).map(|reason| format!(": {reason}"));
     let bulk = row.bulk.map(|number| format!(", in bulk action {number}"));
     [row.by.clone()].into_iter().chain(approver).chain(bulk).chain(reason).collect()
 }
 
-fn render_outcome(row: &JournalRowView) -> String {
+pub(super) fn render_outcome(row: &JournalRowView) -> String {
     if let Some(since) = row.mass_change_since {
         return format!("{}; alarm: mass changes since {since}", row.outcome);
     }

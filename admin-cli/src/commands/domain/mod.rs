@@ -1,5 +1,7 @@
 //! `namingo-admin domain …`
 
+mod change_report;
+mod charge;
 pub(crate) mod list;
 mod pending_creates;
 pub(crate) mod presets;
@@ -15,6 +17,8 @@ use crate::{
     target_node::TargetNode,
 };
 use admin::Client;
+use change_report::render_change;
+use charge::ChargeArgs;
 use clap::{ArgGroup, Args, Subcommand};
 use operations::{
     ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
@@ -22,7 +26,7 @@ use operations::{
     ListPendingCreates, MoveDomain, NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain,
     SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
 };
-use presets::{ChargeArgs, DomainArgs, render_change, update};
+use presets::{DomainArgs, update};
 use registry::{host::Dependents, view::both_forms};
 
 #[derive(Debug, Subcommand)]
