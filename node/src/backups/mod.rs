@@ -8,6 +8,7 @@ mod check;
 mod full;
 mod log_archive;
 mod newest;
+mod prune;
 
 use crate::{consensus::RaftNode, jobs::Jobs, metrics::NodeMetrics};
 use backup::{

@@ -1,18 +1,13 @@
-//! Cases in every state, and a registry lock.
+//! Cases in every state.
 
-use super::{Seeder, fake_names};
-use crate::{jobs::JobError, random::random};
+use super::{Seeder, fake_names, sealed_document::seal};
+use crate::jobs::JobError;
 use registry::{
-    Actor, Command, DomainName, Reply, Staff,
+    Actor, Command, Reply, Staff,
     cases::{
         CaseAction, CaseOutcome, Category, DomainCaseAct, DomainCaseOpen, Evidence, Measure, MeasureOrder,
     },
-    crypto::document::{Document, Person},
-    domain::Domain,
-    engine::tables::DOMAIN,
-    registry_lock::{self, LockAction, NewLockChange, RegistryLockAct},
 };
-use storage::Read;
 
 /// The number of a risky domain of the history, the category, the report, and the measure.
 const CASES: [(usize, Category, &str, Option<Measure>); 6] = [
@@ -23,15 +18,6 @@ const CASES: [(usize, Category, &str, Option<Measure>); 6] = [
     (9, Category::Phishing, "A text message sent me here, and the page asks for my card number.", None),
     (21, Category::Phishing, "The page imitates a parcel service.", Some(Measure::Refer { hours: 48 })),
 ];
-
-pub(super) fn seal(seeder: &Seeder<'_>, value: &impl serde::Serialize) -> Result<Document, JobError> {
-    Ok(Document::seal(
-        seeder.keys().for_repository(&seeder.repository.name),
-        u64::from_be_bytes(random()),
-        random(),
-        value,
-    )?)
-}
 
 pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let colleague = Actor::Operator { who: Staff::User("colleague".into()), reason: "".into() };
@@ -67,30 +53,5 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         }
     }
 
-    lock(seeder, colleague).await
-}
-
-async fn lock(seeder: &Seeder<'_>, by: Actor) -> Result<(), JobError> {
-    let main = registry::registrar::by_handle(&seeder.view(), super::MAIN_REGISTRAR)?.map(|(id, _)| id);
-    let is_plain = |(name, found): &(DomainName, Domain)| {
-        name.as_str().ends_with(".demo")
-            && !name.label().starts_with("xn--")
-            && found.delegation().is_some()
-            && found.statuses.is_empty()
-            && found.transfer.is_none()
-            && Some(found.sponsor) == main
-    };
-    let last = seeder.view().range_rev(&DOMAIN, ..).map_while(Result::ok).find(is_plain);
-    let Some((name, _)) = last else { return Ok(()) };
-    let act = |action| Command::RegistryLockAct(Box::new(RegistryLockAct { name: name.to_string(), action }));
-    let person =
-        Person { name: "Ada Keyholder".into(), email: "ada@security.example".into(), language: "en".into() };
-    let contact = seal(seeder, &person)?;
-    let id = contact.id;
-    seeder.execute(act(LockAction::Request(NewLockChange::Lock(vec![contact]))), by).await?;
-    let request = registry_lock::by_name(&seeder.view(), &name)?
-        .and_then(|lock| lock.request)
-        .map_or(0, |request| request.number);
-    seeder.execute(act(LockAction::Respond { request, contact: id, confirms: true }), Actor::System).await?;
     Ok(())
 }

@@ -9,11 +9,13 @@ mod cases;
 mod expected_findings;
 mod fake_names;
 mod incident;
+mod locked_domain;
 mod minimal_data;
 mod pending_work;
 mod refused_logins;
 mod restricted_tlds;
 mod sandbox;
+mod sealed_document;
 mod setup;
 mod year_of_history;
 
@@ -114,6 +116,7 @@ async fn fill(
         pending_work::fill(&seeder).await?;
         restricted_tlds::fill(&seeder).await?;
         cases::fill(&seeder).await?;
+        locked_domain::fill(&seeder).await?;
         if has_incident {
             incident::stage(&seeder).await?;
         }

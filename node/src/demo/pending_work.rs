@@ -1,6 +1,6 @@
 //! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
 
-use super::{Seeder, cases, fake_names, setup};
+use super::{Seeder, fake_names, sealed_document, setup};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, CommandField, Reply, RuleError, Staff,
@@ -107,7 +107,7 @@ async fn add_webhook(seeder: &Seeder<'_>, own: &str) -> Result<(), JobError> {
     let create = WebhookCreate {
         url: format!("{own}stand-in-for-northwind"),
         event_types: vec!["domain.dnssec_failed".into()],
-        secret: cases::seal(seeder, &secret)?,
+        secret: sealed_document::seal(seeder, &secret)?,
         sealed_url: None,
     };
     seeder.execute(Command::WebhookCreate(Box::new(create)), Actor::Registrar(registrar)).await.map(drop)
