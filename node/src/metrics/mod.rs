@@ -2,7 +2,7 @@
 //!
 //! The values for consensus are read only when Prometheus asks for them.
 //!
-//! The other files of this folder read their figures from the state. They may not know jobs or servers.
+//! The other files of this folder have the metrics of one subject each. They may not know jobs or servers.
 
 pub(crate) mod cases;
 pub(crate) mod defects;

@@ -1,6 +1,6 @@
 //! Users, roles, API tokens and four-eyes approval.
 //!
-//! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
+//! These operations may not know which front end calls them. They change the state only through commands of `registry`.
 
 mod api_token;
 mod approval;

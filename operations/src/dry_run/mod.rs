@@ -3,7 +3,7 @@
 //! Such a route runs the operation's own code, in a [`Context`] that sends each command to the draft instead of the log.
 //! The operation's reply is dropped too, because it can hold a new secret.
 //!
-//! This folder also describes the effects that a dry run found. It may not submit a command.
+//! This folder also describes the effects that a dry run found. It may not send a command to the log.
 
 mod effects;
 

@@ -1,6 +1,6 @@
 //! Hosts: showing and changing them as the operator.
 //!
-//! It may not know HTTP, the CLI or the panel, and adds no rule to those of `registry`.
+//! These operations may not know which front end calls them. They change the state only through commands of `registry`.
 
 mod list;
 

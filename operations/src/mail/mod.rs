@@ -1,6 +1,6 @@
 //! Operations on the mail that the registry sends.
 //!
-//! They may not know SMTP or the texts of mails.
+//! They may not speak SMTP or compose a mail.
 
 mod bounce;
 mod queue;

@@ -1,6 +1,6 @@
 //! The values that many requests and replies share, and their parsers.
 //!
-//! It may not know any one operation.
+//! This folder may not declare an operation.
 
 pub(crate) mod any_script;
 pub(crate) mod certificate;

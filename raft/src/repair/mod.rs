@@ -1,6 +1,6 @@
 //! Finds a state that differs from the cluster's, and replaces it: from a peer, from the log, or as a new cluster.
 //!
-//! It may not know elections or changes of the members. Replacing a state happens before consensus starts.
+//! It may not start an election or change the members of a running cluster. A state is replaced before consensus starts.
 
 pub(crate) mod digest_check;
 pub(crate) mod digest_offset;

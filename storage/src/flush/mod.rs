@@ -1,7 +1,7 @@
 //! A flush moves rows from memory to the state file. It writes one frozen memtable as one durable transaction; then
 //! readers switch to the file. A thread does this in production. A simulation calls both halves separately.
 //!
-//! A flush may not know why its rows are durable: its caller makes sure that the log has them.
+//! A flush may not know the log. Its caller says how far the log is durable.
 
 pub(crate) mod throttle;
 

@@ -1,6 +1,6 @@
 //! `namingo-admin rst …`: runs ICANN's tests against any EPP or RDAP server.
 //!
-//! This folder has the options and the output. It may not know the cases themselves, which the crate `rst` has.
+//! This folder has the options and the output. It may not implement a test case: the crate `rst` has them.
 
 mod escrow;
 mod rdap;

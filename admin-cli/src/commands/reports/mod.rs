@@ -1,6 +1,6 @@
 //! `namingo-admin report …`: monthly figures, and ICANN's monthly reports.
 //!
-//! These commands may not count anything themselves. They print or store what a node sends.
+//! These commands may not compute the figures. They print or store what a node sends.
 
 mod sqlite;
 

@@ -1,6 +1,6 @@
 //! The jobs that look for damage: in the rows' links, in the state file, and between nodes.
 //!
-//! They may not know how a node is repaired.
+//! They report damage or quarantine the node. They may not repair it.
 
 pub(crate) mod data_check;
 mod digest_check;

@@ -1,6 +1,6 @@
 //! The cluster's nodes, their jobs, and drills.
 //!
-//! These pages may not know consensus. They show what `operations` returns.
+//! These pages may not use the crate `raft`. They show what `registry` and `operations` return.
 
 pub mod drills;
 pub(crate) mod fleet;
