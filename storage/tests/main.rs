@@ -7,7 +7,7 @@ mod fault_injection;
 mod key_filter;
 mod large_tables;
 mod log;
-mod snapshot_export_and_install;
+mod snapshots;
 mod store_against_model;
 mod store_edge_cases;
 mod support;

@@ -4,7 +4,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod cli_prints_and_reads_in_one_place;
+mod cli_io;
 mod command_names;
 mod counted_work;
 mod doc_links;

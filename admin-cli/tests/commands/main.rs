@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod announcements;
 mod billing;
 mod case_lists;
 mod daily_questions;
@@ -12,7 +13,6 @@ mod file_limits_and_certificates;
 mod help_and_cluster_file;
 mod launch;
 mod lists;
-mod notices_and_exemptions;
 mod output_escaping;
 mod policy;
 mod policy_list_limits;

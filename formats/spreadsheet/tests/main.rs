@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod amounts_and_dates;
+mod cell_values;
 mod csv_dialects;
 mod csv_property_tests;
 mod xlsx_workbooks;

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
 mod approvals;
+mod audit;
 mod authinfo;
 mod authorization;
 mod billing;
@@ -36,14 +37,13 @@ mod notices;
 mod object_pages;
 mod outdated_requests;
 mod own_account;
-mod past_and_alarms;
 mod payments;
 mod personal_data;
-mod preview_and_confirm;
 mod readiness;
 mod registrant_page;
 mod registration_rules;
 mod reserved_names_and_promotions;
+mod review;
 mod review_amounts;
 mod search;
 mod staff_credentials;

@@ -3,11 +3,11 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod actions;
-mod add_and_remove_nodes;
+mod authorization;
 mod basic_operations_and_transport;
 mod broken_links;
 mod catalog_permissions;
 mod export_import_round_trip;
+mod membership;
 mod openapi;
-mod permissions_and_approval;
 mod support;

@@ -3,7 +3,7 @@
 use crate::{
     fixture::*,
     refusals::Case,
-    users_and_sessions::{add, begin, registrar_user, remove_user, update},
+    users::{add, begin, registrar_user, remove_user, update},
 };
 use registry::{
     Actor, Command, Refusal, RegistrarId, RuleError,

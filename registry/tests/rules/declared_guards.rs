@@ -6,11 +6,11 @@
 
 use crate::{
     api_tokens::{issue, token},
-    charges_and_refunds::open,
+    charges::open,
     compatibility::{each_released_success, variants_in},
     fixture::*,
     refusals::domain_lifecycle::statuses,
-    users_and_sessions::{new_user, remove_user, set_approval, staff},
+    users::{new_user, remove_user, set_approval, staff},
 };
 use registry::{
     Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,

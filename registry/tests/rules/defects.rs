@@ -2,7 +2,7 @@
 
 use crate::{
     billing_scenarios::seller,
-    charges_and_refunds::open,
+    charges::open,
     fixture::*,
     import::{batch, domain_of, end, imported_domain, imported_host},
     month_end_invoices::{buy, euro, month, on_credit},

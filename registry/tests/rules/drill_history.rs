@@ -1,6 +1,6 @@
 //! Tests how many results of failover drills are kept.
 
-use crate::users_and_sessions::locked;
+use crate::users::locked;
 use registry::{
     Command,
     cluster::drill_results::{self, Drill, DrillRecord},

@@ -2,13 +2,13 @@
 
 use crate::{
     billing_scenarios::seller,
-    charges_and_refunds::{self, PRICES, sell},
+    charges::{self, PRICES, sell},
     fixture::*,
     refusals::{
         domain_lifecycle::statuses,
         registrant_verification::{decide, review, verifying},
     },
-    users_and_sessions::{add, grant, remove_user, request_as_ada, staff},
+    users::{add, grant, remove_user, request_as_ada, staff},
 };
 use registry::{
     Command, DomainName, Refusal,
@@ -48,7 +48,7 @@ pub fn approve(fixture: &Fixture, command: Command) {
 
 pub fn selling(fixture: Fixture) -> Fixture {
     fixture.operate(sell(&fixture, PRICES));
-    charges_and_refunds::open(&fixture, "alpha", "EUR");
+    charges::open(&fixture, "alpha", "EUR");
     // the approval threshold is 50.00 EUR
     fixture.operate(set_seller(seller()));
     with_staff(fixture)

@@ -9,7 +9,7 @@ use crate::{
         Case,
         domain_lifecycle::{transfer, valid_proof},
     },
-    users_and_sessions::{add, begin, grant, registrar_user, request, staff},
+    users::{add, begin, grant, registrar_user, request, staff},
 };
 use registry::{
     Actor, Command, Outcome, Refusal, Reply,

@@ -1,7 +1,7 @@
 //! Imports from another registry: objects keep their data, nobody is charged or notified, and nothing is imported twice.
 
 use crate::{
-    charges_and_refunds::{PRICES, sell},
+    charges::{PRICES, sell},
     determinism::assert_consistent,
     fixture::*,
     import_steps::{begin_tracked, towards_end},

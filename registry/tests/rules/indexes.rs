@@ -1,14 +1,14 @@
 //! No answer depends on the size of a registrar, and the indexes for that are built while the registry serves.
 
 use crate::{
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     defects::tamper,
+    deletion_when_unused::delete_registrar,
     fixture::*,
     import::{self, domain_of, imported_domain},
     integrity::seeded::random_log,
     month_end_invoices::euro,
     refusals::domain_lifecycle::delete,
-    tld_and_registrar_deletion::delete_registrar,
 };
 use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, Reply,

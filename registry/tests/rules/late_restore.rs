@@ -2,13 +2,13 @@
 
 use crate::{
     cases::{act, new_case, open_case, order},
-    expiry_and_release::run_until,
+    expiry::run_until,
     fixture::*,
     refusals::{
         Case,
         domain_lifecycle::{delete, restore},
     },
-    users_and_sessions::{self as users, add, grant},
+    users::{self, add, grant},
 };
 use registry::{
     Actor, Command, Outcome, Refusal, Reply,

@@ -4,9 +4,7 @@ use crate::{
     fixture::*,
     refusals::domain_lifecycle::statuses,
     retention::{named, settings},
-    users_and_sessions::{
-        add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, update,
-    },
+    users::{add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, update},
 };
 use registry::{
     Actor, Command, Outcome,

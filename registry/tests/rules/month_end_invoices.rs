@@ -2,7 +2,7 @@
 
 use crate::{
     billing_scenarios::seller,
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     fixture::*,
     refusals::domain_lifecycle::delete,
     skipped_numbers::skip,

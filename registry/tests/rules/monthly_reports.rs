@@ -1,7 +1,7 @@
 //! Tests ICANN's monthly reports: in which month a transaction counts, the nodes' counters, and what staff enter.
 
 use crate::{
-    charges_and_refunds::{PRICES, sell},
+    charges::{PRICES, sell},
     deliveries,
     fixture::*,
     month_end_invoices::{euro, month},

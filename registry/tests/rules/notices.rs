@@ -1,7 +1,7 @@
 //! Maintenance (RFC 9167) and notices: who gets which message, and when.
 
 use crate::{
-    expiry_and_release::{exempt, request_link},
+    expiry::{exempt, request_link},
     fixture::*,
     refusals::Case,
     skipped_numbers::skip,

@@ -1,7 +1,7 @@
 //! The domains on which a zone depends are not for sale.
 
 use crate::{
-    expiry_and_release::{drop_list, run_until},
+    expiry::{drop_list, run_until},
     fixture::*,
     refusals::domain_lifecycle::delete,
     zone_publication::{dns, publish, published},

@@ -2,8 +2,8 @@
 
 use crate::{
     cases::{new_case, open_case},
-    charges_and_refunds::{open, sell},
-    expiry_and_release::{drop_list, holding, run_until},
+    charges::{open, sell},
+    expiry::{drop_list, holding, run_until},
     fixture::*,
     refusals::{
         Case,

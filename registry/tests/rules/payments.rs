@@ -2,12 +2,12 @@
 
 use crate::{
     billing_scenarios::seller,
-    charges_and_refunds::{PRICES, sell},
+    charges::{PRICES, sell},
     fixture::*,
     four_eyes_approval::{approve, assert_waits, with_staff},
     key_rotation::{both, make_current},
     month_end_invoices::{buy, end_month, euro, month, on_credit, pay},
-    users_and_sessions::{set_approval, staff},
+    users::{set_approval, staff},
 };
 use registry::{
     Command, Refusal, RegistrarId, Timestamp,
@@ -363,7 +363,7 @@ fn an_empty_month_never_waits() {
     // there is no seller, and alpha has no address
     let fixture = Fixture::new();
     fixture.operate(sell(&fixture, PRICES));
-    crate::charges_and_refunds::open(&fixture, "alpha", "EUR");
+    crate::charges::open(&fixture, "alpha", "EUR");
     buy(&fixture, "typo.example");
     fixture.done(&ALPHA, crate::refusals::domain_lifecycle::delete("typo.example"));
     let open =

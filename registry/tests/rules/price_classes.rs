@@ -1,11 +1,11 @@
 //! Tests price classes: which years a promotion discounts, and how a registered name gets into a cheaper class.
 
 use crate::{
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     fixture::*,
     operator_actions::operator_with_reason,
-    price_notice_and_approval::{texts, with},
-    users_and_sessions::{add, grant, request, staff},
+    price_safeguards::{texts, with},
+    users::{add, grant, request, staff},
 };
 use registry::{
     Command, Refusal, RegistrarId,

@@ -2,10 +2,10 @@
 
 use crate::{
     billing_scenarios::policy,
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     fixture::*,
     operator_actions::operator_with_reason,
-    price_notice_and_approval::{texts, with},
+    price_safeguards::{texts, with},
 };
 use registry::{
     Command, Refusal,

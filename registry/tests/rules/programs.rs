@@ -4,7 +4,7 @@ use crate::{
     fixture::*,
     four_eyes_approval::{approve, assert_waits, with_staff},
     refusals::Case,
-    users_and_sessions::{add, grant, locked, new_user, request_as_ada, staff, unlock, update},
+    users::{add, grant, locked, new_user, request_as_ada, staff, unlock, update},
 };
 use registry::{
     Command, Refusal,

@@ -2,7 +2,7 @@
 
 use crate::{
     cases, cctld, contact_copies::copying, disclosure, ds_automation, fixture::*, random_bank_commands,
-    random_verification_commands, refusals::domain_lifecycle, sign_in, users_and_sessions, zone_publication,
+    random_verification_commands, refusals::domain_lifecycle, sign_in, users, zone_publication,
 };
 use proptest::prelude::*;
 use registry::{
@@ -118,7 +118,7 @@ fn sponsor(object: usize, view: &View) -> Actor {
 /// How many kinds of commands [`command`] can create.
 const COMMAND_KINDS: usize = 40;
 /// Where the numbers of the other modules' commands begin.
-const FIRST_VERIFICATION: usize = COMMAND_KINDS + users_and_sessions::COMMAND_KINDS;
+const FIRST_VERIFICATION: usize = COMMAND_KINDS + users::COMMAND_KINDS;
 const FIRST_LAUNCH: usize = FIRST_VERIFICATION + random_verification_commands::COMMAND_KINDS;
 const FIRST_DISCLOSURE: usize = FIRST_LAUNCH + crate::launch::random::COMMAND_KINDS;
 const FIRST_WEBHOOK: usize = FIRST_DISCLOSURE + disclosure::COMMAND_KINDS;
@@ -323,7 +323,7 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
     let first = bootstrap_commands()
         .into_iter()
         .chain(first_objects())
-        .chain(users_and_sessions::first())
+        .chain(users::first())
         .chain(disclosure::first());
     for (by, verb) in first {
         let verb = with_all_features(verb);
@@ -430,7 +430,7 @@ fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (
         kind if kind >= FIRST_VERIFICATION => {
             random_verification_commands::random(kind - FIRST_VERIFICATION, object, view)
         }
-        COMMAND_KINDS.. => users_and_sessions::random(kind - COMMAND_KINDS, object, view),
+        COMMAND_KINDS.. => users::random(kind - COMMAND_KINDS, object, view),
         _ if author < 5 => (actor(author), command(kind, object, view)),
         // reserved labels, TLDs, moves, policies, imports, repairs and index builds are commands of the operator
         10..=12 | 19 | 26 | 36..=39 => (operator(), command(kind, object, view)),

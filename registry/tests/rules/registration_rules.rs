@@ -1,7 +1,7 @@
 //! Rules for labels and registrants, and registration by approval.
 
 use crate::{
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     fixture::*,
     idn_variants::{ascii, availability, register, set_tables, stored},
     refusals::{

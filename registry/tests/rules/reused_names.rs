@@ -1,7 +1,7 @@
 //! No delegation leads below a name that was purged and registered again, unless its registrar has set it since.
 
 use crate::{
-    expiry_and_release::{holding, run_until},
+    expiry::{holding, run_until},
     fixture::*,
     import::{batch, begin, domain_of, end, imported_domain},
     late_restore::delete_by_case,

@@ -1,6 +1,6 @@
 //! Tests invitations, password resets, e-mail addresses, recovery codes and passkeys.
 
-use crate::{fixture::*, users_and_sessions::*};
+use crate::{fixture::*, users::*};
 use registry::{
     Actor, Command, Refusal, Timestamp,
     auth::{self, Role, STEP_UP_MS, UserSecrets, sign_in::*},

@@ -5,7 +5,7 @@ use crate::{
     fixture::*,
     four_eyes_approval::{approve, assert_waits, selling, with_staff},
     random_bank_commands,
-    users_and_sessions::{add, new_password, remove_user, set_approval, staff, update},
+    users::{add, new_password, remove_user, set_approval, staff, update},
 };
 use registry::{
     Actor, Command, RegistrarId,

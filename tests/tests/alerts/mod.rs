@@ -25,7 +25,7 @@ const TESTS: &[&str] = &[
     include_str!("disks.rs"),
     include_str!("duties.rs"),
     include_str!("dnssec.rs"),
-    include_str!("../doctor/data_and_users.rs"),
+    include_str!("../doctor/registry_data.rs"),
     include_str!("../fleet/states.rs"),
     include_str!("thresholds.rs"),
     include_str!("mass_changes.rs"),

@@ -1,8 +1,8 @@
 //! For each check of `doctor`, a test breaks the thing, sees the finding, applies its remedy and sees it go.
 
-mod cluster_and_services;
-mod data_and_users;
+mod cluster;
 mod dns;
+mod registry_data;
 
 use crate::dnssec::servers::wait_for;
 use operations::{DoctorFinding, DoctorReport, FindingStatus};

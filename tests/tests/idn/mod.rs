@@ -1,8 +1,8 @@
 //! Internationalized names and the rules for registration, with the real programs and ICANN's tables.
 
 mod reference_labels;
-mod registrants_and_approval;
-mod tables_and_variants;
+mod registration_rules;
+mod tables;
 
 use epp_client::command_xml::object;
 use std::{fs, path::PathBuf, process::Command};

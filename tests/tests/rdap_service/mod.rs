@@ -6,7 +6,7 @@ mod acme_renewal;
 mod deleted_names;
 mod edge_alone;
 mod foreign_clients;
-mod tokens_and_messages;
+mod tokens;
 
 use serde_json::Value;
 use std::process::Command;

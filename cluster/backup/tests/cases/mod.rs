@@ -2,8 +2,8 @@
 
 mod compression;
 mod damaged_backups;
-mod identifiers_and_loss;
 mod log_archive;
+mod lost_changes;
 mod s3;
 mod sandbox;
 mod select_cluster;

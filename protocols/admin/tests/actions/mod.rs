@@ -4,4 +4,4 @@ mod billing;
 mod domain_lifecycle;
 mod domain_staff_actions;
 mod domains_hosts_contacts;
-mod policy_plan_and_apply;
+mod policy_files;

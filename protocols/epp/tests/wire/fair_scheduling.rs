@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use crate::test_server_and_client::*;
+use crate::harness::*;
 
 #[tokio::test]
 async fn a_long_check_lets_a_short_one_of_another_registrar_pass() {

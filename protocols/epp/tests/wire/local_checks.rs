@@ -9,7 +9,7 @@ use registry::{Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, 
 use storage::View;
 use tokio::time::sleep;
 
-use crate::test_server_and_client::{Client, TestServer, name, object, thin};
+use crate::harness::{Client, TestServer, name, object, thin};
 
 const MAX_AGE: Duration = Duration::from_secs(1);
 const ROUND_TRIP: Duration = Duration::from_millis(200);

@@ -1,6 +1,6 @@
 //! Tests login security (RFC 8807): the place of the password, which new ones are accepted, and the warnings.
 
-use crate::test_server_and_client::{OBJECTS, TestServer, login, login_with};
+use crate::harness::{OBJECTS, TestServer, login, login_with};
 
 const LOGIN_SEC: &str = "urn:ietf:params:xml:ns:epp:loginSec-1.0";
 const PLACEHOLDER: &str = "[LOGIN-SECURITY]";

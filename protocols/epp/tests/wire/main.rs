@@ -2,8 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod address_and_certificate_access;
 mod fair_scheduling;
+mod harness;
 mod hostile_input;
 mod local_checks;
 mod login_sec;
@@ -11,9 +11,9 @@ mod malformed_xml;
 mod object_commands;
 mod password_cache;
 mod random_xml_mutator;
+mod registrar_access;
 mod registrar_suspension;
 mod schema_conformance;
 mod session;
 mod stored_values;
-mod test_server_and_client;
 mod xmllint;

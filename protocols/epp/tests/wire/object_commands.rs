@@ -6,7 +6,7 @@ use registry::{
     tld::{Policy, TldCreate},
 };
 
-use crate::test_server_and_client::{
+use crate::harness::{
     DAY, OBJECTS, POLL, TestServer, command, contact_create, ds, login_with, name, object, object_with,
     thick, thin,
 };
@@ -252,7 +252,7 @@ async fn poll_messages_stay_until_acknowledged() {
 
 #[tokio::test]
 async fn a_domain_is_renewed_deleted_and_restored() {
-    use crate::test_server_and_client::{OBJECTS, login_with};
+    use crate::harness::{OBJECTS, login_with};
     let server = TestServer::new();
     let mut client = server.connect().await;
     client.expect(&login_with("alpha", "alpha-secret", "", ("1.0", "en"), &OBJECTS[..2], &[RGP]), 1000).await;

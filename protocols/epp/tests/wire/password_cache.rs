@@ -1,6 +1,6 @@
 //! Tests which logins cost a password hash.
 
-use crate::test_server_and_client::{OBJECTS, TestServer, login, login_with, registrar};
+use crate::harness::{OBJECTS, TestServer, login, login_with, registrar};
 use futures_util::future::join_all;
 use net::Fingerprint;
 use registry::{Command, Standalone, registrar::RegistrarSuspend};

@@ -1,6 +1,6 @@
 //! Tests what happens to the open sessions of a registrar that is suspended.
 
-use crate::test_server_and_client::{TestServer, command, login, name, object, thin};
+use crate::harness::{TestServer, command, login, name, object, thin};
 use registry::{
     Command,
     registrar::{RegistrarResume, RegistrarSuspend},

@@ -1,6 +1,6 @@
 //! A contact with values that an earlier version accepted has a valid `info`, and can be updated.
 
-use crate::test_server_and_client::{TestServer, contact_create, object};
+use crate::harness::{TestServer, contact_create, object};
 use registry::{
     Command,
     contact::{self, ContactCreate, Phone, PreparedContact},

@@ -6,7 +6,7 @@ mod second_undo;
 mod undo;
 
 use crate::{
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     fixture::*,
     journal::assert_no_command_is_skipped,
     refusals::{

@@ -12,7 +12,7 @@ use crate::{
         registrant_verification::{attest, proof},
     },
     retention::named,
-    users_and_sessions,
+    users,
 };
 use registry::{
     bulk::BulkAction,
@@ -87,7 +87,7 @@ fn one_approval_undoes_every_covered_field_during_a_freeze() {
         fixture.done(&ALPHA, command);
     }
     fixture.done(&BETA, request_transfer("b.test"));
-    fixture.done(&users_and_sessions::staff("ada"), freeze("alpha"));
+    fixture.done(&users::staff("ada"), freeze("alpha"));
     let messages = queue::len(&fixture.view(), ALPHA_ID).unwrap();
 
     approve(&fixture, start(undo(&fixture)));

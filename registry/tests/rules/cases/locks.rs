@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::{
-    charges_and_refunds::{self, PRICES, sell},
-    users_and_sessions::{add, grant, request_as_ada, staff},
+    charges::{self, PRICES, sell},
+    users::{add, grant, request_as_ada, staff},
 };
 use registry::{
     auth::Role,
@@ -142,7 +142,7 @@ fn staff_confirm_only_somebody_else_s_request_and_with_approval() {
 fn the_fee_is_charged_at_the_start_and_every_year() {
     let fixture = Fixture::new();
     fixture.operate(sell(&fixture, &format!("registry_lock_fee = {{ EUR = \"40.00\" }}\n{PRICES}")));
-    charges_and_refunds::open(&fixture, "alpha", "EUR");
+    charges::open(&fixture, "alpha", "EUR");
     for name in ["a.example", "b.example"] {
         fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain(name) }));
     }

@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     refusals::domain_lifecycle::{delete, restore},
-    users_and_sessions::{add, grant, request_as_ada, staff},
+    users::{add, grant, request_as_ada, staff},
     zone_publication::{publish, start},
 };
 use registry::{

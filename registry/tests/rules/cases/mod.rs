@@ -1,11 +1,11 @@
 //! Tests cases, registry locks and the causes of server statuses.
 
 pub mod attachments;
+pub mod closing;
 mod dispute_cover;
 mod downtime;
 mod locks;
 mod measures;
-pub mod merge_and_close;
 mod overlap;
 pub mod random;
 pub mod staff_measures;

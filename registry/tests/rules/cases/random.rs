@@ -1,7 +1,7 @@
 //! Commands of cases and registry locks for the random histories.
 
 use super::*;
-use crate::users_and_sessions::staff;
+use crate::users::staff;
 use registry::{
     Timestamp,
     cases::{CaseState, MeasureKind},
@@ -45,9 +45,9 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             3 | 4 => act(case, CaseAction::Lift { kind: MeasureKind::Hold, names: Vec::new() }),
             _ => return (ALPHA, act(case, CaseAction::Answer)),
         },
-        (6, Some(case)) if object < 2 => merge_and_close::close_all(&[case], merge_and_close::BOTH),
+        (6, Some(case)) if object < 2 => closing::close_all(&[case], closing::BOTH),
         (6, Some(case)) => close(case),
-        (8, Some(case)) if object < 4 && case > 1 => merge_and_close::merge(&[case], case - 1),
+        (8, Some(case)) if object < 4 && case > 1 => closing::merge(&[case], case - 1),
         (8, _) if object == 7 => {
             crate::payments::remind(registry::billing::InvoiceNumber { is_credit: false, year: 2026, nth: 1 })
         }

@@ -8,8 +8,8 @@ mod timeline;
 pub use keys::{edit_registrant, issue, issue_for, issue_sample, refusals};
 
 use crate::{
-    charges_and_refunds::open,
-    expiry_and_release::run_until,
+    charges::open,
+    expiry::run_until,
     fixture::*,
     refusals::domain_lifecycle::{delete, renew, statuses, transfer, valid_proof},
 };

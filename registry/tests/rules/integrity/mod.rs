@@ -3,12 +3,12 @@
 pub mod seeded;
 
 use crate::{
-    charges_and_refunds::open,
+    charges::open,
     defects::tamper,
     fixture::*,
     month_end_invoices::euro,
     refusals::domain_lifecycle::delete,
-    users_and_sessions::{add, grant, request, staff},
+    users::{add, grant, request, staff},
     zone_publication::{publish, published, start},
 };
 use registry::{

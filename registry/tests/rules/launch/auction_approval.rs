@@ -5,7 +5,7 @@ use crate::{
     billing_scenarios::seller,
     four_eyes_approval::{approve, assert_waits, with_staff},
     monthly_reports,
-    users_and_sessions::{set_approval, staff},
+    users::{set_approval, staff},
 };
 use registry::{
     launch::ApplicationStatus::{Allocated, PendingAllocation, Rejected},

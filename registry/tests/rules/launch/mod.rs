@@ -2,16 +2,16 @@
 
 mod applications;
 mod auction_approval;
-mod marks_and_claims;
+mod fairness;
 mod phases;
 pub mod random;
 mod release;
 mod reports;
-mod secrecy_and_rounds;
 mod tld_state;
+mod trademarks;
 
 use crate::{
-    charges_and_refunds::{PRICES, open, sell},
+    charges::{PRICES, open, sell},
     fixture::*,
     idn_variants::ascii,
     refusals::Case,
@@ -38,13 +38,8 @@ const LISTED: &str = "testvalidate";
 const KEY: &str = "2013112500/7/8/b/key";
 
 pub fn refusals() -> Vec<Case> {
-    [
-        phases::refusals(),
-        marks_and_claims::mark_refusals(),
-        marks_and_claims::notice_refusals(),
-        applications::refusals(),
-    ]
-    .concat()
+    [phases::refusals(), trademarks::mark_refusals(), trademarks::notice_refusals(), applications::refusals()]
+        .concat()
 }
 
 fn day(number: i64) -> Timestamp {

@@ -1,7 +1,7 @@
 //! The drop list, the hour of release, exemptions from expiry, and warnings to registrants.
 
 use crate::{
-    charges_and_refunds::{open, sell},
+    charges::{open, sell},
     fixture::*,
     refusals::{
         Case,

@@ -5,7 +5,7 @@ use crate::{
     mass_changes::swap_servers,
     refusals::domain_lifecycle::{delete, renew, restore, statuses},
     retention::{named, settings},
-    users_and_sessions::{add, grant, locked, registrar_user, request, staff, unlock},
+    users::{add, grant, locked, registrar_user, request, staff, unlock},
 };
 use proptest::{collection::vec, prelude::*};
 use registry::{

@@ -5,7 +5,7 @@ use crate::{
     key_rotation::{both, make_current, reseal},
     refusals::registrant_verification::{attest, decide, proof, review},
     scenario_runner::disclosure,
-    users_and_sessions, zone_publication,
+    users, zone_publication,
 };
 use registry::{
     Actor, Command, DisclosureId, DomainName, Refusal,
@@ -282,15 +282,12 @@ fn yearly_stats_appear_when_the_year_is_over() {
 fn command_that_opens_a_case_can_be_approved() {
     let fixture = requiring(Claim::Email);
     for name in ["ada", "bob"] {
-        fixture.operate(users_and_sessions::add(name, Role::Administrator));
+        fixture.operate(users::add(name, Role::Administrator));
     }
     fixture.done(&ALPHA, create_contact(contact_of("eve", &with_email(VICTIM))));
     let name =
         DomainCreate { registrant: Some("eve".into()), sponsor: Some("alpha".into()), ..domain("a.test") };
-    fixture.done(
-        &users_and_sessions::staff("bob"),
-        users_and_sessions::grant(users_and_sessions::request_as_ada(&fixture, create(name))),
-    );
+    fixture.done(&users::staff("bob"), users::grant(users::request_as_ada(&fixture, create(name))));
     assert_eq!(mails(&fixture).len(), 1);
 }
 

@@ -1,11 +1,11 @@
 //! Tests that price changes are announced in time, and leave nothing behind that can't be paid.
 
 use crate::{
-    charges_and_refunds::{PRICES, open, sell, token},
+    charges::{PRICES, open, sell, token},
     fixture::*,
     operator_actions::operator_with_reason,
     refusals::domain_lifecycle::transfer,
-    users_and_sessions::{add, grant, request, staff},
+    users::{add, grant, request, staff},
 };
 use registry::{
     Actor, Command, Refusal, RegistrarId, Reply, Timestamp,

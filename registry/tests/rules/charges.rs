@@ -4,7 +4,7 @@
 use crate::{
     fixture::*,
     refusals::domain_lifecycle::{delete, transfer, valid_proof},
-    users_and_sessions::{locked, staff, unlock},
+    users::{locked, staff, unlock},
 };
 use registry::{
     Command, DomainName, Refusal, RegistrarId,

@@ -1,10 +1,10 @@
 //! Tests the deletion of empty TLDs and unused registrars.
 
 use crate::{
-    charges_and_refunds,
+    charges,
     fixture::*,
     refusals::domain_lifecycle::delete,
-    users_and_sessions::{add, grant, request_as_ada, staff},
+    users::{add, grant, request_as_ada, staff},
     zone_publication,
 };
 use registry::{
@@ -93,8 +93,8 @@ fn empty_zone_is_removed_with_its_tld_and_the_catalog_serial_rises() {
 #[test]
 fn ledger_entries_keep_a_tld_and_a_registrar() {
     let fixture = Fixture::new();
-    fixture.operate(charges_and_refunds::sell(&fixture, charges_and_refunds::PRICES));
-    charges_and_refunds::open(&fixture, "alpha", "EUR");
+    fixture.operate(charges::sell(&fixture, charges::PRICES));
+    charges::open(&fixture, "alpha", "EUR");
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&ALPHA, delete("a.example"));
     for command in [delete_tld("example"), delete_registrar("alpha")] {

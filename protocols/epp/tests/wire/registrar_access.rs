@@ -1,6 +1,6 @@
 //! Tests from which addresses and with which certificates a registrar has access, at its login and during its sessions.
 
-use crate::test_server_and_client::{DAY, START, TestServer, login, name, object, thin};
+use crate::harness::{DAY, START, TestServer, login, name, object, thin};
 use net::Fingerprint;
 use registry::{
     Command, Timestamp,
