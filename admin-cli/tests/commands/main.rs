@@ -5,12 +5,14 @@
 mod announcements;
 mod billing;
 mod case_lists;
+mod client_certificates;
+mod cluster_file;
 mod daily_questions;
 mod domain;
 mod dry_run;
 mod environment_variables;
-mod file_limits_and_certificates;
-mod help_and_cluster_file;
+mod file_limits;
+mod help;
 mod launch;
 mod lists;
 mod output_escaping;

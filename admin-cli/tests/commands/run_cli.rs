@@ -74,3 +74,11 @@ pub async fn transcript(node: &Node, commands: &[&[&str]]) -> String {
     }
     page
 }
+
+/// Runs the program with only these environment variables. Returns its output, followed by its errors.
+pub fn output(dir: &Path, variables: &[(&str, &str)], line: &str) -> String {
+    let mut command = Command::new(PROGRAM);
+    command.env_clear().envs(variables.iter().copied()).current_dir(dir).args(line.split_whitespace());
+    let output = command.output().unwrap();
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}

@@ -4,10 +4,11 @@
 
 mod actions;
 mod authorization;
-mod basic_operations_and_transport;
+mod basic_operations;
 mod broken_links;
 mod catalog_permissions;
 mod export_import_round_trip;
 mod membership;
 mod openapi;
 mod support;
+mod transport;

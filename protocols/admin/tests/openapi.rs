@@ -1,6 +1,6 @@
 //! Tests the OpenAPI document: it is served, its copy in the docs is current, and it describes every request.
 
-use crate::{basic_operations_and_transport::raw, support::Node};
+use crate::{support::Node, transport::raw};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

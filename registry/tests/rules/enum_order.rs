@@ -94,14 +94,18 @@ mod bulk_jobs;
 mod cases;
 mod clearinghouse;
 mod deliveries;
+mod idn;
+mod imports;
 mod launch;
-mod names_and_zones;
+mod mail;
 mod object_fields;
+mod policy;
 mod sandbox;
-mod sign_in_and_mail;
+mod sign_in;
 mod transfer;
 mod verification_cases;
 mod webhooks;
+mod zones;
 
 const T: Timestamp = Timestamp(0);
 

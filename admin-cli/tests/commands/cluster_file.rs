@@ -1,30 +1,7 @@
-//! How the help is arranged, and where commands look for `cluster.toml`.
+//! Where commands look for `cluster.toml`.
 
-use std::{fs, path::Path, process::Command};
-
-fn output(dir: &Path, variables: &[(&str, &str)], line: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_namingo-admin"));
-    command.env_clear().envs(variables.iter().copied()).current_dir(dir).args(line.split_whitespace());
-    let output = command.output().unwrap();
-    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
-}
-
-#[test]
-fn the_help_groups_the_commands_and_a_short_one_has_no_connection_options() {
-    let help = |line| output(Path::new("/"), &[], line);
-    let top = help("-h");
-    let others = top.split("\nOther commands:\n").nth(1).unwrap().lines().take_while(|line| !line.is_empty());
-    let others: Vec<_> =
-        others.filter_map(|line| line.split(' ').nth(2)).filter(|name| !name.is_empty()).collect();
-    assert_eq!(others, ["epp", "rst", "manual", "completion"], "give new commands a group in help_groups.rs");
-
-    for line in ["-h", "--help", "doctor --help", "zone provider add --help"] {
-        assert!(help(line).contains("--admin-cert-dir <DIR>"), "{line}");
-    }
-    for line in ["doctor -h", "tld -h", "zone provider add -h"] {
-        assert!(!help(line).contains("--admin-cert-dir") && help(line).contains("--json"), "{line}");
-    }
-}
+use crate::run_cli::output;
+use std::fs;
 
 #[test]
 fn all_commands_find_the_cluster_file_in_the_same_places() {

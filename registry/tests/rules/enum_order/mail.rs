@@ -1,35 +1,14 @@
-//! The enums about sign-in, and about whom a mail or an alert is for.
+//! The enums about what a mail or an alert says, and whom it is for.
 
 use super::T;
-use crate::{fixture::password, sign_in::passkey};
+use crate::fixture::password;
 use registry::{
     ContactId, DisclosureId, DomainName, RegistrarId,
-    auth::sign_in::{CredentialEdit, LinkAction, RecoveryCode, SecondFactor, UserLinkKind, UserMail},
+    auth::sign_in::UserMail,
     cases::Category,
     engine::event::StaffAlert,
     mail::{MailNoticeKind, MailRecipient},
 };
-
-pinned! { link_kinds UserLinkKind { Invitation, PasswordReset, EmailConfirmation } }
-
-pinned! { link_actions LinkAction {
-    AcceptInvitation = LinkAction::AcceptInvitation { password: password("a"), totp_secret: password("b"), recovery_codes: Vec::new(), was_mailed: true },
-    ResetPassword = LinkAction::ResetPassword(password("a")),
-    ConfirmEmail,
-} }
-
-pinned! { second_factors SecondFactor {
-    RecoveryCode = SecondFactor::RecoveryCode(RecoveryCode::hash("ada", "code")),
-    Passkey = SecondFactor::Passkey { id: vec![1], challenge: T, state: vec![2] },
-} }
-
-pinned! { credential_edits CredentialEdit {
-    Password = CredentialEdit::Password(password("a")),
-    Totp = CredentialEdit::Totp { secret: password("a"), code: 1 },
-    RecoveryCodes = CredentialEdit::RecoveryCodes(Vec::new()),
-    AddPasskey = CredentialEdit::AddPasskey(passkey(1)),
-    RemovePasskey = CredentialEdit::RemovePasskey(vec![1]),
-} }
 
 pinned! { user_mails UserMail {
     Link = UserMail::Link(1),
