@@ -1,9 +1,6 @@
 //! What needs four-eyes approval, and what the approver sees.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, add_user, assert_has},
-};
+use crate::harness::{Harness, TestResponse, add_user, assert_has, confirm};
 use registry::{
     Actor, Command,
     auth::{

@@ -1,9 +1,6 @@
 //! The audit log's selection, objects as of an instant, and the alarm for mass changes.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has, assert_lacks, hidden_field},
-};
+use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
 use registry::{
     Actor, Command, DAY_MS,
     audit::{mass_changes::FLOOR, selection::ChangeSelection},

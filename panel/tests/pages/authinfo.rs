@@ -1,6 +1,6 @@
 //! Authinfo that the panel generates, or that a user types.
 
-use crate::{bulk_drafts_and_exports::confirm, harness::Harness};
+use crate::harness::{Harness, confirm};
 use registry::{
     tld::Policy,
     types::authinfo::{self, MinStrength},

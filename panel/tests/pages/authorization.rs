@@ -1,7 +1,7 @@
 //! Every page with every role and two registrars: nobody sees or changes what is not theirs, and no page has a link or a
 //! button that would be refused.
 
-use crate::harness::{Harness, TestResponse, employers, user_with_role};
+use crate::harness::{Harness, TestResponse, confirm, employers, user_with_role};
 use panel::routes::{self, Method, Route, RouteAccess};
 use registry::auth::Role;
 use std::collections::BTreeSet;
@@ -192,4 +192,18 @@ async fn every_response_has_security_headers() {
             assert!(!page.text.contains(forbidden), "{path} has {forbidden}");
         }
     }
+}
+
+#[tokio::test]
+async fn a_role_changes_what_its_users_see() {
+    let harness = Harness::new();
+    assert_eq!(harness.get("read-only", "/journal").await.status, 403);
+    let fields = [("domain.read", "yes"), ("audit.read", "yes"), ("reason", "they asked")];
+    let preview = harness.post("administrator", "/roles/read-only", &fields).await;
+    assert!(preview.text.contains("audit.read"), "the plan shows the permissions: {}", preview.text);
+    // there is no second administrator who could approve it
+    assert_eq!(confirm(&harness, "administrator", &preview).await.status, 303);
+    assert_eq!(harness.get("read-only", "/journal").await.status, 200);
+    assert_eq!(harness.get("read-only", "/cluster").await.status, 403);
+    assert_eq!(harness.get("alpha-owner", "/roles").await.status, 403);
 }

@@ -1,9 +1,6 @@
 //! Undo, bulk restore and changes to a portfolio, from the form to the result file.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, add_user, assert_has, hidden_field},
-};
+use crate::harness::{Harness, TestResponse, add_user, assert_has, confirm, hidden_field};
 use registry::{
     Actor, Command,
     audit::history::ObjectKind,
@@ -161,7 +158,7 @@ async fn a_registrar_cancels_its_job_and_nobody_else() {
     assert_has(&harness.get(USER, "/bulk-actions/1").await, &[url]);
     assert_eq!(harness.get("beta-owner", url).await.status, 404);
 
-    crate::bulk_drafts_and_exports::confirm(&harness, USER, &harness.get(USER, url).await).await;
+    confirm(&harness, USER, &harness.get(USER, url).await).await;
     let page = harness.get(USER, "/bulk-actions/1").await;
     assert!(page.text.contains("Cancelled") && !page.text.contains(url), "{}", page.text);
     assert_eq!(servers(&harness, "one.example"), [KEPT, OLD]);

@@ -1,9 +1,6 @@
 //! Transferring in a list of domains with their codes.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, assert_has, hidden_field},
-};
+use crate::harness::{Harness, TestResponse, assert_has, confirm, hidden_field};
 use std::time::Duration;
 use tokio::time::timeout;
 

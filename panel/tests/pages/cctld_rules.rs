@@ -1,8 +1,7 @@
 //! A TLD that starts from an example, its timeline, and deletion at expiry.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has, assert_lacks},
+    harness::{Harness, assert_has, assert_lacks, confirm},
     two_users::price,
 };
 use registry::{

@@ -1,9 +1,6 @@
 //! A registrar pastes its certificate, often with the whole chain.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, user_with_role},
-};
+use crate::harness::{Harness, confirm, user_with_role};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 use registry::auth::{Permission, Role};
 

@@ -1,9 +1,6 @@
 //! What the panel says about a domain whose name servers other domains use.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has, assert_lacks},
-};
+use crate::harness::{Harness, assert_has, assert_lacks, confirm};
 use registry::{
     Command,
     domain::NameServers,

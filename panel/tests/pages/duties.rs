@@ -1,9 +1,6 @@
 //! The page of duties.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has},
-};
+use crate::harness::{Harness, assert_has, confirm};
 use registry::{
     Actor, Command, DomainName,
     billing::LaunchPhase,

@@ -611,3 +611,10 @@ pub fn assert_lacks(page: &TestResponse, texts: &[&str]) {
         assert!(!page.text.contains(text), "{text} in {}", page.text);
     }
 }
+
+/// Confirms a preview.
+pub async fn confirm(harness: &Harness, user_name: &str, preview: &TestResponse) -> TestResponse {
+    assert_eq!(preview.status, 200, "{}", preview.text);
+    let to = if preview.text.contains("action=\"/apply-all\"") { "/apply-all" } else { "/apply" };
+    harness.post(user_name, to, &[("ticket", &hidden_field(preview, "ticket"))]).await
+}

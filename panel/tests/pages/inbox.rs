@@ -1,9 +1,8 @@
 //! Each role gets the tasks that it can complete, and no others.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
     cases, disclosure_requests,
-    harness::{Harness, TestResponse, add_user, assert_has, employers, user_with_role},
+    harness::{Harness, TestResponse, add_user, assert_has, confirm, employers, user_with_role},
     payments, registration_rules,
 };
 use registry::{

@@ -1,9 +1,6 @@
 //! A landrush and a claims period in the control panel.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse},
-};
+use crate::harness::{Harness, TestResponse, confirm};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     Actor, Command, DomainName,

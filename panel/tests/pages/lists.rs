@@ -1,8 +1,7 @@
 //! The lists: their totals, orders and pages, and actions on everything that matches a filter.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, assert_has, hidden_field},
+    harness::{Harness, TestResponse, assert_has, confirm, hidden_field},
     payments,
 };
 use registry::{Actor, Command, domain::DomainRenew};
@@ -186,4 +185,42 @@ async fn bank_transactions_are_paged() {
     assert_has(&first, &["1–25 of 60"]);
     assert_has(&harness.get("finance", &link(&first, "next").unwrap()).await, &["26–50 of 60"]);
     assert_has(&harness.get("finance", "/payments?from=11").await, &["1–10 of 10"]);
+}
+
+#[tokio::test]
+async fn an_export_has_every_row_and_is_journalled() {
+    let harness = Harness::new();
+    for n in 0..1200 {
+        harness.operate(Harness::create_domain(&format!("row-{n}.example"), "alpha"));
+    }
+    let table = harness.get("alpha-owner", "/domains?q=&as=csv").await;
+    assert_eq!(table.text.lines().count(), 1 + 1200 + 3, "a head and all names");
+    assert!(!table.text.contains("beta"));
+    let journal = harness.get("administrator", "/journal?as=csv").await;
+    assert!(journal.text.contains("list_export,domains"), "{}", &journal.text[..2000]);
+    for list in ["contacts", "hosts"] {
+        let table = harness.get("beta-owner", &format!("/{list}?as=csv")).await;
+        assert!(table.text.lines().count() == 2 && table.text.contains("beta"), "{list}: {}", table.text);
+    }
+}
+
+#[tokio::test]
+async fn hold_filter_matches_client_and_server_hold() {
+    let harness = Harness::new();
+    for (user_name, name) in [("alpha-engineer", "alpha-name.test"), ("administrator", "alpha-dns.example")] {
+        let preview =
+            harness.post(user_name, "/bulk", &[("names", name), ("act", "hold"), ("reason", "abuse")]).await;
+        assert!(confirm(&harness, user_name, &preview).await.text.contains("1 of 1"), "{user_name}");
+    }
+    for user_name in ["alpha-engineer", "administrator"] {
+        let all = harness.get(user_name, "/domains").await.text;
+        let link =
+            all.split("href=\"").map(|rest| rest.split('"').next().unwrap()).find(|to| to.contains("Hold"));
+        let held = harness.get(user_name, link.unwrap()).await.text;
+        assert!(
+            held.contains("alpha-name.test") && held.contains("alpha-dns.example"),
+            "{user_name}: {held}"
+        );
+        assert!(!held.contains("beta-dns.example"), "{user_name}: {held}");
+    }
 }

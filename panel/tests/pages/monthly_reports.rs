@@ -1,8 +1,7 @@
 //! The page of monthly figures, and the preview of ICANN's reports.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has},
+    harness::{Harness, assert_has, confirm},
     payments::advance_days,
 };
 use registry::{Actor, Command, reports};

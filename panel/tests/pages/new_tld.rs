@@ -1,9 +1,8 @@
 //! From an empty registry to its first domain: a closed TLD, its checklist and its launch.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
     cases,
-    harness::{Harness, add_user, assert_has, assert_lacks, hidden_field},
+    harness::{Harness, add_user, assert_has, assert_lacks, confirm, hidden_field},
 };
 use registry::{
     Actor, Command,

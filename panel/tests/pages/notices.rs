@@ -1,9 +1,6 @@
 //! Staff announce maintenance and send notices, and registrars read them.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, hidden_field},
-};
+use crate::harness::{Harness, confirm, hidden_field};
 use registry::{HOUR_MS, notices};
 
 const STAFF: &str = "administrator";

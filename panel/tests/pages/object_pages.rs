@@ -1,9 +1,6 @@
 //! The page of an object leads with what matters, and has no stack of forms.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has},
-};
+use crate::harness::{Harness, assert_has, confirm};
 
 #[tokio::test]
 async fn a_domain_says_what_will_happen_and_what_has_happened() {

@@ -1,9 +1,8 @@
 //! A request whose object has changed says so, and its author sends their own changes again.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
-    freeze_and_refunds::with_shop,
-    harness::{Harness, TestResponse, assert_has, assert_lacks},
+    charges::with_shop,
+    harness::{Harness, TestResponse, assert_has, assert_lacks, confirm},
 };
 use registry::{
     Command,

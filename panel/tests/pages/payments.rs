@@ -1,9 +1,6 @@
 //! The pages of the finance team: balances, bank statements, the end of a month and the seller's details.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, assert_has, hidden_field},
-};
+use crate::harness::{Harness, TestResponse, assert_has, confirm, hidden_field};
 use registry::{
     Actor, Command,
     auth::{self, SessionBegin},

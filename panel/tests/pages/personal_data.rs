@@ -1,9 +1,6 @@
 //! A data subject's request, erasure, and the retention periods.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse},
-};
+use crate::harness::{Harness, TestResponse, confirm};
 use registry::{contact, privacy::RetentionSettings};
 
 async fn approve(harness: &Harness, user_name: &str, sent: &TestResponse) {
@@ -63,4 +60,32 @@ async fn retention_periods_are_checked_and_need_approval() {
     assert_eq!(days(), [0; 3]);
     approve(&harness, "finance", &sent).await;
     assert_eq!(days(), [365, 90, 730]);
+}
+
+#[tokio::test]
+async fn revealing_personal_data_is_journalled_with_a_reason() {
+    let harness = Harness::new();
+    let page = "/contacts/alpha-owner";
+    let reveal = "/contacts/alpha-owner/look";
+    for user_name in ["support", "abuse", "administrator"] {
+        let hidden = harness.get(user_name, page).await;
+        assert!(
+            hidden.text.contains("?form=look") && !hidden.text.contains("person@alpha.test"),
+            "{user_name}"
+        );
+        let refused = harness.post(user_name, reveal, &[("reason", " ")]).await;
+        assert!(refused.status == 422 && !refused.text.contains("person@alpha.test"), "{user_name}");
+        let reason = format!("complaint of {user_name}");
+        let open = harness.post(user_name, reveal, &[("reason", &reason)]).await;
+        assert!(open.status == 200 && open.text.contains("person@alpha.test"), "{user_name}: {}", open.text);
+        let journal = harness.get("auditor", "/journal?q=alpha-owner").await;
+        assert!(journal.text.contains(&reason), "{user_name}: {}", journal.text);
+    }
+    for user_name in ["operator", "auditor", "alpha-owner"] {
+        assert_eq!(
+            harness.post(user_name, reveal, &[("reason", "curious")]).await.status,
+            403,
+            "{user_name}"
+        );
+    }
 }

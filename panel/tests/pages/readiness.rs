@@ -1,9 +1,6 @@
 //! The findings of `doctor` in the inbox and on their own page.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has},
-};
+use crate::harness::{Harness, assert_has, confirm};
 use operations::FindingStatus;
 use panel::PanelMemory;
 

@@ -1,9 +1,6 @@
 //! A registration in a TLD that has IDN tables, needs an identity number, and approves each name.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has, assert_lacks},
-};
+use crate::harness::{Harness, assert_has, assert_lacks, confirm};
 use registry::{
     Command,
     idn::{IdnSource, IdnTableAdd, IdnTableRef},

@@ -1,9 +1,6 @@
 //! For every action that moves money, the amounts in the review equal what is then booked or reserved.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, add_user},
-};
+use crate::harness::{Harness, TestResponse, add_user, confirm};
 use registry::{
     Actor, Command, DAY_MS, DomainName, Timestamp,
     auth::{

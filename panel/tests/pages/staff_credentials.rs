@@ -1,9 +1,6 @@
 //! What staff see of the credentials that they make for registrars.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, add_user, assert_has},
-};
+use crate::harness::{Harness, add_user, assert_has, confirm};
 use registry::{
     Command,
     auth::{

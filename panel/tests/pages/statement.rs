@@ -1,7 +1,7 @@
 //! A statement's page, the pages of its rows and its CSV agree with the ledger.
 
 use crate::{
-    freeze_and_refunds::with_shop,
+    charges::with_shop,
     harness::{Harness, assert_has},
 };
 use proptest::prelude::*;

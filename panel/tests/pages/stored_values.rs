@@ -1,9 +1,6 @@
 //! A contact with values that an earlier version accepted stays as it is, can be edited, and stops no deposit.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, REPOSITORY, contact_data, domain, empty_authinfo},
-};
+use crate::harness::{Harness, REPOSITORY, confirm, contact_data, domain, empty_authinfo};
 use operations::{DepositScope, DepositServices, DoctorFinding, FindingStatus};
 use registry::{
     Command, DomainName,

@@ -1,9 +1,11 @@
-//! Every text id in the sources has a translation, and every translation is used.
+//! Every text id in the sources has a translation, and every translation is used. Pages are in the browser's
+//! language.
 
-use crate::harness::Harness;
+use crate::harness::{Harness, user_with_role};
 use panel::i18n::CATALOG;
 use registry::{
     Actor, Command,
+    auth::Role,
     sandbox::{SAMPLE_KINDS, SandboxPoll},
 };
 use std::{collections::BTreeSet, fs, path::Path};
@@ -108,4 +110,17 @@ async fn countries_are_named_and_sorted_in_the_users_language() {
     let page = page_in(&Harness::new(), "de", "/contacts/new").await;
     let places = ["Ägypten (EG)", "Deutschland (DE)", "Oman (OM)", "Österreich (AT)", "Polen (PL)"];
     assert!(places.map(|name| page.find(name).expect(name)).is_sorted());
+}
+
+#[tokio::test]
+async fn pages_speak_the_language_of_the_browser() {
+    let harness = Harness::new();
+    let user = user_with_role(Role::Administrator, None);
+    for (header, tag, word) in
+        [("de-AT", "de", "Posteingang"), ("is, fr;q=0.7", "fr", "Réception"), ("is", "en", "Inbox")]
+    {
+        let page =
+            harness.request(&user, "GET", "/", String::new(), &[("accept-language", header)]).await.text;
+        assert!(page.contains(&format!("<html lang=\"{tag}\"")) && page.contains(word), "{header}: {page}");
+    }
 }

@@ -1,9 +1,6 @@
 //! Two users carry every action that needs approval to its end.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, add_user},
-};
+use crate::harness::{Harness, TestResponse, add_user, confirm};
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal,
     auth::{Role, approval},

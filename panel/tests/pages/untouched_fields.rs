@@ -1,9 +1,6 @@
 //! Forms that enter figures leave alone those that the user didn't type.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, hidden_field},
-};
+use crate::harness::{Harness, confirm, hidden_field};
 use registry::{reports, tld, types::time::Month};
 
 #[tokio::test]

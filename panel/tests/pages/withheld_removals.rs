@@ -1,9 +1,6 @@
 //! Staff learn whose removals a zone withholds, and decide on them.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, assert_has},
-};
+use crate::harness::{Harness, assert_has, confirm};
 use registry::{
     Actor, Command,
     domain::{DomainUpdate, NameServers},

@@ -1,9 +1,6 @@
 //! The daily tasks of a small registrar and of support, each from its form to the page on which it ends.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, assert_has, assert_lacks},
-};
+use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, confirm};
 use registry::{contact, host, tld, view};
 
 const USER: &str = "alpha-engineer";

@@ -1,34 +1,6 @@
-//! Actions that need more than a permission: revealing personal data, and drills.
+//! The page of the cluster: drills, backups, jobs and elections.
 
-use crate::harness::Harness;
-
-#[tokio::test]
-async fn revealing_personal_data_is_journalled_with_a_reason() {
-    let harness = Harness::new();
-    let page = "/contacts/alpha-owner";
-    let reveal = "/contacts/alpha-owner/look";
-    for user_name in ["support", "abuse", "administrator"] {
-        let hidden = harness.get(user_name, page).await;
-        assert!(
-            hidden.text.contains("?form=look") && !hidden.text.contains("person@alpha.test"),
-            "{user_name}"
-        );
-        let refused = harness.post(user_name, reveal, &[("reason", " ")]).await;
-        assert!(refused.status == 422 && !refused.text.contains("person@alpha.test"), "{user_name}");
-        let reason = format!("complaint of {user_name}");
-        let open = harness.post(user_name, reveal, &[("reason", &reason)]).await;
-        assert!(open.status == 200 && open.text.contains("person@alpha.test"), "{user_name}: {}", open.text);
-        let journal = harness.get("auditor", "/journal?q=alpha-owner").await;
-        assert!(journal.text.contains(&reason), "{user_name}: {}", journal.text);
-    }
-    for user_name in ["operator", "auditor", "alpha-owner"] {
-        assert_eq!(
-            harness.post(user_name, reveal, &[("reason", "curious")]).await.status,
-            403,
-            "{user_name}"
-        );
-    }
-}
+use crate::harness::{Harness, assert_has, assert_lacks};
 
 #[tokio::test]
 async fn drill_needs_preview_and_step_up() {
@@ -71,4 +43,25 @@ async fn an_overdue_job_is_shown_with_its_last_success_and_error() {
         assert!(jobs.contains(text), "no {text} in {jobs}");
     }
     assert!(!jobs.contains("<mx.example>"), "the error is text");
+}
+
+#[tokio::test]
+async fn cluster_page_shows_elections() {
+    let page = Harness::new().get("operator", "/cluster").await;
+    for text in ["Recent elections", "current leader", "5 hours"] {
+        assert!(page.text.contains(text), "{text} is missing in {}", page.text);
+    }
+}
+
+#[tokio::test]
+async fn cluster_page_shows_stopped_jobs() {
+    let harness = Harness::new();
+    let page = harness.get("administrator", "/cluster").await;
+    assert_has(&page, &["add name servers"]);
+    assert_lacks(&page, &["restore-hold resume"]);
+    harness.run_ok(
+        &registry::Actor::System,
+        registry::Command::RestoreHold(registry::cluster::restore_hold::RestoreHold { is_on: true }),
+    );
+    assert!(harness.get("administrator", "/cluster").await.text.contains("restore-hold resume"));
 }

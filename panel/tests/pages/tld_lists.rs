@@ -1,9 +1,8 @@
 //! The lists of reserved names and of promotions, each with one approval for a batch.
 
 use crate::{
-    bulk_drafts_and_exports::confirm,
-    freeze_and_refunds::with_shop,
-    harness::{Harness, TestResponse, assert_has, assert_lacks},
+    charges::with_shop,
+    harness::{Harness, TestResponse, assert_has, assert_lacks, confirm},
 };
 
 const STAFF: &str = "administrator";
@@ -77,10 +76,4 @@ async fn the_link_to_a_request_confirms_it_only_to_its_author() {
     let sent = confirm(&harness, STAFF, &review).await;
     assert_has(&harness.get(STAFF, &sent.location).await, &["Sent for approval"]);
     assert_lacks(&harness.get("finance", &sent.location).await, &["Your change was saved"]);
-}
-
-#[tokio::test]
-async fn the_price_form_asks_for_the_price_of_one_restore() {
-    let harness = with_shop();
-    assert_has(&harness.get(STAFF, "/zones/shop/prices").await, &["Per year.", "Per restore."]);
 }

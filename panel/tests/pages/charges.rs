@@ -1,12 +1,9 @@
-//! The freeze of a registrar, fee waivers, and refunds of selected charges.
+//! Staff waive a fee, or refund selected charges.
 
-use crate::{
-    bulk_drafts_and_exports::confirm,
-    harness::{Harness, add_user, assert_has, hidden_field},
-};
+use crate::harness::{Harness, assert_has, confirm, hidden_field};
 use registry::{
-    Actor, Command, DAY_MS,
-    auth::{Role, UserRemove, approval::ApprovalGrant},
+    Actor, Command,
+    auth::approval::ApprovalGrant,
     billing::{self, Currency},
     registrar,
 };
@@ -36,39 +33,6 @@ pub fn with_shop() -> Harness {
         harness.operate(Harness::create_domain(name, "alpha"));
     }
     harness
-}
-
-#[tokio::test]
-async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
-    let harness = with_shop();
-    harness.advance(340 * DAY_MS);
-    // The old sessions have ended. A session's token follows from its user's name.
-    for (name, role, employer) in [("olga", Role::Owner, Some("alpha")), ("ada", Role::Administrator, None)] {
-        harness.operate(add_user(name, role, employer));
-        harness.log_in(name, 1);
-    }
-    let remove = UserRemove { name: STAFF.into() };
-    harness.operate(Command::UserRemove(remove));
-    let old = harness.registrar("alpha").1.password;
-
-    assert_has(&harness.get("olga", "/access").await, &["/registrars/alpha/freeze"]);
-    let review = harness.get("olga", "/registrars/alpha/freeze").await;
-    assert_has(&review, &["also for you", "sale-a.shop"]);
-    assert!(!review.text.contains("alpha-dns.example"), "it renews automatically");
-    assert_eq!(confirm(&harness, "olga", &review).await.status, 303);
-    assert!(harness.registrar("alpha").1.is_frozen());
-    assert_has(&harness.get("ada", "/").await, &["Resolve the freeze of"]);
-    assert_has(
-        &harness.get("ada", "/registrars/alpha").await,
-        &["Frozen since", "other.shop", "Lift freeze"],
-    );
-
-    let review =
-        harness.post("ada", "/registrars/alpha/unfreeze", &[("replace", "yes"), ("reason", "safe")]).await;
-    assert_has(&confirm(&harness, "ada", &review).await, &["EPP password"]);
-    let lifted = harness.registrar("alpha").1;
-    assert!(lifted.suspended.is_none() && lifted.password != old);
-    assert_eq!(harness.get("olga", "/").await.status, 303, "the owner is signed out");
 }
 
 #[tokio::test]

@@ -1,9 +1,8 @@
-//! The registry's name, colour and logo, and pages in the browser's language.
+//! The registry's name, colour and logo.
 
-use crate::harness::{Harness, user_with_role};
+use crate::harness::Harness;
 use registry::{
     Actor, Command, Outcome,
-    auth::Role,
     tld::branding::{Branding, BrandingSet, Logo},
 };
 
@@ -33,17 +32,4 @@ async fn pages_show_the_name_colour_and_logo() {
 
     harness.run_ok(&operator, set("Kelp", "#1d4fa8"));
     assert_eq!(harness.get("", &link("color.css")).await.status, 404);
-}
-
-#[tokio::test]
-async fn pages_speak_the_language_of_the_browser() {
-    let harness = Harness::new();
-    let user = user_with_role(Role::Administrator, None);
-    for (header, tag, word) in
-        [("de-AT", "de", "Posteingang"), ("is, fr;q=0.7", "fr", "Réception"), ("is", "en", "Inbox")]
-    {
-        let page =
-            harness.request(&user, "GET", "/", String::new(), &[("accept-language", header)]).await.text;
-        assert!(page.contains(&format!("<html lang=\"{tag}\"")) && page.contains(word), "{header}: {page}");
-    }
 }
