@@ -1,16 +1,19 @@
 //! The health of this node: what its checks answer, and what it reports to the others.
 
 mod drain;
+mod not_serving;
 pub mod query_rates;
 mod readiness;
 pub mod recent_warnings;
+mod replication;
 pub mod resources;
 mod serving;
 mod serving_query;
 mod validity;
 
 pub use drain::Drain;
+pub use not_serving::NotServing;
 pub use readiness::Readiness;
-pub use serving::{NotServing, Replication};
+pub use replication::Replication;
 pub use serving_query::ServingQuery;
 pub use validity::Validity;

@@ -12,7 +12,7 @@ pub struct Readiness {
     pub drain: Arc<Drain>,
     pub(super) has_open_ports: AtomicBool,
     /// `None` while the node has no data.
-    pub(super) replication: Mutex<Option<Replication>>,
+    replication: Mutex<Option<Replication>>,
     /// That of RDAP, if the node serves it over HTTPS.
     pub(super) certificate: OnceLock<Validity>,
     has_quorum: AtomicBool,
@@ -70,6 +70,14 @@ impl Readiness {
     /// The leader and its address, if this node can't forward writes to it.
     pub fn set_unreachable_leader(&self, leader: Option<(u64, String)>) {
         *self.unreachable_leader.lock().unwrap_or_else(PoisonError::into_inner) = leader;
+    }
+
+    pub fn set_replication(&self, replication: Replication) {
+        *self.replication.lock().unwrap_or_else(PoisonError::into_inner) = Some(replication);
+    }
+
+    pub fn replication(&self) -> Option<Replication> {
+        *self.replication.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn is_ready(&self) -> bool {
