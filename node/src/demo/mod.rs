@@ -6,6 +6,7 @@
 
 mod bank_statements;
 mod cases;
+mod commands;
 mod expected_findings;
 mod fake_names;
 mod incident;
@@ -30,7 +31,7 @@ use crate::{
 use command_log::CommandLog;
 use job::{JobProgress, JobSpec};
 use registry::{
-    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply,
+    Actor, Backend, Command, DomainName, Freshness, Outcome, Refusal, Reply, Unavailable,
     audit::history::{self, ObjectKind},
     crypto::{keys, seal::Keys},
     domain,
@@ -157,5 +158,20 @@ impl Seeder<'_> {
             self.execute(command, Actor::System).await?;
         }
         Ok(())
+    }
+
+    /// Submits a command that an interrupted run may have executed already.
+    async fn submit_idempotent(&self, command: Command) -> Result<(), JobError> {
+        let object = command.object();
+        let error = match self.jobs.submit(command, Actor::System).await {
+            Ok(Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. } | Refusal::UserInvalid { .. })) => {
+                return Ok(());
+            }
+            Ok(Outcome::Refused(refusal)) => JobError::Refused(Box::new(refusal)),
+            Ok(other) => other.into(),
+            Err(Unavailable::Unknown { svtrid }) => JobError::UnknownOutcome(svtrid),
+            Err(other) => other.into(),
+        };
+        Err(error.context(object))
     }
 }

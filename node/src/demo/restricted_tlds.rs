@@ -1,6 +1,6 @@
 //! A TLD with internationalized names and variants, and one below it in which staff approve each name.
 
-use super::{MAIN_REGISTRAR, Seeder, minimal_data, setup::name_servers};
+use super::{MAIN_REGISTRAR, Seeder, commands, setup::name_servers};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command,
@@ -41,7 +41,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         NAMES.map(|name| (name, None)).into_iter().chain(PENDING.map(|name| (name, Some(REGISTRANT))));
     for (name, registrant) in names {
         let name = view::to_ascii(name).unwrap_or_default().into_owned();
-        let mut create = minimal_data::domain(name, name_servers(MAIN_REGISTRAR), registrant, None);
+        let mut create = commands::domain(name, name_servers(MAIN_REGISTRAR), registrant, None);
         // without the check, the create fails and says so
         let _ = IdentityCheck::attach(&seeder.view(), seeder.keys(), &mut create);
         seeder.execute(create, Actor::Registrar(id)).await?;

@@ -1,6 +1,6 @@
 //! What `dev --sandbox` adds to the minimal data: prices, money and an IDN table.
 
-use super::{Seeder, minimal_data::submit_idempotent, restricted_tlds::TABLE, setup::euros};
+use super::{Seeder, restricted_tlds::TABLE, setup::euros};
 use crate::jobs::JobError;
 use registry::{
     Command,
@@ -19,7 +19,7 @@ pub(super) async fn policy(seeder: &Seeder<'_>, defaults: Policy) -> Result<Poli
     let (file, source) = TABLE;
     let Ok(table) = lgr::compile(file, source) else { return Ok(policy) };
     let add = IdnTableAdd { file: file.into(), source: IdnSource(source.into()), table };
-    submit_idempotent(seeder, Command::IdnTableAdd(Box::new(add))).await?;
+    seeder.submit_idempotent(Command::IdnTableAdd(Box::new(add))).await?;
     policy.idn.push(IdnTableRef::new(file, source));
     Ok(policy)
 }

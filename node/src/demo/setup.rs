@@ -1,6 +1,6 @@
 //! The TLDs, registrars and seller with which the history begins.
 
-use super::{Seeder, minimal_data};
+use super::{Seeder, commands};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Timestamp,
@@ -15,7 +15,7 @@ use registry::{
 /// The largest registrar.
 pub const MAIN_REGISTRAR: &str = "northwind";
 /// Its owner, with the TOTP secret.
-pub const MAIN_USER: minimal_data::DemoUser = (MAIN_REGISTRAR, b"namingo-dev-north-01");
+pub const MAIN_USER: commands::DemoUser = (MAIN_REGISTRAR, b"namingo-dev-north-01");
 /// The clIDs and names of the registrars, the largest first.
 pub const REGISTRARS: [(&str, &str); 5] = [
     (MAIN_REGISTRAR, "Northwind Names"),
@@ -92,7 +92,7 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     }
 
     let (name, totp) = MAIN_USER;
-    let owner = minimal_data::user(seeder, name, totp, Some(MAIN_REGISTRAR))?;
+    let owner = commands::user(seeder, name, totp, Some(MAIN_REGISTRAR))?;
     seeder.execute(owner, Actor::System).await?;
     Ok(actors)
 }
@@ -103,10 +103,10 @@ fn accredit(seeder: &Seeder<'_>, number: u8, handle: &str, name: &str) -> Result
     let currency = money.currency;
     let limit = Some(CREDIT_LIMIT_CENTS);
     let mut commands = vec![
-        minimal_data::registrar(seeder, handle, name.into(), None)?,
+        commands::registrar(seeder, handle, name.into(), None)?,
         Command::AccountSet(AccountSet { registrar: registrar.clone(), currency, limit, warn: None }),
         Command::RecordPayment(RecordPayment { registrar, money, reference: format!("Deposit of {name}") }),
-        minimal_data::domain(format!("{handle}.demo"), Vec::new(), None, Some(handle)),
+        commands::domain(format!("{handle}.demo"), Vec::new(), None, Some(handle)),
     ];
     commands.extend((1..).zip(name_servers(handle)).map(|(n, name)| {
         let addresses = vec![[198, 51, 100, 10 * number + n].into()];

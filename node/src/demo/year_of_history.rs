@@ -7,7 +7,7 @@
 //! are only seven histories of domains, and the tests can be run on all of them.
 
 use super::{
-    Seeder, bank_statements, fake_names, minimal_data,
+    Seeder, bank_statements, commands, fake_names,
     setup::{self, REGISTRARS},
 };
 use crate::{jobs::JobError, random::random, registry_clock};
@@ -170,7 +170,7 @@ impl History<'_> {
             }
             let name = format!("{label}.demo");
             let hosts = setup::name_servers(REGISTRARS[registrar].0);
-            orders.push((registrar, minimal_data::domain(name.clone(), hosts, None, None)));
+            orders.push((registrar, commands::domain(name.clone(), hosts, None, None)));
             self.domains.push(name);
         }
 
@@ -192,14 +192,12 @@ impl History<'_> {
         orders: &mut Vec<Order>,
     ) -> Result<(), JobError> {
         let handle = format!("C{:05}", self.labels);
-        let data = minimal_data::contact_data(
-            &fake_names::registrant(self.labels),
-            &format!("owner@{label}.example"),
-        );
-        orders.push((registrar, minimal_data::contact(self.seeder, &handle, &data, None)?));
+        let data =
+            commands::contact_data(&fake_names::registrant(self.labels), &format!("owner@{label}.example"));
+        orders.push((registrar, commands::contact(self.seeder, &handle, &data, None)?));
         let hosts = setup::name_servers(REGISTRARS[registrar].0);
         self.next_step
-            .push((registrar, minimal_data::domain(format!("{label}.town"), hosts, Some(&handle), None)));
+            .push((registrar, commands::domain(format!("{label}.town"), hosts, Some(&handle), None)));
         Ok(())
     }
 
@@ -240,8 +238,8 @@ impl History<'_> {
         let index = self.below(known);
         let name = self.domains[index].clone();
         let command = match days_ago % 3 {
-            0 => minimal_data::domain(name, Vec::new(), None, None),
-            1 => minimal_data::domain("police.demo".into(), Vec::new(), None, None),
+            0 => commands::domain(name, Vec::new(), None, None),
+            1 => commands::domain("police.demo".into(), Vec::new(), None, None),
             _ => transfer_request(name, AuthProof::Wrong),
         };
         (days_ago as usize % 2, command)
