@@ -17,6 +17,7 @@ mod pinned_dependencies;
 mod repeatable_tests;
 mod source_scanner;
 mod stored_texts;
+mod tree;
 mod typed_errors;
 mod words_of_enums;
 mod workspace_features;

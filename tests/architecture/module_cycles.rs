@@ -1,68 +1,124 @@
-//! Checks that the modules of a crate have no dependency cycles.
+//! Checks that the modules of a crate have no dependency cycles: among its folders, and among the files of each folder.
 //!
 //! This finds only names of modules. It does not see a method whose `impl` block is in another module.
 
-use crate::source_scanner::{SourceFile, is_word, rust};
+use crate::source_scanner::{is_word, rust};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The crates to check, by their source folder.
 const ORDERED: [&str; 2] = ["node/src", "raft/src"];
 
-/// For each module, the modules of the same crate that it uses. A folder counts as one module.
+/// The names that lead from the crate's root to a module or an item.
+type ItemPath = Vec<String>;
+
+/// For each module, the modules beside it that it uses. A folder uses whatever its files use.
 type Uses = BTreeMap<String, BTreeSet<String>>;
 
 #[test]
 fn modules_have_no_cycles() {
-    let sources = rust();
-    let found = ORDERED.iter().flat_map(|folder| {
-        let files: Vec<&SourceFile> = sources.iter().filter(|source| source.in_crate(folder)).collect();
+    let mut found = Vec::new();
+    for folder in ORDERED {
+        let sources = rust().iter().filter(|source| source.in_crate(folder));
+        let files: Vec<_> = sources.map(|source| (&source.path[folder.len() + 1..], source.code())).collect();
         assert!(!files.is_empty(), "{folder} has no source");
-        let files = files.iter().map(|source| (&source.path[folder.len() + 1..], source.code().to_owned()));
-        cycles(&uses(&files.collect::<Vec<_>>())).into_iter().map(move |cycle| format!("{folder}: {cycle}"))
-    });
-    crate::assert_none(&found.collect::<Vec<_>>(), "modules use only what is below them");
+        found.extend(cycles(&uses(&files)).iter().map(|cycle| format!("{folder}: {cycle}")));
+    }
+    crate::assert_none(&found, "modules use only what is below them");
 }
 
 /// Finds which modules use which. `files` has the paths below the crate's source folder, and their code.
-fn uses(files: &[(&str, String)]) -> Uses {
-    let (roots, below): (Vec<_>, Vec<_>) =
-        files.iter().partition(|(path, _)| ["lib.rs", "main.rs"].contains(path));
-    let [(root, root_code)] = roots.as_slice() else { panic!("a crate has one root") };
-    let modules: BTreeSet<String> = below.iter().map(|(path, _)| module(path).to_owned()).collect();
-    let passed_on = reexports(root_code);
-    // The root uses all modules.
-    let mut uses = Uses::from([(module(root).to_owned(), modules.clone())]);
-    for (path, code) in below {
-        let own = uses.entry(module(path).to_owned()).or_default();
-        own.extend(named(path, &without_tests(code)).into_iter().map(|name| match passed_on.get(&name) {
-            _ if modules.contains(&name) => name,
-            // For a name that the root only re-exports, count the module it comes from.
-            Some(home) if modules.contains(home) => home.clone(),
-            _ => module(root).to_owned(),
-        }));
-        own.remove(module(path));
+fn uses(files: &[(&str, &str)]) -> Uses {
+    // `main.rs` is a crate of its own.
+    let library = files.iter().filter(|(path, _)| *path != "main.rs");
+    let modules: BTreeMap<ItemPath, String> =
+        library.map(|(path, code)| (module(path), without_tests(code))).collect();
+
+    let mut uses = Uses::new();
+    let mut add = |user: &[String], used: &[String]| {
+        uses.entry(label(used)).or_default();
+        uses.entry(label(user)).or_default().insert(label(used));
+    };
+    for (user, code) in &modules {
+        if user.len() == 1 {
+            add(&[], user);
+        }
+        for item in named(user, code) {
+            let used = home(&item, &modules);
+            let shared = user.iter().zip(&used).take_while(|(a, b)| a == b).count();
+            // A `mod.rs` and its files may use each other, because it holds their noun. The crate's root holds none.
+            if shared < user.len() && shared < used.len() {
+                add(&user[..=shared], &used[..=shared]);
+            } else if used.is_empty() && !user.is_empty() {
+                add(&user[..1], &[]);
+            }
+        }
     }
     uses
 }
 
-/// Returns the top-level module of a file.
-fn module(path: &str) -> &str {
-    path.split('/').next().unwrap_or(path).trim_end_matches(".rs")
+fn module(file: &str) -> ItemPath {
+    let names = file.trim_end_matches(".rs").split('/');
+    names.filter(|name| !["mod", "lib"].contains(name)).map(str::to_owned).collect()
 }
 
-/// Returns the names directly below the crate's root that this code uses.
-fn named(path: &str, code: &str) -> BTreeSet<String> {
-    let depth = path.trim_end_matches("/mod.rs").split('/').count();
-    let code = code.replace(&"super::".repeat(depth), "crate::");
-    let paths = code.match_indices("crate::").map(|(at, root)| &code[at + root.len()..]);
-    paths.flat_map(first_names).map(str::to_owned).collect()
+fn label(module: &[String]) -> String {
+    if module.is_empty() { "lib".to_owned() } else { module.join("/") }
+}
+
+/// Returns what this module's code names with `crate::` or `super::`.
+fn named(module: &[String], code: &str) -> Vec<ItemPath> {
+    let starts = code.match_indices("crate::").chain(code.match_indices("super::")).map(|(at, _)| at);
+    let mut items = Vec::new();
+    for start in starts.filter(|at| !code[..*at].ends_with("::")) {
+        for path in paths(&code[start..]) {
+            let mut item = module.to_vec();
+            for name in path {
+                match name.as_str() {
+                    "crate" => item.clear(),
+                    "super" => drop(item.pop()),
+                    _ => item.push(name),
+                }
+            }
+            items.push(item);
+        }
+    }
+    items
+}
+
+/// Returns the module that defines an item. For a name that a parent only passes on, that is the module it comes from.
+fn home(item: &[String], modules: &BTreeMap<ItemPath, String>) -> ItemPath {
+    let depth = (1..=item.len()).take_while(|depth| modules.contains_key(&item[..*depth])).count();
+    let (module, inside) = item.split_at(depth);
+    let imports = modules[module].split("use ").skip(1).flat_map(paths);
+    for import in imports.filter(|import| import.last() == inside.first()) {
+        let origin = [module, &import].concat();
+        if modules.contains_key(&origin[..=depth]) {
+            return home(&origin, modules);
+        }
+    }
+    module.to_vec()
+}
+
+/// Returns the path that begins here. For one with groups such as `a::{b, c::D}`, returns each of its paths.
+fn paths(code: &str) -> Vec<ItemPath> {
+    let word_end = code.find(|c| !is_word(c)).unwrap_or(code.len());
+    let (name, rest) = code.split_at(word_end);
+    let endings = match rest.strip_prefix("::") {
+        None => vec![Vec::new()],
+        Some(rest) => members(rest).into_iter().flat_map(paths).collect(),
+    };
+    endings.into_iter().map(|ending| [vec![name.to_owned()], ending].concat()).collect()
 }
 
 /// Returns the first name of the path that begins here. For a group, returns that of each path.
-pub fn first_names(path: &str) -> Vec<&str> {
-    let word = |text: &'_ str| text.find(|c| !is_word(c)).unwrap_or(text.len());
-    let Some(group) = path.strip_prefix('{') else { return vec![&path[..word(path)]] };
-    let mut names = Vec::new();
+pub fn first_names(code: &str) -> Vec<&str> {
+    members(code).into_iter().filter_map(|member| member.split(|c| !is_word(c)).next()).collect()
+}
+
+/// Returns the code from each member of the group that begins here. Without a group, that is the code itself.
+fn members(code: &str) -> Vec<&str> {
+    let Some(group) = code.strip_prefix('{') else { return vec![code] };
+    let mut members = Vec::new();
     let mut depth = 0;
     let mut begins = true;
     for (at, c) in group.char_indices() {
@@ -72,22 +128,13 @@ pub fn first_names(path: &str) -> Vec<&str> {
             '{' => depth += 1,
             ',' => begins |= depth == 0,
             c if begins && is_word(c) => {
-                names.push(&group[at..at + word(&group[at..])]);
+                members.push(&group[at..]);
                 begins = false;
             }
             _ => {}
         }
     }
-    names
-}
-
-/// Returns what the crate's root imports from its modules: each name with its module.
-fn reexports(root: &str) -> BTreeMap<String, String> {
-    let imports = root.split(';').filter_map(|statement| statement.split_once("use ")?.1.split_once("::"));
-    let names = imports.flat_map(|(module, rest)| {
-        rest.split(|c| !is_word(c)).map(move |name| (name.to_owned(), module.trim().to_owned()))
-    });
-    names.filter(|(name, _)| !name.is_empty()).collect()
+    members
 }
 
 /// Removes the tests from the code. They end with a `}` in the first column, as rustfmt formats them.
@@ -145,14 +192,14 @@ fn shortest_path<'a>(uses: &'a Uses, from: &'a str, to: &str) -> Option<Vec<&'a 
 
 #[test]
 fn finds_cycles_through_groups_folders_and_reexports() {
-    let files = |d: &str| {
+    let files = |d: &'static str| {
         vec![
-            ("lib.rs", "mod a;\npub use d::{Deep, Flat};\n".to_owned()),
-            ("a.rs", "use crate::{\n    b::{self, c},\n    e,\n};\n".to_owned()),
-            ("b/mod.rs", "use super::e::E;\nmod inner;\n".to_owned()),
-            ("b/inner.rs", "fn f() { crate::Flat::new(super::c) }\n".to_owned()),
-            ("d.rs", d.to_owned()),
-            ("e.rs", "use std::fmt;\n".to_owned()),
+            ("lib.rs", "mod a;\npub use d::{Deep, Flat};\n"),
+            ("a.rs", "use crate::{\n    b::{self, c},\n    e,\n};\n"),
+            ("b/mod.rs", "use super::e::E;\nmod inner;\n"),
+            ("b/inner.rs", "fn f() { crate::Flat::new(super::c) }\n"),
+            ("d.rs", d),
+            ("e.rs", "use std::fmt;\n"),
         ]
     };
     let in_tests = "use crate::e;\n#[cfg(test)]\nmod tests {\n    use crate::a;\n}\n";
@@ -161,4 +208,21 @@ fn finds_cycles_through_groups_folders_and_reexports() {
     assert_eq!(cycle, ["3 modules form a cycle: a → b → d → a"]);
     let cycle = cycles(&uses(&files("fn f() { crate::start() }\n")));
     assert_eq!(cycle, ["4 modules form a cycle: a → b → d → lib → a"]);
+}
+
+#[test]
+fn finds_cycles_inside_a_folder() {
+    let files = |second: &'static str| {
+        vec![
+            ("lib.rs", "pub use part::first::Exported;\n"),
+            ("part/mod.rs", "pub use first::Passed;\npub struct Noun;\n"),
+            ("part/first.rs", "use super::{Noun, second::Second};\n"),
+            ("part/second.rs", second),
+        ]
+    };
+    assert_eq!(cycles(&uses(&files("use super::Noun;\n"))), Vec::<String>::new());
+    for import in ["use crate::part::{first::First};\n", "use super::Passed;\n", "use crate::Exported;\n"] {
+        let cycle = cycles(&uses(&files(import)));
+        assert_eq!(cycle, ["2 modules form a cycle: part/first → part/second → part/first"], "{import}");
+    }
 }
