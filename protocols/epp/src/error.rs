@@ -73,7 +73,7 @@ impl CommandError {
     pub fn into_epp_error(self, subject: &CommandSubject) -> EppError {
         match self {
             CommandError::Rule(RuleError::Refused(refusal)) => refused(&refusal, subject),
-            CommandError::Rule(stop) => from_rule_error(stop),
+            CommandError::Rule(error) => from_rule_error(error),
             CommandError::Epp(error) => error,
         }
     }
@@ -126,8 +126,8 @@ fn refused(refusal: &Refusal, subject: &CommandSubject) -> EppError {
 }
 
 /// Converts the error of a read.
-pub(crate) fn from_rule_error(stop: RuleError) -> EppError {
-    match stop {
+pub(crate) fn from_rule_error(error: RuleError) -> EppError {
+    match error {
         RuleError::Refused(refusal) => EppError::refused(&refusal),
         RuleError::Superseded | RuleError::Overdue(_) => {
             EppError::new(ResultCode::Failed, "the object changed meanwhile; send it again")

@@ -5,6 +5,9 @@ use command_log::{CommandRecord, FRAME_MAX, login_client, mask_frame, mask_respo
 use registry::{Backend, Freshness, registrar, types::dnssec::hex};
 use std::time::Instant;
 
+/// Stands in a record whose clID belongs to no registrar.
+const NO_REGISTRAR: u64 = 0;
+
 /// A command and its response.
 pub(crate) struct Exchange<'e> {
     /// The command's name in logs and metrics.
@@ -19,13 +22,20 @@ pub(crate) struct Exchange<'e> {
 
 impl<B: Backend> Session<B> {
     pub(crate) async fn log_exchange(&mut self, exchange: Exchange<'_>) {
-        let cause = self.login_cause.take();
+        // Taken in any case, because it belongs to this command alone.
+        let login_cause = self.login_cause.take();
         let Some(log) = &self.service.command_log else { return };
+
         if let Some(client) = &self.client {
             let record = CommandRecord { registrar: client.id.0, ..self.to_record(exchange) };
-            let is_refused_login = record.verb == "login" && record.is_refused();
-            return if is_refused_login { log.append_refused_login(record) } else { log.append(record) };
+            if record.verb == "login" && record.is_refused() {
+                log.append_refused_login(record);
+            } else {
+                log.append(record);
+            }
+            return;
         }
+
         // Of a stranger's frames only logins are kept: a few of each connection, and none of a known flood.
         if self.is_known_flood || self.logged_logins >= self.service.limits.login_failures_max {
             return;
@@ -33,15 +43,23 @@ impl<B: Backend> Session<B> {
         let Some(handle) = login_client(&String::from_utf8_lossy(exchange.sent)).map(str::to_owned) else {
             return;
         };
-        let view = self.backend.view(Freshness::Local).await.ok();
-        let found = view.and_then(|view| registrar::by_handle(&view, &handle).ok().flatten());
+
+        let registrar = self.registrar_number(&handle).await;
         let mut record = self.to_record(Exchange { name: "login", object: handle, ..exchange });
-        record.registrar = found.map_or(0, |(id, _)| id.0);
-        if let Some(cause) = cause {
+        record.registrar = registrar.unwrap_or(NO_REGISTRAR);
+        if let Some(cause) = login_cause {
             record.refusal = cause.to_owned();
         }
         log.append_refused_login(record);
         self.logged_logins += 1;
+    }
+
+    /// The registrar that a stranger claims to be. It reads only this node's state, so that a refused login costs the
+    /// leader nothing.
+    async fn registrar_number(&self, handle: &str) -> Option<u64> {
+        let view = self.backend.view(Freshness::Local).await.ok()?;
+        let (id, _) = registrar::by_handle(&view, handle).ok()??;
+        Some(id.0)
     }
 
     fn to_record(&self, exchange: Exchange<'_>) -> CommandRecord {
@@ -65,17 +83,19 @@ impl<B: Backend> Session<B> {
         }
 
         let Err(error) = &response.result else { return record };
-        // a schema error may repeat text from the frame; the registry's own reasons contain no personal data
+        // Only the registry's own reasons are kept. A schema error may repeat personal data from the frame.
         if let Some(refusal) = error.refusal {
-            (record.refusal, record.reason) = (refusal.to_owned(), error.reason.clone());
+            record.refusal = refusal.to_owned();
+            record.reason = error.reason.clone();
         }
 
         record.sent = mask_frame(&String::from_utf8_lossy(sent), name);
         if xml.len() <= FRAME_MAX {
             let xml = String::from_utf8_lossy(xml);
-            // the frame may begin with its length
-            let xml = &xml[xml.find("<?xml").or_else(|| xml.find("<epp")).unwrap_or(0)..];
-            record.response = mask_response(xml, name, error.refusal.is_some());
+            // The frame may begin with its length.
+            let start = xml.find("<?xml").or_else(|| xml.find("<epp")).unwrap_or(0);
+            let is_refused_by_rule = error.refusal.is_some();
+            record.response = mask_response(&xml[start..], name, is_refused_by_rule);
         }
         record
     }
