@@ -1,12 +1,13 @@
 //! `namingo-node check`: reads what a start would read, apart from the node's data. It calls no server.
 
+use super::run::partitions_file;
 use crate::{
     certificates,
     fatal_error::{FatalError, NodeResult},
     jobs, start, translation_files,
 };
 use clap::Args;
-use config::{ClusterFile, InstalledService, PartitionsFile, environment};
+use config::{ClusterFile, InstalledService, NodeSection, PartitionsFile, environment};
 use std::{
     collections::BTreeSet,
     io::{self, Write},
@@ -29,26 +30,18 @@ pub struct CheckArgs {
 
 impl CheckArgs {
     pub fn run(self) -> NodeResult {
-        let is_one_node = self.id.is_some() || self.config.is_some();
-        if let Some(path) =
-            self.partitions.or_else(|| environment::path(environment::PARTITIONS).filter(|_| !is_one_node))
-        {
+        let partitions = partitions_file(self.partitions.as_deref(), self.config.as_deref(), self.id);
+        if let Some(path) = partitions {
             return report(&path, &partition_problems(&path)?, "The edge's files and addresses are usable.");
         }
 
-        let path = self.config.unwrap_or_else(environment::config);
+        let path = self.config.clone().unwrap_or_else(environment::config);
         if let Some(note) = InstalledService::find().and_then(|service| service.config_note(&path)) {
             eprintln!("namingo-node: {note}");
         }
 
         let file = ClusterFile::load(&path)?;
-        let here: Vec<u64> = file.nodes.keys().copied().filter(|id| file.node_dir(*id).exists()).collect();
-        let only = here.first().copied().filter(|_| here.len() == 1);
-        let id = match self.id {
-            Some(id) => Some(id),
-            None => file.choose_node(environment::node().map_err(FatalError::new)?).ok().or(only),
-        };
-        match id {
+        match self.node_to_check(&file)? {
             Some(id) => report(
                 &file.path,
                 &problems(&file, id),
@@ -57,6 +50,25 @@ impl CheckArgs {
             None => {
                 report(&file.path, &[], "No node's files or addresses were checked: choose a node with --id.")
             }
+        }
+    }
+
+    /// The node that `run` would choose, or else the only one that has a directory here.
+    fn node_to_check(&self, file: &ClusterFile) -> Result<Option<u64>, FatalError> {
+        if let Some(id) = self.id {
+            return Ok(Some(id));
+        }
+        let variable = environment::node().map_err(FatalError::new)?;
+        if let Ok(id) = file.choose_node(variable) {
+            return Ok(Some(id));
+        }
+
+        // Unlike for `run`, that is no error: the cluster's file can be checked alone, and so can a directory that is
+        // prepared for another machine.
+        let present: Vec<u64> = file.nodes.keys().copied().filter(|id| file.node_dir(*id).exists()).collect();
+        match present.as_slice() {
+            [only] => Ok(Some(*only)),
+            _ => Ok(None),
         }
     }
 }
@@ -80,7 +92,7 @@ fn partition_problems(path: &Path) -> Result<Vec<FatalError>, FatalError> {
     for (index, (partition, mut cluster)) in file.partitions.iter().zip(file.load_clusters()?).enumerate() {
         // Only the first cluster configures the public services.
         if index > 0 {
-            cluster.nodes.values_mut().for_each(config::NodeSection::remove_public_services);
+            cluster.nodes.values_mut().for_each(NodeSection::remove_public_services);
             cluster.translations_dir = None;
         }
         found.extend(problems(&cluster, partition.node));
@@ -90,43 +102,97 @@ fn partition_problems(path: &Path) -> Result<Vec<FatalError>, FatalError> {
 
 /// What would keep node `id` from starting on this machine, or from doing its jobs.
 pub fn problems(file: &ClusterFile, id: u64) -> Vec<FatalError> {
-    let bundle = start::load_bundle(file, id).and_then(|bundle| {
-        let has_run = bundle.dir.join(&file.repository.name).exists();
-        if has_run { Ok(()) } else { start::ensure_bootstrap_address(file, &bundle) }
-    });
-    let mut found = Vec::from_iter(bundle.err());
+    let mut found = Vec::new();
+    found.extend(check_bundle(file, id).err());
+
+    // If the node has no section, the bundle's check has reported that.
     let Some(section) = file.nodes.get(&id) else { return found };
 
     found.extend(certificates::preflight(file, id).err());
     found.extend(jobs::mail_delivery::settings(file, id).err());
-    found.extend(crate::jobs::stripe_account(file, id).err());
-    found.extend(file.translations_dir().and_then(|dir| translation_files::load(&dir).err()));
-    let fonts = finance::load_fallback_fonts(&file.invoice_fonts());
-    found.extend(fonts.err().map(|error| FatalError::with_context("cluster.invoice_fonts", error)));
+    found.extend(jobs::stripe_account(file, id).err());
+    found.extend(check_translations(file).err());
+    found.extend(check_invoice_fonts(file).err());
+
     if section.role.holds_keys() {
-        let headers = file.feeds.values().filter_map(|feed| feed.header_file.as_ref());
-        found.extend(
-            headers
-                .filter_map(|path| mail::smtp::read_password(&file.resolve(path)).err())
-                .map(FatalError::new),
-        );
-        if let Some(path) = &file.webhooks.ca_file {
-            let error = http_client::trust::client_config_with(Some(&file.resolve(path))).err();
-            found.extend(error.map(|error| FatalError::with_context("webhooks.ca_file", error)));
-        }
-        let bucket = file.backup.as_ref().filter(|backup| !backup.is_directory());
-        found.extend(
-            bucket.and_then(|bucket| backup::BackupLocation::open(&bucket.to).err()).map(FatalError::new),
-        );
+        found.extend(feed_header_problems(file));
+        found.extend(check_webhook_ca(file).err());
+        found.extend(check_backup_bucket(file).err());
     }
 
-    // The ports are not tried, because the running node may have them.
-    let mut seen = BTreeSet::new();
+    found.extend(address_problems(section));
+    found
+}
+
+fn check_bundle(file: &ClusterFile, id: u64) -> NodeResult {
+    let bundle = start::load_bundle(file, id)?;
+
+    // A member may have another address by now. Only its log shows membership, and this command doesn't open that. So
+    // a node that has run counts as a member.
+    let has_run = bundle.dir.join(&file.repository.name).exists();
+    if has_run {
+        return Ok(());
+    }
+    start::ensure_bootstrap_address(file, &bundle)
+}
+
+fn check_translations(file: &ClusterFile) -> NodeResult {
+    if let Some(dir) = file.translations_dir() {
+        translation_files::load(&dir)?;
+    }
+    Ok(())
+}
+
+fn check_invoice_fonts(file: &ClusterFile) -> NodeResult {
+    finance::load_fallback_fonts(&file.invoice_fonts())
+        .map_err(|error| FatalError::with_context("cluster.invoice_fonts", error))?;
+    Ok(())
+}
+
+fn feed_header_problems(file: &ClusterFile) -> Vec<FatalError> {
+    let mut found = Vec::new();
+    for feed in file.feeds.values() {
+        let Some(path) = &feed.header_file else { continue };
+
+        // The header is a secret on the first line of its file, like the mail server's password.
+        if let Err(error) = mail::smtp::read_password(&file.resolve(path)) {
+            found.push(FatalError::new(error));
+        }
+    }
+    found
+}
+
+fn check_webhook_ca(file: &ClusterFile) -> NodeResult {
+    if let Some(path) = &file.webhooks.ca_file {
+        http_client::trust::client_config_with(Some(&file.resolve(path)))
+            .map_err(|error| FatalError::with_context("webhooks.ca_file", error))?;
+    }
+    Ok(())
+}
+
+fn check_backup_bucket(file: &ClusterFile) -> NodeResult {
+    if let Some(settings) = &file.backup
+        && !settings.is_directory()
+    {
+        backup::BackupLocation::open(&settings.to).map_err(FatalError::new)?;
+    }
+    Ok(())
+}
+
+/// One problem for each IP address of the node that this machine doesn't have.
+fn address_problems(section: &NodeSection) -> Vec<FatalError> {
+    let mut found = Vec::new();
+    let mut tried = BTreeSet::new();
     for (service, address) in section.listeners() {
         let address = section.listen_address(&address);
-        if seen.insert(address.ip())
-            && let Err(cause) = UdpSocket::bind((address.ip(), 0))
-        {
+        let is_new = tried.insert(address.ip());
+        if !is_new {
+            continue;
+        }
+
+        // Binding port 0 tests whether the address is this machine's. The running node may have the real port.
+        let bound = UdpSocket::bind((address.ip(), 0));
+        if let Err(cause) = bound {
             found.push(FatalError::bind(service, address, &cause));
         }
     }

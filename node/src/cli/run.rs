@@ -9,7 +9,7 @@ use crate::{
 };
 use clap::Args;
 use config::{ClusterFile, PartitionsFile, environment};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Args)]
 pub struct RunArgs {
@@ -60,17 +60,19 @@ impl RunArgs {
         self.id().ok()
     }
 
-    /// The node to run: that of `--id`, or else that of the variable or the data directory.
+    /// The node to run. `--id` comes first, then `NAMINGO_NODE`, then the node in the data directory. But the directory
+    /// wins over a variable that is outdated: see [`ClusterFile::choose_node`].
     fn id(&self) -> Result<u64, FatalError> {
         if let Some(id) = self.id {
             return Ok(id);
         }
         let variable = environment::node().map_err(FatalError::new)?;
 
-        // If nothing names a node and none is found, --id is missing. That is an error of usage.
-        let is_named = variable.is_some() || environment::path(environment::PARTITIONS).is_some();
+        // A failure below is an error of usage only if the operator has not said what to run: then --id is missing.
+        // `NAMINGO_PARTITIONS` says that too, even though --config has overridden it here.
+        let has_target = variable.is_some() || environment::path(environment::PARTITIONS).is_some();
         let fail =
-            |reason: String| if is_named { FatalError::new(reason) } else { FatalError::usage(reason) };
+            |reason: String| if has_target { FatalError::new(reason) } else { FatalError::usage(reason) };
 
         let file = ClusterFile::load(&self.config()).map_err(|error| fail(error.to_string()))?;
         file.choose_node(variable).map_err(|error| fail(error.to_string()))
@@ -97,16 +99,8 @@ impl RunArgs {
         self.socket_dir.clone().or_else(|| environment::path(environment::SOCKET_DIR))
     }
 
-    /// The file of an edge that follows several clusters.
     fn partitions(&self) -> Option<PathBuf> {
-        if let Some(path) = &self.partitions {
-            return Some(path.clone());
-        }
-        // These arguments ask for one node, and win over the variable.
-        if self.id.is_some() || self.config.is_some() {
-            return None;
-        }
-        environment::path(environment::PARTITIONS)
+        partitions_file(self.partitions.as_deref(), self.config.as_deref(), self.id)
     }
 
     /// The files of the clusters that this process belongs to. There are none if one can't be read: the start itself
@@ -118,4 +112,17 @@ impl RunArgs {
         };
         loaded.unwrap_or_default()
     }
+}
+
+/// The file of an edge that follows several clusters, given the three arguments with these names. `None` means that the
+/// command is about one node.
+pub fn partitions_file(partitions: Option<&Path>, config: Option<&Path>, id: Option<u64>) -> Option<PathBuf> {
+    if let Some(path) = partitions {
+        return Some(path.to_owned());
+    }
+    // These arguments ask for one node, and win over the variable.
+    if id.is_some() || config.is_some() {
+        return None;
+    }
+    environment::path(environment::PARTITIONS)
 }
