@@ -97,7 +97,7 @@ impl DevMode {
     /// # Errors
     /// The variables came without their pipe. So stray ones give no production node demonstration users, login links or
     /// a clock in the past.
-    pub fn from_parent() -> Result<DevMode, FatalError> {
+    pub fn attach_to_parent() -> Result<DevMode, FatalError> {
         let Some(named) = variable::<String>(PARENT_VAR).filter(|named| !named.is_empty()) else {
             return Ok(DevMode::Off);
         };

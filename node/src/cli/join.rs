@@ -11,7 +11,7 @@ use config::{
     bounded_read::read_text,
     command_hint::quote,
     environment,
-    join::{JoinError, JoinToken, has_joined, join},
+    join::{JoinError, JoinToken, has_joined},
     service_start,
 };
 use std::{
@@ -52,10 +52,22 @@ pub struct JoinArgs {
 impl JoinArgs {
     pub fn run(self) -> NodeResult {
         let config = self.config.clone().unwrap_or_else(service_start::config_path);
-        // The kernel drops a signal that a container's process 1 doesn't handle.
-        let _signals = self.awaited_token_file().map(|_| record_signals_in_background()).transpose()?;
-        // A join that has begun is finished despite a signal, because its token works only once.
-        let Some(node) = self.ensure_joined(&config)?.filter(|_| !is_signalled()) else { return Ok(()) };
+
+        // A signal must end the wait for the token file, but the kernel drops one that a container's process 1 doesn't
+        // handle. The signals are recorded as long as this guard lives.
+        let will_wait = self.awaited_token_file().is_some();
+        let _signals = if will_wait { Some(record_signals_in_background()?) } else { None };
+
+        let joined = self.ensure_joined(&config)?;
+        let Some(node) = joined else {
+            // A signal has ended the wait.
+            return Ok(());
+        };
+
+        // A join that has begun is finished despite a signal, because its token works only once. But no node starts.
+        if is_signalled() {
+            return Ok(());
+        }
 
         if self.run {
             let program = env::current_exe().unwrap_or_else(|_| "namingo-node".into());
@@ -106,7 +118,10 @@ impl JoinArgs {
 
     fn join(&self, token: &JoinToken, config: &Path) -> NodeResult {
         let node = token.node;
-        let joined = join(token, config, self.start || self.run).map_err(|error| match error {
+
+        // A machine that starts the node at once must not have another node of this cluster.
+        let is_only_node = self.start || self.run;
+        let joined = config::join::join(token, config, is_only_node).map_err(|error| match error {
             JoinError::UnknownToken | JoinError::Expired | JoinError::Unreachable { .. } => FatalError::new(format!(
                 "{error}. If this machine was node {node} and has lost its data, it needs a new number: run \
                  `cluster replace-node {node}` before the invitation"

@@ -117,18 +117,18 @@ impl Command {
     }
 
     fn run(self) -> NodeResult {
-        // This ties a child of `dev` to its parent. It comes before the wait, so that such a node also ends with
-        // `dev` while it is down for a drill.
-        let dev_mode = match self {
-            Command::Run(_) => DevMode::from_parent(),
+        // A process that replaces another one, in a drill or after a failure, may have to pause first. A child of `dev`
+        // attaches before the pause, so that it also ends with `dev` while it is down. A failure to attach doesn't
+        // skip the pause: it is returned below, like every other error of `run`.
+        let attached = match self {
+            Command::Run(_) => DevMode::attach_to_parent(),
             _ => Ok(DevMode::Off),
         };
-        // A process that replaces another one, in a drill or after a failure, may have to pause first.
         restart::wait_for_downtime();
 
         match self {
             Command::Dev(args) => args.run(),
-            Command::Run(args) => args.run(dev_mode?),
+            Command::Run(args) => args.run(attached?),
             Command::Check(args) => args.run(),
             Command::Join(args) => args.run(),
             Command::Translations(args) => args.run(),
