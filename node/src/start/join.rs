@@ -58,7 +58,8 @@ pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
     tokio::select! {
         biased;
         () = wait_until_current(cluster) => {}
-        () = wait_until_leaderless(cluster) => {
+        () = wait_until_stalled(cluster) => {
+            // A leader that sends no entries is of no more use than none, so both cases have this message.
             tracing::warn!("no leader is found; this edge serves what it has, and its answers may be old");
         }
     }
@@ -71,8 +72,8 @@ async fn wait_until_current(cluster: &RaftNode) {
     }
 }
 
-/// Completes when an edge has data, and can't expect more soon.
-async fn wait_until_leaderless(cluster: &RaftNode) {
+/// Completes when an edge has data, and can't expect more soon: it hears no leader, or one that sends no entries.
+async fn wait_until_stalled(cluster: &RaftNode) {
     while cluster.store().view().header().is_new() {
         sleep(Duration::from_secs(1)).await;
     }
@@ -82,8 +83,10 @@ async fn wait_until_leaderless(cluster: &RaftNode) {
     let mut applied_at = Instant::now();
     loop {
         let without_progress = applied_at.elapsed();
-        let without_leader = without_progress.min(cluster.data_age().silence);
-        if without_progress >= EDGE_PROGRESS_TIMEOUT || without_leader >= EDGE_LEADER_TIMEOUT {
+        let silence = cluster.data_age().silence;
+        let has_no_leader = silence >= EDGE_LEADER_TIMEOUT && without_progress >= EDGE_LEADER_TIMEOUT;
+        let gets_no_entries = without_progress >= EDGE_PROGRESS_TIMEOUT;
+        if has_no_leader || gets_no_entries {
             return;
         }
 

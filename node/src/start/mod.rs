@@ -169,36 +169,38 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
         login_key: dev_mode.login_key(),
     };
 
-    // The wait for the cluster is part of `serve_clients`, so a node that never gets ready can still be stopped.
-    // The servers are kept out here, because they must outlive that future to finish their commands.
+    // The select below runs both futures, so a node that never gets ready can still be stopped. `join_and_serve` puts
+    // the servers that it opens into `servers`, because they must outlive that future to finish their commands.
     let mut servers = None;
-    let stop = context.partition_stop();
-    let stopped = stop_signal::wait_for_stop(&cluster, &mut storage_errors, &bundle.dir, &mut tasks, stop);
-    let serving = serving::serve_clients(context, &jobs, dependencies, &shutdown, &mut servers, began);
-    let ended = tokio::select! {
+    let partition_stop = context.partition_stop();
+    let wait_for_stop =
+        stop_signal::wait_for_stop(&cluster, &mut storage_errors, &bundle.dir, &mut tasks, partition_stop);
+    let join_and_serve =
+        serving::join_and_serve(context, &jobs, dependencies, &shutdown, &mut servers, began);
+    let run_result = tokio::select! {
         biased;
-        result = stopped => result.map(|()| AfterStop::Exit),
+        result = wait_for_stop => result.map(|()| AfterStop::Exit),
         Some(()) = restarts.recv() => Ok(AfterStop::Restart),
-        failure = serving => Err(failure),
+        failure = join_and_serve => Err(failure),
     };
 
     // A damaged state file shows as all kinds of errors. Only one that names the damage leads to a repair.
-    let ended = ended.map_err(|error| data.root_cause(error, faults.damage_cause()));
+    let run_result = run_result.map_err(|error| data.root_cause(error, faults.damage_cause()));
 
     // The servers of an edge go on for its other partitions. They must not answer from this one while it stops.
     if let Some(member) = context.partition
-        && let Err(error) = &ended
+        && let Err(error) = &run_result
     {
         member.table.fail(member.index, error);
     }
 
-    let cause = if ended.is_ok() { StopCause::Request } else { StopCause::Failure };
+    let cause = if run_result.is_ok() { StopCause::Request } else { StopCause::Failure };
     let node = RunningNode { jobs: &jobs, backups: &backups, trigger: &trigger, servers, tasks, data };
-    let closed = node.stop(cause).await;
+    let stop_result = node.stop(cause).await;
 
     // If both have failed, the reason for the stop tells the operator more.
-    let after_stop = ended?;
-    closed?;
+    let after_stop = run_result?;
+    stop_result?;
     Ok(after_stop)
 }
 
@@ -253,7 +255,8 @@ fn open_data(
     let data = NodeData::open(bundle, &file.memory_budget(bundle.node), metrics, errors)?;
     metrics.set_last_repair(SelfRepair::new(file, bundle).last_repair());
 
-    // A member may move. Only the log shows whether this node is one, so this check needs the open files.
+    // Only a node that has never been a member must keep its bootstrap address. The log shows whether it has been one,
+    // so this check needs the open files.
     if !data.is_initialized()? {
         ensure_bootstrap_address(file, bundle)?;
     }

@@ -15,11 +15,11 @@ use crate::{
 use net::Shutdown;
 use std::time::Instant;
 
-/// Serves clients as soon as the node is ready. Completes only if the node fails, and returns why.
+/// Joins the cluster, catches up, and then serves clients. Completes only if the node fails, and returns why.
 ///
 /// It leaves the open servers in `servers`, so that the caller can wait for them after it has dropped this future.
 /// `began` is when the start began.
-pub async fn serve_clients(
+pub async fn join_and_serve(
     context: &StartContext<'_>,
     jobs: &Jobs,
     dependencies: ServerDependencies,
