@@ -60,11 +60,12 @@ impl NodeData {
         let dir = repository_dir(bundle);
         let began = Instant::now();
 
-        // The check writes nothing, so files that are refused stay as they are.
+        // The check writes nothing, so files that are refused stay as they are. `checked` holds the directory's lock
+        // until the migration is done.
         let checked = check(bundle)?;
         run_migration(bundle.node, checked)?;
 
-        // This locks the directory, so no other process writes to it from here on.
+        // The disk takes the lock anew, and keeps it while the files are open.
         let disk = Arc::new(DirDisk::open(&dir)?);
         record_owner(&dir, bundle)?;
         record_version(&dir);
@@ -161,6 +162,8 @@ fn thread_error(error: io::Error) -> FatalError {
 
 /// Checks that the files belong to the bundle's node, and that this version can read them. Writes nothing.
 ///
+/// The result holds the directory's lock. A new directory has no lock file yet, and so is not locked.
+///
 /// # Errors
 /// As [`NodeData::open`].
 pub fn check(bundle: &NodeBundle) -> Result<CheckedDataDir, FatalError> {
@@ -169,7 +172,7 @@ pub fn check(bundle: &NodeBundle) -> Result<CheckedDataDir, FatalError> {
     Ok(upgrade::check(&dir, bundle.node)?)
 }
 
-/// Migrates the files of a node if they need that, and unlocks them.
+/// Migrates the files of a node if they need that, under the lock that [`check`] took. Then releases that lock.
 ///
 /// # Errors
 /// The disk failed or is full, or the files are damaged.
