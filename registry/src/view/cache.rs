@@ -6,11 +6,11 @@ use super::{
     public_registrar::{self, PublicRegistrar},
 };
 use crate::{
-    DomainName, RegistrarId, RuleError, Timestamp,
+    ContactId, DomainName, HostId, RegistrarId, RuleError, Timestamp,
     audit::history,
     engine::{
         scheduler,
-        tables::{CONTACT_ROID, DUE, DUE_HEAD, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
+        tables::{CONTACT, CONTACT_ROID, DUE, DUE_HEAD, HOST, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
     },
     poll::queue,
     registrar::{AccessRules, access},
@@ -40,8 +40,8 @@ pub struct ViewCache {
     poll_head: RevisionCache<Option<PollHead>>,
     policies: RevisionCache<PolicyHistory>,
     das: RevisionCache<DasInputs>,
-    pub(super) name_servers: SharedRowCache<NameServerView>,
-    pub(super) contacts: SharedRowCache<PublicDomainContact>,
+    name_servers: SharedRowCache<NameServerView>,
+    contacts: SharedRowCache<PublicDomainContact>,
 }
 
 /// What every batch of DAS queries needs. It is one entry, because a batch often has only one query.
@@ -136,6 +136,26 @@ impl ViewCache {
         id: RegistrarId,
     ) -> Result<Arc<PublicRegistrar>, StorageError> {
         self.registrars.get(view, id.0, || public_registrar::by_id(view, id))
+    }
+
+    /// What every TLD may show of a contact. `load` runs if that is not cached, or outdated.
+    pub(super) fn contact(
+        &self,
+        view: &View,
+        id: ContactId,
+        load: impl FnOnce() -> Result<PublicDomainContact, StorageError>,
+    ) -> Result<Arc<PublicDomainContact>, StorageError> {
+        self.contacts.get(view, &CONTACT, &id, id.0, load)
+    }
+
+    /// A host as a domain's name server. `load` runs if it is not cached, or outdated.
+    pub(super) fn name_server(
+        &self,
+        view: &View,
+        id: HostId,
+        load: impl FnOnce() -> Result<NameServerView, StorageError>,
+    ) -> Result<Arc<NameServerView>, StorageError> {
+        self.name_servers.get(view, &HOST, &id, id.0, load)
     }
 
     /// The access rules of a registrar's sessions.

@@ -5,10 +5,7 @@ use crate::{
     ContactId, DomainName, HostId, RuleError, Timestamp,
     contact::{self, Contact, ContactRole, DiscloseItem, PublicContact},
     domain::{Domain, HostAttribute, find_effective},
-    engine::{
-        defect,
-        tables::{CONTACT, HOST},
-    },
+    engine::defect,
     host, idn,
     tld::{DnssecInterface, Policy, RegistrableRef},
     types::{
@@ -167,32 +164,32 @@ impl LinkedObjects<'_> {
         &self,
         domain: &Domain,
     ) -> Result<Vec<(ContactRole, Arc<PublicDomainContact>)>, StorageError> {
-        // A TLD publishes more only of the registrant.
-        let publish = BTreeSet::new();
+        // A TLD's extra claims apply to the registrant alone, and not to these contacts.
+        let no_extra_claims = BTreeSet::new();
 
         let mut all = Vec::with_capacity(domain.contacts.len());
         for (role, id) in &domain.contacts {
-            if let Some(contact) = self.contact(*id, &publish)? {
+            if let Some(contact) = self.contact(*id, &no_extra_claims)? {
                 all.push((*role, contact));
             }
         }
         Ok(all)
     }
 
-    /// `publish`: of a registrant that is a legal entity, the TLD may publish more than its registrar discloses.
+    /// Returns what a contact discloses. If it is a legal entity, the TLD also publishes its `extra_claims`.
     fn contact(
         &self,
         id: ContactId,
-        publish: &BTreeSet<Claim>,
+        extra_claims: &BTreeSet<Claim>,
     ) -> Result<Option<Arc<PublicDomainContact>>, StorageError> {
         let load = || {
             let contact = contact::load_linked(self.db, id)?;
-            view_of(self.db, self.suffix, id, &contact, publish)
+            view_of(self.db, self.suffix, id, &contact, extra_claims)
         };
 
-        // All TLDs and roles share the cache, so it has only what all of them may show.
-        let found = if publish.is_empty() {
-            self.cache.contacts.get(self.db, &CONTACT, &id, id.0, load)
+        // All TLDs and roles share the cache, so a contact with one TLD's extra claims must stay out of it.
+        let found = if extra_claims.is_empty() {
+            self.cache.contact(self.db, id, load)
         } else {
             load().map(Arc::new)
         };
@@ -203,7 +200,7 @@ impl LinkedObjects<'_> {
         let mut all = Vec::with_capacity(domain.hosts.len() + domain.attributes.len());
         for id in &domain.hosts {
             let load = || name_server(self.db, self.suffix, *id);
-            let found = self.cache.name_servers.get(self.db, &HOST, id, id.0, load);
+            let found = self.cache.name_server(self.db, *id, load);
             if let Some(server) = defect::contain(self.db, defect::READ, self.name, found)? {
                 all.push(server);
             }
@@ -222,15 +219,15 @@ impl LinkedObjects<'_> {
     }
 }
 
-/// Returns what the public may see of a contact, in a TLD that also publishes the claims in `publish`.
+/// Returns what the public may see of a contact, in a TLD that also publishes the `extra_claims` of legal entities.
 pub(super) fn view_of(
     db: &impl Read,
     suffix: &str,
     id: ContactId,
     contact: &Contact,
-    publish: &BTreeSet<Claim>,
+    extra_claims: &BTreeSet<Claim>,
 ) -> Result<PublicDomainContact, StorageError> {
-    let public = contact.public.in_tld(publish).without_blanks();
+    let public = contact.public.in_tld(extra_claims).without_blanks();
     let encoded = EncodedForm::default();
 
     // The ROID would show which domains belong to the same unnamed contact.
