@@ -146,6 +146,9 @@ pub async fn serve_http2_connection<W, S, B>(
         deadline.reset(left);
     }
 
+    // The connection is idle or too old, or the node stops. Unlike HTTP/1.1, HTTP/2 can't close without the client,
+    // which must acknowledge a PING even if no request is open. So a late close is taken for a silent client, and
+    // counts as idle whatever began it.
     connection.as_mut().graceful_shutdown();
     match timeout(limits.close_timeout, connection).await {
         Ok(ended) => metrics.record_end(&ended),

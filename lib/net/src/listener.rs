@@ -382,7 +382,9 @@ const REFUSED: &str = "connection refused: its network may not connect, or has t
 #[derive(Clone)]
 struct Admission {
     access: Arc<AccessList>,
+    /// Counts connections by source: an IPv4 address or IPv6 /64.
     sources: SourceLimiter,
+    /// Counts them by neighbourhood: the IPv4 /24 or IPv6 /48 around a source.
     neighbourhoods: SourceLimiter,
 }
 
@@ -395,7 +397,9 @@ struct SourcePermits {
 impl Admission {
     fn new(listener: &Listener) -> Admission {
         let ListenerLimits { connections, connections_per_source, .. } = listener.limits;
-        // A neighbourhood contains its sources, so its limit must not be the lower one.
+
+        // One neighbourhood may take half the slots: it may be a hoster with many customers, but must leave room for
+        // others. It contains its sources, so it never gets fewer slots than one of them.
         let connections_per_neighbourhood = connections_per_source.max(connections / 2);
         Admission {
             access: Arc::clone(&listener.access),
