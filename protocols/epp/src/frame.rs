@@ -235,7 +235,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
         Ok(())
     }
 
-    /// Reads a document into the buffer. That grows with what arrives, so a header alone takes no memory.
+    /// Reads a document into the buffer. For a small document, the buffer grows with what arrives, so its header alone
+    /// takes no memory. For a long one, `reserve_or_skip` has already allocated the room, within the budget.
     async fn read_body(&mut self, body_bytes: usize) -> io::Result<()> {
         let mut body = (&mut self.stream).take(body_bytes as u64);
         let read_bytes = body.read_to_end(&mut self.buffer).await?;

@@ -273,7 +273,7 @@ fn object_command(
 ) -> Result<CommandBody, SyntaxError> {
     match (&object.ns, object.local) {
         (Ns::Domain, "check") => domain::check::parse(object, &mut extras.extensions).map(CommandBody::from),
-        (Ns::Domain, "info") => info(object, extras),
+        (Ns::Domain, "info") => domain_info(object, extras),
         (Ns::Domain, "create") => {
             let cltrid = extras.cltrid.as_deref();
             let write = domain::create::parse(object, &mut extras.extensions, cltrid)?;
@@ -325,14 +325,15 @@ fn with_terms(
     Ok(write.into())
 }
 
-/// Refuses requests for allocation tokens, which nobody may read (RFC 8495 section 3.1.2).
-fn info(object: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result<CommandBody, SyntaxError> {
-    let asks = extras.extensions.opt(Ns::AllocationToken, "info", |e| e.empty(|_| Ok(())))?;
+/// Parses `domain:info`. It is denied if it asks for the allocation token, which nobody may read (RFC 8495 section
+/// 3.1.2).
+fn domain_info(object: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result<CommandBody, SyntaxError> {
+    let asks_for_token =
+        extras.extensions.opt(Ns::AllocationToken, "info", |e| e.empty(|_| Ok(())))?.is_some();
     let info = domain::info::parse(object, &mut extras.extensions)?;
-    let info = match asks {
-        Some(()) => info.denied(ResultCode::Authorization, "allocation tokens can't be retrieved"),
-        None => info,
-    };
+    if asks_for_token {
+        return Ok(info.denied(ResultCode::Authorization, "allocation tokens can't be retrieved").into());
+    }
     Ok(info.into())
 }
 

@@ -15,6 +15,7 @@ use storage::{Read as _, View};
 use crate::{
     domain,
     error::{CommandError, EppError},
+    query_counts::{Access, counter_of},
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     session::{LoggedInClient, Session},
     shared_state::EppService,
@@ -136,7 +137,7 @@ impl<B: Backend> Session<B> {
             view = self.view().await?;
         }
 
-        if let Some(counter) = crate::query_counts::counter_of(name, true) {
+        if let Some(counter) = counter_of(name, Access::Read) {
             self.backend.count(&view, counter, client.id, &[subject.name()]);
         }
 

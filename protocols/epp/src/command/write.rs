@@ -11,7 +11,7 @@ use super::read::{ReadContext, ReadFn};
 use crate::{
     error::{CommandError, EppError, from_outcome, from_rule_error},
     ext::{fee, launch::create::CreateForm},
-    query_counts::counter_of,
+    query_counts::{Access, counter_of},
     response::{ResponseBody, error_value::CommandSubject},
     session::{LoggedInClient, Session},
     shared_state::EppService,
@@ -40,6 +40,9 @@ enum Builder {
     /// Compares secrets with the state first, because the registry's rules have no keys.
     Compared(ReadFn<Command>),
 }
+
+/// The result of a builder that ran: the registry's command, or why it was refused.
+type Attempt = Result<Command, CommandError>;
 
 type SealFn = Box<dyn FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send>;
 
@@ -131,18 +134,22 @@ impl<B: Backend> Session<B> {
         svtrid: SvTrid,
     ) -> Result<ResponseBody, EppError> {
         let WriteCommand { name, subject, build, respond, terms, launch } = request;
-        let built = self.build_command(build, &subject, client).await?;
 
-        // A command counts as an attempt even if it could not be built.
-        let counter = match &built {
-            Ok(command) => Counter::of(command),
-            Err(_) => counter_of(name, false),
+        // If the builder can't run, nothing was attempted. If it runs, the attempt counts, even if it is refused.
+        let attempt = self.attempt_build(build, &subject, client).await?;
+        let mut command = match attempt {
+            Ok(command) => {
+                let counter = Counter::of(&command);
+                self.count_attempt(counter, &subject, client).await;
+                command
+            }
+            Err(refusal) => {
+                let counter = counter_of(name, Access::Write);
+                self.count_attempt(counter, &subject, client).await;
+                return Err(refusal.into_epp_error(&subject));
+            }
         };
-        if let Some(counter) = counter {
-            self.count_attempt(counter, &subject, client).await;
-        }
 
-        let mut command = built.map_err(|error| error.into_epp_error(&subject))?;
         if let Some(form) = launch {
             // Boxed, so that the futures of all other writes stay small.
             Box::pin(self.attach_launch(&mut command, *form)).await?;
@@ -162,22 +169,26 @@ impl<B: Backend> Session<B> {
 
         let response = self.add_registrant_state(name, subject.name(), client, respond(reply)).await;
         match fees {
-            Some(fees) => Ok(fee::extend(name, None, fees, response)),
+            Some(fees) => {
+                // Only a transfer query states the years of its fee, and that is a read.
+                let years = None;
+                Ok(fee::extend(name, years, fees, response))
+            }
             // DEVIATION: RFC 8748 section 3.5 wants the balance for hosts and contacts, too.
             None => Ok(response),
         }
     }
 
-    /// Gives a builder the state that it needs, and returns its result.
+    /// Gives a builder the state that it needs, and runs it.
     ///
     /// # Errors
     /// The builder did not run, because the state can't be read or the client has lost its access.
-    async fn build_command(
+    async fn attempt_build(
         &self,
         builder: Builder,
         subject: &CommandSubject,
         client: &LoggedInClient,
-    ) -> Result<Result<Command, CommandError>, EppError> {
+    ) -> Result<Attempt, EppError> {
         match builder {
             Builder::Sealed(build) => Ok(build(&self.service, client)),
             Builder::Validated(build) => {
@@ -190,8 +201,15 @@ impl<B: Backend> Session<B> {
         }
     }
 
-    /// Counts a command for the monthly activity report. A command does not fail because it can't be counted.
-    async fn count_attempt(&self, counter: Counter, subject: &CommandSubject, client: &LoggedInClient) {
+    /// Counts a command for the monthly activity report, if that has a column for it. A command does not fail because
+    /// it can't be counted.
+    async fn count_attempt(
+        &self,
+        counter: Option<Counter>,
+        subject: &CommandSubject,
+        client: &LoggedInClient,
+    ) {
+        let Some(counter) = counter else { return };
         let Ok(view) = self.backend.view(Freshness::Local).await else { return };
         self.backend.count(&view, counter, client.id, &[subject.name()]);
     }

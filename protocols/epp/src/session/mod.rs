@@ -174,9 +174,11 @@ impl<B: Backend> Session<B> {
     ) -> Result<(), FrameError> {
         frames.send(self.greeting().await).await?;
 
-        // Before the login, the time limit counts from the greeting, whatever the client sends. All such clients
-        // share the turns of one key.
+        // Before the login, the time limit counts from the greeting, whatever the client sends.
         let mut deadline = ConnectionDeadline::new(shutdown, self.service.limits.login);
+
+        // The scheduler shares the processor fairly among registrars, however many sessions each has. Its key is the
+        // registrar's ID. All clients that have not logged in have the key `None`, and so count as one registrar.
         let mut scheduler = self.service.scheduler.register(None);
 
         loop {
@@ -260,10 +262,12 @@ impl<B: Backend> Session<B> {
         transaction.span.record_result(name, response.code().number());
         let xml = response.to_xml();
 
-        // The command log comes first: it reads `is_known_flood`, which `record` clears.
         let sent = transaction.sent.as_slice();
         self.log_exchange(Exchange { name, object, sent, response: &response, xml: &xml, started }).await;
         self.record(name, &response, started);
+
+        // Both logs have read the flag, which is about this frame's login only.
+        self.is_known_flood = false;
 
         let connection = if response.ends_session() { Connection::Close } else { Connection::KeepOpen };
         Answer { xml, connection }
@@ -304,9 +308,6 @@ impl<B: Backend> Session<B> {
         } else {
             log_at!(debug);
         }
-
-        // The flag is about one login, which is answered now.
-        self.is_known_flood = false;
     }
 
     /// Whether a command appears in the normal log, and not only in the debug log.
