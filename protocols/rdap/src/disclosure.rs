@@ -88,7 +88,8 @@ pub(crate) async fn authenticate<B: Backend>(
     disclosure::authenticate(&view, token)?.ok_or(RdapError::Unauthorized(reason))
 }
 
-pub(crate) fn states_ground(request: &Parts) -> bool {
+/// Whether a request names a legal ground for seeing data that is not public.
+pub(crate) fn has_legal_ground(request: &Parts) -> bool {
     request.uri.query().is_some_and(|query| query.split('&').any(|pair| pair.starts_with("ground=")))
 }
 
@@ -157,7 +158,7 @@ pub(crate) async fn respond<B: Backend>(
         let remark =
             format!("Request {number} discloses: {fields}. The code for the link in your e-mail is {code}.");
         let view = backend.view(Freshness::Local).await?;
-        let context = ResponseContext::new(service, request.uri.path(), Some(&view));
+        let context = ResponseContext::for_repository(service, request.uri.path(), &view);
         return Ok(Some(context.disclosed_domain(&view, &domain, &remark)));
     }
 

@@ -1,5 +1,8 @@
 //! Answers HTTP requests: finds the query, asks the partitions that may have its object, and sets the headers.
 //!
+//! Each partition holds one [`Repository`], whose backend gives its state, and whose service has its settings and
+//! caches. A [`Selection`] lists the partitions to ask for one query.
+//!
 //! The futures of rare requests are boxed, so that the future of a plain look-up stays small.
 
 use std::time::Instant;
@@ -136,10 +139,13 @@ async fn error_response<B: Backend>(
 ) -> RdapResponse {
     let path = request.uri.path();
     let Some(Repository { backend, service }) = repositories.first(selection) else {
-        return error.to_response(&ResponseContext::new(repositories.main_service(), path, None));
+        return error.to_response(&ResponseContext::new(repositories.main_service(), path));
     };
-    let view = backend.view(Freshness::Local).await.ok();
-    error.to_response(&ResponseContext::new(service, path, view.as_ref()))
+    let context = match backend.view(Freshness::Local).await {
+        Ok(view) => ResponseContext::for_repository(service, path, &view),
+        Err(_unavailable) => ResponseContext::new(service, path),
+    };
+    error.to_response(&context)
 }
 
 fn parse_query(request: &Parts) -> Result<Query, RdapError> {
@@ -177,8 +183,9 @@ async fn answer<B: Backend>(
         None => None,
     };
 
+    // A query with a legal ground (`?ground=WORD`) asks for the registrant's data that is not public.
     if let Query::Domain(name) = query
-        && disclosure::states_ground(request)
+        && disclosure::has_legal_ground(request)
     {
         let Some(account) = &account else {
             return Err(RdapError::Unauthorized("A ground needs the token of a requester account."));
@@ -202,8 +209,8 @@ async fn answer<B: Backend>(
 /// Reports a query to the statistics of each partition that it is for.
 fn notify_observers<B>(repositories: &Repositories<B>, selection: Selection, query: &Query) {
     let Some(kind) = query.kind() else { return };
-    for (index, _backend) in repositories.partitions.backends(selection) {
-        if let Some(observer) = &repositories.services[index].observer {
+    for repository in repositories.selected(selection) {
+        if let Some(observer) = &repository.service.observer {
             observer(kind, query.name());
         }
     }
@@ -219,8 +226,7 @@ async fn look_up_in_partitions<B: Backend>(
     // Clients read a 404 as "available", so it is sent only if every partition that may have the object answered.
     let mut failure = if selection.is_conclusive { RdapError::NotFound } else { RdapError::Unavailable };
 
-    for (index, backend) in repositories.partitions.backends(selection) {
-        let repository = Repository { backend, service: &repositories.services[index] };
+    for repository in repositories.selected(selection) {
         match look_up(request, &repository, query).await {
             Ok(Some(found)) => return Ok(found),
             Ok(None) => {}
@@ -248,12 +254,14 @@ async fn look_up<B: Backend>(
 
     let service = repository.service;
     let view = repository.backend.view(Freshness::Local).await?;
-    let context = |db| ResponseContext::new(service, request.uri.path(), db);
+    let path = request.uri.path();
+
+    // Whether ICANN's rules apply depends for a domain on its own TLD, and for other objects on all TLDs in the view.
+    let repository_context = || ResponseContext::for_repository(service, path, &view);
     let found = match query {
-        // A domain's response follows the rules of its own TLD, so the context needs no view.
-        Query::Domain(name) => look_up_domain(&context(None), &view, name)?,
-        Query::NameServer(name) => context(Some(&view)).name_server(&view, name)?,
-        Query::Entity(handle) => context(Some(&view)).entity(&view, handle)?,
+        Query::Domain(name) => look_up_domain(&ResponseContext::new(service, path), &view, name)?,
+        Query::NameServer(name) => repository_context().name_server(&view, name)?,
+        Query::Entity(handle) => repository_context().entity(&view, handle)?,
         Query::IdnTables { tld, file } => idn_tables::respond(&view, &service.base_url, tld, file)?,
         // These were answered earlier.
         Query::Help | Query::Search(_) | Query::DropList(_) => None,
@@ -287,14 +295,17 @@ async fn help<B: Backend>(
     repositories: &Repositories<B>,
     selection: Selection,
 ) -> Result<RdapResponse, RdapError> {
+    // The help mentions searches even if only the holders of a token may search.
+    let has_token = true;
+
     let mut icann = false;
     let mut has_search = false;
-    for (index, backend) in repositories.partitions.backends(selection) {
-        let tlds = repositories.services[index].cache.tlds(&backend.view(Freshness::Local).await?)?;
+    for Repository { backend, service } in repositories.selected(selection) {
+        let tlds = service.cache.tlds(&backend.view(Freshness::Local).await?)?;
         icann |= tlds.any(|policy| policy.icann);
-        has_search |= tlds.any(|policy| policy.rdap_search.allows(true));
+        has_search |= tlds.any(|policy| policy.rdap_search.allows(has_token));
     }
-    Ok(ResponseContext::new(repositories.main_service(), request.uri.path(), None).help(icann, has_search))
+    Ok(ResponseContext::new(repositories.main_service(), request.uri.path()).help(icann, has_search))
 }
 
 impl From<RequestError> for RdapError {

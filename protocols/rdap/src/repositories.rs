@@ -41,6 +41,12 @@ impl<B> Repositories<B> {
         }
     }
 
+    /// The repositories of a selection's open partitions, in the order in which they are asked.
+    pub(crate) fn selected(&self, selection: Selection) -> impl Iterator<Item = Repository<'_, B>> {
+        let backends = self.partitions.backends(selection);
+        backends.map(move |(index, backend)| Repository { backend, service: &self.services[index] })
+    }
+
     /// The repository that a selection asks first.
     pub(crate) fn first(&self, selection: Selection) -> Option<Repository<'_, B>> {
         self.get(self.partitions.backends(selection).next()?.0)

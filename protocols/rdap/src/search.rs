@@ -179,7 +179,7 @@ pub(crate) async fn respond<B: Backend>(
         let next = next.map(|cursor| seal_cursor(&main, &target, &cursor));
         let next = next.transpose()?.map(|cursor| format!("{}{target}&cursor={cursor}", service.base_url));
 
-        let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(
+        let response = ResponseContext::for_repository(&service, &uri, &view).search_page(
             class,
             &page.results,
             page_number,

@@ -38,7 +38,8 @@ impl<'a> VisibleDomain<'a> {
         let contacts = contact::visible(domain);
         let contact_form = contact_form_url(domain, panel_url);
 
-        // ICANN's conformance tool accepts only the removal of the address from a registry (-65403).
+        // ICANN's conformance tool (test -65403) wants a registry to report the email address as removed, not as
+        // replaced by the form.
         let is_email_replaced = contact_form.is_some() && !domain.icann;
         let redacted = redaction::for_contacts(&contacts, is_email_replaced);
         VisibleDomain { domain, contacts, redacted, contact_form }

@@ -57,13 +57,17 @@ pub(crate) struct ResponseContext<'a> {
 }
 
 impl<'a> ResponseContext<'a> {
-    /// `path` is that of the request, unchanged. `db` is `None` if the state can't be read, or if the response
-    /// follows the rules of one TLD.
-    pub(crate) fn new(service: &'a RdapService, path: &str, db: Option<&View>) -> ResponseContext<'a> {
+    /// For a response that decides by itself whether ICANN's rules apply, or for an error when no state can be read.
+    /// `path` is that of the request, unchanged.
+    pub(crate) fn new(service: &'a RdapService, path: &str) -> ResponseContext<'a> {
         let relative = path.strip_prefix('/').unwrap_or(path);
-        let tlds = db.and_then(|db| service.cache.tlds(db).ok());
-        let icann = tlds.is_some_and(|tlds| tlds.any(|policy| policy.icann));
-        ResponseContext { icann, ..ResponseContext::for_uri(service, [&service.base_url, relative].concat()) }
+        ResponseContext::for_uri(service, [&service.base_url, relative].concat())
+    }
+
+    /// For a response that belongs to no single TLD. It follows ICANN's rules if any TLD in `db` does.
+    pub(crate) fn for_repository(service: &'a RdapService, path: &str, db: &View) -> ResponseContext<'a> {
+        let icann = service.cache.tlds(db).is_ok_and(|tlds| tlds.any(|policy| policy.icann));
+        ResponseContext { icann, ..ResponseContext::new(service, path) }
     }
 
     /// For parts of responses, which have no preamble.
