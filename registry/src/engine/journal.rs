@@ -75,6 +75,13 @@ struct JournalRowStart {
     svtrid: SvTrid,
 }
 
+impl JournalRowStart {
+    /// Whether this is a command's own row, and not that of a task or of an item of a bulk job.
+    fn is_command(&self) -> bool {
+        self.due.is_none()
+    }
+}
+
 impl JournalRow {
     /// The command that the row names. `None` for a task, and for a name that this release doesn't know.
     pub fn command_kind(&self) -> Option<CommandKind> {
@@ -400,21 +407,25 @@ pub fn includes(db: &impl Read, svtrid: &SvTrid) -> Result<bool, StorageError> {
 /// The search begins where the last one ended, because deleted rows stay in memory for a while and would slow it down.
 pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
     let now = tx.header().state_time;
-    let old_head = tx.get(&OUTCOME_HEAD, &0)?;
-    let head = old_head.map_or(i64::MIN, u64::cast_signed);
-    if head >= now || limit == 0 {
+    let stored_cursor = read_purge_cursor(tx)?;
+    let cursor = stored_cursor.unwrap_or(i64::MIN);
+    if cursor >= now || limit == 0 {
         return Ok(());
     }
 
-    // no outcome that is remembered from now on expires before this
+    // The cursor must not pass the expiry of an outcome that is yet to come. A later command was issued at
+    // `now - EXPIRES_MS` at the earliest, and its outcome is kept for `OUTCOME_RETENTION_MS` from then. The retention is
+    // more than twice `EXPIRES_MS`, so that outcome expires after this horizon.
     let horizon = now.saturating_add(EXPIRES_MS);
-    let first = |until| (until, SvTrid { node: 0, boot: 0, seq: 0 });
+    let first_key_at = |until| (until, SvTrid { node: 0, boot: 0, seq: 0 });
+
+    // The cursor moves to the first outcome that stays, or to the horizon if there is none before it.
     let mut expired = Vec::new();
-    let mut next_head = horizon;
-    for key in tx.keys(&OUTCOME_UNTIL, first(head)..first(horizon)) {
+    let mut next_cursor = horizon;
+    for key in tx.keys(&OUTCOME_UNTIL, first_key_at(cursor)..first_key_at(horizon)) {
         let (until, svtrid) = key?;
         if until >= now || expired.len() == limit {
-            next_head = until;
+            next_cursor = until;
             break;
         }
         expired.push((until, svtrid));
@@ -427,10 +438,24 @@ pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
         tx.remove_key(&OUTCOME_UNTIL, &(*until, *svtrid))?;
     }
 
-    let head = next_head.cast_unsigned();
-    match old_head {
-        Some(old) => tx.replace(&OUTCOME_HEAD, &0, &old, &head),
-        None => tx.insert(&OUTCOME_HEAD, &0, &head),
+    write_purge_cursor(tx, stored_cursor, next_cursor)
+}
+
+/// The key of the only row of [`OUTCOME_HEAD`]. That row is the purge cursor: a time in milliseconds, stored unsigned.
+const PURGE_CURSOR_KEY: u8 = 0;
+
+/// The time before which no remembered outcome expires. `None` until the first purge after a [`rebuild`].
+fn read_purge_cursor(tx: &Tx) -> Result<Option<i64>, StorageError> {
+    let stored = tx.get(&OUTCOME_HEAD, &PURGE_CURSOR_KEY)?;
+    Ok(stored.map(u64::cast_signed))
+}
+
+/// `old` is what [`read_purge_cursor`] has returned.
+fn write_purge_cursor(tx: &mut Tx, old: Option<i64>, new: i64) -> Result<(), StorageError> {
+    let new = new.cast_unsigned();
+    match old {
+        Some(old) => tx.replace(&OUTCOME_HEAD, &PURGE_CURSOR_KEY, &old.cast_unsigned(), &new),
+        None => tx.insert(&OUTCOME_HEAD, &PURGE_CURSOR_KEY, &new),
     }
 }
 
@@ -452,9 +477,10 @@ pub fn rebuild(store: &Store) -> Result<usize, StorageError> {
         tx.commit(header.index, header.meta.clone());
     }
 
+    // A rebuilt outcome may expire before the purge cursor, so the next purge must search from the beginning.
     let mut tx = store.begin();
-    if let Some(head) = tx.get(&OUTCOME_HEAD, &0)? {
-        tx.remove(&OUTCOME_HEAD, &0, &head)?;
+    if let Some(cursor) = tx.get(&OUTCOME_HEAD, &PURGE_CURSOR_KEY)? {
+        tx.remove(&OUTCOME_HEAD, &PURGE_CURSOR_KEY, &cursor)?;
     }
     tx.commit(header.index, header.meta);
     Ok(tail.len())
@@ -473,13 +499,18 @@ fn tail(db: &impl Read) -> Result<Vec<(SvTrid, Timestamp, JournalKey)>, StorageE
         if row.at.plus_ms(EXPIRES_MS + OUTCOME_RETENTION_MS) < now {
             break;
         }
-        if row.due.is_none() && is_remembered(row.issued, now) {
+        if row.is_command() && is_remembered(row.issued, now) {
             found.push((row.svtrid, row.issued, key));
         }
 
+        // The scan runs backwards, so the first row that it meets of an entry is that entry's last.
         let (index, step) = key;
-        let ends_entry = previous_index.replace(index) != Some(index);
-        if ends_entry && row.due.is_some() && step >= SKIPPED_ROWS_MIN && has_only_tasks(db, index)? {
+        let is_last_of_entry = previous_index != Some(index);
+        previous_index = Some(index);
+
+        let may_be_long_tick = is_last_of_entry && !row.is_command() && step >= SKIPPED_ROWS_MIN;
+        if may_be_long_tick && has_only_tasks(db, index)? {
+            // A new scan skips the rest of this entry, and continues with the one before it.
             rows = rows_before((index, 0));
         }
     }
@@ -489,8 +520,17 @@ fn tail(db: &impl Read) -> Result<Vec<(SvTrid, Timestamp, JournalKey)>, StorageE
 /// Fewer rows are read faster than they are skipped.
 const SKIPPED_ROWS_MIN: u16 = 32;
 
-/// Whether an entry that ends with a task's row certainly has no command's row. Rows follow that of a command only in a
-/// sandbox and in a bulk step, and only the pauses after an outage precede that of a bulk step.
+/// Whether an entry certainly has no command's row. The caller has seen that its last row is not a command's.
+///
+/// An entry has its rows in one of these orders:
+/// - A tick: tasks.
+/// - A command: overdue tasks, then the command.
+/// - A command in a sandbox: overdue tasks, the command, then the sandbox's reactions.
+/// - A bulk step: the command, then its items and their overdue tasks.
+///
+/// The pauses after an outage can come before each of these.
+///
+/// The last row rules out the second order. A task as the first row rules out the fourth, unless it is a pause.
 pub fn has_only_tasks(db: &impl Read, index: u64) -> Result<bool, StorageError> {
     let key: JournalKey = (index, 0);
     let Some(first) = db.get(&JOURNAL, &key)? else { return Ok(false) };
