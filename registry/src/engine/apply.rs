@@ -151,14 +151,14 @@ fn apply_command(
     }
 
     if needs_no_row(tx, command, &outcome, &events)? {
-        // Otherwise the writing of the row keeps the draft.
+        // Writing a row keeps the draft. No row is written, so the draft is kept here.
         tx.keep();
         return Ok(outcome);
     }
     let row = writer.next_key();
     writer.write_command(tx, request, subject, outcome.clone(), events)?;
 
-    // `journal::has_only_tasks` must know whatever writes rows after a command's.
+    // Only these two write rows after the command's own. If you add a third, update `journal::has_only_tasks`.
     crate::sandbox::follow_command(tx, writer, row)?;
     if is_done && let Command::BulkStep(step) = command {
         crate::bulk::run_step(tx, writer, step)?;
@@ -207,7 +207,8 @@ pub fn dry_run(
 /// to refuse, or it can't tell.
 ///
 /// # Errors
-/// Also if the command meets rows that contradict each other. In the log it would stop the nodes of earlier releases.
+/// The state can't be read, or the command meets rows that contradict each other ([`StorageError::is_defect`]). The
+/// caller must keep such a command out of the log, because a node that runs an earlier release would stop at it.
 pub fn early_refusal(
     view: &View,
     by: &Actor,
@@ -218,6 +219,7 @@ pub fn early_refusal(
     let (outcome, _) = execute_command(&mut tx, &mut writer, by, command, billing::check_payment)?;
     match outcome {
         Outcome::Refused(refusal) => Ok(Some(refusal)),
+        // An outcome has no room for a cause. `report_defect` has left it in the writer, unless it was a panic.
         Outcome::Internal => match writer.inconsistency {
             Some(error) => Err(error),
             None => Ok(None),

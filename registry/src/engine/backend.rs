@@ -141,14 +141,18 @@ async fn precheck<B: Backend>(
     match apply::early_refusal(&local, by, command, backend.now()) {
         Ok(None) => return Ok(None),
         Err(error) if !error.is_defect() => return Err(error.into()),
+        // A refusal or a defect may come from a stale view, so the check is repeated on a fresh one.
         Ok(Some(_)) | Err(_) => {}
     }
     drop(local);
+
     let fresh = backend.view(Freshness::Linearizable).await?;
     let at = Timestamp(fresh.header().state_time);
     match apply::early_refusal(&fresh, by, command, at) {
+        Ok(None) => Ok(None),
+        Ok(Some(refusal)) => Ok(Some(Outcome::Refused(refusal))),
         Err(error) if error.is_defect() => Ok(Some(Outcome::Internal)),
-        refusal => Ok(refusal?.map(Outcome::Refused)),
+        Err(error) => Err(error.into()),
     }
 }
 
