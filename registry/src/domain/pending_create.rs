@@ -60,7 +60,14 @@ impl Rule for DomainDecide {
         }
         let mut new = Domain { created: ctx.at, expiry: ctx.at, ..old.clone() };
         let expiry = ctx.at.plus_years(pending.years);
-        new.extend(ctx, &tld, BillableService::Create, pending.years, expiry, tld.policy.add_grace_days)?;
+        new.add_years_and_charge(
+            ctx,
+            &tld,
+            BillableService::Create,
+            pending.years,
+            expiry,
+            tld.policy.add_grace_days,
+        )?;
         new.stage = DomainStage::Active;
         verification::request_verification(ctx, &name, &tld, &mut new, &Trigger::Created)?;
         write(ctx, &name, Some(&old), Some(&mut new))?;

@@ -260,7 +260,7 @@ fn allocate(
     let grace_days = if auction_price.is_some() { 0 } else { tld.policy.add_grace_days };
     let expiry = ctx.at.plus_years(old.years);
     ctx.charges.skips_early_access = true;
-    new.extend(ctx, tld, BillableService::Create, old.years, expiry, grace_days)?;
+    new.add_years_and_charge(ctx, tld, BillableService::Create, old.years, expiry, grace_days)?;
     new.stage = DomainStage::Active;
 
     domain::write(ctx, &old.name, None, Some(&mut new))?;

@@ -76,7 +76,7 @@ impl Domain {
     }
 
     /// Extends the expiry to `to`, charges the sponsor for the years, and opens their grace period.
-    pub(crate) fn extend(
+    pub(crate) fn add_years_and_charge(
         &mut self,
         ctx: &mut RuleContext<'_>,
         tld: &Tld,

@@ -233,7 +233,7 @@ fn auto_renew(
     let mut new = old.clone();
     let policy = &tld.policy;
     let expiry = ctx.by_calendar(old.expiry, |expiry| expiry.plus_years(1));
-    new.extend(ctx, tld, BillableService::AutoRenew, 1, expiry, policy.auto_renew_grace_days)?;
+    new.add_years_and_charge(ctx, tld, BillableService::AutoRenew, 1, expiry, policy.auto_renew_grace_days)?;
     let grace = Some(policy.auto_renew_grace_days).filter(|days| *days > 0);
     let refund_until = grace.map(|wait| ctx.at.plus_ms(days(wait)));
     ctx.notify(old.sponsor, PollMessage::DomainAutoRenewed { name: name.to_string(), expiry, refund_until });

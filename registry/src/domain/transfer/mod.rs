@@ -330,7 +330,14 @@ impl Domain {
         if years > 0 {
             let at = ctx.at.plus_ms(ctx.aged_ms);
             let to = ctx.by_calendar(self.expiry, |expiry| Domain::capped_expiry(expiry, years, policy, at));
-            self.extend(ctx, tld, BillableService::Transfer, years, to, policy.transfer_grace_days)?;
+            self.add_years_and_charge(
+                ctx,
+                tld,
+                BillableService::Transfer,
+                years,
+                to,
+                policy.transfer_grace_days,
+            )?;
         }
         Ok(())
     }
