@@ -2,6 +2,12 @@
 //! readers switch to the file. A thread does this in production. A simulation calls both halves separately.
 //!
 //! A flush may not know the log. Its caller says how far the log is durable.
+//!
+//! A flush has two more duties:
+//! - It keeps the fingerprints current. These are hashes of the file's keys, which tell from memory whether a key exists
+//!   (`key_filter`). A `ChangeRecorder` collects the changes to them while the rows are written.
+//! - Once the feature level allows it, it converts the file from the plain layout (one redb entry for each row) to
+//!   blocks (one entry for each page of rows).
 
 pub(crate) mod throttle;
 
@@ -42,7 +48,7 @@ pub enum FlushOutcome {
 pub(crate) struct FlushState {
     /// Committed to the file, but readers don't use it yet.
     pub(crate) committed: Option<CommittedFlush>,
-    /// The file after its conversion, until a flush has followed. Readers still use the plain one.
+    /// The file after its conversion to blocks, until a flush has followed. Readers still use the plain layout.
     pub(crate) converted: Option<Arc<StateFile>>,
     /// Set while fingerprints are being loaded.
     pub(crate) loading: Option<Loading>,

@@ -103,7 +103,7 @@ impl LogMetadata {
 pub(super) struct Frame {
     pub(super) ops: Vec<Op>,
     /// The offset of each appended entry in the segment.
-    pub(super) items: Vec<u64>,
+    pub(super) entry_offsets: Vec<u64>,
     /// Where the next frame begins.
     pub(super) end: u64,
 }
@@ -128,10 +128,10 @@ pub(super) fn write<'e>(
     out.resize(HEADER, 0);
     out.extend_from_slice(&ops);
     let items_from = out.len();
-    let mut items = Vec::new();
+    let mut entry_offsets = Vec::new();
     let mut sum = SipHasher13::new_with_key(&KEY);
     for (index, bytes) in entries {
-        items.push(location.offset + out.len() as u64);
+        entry_offsets.push(location.offset + out.len() as u64);
         let header = item_header(index, bytes);
         sum.write(&header);
         out.extend_from_slice(&header);
@@ -140,7 +140,7 @@ pub(super) fn write<'e>(
     let header = FrameHeader { location, format: FORMAT, ops: ops.len(), items: out.len() - items_from };
     out[..HEADER].copy_from_slice(&header.encode(checksum(&header, &ops, sum.finish())));
     out.resize(align(out.len() as u64, SECTOR) as usize, 0);
-    items
+    entry_offsets
 }
 
 /// Rounds `n` up to a multiple of `to`.
@@ -168,7 +168,9 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
     let mut body = vec![0; bytes as usize];
     slot.read(body_from, &mut body)?;
     let (ops, items) = body.split_at(header.ops);
-    let Some((items, sum)) = verify_items(items, body_from + ops.len() as u64) else { return Ok(None) };
+    let Some((entry_offsets, sum)) = verify_items(items, body_from + ops.len() as u64) else {
+        return Ok(None);
+    };
     if checksum(&header, ops, sum) != check {
         return Ok(None);
     }
@@ -192,7 +194,7 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
             slot.name, location.offset
         ))
     })?;
-    Ok(Some(Frame { ops, items, end }))
+    Ok(Some(Frame { ops, entry_offsets, end }))
 }
 
 /// The error for a file of another version.

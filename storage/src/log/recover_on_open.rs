@@ -133,7 +133,7 @@ fn resume(
     dir.sync_dir()?;
 
     // the full segments before it, newest first; each one is described by the segment after it
-    let mut cut = index.positions.cut();
+    let mut cut = index.positions.first_replaced();
     while let Some(SegmentSummary { bytes, low, end, cut: cut_there }) = previous {
         number -= 1;
         let Some(found) = started.pop_if(|found| found.segment.number == number) else {
@@ -145,7 +145,7 @@ fn resume(
         };
 
         let mut indexed = IndexedSegment { segment: Arc::new(found.segment), live: low..end, bytes };
-        indexed.cut(cut);
+        indexed.truncate_from(cut);
         if number + 1 == index.current().segment.number {
             // a power failure may have prevented this write
             dir.mark_full(&indexed.segment, bytes)?;
@@ -171,12 +171,12 @@ fn replay(dir: &LogDirectory, segment: Segment) -> Result<(LogMetadata, SegmentI
     let mut last_frame = 0;
     let mut offset = 0;
     for frame in segment.frames() {
-        let Frame { ops, items, end } = frame?;
+        let Frame { ops, entry_offsets, end } = frame?;
         if ops.contains(&Op::Full) {
             return Err(missing(segment.number + 1));
         }
         ops.iter().for_each(|op| metadata.apply(op));
-        index.apply(&ops, &items);
+        index.apply(&ops, &entry_offsets);
         (last_frame, offset) = (offset, end);
     }
     let slot = &segment.file;

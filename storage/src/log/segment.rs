@@ -41,7 +41,8 @@ impl Positions {
         self.low..self.low + self.offsets.len() as u64
     }
 
-    pub(super) fn cut(&self) -> u64 {
+    /// The lowest index that a truncation in this segment has invalidated. `u64::MAX` if there was none.
+    pub(super) fn first_replaced(&self) -> u64 {
         self.cut
     }
 
@@ -59,15 +60,15 @@ impl Positions {
     }
 
     /// Updates the positions after a frame.
-    pub(super) fn apply(&mut self, ops: &[Op], items: &[u64]) {
-        let mut items = items.iter();
+    pub(super) fn apply(&mut self, ops: &[Op], entry_offsets: &[u64]) {
+        let mut entry_offsets = entry_offsets.iter();
         for op in ops {
             match op {
                 Op::Append { first, count } => {
                     if self.range().end != *first {
                         self.restart(*first);
                     }
-                    self.offsets.extend(items.by_ref().take(*count as usize).map(|at| *at as u32));
+                    self.offsets.extend(entry_offsets.by_ref().take(*count as usize).map(|at| *at as u32));
                 }
                 Op::Truncate { last } => {
                     let end = last.map_or(0, |last| last.saturating_add(1));
@@ -115,7 +116,7 @@ impl Segment {
         let mut end = 0;
         for frame in self.frames() {
             let frame = frame?;
-            positions.apply(&frame.ops, &frame.items);
+            positions.apply(&frame.ops, &frame.entry_offsets);
             end = frame.end;
             if end >= bytes {
                 break;

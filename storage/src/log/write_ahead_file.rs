@@ -73,7 +73,7 @@ pub(super) struct IndexedSegment {
 
 impl IndexedSegment {
     /// Entries from `end` on are no longer valid.
-    pub(super) fn cut(&mut self, end: u64) {
+    pub(super) fn truncate_from(&mut self, end: u64) {
         self.live = self.live.start.min(end)..self.live.end.min(end);
     }
 }
@@ -187,7 +187,7 @@ impl WriteGuard<'_> {
         let location = FrameLocation { segment: segment.number, offset: writer.offset };
         let mut buffer = std::mem::take(&mut writer.buffer);
         buffer.clear();
-        let items = frame_format::write(&mut buffer, location, &ops, batch.iter().flat_map(entries));
+        let entry_offsets = frame_format::write(&mut buffer, location, &ops, batch.iter().flat_map(entries));
         writer.offset += buffer.len() as u64;
         file.dir.write_and_sync(&segment.file, location.offset, &mut buffer)?;
 
@@ -214,7 +214,7 @@ impl WriteGuard<'_> {
         if let Some(segment) = new_segment {
             index.begin(segment);
         }
-        index.apply(&ops, &items);
+        index.apply(&ops, &entry_offsets);
         let last_entry = index.last();
         let freed = index.free(keep_from);
         drop(index);
@@ -274,12 +274,15 @@ impl SegmentIndex {
         self.segments.push_back(IndexedSegment { segment, live: 0..0, bytes: 0 });
     }
 
-    /// Updates the index after a frame was added to the last segment.
-    pub(super) fn apply(&mut self, ops: &[Op], items: &[u64]) {
-        self.positions.apply(ops, items);
-        let cut = self.positions.cut();
+    /// Updates the index after a frame was added to the last segment. `entry_offsets` says where each entry of the frame
+    /// begins in that segment.
+    pub(super) fn apply(&mut self, ops: &[Op], entry_offsets: &[u64]) {
+        self.positions.apply(ops, entry_offsets);
+
+        // A truncation can reach back into earlier segments.
+        let first_replaced = self.positions.first_replaced();
         for indexed in &mut self.segments {
-            indexed.cut(cut);
+            indexed.truncate_from(first_replaced);
         }
         self.current_mut().live = self.positions.range();
     }
