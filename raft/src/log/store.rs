@@ -212,8 +212,8 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
         self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, done)).await
     }
 
-    /// Returns without waiting for the disk, because openraft awaits this before every apply. The record stays in order
-    /// behind the appends.
+    /// Returns without waiting for the disk, because openraft awaits this before every apply: `put_meta_deferred` calls
+    /// back as soon as the record is queued. It is written with the next sync, in order behind the earlier appends.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let bytes = codec::encode_shared_record(&committed);
         self.write_and_wait(|log, done| log.put_meta_deferred(LogMetaKey::Committed, bytes, done)).await
@@ -243,9 +243,9 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
         }
 
         let done = move |result| {
-            // The spans end with this callback, so that they include the sync.
-            let _spans = spans;
             flushed.io_completed(result);
+            // The spans end only here, so that they include the sync.
+            spans.end();
         };
         self.log.append(records, Box::new(done));
         Ok(())

@@ -84,4 +84,8 @@ impl TraceSpans {
         #[cfg(feature = "traces")]
         self.all.push(TraceSpan::of(self.name, &request.by, request.svtrid));
     }
+
+    /// Ends all spans, as dropping them does.
+    #[inline]
+    pub fn end(self) {}
 }
