@@ -37,8 +37,9 @@ impl MidnightView {
         let _view = self.slot().take_if(|(kept, _)| *kept == midnight);
     }
 
-    /// Applies a batch; in two steps, if a midnight lies inside it.
-    pub(crate) fn apply(
+    /// Calls the registry's [`apply_batch`]. If a midnight lies inside the batch, it applies the two parts separately,
+    /// and keeps the view between them.
+    pub(crate) fn apply_batch_keeping_view(
         &self,
         store: &Store,
         entries: &[CommittedEntry],

@@ -136,9 +136,10 @@ impl<C: TypeConfig> StateMachine<C> {
             spans.add(request);
         }
 
-        // This calls the registry's `apply_batch`, and keeps a view for escrow if the entries cross a midnight.
         let steps = next_steps(&mut self.head, entries);
-        let outcomes = match progress.midnight.apply(&self.store, &steps) {
+
+        // The registry's rules run here. If the entries cross a midnight, the state at midnight is kept for escrow.
+        let outcomes = match progress.midnight.apply_batch_keeping_view(&self.store, &steps) {
             Ok(outcomes) => outcomes,
             Err(error) => {
                 tracing::error!(%error, "the state can't be written; this node stops");
@@ -166,7 +167,8 @@ impl<C: TypeConfig> StateMachine<C> {
         steps: &[CommittedEntry],
         outcomes: &[Option<Outcome>],
     ) {
-        // Proposers come first: one that gets the outcome from its session's watch stops waiting for consensus.
+        // Proposers come first. A session on the leader waits both for its proposal and for its watch. If the watch
+        // woke it first, it would drop the proposal, and openraft would warn that its response has no receiver.
         for (responder, outcome) in responders.into_iter().zip(outcomes) {
             if let Some(responder) = responder {
                 responder.send(AppliedOutcome(outcome.clone()));
