@@ -63,7 +63,7 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
     }
 
     fn now(&self) -> Timestamp {
-        self.inner.node.time()
+        self.inner.node.registry_time()
     }
 
     fn is_clock_wrong(&self) -> bool {
@@ -84,7 +84,7 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
 
     async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
         let _span = TraceSpan::of("submit", &by, svtrid);
-        let request = Request { svtrid, issued: self.inner.node.time(), by, command };
+        let request = Request { svtrid, issued: self.inner.node.registry_time(), by, command };
         if let Some(refusal) = self.feature_level_refusal(&request).await? {
             return Ok(Outcome::Refused(refusal));
         }
@@ -97,7 +97,7 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         };
 
         // A command expires some time after it was issued. The wait for the permit doesn't count.
-        let request = Request { issued: self.inner.node.time(), ..request };
+        let request = Request { issued: self.inner.node.registry_time(), ..request };
 
         // The watch begins before the command is sent, so that it can't miss the apply.
         let watch = self.inner.node.progress.watch(svtrid);
@@ -155,6 +155,42 @@ enum SubmitError {
     Unavailable(Unavailable),
 }
 
+/// What the attempts to send a command have shown so far.
+struct FailedAttempts {
+    /// Whether any attempt may have reached the log.
+    may_be_in_log: bool,
+    /// Set if the latest attempt found the leader overloaded.
+    overload: Option<Overload>,
+    /// The latest problem with a clock, or else `NoLeader`. It outlasts later attempts that find no leader, because it
+    /// tells the operator more.
+    reason: Unavailable,
+}
+
+impl FailedAttempts {
+    fn new() -> FailedAttempts {
+        FailedAttempts { may_be_in_log: false, overload: None, reason: Unavailable::NoLeader }
+    }
+
+    /// Records that the clocks differ. Warns unless that is the recorded reason already.
+    fn record_clock_difference(&mut self, svtrid: SvTrid, by_ms: i64) {
+        if !matches!(self.reason, Unavailable::ClockDiffers { .. }) {
+            tracing::warn!(%svtrid, by_ms, "not proposed: the leader's clock differs");
+        }
+        self.reason = Unavailable::ClockDiffers { by_ms };
+    }
+
+    fn into_error(self, svtrid: SvTrid) -> SubmitError {
+        // A command that may have reached the log can still be applied, so its outcome is unknown.
+        if self.may_be_in_log {
+            return SubmitError::Unavailable(Unavailable::Unknown { svtrid });
+        }
+        match self.overload {
+            Some(overload) => SubmitError::Overloaded(overload),
+            None => SubmitError::Unavailable(self.reason),
+        }
+    }
+}
+
 /// Sends a command until its outcome is known or the time limit is reached.
 struct Submission<'a, C: TypeConfig, N: Network> {
     inner: &'a Inner<C, N>,
@@ -171,33 +207,26 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         permit_deadline: InstantOf<C>,
     ) -> Result<Outcome, SubmitError> {
         let deadline = C::now() + SUBMIT_TIMEOUT + self.transfer_time;
-        let mut may_be_in_log = false;
-        let mut reason = Unavailable::NoLeader;
-        let mut last_overload = None;
+        let mut failed = FailedAttempts::new();
         let mut pause = RETRY_PAUSE;
 
         while C::now() < deadline {
-            last_overload = None;
+            failed.overload = None;
             let response = self.attempt(request).await;
             match response {
                 SubmitResponse::Outcome(outcome) => return Ok(outcome),
                 SubmitResponse::NotLeader => {}
-                SubmitResponse::Unknown => may_be_in_log = true,
-                SubmitResponse::Busy => last_overload = Some(Overload::Memory),
-                SubmitResponse::TooManyProposals => last_overload = Some(Overload::Leader),
-                SubmitResponse::ClockHeld => reason = Unavailable::ClockHeld,
-                SubmitResponse::ClockOff { by_ms } => {
-                    let is_logged = matches!(reason, Unavailable::ClockDiffers { .. });
-                    if !is_logged {
-                        tracing::warn!(svtrid = %request.svtrid, by_ms, "not proposed: the leader's clock differs");
-                    }
-                    reason = Unavailable::ClockDiffers { by_ms };
-                }
+                SubmitResponse::Unknown => failed.may_be_in_log = true,
+                // These two undo the mapping in `propose`, which sends `Overload::Memory` as `Busy`.
+                SubmitResponse::Busy => failed.overload = Some(Overload::Memory),
+                SubmitResponse::TooManyProposals => failed.overload = Some(Overload::Leader),
+                SubmitResponse::ClockHeld => failed.reason = Unavailable::ClockHeld,
+                SubmitResponse::ClockOff { by_ms } => failed.record_clock_difference(request.svtrid, by_ms),
             }
 
-            if last_overload.is_some() {
+            if failed.overload.is_some() {
                 // Only a command that can't be in the log may be refused for overload.
-                if !may_be_in_log && C::now() >= permit_deadline {
+                if !failed.may_be_in_log && C::now() >= permit_deadline {
                     break;
                 }
                 pause = (pause * 2).min(RETRY_PAUSE_MAX);
@@ -212,14 +241,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
             }
         }
 
-        // A command that may have reached the log can still be applied, so its outcome is unknown.
-        if may_be_in_log {
-            return Err(SubmitError::Unavailable(Unavailable::Unknown { svtrid: request.svtrid }));
-        }
-        match last_overload {
-            Some(overload) => Err(SubmitError::Overloaded(overload)),
-            None => Err(SubmitError::Unavailable(reason)),
-        }
+        Err(failed.into_error(request.svtrid))
     }
 
     /// Sends the command to the leader once. Returns early if this node applies the command, or if the leader changes.
@@ -335,12 +357,13 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         transfer_time: Duration,
     ) -> SubmitResponse {
         if leader_id == self.node.id {
-            return self.propose(request.clone(), self.node.now(), transfer_time).await;
+            return self.propose(request.clone(), self.node.wall_clock(), transfer_time).await;
         }
 
         // Large commands have their own connection, so that small ones don't wait behind them.
         let lane = if transfer_time.is_zero() { TrafficClass::Forward } else { TrafficClass::Upload };
-        let message = PeerRequest::Submit { command: Box::new(request.clone()), sent: self.node.now() };
+        let message =
+            PeerRequest::Submit { command: Box::new(request.clone()), sent: self.node.wall_clock() };
         match self.node.call_on(lane, leader_id, leader, &message, SEND_TIMEOUT).await {
             Ok(response) => response,
             // A request that was never accepted can't be in the log, but one whose response was lost can.
@@ -368,8 +391,10 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             return true;
         }
 
-        // No flush frees the volatile tables. Only applied entries do, so the leader's own jobs must get through.
-        by.registrar().is_some() && store.is_volatile_full()
+        // The volatile tables hold the remembered outcomes. No flush frees them: only applying further entries does.
+        // So the limit stops registrars only, and the commands of the system and of staff get through.
+        let is_from_registrar = by.registrar().is_some();
+        is_from_registrar && store.is_volatile_full()
     }
 
     /// Adds the time to a command and proposes it, if this node leads. `sent` is the time on the sender's clock.
@@ -382,7 +407,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let _span = TraceSpan::of("lead", &request.by, request.svtrid);
 
         // A long time in transit looks like a clock that is behind. The rules refuse a command that is too old.
-        let by_ms = ahead_ms(sent, self.node.now());
+        let by_ms = ahead_ms(sent, self.node.wall_clock());
         let is_large = !transfer_time.is_zero();
         let may_be_in_transit = is_large && (-TRANSIT_MAX_MS..0).contains(&by_ms);
         if by_ms.abs() > CLOCK_MAX_MS && !may_be_in_transit {
@@ -408,7 +433,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         }
 
         // The time is read after all waits. Every node applies the command with it, whatever its own clock says.
-        let at = self.node.time();
+        let at = self.node.registry_time();
         if !self.eligibility.clocks.may_propose(&self.node, at) {
             return SubmitResponse::ClockHeld;
         }

@@ -335,8 +335,8 @@ impl ClockMonitor {
     pub(crate) fn check<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) -> Duration {
         let since = C::now() - node.started.monotonic;
         let monotonic_ms = i64::try_from(since.as_millis()).unwrap_or(i64::MAX);
-        self.record_drift(node.now().0 - node.started.wall.0 - monotonic_ms);
-        self.compare(node.time(), node.store.view().header().state_time);
+        self.record_drift(node.wall_clock().0 - node.started.wall.0 - monotonic_ms);
+        self.compare(node.registry_time(), node.store.view().header().state_time);
         since
     }
 
@@ -344,7 +344,8 @@ impl ClockMonitor {
     pub(crate) fn fresh_state<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) -> ClockState {
         self.check(node);
         let state = self.state();
-        let gap = self.gap(node.time(), node.store.view().header().state_time, node.voters().len() <= 1);
+        let gap =
+            self.gap(node.registry_time(), node.store.view().header().state_time, node.voters().len() <= 1);
         gap.filter(|_| !state.is_wrong()).unwrap_or(state)
     }
 

@@ -161,7 +161,8 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         log: Arc<Log>,
         net: N,
     ) -> Result<Cluster<C, N>, StartError> {
-        // The checks come before an incarnation is stored, because they recognize a new log by its lack of one.
+        // An incarnation is a random number that identifies a log, so that peers notice when a node has lost its log.
+        // The checks come before one is stored, because they recognize a new log by its lack of one.
         startup_checks::ensure_own_log(config.id, &log, &store)?;
         startup_checks::ensure_no_gap(config.id, &log, &store)?;
         startup_checks::ensure_readable(&log, &store, &config.release)?;
@@ -172,7 +173,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         rebuild_outcomes(&store)?;
         tracing::info!(took_ms = (C::now() - began).as_millis(), "start: read the end of the journal");
 
-        let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
+        let incarnation = startup_checks::load_or_store_incarnation(&log, config.incarnation).await?;
         let node = build_node::<C, N>(&config, incarnation, store, log, net).await?;
         let inner = Arc::new(Inner::new(node, &config));
 
@@ -185,7 +186,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         let has_entries =
             inner.node.raft.is_initialized().await.map_err(|error| StartError::Raft(error.to_string()))?;
         if has_entries {
-            inner.members.bootstrap.settle();
+            inner.members.bootstrap.allow_consensus();
         }
 
         // The reference is weak, so that this task doesn't keep the node alive.
@@ -499,7 +500,8 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.members.removed().await
     }
 
-    /// Compares the offset by which this node's digest misses its rows with those of the voters. They all hash their rows.
+    /// Compares this node's digest offset with those of the voters, which all hash their rows for it. The offset is the
+    /// stored digest minus the digest computed from the rows, so it is 0 on a healthy node.
     pub async fn compare_digest_offset(&self, offset: u128) -> OffsetVerdict {
         self.inner.offsets.verdict(offset).await
     }

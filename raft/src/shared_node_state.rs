@@ -70,12 +70,12 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     }
 
     /// The time on this machine's clock.
-    pub(crate) fn now(&self) -> Timestamp {
+    pub(crate) fn wall_clock(&self) -> Timestamp {
         (self.clock)()
     }
 
-    /// The registry's time.
-    pub(crate) fn time(&self) -> Timestamp {
+    /// The time that commands are stamped with: the wall clock, or a clock that stands still.
+    pub(crate) fn registry_time(&self) -> Timestamp {
         (self.time)()
     }
 
@@ -96,7 +96,8 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
             self.record_commit(committed.index);
         }
 
-        let state_age_ms = self.time().0.saturating_sub(registry::view::state_time(&self.store.view()).0);
+        let state_age_ms =
+            self.registry_time().0.saturating_sub(registry::view::state_time(&self.store.view()).0);
         let state_age = Duration::from_millis(state_age_ms.try_into().unwrap_or(0));
         self.commit_times().measure(self.store.applied(), C::now() - self.started.monotonic, state_age)
     }

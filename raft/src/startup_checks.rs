@@ -108,7 +108,7 @@ pub(crate) fn ensure_readable(log: &Log, store: &Store, release: &NodeRelease) -
 }
 
 /// Returns the log's incarnation, or stores `fresh` as that. A node that loses its log also loses its incarnation.
-pub(crate) async fn load_incarnation(log: &Arc<Log>, fresh: u128) -> Result<u128, StartError> {
+pub(crate) async fn load_or_store_incarnation(log: &Arc<Log>, fresh: u128) -> Result<u128, StartError> {
     if let Some(stored) = stored_incarnation(log)? {
         return Ok(stored);
     }

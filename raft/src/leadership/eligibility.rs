@@ -128,7 +128,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
     pub(crate) fn reply(&self) -> TimeReply {
         self.clocks.check(&self.node);
         TimeReply {
-            at: self.node.now(),
+            at: self.node.wall_clock(),
             ineligible: self.is_ineligible()
                 || self.is_shutting_down()
                 || self.is_unreachable()
@@ -309,9 +309,9 @@ fn preconnect<C: TypeConfig, N: Network>(own: &Node<C, N>, answered: &[ClockSamp
 async fn probe_voters<C: TypeConfig, N: Network>(own: &Node<C, N>, voters: &[u64]) -> Vec<ClockSample> {
     let others = voters.iter().filter(|id| **id != own.id);
     let asked = others.map(|id| async move {
-        let before = own.now();
+        let before = own.wall_clock();
         let reply: TimeReply = own.call(*id, &PeerRequest::Time, RESPONSE_TIMEOUT).await.ok()?;
-        let middle = before.plus_ms((own.now().0 - before.0) / 2);
+        let middle = before.plus_ms((own.wall_clock().0 - before.0) / 2);
         Some(ClockSample {
             id: *id,
             offset_ms: ahead_ms(reply.at, middle),

@@ -49,7 +49,7 @@ impl InitialMember {
 #[derive(Debug, Default)]
 pub(crate) struct Bootstrap {
     /// The log is certainly this node's own, so it can vote and acknowledge.
-    settled: AtomicBool,
+    consensus_allowed: AtomicBool,
     /// The cluster's term when this node first heard of it.
     term: AtomicU64,
     known: Mutex<BootstrapState>,
@@ -70,12 +70,13 @@ impl Bootstrap {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn settle(&self) {
-        self.settled.store(true, Ordering::Release);
+    /// Lets the node vote and acknowledge entries. Call it only once the log is certainly this node's own.
+    pub(crate) fn allow_consensus(&self) {
+        self.consensus_allowed.store(true, Ordering::Release);
     }
 
-    pub(crate) fn is_settled(&self) -> bool {
-        self.settled.load(Ordering::Acquire)
+    pub(crate) fn is_consensus_allowed(&self) -> bool {
+        self.consensus_allowed.load(Ordering::Acquire)
     }
 
     /// Stores the list of initial members.
@@ -111,7 +112,7 @@ impl Bootstrap {
         let term = node.raft.metrics().borrow_watched().current_term;
         Hello {
             incarnation: node.incarnation,
-            wall: node.now(),
+            wall: node.wall_clock(),
             initial_members: initial,
             members,
             index: index.unwrap_or(0),
@@ -127,7 +128,7 @@ impl Bootstrap {
         node: &Node<C, N>,
         voters: &BTreeMap<u64, InitialMember>,
     ) -> Result<(), StartError> {
-        if self.is_settled() {
+        if self.is_consensus_allowed() {
             return Ok(());
         }
 
@@ -138,13 +139,13 @@ impl Bootstrap {
             match poll_voters(node, voters, rounds % LOG_EVERY == LOG_AT).await? {
                 RoundOutcome::Wait => C::sleep(ROUND_INTERVAL).await,
                 RoundOutcome::AlreadyMember => {
-                    self.settle();
+                    self.allow_consensus();
                     return Ok(());
                 }
                 RoundOutcome::Initialize(members) => {
                     self.lock().members = Some(members.clone());
                     node.raft.initialize(members).await.map_err(|e| StartError::Raft(e.to_string()))?;
-                    self.settle();
+                    self.allow_consensus();
                     return Ok(());
                 }
             }
@@ -188,9 +189,9 @@ async fn poll_voters<C: TypeConfig, N: Network>(
     let mut members = BTreeMap::from([(node.id, own)]);
     for (id, member, response) in responses {
         match response {
-            Ok(hello) if ahead_ms(hello.wall, node.now()).abs() > SKEW_MAX_MS => {
+            Ok(hello) if ahead_ms(hello.wall, node.wall_clock()).abs() > SKEW_MAX_MS => {
                 if should_log {
-                    let by_ms = ahead_ms(hello.wall, node.now());
+                    let by_ms = ahead_ms(hello.wall, node.wall_clock());
                     tracing::warn!(
                         peer = id,
                         by_ms,

@@ -48,7 +48,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         initial_members: &BTreeMap<u64, InitialMember>,
     ) -> Result<(), StartError> {
         self.bootstrap.set_initial_members(initial_members);
-        if self.bootstrap.is_settled() && self.has_role(self.node.id, own.role) {
+        if self.bootstrap.is_consensus_allowed() && self.has_role(self.node.id, own.role) {
             return Ok(());
         }
         let incarnation = self.node.incarnation;
@@ -82,12 +82,12 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
             let (to, at) = self.next().await;
             let waits_for = match self.request_join(to, &at).await {
                 Ok(JoinResponse::Member) => {
-                    bootstrap.settle();
+                    bootstrap.allow_consensus();
                     tracing::info!(role = %self.request.role, "this node is a member of the cluster");
                     return Ok(());
                 }
                 Ok(JoinResponse::Learning { behind }) => {
-                    bootstrap.settle();
+                    bootstrap.allow_consensus();
                     if !learns {
                         tracing::info!(leader = to, behind, "added to the cluster; catching up");
                     }

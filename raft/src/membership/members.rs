@@ -266,7 +266,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             let is_removed = matches!(request, PeerRequest::Time) && self.is_removed(from);
             return if is_removed { Err(AccessError::Removed { from }) } else { Ok(()) };
         }
-        if request.is_consensus() && !self.bootstrap.is_settled() {
+        if request.is_consensus() && !self.bootstrap.is_consensus_allowed() {
             return Err(AccessError::NotBootstrapped { own: self.node.id });
         }
         let (role, index, term) = self.known_peer(from);
