@@ -1,5 +1,5 @@
 //! Takes each deposit through its steps: start, pack, upload under temporary names, stage, rename, deliver.
-//! `registry::delivery::DeliveryRecord` explains why a failover can't mix two attempts.
+//! `registry::duties::DeliveryRecord` explains why a failover can't mix two attempts.
 
 use super::{
     DeliveryError, SPEC, open_deposits,

@@ -1,4 +1,4 @@
-//! Sends LORDN files to the Trademark Clearinghouse, and records their logs. `registry::tmch::lordn` explains why a
+//! Sends LORDN files to the Trademark Clearinghouse, and records their logs. `registry::clearinghouse::lordn` explains why a
 //! failover loses no line.
 
 use super::{DeliveryError, SPEC};

@@ -1,5 +1,7 @@
 //! The leader's jobs that send escrow deposits and reports to ICANN, and exchange files with the Trademark
-//! Clearinghouse. `registry::delivery` and `registry::tmch` say what is due, and keep the record.
+//! Clearinghouse. `registry::duties` and `registry::clearinghouse` say what is due, and keep the record.
+//!
+//! These jobs may not work out a deadline themselves.
 
 mod deposits;
 mod lordn;

@@ -2,6 +2,8 @@
 //! registered names (LORDN).
 //!
 //! Signatures are verified before a command is proposed. One copy of each list serves all TLDs.
+//!
+//! These rules may not know how the Clearinghouse is reached. The node downloads its lists and sends the reports.
 
 mod duties;
 mod lists;

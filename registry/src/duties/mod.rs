@@ -2,6 +2,8 @@
 //!
 //! A [`Destination`] says where they go. A [`Delivery`] is the record of one of them: a command fixes its period and
 //! revision, the leader sends it, and a command records the receipt. [`duties()`] compares the records with the calendar.
+//!
+//! These rules may not know the format of a deposit, or how it is sent.
 
 mod destination;
 mod midnight_state;

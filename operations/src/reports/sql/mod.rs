@@ -1,4 +1,6 @@
 //! The registry as relational tables. The node streams their rows, and `namingo-admin report sqlite` writes the file.
+//!
+//! This part may not know SQLite, which only the CLI links.
 
 mod rows;
 mod tables;

@@ -1,4 +1,6 @@
 //! Bulk actions that the leader runs as jobs: undo, restore and changes to a portfolio. Also the list of past ones.
+//!
+//! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 pub mod portfolio;
 pub mod result;

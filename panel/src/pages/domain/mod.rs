@@ -1,4 +1,6 @@
 //! Domains: the list, the page of one domain, and everything that can be done with them.
+//!
+//! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 mod actions;
 mod availability;

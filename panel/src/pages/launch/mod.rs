@@ -1,4 +1,6 @@
 //! Applications of sunrise and landrush phases. A registrar sees only its own, and never who contends with them.
+//!
+//! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 pub mod auction;
 pub mod show;

@@ -1,4 +1,6 @@
-//! A month's figures by TLD and registrar.
+//! A month's figures by TLD and registrar. The files beside this one have ICANN's reports, and charts of the usage.
+//!
+//! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 pub mod activity;
 pub mod icann;

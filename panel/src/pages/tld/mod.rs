@@ -1,4 +1,6 @@
 //! TLDs and their policies. `policy_drafts` has the forms that change them.
+//!
+//! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 mod create;
 mod dns_card;

@@ -1,4 +1,6 @@
 //! What a command changes in a TLD's policy: each change once, in words.
+//!
+//! This part may not decide whether a change is allowed.
 
 mod price_diff;
 

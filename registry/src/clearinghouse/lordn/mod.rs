@@ -3,6 +3,8 @@
 //! The command that allocates a domain also queues its line, with everything that a file needs, because the domain may be
 //! gone by then. [`LordnCreate`] fixes a file's bytes before the leader sends them. The Clearinghouse ignores a file whose
 //! creation time it has seen, so a new leader just sends the same bytes. A line leaves the queue when a log accepts it.
+//!
+//! These rules may not know how a file is sent.
 
 mod correct;
 mod create_file;

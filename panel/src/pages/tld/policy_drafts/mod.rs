@@ -1,5 +1,7 @@
 //! Drafts of a TLD's policy: prices, promotions, phases and all other keys. A draft is saved, and colleagues can continue
 //! it. Its page is the preview of what would change. From there the draft goes to four-eyes approval.
+//!
+//! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 mod editor;
 mod launch_form;
