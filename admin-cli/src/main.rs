@@ -181,10 +181,10 @@ enum Command {
     Case(crate::commands::cases::CaseCommand),
     /// Undo many changes at once, such as those made with a stolen password.
     #[command(subcommand)]
-    Undo(crate::commands::undo::UndoCommand),
+    Undo(crate::commands::bulk::UndoCommand),
     /// Alarms for registrars whose domains change or leave unusually fast.
     #[command(subcommand)]
-    Alarm(crate::commands::audit::alarm::AlarmCommand),
+    Alarm(crate::commands::audit::mass_changes::AlarmCommand),
     /// Registry locks, which only the registrant's lock contacts can lift.
     #[command(subcommand)]
     RegistryLock(crate::commands::registry_lock::RegistryLockCommand),

@@ -2,9 +2,9 @@
 //!
 //! These commands may not decide what is allowed. They send a request of `operations`, and print its reply.
 
-pub(crate) mod alarm;
 pub(crate) mod history;
 pub(crate) mod journal;
+pub(crate) mod mass_changes;
 pub(crate) mod outcome;
 
 use crate::{

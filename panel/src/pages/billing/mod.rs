@@ -5,6 +5,7 @@ pub mod balances;
 pub mod charges;
 pub mod close_month;
 pub mod credit;
+pub mod inbox_tasks;
 pub mod invoice;
 pub mod invoice_list;
 pub mod payment_details;
@@ -15,7 +16,6 @@ pub mod reminder;
 pub mod seller;
 mod statement_columns;
 pub mod statement_entries;
-pub mod tasks;
 pub mod top_up;
 
 use crate::{
