@@ -18,7 +18,7 @@ use crate::{
     domain::local_checks::LocalChecks,
     frame::{FRAME_MAX, FrameBudget, SMALL_FRAME_MAX},
     login::{failure_counts::FailedLogins, hashing_pool::PasswordPool, throttle::EppLoginThrottle},
-    session::limits::OpenSessions,
+    session::open_sessions::OpenSessions,
 };
 
 /// The shared parts of a node's EPP server.

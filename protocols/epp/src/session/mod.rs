@@ -7,7 +7,7 @@
 //! This folder also has the list of open sessions and their log. It may not know what a command does to an object.
 
 mod exchange_log;
-pub mod limits;
+pub mod open_sessions;
 mod revocation;
 
 use std::{sync::Arc, time::Instant};
@@ -30,7 +30,7 @@ use crate::{
     xml::Ns,
 };
 use exchange_log::Exchange;
-use limits::SessionGuard;
+use open_sessions::SessionGuard;
 
 /// The state of one connection.
 pub(crate) struct Session<B> {

@@ -11,7 +11,7 @@ use storage::{StorageError, View};
 use tokio::time::sleep;
 use tracing::warn;
 
-use super::limits::OpenSessions;
+use super::open_sessions::OpenSessions;
 
 /// How often the task checks. Idle sessions end within a second.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
