@@ -13,7 +13,12 @@ use storage::{StorageError, Store, View};
 
 /// A view keeps memory and pages of the state file in use, so its user must release it.
 #[derive(Default)]
-pub struct MidnightView(Mutex<Option<(Timestamp, View)>>);
+pub struct MidnightView(Mutex<Option<KeptView>>);
+
+struct KeptView {
+    midnight: Timestamp,
+    view: View,
+}
 
 impl fmt::Debug for MidnightView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -24,7 +29,7 @@ impl fmt::Debug for MidnightView {
 impl MidnightView {
     /// The midnight, and the state before the first entry that was stamped at it or later.
     pub fn get(&self) -> Option<(Timestamp, View)> {
-        self.slot().clone()
+        self.slot().as_ref().map(|kept| (kept.midnight, kept.view.clone()))
     }
 
     pub fn release(&self) {
@@ -34,7 +39,7 @@ impl MidnightView {
 
     /// Releases the view only if it is that of `midnight`.
     pub fn release_of(&self, midnight: Timestamp) {
-        let _view = self.slot().take_if(|(kept, _)| *kept == midnight);
+        let _view = self.slot().take_if(|kept| kept.midnight == midnight);
     }
 
     /// Calls the registry's [`apply_batch`]. If a midnight lies inside the batch, it applies the two parts separately,
@@ -44,16 +49,18 @@ impl MidnightView {
         store: &Store,
         entries: &[CommittedEntry],
     ) -> Result<Vec<Option<Outcome>>, StorageError> {
-        let Some((count, midnight)) = duties::midnight_in(&store.view(), entries)? else {
+        let Some((count_before_midnight, midnight)) = duties::midnight_in(&store.view(), entries)? else {
             return apply_batch(store, entries);
         };
-        let mut outcomes = apply_batch(store, &entries[..count])?;
-        *self.slot() = Some((midnight, store.view()));
-        outcomes.extend(apply_batch(store, &entries[count..])?);
+        let (before, after) = entries.split_at(count_before_midnight);
+
+        let mut outcomes = apply_batch(store, before)?;
+        *self.slot() = Some(KeptView { midnight, view: store.view() });
+        outcomes.extend(apply_batch(store, after)?);
         Ok(outcomes)
     }
 
-    fn slot(&self) -> MutexGuard<'_, Option<(Timestamp, View)>> {
+    fn slot(&self) -> MutexGuard<'_, Option<KeptView>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

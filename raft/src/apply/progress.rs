@@ -20,8 +20,8 @@ pub struct ApplyProgress {
     /// The same value as in `waiting`. Reading it needs no lock.
     applied: AtomicU64,
     waiting: Mutex<Waiting>,
-    /// Locked while the state is changed or frozen. `true` once consensus has stopped on this node.
-    state_lock: Mutex<bool>,
+    /// Locked while the state is changed or frozen.
+    state_lock: Mutex<StateAccess>,
     /// Consensus is stopping on this node: it gets no more requests, and apply waits for nothing.
     stopping: AtomicBool,
     /// The cluster uses a feature level that this node can't read. Says so.
@@ -29,11 +29,28 @@ pub struct ApplyProgress {
     pub(crate) midnight: MidnightView,
 }
 
+/// Whether the state may still be changed or frozen.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) enum StateAccess {
+    #[default]
+    Open,
+    /// Consensus has stopped on this node.
+    Closed,
+}
+
+/// Orders readers by the index that they wait for, then by arrival.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct ReaderKey {
+    index: u64,
+    arrival: u64,
+}
+
 #[derive(Debug, Default)]
 struct Waiting {
     applied: u64,
-    ticket: u64,
-    indexes: BTreeMap<(u64, u64), oneshot::Sender<()>>,
+    /// How many readers have had to wait so far.
+    arrivals: u64,
+    readers: BTreeMap<ReaderKey, oneshot::Sender<()>>,
     outcomes: BTreeMap<SvTrid, oneshot::Sender<Outcome>>,
     /// Digests recorded at the newest checkpoints, by index.
     checkpoints: BTreeMap<u64, u128>,
@@ -72,44 +89,53 @@ impl ApplyProgress {
     ///
     /// # Errors
     /// Consensus has stopped on this node.
-    pub(crate) fn state_lock(&self) -> io::Result<MutexGuard<'_, bool>> {
+    pub(crate) fn state_lock(&self) -> io::Result<MutexGuard<'_, StateAccess>> {
         let guard = self.state_lock.lock().unwrap_or_else(PoisonError::into_inner);
-        if *guard { Err(io::Error::other("consensus has stopped on this node")) } else { Ok(guard) }
+        match *guard {
+            StateAccess::Open => Ok(guard),
+            StateAccess::Closed => Err(io::Error::other("consensus has stopped on this node")),
+        }
     }
 
     /// Prevents all further changes to the state. Waits for a change in progress.
     pub(crate) fn close(&self) {
-        *self.state_lock.lock().unwrap_or_else(PoisonError::into_inner) = true;
+        *self.state_lock.lock().unwrap_or_else(PoisonError::into_inner) = StateAccess::Closed;
     }
 
     pub fn applied(&self) -> u64 {
         self.applied.load(Ordering::Acquire)
     }
 
+    /// Records that everything up to `index` is applied, and wakes the readers that wait for no more than that.
     pub(crate) fn reached(&self, index: u64) {
         let mut waiting = self.lock();
         waiting.applied = waiting.applied.max(index);
         self.applied.store(waiting.applied, Ordering::Release);
-        let later = waiting.indexes.split_off(&(index + 1, 0));
-        let reached = std::mem::replace(&mut waiting.indexes, later);
+
+        let first_later = ReaderKey { index: index + 1, arrival: 0 };
+        let later_readers = waiting.readers.split_off(&first_later);
+        let due_readers = std::mem::replace(&mut waiting.readers, later_readers);
         drop(waiting);
-        for (_, sender) in reached {
+
+        for sender in due_readers.into_values() {
             // the receiver may have stopped waiting
             let _ = sender.send(());
         }
     }
 
+    /// Hands the outcome of an applied command to its watcher, if it has one here. Keeps the digest of a checkpoint.
     pub(crate) fn resolve(&self, svtrid: &SvTrid, outcome: &Outcome) {
-        let mut all = self.lock();
-        let waiting = all.outcomes.remove(svtrid);
+        let mut waiting = self.lock();
+        let watcher = waiting.outcomes.remove(svtrid);
         if let Outcome::Done(Reply::Checkpoint { index, digest }) = outcome {
-            all.checkpoints.insert(*index, *digest);
-            if all.checkpoints.len() > CHECKPOINTS_MAX {
-                all.checkpoints.pop_first();
+            waiting.checkpoints.insert(*index, *digest);
+            if waiting.checkpoints.len() > CHECKPOINTS_MAX {
+                waiting.checkpoints.pop_first();
             }
         }
-        drop(all);
-        if let Some(sender) = waiting {
+        drop(waiting);
+
+        if let Some(sender) = watcher {
             drop(sender.send(outcome.clone()));
         }
     }
@@ -119,21 +145,24 @@ impl ApplyProgress {
         self.lock().checkpoints.get(&index).copied()
     }
 
-    /// Resolves when everything up to `index` is applied here. Fails when the node stops.
+    /// Resolves when everything up to `index` is applied here.
+    ///
+    /// A stop of the node does not end the wait: the caller must set a timeout, or drop the future. The error is that
+    /// of the channel and does not occur, because a sender stays until it is used or its reader has left.
     pub(crate) async fn wait(&self, index: u64) -> Result<(), oneshot::error::RecvError> {
         if self.applied() >= index {
             return Ok(());
         }
-        let (reached, _waits) = {
+        let (reached, _guard) = {
             let mut waiting = self.lock();
             if waiting.applied >= index {
                 return Ok(());
             }
             let (sender, reached) = oneshot::channel();
-            waiting.ticket += 1;
-            let ticket = waiting.ticket;
-            waiting.indexes.insert((index, ticket), sender);
-            (reached, WaitGuard { progress: self, key: (index, ticket) })
+            waiting.arrivals += 1;
+            let key = ReaderKey { index, arrival: waiting.arrivals };
+            waiting.readers.insert(key, sender);
+            (reached, WaitGuard { progress: self, key })
         };
         reached.await
     }
@@ -154,12 +183,12 @@ impl ApplyProgress {
 /// Removes a waiting reader when dropped.
 struct WaitGuard<'a> {
     progress: &'a ApplyProgress,
-    key: (u64, u64),
+    key: ReaderKey,
 }
 
 impl Drop for WaitGuard<'_> {
     fn drop(&mut self) {
-        self.progress.lock().indexes.remove(&self.key);
+        self.progress.lock().readers.remove(&self.key);
     }
 }
 
@@ -189,15 +218,15 @@ mod tests {
         let late = progress.clone();
         let waiter = tokio::spawn(async move { late.wait(5).await });
         let deadline = Deadline::start();
-        while progress.lock().indexes.is_empty() {
+        while progress.lock().readers.is_empty() {
             deadline.check("the task waits for its index");
             tokio::task::yield_now().await;
         }
         progress.reached(4);
-        assert_eq!(progress.lock().indexes.len(), 1);
+        assert_eq!(progress.lock().readers.len(), 1);
         let given_up = tokio::time::timeout(std::time::Duration::from_millis(1), progress.wait(9)).await;
         assert!(given_up.is_err());
-        assert_eq!(progress.lock().indexes.len(), 1, "who does not wait any more is forgotten");
+        assert_eq!(progress.lock().readers.len(), 1, "who does not wait any more is forgotten");
         progress.reached(6);
         waiter.await.unwrap().unwrap();
         assert_eq!(progress.applied(), 6);

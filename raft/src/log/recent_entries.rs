@@ -4,39 +4,46 @@
 use crate::type_config::RaftEntry;
 use std::{collections::BTreeMap, sync::Arc};
 
-/// How many bytes the entries may have in the log.
+/// The size of this cache, measured by the encoded records of its entries.
 const BYTES_MAX: usize = 1 << 20;
 
 /// An entry counts only for the very record that it was encoded to. So a truncation or a snapshot needs no care here.
 #[derive(Default)]
 pub(crate) struct RecentEntries {
-    by_index: BTreeMap<u64, (Arc<[u8]>, RaftEntry)>,
+    by_index: BTreeMap<u64, CachedEntry>,
     bytes: usize,
+}
+
+struct CachedEntry {
+    /// The entry's encoding in the log.
+    record: Arc<[u8]>,
+    entry: RaftEntry,
 }
 
 impl RecentEntries {
     pub(crate) fn insert(&mut self, record: Arc<[u8]>, entry: RaftEntry) {
         self.bytes += record.len();
-        if let Some((replaced, _)) = self.by_index.insert(entry.log_id.index, (record, entry)) {
-            self.bytes -= replaced.len();
+        let replaced = self.by_index.insert(entry.log_id.index, CachedEntry { record, entry });
+        if let Some(replaced) = replaced {
+            self.bytes -= replaced.record.len();
         }
-        while self.bytes > BYTES_MAX
-            && let Some((_, (oldest, _))) = self.by_index.pop_first()
-        {
-            self.bytes -= oldest.len();
+
+        while self.bytes > BYTES_MAX {
+            let Some((_index, oldest)) = self.by_index.pop_first() else { break };
+            self.bytes -= oldest.record.len();
         }
     }
 
     pub(crate) fn get(&self, index: u64, record: &Arc<[u8]>) -> Option<RaftEntry> {
-        let (known, entry) = self.by_index.get(&index)?;
-        Arc::ptr_eq(known, record).then(|| entry.clone())
+        let cached = self.by_index.get(&index)?;
+        Arc::ptr_eq(&cached.record, record).then(|| cached.entry.clone())
     }
 
     /// Like [`RecentEntries::get`], for the last reader.
     pub(crate) fn take(&mut self, index: u64, record: &Arc<[u8]>) -> Option<RaftEntry> {
-        let (known, entry) = self.by_index.remove(&index)?;
-        self.bytes -= known.len();
-        Arc::ptr_eq(&known, record).then_some(entry)
+        let cached = self.by_index.remove(&index)?;
+        self.bytes -= cached.record.len();
+        Arc::ptr_eq(&cached.record, record).then_some(cached.entry)
     }
 }
 

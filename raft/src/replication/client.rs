@@ -100,9 +100,21 @@ pub(crate) struct PeerClient<C: TypeConfig, N> {
 struct AppendState<C: TypeConfig> {
     /// The highest index that the peer has acknowledged to this client.
     acknowledged: Option<u64>,
-    /// Set while the peer counts as a release up to 0.5, which lets appends overtake each other.
+    /// Set while the peer counts as a release up to 0.5, which lets appends overtake each other. Until this
+    /// time it gets plain appends. Then a pipelined one is tried, and an answer to that clears the field.
     plain_until: Option<InstantOf<C>>,
     holds_purge_since: Option<InstantOf<C>>,
+}
+
+impl<C: TypeConfig> AppendState<C> {
+    /// Stays true after the plain period, until the peer has answered a pipelined append.
+    fn is_old_release(&self) -> bool {
+        self.plain_until.is_some()
+    }
+
+    fn is_in_plain_period(&self) -> bool {
+        self.plain_until.is_some_and(|until| C::now() < until)
+    }
 }
 
 /// An append whose response is not validated yet.
@@ -128,37 +140,45 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
         has_predecessor: bool,
     ) -> (usize, impl Future<Output = AnsweredAppend> + Send) {
         let sent = self.announce(&append);
-        let is_ranked = self.node.role == RaftRole::Voter && !append.entries.is_empty();
-        let timed = is_ranked.then(|| self.leader_state.begin_append(self.id));
-        let is_plain = self.appends().plain_until.is_some_and(|until| C::now() < until);
+
+        // Voters are ranked by how fast they answer appends with entries. Writes wait for the fastest.
+        let counts_for_ranking = self.node.role == RaftRole::Voter && !append.entries.is_empty();
+        let measurement = counts_for_ranking.then(|| self.leader_state.begin_append(self.id));
+
+        let is_plain = self.appends().is_in_plain_period();
         let request = if is_plain {
             PeerRequest::Append(append)
         } else {
             PeerRequest::PipelinedAppend { append, has_predecessor }
         };
         let bytes = peer::messages::encode(&request);
+        let size_bytes = bytes.len();
+
+        // Only an append without a predecessor may be sent again as a plain one. Any other could overtake its
+        // predecessor, and a current release refuses it too if the predecessor does not arrive.
         let fallback = match request {
             PeerRequest::PipelinedAppend { append, has_predecessor: false } => Some(append),
             _ => None,
         };
 
-        (bytes.len(), async move {
+        let call = async move {
             let response = if is_plain {
                 self.send_plain(TrafficClass::Entries, bytes).await
             } else {
                 self.send_pipelined(bytes, fallback).await
             };
             if response.is_ok()
-                && let Some(timed) = timed
+                && let Some(measurement) = measurement
             {
-                timed.answered();
+                measurement.answered();
             }
             AnsweredAppend { sent, has_predecessor, response }
-        })
+        };
+        (size_bytes, call)
     }
 
     fn can_pipeline(&self) -> bool {
-        self.appends().plain_until.is_none()
+        !self.appends().is_old_release()
     }
 }
 
@@ -208,14 +228,19 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         request: Vec<u8>,
         fallback: Option<AppendEntriesRequest<C>>,
     ) -> Result<HintedResponse, PeerCallError> {
-        match (self.call_on(TrafficClass::Entries, request, APPEND_TIMEOUT).await, fallback) {
+        let result = self.call_on(TrafficClass::Entries, request, APPEND_TIMEOUT).await;
+        match (result, fallback) {
+            (Ok(response), _) => {
+                self.appends().plain_until = None;
+                Ok(response)
+            }
             (Err(PeerCallError::Refused(_)), Some(append)) => {
                 let request = peer::messages::encode(&PeerRequest::Append(append));
                 let response = self.send_plain(TrafficClass::Entries, request).await?;
                 self.appends().plain_until = Some(C::now() + PLAIN_PERIOD);
                 Ok(response)
             }
-            (response, _) => response.inspect(|_| self.appends().plain_until = None),
+            (Err(error), _) => Err(error),
         }
     }
 
@@ -230,33 +255,40 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
     async fn validate(&self, append: AnsweredAppend) -> Result<AppendResult<C>, RPCError<C>> {
         let AnsweredAppend { sent, has_predecessor, response } = append;
         let HintedResponse { response, hint } = response.map_err(rpc_error)?;
-        // The peer orders appends by their index, and an old leader's entries can be in their place. It has lost nothing.
+
+        // The peer holds an append back until its log reaches the previous index. An old leader's entries can fill the
+        // log that far, and then the append overtakes its predecessor. Such a conflict doesn't show that the peer lacks
+        // entries, so it counts as a failed call, which openraft repeats.
         if has_predecessor && response == AppendResponse::Conflict {
             return Err(rpc_error(PeerCallError::Lost("an append has overtaken another".into())));
         }
 
-        let leader = sent.vote;
-        let has = || self.leader_state.matched(self.id).max(self.appends().acknowledged);
-        let reported = if let AppendResponse::HigherVote(vote) = &response { Some(vote) } else { None };
-        let validated = sent.validate::<C>(self.node.role, &response, has);
-        if matches!(validated, Err(InvalidMessage::ConflictInAcknowledged))
-            && let Some(index) = self.leader_state.matched_under(leader, self.id)
-        {
-            // If this is lost, the next heartbeat repeats it.
-            drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, APPEND_TIMEOUT).await);
+        let acknowledged_index = || self.leader_state.matched(self.id).max(self.appends().acknowledged);
+        let validated = sent.validate::<C>(self.node.role, &response, acknowledged_index);
+        if matches!(validated, Err(InvalidMessage::ConflictInAcknowledged)) {
+            self.remind_of_acknowledged(sent.vote).await;
         }
 
-        let mut result = validated.map_err(|reason| self.reject_response(reason, reported))?;
+        let reported_vote = if let AppendResponse::HigherVote(vote) = &response { Some(vote) } else { None };
+        let mut result = validated.map_err(|reason| self.reject_response(reason, reported_vote))?;
         match &mut result {
             Ok(last) => {
                 self.record_acknowledged(last.map(|id| id.index), sent.has_entries()).map_err(rpc_error)?;
             }
-            Err(AppendError::Conflict { hint: valid, .. }) => {
-                *valid = hint.and_then(|hint| sent.validate_hint(hint));
+            Err(AppendError::Conflict { hint: hint_for_openraft, .. }) => {
+                *hint_for_openraft = hint.and_then(|log_ids| sent.validate_hint(log_ids));
             }
             Err(AppendError::HigherVote(_)) => {}
         }
         Ok(result)
+    }
+
+    /// Tells a peer that seems to have lost entries how far it has acknowledged the log of `leader`. The peer checks
+    /// its own log, and withdraws if they are lost.
+    async fn remind_of_acknowledged(&self, leader: Vote) {
+        let Some(index) = self.leader_state.matched_under(leader, self.id) else { return };
+        // If this call fails, the next heartbeat repeats it.
+        drop(self.call::<()>(&PeerRequest::Acknowledged { leader, index }, APPEND_TIMEOUT).await);
     }
 
     /// Fails if the peer has held up the purge for too long. openraft then purges, and sends it a snapshot.
@@ -267,9 +299,15 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         let purge_target = self.leader_state.purge_target.load(Ordering::Relaxed);
         if index.unwrap_or(0) >= purge_target {
             appends.holds_purge_since = None;
-        } else if has_entries
-            && C::now() - *appends.holds_purge_since.get_or_insert_with(C::now) > PURGE_DELAY_MAX
-        {
+            return Ok(());
+        }
+        if !has_entries {
+            return Ok(());
+        }
+
+        let now = C::now();
+        let held_since = *appends.holds_purge_since.get_or_insert(now);
+        if now - held_since > PURGE_DELAY_MAX {
             appends.holds_purge_since = None;
             tracing::warn!(
                 peer = self.id,
@@ -285,7 +323,13 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
     fn reject_response(&self, reason: InvalidMessage, reported: Option<&Vote>) -> RPCError<C> {
         let is_late = reported
             .is_some_and(|vote| peer::validation::is_late(reason, vote, self.leader_state.campaign_term()));
-        if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
+        let error = RPCError::Unreachable(Unreachable::from_string(reason));
+        if is_late {
+            return error;
+        }
+
+        let was_logged = self.is_logged.swap(true, Ordering::Relaxed);
+        if !was_logged {
             if reason == InvalidMessage::NotAVoter {
                 // A leader that returns after it was cut off hears this from every sound edge.
                 tracing::info!(peer = self.id, "this peer reports a newer term, which a voter must confirm");
@@ -293,7 +337,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
                 tracing::warn!(peer = self.id, %reason, "rejected an answer from this peer");
             }
         }
-        RPCError::Unreachable(Unreachable::from_string(reason))
+        error
     }
 }
 
@@ -342,7 +386,8 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         self.leader_state.campaign(rpc.vote.leader_id.term);
         let rpc = peer::messages::VoteRequest::new(&rpc);
         let response: VoteResponse<C> = self.call(&PeerRequest::Vote(rpc), option.soft_ttl()).await?;
-        peer::validation::validate_vote_response(self.node.role, &rpc, &response, false)
+        let is_pre_vote = false;
+        peer::validation::validate_vote_response(self.node.role, &rpc, &response, is_pre_vote)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
         Ok(response)
     }
@@ -354,7 +399,8 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
     ) -> Result<VoteResponse<C>, RPCError<C>> {
         let rpc = peer::messages::VoteRequest::new(&rpc);
         let response: VoteResponse<C> = self.call(&PeerRequest::PreVote(rpc), option.soft_ttl()).await?;
-        peer::validation::validate_vote_response(self.node.role, &rpc, &response, true)
+        let is_pre_vote = true;
+        peer::validation::validate_vote_response(self.node.role, &rpc, &response, is_pre_vote)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
         Ok(response)
     }
