@@ -81,12 +81,12 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             members: Arc::new(Members::new(node.clone())),
             failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
             eligibility,
-            backpressure: Backpressure::new(config.bounds),
+            backpressure: Backpressure::new(config.write_limits),
             reads: ReadQueue::new(),
-            digests: DigestChecker::new(node.clone(), config.work),
-            offsets: OffsetCheck::new(node.clone(), config.work),
-            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
-            repairs: Arc::new(RepairSource::new(node.clone(), config.work)),
+            digests: DigestChecker::new(node.clone(), config.disk_work),
+            offsets: OffsetCheck::new(node.clone(), config.disk_work),
+            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.disk_work)),
+            repairs: Arc::new(RepairSource::new(node.clone(), config.disk_work)),
             svtrids: OnceLock::new(),
             handler: Handler::default(),
             counters: registry::QueryCounters::default(),
@@ -113,7 +113,7 @@ async fn build_node<C: TypeConfig, N: Network>(
         net: net.clone(),
         snapshot_sender: snapshot_sender.clone(),
         leader_state: leader_state.clone(),
-        work: config.work,
+        work: config.disk_work,
     };
     let log_store = LogStore::<C>::new(log.clone());
 
@@ -129,7 +129,7 @@ async fn build_node<C: TypeConfig, N: Network>(
     // openraft needs the leader's state for its peers, so that state can get openraft's metrics only now.
     leader_state.set_metrics(raft.metrics());
 
-    let wall_at_start = (config.clock)();
+    let wall_at_start = (config.wall_clock)();
     Ok(Arc::new(Node {
         id: config.id,
         incarnation,
@@ -142,8 +142,8 @@ async fn build_node<C: TypeConfig, N: Network>(
         leader_state,
         snapshot_sender,
         net,
-        clock: config.clock.clone(),
-        time: config.time.clone(),
+        clock: config.wall_clock.clone(),
+        time: config.registry_clock.clone(),
         started: StartTime::now(wall_at_start),
         services: OnceLock::new(),
     }))

@@ -36,13 +36,13 @@ pub struct RaftConfig {
     /// A random number. Ignored if the log already has one.
     pub incarnation: u128,
     /// This machine's clock.
-    pub clock: Clock,
+    pub wall_clock: Clock,
     /// The registry's time, for commands. Either the same clock, or one that stands still.
-    pub time: Clock,
+    pub registry_clock: Clock,
     pub on_apply: ApplyCallback,
-    pub work: DiskWorkMode,
+    pub disk_work: DiskWorkMode,
     pub tolerance: ClockTolerance,
-    pub bounds: WriteLimits,
+    pub write_limits: WriteLimits,
 }
 
 impl RaftConfig {

@@ -75,12 +75,12 @@ fn raft_config(
         cluster: file.name.clone(),
         profile,
         incarnation: random_u128(),
-        clock: wall_clock,
-        time: registry_time,
+        wall_clock,
+        registry_clock: registry_time,
         on_apply: Arc::new(move |batch| metrics.observe_apply(batch)),
-        work: DiskWorkMode::Threads,
+        disk_work: DiskWorkMode::Threads,
         tolerance,
-        bounds: WriteLimits {
+        write_limits: WriteLimits {
             writes: file.limits.writes as usize,
             proposals: file.limits.proposals as usize,
         },

@@ -323,16 +323,16 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
         cluster: "simulation".into(),
         profile: TimingProfile::REGION,
         incarnation: u128::from(id) + 100,
-        clock: clock.clone(),
-        time: clock,
+        wall_clock: clock.clone(),
+        registry_clock: clock,
         on_apply: Arc::new(move |batch| {
             if let (Some(log), Some(store)) = (l.upgrade(), s.upgrade()) {
                 seen.applied(id, batch.entries, &log, &store);
             }
         }),
-        work: DiskWorkMode::Inline,
+        disk_work: DiskWorkMode::Inline,
         tolerance: ClockTolerance::Strict,
-        bounds: WriteLimits::default(),
+        write_limits: WriteLimits::default(),
     };
     let life = world.lock().machines[&id].boots;
     let net = SimNet { from: id, life, world: world.clone() };

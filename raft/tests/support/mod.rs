@@ -238,12 +238,12 @@ impl Harness {
             cluster: "lab".into(),
             profile: TimingProfile::REGION,
             incarnation: u128::from(machine.id * 1_000 + machine.starts),
-            clock: clock.clone(),
-            time: clock,
+            wall_clock: clock.clone(),
+            registry_clock: clock,
             on_apply: Arc::new(|_| {}),
-            work: DiskWorkMode::Threads,
+            disk_work: DiskWorkMode::Threads,
             tolerance: ClockTolerance::Strict,
-            bounds: self.bounds,
+            write_limits: self.bounds,
         };
         let net = MemNet { from: machine.id, shared: self.shared.clone() };
         let node = Cluster::start(config, store, log, net).await?;
