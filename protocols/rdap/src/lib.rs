@@ -17,7 +17,7 @@ mod repositories;
 mod request_path;
 mod response;
 mod search;
-mod settings;
+mod service;
 
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ use registry::Backend;
 pub use disclosure::DisclosureKeys;
 pub use lookup::{CATALOG, FRAME_STYLE};
 pub use request_path::QueryKind;
-pub use settings::{QueryObserver, RdapConfigError, RdapService};
+pub use service::{QueryObserver, RdapConfigError, RdapService};
 
 /// Answers queries until `shutdown` is requested. Uses TLS, or plain TCP behind a proxy that handles TLS.
 /// `services` has one entry for each partition.

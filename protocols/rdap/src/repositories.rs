@@ -30,7 +30,7 @@ impl<B> Repositories<B> {
         Some(Repository { backend: self.partitions.get(index)?, service: self.services.get(index)? })
     }
 
-    /// The partitions to ask.
+    /// The partitions to ask. `query` is `None` for a request that is not valid, which selects them all.
     pub(crate) fn select(&self, query: Option<&Query>) -> Selection {
         match query {
             Some(Query::Domain(name) | Query::DropList(name) | Query::IdnTables { tld: name, .. }) => {
@@ -49,6 +49,7 @@ impl<B> Repositories<B> {
 
     /// The repository that a selection asks first.
     pub(crate) fn first(&self, selection: Selection) -> Option<Repository<'_, B>> {
-        self.get(self.partitions.backends(selection).next()?.0)
+        let (index, _backend) = self.partitions.backends(selection).next()?;
+        self.get(index)
     }
 }

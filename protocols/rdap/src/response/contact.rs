@@ -75,7 +75,9 @@ impl ResponseContext<'_> {
             vcard_array: card(contact),
             entities: Vec::new(),
             events: Vec::new(),
-            links: Vec::from_iter(handle.map(|handle| self.inner_self("entity", &percent_encode(handle)))),
+            links: Vec::from_iter(
+                handle.map(|handle| self.inner_self_link("entity", &percent_encode(handle))),
+            ),
         }
     }
 
@@ -108,7 +110,7 @@ impl ResponseContext<'_> {
         append_optional(
             out,
             "links",
-            handle.map(|handle| [self.inner_self("entity", &percent_encode(handle))]),
+            handle.map(|handle| [self.inner_self_link("entity", &percent_encode(handle))]),
         );
         out.push(b'}');
     }

@@ -46,7 +46,7 @@ impl RdapError {
         let title = status.canonical_reason().unwrap_or_default();
         let description = self.description();
         let object = ErrorObject { error_code: status.as_u16(), title, description: [&description] };
-        RdapResponse::with(status, label, context.document(&object))
+        RdapResponse::close(status, label, context.document(&object))
     }
 
     /// The value of `Retry-After`.

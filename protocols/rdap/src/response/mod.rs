@@ -1,4 +1,8 @@
 //! Answers a query from one view of the state.
+//!
+//! The JSON is spliced by hand. A body begins with a prepared preamble, which opens the main object. Members are then
+//! appended as bytes, from templates or from serde. The object stays open until `RdapResponse::close` adds the last
+//! brace.
 
 mod contact;
 mod domain;
@@ -80,24 +84,22 @@ impl<'a> ResponseContext<'a> {
         self.escaped.as_ref().unwrap_or(&self.uri)
     }
 
-    /// The help of a server that has a TLD under contract with ICANN, or one that allows searches.
+    /// Returns the help. `icann`: a TLD here is under contract with ICANN, so the help names ICANN's profiles.
+    /// `has_search`: a TLD here allows searches, so the help describes them.
     pub(crate) fn help(&self, icann: bool, has_search: bool) -> RdapResponse {
         let preambles = self.service.preambles(icann);
-        RdapResponse::found(self.begin(if has_search {
-            &preambles.help_with_search
-        } else {
-            &preambles.help
-        }))
+        let preamble = if has_search { &preambles.help_with_search } else { &preambles.help };
+        RdapResponse::found(self.begin(preamble))
     }
 
-    /// Returns a response with a preamble and an object.
-    fn found(&self, object: &impl Serialize) -> RdapResponse {
+    /// Returns a successful response with the plain preamble and an object.
+    fn object_response(&self, object: &impl Serialize) -> RdapResponse {
         RdapResponse::found(self.document(object))
     }
 
-    /// Writes a preamble and an object, without the closing brace.
+    /// Writes the plain preamble and an object, without the closing brace.
     fn document(&self, object: &impl Serialize) -> Vec<u8> {
-        let mut body = self.begin(&self.service.preambles(self.icann).other);
+        let mut body = self.begin(&self.service.preambles(self.icann).plain);
         extend(&mut body, object);
         body
     }
@@ -114,12 +116,12 @@ impl<'a> ResponseContext<'a> {
     }
 
     /// Returns the `self` link of the main object.
-    fn topmost_self(&self, kind: &str, handle: &str) -> Link<'_> {
+    fn main_self_link(&self, kind: &str, handle: &str) -> Link<'_> {
         self.link("self", self.object_url(kind, handle), JSON)
     }
 
     /// Returns the `self` link of an object inside another one.
-    fn inner_self(&self, kind: &str, handle: &str) -> Link<'_> {
+    fn inner_self_link(&self, kind: &str, handle: &str) -> Link<'_> {
         let url = self.object_url(kind, handle);
         Link { value: url.clone().into(), rel: "self", href: url.into(), media: JSON }
     }
@@ -139,12 +141,13 @@ impl<'a> ResponseContext<'a> {
 }
 
 impl RdapResponse {
-    /// `body` must lack the closing brace.
+    /// A successful response. `body` must lack the closing brace.
     fn found(body: Vec<u8>) -> RdapResponse {
-        RdapResponse::with(StatusCode::OK, "found", body)
+        RdapResponse::close(StatusCode::OK, "found", body)
     }
 
-    fn with(status: StatusCode, label: &'static str, mut body: Vec<u8>) -> RdapResponse {
+    /// Closes the main object of `body`.
+    fn close(status: StatusCode, label: &'static str, mut body: Vec<u8>) -> RdapResponse {
         body.push(b'}');
         RdapResponse { status, media_type: JSON, body: body.into(), label }
     }

@@ -25,9 +25,9 @@ impl ResponseContext<'_> {
     ) -> Result<Option<RdapResponse>, RuleError> {
         let Some(host) = view::host(db, name)? else { return Ok(None) };
         let at = view::state_time(db);
-        let mut object = self.host_object(&host, self.topmost_self("nameserver", host.name.as_str()));
+        let mut object = self.host_object(&host, self.main_self_link("nameserver", host.name.as_str()));
         object.events = events(&[("registration", Some(host.created)), ("last changed", host.updated)], at);
-        Ok(Some(self.found(&object)))
+        Ok(Some(self.object_response(&object)))
     }
 
     pub(super) fn host_object<'b>(&'b self, host: &'b PublicHost, link: Link<'b>) -> NameServer<'b> {

@@ -31,7 +31,8 @@ pub(crate) struct Preambles {
     /// For the last page of a search, and for the others.
     pub search: Template,
     pub partial_search: Template,
-    pub other: Template,
+    /// Without extensions, and with only the terms as a notice. For name servers, registrars and errors.
+    pub plain: Template,
 }
 
 #[derive(Serialize)]
@@ -78,7 +79,7 @@ impl Preambles {
             contact: Template::new(|uri| preamble(&redacted, &[terms.notice(uri)])),
             search: Template::new(|uri| preamble(&paged, &[terms.notice(uri)])),
             partial_search: Template::new(|uri| preamble(&paged, &[terms.notice(uri), more_pages()])),
-            other: Template::new(|uri| preamble(&plain, &[terms.notice(uri)])),
+            plain: Template::new(|uri| preamble(&plain, &[terms.notice(uri)])),
         }
     }
 }

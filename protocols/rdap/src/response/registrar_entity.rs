@@ -22,11 +22,11 @@ impl ResponseContext<'_> {
         if let Some(found) =
             view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found))
         {
-            let link = self.topmost_self("entity", &found.rdap_handle());
+            let link = self.main_self_link("entity", &found.rdap_handle());
             let mut object = self.registrar(&found, link);
             let dated = [("registration", Some(found.created)), ("last changed", found.updated)];
             object.events = events(&dated, at);
-            return Ok(Some(self.found(&object)));
+            return Ok(Some(self.object_response(&object)));
         }
         let Some(found) = view::entity(db, &self.service.cache, handle)? else { return Ok(None) };
         let mut object = self.standalone_contact(&found);
@@ -59,7 +59,7 @@ impl ResponseContext<'_> {
 
     /// Returns the registrar for use inside the response for another object.
     pub(super) fn inner_registrar<'b>(&'b self, registrar: &'b PublicRegistrar) -> Entity<'b> {
-        self.registrar(registrar, self.inner_self("entity", &registrar.rdap_handle()))
+        self.registrar(registrar, self.inner_self_link("entity", &registrar.rdap_handle()))
     }
 
     /// Returns a registrar with its abuse contact.

@@ -65,7 +65,7 @@ impl ResponseContext<'_> {
             match result {
                 SearchResult::Domain(domain) => self.write_domain_summary(&mut body, domain),
                 SearchResult::NameServer(host) => {
-                    let link = self.inner_self("nameserver", host.name.as_str());
+                    let link = self.inner_self_link("nameserver", host.name.as_str());
                     encode_onto(&mut body, &self.host_object(host, link));
                 }
                 SearchResult::Registrar(registrar) => {

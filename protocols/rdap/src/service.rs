@@ -171,7 +171,7 @@ mod tests {
     fn the_notice_is_never_empty() {
         let service = service("https://rdap.example/", "https://nic.example/terms").unwrap();
         let mut head = Vec::new();
-        service.preambles(true).other.fill(&mut head, "");
+        service.preambles(true).plain.fill(&mut head, "");
         let head = String::from_utf8(head).unwrap();
         assert!(head.contains(r#"["The terms of service are at https://nic.example/terms"]"#), "{head}");
     }
