@@ -8,6 +8,7 @@ use registry::{
 use crate::{
     command::read::ReadCommand,
     error::EppError,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
@@ -22,7 +23,7 @@ pub(crate) fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
         None => s.one("id", parse_id).map(Some),
     })?;
 
-    Ok(ReadCommand::new("maintenance:info", CommandSubject::new(Ns::Maintenance, ""), move |ctx| {
+    Ok(ReadCommand::new(RequestKind::MaintenanceInfo, CommandSubject::new(Ns::Maintenance, ""), move |ctx| {
         let all = maintenance_for(ctx.view, Some(ctx.client.id)).map_err(RuleError::from)?;
         let Some(id) = id else { return Ok(list(all)) };
         let Some(found) = all.into_iter().find(|item| item.id.to_string() == id) else {

@@ -9,6 +9,7 @@ use crate::{
     host,
     login::{self, LoginCommand},
     poll::{self, PollCommand},
+    request_kind::RequestKind,
     response::result_code::ResultCode,
     xml::{
         Element, Ns, Seq, SyntaxError, XmlLimits, parse_document,
@@ -69,16 +70,15 @@ impl From<WriteCommand> for CommandBody {
 }
 
 impl CommandBody {
-    /// The name for logs and metrics, from a fixed list.
-    pub fn name(&self) -> &'static str {
+    pub fn kind(&self) -> RequestKind {
         match self {
-            CommandBody::Login(_) => "login",
-            CommandBody::Logout => "logout",
-            CommandBody::Poll(PollCommand::Request) => "poll:req",
-            CommandBody::Poll(PollCommand::Acknowledge { .. }) => "poll:ack",
-            CommandBody::Read(read) => read.name,
-            CommandBody::Write(write) => write.name,
-            CommandBody::Foreign(_) => "foreign",
+            CommandBody::Login(_) => RequestKind::Login,
+            CommandBody::Logout => RequestKind::Logout,
+            CommandBody::Poll(PollCommand::Request) => RequestKind::PollRequest,
+            CommandBody::Poll(PollCommand::Acknowledge { .. }) => RequestKind::PollAcknowledge,
+            CommandBody::Read(read) => read.kind,
+            CommandBody::Write(write) => write.kind,
+            CommandBody::Foreign(_) => RequestKind::Foreign,
         }
     }
 
@@ -94,50 +94,12 @@ impl CommandBody {
     }
 
     pub fn object(&self) -> Option<Ns> {
-        if let CommandBody::Foreign(ns) = self {
-            return Some(ns.clone());
-        }
-        let name = self.name();
-        match name.split_once(':').map_or(name, |(object, _)| object) {
-            "domain" => Some(Ns::Domain),
-            "host" => Some(Ns::Host),
-            "contact" => Some(Ns::Contact),
-            _ => None,
+        match self {
+            CommandBody::Foreign(ns) => Some(ns.clone()),
+            _ => self.kind().object(),
         }
     }
 }
-
-/// All commands in the metrics: the names from [`CommandBody::name`], and two for frames that are not commands.
-pub(crate) const METRIC_NAMES: &[&str] = &[
-    "hello",
-    "invalid",
-    "login",
-    "logout",
-    "poll:req",
-    "poll:ack",
-    "domain:check",
-    "domain:info",
-    "domain:create",
-    "domain:delete",
-    "domain:renew",
-    "domain:restore",
-    "domain:transfer",
-    "domain:update",
-    "host:check",
-    "host:info",
-    "host:create",
-    "host:delete",
-    "host:update",
-    "contact:check",
-    "contact:info",
-    "contact:create",
-    "contact:delete",
-    "contact:transfer",
-    "contact:update",
-    "funds:info",
-    "maintenance:info",
-    "foreign",
-];
 
 /// The length of `trIDStringType`.
 const CLTRID_CHARS_MIN: usize = 3;
@@ -314,11 +276,11 @@ fn object_command(
 /// Adds to a command what the client says about its price: the fee (RFC 8748) and the token (RFC 8495).
 fn with_terms(
     mut write: WriteCommand,
-    command: &str,
+    fee_element: &str,
     extras: &mut CommandExtras<'_, '_>,
 ) -> Result<CommandBody, SyntaxError> {
-    write.terms.fee = extras.extensions.opt(Ns::Fee, command, fee::fee_limit)?;
-    if matches!(command, "create" | "transfer") {
+    write.terms.fee = extras.extensions.opt(Ns::Fee, fee_element, fee::fee_limit)?;
+    if matches!(write.kind, RequestKind::DomainCreate | RequestKind::DomainTransfer) {
         let token = extras.extensions.opt(Ns::AllocationToken, "allocationToken", fee::allocation_token)?;
         write.terms.token = token.as_deref().map(TokenHash::new);
     }
@@ -378,23 +340,4 @@ fn recover_cltrid(frame: &[u8]) -> Option<String> {
         return None;
     }
     Some(value.into_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::{fs, path::Path};
-
-    #[test]
-    fn every_command_has_a_metric_name() {
-        let frames = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/wire/frames");
-        let mut read = 0;
-        for file in fs::read_dir(frames).unwrap() {
-            let frame = fs::read(file.unwrap().path()).unwrap();
-            let Ok(EppRequest::Command(command)) = parse(&frame).request else { continue };
-            assert!(METRIC_NAMES.contains(&command.body.name()), "{}", command.body.name());
-            read += 1;
-        }
-        assert!(read > 20, "only {read} frames were read");
-    }
 }

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use net::{Listener, Shutdown, Tls};
 use registry::{Backend, Refusal};
 
-use crate::{request_parser, response::result_code::ResultCode, session, shared_state::EppService};
+use crate::{
+    request_kind::RequestKind, response::result_code::ResultCode, session, shared_state::EppService,
+};
 
 /// Serves EPP over TLS (RFC 5734) until `shutdown` is requested and the sessions have finished.
 pub async fn serve<B: Backend>(
@@ -17,7 +19,7 @@ pub async fn serve<B: Backend>(
 ) {
     // The counters for alarms must exist before the first event.
     let codes = [ResultCode::Ok, ResultCode::Failed].map(ResultCode::number);
-    service.metrics.init_epp_counters(request_parser::METRIC_NAMES, &codes, Refusal::REASONS);
+    service.metrics.init_epp_counters(&RequestKind::ALL.map(RequestKind::as_str), &codes, Refusal::REASONS);
 
     let handler = {
         let backend = backend.clone();

@@ -6,14 +6,14 @@ use super::read::{ReadCommand, ReadContext};
 use crate::{
     cooperative_yield::map_yielding,
     error::{CommandError, EppError},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Ns, XmlWriter},
 };
 
 /// The XML names for a kind of object.
 pub(crate) struct ObjectMapping {
-    /// Such as `domain:check`.
-    pub command: &'static str,
+    pub command: RequestKind,
     pub ns: Ns,
     /// The namespace prefix.
     pub prefix: &'static str,

@@ -16,6 +16,7 @@ use crate::{
     domain,
     error::{CommandError, EppError},
     query_counts::{Access, counter_of},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     session::{LoggedInClient, Session},
     shared_state::EppService,
@@ -23,8 +24,7 @@ use crate::{
 
 /// A parsed command that only reads.
 pub struct ReadCommand {
-    /// The name for logs and metrics, such as `domain:info`.
-    pub name: &'static str,
+    pub kind: RequestKind,
     subject: CommandSubject,
     run: ReadFn<ResponseBody>,
 }
@@ -45,11 +45,11 @@ pub(crate) struct ReadContext<'a> {
 impl ReadCommand {
     /// Creates a short read. A refusal is reported for `subject`, unless it names something else.
     pub(crate) fn new(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         run: impl FnOnce(&ReadContext<'_>) -> Result<ResponseBody, CommandError> + Send + 'static,
     ) -> ReadCommand {
-        ReadCommand::yielding(name, subject, |ctx| Box::pin(ready(run(ctx))))
+        ReadCommand::yielding(kind, subject, |ctx| Box::pin(ready(run(ctx))))
     }
 
     /// Replaces the command with a refusal.
@@ -62,11 +62,11 @@ impl ReadCommand {
 
     /// Creates a read that may look up hundreds of objects and pauses in between.
     pub(crate) fn yielding(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         run: impl for<'a> FnOnce(&'a ReadContext<'a>) -> ReadFuture<'a, ResponseBody> + Send + 'static,
     ) -> ReadCommand {
-        ReadCommand { name, subject, run: Box::new(run) }
+        ReadCommand { kind, subject, run: Box::new(run) }
     }
 }
 
@@ -79,7 +79,7 @@ impl ReadCommand {
 
 impl fmt::Debug for ReadCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name)
+        f.write_str(self.kind.as_str())
     }
 }
 
@@ -128,16 +128,16 @@ impl<B: Backend> Session<B> {
         command: ReadCommand,
         client: &LoggedInClient,
     ) -> Result<ResponseBody, EppError> {
-        let ReadCommand { name, subject, run } = command;
+        let ReadCommand { kind, subject, run } = command;
         let mut view =
-            if name == "domain:check" { self.view_for_check().await? } else { self.view().await? };
-        if name == "domain:info" && domain::contact_copies::are_pending(&view, subject.name()) {
+            if kind == RequestKind::DomainCheck { self.view_for_check().await? } else { self.view().await? };
+        if kind == RequestKind::DomainInfo && domain::contact_copies::are_pending(&view, subject.name()) {
             drop(view);
             self.wait_for_copies(subject.name()).await;
             view = self.view().await?;
         }
 
-        if let Some(counter) = counter_of(name, Access::Read) {
+        if let Some(counter) = counter_of(kind, Access::Read) {
             self.backend.count(&view, counter, client.id, &[subject.name()]);
         }
 

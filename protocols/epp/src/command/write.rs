@@ -12,6 +12,7 @@ use crate::{
     error::{CommandError, EppError, from_outcome, from_rule_error},
     ext::{fee, launch::create::CreateForm},
     query_counts::{Access, counter_of},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     session::{LoggedInClient, Session},
     shared_state::EppService,
@@ -19,8 +20,7 @@ use crate::{
 
 /// A parsed command that changes something.
 pub struct WriteCommand {
-    /// The name for logs and metrics, such as `domain:renew`.
-    pub name: &'static str,
+    pub kind: RequestKind,
     subject: CommandSubject,
     build: Builder,
     /// Turns the registry's reply into the response.
@@ -52,56 +52,56 @@ type ValidateFn =
 
 impl WriteCommand {
     fn with_builder(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         build: Builder,
         respond: fn(Reply) -> ResponseBody,
     ) -> WriteCommand {
-        WriteCommand { name, subject, build, respond, terms: PurchaseTerms::default(), launch: None }
+        WriteCommand { kind, subject, build, respond, terms: PurchaseTerms::default(), launch: None }
     }
 
     /// Creates a command without secrets. A refusal is reported for `subject`, unless it names something else.
     pub(crate) fn new(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         command: Command,
         response: fn(Reply) -> ResponseBody,
     ) -> WriteCommand {
-        WriteCommand::sealed(name, subject, |_, _| Ok(command), response)
+        WriteCommand::sealed(kind, subject, |_, _| Ok(command), response)
     }
 
     /// Creates a command with secrets or personal data.
     pub(crate) fn sealed(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         build: impl FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send + 'static,
         response: fn(Reply) -> ResponseBody,
     ) -> WriteCommand {
-        WriteCommand::with_builder(name, subject, Builder::Sealed(Box::new(build)), response)
+        WriteCommand::with_builder(kind, subject, Builder::Sealed(Box::new(build)), response)
     }
 
     /// Creates a command with personal data or an authInfo, which are validated before they are encrypted or hashed.
     /// `build` also gets the feature level.
     pub(crate) fn validated(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         build: impl FnOnce(&EppService, &LoggedInClient, &Repository, u8) -> Result<Command, CommandError>
         + Send
         + 'static,
         response: fn(Reply) -> ResponseBody,
     ) -> WriteCommand {
-        WriteCommand::with_builder(name, subject, Builder::Validated(Box::new(build)), response)
+        WriteCommand::with_builder(kind, subject, Builder::Validated(Box::new(build)), response)
     }
 
     /// Creates a command whose authInfo must match the stored one.
     pub(crate) fn compared(
-        name: &'static str,
+        kind: RequestKind,
         subject: CommandSubject,
         build: impl FnOnce(&ReadContext<'_>) -> Result<Command, CommandError> + Send + 'static,
         response: fn(Reply) -> ResponseBody,
     ) -> WriteCommand {
         let build = Builder::Compared(Box::new(|ctx| Box::pin(ready(build(ctx)))));
-        WriteCommand::with_builder(name, subject, build, response)
+        WriteCommand::with_builder(kind, subject, build, response)
     }
 
     /// The name or handle of the command's object.
@@ -112,7 +112,7 @@ impl WriteCommand {
 
 impl fmt::Debug for WriteCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name)
+        f.write_str(self.kind.as_str())
     }
 }
 
@@ -133,7 +133,7 @@ impl<B: Backend> Session<B> {
         client: &LoggedInClient,
         svtrid: SvTrid,
     ) -> Result<ResponseBody, EppError> {
-        let WriteCommand { name, subject, build, respond, terms, launch } = request;
+        let WriteCommand { kind, subject, build, respond, terms, launch } = request;
 
         // If the builder can't run, nothing was attempted. If it runs, the attempt counts, even if it is refused.
         let attempt = self.attempt_build(build, &subject, client).await?;
@@ -144,7 +144,7 @@ impl<B: Backend> Session<B> {
                 command
             }
             Err(refusal) => {
-                let counter = counter_of(name, Access::Write);
+                let counter = counter_of(kind, Access::Write);
                 self.count_attempt(counter, &subject, client).await;
                 return Err(refusal.into_epp_error(&subject));
             }
@@ -167,12 +167,12 @@ impl<B: Backend> Session<B> {
             self.wait_for_copies(subject.name()).await;
         }
 
-        let response = self.add_registrant_state(name, subject.name(), client, respond(reply)).await;
+        let response = self.add_registrant_state(kind, subject.name(), client, respond(reply)).await;
         match fees {
             Some(fees) => {
                 // Only a transfer query states the years of its fee, and that is a read.
                 let years = None;
-                Ok(fee::extend(name, years, fees, response))
+                Ok(fee::extend(kind, years, fees, response))
             }
             // DEVIATION: RFC 8748 section 3.5 wants the balance for hosts and contacts, too.
             None => Ok(response),

@@ -13,6 +13,7 @@ use crate::{
     command::write::WriteCommand,
     error::{CommandError, EppError},
     ext::{Extensions, identica, registrant_verification},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
@@ -62,7 +63,7 @@ pub fn parse(
                 Ok(Command::ContactCreate(Box::new(create)))
             };
 
-        Ok(WriteCommand::validated("contact:create", subject, build, response))
+        Ok(WriteCommand::validated(RequestKind::ContactCreate, subject, build, response))
     })
 }
 

@@ -5,6 +5,7 @@ use registry::{Command, contact::ContactDelete};
 use super::handle;
 use crate::{
     command::write::WriteCommand,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError},
 };
@@ -14,5 +15,5 @@ pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
     let handle = element.seq(|s| s.one("id", handle))?;
     let subject = CommandSubject::new(Ns::Contact, &*handle);
     let delete = Command::ContactDelete(ContactDelete { handle });
-    Ok(WriteCommand::new("contact:delete", subject, delete, |_| ResponseBody::default()))
+    Ok(WriteCommand::new(RequestKind::ContactDelete, subject, delete, |_| ResponseBody::default()))
 }

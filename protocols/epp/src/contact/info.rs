@@ -15,6 +15,7 @@ use crate::{
     command::read::{ReadCommand, ReadContext},
     error::CommandError,
     ext::{identica, registrant_verification},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
@@ -23,7 +24,9 @@ use crate::{
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let (handle, authinfo) = auth_id(element)?;
     let subject = CommandSubject::new(Ns::Contact, &*handle);
-    Ok(ReadCommand::new("contact:info", subject, move |ctx| execute(ctx, &handle, authinfo.as_ref())))
+    Ok(ReadCommand::new(RequestKind::ContactInfo, subject, move |ctx| {
+        execute(ctx, &handle, authinfo.as_ref())
+    }))
 }
 
 fn execute(

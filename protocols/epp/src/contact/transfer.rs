@@ -17,6 +17,7 @@ use crate::{
         write::WriteCommand,
     },
     error::CommandError,
+    request_kind::RequestKind,
     request_parser::CommandBody,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError, XmlWriter},
@@ -24,22 +25,22 @@ use crate::{
 
 /// Parses `authIDType`.
 pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBody, SyntaxError> {
-    const NAME: &str = "contact:transfer";
+    const KIND: RequestKind = RequestKind::ContactTransfer;
     let (handle, authinfo) = auth_id(element)?;
     let subject = CommandSubject::new(Ns::Contact, &*handle);
     let command =
         |op, handle, proof| registry::Command::ContactTransfer(ContactTransfer { handle, op, proof });
     Ok(match op {
-        None => ReadCommand::new(NAME, subject, move |ctx| query(ctx, &handle, authinfo.as_ref())).into(),
+        None => ReadCommand::new(KIND, subject, move |ctx| query(ctx, &handle, authinfo.as_ref())).into(),
         Some(TransferOp::Request) => {
             let build = move |ctx: &ReadContext<'_>| {
                 let proof = proof(ctx, &handle, authinfo.as_ref())?;
                 Ok(command(TransferOp::Request, handle, proof))
             };
-            WriteCommand::compared(NAME, subject, build, response).into()
+            WriteCommand::compared(KIND, subject, build, response).into()
         }
         Some(op) => {
-            WriteCommand::new(NAME, subject, command(op, handle, AuthProof::Missing), response).into()
+            WriteCommand::new(KIND, subject, command(op, handle, AuthProof::Missing), response).into()
         }
     })
 }

@@ -20,6 +20,7 @@ use crate::{
     command::{read::ReadContext, write::WriteCommand},
     error::CommandError,
     ext::{Extensions, identica, registrant_verification},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     status_element,
     xml::{Element, Ns, SyntaxError, XmlWriter, simple_types::line},
@@ -103,7 +104,7 @@ pub fn parse(
             Ok(Command::ContactUpdate(Box::new(update)))
         };
 
-        Ok(WriteCommand::compared("contact:update", subject, build, |reply| {
+        Ok(WriteCommand::compared(RequestKind::ContactUpdate, subject, build, |reply| {
             // Pending until the new e-mail address is confirmed.
             let is_pending = matches!(reply, Reply::ContactUpdatePending);
             ResponseBody::default().with_code(if is_pending { ResultCode::OkPending } else { ResultCode::Ok })

@@ -21,12 +21,13 @@ use crate::{
         Extensions, fee,
         launch::{self, check::LaunchCheck, fee_phase::price_name},
     },
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError},
 };
 
 const MAPPING: ObjectMapping =
-    ObjectMapping { command: "domain:check", ns: Ns::Domain, prefix: "domain", name: "name" };
+    ObjectMapping { command: RequestKind::DomainCheck, ns: Ns::Domain, prefix: "domain", name: "name" };
 
 /// A command may request this many prices for each name that a check may have. Without a limit, one frame could ask for
 /// millions.

@@ -22,6 +22,7 @@ use crate::{
         registrant_verification, rgp, secdns,
     },
     host::write_address,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     xml::{
         Element, Ns, SyntaxError, XmlWriter,
@@ -37,11 +38,11 @@ pub fn parse(element: &Element<'_>, extensions: &mut Extensions<'_, '_>) -> Resu
         let authinfo = s.opt("authInfo", authinfo::element::parse)?;
         let subject = CommandSubject::new(Ns::Domain, &*name);
         if let Some(query) = query {
-            return Ok(ReadCommand::yielding("domain:info", subject, move |ctx| {
+            return Ok(ReadCommand::yielding(RequestKind::DomainInfo, subject, move |ctx| {
                 Box::pin(execute_launch(ctx, name, hosts, authinfo, query))
             }));
         }
-        Ok(ReadCommand::yielding("domain:info", subject, move |ctx| {
+        Ok(ReadCommand::yielding(RequestKind::DomainInfo, subject, move |ctx| {
             Box::pin(execute(ctx, name, hosts, authinfo))
         }))
     })

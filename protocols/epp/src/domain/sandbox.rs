@@ -16,12 +16,13 @@ use crate::{
     },
     domain::label,
     error::{CommandError, EppError},
+    request_kind::RequestKind,
     request_parser::CommandBody,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError},
 };
 
-const NAME: &str = "domain:update";
+const KIND: RequestKind = RequestKind::DomainUpdate;
 
 fn trigger_text<'e>(update: &'e Element<'_>) -> Option<&'e str> {
     update.child("chg")?.child("authInfo")?.child("pw")?.text.trim().strip_prefix(TRIGGER_PREFIX)
@@ -54,11 +55,11 @@ pub(crate) fn parse(update: &Element<'_>) -> Result<CommandBody, SyntaxError> {
         Ok(Trigger::Poll { kind }) => Command::SandboxPoll(SandboxPoll { kind }),
         Ok(Trigger::Balance(balance)) => Command::SandboxBalance(SandboxBalance { balance }),
         Ok(Trigger::Offer) => return Ok(offer(subject, name).into()),
-        Ok(Trigger::Checklist) => return Ok(ReadCommand::new(NAME, subject, checklist).into()),
+        Ok(Trigger::Checklist) => return Ok(ReadCommand::new(KIND, subject, checklist).into()),
         Err(fault) => return Ok(refuse(subject, Refusal::SandboxInvalid { fault }.into())),
     };
     let build = move |ctx: &ReadContext<'_>| ensure_sandbox(ctx).map(|()| command);
-    Ok(WriteCommand::compared(NAME, subject, build, |_| ResponseBody::default()).into())
+    Ok(WriteCommand::compared(KIND, subject, build, |_| ResponseBody::default()).into())
 }
 
 /// The rules check this too, but a cluster at an older feature level would ask for an upgrade instead.
@@ -71,7 +72,7 @@ fn ensure_sandbox(ctx: &ReadContext<'_>) -> Result<(), CommandError> {
 }
 
 fn refuse(subject: CommandSubject, error: CommandError) -> CommandBody {
-    ReadCommand::new(NAME, subject, move |ctx| ensure_sandbox(ctx).and(Err(error))).into()
+    ReadCommand::new(KIND, subject, move |ctx| ensure_sandbox(ctx).and(Err(error))).into()
 }
 
 fn offer(subject: CommandSubject, name: String) -> WriteCommand {
@@ -81,7 +82,7 @@ fn offer(subject: CommandSubject, name: String) -> WriteCommand {
         let offer = SandboxOffer::new(&ctx.service.keys, &repository, name, ctx.service.random_bytes())?;
         Ok(Command::SandboxOffer(Box::new(offer)))
     };
-    WriteCommand::compared(NAME, subject, build, |_| with_note(format!("its authInfo is {OFFER_AUTHINFO}")))
+    WriteCommand::compared(KIND, subject, build, |_| with_note(format!("its authInfo is {OFFER_AUTHINFO}")))
 }
 
 fn checklist(ctx: &ReadContext<'_>) -> Result<ResponseBody, CommandError> {

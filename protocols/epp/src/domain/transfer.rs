@@ -16,6 +16,7 @@ use crate::{
     },
     error::CommandError,
     ext::fee,
+    request_kind::RequestKind,
     request_parser::CommandBody,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError, XmlWriter},
@@ -32,7 +33,7 @@ pub const OPS: [(&str, Option<TransferOp>); 5] = [
 
 /// Parses `transferType`.
 pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBody, SyntaxError> {
-    const NAME: &str = "domain:transfer";
+    const KIND: RequestKind = RequestKind::DomainTransfer;
     element.seq(|s| {
         let name = s.one("name", label)?;
         let period = s.opt("period", period)?;
@@ -44,16 +45,16 @@ pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBod
         };
 
         Ok(match op {
-            None => ReadCommand::new(NAME, subject, move |ctx| query(ctx, &name, authinfo.as_ref())).into(),
+            None => ReadCommand::new(KIND, subject, move |ctx| query(ctx, &name, authinfo.as_ref())).into(),
             Some(TransferOp::Request) => {
                 let build = move |ctx: &ReadContext<'_>| {
                     let proof = proof(ctx, &name, authinfo.as_ref())?;
                     Ok(command(TransferOp::Request, name, proof))
                 };
-                WriteCommand::compared(NAME, subject, build, response).into()
+                WriteCommand::compared(KIND, subject, build, response).into()
             }
             Some(op) => {
-                WriteCommand::new(NAME, subject, command(op, name, AuthProof::Missing), response).into()
+                WriteCommand::new(KIND, subject, command(op, name, AuthProof::Missing), response).into()
             }
         })
     })
@@ -68,7 +69,9 @@ fn query(
     let found = transfer::query(ctx.view, &ctx.actor(), name, &proof)?;
     let response = ResponseBody::with_data(move |w| render(w, &found));
     Ok(match pending_transfer(ctx.view, ctx.client.id, name)? {
-        Some((years, fees)) => fee::extend("domain:transfer", (years > 0).then_some(years), fees, response),
+        Some((years, fees)) => {
+            fee::extend(RequestKind::DomainTransfer, (years > 0).then_some(years), fees, response)
+        }
         None => response,
     })
 }

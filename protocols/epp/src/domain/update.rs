@@ -15,6 +15,7 @@ use crate::{
     command::write::WriteCommand,
     error::CommandError,
     ext::{Extensions, launch, rgp, secdns},
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
@@ -98,7 +99,7 @@ pub fn parse(
             None => Command::DomainUpdate(Box::new(update)),
         })
     };
-    Ok(WriteCommand::validated("domain:update", subject, build, |_| ResponseBody::default()))
+    Ok(WriteCommand::validated(RequestKind::DomainUpdate, subject, build, |_| ResponseBody::default()))
 }
 
 fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {

@@ -10,6 +10,7 @@ use registry::{
 
 use crate::{
     domain::period,
+    request_kind::RequestKind,
     response::ResponseBody,
     xml::{
         Element, Ns, SyntaxError, XmlWriter,
@@ -119,16 +120,16 @@ fn command(element: &Element<'_>) -> Result<(NamedQuery, Option<String>), Syntax
 
 /// Adds the price of a command to its response. Only a transfer query states its years.
 pub(crate) fn extend(
-    command: &'static str,
+    command: RequestKind,
     years: Option<u8>,
     fees: FeeData,
     response: ResponseBody,
 ) -> ResponseBody {
     let local = match command {
-        "domain:create" => "fee:creData",
-        "domain:renew" => "fee:renData",
-        "domain:transfer" => "fee:trnData",
-        "domain:delete" => "fee:delData",
+        RequestKind::DomainCreate => "fee:creData",
+        RequestKind::DomainRenew => "fee:renData",
+        RequestKind::DomainTransfer => "fee:trnData",
+        RequestKind::DomainDelete => "fee:delData",
         _ => "fee:updData",
     };
 

@@ -10,6 +10,7 @@ use registry::{
 use crate::{
     command::read::ReadCommand,
     error::EppError,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject, result_code::ResultCode},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
@@ -17,7 +18,7 @@ use crate::{
 /// Parses `info`, which is empty.
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     element.seq(|_| Ok(()))?;
-    Ok(ReadCommand::new("funds:info", CommandSubject::new(Ns::Funds, ""), |ctx| {
+    Ok(ReadCommand::new(RequestKind::FundsInfo, CommandSubject::new(Ns::Funds, ""), |ctx| {
         let Some((currency, account)) = primary_account(ctx.view, ctx.client.id).map_err(RuleError::from)?
         else {
             let reason = "this registrar has no account; ask the registry to open one";

@@ -14,6 +14,7 @@ use registry::{
 use storage::{StorageError, View};
 
 use crate::{
+    request_kind::RequestKind,
     response::ResponseBody,
     session::{LoggedInClient, Session},
     shared_state::EppService,
@@ -164,19 +165,22 @@ impl<B: Backend> Session<B> {
     /// Adds the registrant's verification status after a command to its response.
     pub(crate) async fn add_registrant_state(
         &self,
-        command: &'static str,
+        command: RequestKind,
         object: &str,
         client: &LoggedInClient,
         response: ResponseBody,
     ) -> ResponseBody {
-        let has_registrant = matches!(command, "contact:create" | "contact:update" | "domain:create");
+        let has_registrant = matches!(
+            command,
+            RequestKind::ContactCreate | RequestKind::ContactUpdate | RequestKind::DomainCreate
+        );
         if !has_registrant || !client.announced.contains(&Ns::Verify) {
             return response;
         }
         // the command is done; a missing extension must not turn it into a failure
         let Ok(view) = self.backend.view(Freshness::Linearizable).await else { return response };
         let handle = match command {
-            "domain:create" => registrant_handle(&view, object).ok().flatten(),
+            RequestKind::DomainCreate => registrant_handle(&view, object).ok().flatten(),
             _ => Some(object.to_owned()),
         };
         match handle.map(|handle| contact_state(&view, client, &handle)) {

@@ -6,6 +6,7 @@ use super::{ADDR, address, addresses};
 use crate::{
     command::write::WriteCommand,
     domain::label,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
@@ -22,7 +23,7 @@ pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
             let create = HostCreate { name, addresses: addresses(&parsed, &ADDR)?, sponsor: None };
             Ok(Command::HostCreate(Box::new(create)))
         };
-        Ok(WriteCommand::sealed("host:create", subject, build, response))
+        Ok(WriteCommand::sealed(RequestKind::HostCreate, subject, build, response))
     })
 }
 

@@ -5,6 +5,7 @@ use registry::{Command, host::HostDelete};
 use crate::{
     command::write::WriteCommand,
     domain::label,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError},
 };
@@ -13,7 +14,7 @@ use crate::{
 pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
     let name = element.seq(|s| s.one("name", label))?;
     let subject = CommandSubject::new(Ns::Host, &*name);
-    Ok(WriteCommand::new("host:delete", subject, Command::HostDelete(HostDelete { name }), |_| {
+    Ok(WriteCommand::new(RequestKind::HostDelete, subject, Command::HostDelete(HostDelete { name }), |_| {
         ResponseBody::default()
     }))
 }

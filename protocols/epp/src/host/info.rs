@@ -6,6 +6,7 @@ use super::write_address;
 use crate::{
     command::read::ReadCommand,
     domain::label,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
@@ -13,7 +14,7 @@ use crate::{
 /// Parses `sNameType`: one name.
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let name = element.seq(|s| s.one("name", label))?;
-    Ok(ReadCommand::new("host:info", CommandSubject::new(Ns::Host, &*name), move |ctx| {
+    Ok(ReadCommand::new(RequestKind::HostInfo, CommandSubject::new(Ns::Host, &*name), move |ctx| {
         let found = info::info(ctx.view, &name)?;
         Ok(ResponseBody::with_data(move |w| render(w, &found)))
     }))

@@ -10,6 +10,7 @@ use crate::{
     command::write::WriteCommand,
     domain::label,
     error::EppError,
+    request_kind::RequestKind,
     response::{ResponseBody, error_value::CommandSubject},
     session::LoggedInClient,
     shared_state::EppService,
@@ -51,7 +52,7 @@ pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
             let rem = rem.to_command()?;
             Ok(Command::HostUpdate(Box::new(HostUpdate { name, add, rem, new_name })))
         };
-        Ok(WriteCommand::sealed("host:update", subject, build, |_| ResponseBody::default()))
+        Ok(WriteCommand::sealed(RequestKind::HostUpdate, subject, build, |_| ResponseBody::default()))
     })
 }
 

@@ -1,6 +1,6 @@
 //! Stores commands and refused logins for the control panel, so that registrars and support can see what happened.
 
-use crate::{response::Response, session::Session};
+use crate::{request_kind::RequestKind, response::Response, session::Session};
 use command_log::{CommandRecord, FRAME_MAX, login_client, mask_frame, mask_response};
 use registry::{Backend, Freshness, registrar, types::dnssec::hex};
 use std::time::Instant;
@@ -10,8 +10,7 @@ const NO_REGISTRAR: u64 = 0;
 
 /// A command and its response.
 pub(crate) struct Exchange<'e> {
-    /// The command's name in logs and metrics.
-    pub name: &'static str,
+    pub kind: RequestKind,
     pub object: String,
     /// Empty if the frame is too long to be stored.
     pub sent: &'e [u8],
@@ -27,8 +26,9 @@ impl<B: Backend> Session<B> {
         let Some(log) = &self.service.command_log else { return };
 
         if let Some(client) = &self.client {
+            let is_login = exchange.kind == RequestKind::Login;
             let record = CommandRecord { registrar: client.id.0, ..self.to_record(exchange) };
-            if record.verb == "login" && record.is_refused() {
+            if is_login && record.is_refused() {
                 log.append_refused_login(record);
             } else {
                 log.append(record);
@@ -45,7 +45,7 @@ impl<B: Backend> Session<B> {
         };
 
         let registrar = self.registrar_number(&handle).await;
-        let mut record = self.to_record(Exchange { name: "login", object: handle, ..exchange });
+        let mut record = self.to_record(Exchange { kind: RequestKind::Login, object: handle, ..exchange });
         record.registrar = registrar.unwrap_or(NO_REGISTRAR);
         if let Some(cause) = login_cause {
             record.refusal = cause.to_owned();
@@ -63,20 +63,20 @@ impl<B: Backend> Session<B> {
     }
 
     fn to_record(&self, exchange: Exchange<'_>) -> CommandRecord {
-        let Exchange { name, object, sent, response, xml, started } = exchange;
+        let Exchange { kind, object, sent, response, xml, started } = exchange;
         let mut record = CommandRecord {
             at: (self.service.clock)().0,
             node: response.svtrid.node,
             svtrid: response.svtrid.to_string(),
             cltrid: response.cltrid.clone().unwrap_or_default(),
-            verb: name.to_owned(),
+            verb: kind.as_str().to_owned(),
             object,
             code: response.code().number(),
             ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
             ..CommandRecord::default()
         };
 
-        if name == "login" {
+        if kind == RequestKind::Login {
             let client = self.client_info();
             record.address = client.address.to_canonical().to_string();
             record.certificate = client.certificate.map(|fingerprint| hex(&fingerprint)).unwrap_or_default();
@@ -89,13 +89,13 @@ impl<B: Backend> Session<B> {
             record.reason = error.reason.clone();
         }
 
-        record.sent = mask_frame(&String::from_utf8_lossy(sent), name);
+        record.sent = mask_frame(&String::from_utf8_lossy(sent), kind.as_str());
         if xml.len() <= FRAME_MAX {
             let xml = String::from_utf8_lossy(xml);
             // The frame may begin with its length.
             let start = xml.find("<?xml").or_else(|| xml.find("<epp")).unwrap_or(0);
             let is_refused_by_rule = error.refusal.is_some();
-            record.response = mask_response(&xml[start..], name, is_refused_by_rule);
+            record.response = mask_response(&xml[start..], kind.as_str(), is_refused_by_rule);
         }
         record
     }

@@ -24,6 +24,7 @@ use crate::{
     error::{EppError, from_rule_error, unavailable},
     frame::{FrameError, FrameStream},
     greeting::{self, ServiceMenu},
+    request_kind::RequestKind,
     request_parser::{self, EppRequest},
     response::{Response, ResponseBody, result_code::ResultCode},
     shared_state::EppService,
@@ -100,8 +101,7 @@ struct Transaction {
 
 /// The result of a command, or of a frame that is not valid.
 struct Handled {
-    /// The command's name in logs and metrics.
-    name: &'static str,
+    kind: RequestKind,
     /// The name of its object for the command log. Empty if there is no such log.
     object: String,
     result: Result<ResponseBody, EppError>,
@@ -240,31 +240,37 @@ impl<B: Backend> Session<B> {
         let svtrid = transaction.svtrid;
         let started = transaction.started;
 
-        let Handled { name, object, result } = match parsed.request {
+        let Handled { kind, object, result } = match parsed.request {
             Ok(EppRequest::Hello) => {
-                self.command_metrics.count("hello", ResultCode::Ok.number(), started.elapsed());
+                self.command_metrics.count(
+                    RequestKind::Hello.as_str(),
+                    ResultCode::Ok.number(),
+                    started.elapsed(),
+                );
                 return Answer { xml: self.greeting().await, connection: Connection::KeepOpen };
             }
             Ok(EppRequest::Command(command)) => {
-                let name = command.body.name();
+                let kind = command.body.kind();
                 let is_logged = self.service.command_log.is_some();
                 let object = if is_logged { command.body.object_name().to_owned() } else { String::new() };
                 // Boxed, so that the future of an idle session stays small.
                 let result = Box::pin(self.dispatch(*command, svtrid)).await;
-                Handled { name, object, result }
+                Handled { kind, object, result }
             }
-            Err(syntax) => {
-                Handled { name: "invalid", object: String::new(), result: Err(EppError::from(syntax)) }
-            }
+            Err(syntax) => Handled {
+                kind: RequestKind::Invalid,
+                object: String::new(),
+                result: Err(EppError::from(syntax)),
+            },
         };
 
         let response = Response { result, cltrid: parsed.cltrid, svtrid };
-        transaction.span.record_result(name, response.code().number());
+        transaction.span.record_result(kind.as_str(), response.code().number());
         let xml = response.to_xml();
 
         let sent = transaction.sent.as_slice();
-        self.log_exchange(Exchange { name, object, sent, response: &response, xml: &xml, started }).await;
-        self.record(name, &response, started);
+        self.log_exchange(Exchange { kind, object, sent, response: &response, xml: &xml, started }).await;
+        self.record(kind, &response, started);
 
         // Both logs have read the flag, which is about this frame's login only.
         self.is_known_flood = false;
@@ -277,12 +283,13 @@ impl<B: Backend> Session<B> {
     fn out_of_memory_response(&mut self) -> Vec<u8> {
         let error = EppError::new(ResultCode::Failed, FrameError::OutOfMemory.to_string());
         let response = Response { result: Err(error), cltrid: None, svtrid: self.service.svtrids.next() };
-        self.record("invalid", &response, Instant::now());
+        self.record(RequestKind::Invalid, &response, Instant::now());
         response.to_xml()
     }
 
     /// Counts a response in the metrics, and writes its line to the node's log.
-    fn record(&mut self, name: &'static str, response: &Response, started: Instant) {
+    fn record(&mut self, kind: RequestKind, response: &Response, started: Instant) {
+        let name = kind.as_str();
         let code = response.code().number();
         let took = started.elapsed();
         let refusal = response.refusal();
@@ -303,7 +310,7 @@ impl<B: Backend> Session<B> {
                 $level!(%svtrid, client, %peer, verb = name, code, refusal, cltrid, ms, "answered")
             };
         }
-        if self.is_notable(name, refusal) {
+        if self.is_notable(kind, refusal) {
             log_at!(info);
         } else {
             log_at!(debug);
@@ -311,10 +318,10 @@ impl<B: Backend> Session<B> {
     }
 
     /// Whether a command appears in the normal log, and not only in the debug log.
-    fn is_notable(&self, name: &str, refusal: Option<&str>) -> bool {
+    fn is_notable(&self, kind: RequestKind, refusal: Option<&str>) -> bool {
         // Strangers must not be able to fill the log. So only their logins appear, and not all of a flood.
         if self.client.is_none() {
-            return name == "login" && !self.is_known_flood;
+            return kind == RequestKind::Login && !self.is_known_flood;
         }
 
         // Somebody may be guessing an authInfo, which works with a read too.
@@ -324,7 +331,7 @@ impl<B: Backend> Session<B> {
         }
 
         // Reads are by far the most frequent commands, and change nothing.
-        !is_read(name)
+        !kind.is_read()
     }
 
     /// Returns the greeting. It uses this node's own data, so it never waits for a leader.
@@ -410,11 +417,6 @@ impl<B: Backend> Session<B> {
     pub(crate) fn client(&self) -> Result<&Arc<LoggedInClient>, EppError> {
         self.client.as_ref().ok_or_else(|| EppError::new(ResultCode::CommandUse, "log in first"))
     }
-}
-
-/// Whether a command only reads. `name` is its name in logs and metrics.
-fn is_read(name: &str) -> bool {
-    name == "poll:req" || name.ends_with(":check") || name.ends_with(":info")
 }
 
 /// Waits for the next frame. Returns `None` if the client has closed the connection, its registrar has lost access, or

@@ -93,7 +93,7 @@ fn golden_frames_parse_as_their_commands() {
         match read.request {
             Ok(EppRequest::Hello) => assert_eq!(name, "hello"),
             Ok(EppRequest::Command(command)) => {
-                assert_eq!(command.body.name(), expect(&name));
+                assert_eq!(command.body.kind().as_str(), expect(&name));
                 assert!(command.extension.unknown.is_none(), "{name}");
                 assert_eq!(read.cltrid.as_deref(), Some("ABC-12345"), "{name}");
             }
