@@ -65,7 +65,7 @@ impl NodeData {
         let checked = check(bundle)?;
         run_migration(bundle.node, checked)?;
 
-        // The disk takes the lock anew, and keeps it while the files are open.
+        // The disk takes the lock again, and keeps it while the files are open.
         let disk = Arc::new(DirDisk::open(&dir)?);
         record_owner(&dir, bundle)?;
         record_version(&dir);

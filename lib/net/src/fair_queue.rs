@@ -75,7 +75,7 @@ impl<K: Ord + Copy, W> FairQueue<K, W> {
         let owner = self.owners.get_mut(&first.key)?;
         let waiter = owner.waiting.pop_front();
 
-        // The owner keeps its place for now. It is charged when this turn ends.
+        // The owner keeps its position until this turn ends and is charged.
         if !owner.waiting.is_empty() {
             self.order.insert(first);
         }
