@@ -33,8 +33,8 @@ use tracing_subscriber::{Layer, filter::Directive, layer::Context, registry::Loo
 const ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
 /// The fraction of all commands that is traced, from 0 to 1.
 const PART: &str = "OTEL_TRACES_SAMPLER_ARG";
-/// How long the collector may take to respond.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the collector may take to respond. It includes the look-up, in which each dead resolver takes 5 s.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 static SENDER: Mutex<Option<Arc<BatchSpanProcessor>>> = Mutex::new(None);
 

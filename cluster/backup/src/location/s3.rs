@@ -9,7 +9,8 @@ use object_store::{
 use std::{sync::Arc, time::Duration};
 
 /// `Timeout` covers a request up to the last byte of its response. A request carries at most 8 MiB.
-const DEFAULTS: [(Key, &str); 2] = [(Key::Client(ConnectTimeout), "10s"), (Key::Client(Timeout), "120s")];
+/// `ConnectTimeout` includes the look-up, in which each dead resolver takes 5 s.
+const DEFAULTS: [(Key, &str); 2] = [(Key::Client(ConnectTimeout), "20s"), (Key::Client(Timeout), "120s")];
 const RETRIES: usize = 3;
 /// No retry begins later than this after the first try.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(150);
