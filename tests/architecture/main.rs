@@ -13,6 +13,7 @@ mod module_cycles;
 mod mutation_script_is_current;
 mod named_feature_levels;
 mod no_orphaned_test_files;
+mod one_way_to_connect;
 mod pinned_dependencies;
 mod repeatable_tests;
 mod source_scanner;

@@ -1,7 +1,8 @@
-//! Tests connections between nodes over real sockets: connections that die silently, peers that reconnect, and
-//! certificates that are no longer valid.
+//! Tests connections between nodes over real sockets: connections that die silently, peers that reconnect,
+//! certificates that are no longer valid, and host names.
 
 use config::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
+use dial::Resolver;
 use raft::{
     NodeInfo,
     network::{Network, PeerCallError, PeerService, TrafficClass},
@@ -13,7 +14,8 @@ use std::{
     net::SocketAddr,
     sync::{
         Arc, Mutex,
-        atomic::{AtomicUsize, Ordering},
+        atomic::{AtomicBool, AtomicUsize, Ordering},
+        mpsc,
     },
     time::Duration,
 };
@@ -355,4 +357,107 @@ async fn a_handshake_outlives_its_call_and_serves_the_next() {
     let mut far = TcpStream::connect(pair.server_address).await.unwrap();
     tokio::spawn(async move { tokio::io::copy_bidirectional(&mut near, &mut far).await });
     assert_eq!(call(TIMEOUT).await, Ok(b"hello".to_vec()));
+}
+
+/// One address of the second node.
+struct Door {
+    at: SocketAddr,
+    is_open: Arc<AtomicBool>,
+}
+
+impl Door {
+    /// While it is closed, it hangs up during the handshake, as a proxy without its backend does.
+    async fn to(server: SocketAddr, is_open: bool) -> Door {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let door = Door { at: listener.local_addr().unwrap(), is_open: Arc::new(is_open.into()) };
+        let is_open = door.is_open.clone();
+        tokio::spawn(async move {
+            while let Ok((mut near, _)) = listener.accept().await {
+                if is_open.load(Ordering::SeqCst) {
+                    let mut far = TcpStream::connect(server).await.unwrap();
+                    tokio::spawn(async move { tokio::io::copy_bidirectional(&mut near, &mut far).await });
+                }
+            }
+        });
+        door
+    }
+
+    fn set_open(&self, is_open: bool) {
+        self.is_open.store(is_open, Ordering::SeqCst);
+    }
+}
+
+/// A client whose look-ups each hang until they get an answer.
+fn client_with_resolver(pair: &Pair) -> (TlsNetwork, mpsc::Sender<Vec<SocketAddr>>) {
+    let (answers, queue) = mpsc::channel();
+    let queue = Mutex::new(queue);
+    let resolver = Resolver::new(move |_| queue.lock().unwrap().recv().map_err(io::Error::other));
+    (pair.client().with_resolver(resolver), answers)
+}
+
+/// A lane that has no connection yet makes one.
+async fn call_by_name(net: &TlsNetwork, lane: TrafficClass) -> Result<Vec<u8>, PeerCallError> {
+    let there = NodeInfo { raft: "node-2.test:7002".into(), ..NodeInfo::default() };
+    net.call(2, &there, lane, Vec::new(), TIMEOUT).await
+}
+
+async fn wait_until_reached(net: &TlsNetwork, lane: TrafficClass) {
+    let deadline = Deadline::start();
+    while let Err(error) = call_by_name(net, lane).await {
+        deadline.check(format_args!("the peer is reached, instead of: {error}"));
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_the_address_that_worked_can_refuse() {
+    let pair = Pair::new().await;
+    let closed = tokio::net::TcpSocket::new_v4().unwrap();
+    closed.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let hanging_up = Door::to(pair.server_address, false).await;
+    let good = Door::to(pair.server_address, false).await;
+    let records = [closed.local_addr().unwrap(), hanging_up.at, good.at];
+    let (net, answers) = client_with_resolver(&pair);
+    answers.send(records.to_vec()).unwrap();
+
+    let failed = call_by_name(&net, TrafficClass::Raft).await;
+    let Err(PeerCallError::Unreachable(reason)) = failed else { panic!("{failed:?}") };
+    assert!(records.iter().all(|at| reason.contains(&format!("{at}: "))), "{reason}");
+
+    // From here on, the resolver hangs.
+    good.set_open(true);
+    assert_eq!(call_by_name(&net, TrafficClass::Raft).await, Ok(Vec::new()));
+
+    *pair.of_second.lock().unwrap() = PeerCertificateStatus::Withdrawn;
+    let failed = call_by_name(&net, TrafficClass::Read).await;
+    assert!(matches!(failed, Err(PeerCallError::Unreachable(_))), "only the others refuse: {failed:?}");
+
+    good.set_open(false);
+    for _ in 0..3 {
+        let failed = call_by_name(&net, TrafficClass::Entries).await;
+        let Err(PeerCallError::ConnectionRefused(reason)) = failed else { panic!("{failed:?}") };
+        assert!(!reason.contains("; "), "it has waited for nothing else: {reason}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_peer_that_refuses_is_found_at_another_address() {
+    let pair = Pair::new().await;
+    let first = Door::to(pair.server_address, true).await;
+    let second = Door::to(pair.server_address, false).await;
+    let third = Door::to(pair.server_address, true).await;
+    let (net, answers) = client_with_resolver(&pair);
+    answers.send(vec![first.at, second.at]).unwrap();
+    assert_eq!(call_by_name(&net, TrafficClass::Raft).await, Ok(Vec::new()));
+
+    first.set_open(false);
+    second.set_open(true);
+    wait_until_reached(&net, TrafficClass::Read).await;
+
+    second.set_open(false);
+    let failed = call_by_name(&net, TrafficClass::Entries).await;
+    assert!(matches!(failed, Err(PeerCallError::ConnectionRefused(_))), "{failed:?}");
+
+    answers.send(vec![third.at]).unwrap();
+    wait_until_reached(&net, TrafficClass::Entries).await;
 }

@@ -27,8 +27,10 @@ use tokio::time::timeout;
 pub const OBSERVATION_REQUEST: u8 = 0xBD;
 /// How long a node may take for its observation, and the DNS for all zones.
 const OBSERVE_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long one server may take.
+/// How long one server may take, after the look-up of its name.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(8);
+/// How long the mail server may take with the look-up, so that the observation is still in time.
+const MAIL_TIMEOUT: Duration = Duration::from_secs(18);
 const ONLY_LOOPBACK: &str = "a dev cluster contacts only loopback addresses";
 
 pub struct Observer {
@@ -153,13 +155,15 @@ impl Observer {
             return Some(Probe::Unknown(ONLY_LOOPBACK.into()));
         }
 
-        Some(match timeout(PROBE_TIMEOUT, server.open()).await {
+        Some(match timeout(MAIL_TIMEOUT, server.open_within(PROBE_TIMEOUT)).await {
             Ok(Ok(connection)) => {
                 connection.close().await;
                 Probe::Passed(())
             }
+            Ok(Err(mail::SmtpConnectError::Timeout { .. })) | Err(_) => {
+                Probe::Failed(format!("{server:?} does not respond"))
+            }
             Ok(Err(error)) => Probe::Failed(error.to_string()),
-            Err(_) => Probe::Failed(format!("{server:?} does not respond")),
         })
     }
 

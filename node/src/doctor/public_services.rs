@@ -11,7 +11,7 @@ use std::{
     io,
     net::{IpAddr, Ipv4Addr, SocketAddr},
 };
-use tokio::{net::TcpStream, time::timeout};
+use tokio::time::timeout;
 
 const NO_RESPONSE: &str = "it does not respond";
 const SERVICES: [&str; 7] = ["epp", "whois", "das", "rdap", "rdap_https", "panel", "dns"];
@@ -48,9 +48,10 @@ impl Observer {
         if !self.may_contact(host) {
             return Probe::Unknown(ONLY_LOOPBACK.into());
         }
-        match timeout(PROBE_TIMEOUT, TcpStream::connect((host, port))).await {
-            Ok(Ok(_)) => Probe::Passed(()),
-            _ => Probe::Failed(format!("{host} accepts no connection on port {port}")),
+        match dial::connect(&format!("{host}:{port}"), PROBE_TIMEOUT).await {
+            Ok(_) => Probe::Passed(()),
+            Err(dial::ConnectError { lookup: Some(error), .. }) => Probe::Failed(error.to_string()),
+            Err(_) => Probe::Failed(format!("{host} accepts no connection on port {port}")),
         }
     }
 

@@ -21,12 +21,12 @@ use std::{
 };
 use tokio::{
     io::{AsyncRead, AsyncWrite},
-    net::{TcpStream, UnixStream},
+    net::UnixStream,
     time::{error::Elapsed, timeout},
 };
 use tokio_rustls::TlsConnector;
 
-/// Time limit for connecting to the node, including the handshake.
+/// Time limit for connecting to one address of the node, and again for the TLS handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit for the response. It is longer than a node works on any request.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(310);
@@ -94,6 +94,8 @@ enum TransportError {
     NotANode,
     #[error("no answer in {} s", CONNECT_TIMEOUT.as_secs())]
     ConnectTimeout,
+    #[error(transparent)]
+    Connect(#[from] dial::ConnectError),
     #[error("no answer in time")]
     ResponseTimeout(#[from] Elapsed),
     #[error(transparent)]
@@ -201,9 +203,8 @@ impl Client {
     }
 
     async fn open(&self) -> Result<Box<dyn Connection>, CallError> {
-        let connected =
-            timeout(CONNECT_TIMEOUT, self.connect()).await.unwrap_or(Err(TransportError::ConnectTimeout));
-        connected
+        self.connect()
+            .await
             .map_err(|error| CallError::Unreachable { endpoint: self.to_string(), reason: error.to_string() })
     }
 
@@ -219,12 +220,16 @@ impl Client {
     }
 
     async fn connect(&self) -> Result<Box<dyn Connection>, TransportError> {
+        let late = |_: Elapsed| TransportError::ConnectTimeout;
         match &self.endpoint {
-            Endpoint::Socket(path) => Ok(Box::new(connect_unix(path).await?)),
+            Endpoint::Socket(path) => {
+                Ok(Box::new(timeout(CONNECT_TIMEOUT, connect_unix(path)).await.map_err(late)??))
+            }
             Endpoint::Tls { address, name, config } => {
-                let tcp = TcpStream::connect(address).await?;
+                let tcp = dial::connect(address, CONNECT_TIMEOUT).await?;
                 let connector = TlsConnector::from(config.clone());
-                let stream = connector.connect(name.clone(), tcp).await?;
+                let stream =
+                    timeout(CONNECT_TIMEOUT, connector.connect(name.clone(), tcp)).await.map_err(late)??;
                 let peer_cert = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
                 // The authority also issues certificates for EPP servers, which are not nodes.
                 match peer_cert.and_then(tls::identity_of) {

@@ -1,17 +1,10 @@
 //! The address of a server.
 
 use rustls::ClientConfig;
-use std::{
-    fmt, io,
-    net::{SocketAddr, ToSocketAddrs},
-    sync::{Arc, mpsc},
-    thread,
-    time::Duration,
-};
+use std::{fmt, io, net::SocketAddr, sync::Arc};
 
 /// The standard EPP port (RFC 5734).
 const PORT: u16 = 700;
-const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A server: its address, the name in its certificate, and the TLS settings.
 #[derive(Clone)]
@@ -28,26 +21,12 @@ impl Server {
     /// The name has no address, or the resolver doesn't answer in time.
     pub fn resolve(host: &str, tls: &Arc<ClientConfig>) -> io::Result<Vec<Server>> {
         let (name, port) = split_host_port(host);
-        let name_and_port = (name.to_owned(), port);
-        let found = with_timeout(RESOLVE_TIMEOUT, move || name_and_port.to_socket_addrs());
-        let found = found.map_err(|e| io::Error::new(e.kind(), format!("{name} has no address: {e}")))?;
-        let mut addresses: Vec<SocketAddr> = found.collect();
+        let mut addresses = dial::look_up(&format!("{name}:{port}")).addresses_blocking()?;
         addresses.sort_by_key(SocketAddr::is_ipv6);
         addresses.dedup();
         let server = |address| Server { name: name.to_owned(), address, tls: Arc::clone(tls) };
         Ok(addresses.into_iter().map(server).collect())
     }
-}
-
-/// The system's look-up has no deadline and can't be cancelled, so it gets its own thread.
-fn with_timeout<T: Send + 'static>(
-    timeout: Duration,
-    lookup: impl FnOnce() -> io::Result<T> + Send + 'static,
-) -> io::Result<T> {
-    let (sender, receiver) = mpsc::channel();
-    thread::Builder::new().spawn(move || drop(sender.send(lookup())))?;
-    let timed_out = |_| io::Error::new(io::ErrorKind::TimedOut, "the system's resolver does not answer");
-    receiver.recv_timeout(timeout).map_err(timed_out)?
 }
 
 /// Splits `HOST:PORT`. An IPv6 address with a port needs brackets.
@@ -74,13 +53,6 @@ impl fmt::Debug for Server {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_silent_resolver_times_out() {
-        let (_sender, silent) = mpsc::channel::<()>();
-        let found = with_timeout(Duration::from_millis(10), move || silent.recv().map_err(io::Error::other));
-        assert_eq!(found.unwrap_err().kind(), io::ErrorKind::TimedOut);
-    }
 
     #[test]
     fn a_host_may_have_a_port() {

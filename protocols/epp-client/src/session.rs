@@ -83,16 +83,18 @@ impl Session {
     /// Opens a session with the first address that answers.
     ///
     /// # Errors
-    /// No address answers. The error is that of the last one.
+    /// No address answers. The error names each one with its cause.
     pub fn open_any(servers: &[Server]) -> io::Result<Session> {
-        let mut last = io::Error::other("there is no address to connect to");
-        for server in servers {
-            match Session::open(server) {
+        let addresses: Vec<_> = servers.iter().map(|server| server.address).collect();
+        let mut race = dial::Race::new(&addresses, CONNECT_TIMEOUT);
+        loop {
+            let (address, tcp) = race.connect_blocking()?;
+            let server = servers.iter().find(|server| server.address == address);
+            match Session::from_stream(tcp, server.expect("the race has only these addresses")) {
                 Ok(session) => return Ok(session),
-                Err(e) => last = io::Error::new(e.kind(), format!("{server}: {e}")),
+                Err(error) => race.record_failure(address, error),
             }
         }
-        Err(last)
     }
 
     /// The certificate that the server showed, in DER.

@@ -31,6 +31,10 @@ pub enum PasswordFileError {
 pub enum SmtpConnectError {
     #[error("{server} did not answer within {seconds} s")]
     Timeout { server: String, seconds: u64 },
+    #[error(transparent)]
+    Lookup(#[from] dial::LookupError),
+    #[error("{server}: connecting: {cause}")]
+    Connect { server: String, cause: io::Error },
     #[error("{server}: {step}: {cause}")]
     Step { server: String, step: &'static str, cause: SmtpCommandError },
     #[error("{server} does not offer STARTTLS; set tls to \"tls\" or \"none\"")]

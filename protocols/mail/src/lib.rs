@@ -13,6 +13,7 @@ mod compose;
 mod dnssec_notices;
 mod error;
 mod freeze_notices;
+mod implicit_tls;
 mod invoice_mail;
 mod loss_warnings;
 mod mime_message;

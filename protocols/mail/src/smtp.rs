@@ -4,25 +4,27 @@
 use crate::{
     EncodedMail, PasswordFileError, SmtpConnectError,
     bounce_classification::{is_status, missing_recipient},
+    implicit_tls::ImplicitTls,
     mime_message::parse_address,
 };
 use lettre::transport::smtp::{
     Error,
     authentication::{Credentials, Mechanism},
-    client::{AsyncSmtpConnection, TlsParameters},
+    client::{AsyncSmtpConnection, AsyncTokioStream, TlsParameters},
     commands::{Data, Mail as From, Rcpt, Rset},
     extension::{ClientId, Extension, MailBodyParameter, MailParameter},
     response::{Response, Severity},
 };
 use std::{
     error::Error as _,
-    fmt, fs,
+    fmt, fs, io,
+    net::SocketAddr,
     path::{Path, PathBuf},
     time::Duration,
 };
 use tokio::time::timeout;
 
-/// Time limit for connecting, with TLS and log-in.
+/// Time limit for connecting, with TLS and log-in. The look-up of the name has its own.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Time limit for one reply. After the message the server may take long to check it (RFC 5321 section 4.5.3.2.6).
 const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -87,42 +89,62 @@ pub struct SmtpConnection {
 impl SmtpServer {
     /// Connects and logs in.
     pub async fn open(&self) -> Result<SmtpConnection, SmtpConnectError> {
-        match timeout(CONNECT_TIMEOUT / self.speedup, self.connect()).await {
+        self.open_within(CONNECT_TIMEOUT).await
+    }
+
+    /// The same with another time limit, which begins after the look-up.
+    pub async fn open_within(&self, limit: Duration) -> Result<SmtpConnection, SmtpConnectError> {
+        let addresses = dial::look_up(&format!("{}:{}", self.host, self.port)).addresses().await?;
+
+        // One address gets only half of the time, so that the error can name those that are silent.
+        match timeout(limit / self.speedup, Box::pin(self.connect(&addresses, limit / 2))).await {
             Ok(connected) => connected,
-            Err(_) => Err(SmtpConnectError::Timeout {
-                server: format!("{self:?}"),
-                seconds: CONNECT_TIMEOUT.as_secs(),
-            }),
+            Err(_) => {
+                Err(SmtpConnectError::Timeout { server: format!("{self:?}"), seconds: limit.as_secs() })
+            }
         }
     }
 
-    async fn connect(&self) -> Result<SmtpConnection, SmtpConnectError> {
+    async fn transport(
+        &self,
+        addresses: &[SocketAddr],
+        limit: Duration,
+    ) -> io::Result<Box<dyn AsyncTokioStream>> {
+        let (_, tcp) = dial::Race::new(addresses, limit).connect().await?;
+        // Otherwise the end of a message would wait until its body is acknowledged.
+        tcp.set_nodelay(true)?;
+
+        if self.tls == SmtpTls::Implicit {
+            return Ok(Box::new(ImplicitTls::handshake(&self.host, tcp).await?));
+        }
+        Ok(Box::new(tcp))
+    }
+
+    async fn connect(
+        &self,
+        addresses: &[SocketAddr],
+        limit: Duration,
+    ) -> Result<SmtpConnection, SmtpConnectError> {
         let failed = |step, error| SmtpConnectError::Step {
             server: format!("{self:?}"),
             step,
             cause: SmtpCommandError::Smtp(error),
         };
 
+        let transport = self.transport(addresses, limit).await;
+        let transport =
+            transport.map_err(|cause| SmtpConnectError::Connect { server: format!("{self:?}"), cause })?;
         let helo_name = ClientId::Domain(self.helo_name.clone());
-        let tls = match self.tls {
-            SmtpTls::None => None,
-            SmtpTls::Implicit | SmtpTls::StartTls => {
-                Some(TlsParameters::new(self.host.clone()).map_err(|e| failed("TLS", e))?)
-            }
-        };
-
-        let implicit_tls = tls.clone().filter(|_| self.tls == SmtpTls::Implicit);
-        let address = (self.host.as_str(), self.port);
-        let connected =
-            AsyncSmtpConnection::connect_tokio1(address, None, &helo_name, implicit_tls, None).await;
+        let connected = AsyncSmtpConnection::connect_with_transport(transport, &helo_name).await;
         let mut stream = connected.map_err(|e| failed("connecting", e))?;
 
-        if let Some(tls) = tls.filter(|_| self.tls == SmtpTls::StartTls) {
+        if self.tls == SmtpTls::StartTls {
             // Going on without TLS would expose the password and the mail to anyone who strips the offer.
             if !stream.can_starttls() {
                 stream.abort().await;
                 return Err(SmtpConnectError::NoStartTls { server: format!("{self:?}") });
             }
+            let tls = TlsParameters::new(self.host.clone()).map_err(|e| failed("TLS", e))?;
             stream.starttls(tls, &helo_name).await.map_err(|e| failed("STARTTLS", e))?;
         }
 

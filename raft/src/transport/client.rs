@@ -1,14 +1,18 @@
 //! Calls peers. Keeps one connection for each peer and lane.
 
 use super::{
-    CertificateStatusFn, PeerCertificateStatus, certificate_recheck, connection::Connection,
-    round_trip::RoundTrip, socket_options,
+    CertificateStatusFn, PeerCertificateStatus, certificate_recheck,
+    connection::Connection,
+    peer_address::{CONNECT_TIMEOUT, PeerAddress},
+    round_trip::RoundTrip,
+    socket_options,
 };
 use crate::{
     deadlines,
     network::{Network, PeerCallError, TrafficClass},
     type_config::{NodeInfo, RaftRole},
 };
+use dial::Resolver;
 use rustls::{ClientConfig, pki_types::ServerName};
 use std::{
     collections::BTreeMap,
@@ -23,8 +27,7 @@ use tokio::{
 };
 use tokio_rustls::TlsConnector;
 
-/// The limits for TCP's handshake and for that of TLS, whatever the call's own. Each allows for a lost packet at 600 ms.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The limit for the TLS handshake, whatever the call's own. It allows for a lost packet at 600 ms.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The TLS configuration for connecting to a node, and the name that its certificate must have.
@@ -35,6 +38,7 @@ pub type PeerTlsFn = Arc<dyn Fn(u64) -> io::Result<(Arc<ClientConfig>, ServerNam
 pub struct TlsNetwork {
     tls: PeerTlsFn,
     certificate_status: CertificateStatusFn,
+    resolver: Resolver,
     peers: Arc<Mutex<BTreeMap<u64, Peer>>>,
 }
 
@@ -45,9 +49,10 @@ struct Peer {
 }
 
 /// The newest attempt to connect.
+#[derive(Clone)]
 struct Attempt {
-    /// `HOST:PORT`. A name is resolved for each new connection.
-    address: String,
+    /// Lanes with the same address share this.
+    address: Arc<PeerAddress>,
     result: AttemptResult,
 }
 
@@ -67,7 +72,13 @@ impl Attempt {
 
 impl TlsNetwork {
     pub fn new(tls: PeerTlsFn, certificate_status: CertificateStatusFn) -> TlsNetwork {
-        TlsNetwork { tls, certificate_status, peers: Arc::default() }
+        TlsNetwork { tls, certificate_status, resolver: Resolver::system(), peers: Arc::default() }
+    }
+
+    /// Looks names up with this resolver instead of the system's.
+    #[must_use]
+    pub fn with_resolver(self, resolver: Resolver) -> TlsNetwork {
+        TlsNetwork { resolver, ..self }
     }
 
     fn peers(&self) -> MutexGuard<'_, BTreeMap<u64, Peer>> {
@@ -76,43 +87,40 @@ impl TlsNetwork {
 
     /// The open connection, the handshake in progress, or a new one. A handshake has its own task, so it goes on when
     /// the call gives up, and serves the next.
-    fn attempt(&self, to: u64, address: &str, lane: TrafficClass, limit: Duration) -> AttemptResult {
+    fn attempt(&self, to: u64, address: &str, lane: TrafficClass, limit: Duration) -> Attempt {
         let mut peers = self.peers();
         let peer = peers.entry(to).or_default();
-        if let Some(attempt) = peer.lanes.get(&lane).filter(|it| it.address == address && it.is_usable(limit))
-        {
-            return attempt.result.clone();
+        let has_address = |attempt: &&Attempt| attempt.address.as_str() == address;
+        if let Some(attempt) = peer.lanes.get(&lane).filter(has_address).filter(|it| it.is_usable(limit)) {
+            return attempt.clone();
         }
 
+        let address = match peer.lanes.values().find(has_address) {
+            Some(earlier) => earlier.address.clone(),
+            None => Arc::new(PeerAddress::new(to, address, self.resolver.clone())),
+        };
         let (sender, result) = watch::channel(None);
-        let address = address.to_owned();
-        peer.lanes.insert(lane, Attempt { address: address.clone(), result: result.clone() });
+        let attempt = Attempt { address: address.clone(), result };
+        peer.lanes.insert(lane, attempt.clone());
+
         let round_trip = peer.round_trip.clone();
         let net = self.clone();
         tokio::spawn(async move {
-            let connected = net.connect(to, &address, lane, round_trip).await.map_err(|error| {
-                let reason = format!("node {to} at {address}: {error}");
-                if is_refusal(&error) {
-                    PeerCallError::ConnectionRefused(reason)
-                } else {
-                    PeerCallError::Unreachable(reason)
-                }
-            });
-            sender.send_replace(Some(connected));
+            let handshake = |tcp| net.handshake(to, tcp, lane, round_trip.clone());
+            address.connect(handshake, |connected| drop(sender.send_replace(Some(connected)))).await;
         });
-        result
+        attempt
     }
 
-    async fn connect(
+    async fn handshake(
         &self,
         to: u64,
-        address: &str,
+        tcp: TcpStream,
         lane: TrafficClass,
         round_trip: Arc<RoundTrip>,
     ) -> io::Result<Connection> {
-        let late = |_| io::Error::new(io::ErrorKind::TimedOut, "no connection in time");
+        let late = |_| io::Error::new(io::ErrorKind::TimedOut, "no TLS handshake in time");
         let (config, name) = (self.tls)(to)?;
-        let tcp = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await.map_err(late)??;
         socket_options::prepare(&tcp)?;
 
         // Unlike TCP's handshake, this one reaches the peer through a proxy too.
@@ -136,12 +144,6 @@ impl TlsNetwork {
     }
 }
 
-/// Whether a new connection was turned away. A proxy without its backend accepts it, and closes it during the handshake.
-fn is_refusal(error: &io::Error) -> bool {
-    use io::ErrorKind::{BrokenPipe, ConnectionRefused, ConnectionReset, UnexpectedEof};
-    matches!(error.kind(), ConnectionRefused | ConnectionReset | BrokenPipe | UnexpectedEof)
-}
-
 impl Network for TlsNetwork {
     async fn call(
         &self,
@@ -157,9 +159,9 @@ impl Network for TlsNetwork {
             round_trip => deadlines::for_distance(limit, round_trip),
         };
         let mut attempt = self.attempt(to, &node.raft, lane, connect_limit);
-        let connecting = async { attempt.wait_for(Option::is_some).await.ok()?.clone() };
+        let connecting = async { attempt.result.wait_for(Option::is_some).await.ok()?.clone() };
         let Ok(Some(connected)) = timeout(connect_limit, connecting).await else {
-            return Err(PeerCallError::Unreachable(format!("node {to}: no connection in time")));
+            return Err(attempt.address.timed_out());
         };
 
         let limit = deadlines::for_distance(limit, self.round_trip(to));

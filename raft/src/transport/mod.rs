@@ -8,6 +8,7 @@ mod certificate_recheck;
 mod client;
 mod connection;
 mod frame;
+mod peer_address;
 mod round_trip;
 mod server;
 mod socket_options;

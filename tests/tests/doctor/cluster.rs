@@ -3,7 +3,19 @@
 use super::{apply_remedy, expect};
 use crate::dnssec::signed_registry::admin;
 use rcgen::{CertificateParams, DnType, KeyPair};
-use std::{fs, path::PathBuf, time::UNIX_EPOCH};
+use rustls::{
+    ServerConfig, ServerConnection, StreamOwned,
+    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+};
+use std::{
+    fs,
+    io::{self, BufRead, BufReader, Write},
+    net::{TcpListener, TcpStream},
+    path::{Path, PathBuf},
+    sync::Arc,
+    thread,
+    time::UNIX_EPOCH,
+};
 use tests::{
     mail_server::MailServer,
     test_cluster::{TestCluster, faketime, http},
@@ -120,6 +132,51 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
 
     let passed = "namingo_doctor_findings{check=\"settings\",status=\"ok\"}";
     registry.wait_until("node 3 runs the checks by itself", || registry.count(3, passed) > 0.0);
+}
+
+/// Speaks TLS from the first byte on, and agrees to every command. Returns its port.
+fn mail_server_with_tls(pem: &Path) -> u16 {
+    let chain = vec![CertificateDer::from_pem_file(pem).unwrap()];
+    let builder = ServerConfig::builder_with_provider(Arc::new(tls_provider::default_provider()));
+    let builder = builder.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
+    let config =
+        Arc::new(builder.with_single_cert(chain, PrivateKeyDer::from_pem_file(pem).unwrap()).unwrap());
+
+    let serve = move |tcp: TcpStream| -> io::Result<()> {
+        let mut stream =
+            BufReader::new(StreamOwned::new(ServerConnection::new(config.clone()).unwrap(), tcp));
+        stream.get_mut().write_all(b"220 mx.example\r\n")?;
+        while stream.read_line(&mut String::new())? > 0 {
+            stream.get_mut().write_all(b"250 mx.example\r\n")?;
+        }
+        Ok(())
+    };
+
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = listener.local_addr().unwrap().port();
+    thread::spawn(move || listener.incoming().flatten().for_each(|tcp| drop(serve(tcp))));
+    port
+}
+
+#[test]
+fn a_mail_server_with_implicit_tls_is_reached_by_name_and_must_be_trusted() {
+    let mut registry = TestCluster::start(1, 0);
+    assert!(registry.stop());
+    let trusted = registry.data_dir.join("trusted.pem");
+    let own = certificate(&registry, "mx", 90);
+    fs::write(&trusted, certificate(&registry, "other", 90)).unwrap();
+
+    let port = mail_server_with_tls(&registry.data_dir.join("mx.pem"));
+    let config = fs::read_to_string(registry.data_dir.join("cluster.toml")).unwrap()
+        + &format!(
+            "\n[mail]\nserver = \"localhost\"\nport = {port}\ntls = \"tls\"\n\
+             from = \"noreply@registry.example\"\npages = \"https://localhost/\"\n"
+        );
+    start(&mut registry, 1, &config, &[]);
+    expect(&registry, &["failure mail:node-1: invalid peer certificate"]);
+
+    fs::write(&trusted, own).unwrap();
+    expect(&registry, &["ok mail"]);
 }
 
 #[test]

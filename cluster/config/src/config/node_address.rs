@@ -3,16 +3,11 @@
 use serde::{Deserialize, Serialize};
 use std::{
     fmt, io,
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs, UdpSocket},
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket},
     str::FromStr,
-    sync::mpsc,
-    thread,
-    time::Duration,
 };
 
-const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
-
-/// `192.0.2.1:7001`, `[2001:db8::1]:7001` or `node-1.example:7001`. Peers resolve a name for each new connection.
+/// `192.0.2.1:7001`, `[2001:db8::1]:7001` or `node-1.example:7001`. Peers look a name up again with each new connection.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum NodeAddress {
@@ -40,16 +35,7 @@ impl NodeAddress {
     /// # Errors
     /// The name has no address, or the resolver doesn't answer in time.
     pub fn resolve(&self) -> io::Result<Vec<SocketAddr>> {
-        let name_and_port = match self {
-            NodeAddress::Ip(address) => return Ok(vec![*address]),
-            NodeAddress::Name(name, port) => (name.clone(), *port),
-        };
-
-        // The system's call has no deadline and can't be cancelled.
-        let (sender, receiver) = mpsc::channel();
-        thread::Builder::new().spawn(move || drop(sender.send(name_and_port.to_socket_addrs())))?;
-        let timed_out = |_| io::Error::new(io::ErrorKind::TimedOut, "the system's resolver does not answer");
-        Ok(receiver.recv_timeout(RESOLVE_TIMEOUT).map_err(timed_out)??.collect())
+        dial::look_up(&self.to_string()).addresses_blocking()
     }
 
     /// Where the node itself listens. One with a host name listens on every address of its machine, because the name

@@ -22,7 +22,6 @@ use rustls::{
 };
 use std::{
     fs, io,
-    net::TcpStream,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
@@ -83,12 +82,10 @@ fn connect(token: &JoinToken) -> Result<StreamOwned<ClientConnection, DeadlineSt
         true => JoinError::Expired,
         false => JoinError::Unreachable { address: token.address.clone(), cause },
     };
-    let mut connected: io::Result<TcpStream> = Err(io::ErrorKind::AddrNotAvailable.into());
-    for address in token.address.resolve().map_err(unreachable)? {
-        connected = connected.or_else(|_| TcpStream::connect_timeout(&address, TIMEOUT / 4));
-    }
+    let addresses = token.address.resolve().map_err(unreachable)?;
+    let (_, tcp) = dial::Race::new(&addresses, TIMEOUT / 4).connect_blocking().map_err(unreachable)?;
 
-    let mut tcp = DeadlineStream::new(connected.map_err(unreachable)?);
+    let mut tcp = DeadlineStream::new(tcp);
     let mut tls = pinned_authority::client(token.authority)?;
     tls.complete_io(&mut tcp).map_err(|cause| match cause.kind() {
         io::ErrorKind::InvalidData => JoinError::OtherAuthority { address: token.address.clone(), cause },

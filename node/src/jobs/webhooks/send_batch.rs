@@ -14,7 +14,7 @@ use registry::{
 };
 use std::time::{Duration, Instant, SystemTime};
 
-/// For the host's addresses, and again for the status of the response.
+/// For the status of the response. The look-up of the host has its own limit.
 const TIMEOUT: Duration = Duration::from_secs(15);
 /// No attempt begins later than this after the first, so that a new leader has little to repeat.
 const BATCH_TIME: Duration = Duration::from_secs(2);
@@ -154,10 +154,9 @@ impl Sender {
 
         let mut addresses = target.fixed_addresses();
         if addresses.is_empty()
-            && let Ok(Ok(found)) =
-                tokio::time::timeout(TIMEOUT, tokio::net::lookup_host((host.to_owned(), 0))).await
+            && let Ok(found) = dial::look_up(&format!("{host}:0")).addresses().await
         {
-            addresses.extend(found.map(|address| address.ip()));
+            addresses.extend(found.iter().map(|address| address.ip()));
         }
         addresses.retain(|address| target.may_call(*address, &self.config));
         if addresses.is_empty() {

@@ -20,14 +20,11 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{net::SocketAddr, time::Duration};
+use std::net::SocketAddr;
 use storage::View;
-use tokio::{net::lookup_host, time::timeout};
 
 /// The longest TTL with which timings of seconds are safe.
 const SHORT_TIMINGS_TTL_MAX: u32 = 30;
-/// For the host name of one node.
-const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A name server program.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -204,13 +201,13 @@ fn collisions(files: &[ServerConfigFile]) -> Vec<String> {
 }
 
 /// Where others reach a node that listens on `dns`. If that is all addresses, it is where its peers reach it.
-async fn reachable(dns: SocketAddr, raft: Option<&String>) -> Option<SocketAddr> {
+async fn reachable(dns: SocketAddr, raft: Option<&dial::Lookup>) -> Option<SocketAddr> {
     if !dns.ip().is_unspecified() {
         return Some(dns);
     }
-    let found = timeout(LOOKUP_TIMEOUT, lookup_host(raft?.as_str())).await.ok()?.ok()?;
+    let found = raft?.addresses().await.ok()?;
     // The choice must not depend on the order of the answer, so that the files stay the same.
-    let ip = found.map(|at| at.ip()).min_by_key(|ip| (ip.is_loopback(), *ip))?;
+    let ip = found.iter().map(SocketAddr::ip).min_by_key(|ip| (ip.is_loopback(), *ip))?;
     Some(SocketAddr::new(ip, dns.port()))
 }
 
@@ -265,10 +262,15 @@ impl GenerateServerConfig {
             return self.primaries.iter().map(|text| super::parse_address(text)).collect();
         }
 
+        // All look-ups begin now, so that a dead resolver costs its time only once.
+        let members = cluster.members.iter();
+        let lookups: Vec<_> =
+            members.map(|member| member.addresses.get("raft").map(|at| dial::look_up(at))).collect();
+
         let mut nodes = Vec::new();
-        for member in &cluster.members {
+        for (member, raft) in cluster.members.iter().zip(&lookups) {
             let found = match member.addresses.get("dns").and_then(|dns| dns.parse().ok()) {
-                Some(dns) => Some(reachable(dns, member.addresses.get("raft")).await),
+                Some(dns) => Some(reachable(dns, raft.as_ref()).await),
                 None => None,
             };
             match found {
