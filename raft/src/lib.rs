@@ -23,6 +23,7 @@ pub mod deadlines;
 mod fuzzing;
 #[cfg(test)]
 mod golden_bytes_tests;
+mod health;
 mod leadership;
 mod log;
 pub mod membership;

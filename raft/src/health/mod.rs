@@ -1,0 +1,91 @@
+//! Measures whether work gets done: how long the disk takes, how long entries wait, and what the other voters report.
+//! A small message that arrives proves nothing about a large one, nor memory about a disk.
+//!
+//! These are records and calculations. They may not know the running node, and send no request themselves.
+
+pub(crate) mod backlog;
+pub(crate) mod connectivity;
+pub(crate) mod disk;
+pub(crate) mod voters;
+
+use crate::type_config::TypeConfig;
+use backlog::Backlog;
+use disk::{DiskHealth, DiskMonitor};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    time::Duration,
+};
+use voters::VoterReports;
+
+/// Deadlines allow for syncs of up to this length, so that a hung disk can't stretch them without end.
+pub(crate) const SYNC_MAX: Duration = Duration::from_secs(3);
+
+/// Whether this node's part in consensus gets done.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ConsensusHealth {
+    pub disk: DiskHealth,
+    /// Other voters that answer this voter's small messages, but not its large ones.
+    pub stuck_links: BTreeSet<u64>,
+    /// Other voters that don't answer this voter at all.
+    pub silent_links: BTreeSet<u64>,
+    /// On the leader, for each other voter: for how long the oldest entry that it lacks on disk has been overdue.
+    /// Transfer time is allowed for. Zero if it has all.
+    pub overdue: BTreeMap<u64, Duration>,
+    /// On the leader: its writes have been overdue for 2 s, and two syncs.
+    pub stall: Option<WriteStall>,
+    pub is_stepping_aside: bool,
+    /// How often this process has stepped aside.
+    pub step_asides: u64,
+}
+
+/// A leader's writes don't complete.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WriteStall {
+    pub cause: StallCause,
+    pub duration: Duration,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StallCause {
+    NoMajority,
+    Replication,
+    Apply,
+    Full,
+}
+
+impl fmt::Display for StallCause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            StallCause::NoMajority => "a majority of the voters doesn't answer it in time",
+            StallCause::Replication => "its entries don't reach the disks of a majority of the voters",
+            StallCause::Apply => "it doesn't apply committed entries",
+            StallCause::Full => "its disk is full, or too far behind its memory",
+        })
+    }
+}
+
+/// All that a node measures.
+pub(crate) struct Measurements<C: TypeConfig> {
+    pub(crate) disk: DiskMonitor<C>,
+    pub(crate) backlog: Backlog<C>,
+    pub(crate) voters: VoterReports<C>,
+}
+
+impl<C: TypeConfig> Default for Measurements<C> {
+    fn default() -> Measurements<C> {
+        Measurements { disk: DiskMonitor::new(), backlog: Backlog::new(), voters: VoterReports::new() }
+    }
+}
+
+impl<C: TypeConfig> Measurements<C> {
+    /// How long a sync takes on the slowest disk of the quickest majority.
+    pub(crate) fn quorum_sync(&self) -> Duration {
+        self.voters.quorum_sync(self.disk.expected_sync())
+    }
+}
+
+/// Whether `ids` include a majority of each set of voters. There are two sets while the voters change.
+pub(crate) fn is_majority(configs: &[BTreeSet<u64>], ids: &BTreeSet<u64>) -> bool {
+    configs.iter().all(|voters| voters.intersection(ids).count() > voters.len() / 2)
+}
