@@ -10,6 +10,8 @@ use crate::{
     clock_trust::ClockState,
     config::RaftConfig,
     data_age::{CommitTimes, DataAge},
+    election_pacing::ElectionPacing,
+    health::Measurements,
     leadership::{
         self,
         eligibility::{Eligibility, LeaderTransferError, TimeReply},
@@ -109,13 +111,16 @@ async fn build_node<C: TypeConfig, N: Network>(
 
     let snapshot_sender = Arc::new(SnapshotSender::default());
     let leader_state = Arc::new(LeaderState::new(config.id));
+    let measured = Arc::new(Measurements::default());
+    let pacing = Arc::new(ElectionPacing::new(config.id, config.profile, measured.clone()));
     let peers = PeerClientFactory {
         net: net.clone(),
         snapshot_sender: snapshot_sender.clone(),
         leader_state: leader_state.clone(),
+        pacing: pacing.clone(),
         work: config.disk_work,
     };
-    let log_store = LogStore::<C>::new(log.clone());
+    let log_store = LogStore::observed(log.clone(), measured.clone(), pacing.clone());
 
     // The state file ends at its last flush. While openraft is built, it applies the committed entries after that.
     let began = C::now();
@@ -141,6 +146,8 @@ async fn build_node<C: TypeConfig, N: Network>(
         progress,
         leader_state,
         snapshot_sender,
+        measured,
+        pacing,
         net,
         clock: config.wall_clock.clone(),
         time: config.registry_clock.clone(),

@@ -3,29 +3,11 @@
 use crate::{
     apply::state_machine::ApplyCallback, backpressure::WriteLimits, clock_trust::ClockTolerance,
     node_version::NodeRelease, peer::snapshot_parts::DiskWorkMode, startup_checks::StartError,
+    timing_profile::TimingProfile,
 };
 use openraft::{Config, SnapshotPolicy};
 use registry::engine::backend::Clock;
 use std::sync::Arc;
-
-/// Timing of heartbeats and elections, in milliseconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TimingProfile {
-    /// Also how long a leader must refuse connections before it counts as gone.
-    pub heartbeat_ms: u64,
-    pub election_min_ms: u64,
-    pub election_max_ms: u64,
-}
-
-impl TimingProfile {
-    /// For voters in one region. When a leader falls silent, writes stop for about 0.75 s.
-    pub const REGION: TimingProfile =
-        TimingProfile { heartbeat_ms: 100, election_min_ms: 200, election_max_ms: 400 };
-    /// For voters across a continent, with round trips of up to 100 ms. When a leader falls silent, writes stop for
-    /// about 3.7 s.
-    pub const CONTINENT: TimingProfile =
-        TimingProfile { heartbeat_ms: 250, election_min_ms: 1000, election_max_ms: 2000 };
-}
 
 #[derive(Clone)]
 pub struct RaftConfig {

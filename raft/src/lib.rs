@@ -20,6 +20,7 @@ mod cluster;
 mod config;
 mod data_age;
 pub mod deadlines;
+mod election_pacing;
 mod fuzzing;
 #[cfg(test)]
 mod golden_bytes_tests;
@@ -37,6 +38,7 @@ mod repair;
 mod replication;
 mod shared_node_state;
 mod startup_checks;
+mod timing_profile;
 pub mod transport;
 mod type_config;
 
@@ -49,7 +51,7 @@ pub use apply::{
 pub use backpressure::{BackpressureStats, RefusedWrites, WriteLimits};
 pub use clock_trust::{ClockState, ClockTolerance};
 pub use cluster::Cluster;
-pub use config::{RaftConfig, TimingProfile};
+pub use config::RaftConfig;
 pub use data_age::DataAge;
 #[doc(hidden)]
 pub use fuzzing::read_peer_request;
@@ -71,6 +73,7 @@ pub use repair::{
 };
 pub use replication::log_retention::BackupRetention;
 pub use startup_checks::StartError;
+pub use timing_profile::TimingProfile;
 pub use type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
 
 /// Add this to a log filter, so that openraft logs only errors.

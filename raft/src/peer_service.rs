@@ -80,6 +80,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 encode_error("this node is withdrawn")
             }
             PeerRequest::Vote(rpc) => encode_result(self.vote(rpc).await),
+            PeerRequest::PreVote(_) if self.node.pacing.is_election_running() => {
+                encode_error("an election is still running")
+            }
             PeerRequest::PreVote(rpc) => {
                 let rpc = openraft::raft::VoteRequest::new(rpc.vote, rpc.last_log_id);
                 encode_result(self.node.raft.pre_vote(rpc).await)

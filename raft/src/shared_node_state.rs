@@ -3,6 +3,8 @@
 use crate::{
     apply::{progress::ApplyProgress, state_machine::StateMachine},
     data_age::{CommitTimes, DataAge},
+    election_pacing::ElectionPacing,
+    health::Measurements,
     network::{Network, PeerCallError, TrafficClass},
     node_version::NodeRelease,
     peer::{
@@ -11,7 +13,7 @@ use crate::{
         snapshot_tracker::SnapshotSender,
         tracker::{LAG_MAX, LeaderState},
     },
-    type_config::{NodeInfo, TypeConfig},
+    type_config::{NodeInfo, TypeConfig, Vote},
 };
 use openraft::{
     Raft,
@@ -21,11 +23,11 @@ use openraft::{
 use registry::{Timestamp, cluster::node, engine::backend::Clock};
 use serde::de::DeserializeOwned;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
-use storage::{Log, Store};
+use storage::{Log, Store, WritePressure};
 
 /// A peer that lacks more bytes of log neither becomes a voter nor is handed leadership.
 const LAG_BYTES_MAX: usize = 1 << 20;
@@ -42,6 +44,8 @@ pub(crate) struct Node<C: TypeConfig, N: Network> {
     pub(crate) progress: Arc<ApplyProgress>,
     pub(crate) leader_state: Arc<LeaderState<C>>,
     pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
+    pub(crate) measured: Arc<Measurements<C>>,
+    pub(crate) pacing: Arc<ElectionPacing<C>>,
     pub(crate) net: N,
     pub(crate) clock: Clock,
     pub(crate) time: Clock,
@@ -67,6 +71,23 @@ impl<C: TypeConfig> StartTime<C> {
 impl<C: TypeConfig, N: Network> Node<C, N> {
     pub(crate) fn is_leader(&self) -> bool {
         self.leader().is_some_and(|(id, _)| id == self.id)
+    }
+
+    /// The vote with which this node leads.
+    pub(crate) fn leader_vote(&self) -> Option<Vote> {
+        // The metrics of a deposed leader change only once it has stored its vote, which a hung disk prevents.
+        if self.pacing.is_storing_vote() {
+            return None;
+        }
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        metrics.state.is_leader().then_some(metrics.vote)
+    }
+
+    /// Whether memory, disk or log should take no more proposals. The log's own limit is much higher, and reaching it
+    /// would end the node.
+    pub(crate) fn is_full(&self) -> bool {
+        self.store.pressure() != WritePressure::Free || self.log.is_writer_behind()
     }
 
     /// The time on this machine's clock.
@@ -147,6 +168,11 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         metrics.membership_config.membership().voter_ids().collect()
+    }
+
+    /// The sets of voters that each need a majority: two while the voters change.
+    pub(crate) fn configs(&self) -> Vec<BTreeSet<u64>> {
+        self.raft.metrics().borrow_watched().membership_config.membership().get_joint_config().clone()
     }
 
     /// The longest known round trip to a voter.

@@ -20,11 +20,11 @@
 
 use super::eligibility::Eligibility;
 use crate::{
-    config::TimingProfile,
     log,
     network::{Network, PeerCallError, TrafficClass},
     peer::{self, messages::PeerRequest},
     shared_node_state::Node,
+    timing_profile::TimingProfile,
     type_config::{LogId, NodeInfo, TypeConfig, Vote},
 };
 use futures_util::future::join_all;

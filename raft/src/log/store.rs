@@ -2,7 +2,12 @@
 //! its fsync.
 
 use super::recent_entries::RecentEntries;
-use crate::type_config::{LogId, Payload, RaftEntry, TypeConfig, Vote};
+use crate::{
+    election_pacing::ElectionPacing,
+    health::Measurements,
+    timing_profile::TimingProfile,
+    type_config::{LogId, Payload, RaftEntry, TypeConfig, Vote},
+};
 use openraft::{
     LogState, OptionalSend, RaftLogReader,
     storage::{IOFlushed, RaftLogStorage},
@@ -11,7 +16,6 @@ use registry::engine::trace_spans::TraceSpans;
 use std::{
     fmt::Debug,
     io,
-    marker::PhantomData,
     ops::{Bound, Range, RangeBounds},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
@@ -24,21 +28,48 @@ const APPEND_BYTES_MAX: usize = 128 << 10;
 const READ_STEP: usize = 64;
 
 /// A handle on a node's log.
-pub struct LogStore<C> {
+pub struct LogStore<C: TypeConfig> {
     log: Arc<Log>,
     recent: Arc<Mutex<RecentEntries>>,
-    _config: PhantomData<fn() -> C>,
+    measured: Arc<Measurements<C>>,
+    pacing: Arc<ElectionPacing<C>>,
 }
 
-impl<C> Clone for LogStore<C> {
+impl<C: TypeConfig> Clone for LogStore<C> {
     fn clone(&self) -> Self {
-        LogStore { log: self.log.clone(), recent: self.recent.clone(), _config: PhantomData }
+        LogStore {
+            log: self.log.clone(),
+            recent: self.recent.clone(),
+            measured: self.measured.clone(),
+            pacing: self.pacing.clone(),
+        }
     }
 }
 
-impl<C> LogStore<C> {
+impl<C: TypeConfig> LogStore<C> {
+    /// A store without a node, for openraft's test suite.
     pub fn new(log: Arc<Log>) -> LogStore<C> {
-        LogStore { log, recent: Arc::default(), _config: PhantomData }
+        let measured = Arc::new(Measurements::default());
+        let pacing = Arc::new(ElectionPacing::new(0, TimingProfile::REGION, measured.clone()));
+        LogStore::observed(log, measured, pacing)
+    }
+
+    pub(crate) fn observed(
+        log: Arc<Log>,
+        measured: Arc<Measurements<C>>,
+        pacing: Arc<ElectionPacing<C>>,
+    ) -> LogStore<C> {
+        LogStore { log, recent: Arc::default(), measured, pacing }
+    }
+
+    /// Times a write that needs a sync, from now until its callback.
+    fn timed(&self, done: storage::WriteCallback) -> storage::WriteCallback {
+        let measured = self.measured.clone();
+        measured.disk.begin_write();
+        Box::new(move |result| {
+            measured.disk.end_write();
+            done(result);
+        })
     }
 
     fn recent(&self) -> MutexGuard<'_, RecentEntries> {
@@ -209,12 +240,16 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let bytes = codec::encode_shared_record(vote);
-        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, done)).await
+        self.pacing.begin_storing_vote();
+        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, self.timed(done))).await?;
+        self.pacing.vote_stored(vote, self.measured.disk.expected_sync());
+        Ok(())
     }
 
     /// Returns without waiting for the disk, because openraft awaits this before every apply: `put_meta_deferred` calls
     /// back as soon as the record is queued. It is written with the next sync, in order behind the earlier appends.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
+        self.pacing.entry_committed();
         let bytes = codec::encode_shared_record(&committed);
         self.write_and_wait(|log, done| log.put_meta_deferred(LogMetaKey::Committed, bytes, done)).await
     }
@@ -242,17 +277,23 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
             self.recent().insert(record, entry);
         }
 
+        if let Some((last_index, _)) = records.last() {
+            self.measured.backlog.append(*last_index, records.iter().map(|(_, record)| record.len()).sum());
+        }
+
         let done = move |result| {
             flushed.io_completed(result);
             // The spans end only here, so that they include the sync.
             spans.end();
         };
-        self.log.append(records, Box::new(done));
+        self.log.append(records, self.timed(Box::new(done)));
         Ok(())
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
-        self.write_and_wait(|log, done| log.truncate_after(last.map(|id| id.index), done)).await
+        let last_index = last.map(|id| id.index);
+        self.measured.backlog.truncate_after(last_index);
+        self.write_and_wait(|log, done| log.truncate_after(last_index, self.timed(done))).await
     }
 
     /// Returns without waiting for the disk, because heartbeats wait for this. If a crash loses the purge, the log is

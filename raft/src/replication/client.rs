@@ -8,6 +8,7 @@ use super::{
 use crate::{
     apply::state_machine::{Snapshot, SnapshotHandle},
     deadlines,
+    election_pacing::ElectionPacing,
     network::{Network, PeerCallError, TrafficClass},
     peer::{
         self,
@@ -40,7 +41,8 @@ use std::{
     time::Duration,
 };
 
-/// How long a peer may take for an append, besides its way there. Only heartbeats to voters end sooner.
+/// How long a peer may take for an append or a vote, besides its way there and its syncs. Only heartbeats to voters end
+/// sooner.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause before a peer that did not answer is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
@@ -55,6 +57,7 @@ pub(crate) struct PeerClientFactory<C: TypeConfig, N> {
     pub(crate) net: N,
     pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
     pub(crate) leader_state: Arc<LeaderState<C>>,
+    pub(crate) pacing: Arc<ElectionPacing<C>>,
     pub(crate) work: DiskWorkMode,
 }
 
@@ -68,6 +71,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
             node: node.clone(),
             snapshot_sender: self.snapshot_sender.clone(),
             leader_state: self.leader_state.clone(),
+            pacing: self.pacing.clone(),
             work: self.work,
             sends_heartbeats: false,
             appends: Mutex::new(AppendState {
@@ -90,6 +94,7 @@ pub(crate) struct PeerClient<C: TypeConfig, N> {
     node: NodeInfo,
     snapshot_sender: Arc<SnapshotSender<C>>,
     leader_state: Arc<LeaderState<C>>,
+    pacing: Arc<ElectionPacing<C>>,
     work: DiskWorkMode,
     sends_heartbeats: bool,
     appends: Mutex<AppendState<C>>,
@@ -206,6 +211,11 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         peer::messages::call_result(&bytes)
     }
 
+    /// The deadline of a request that the peer must store.
+    fn sync_timeout(&self) -> Duration {
+        APPEND_TIMEOUT + self.pacing.disk_allowance(self.id)
+    }
+
     /// Call it before an append is sent: reads must cover each commit that a peer may know.
     fn announce(&self, append: &AppendEntriesRequest<C>) -> SentAppend {
         if let Some(committed) = &append.leader_commit {
@@ -219,7 +229,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         lane: TrafficClass,
         request: Vec<u8>,
     ) -> Result<HintedResponse, PeerCallError> {
-        Ok(HintedResponse { response: self.call_on(lane, request, APPEND_TIMEOUT).await?, hint: None })
+        Ok(HintedResponse { response: self.call_on(lane, request, self.sync_timeout()).await?, hint: None })
     }
 
     /// If the peer refuses the request but takes `fallback` as a plain append, it runs an older release.
@@ -228,7 +238,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         request: Vec<u8>,
         fallback: Option<AppendEntriesRequest<C>>,
     ) -> Result<HintedResponse, PeerCallError> {
-        let result = self.call_on(TrafficClass::Entries, request, APPEND_TIMEOUT).await;
+        let result = self.call_on(TrafficClass::Entries, request, self.sync_timeout()).await;
         match (result, fallback) {
             (Ok(response), _) => {
                 self.appends().plain_until = None;
@@ -382,10 +392,14 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         Box::pin(std::future::ready(Ok(results)))
     }
 
-    async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
+    async fn vote(
+        &mut self,
+        rpc: VoteRequest<C>,
+        _option: RPCOption,
+    ) -> Result<VoteResponse<C>, RPCError<C>> {
         self.leader_state.campaign(rpc.vote.leader_id.term);
         let rpc = peer::messages::VoteRequest::new(&rpc);
-        let response: VoteResponse<C> = self.call(&PeerRequest::Vote(rpc), option.soft_ttl()).await?;
+        let response: VoteResponse<C> = self.call(&PeerRequest::Vote(rpc), self.sync_timeout()).await?;
         let is_pre_vote = false;
         peer::validation::validate_vote_response(self.node.role, &rpc, &response, is_pre_vote)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
@@ -397,6 +411,11 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         rpc: VoteRequest<C>,
         option: RPCOption,
     ) -> Result<VoteResponse<C>, RPCError<C>> {
+        // openraft tries again after its election timeout.
+        if !self.pacing.may_campaign() {
+            return Err(RPCError::Unreachable(Unreachable::from_string("this node doesn't campaign yet")));
+        }
+
         let rpc = peer::messages::VoteRequest::new(&rpc);
         let response: VoteResponse<C> = self.call(&PeerRequest::PreVote(rpc), option.soft_ttl()).await?;
         let is_pre_vote = true;
@@ -422,9 +441,9 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
     async fn transfer_leader(
         &mut self,
         rpc: TransferLeaderRequest<C>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<Result<(), TransferLeaderError<C>>, RPCError<C>> {
-        self.call(&PeerRequest::TransferLeader(rpc), option.soft_ttl()).await
+        self.call(&PeerRequest::TransferLeader(rpc), self.sync_timeout()).await
     }
 
     fn backoff(&self) -> Option<Backoff> {

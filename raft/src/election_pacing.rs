@@ -1,0 +1,251 @@
+//! Gives an election the time that the disks need.
+//!
+//! An election takes four syncs, one after the other: the candidate's vote, the voter's, the winner's again, and the
+//! voter's again. openraft's timeouts are fixed, and each new campaign discards the votes of the last. So with slow
+//! disks, no election would end.
+//!
+//! A campaign after an election timeout begins with a pre-vote. While an election that this node takes part in may still
+//! be running, it neither asks for pre-votes nor grants any. With quick disks that is over in milliseconds, and nothing
+//! is delayed. This holds back campaigns only. Votes follow Raft's rules.
+
+use crate::{
+    health::{Measurements, SYNC_MAX, disk::HEALTHY_SYNC},
+    timing_profile::TimingProfile,
+    type_config::{TypeConfig, Vote},
+};
+use openraft::type_config::{TypeConfigExt, alias::InstantOf};
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+/// The longest wait for an election's next step, in syncs. Each write may first wait for an earlier one.
+const SYNCS_PER_STEP: u32 = 4;
+/// Slow disks make an election expensive, so a leader must also be silent for this many syncs.
+const SYNCS_OF_SILENCE: u32 = 2;
+/// This many votes in a row are stored without a backoff. One contested election needs two.
+const FREE_ROUNDS: u32 = 2;
+/// The backoff doubles with each further vote, until an entry is committed.
+const BACKOFF_MIN: Duration = Duration::from_millis(250);
+const BACKOFF_MAX: Duration = Duration::from_secs(4);
+/// An unfit voter lets the others go first: for this long, and three election timeouts.
+const UNFIT_DELAY: Duration = Duration::from_secs(1);
+
+pub(crate) struct ElectionPacing<C: TypeConfig> {
+    id: u64,
+    profile: TimingProfile,
+    measured: Arc<Measurements<C>>,
+    state: Mutex<State<C>>,
+}
+
+struct State<C: TypeConfig> {
+    election: Option<Election<C>>,
+    /// Consensus waits for the disk.
+    is_storing_vote: bool,
+    /// The votes for candidates since the last commit.
+    rounds: u32,
+    backoff: Duration,
+    /// The last sign of a leader or an election.
+    last_activity: InstantOf<C>,
+    /// This node is unfit, and another voter is not.
+    defers: bool,
+    /// The leader that has stepped aside, and has sent no heartbeat since.
+    stepped_aside: Option<Vote>,
+}
+
+/// An election that ends when a leader of `term` or a later one is heard.
+struct Election<C: TypeConfig> {
+    term: u64,
+    last_step: InstantOf<C>,
+    /// The longest sync that is known to be part of it.
+    sync: Duration,
+}
+
+impl<C: TypeConfig> ElectionPacing<C> {
+    pub(crate) fn new(id: u64, profile: TimingProfile, measured: Arc<Measurements<C>>) -> ElectionPacing<C> {
+        let state = State {
+            election: None,
+            is_storing_vote: false,
+            rounds: 0,
+            backoff: Duration::ZERO,
+            last_activity: C::now(),
+            defers: false,
+            stepped_aside: None,
+        };
+        ElectionPacing { id, profile, measured, state: Mutex::new(state) }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State<C>> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn begin_storing_vote(&self) {
+        self.lock().is_storing_vote = true;
+    }
+
+    pub(crate) fn is_storing_vote(&self) -> bool {
+        self.lock().is_storing_vote
+    }
+
+    /// `sync` is what this node's disk needs at the moment.
+    pub(crate) fn vote_stored(&self, vote: &Vote, sync: Duration) {
+        let term = vote.leader_id.term;
+        let mut state = self.lock();
+        state.is_storing_vote = false;
+        state.last_activity = C::now();
+        state.election = Some(Election { term, last_step: C::now(), sync: sync.min(SYNC_MAX) });
+
+        if !vote.committed {
+            state.rounds = state.rounds.saturating_add(1);
+            state.backoff = backoff(state.rounds, term ^ self.id.rotate_left(32));
+        }
+    }
+
+    /// `leader` hands over to the voter `to`, which must first store the whole log, and its vote.
+    pub(crate) fn handover_announced(&self, leader: &Vote, to: u64) {
+        let term = leader.leader_id.term + 1;
+        // Nobody waits long for a successor whose disk has begun to hang.
+        let sync = self.measured.voters.sync_of(to).min(HEALTHY_SYNC);
+        let mut state = self.lock();
+
+        // A leader may repeat the announcement, which must not put off an ordinary election for ever.
+        if state.election.as_ref().is_none_or(|election| election.term < term) {
+            state.last_activity = C::now();
+            state.election = Some(Election { term, last_step: C::now(), sync });
+        }
+    }
+
+    /// Consensus has accepted an append of `leader`.
+    pub(crate) fn leader_heard(&self, leader: &Vote) {
+        let mut state = self.lock();
+        state.last_activity = C::now();
+        state.election.take_if(|election| election.term <= leader.leader_id.term);
+    }
+
+    pub(crate) fn entry_committed(&self) {
+        let mut state = self.lock();
+        state.rounds = 0;
+        state.backoff = Duration::ZERO;
+    }
+
+    pub(crate) fn set_deferring(&self, defers: bool) {
+        self.lock().defers = defers;
+    }
+
+    pub(crate) fn leader_stepped_aside(&self, leader: Vote) {
+        self.lock().stepped_aside = Some(leader);
+    }
+
+    /// Whether consensus should see an append. Each one renews the leader's lease, and those of a leader that has
+    /// stepped aside may trickle in from a thin link for minutes. Its next heartbeat says that it has resumed.
+    pub(crate) fn admits_append(&self, leader: &Vote, is_heartbeat: bool) -> bool {
+        let mut state = self.lock();
+        if state.stepped_aside != Some(*leader) {
+            return true;
+        }
+        if is_heartbeat {
+            state.stepped_aside = None;
+        }
+        is_heartbeat
+    }
+
+    /// When the running election should have taken its next step.
+    fn election_deadline(&self, state: &State<C>) -> Option<InstantOf<C>> {
+        let election = state.election.as_ref()?;
+        Some(election.last_step + SYNCS_PER_STEP * election.sync.max(self.measured.quorum_sync()))
+    }
+
+    /// Whether another campaign would disturb an election that may still succeed.
+    pub(crate) fn is_election_running(&self) -> bool {
+        let state = self.lock();
+        state.is_storing_vote || self.election_deadline(&state).is_some_and(|deadline| C::now() < deadline)
+    }
+
+    pub(crate) fn may_campaign(&self) -> bool {
+        let state = self.lock();
+        let mut earliest = state.last_activity + SYNCS_OF_SILENCE * self.measured.quorum_sync();
+        if let Some(deadline) = self.election_deadline(&state) {
+            earliest = earliest.max(deadline + state.backoff);
+        }
+        if state.defers {
+            earliest += UNFIT_DELAY + 3 * Duration::from_millis(self.profile.election_max_ms);
+        }
+        C::now() >= earliest
+    }
+
+    /// What a request gets beyond its usual deadline, because the disk of `peer` is slow. The peer may need a sync for
+    /// an earlier write, one for a vote, and one for the request.
+    pub(crate) fn disk_allowance(&self, peer: u64) -> Duration {
+        let state = self.lock();
+        // The winner never hears a leader, so its election ends only with its time.
+        let is_running = self.election_deadline(&state).is_some_and(|deadline| C::now() < deadline);
+        let own = match &state.election {
+            Some(election) if is_running => election.sync,
+            _ => Duration::ZERO,
+        };
+        3 * own.max(self.measured.voters.sync_of(peer)) + state.backoff
+    }
+}
+
+/// Between a half and the whole of the round's limit. `seed` spreads the voters over that range.
+fn backoff(rounds: u32, seed: u64) -> Duration {
+    let Some(doublings) = rounds.checked_sub(FREE_ROUNDS + 1) else { return Duration::ZERO };
+    let limit = BACKOFF_MIN.saturating_mul(2u32.saturating_pow(doublings)).min(BACKOFF_MAX);
+
+    // Fibonacci hashing: the top byte differs widely for seeds that are close.
+    let [share, ..] = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15).to_be_bytes();
+    limit * (256 + u32::from(share)) / 512
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::LiveConfig;
+    use tokio::time::advance;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    fn pacing() -> ElectionPacing<LiveConfig> {
+        ElectionPacing::new(1, TimingProfile::REGION, Arc::default())
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_election_holds_back_campaigns_until_its_leader_is_heard_or_its_time_is_up() {
+        let pacing = pacing();
+        assert!(pacing.may_campaign(), "the first campaign is not delayed");
+
+        pacing.vote_stored(&Vote::new(5, 2), SECOND);
+        advance(3 * SECOND).await;
+        pacing.leader_heard(&Vote::new_committed(4, 3));
+        assert!(pacing.is_election_running() && !pacing.may_campaign());
+        advance(SECOND).await;
+        assert!(!pacing.is_election_running() && pacing.may_campaign());
+
+        pacing.vote_stored(&Vote::new(6, 2), SECOND);
+        pacing.leader_heard(&Vote::new_committed(6, 2));
+        assert!(!pacing.is_election_running() && pacing.may_campaign());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn failed_elections_back_off_until_a_commit() {
+        let pacing = pacing();
+        for term in 1..=40 {
+            pacing.vote_stored(&Vote::new(term, 1), Duration::ZERO);
+            assert_eq!(pacing.may_campaign(), term <= 2);
+        }
+        assert!((BACKOFF_MAX / 2..=BACKOFF_MAX).contains(&pacing.disk_allowance(2)));
+
+        pacing.entry_committed();
+        assert!(pacing.may_campaign());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn appends_of_a_leader_that_stepped_aside_are_refused_until_its_next_heartbeat() {
+        let pacing = pacing();
+        let leader = Vote::new_committed(4, 3);
+        pacing.leader_stepped_aside(leader);
+        assert!(!pacing.admits_append(&leader, false));
+        assert!(pacing.admits_append(&Vote::new_committed(5, 2), false));
+        assert!(pacing.admits_append(&leader, true) && pacing.admits_append(&leader, false));
+    }
+}
