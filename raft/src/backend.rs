@@ -30,7 +30,7 @@ use registry::{
     engine::{feature_level, journal, trace_spans::TraceSpan},
 };
 use std::{pin::pin, time::Duration};
-use storage::{View, WritePressure};
+use storage::View;
 
 /// After this time the outcome of a command is reported as unknown.
 const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);
@@ -386,15 +386,14 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
 
     /// Whether memory, disk or log can't take a command of `by` now.
     fn is_full_for(&self, by: &Actor) -> bool {
-        let store = &self.node.store;
-        if store.pressure() != WritePressure::Free || self.eligibility.log_is_behind() {
+        if self.node.is_full() {
             return true;
         }
 
         // The volatile tables hold the remembered outcomes. No flush frees them: only applying further entries does.
         // So the limit stops registrars only, and the commands of the system and of staff get through.
         let is_from_registrar = by.registrar().is_some();
-        is_from_registrar && store.is_volatile_full()
+        is_from_registrar && self.node.store.is_volatile_full()
     }
 
     /// Adds the time to a command and proposes it, if this node leads. `sent` is the time on the sender's clock.
@@ -405,6 +404,11 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         transfer_time: Duration,
     ) -> SubmitResponse {
         let _span = TraceSpan::of("lead", &request.by, request.svtrid);
+
+        // More entries would only be lost with this term.
+        if self.node.leader_state.is_aside() {
+            return SubmitResponse::NotLeader;
+        }
 
         // A long time in transit looks like a clock that is behind. The rules refuse a command that is too old.
         let by_ms = ahead_ms(sent, self.node.wall_clock());

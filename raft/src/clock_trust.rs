@@ -1,7 +1,7 @@
 //! Decides whether a node's wall clock can be trusted.
 //!
 //! - If a voter's clock is more than 2 s off from a majority (itself included), it doesn't stand for election, hands
-//!   over leadership and is not ready. `leadership/eligibility.rs` does this.
+//!   over leadership and is not ready. `leadership` does this.
 //! - If the wall clock jumps by more than 10 s against the monotonic clock, the operator must confirm it. The same
 //!   applies if state time would jump by more than 30 days, or 4 if the only voter has nobody to compare with.
 //! - A node with an unconfirmed jump can't vouch for a node that just started: two clocks that are wrong by the same

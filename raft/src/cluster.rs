@@ -11,11 +11,12 @@ use crate::{
     config::RaftConfig,
     data_age::{CommitTimes, DataAge},
     election_pacing::ElectionPacing,
-    health::Measurements,
+    health::{ConsensusHealth, Measurements},
     leadership::{
         self,
-        eligibility::{Eligibility, LeaderTransferError, TimeReply},
+        eligibility::{Eligibility, TimeReply},
         fast_failover::FastFailover,
+        handover::LeaderTransferError,
         status::{RaftStatus, unresponsive},
     },
     log::store::{LogStore, LoggedEntry, read_commands},
@@ -23,7 +24,7 @@ use crate::{
         bootstrap::InitialMember,
         members::{Members, MembershipError},
     },
-    network::{Network, PeerCallError, RemoteError},
+    network::{Network, PeerCallError},
     non_consensus_requests::{self, AppRequestError, Handler, RequestHandler},
     peer::{messages::PeerRequest, snapshot_tracker::SnapshotSender, tracker::LeaderState},
     read::queue::ReadQueue,
@@ -78,7 +79,7 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
 impl<C: TypeConfig, N: Network> Inner<C, N> {
     /// Adds to `node` the parts that are built on top of consensus.
     fn new(node: Arc<Node<C, N>>, config: &RaftConfig) -> Inner<C, N> {
-        let eligibility = Arc::new(Eligibility::new(node.clone(), config.tolerance));
+        let eligibility = Arc::new(Eligibility::new(node.clone(), config));
         Inner {
             members: Arc::new(Members::new(node.clone())),
             failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
@@ -184,8 +185,8 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         let node = build_node::<C, N>(&config, incarnation, store, log, net).await?;
         let inner = Arc::new(Inner::new(node, &config));
 
-        // No election may begin before the clock agrees with a majority of the voters. The watcher below finds that
-        // out, and then allows elections.
+        // No election may begin before the clock agrees with a majority of the voters. The probes below find that
+        // out, and then allow elections.
         inner.node.raft.runtime_config().elect(false);
         inner.node.raft.run();
 
@@ -196,10 +197,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             inner.members.bootstrap.allow_consensus();
         }
 
-        // The reference is weak, so that this task doesn't keep the node alive.
-        let watcher = leadership::eligibility::watch(Arc::downgrade(&inner.eligibility));
-        drop(C::spawn(watcher));
-
+        leadership::probes::spawn(&inner.eligibility);
         Ok(Cluster { inner })
     }
 
@@ -287,6 +285,16 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
 
     pub fn status(&self) -> RaftStatus {
         self.inner.eligibility.status()
+    }
+
+    pub fn health(&self) -> ConsensusHealth {
+        self.inner.eligibility.health()
+    }
+
+    /// False if this node's disk is much slower than those of the others, its apply is behind, its large messages don't
+    /// reach a majority, or it has stepped aside in the last minute.
+    pub fn is_fit_to_lead(&self) -> bool {
+        self.inner.eligibility.is_fit()
     }
 
     /// Call it several times a second: on the leader, that is when commits are noted.
@@ -415,29 +423,19 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// Hands leadership to the voter `to`. Works on any node. Returns once this node sees the new leader.
     ///
     /// # Errors
-    /// There is no leader, `to` is not a voter, or nothing changed within 5 s.
+    /// There is no leader, `to` can't lead now, or nothing changed within 5 s and six syncs.
     pub async fn transfer_leader(&self, to: u64) -> Result<(), LeaderTransferError> {
-        let Inner { node, eligibility, .. } = &*self.inner;
-        let (leader, _) = node.leader().ok_or(LeaderTransferError::NoLeader)?;
-        if leader == to {
-            return Ok(());
-        }
-        if !node.voters().contains(&to) {
-            return Err(LeaderTransferError::NotAVoter(to));
-        }
-        if leader == node.id {
-            eligibility.transfer_leader(to).await?;
-        } else {
-            let limit = Duration::from_secs(1);
-            node.call::<Result<(), RemoteError>>(leader, &PeerRequest::HandOver { to }, limit).await??;
-        }
-        for _ in 0..250 {
-            if self.leader() == Some(to) {
-                return Ok(());
-            }
-            C::sleep(Duration::from_millis(20)).await;
-        }
-        Err(LeaderTransferError::TimedOut(to))
+        self.inner.eligibility.request_transfer(to).await
+    }
+
+    /// Hands leadership to another voter, and tries each that could lead. Works on any node. Returns the new leader.
+    ///
+    /// # Errors
+    /// There is no leader, or no voter took over. The error is that of the best one.
+    pub async fn hand_over(&self) -> Result<u64, LeaderTransferError> {
+        let leader = self.leader().ok_or(LeaderTransferError::NoLeader)?;
+        let status = self.status_of(leader, Duration::from_secs(1)).await?;
+        self.inner.eligibility.request_handover(&status).await
     }
 
     /// Removes a node from consensus. Works on any node. Succeeds if it is not a member.

@@ -4,6 +4,7 @@
 use crate::{
     apply::state_machine::ReplicationMeta,
     clock_trust::ClockState,
+    health::voters::VoterReport,
     leadership::{eligibility::TimeReply, fast_failover::Agreement, status::RaftStatus},
     network::RemoteError,
     peer::{
@@ -70,6 +71,7 @@ impl Sample {
             "SnapshotHasPart" => self.assert_is_response::<bool>(),
             "SnapshotEnd" => self.assert_is_response::<SnapshotResponse<LiveConfig>>(),
             "Time" => self.assert_is_response::<TimeReply>(),
+            "Probe" => self.assert_is_response::<VoterReport>(),
             "Digest" => self.assert_is_response::<DigestReply>(),
             "DigestOffset" => self.assert_is_response::<MeasuredOffset>(),
             "Application" => self.assert_is_response::<Result<Vec<u8>, RemoteError>>(),
@@ -78,7 +80,12 @@ impl Sample {
             "LeaderGone" => self.assert_is_response::<Option<Agreement>>(),
             "RepairBegin" => self.assert_is_response::<RepairOffer>(),
             "RepairPart" | "RepairCompressedPart" => self.assert_is_response::<ByteBuf>(),
-            "SnapshotPart" | "SnapshotCompressedPart" | "AcceptClock" | "Withdraw" | "Acknowledged" => {
+            "SnapshotPart"
+            | "SnapshotCompressedPart"
+            | "AcceptClock"
+            | "Withdraw"
+            | "Acknowledged"
+            | "StepAside" => {
                 self.assert_is_response::<()>();
             }
             other => panic!("name the type of the response to {other}"),

@@ -55,7 +55,11 @@ pub use config::RaftConfig;
 pub use data_age::DataAge;
 #[doc(hidden)]
 pub use fuzzing::read_peer_request;
-pub use leadership::{eligibility::LeaderTransferError, status::RaftStatus};
+pub use health::{
+    ConsensusHealth, StallCause, WriteStall,
+    disk::{DiskCondition, DiskHealth},
+};
+pub use leadership::{handover::LeaderTransferError, status::RaftStatus};
 pub use log::store::{LogStore, LoggedEntry};
 pub use membership::{members::MembershipError, revocation::check_certificate};
 pub use node_version::NodeRelease;

@@ -20,6 +20,8 @@ pub enum TrafficClass {
     Read,
     /// Parts of a snapshot.
     Snapshot,
+    /// Large probes between voters. If they get stuck, nothing else waits behind them.
+    Probe,
 }
 
 impl TrafficClass {

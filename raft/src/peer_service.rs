@@ -3,7 +3,7 @@
 use crate::{
     backend::transfer_time,
     cluster::{Cluster, Inner},
-    leadership::eligibility::LeaderTransferError,
+    leadership::handover::{self, LeaderTransferError},
     network::{Network, PeerService, RemoteError},
     peer::{
         self,
@@ -17,7 +17,7 @@ use futures_util::future::BoxFuture;
 use openraft::{
     async_runtime::WatchReceiver,
     errors::RaftError,
-    raft::{AppendEntriesRequest, VoteResponse},
+    raft::{AppendEntriesRequest, AppendError, AppendResult, VoteResponse},
     type_config::TypeConfigExt,
 };
 use serde::Serialize;
@@ -25,6 +25,7 @@ use std::{fmt::Display, io, sync::Arc, time::Duration};
 
 /// How long an append waits for the one before it, which came first on the same connection.
 const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
+const STEPPED_ASIDE: &str = "this leader has stepped aside";
 
 impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
     async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
@@ -66,9 +67,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             {
                 encode_error("this node's disk is full, or far behind")
             }
-            PeerRequest::Append(rpc) => {
-                encode_result(self.node.raft.append_entries(rpc).await.as_ref().map(AppendResponse::new::<C>))
-            }
+            PeerRequest::Append(rpc) => self.append_plain(rpc).await,
             PeerRequest::PipelinedAppend { append, has_predecessor } => {
                 self.append_in_order(append, has_predecessor).await
             }
@@ -80,13 +79,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 encode_error("this node is withdrawn")
             }
             PeerRequest::Vote(rpc) => encode_result(self.vote(rpc).await),
-            PeerRequest::PreVote(_) if self.node.pacing.is_election_running() => {
-                encode_error("an election is still running")
-            }
-            PeerRequest::PreVote(rpc) => {
-                let rpc = openraft::raft::VoteRequest::new(rpc.vote, rpc.last_log_id);
-                encode_result(self.node.raft.pre_vote(rpc).await)
-            }
+            PeerRequest::PreVote(rpc) => self.pre_vote(rpc).await,
             // a node that must not stand for election can't accept leadership either
             PeerRequest::TransferLeader(rpc)
                 if *rpc.to_node_id() == self.node.id && !self.eligibility.may_lead() =>
@@ -94,8 +87,10 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 encode_error("this node may not lead now: check its clock and its disk")
             }
             PeerRequest::TransferLeader(rpc) => {
-                encode_result(self.node.raft.handle_transfer_leader(rpc).await)
+                encode_result(handover::accept_announcement(&self.node, rpc).await)
             }
+            PeerRequest::StepAside { leader } => encode_value(&self.node.pacing.leader_stepped_aside(leader)),
+            PeerRequest::Probe { .. } => encode_value(&self.eligibility.report()),
             PeerRequest::Submit { command, sent } => {
                 encode_value(&self.propose(*command, sent, transfer_time(request_bytes)).await)
             }
@@ -166,6 +161,14 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         }
     }
 
+    async fn append_plain(&self, append: AppendEntriesRequest<C>) -> Vec<u8> {
+        let is_heartbeat = append.entries.is_empty();
+        if !self.node.pacing.admits_append(&append.vote, is_heartbeat) {
+            return encode_error(STEPPED_ASIDE);
+        }
+        encode_result(self.append(append).await.as_ref().map(AppendResponse::new::<C>))
+    }
+
     /// Each request has its own task, so an append can overtake the one before it. It then waits until consensus has
     /// taken that one. It doesn't wait for the disk, so both share a sync.
     async fn append_in_order(&self, append: AppendEntriesRequest<C>, has_predecessor: bool) -> Vec<u8> {
@@ -177,8 +180,20 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             }
         }
 
-        let result = self.node.raft.append_entries(append).await;
-        encode_result(result.as_ref().map(HintedResponse::new::<C>))
+        let is_heartbeat = false;
+        if !self.node.pacing.admits_append(&append.vote, is_heartbeat) {
+            return encode_error(STEPPED_ASIDE);
+        }
+        encode_result(self.append(append).await.as_ref().map(HintedResponse::new::<C>))
+    }
+
+    async fn append(&self, append: AppendEntriesRequest<C>) -> Result<AppendResult<C>, RaftError<C>> {
+        let leader = append.vote;
+        let result = self.node.raft.append_entries(append).await?;
+        if !matches!(result, Err(AppendError::HigherVote(_))) {
+            self.node.pacing.leader_heard(&leader);
+        }
+        Ok(result)
     }
 
     /// Waits until consensus has taken the entries up to `index`, or has stopped.
@@ -190,6 +205,14 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 return;
             }
         }
+    }
+
+    async fn pre_vote(&self, request: VoteRequest) -> Vec<u8> {
+        if self.node.pacing.is_election_running() {
+            return encode_error("an election is still running");
+        }
+        let rpc = openraft::raft::VoteRequest::new(request.vote, request.last_log_id);
+        encode_result(self.node.raft.pre_vote(rpc).await)
     }
 
     /// openraft overrides its lease only for a transfer from the leader that it follows. The request doesn't name that

@@ -327,7 +327,7 @@ async fn idle_handshakes_do_not_block_peers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reconnecting_peer_holds_few_connections() {
-    const CONNECTIONS_MAX: usize = 8;
+    const CONNECTIONS_MAX: usize = 12;
     let pair = Pair::new().await;
     for _ in 0..30 {
         assert_eq!(pair.call(&pair.client()).await, Ok(b"hello".to_vec()));

@@ -139,7 +139,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
             return None;
         }
         let last_log = log::store::last_log_id(&self.node.log).ok()?;
-        Some(Agreement { last_log, may_lead: self.eligibility.may_lead() })
+        Some(Agreement { last_log, may_lead: self.eligibility.may_lead() && !self.eligibility.defers() })
     }
 
     /// The vote of the leader that this voter follows, if that leader has no connection to it.
@@ -192,7 +192,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
         has_refused
     }
 
-    /// As long as openraft waits for a vote.
+    /// A probe needs no disk, so the shortest election timeout is enough.
     fn call_timeout(&self) -> Duration {
         Duration::from_millis(self.profile.election_min_ms)
     }

@@ -4,7 +4,7 @@
 //! can't get through. Rounds are counted instead of seconds, so that a pause of this node doesn't count.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
@@ -31,8 +31,13 @@ impl InboundProbes {
             answered.map(|id| (id, rounds.get(&id).map_or(1, |count| count.saturating_add(1)))).collect();
     }
 
+    /// The voters that run, but can't reach this node.
+    pub(crate) fn blocked(&self) -> BTreeSet<u64> {
+        self.lock().iter().filter(|(_, rounds)| **rounds >= ROUNDS_MAX).map(|(id, _)| *id).collect()
+    }
+
     /// Whether a majority of this many voters can't reach this node.
     pub(crate) fn is_majority_blocked(&self, voters: usize) -> bool {
-        self.lock().values().filter(|rounds| **rounds >= ROUNDS_MAX).count() > voters / 2
+        self.blocked().len() > voters / 2
     }
 }

@@ -13,6 +13,7 @@ use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use registry::{Timestamp, engine::feature_level};
 use serde::{Deserialize, Serialize};
 use std::{
+    cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
@@ -88,12 +89,18 @@ impl RaftStatus {
         }
     }
 
-    /// The voter that should lead next: the one with most of this leader's log, among those that answer and can lead.
+    /// The first of [`RaftStatus::successors`].
     pub fn successor(&self) -> Option<u64> {
-        let others = self.voters.iter().filter(|id| **id != self.id);
-        let fit = others.filter(|id| !self.ineligible.contains(id) && !self.silent.contains(id));
-        let near = fit.filter(|id| self.lag(**id) < LAG_MAX);
-        near.max_by_key(|id| self.matched.get(*id)).copied()
+        self.successors().first().copied()
+    }
+
+    /// The voters that answer and can lead, first the one with most of this leader's log.
+    pub(crate) fn successors(&self) -> Vec<u64> {
+        let others = self.voters.iter().copied().filter(|id| *id != self.id);
+        let eligible = others.filter(|id| !self.ineligible.contains(id) && !self.silent.contains(id));
+        let mut near: Vec<u64> = eligible.filter(|id| self.lag(*id) < LAG_MAX).collect();
+        near.sort_by_key(|id| Reverse((self.matched.get(id), *id)));
+        near
     }
 
     /// How many entries of this leader's log a peer may lack.

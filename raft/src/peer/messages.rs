@@ -132,6 +132,15 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
         /// The append before it was unanswered when this one was sent, so this one may have overtaken it.
         has_predecessor: bool,
     },
+    /// Asks a voter for its report. The padding tests whether large messages arrive.
+    Probe {
+        #[serde(with = "serde_bytes")]
+        padding: Vec<u8>,
+    },
+    /// The leader steps aside. Its appends are to be ignored until its next heartbeat.
+    StepAside {
+        leader: Vote,
+    },
 }
 
 /// Asks for a vote or a pre-vote. openraft's own type has another layout.

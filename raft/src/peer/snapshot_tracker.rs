@@ -32,6 +32,8 @@ struct Transfer<C: TypeConfig> {
     index: u64,
     /// When the first attempt began, the last part arrived, or the snapshot was installed.
     since: InstantOf<C>,
+    /// When the last part arrived.
+    last_part: Option<InstantOf<C>>,
     /// Where the log ended when the snapshot was installed.
     installed: Option<u64>,
     /// Failed transfers since the last success.
@@ -83,7 +85,7 @@ impl<C: TypeConfig> SnapshotSender<C> {
             return false;
         }
         let failures = known.map_or(0, |sent| sent.failures);
-        sender.insert(peer, Transfer { index, since: C::now(), installed: None, failures });
+        sender.insert(peer, Transfer { index, since: C::now(), last_part: None, installed: None, failures });
         true
     }
 
@@ -91,7 +93,13 @@ impl<C: TypeConfig> SnapshotSender<C> {
     pub(crate) fn record_progress(&self, peer: u64, now: InstantOf<C>) {
         if let Some(sent) = self.lock().get_mut(&peer) {
             sent.since = now;
+            sent.last_part = Some(now);
         }
+    }
+
+    /// Whether a part of a snapshot has reached this peer within `limit`. Beginning one takes only small messages.
+    pub(crate) fn is_moving(&self, peer: u64, limit: Duration) -> bool {
+        self.lock().get(&peer).and_then(|sent| sent.last_part).is_some_and(|at| C::now() - at < limit)
     }
 
     /// Called when a transfer fails after it has begun. Returns the pause before the next one.

@@ -41,6 +41,8 @@ pub(crate) struct LeaderState<C: TypeConfig> {
     pub(crate) purge_target: AtomicU64,
     /// The last term in which this process asked for votes.
     campaign_term: AtomicU64,
+    /// The term in which this node steps aside. No leader has the term 0.
+    aside_term: AtomicU64,
     ranking: Mutex<PeerRanking<C>>,
     moved: Mutex<BTreeMap<u64, AddressChange<C>>>,
     metrics: OnceLock<WatchReceiverOf<C, RaftMetrics<C>>>,
@@ -108,6 +110,7 @@ impl<C: TypeConfig> LeaderState<C> {
             wanted: Mutex::default(),
             purge_target: AtomicU64::new(0),
             campaign_term: AtomicU64::new(0),
+            aside_term: AtomicU64::new(0),
             ranking: Mutex::new(ranking),
             moved: Mutex::new(BTreeMap::new()),
             metrics: OnceLock::new(),
@@ -121,6 +124,20 @@ impl<C: TypeConfig> LeaderState<C> {
 
     pub(crate) fn campaign_term(&self) -> u64 {
         self.campaign_term.load(Ordering::Acquire)
+    }
+
+    /// Holds back what the leader with this vote sends to voters. `None` ends that.
+    pub(crate) fn set_aside(&self, leader: Option<Vote>) {
+        let term = leader.map_or(0, |vote| vote.leader_id.term);
+        // If it was elected as the only voter, it has asked nobody for a vote.
+        self.campaign(term);
+        self.aside_term.store(term, Ordering::Relaxed);
+    }
+
+    /// Whether this node steps aside in the last term that it stood for.
+    pub(crate) fn is_aside(&self) -> bool {
+        let term = self.aside_term.load(Ordering::Relaxed);
+        term != 0 && term == self.campaign_term()
     }
 
     /// Sets the source of the current voters.

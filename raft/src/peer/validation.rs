@@ -119,6 +119,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                 | PeerRequest::Follows
                 | PeerRequest::LeaderGone { .. }
                 | PeerRequest::Acknowledged { .. }
+                | PeerRequest::StepAside { .. }
         )
     }
 
@@ -130,7 +131,9 @@ impl<C: TypeConfig> PeerRequest<C> {
             }
             PeerRequest::Vote(rpc) | PeerRequest::PreVote(rpc) => validate_candidate(from, known, rpc),
             PeerRequest::TransferLeader(rpc) => validate_leader(from, known, rpc.from_leader()),
-            PeerRequest::Acknowledged { leader, .. } => validate_leader(from, known, leader),
+            PeerRequest::Acknowledged { leader, .. } | PeerRequest::StepAside { leader } => {
+                validate_leader(from, known, leader)
+            }
             PeerRequest::SnapshotBegin(announced) => validate_snapshot(from, known, announced),
             PeerRequest::SnapshotPart { bytes, .. } | PeerRequest::SnapshotCompressedPart { bytes, .. }
                 if bytes.len() > PART_BYTES =>
@@ -154,7 +157,11 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::LeaderGone { .. }
             | PeerRequest::Expel { .. } => Ok(()),
             // these have no content
-            PeerRequest::Hello | PeerRequest::Status | PeerRequest::Time | PeerRequest::AcceptClock => Ok(()),
+            PeerRequest::Hello
+            | PeerRequest::Status
+            | PeerRequest::Time
+            | PeerRequest::AcceptClock
+            | PeerRequest::Probe { .. } => Ok(()),
             PeerRequest::Moved { raft }
                 if raft.len() > ADDRESS_MAX || !raft.chars().all(|c| c.is_ascii_graphic()) =>
             {

@@ -216,6 +216,14 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         APPEND_TIMEOUT + self.pacing.disk_allowance(self.id)
     }
 
+    /// Fails while this leader steps aside, because whatever a voter gets from it puts off an election.
+    fn ensure_not_aside(&self) -> Result<(), PeerCallError> {
+        if self.node.role == RaftRole::Voter && self.leader_state.is_aside() {
+            return Err(PeerCallError::Unreachable("this leader steps aside".into()));
+        }
+        Ok(())
+    }
+
     /// Call it before an append is sent: reads must cover each commit that a peer may know.
     fn announce(&self, append: &AppendEntriesRequest<C>) -> SentAppend {
         if let Some(committed) = &append.leader_commit {
@@ -229,6 +237,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         lane: TrafficClass,
         request: Vec<u8>,
     ) -> Result<HintedResponse, PeerCallError> {
+        self.ensure_not_aside()?;
         Ok(HintedResponse { response: self.call_on(lane, request, self.sync_timeout()).await?, hint: None })
     }
 
@@ -238,6 +247,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         request: Vec<u8>,
         fallback: Option<AppendEntriesRequest<C>>,
     ) -> Result<HintedResponse, PeerCallError> {
+        self.ensure_not_aside()?;
         let result = self.call_on(TrafficClass::Entries, request, self.sync_timeout()).await;
         match (result, fallback) {
             (Ok(response), _) => {
@@ -431,6 +441,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+        self.ensure_not_aside().map_err(|error| StreamingError::Unreachable(Unreachable::new(&error)))?;
         let PeerClient { net, id, node, snapshot_sender, leader_state, work, .. } = self;
         OutgoingSnapshot { net, id: *id, node, snapshot_sender, leader_state, work: *work }
             .send(vote, snapshot, cancel)

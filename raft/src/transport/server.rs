@@ -31,7 +31,7 @@ const BYTES_MAX: usize = 2 * frame::FRAME_MAX;
 /// The most connections: a few lanes for each of many nodes.
 const CONNECTIONS_MAX: usize = 512;
 /// The most connections of one node. A new one replaces the oldest, which may be dead.
-const CONNECTIONS_PER_NODE: usize = 8;
+const CONNECTIONS_PER_NODE: usize = 12;
 /// The most simultaneous handshakes. Until they end, they don't count as connections of a node.
 const HANDSHAKES_MAX: usize = 128;
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);

@@ -226,10 +226,20 @@ fn a_leader_that_a_majority_cannot_reach_hands_over_once_another_can_win() {
     simulate(13, async |world: &Arc<World>| {
         let (leader, [a, b]) = roles(world);
         let blocked = [(a, leader), (b, leader), (a, b), (b, a)];
-        assert_eq!(elections_during(world, flap(world, &blocked[..1], &[20_000])).await, 0, "a minority");
         assert_eq!(elections_during(world, flap(world, &blocked, &[20_000])).await, 0, "nobody could win");
         assert_eq!(elections_during(world, flap(world, &blocked[..2], &[20_000])).await, 1);
         assert_ne!(roles(world).0, leader);
+    });
+}
+
+#[test]
+fn a_leader_that_one_voter_cannot_reach_hands_over_to_the_third_after_a_while() {
+    simulate_with_clients(13, 1, async |world: &Arc<World>| {
+        let (leader, [cut_off, third]) = roles(world);
+        let blocked = [(cut_off, leader)];
+        assert_eq!(elections_during(world, flap(world, &blocked, &[3_000])).await, 0, "a short outage");
+        assert_eq!(elections_during(world, flap(world, &blocked, &[20_000])).await, 1);
+        assert_eq!(roles(world).0, third);
     });
 }
 
