@@ -78,10 +78,9 @@ impl NodeControl for NodeController {
 
     async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, ControlError> {
         let to = match to {
-            Some(to) => to,
-            None => self.fleet.best_successor().await?,
+            Some(to) => self.cluster.transfer_leader(to).await.map(|()| to)?,
+            None => self.cluster.hand_over().await?,
         };
-        self.cluster.transfer_leader(to).await?;
         self.fleet.announce_chosen_leader(to).await;
         Ok(to)
     }

@@ -39,7 +39,7 @@ enum Situation {
     Following {
         term: u64,
     },
-    /// It is not ready, or leadership should stay where it is.
+    /// It is not ready or not fit to lead, or leadership should stay where it is.
     Yielding,
 }
 
@@ -107,7 +107,8 @@ impl Fleet {
         }
         let is_chosen =
             self.state().chosen_leader.is_some_and(|it| it.id == leader && Instant::now() < it.until);
-        if is_chosen || !self.readiness.is_ready() {
+        let is_fit = self.cluster.is_fit_to_lead() && self.cluster.health().stuck_links.is_empty();
+        if is_chosen || !is_fit || !self.readiness.is_ready() {
             return Situation::Yielding;
         }
 

@@ -5,9 +5,7 @@ use super::{
     reports::{Detail, STATUS_TIMEOUT},
 };
 use futures_util::future::join_all;
-use operations::{
-    AwaitedNode, ClusterStatus, ControlError, DateTime, IndexBuildStatus, MemberStatus, NodeHealth,
-};
+use operations::{AwaitedNode, ClusterStatus, DateTime, IndexBuildStatus, MemberStatus, NodeHealth};
 use raft::{NodeInfo, RaftStatus};
 use registry::{
     cluster::node::{NodeRole, NodeState},
@@ -62,12 +60,6 @@ impl Fleet {
             members,
         };
         status.assessed()
-    }
-
-    pub async fn best_successor(&self) -> Result<u64, ControlError> {
-        let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
-        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await?;
-        status.successor().ok_or_else(|| "there is no other voter that could lead".into())
     }
 
     /// `leader` adds what the leader knows about the member.

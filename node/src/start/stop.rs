@@ -88,18 +88,13 @@ async fn step_down(cluster: &RaftNode) {
     if !cluster.is_leader() {
         return;
     }
-    let Some(successor) = cluster.status().successor() else { return };
 
-    let reason = match timeout(HANDOVER_TIMEOUT, cluster.transfer_leader(successor)).await {
-        Ok(Ok(())) => return,
+    let reason = match timeout(HANDOVER_TIMEOUT, cluster.hand_over()).await {
+        Ok(Ok(_) | Err(raft::LeaderTransferError::NoSuccessor)) => return,
         Ok(Err(error)) => error.to_string(),
-        Err(_elapsed) => "it did not take over within a second".to_owned(),
+        Err(_elapsed) => "no voter took over within a second".to_owned(),
     };
-    tracing::info!(
-        to = successor,
-        reason,
-        "leadership is not handed over; the remaining voters will elect a leader"
-    );
+    tracing::info!(reason, "leadership is not handed over; the remaining voters will elect a leader");
 }
 
 async fn stop_consensus(cluster: &RaftNode) {
