@@ -134,7 +134,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
         recompute: bool,
     ) -> Result<DigestComparison, Unavailable> {
         // after this wait, the membership known here is that of the checkpoint
-        self.node.progress.wait(index).await.map_err(|_| Unavailable::NoLeader)?;
+        self.wait_for_apply(index).await.map_err(|_| Unavailable::NoLeader)?;
         let comparison = self.compare(index, recompute).await;
         if comparison.is_undecided() {
             let nodes = comparison.differing();
@@ -179,15 +179,15 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
         self.quarantine.get().is_some()
     }
 
-    /// The response to a peer. Waits no longer than the peer would.
-    pub(crate) async fn reply(&self, index: u64, recompute: bool) -> Result<DigestReply, DigestError> {
+    /// Waits no longer than a peer would.
+    async fn wait_for_apply(&self, index: u64) -> Result<(), DigestError> {
         let reached = C::timeout(CHECKPOINT_TIMEOUT, self.node.progress.wait(index)).await;
-        reached.map_err(|_| DigestError::NotApplied(index))?.map_err(|_| DigestError::Stopping)?;
-        self.own_digest(index, recompute).await
+        reached.map_err(|_| DigestError::NotApplied(index))?.map_err(|_| DigestError::Stopping)
     }
 
-    async fn own_digest(&self, index: u64, recompute: bool) -> Result<DigestReply, DigestError> {
-        self.node.progress.wait(index).await.map_err(|_| DigestError::Stopping)?;
+    /// This node's digest after the checkpoint at `index`.
+    pub(crate) async fn reply(&self, index: u64, recompute: bool) -> Result<DigestReply, DigestError> {
+        self.wait_for_apply(index).await?;
         let recorded = self.node.progress.checkpoint_digest(index);
         let recomputed = match recompute {
             true => {
@@ -202,7 +202,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
 
     async fn fetch_digest(&self, id: u64, index: u64, recompute: bool) -> Result<DigestReply, PeerCallError> {
         if id == self.node.id {
-            return self.own_digest(index, recompute).await.map_err(|e| PeerCallError::Lost(e.to_string()));
+            return self.reply(index, recompute).await.map_err(|e| PeerCallError::Lost(e.to_string()));
         }
         let limit = if recompute { RECOMPUTE_TIMEOUT } else { CHECKPOINT_TIMEOUT };
         let reply: DigestReply = self.node.call(id, &PeerRequest::Digest { index, recompute }, limit).await?;
