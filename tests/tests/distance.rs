@@ -100,43 +100,21 @@ fn an_edge_catches_up_although_packets_are_lost() {
     catch_up(&mut cluster, &[2], &name, mib);
 }
 
-/// An IDN table in the format of RFC 4290. Its command has the file and the compiled table: 126 groups of variants make
-/// both about as large as they may be.
-fn idn_table(groups: usize) -> String {
-    const GROUP: usize = 52;
-    let mut table = String::new();
-    for first in (0x4E00..).step_by(GROUP).take(groups) {
-        for own in first..first + GROUP {
-            let others =
-                (first..first + GROUP).filter(|other| *other != own).map(|other| format!("U+{other:X}"));
-            table += &format!("U+{own:X}|{} # {}\n", Vec::from_iter(others).join(":"), "x".repeat(270));
-        }
-    }
-    table
-}
-
 #[test]
 fn a_large_entry_is_submitted_at_a_distant_standby() {
     let Some(mut cluster) = start(&[Link::NEAR; 2], &["voter", "standby"]) else { return };
     // The connections are open already, so the nodes must notice that the route has become longer.
     cluster.wan.set_link(2, FARTHEST);
-    let table = idn_table(size(16, 126));
-    cluster.write("zh.txt", &table);
-    cluster.write("han.toml", "zone = \"han\"\nroid_suffix = \"HAN\"\nidn = [\"zh.txt\"]\n");
     cluster.wait_until("the standby reads again", |cluster| cluster.try_admin(2, "tld list").0);
-    let plan = cluster.admin(2, "tld plan han.toml");
-    let plan = plan.rsplit("--plan ").next().unwrap().split_whitespace().next().unwrap();
+    let (apply, file_bytes) = cluster.plan_large_entry(2, size(16, 126));
 
     let began = Instant::now();
-    cluster.admin(2, &format!("tld apply han.toml --plan {plan}"));
+    cluster.admin(2, &apply);
     assert!(cluster.admin(2, "tld list").contains("han"));
     let sent = [1, 2].map(|node| cluster.wan.bytes_sent_to(node) as usize);
     println!("{sent:?} bytes went there and back in {:.0?}", began.elapsed());
     // The command is one and a half times the file.
-    assert!(
-        sent.iter().all(|bytes| (table.len()..3 * table.len()).contains(bytes)),
-        "once in each direction"
-    );
+    assert!(sent.iter().all(|bytes| (file_bytes..3 * file_bytes).contains(bytes)), "once in each direction");
 }
 
 #[test]

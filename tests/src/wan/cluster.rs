@@ -22,6 +22,7 @@ use std::{
 use tempfile::TempDir;
 use test_support::Rng;
 
+pub const RAFT: u16 = 7001;
 pub const EPP: u16 = 7700;
 pub const DAS: u16 = 7044;
 pub const METRICS: u16 = 7090;
@@ -61,6 +62,16 @@ pub struct WanCluster {
 impl WanCluster {
     /// Bootstraps a cluster on the first machines, with [`TLD`] and the registrar alpha. Node 1 leads.
     pub fn bootstrap(wan: SimulatedWan, programs: &Path, roles: &[&str]) -> WanCluster {
+        WanCluster::bootstrap_with(wan, programs, roles, |text| text)
+    }
+
+    /// The same, with changes to the text of `cluster.toml`.
+    pub fn bootstrap_with(
+        wan: SimulatedWan,
+        programs: &Path,
+        roles: &[&str],
+        edit: impl FnOnce(String) -> String,
+    ) -> WanCluster {
         let dir = TempDir::new().expect("a temporary folder");
         let mut cluster = WanCluster {
             nodes: BTreeMap::new(),
@@ -78,7 +89,7 @@ impl WanCluster {
                 services(role).map(|(name, port)| format!("{name} = \"{}\"\n", cluster.wan.at(node, port))),
             );
         }
-        cluster.write("cluster.toml", text);
+        cluster.write("cluster.toml", edit(text));
         cluster.write("password", "alpha-secret");
         cluster.admin(1, "cluster init --config cluster.toml");
 
@@ -268,22 +279,39 @@ impl WanCluster {
     /// registered after them.
     pub fn write_backlog(&mut self, mib: usize) -> String {
         for written in (0..mib).step_by(FILE_MIB_MAX) {
-            self.cases += 1;
-            let case = self.cases;
-            let mut rng = Rng::new(case);
-            let words = ((mib - written).min(FILE_MIB_MAX) << 20) / 8;
-            self.write(
-                "evidence.bin",
-                Vec::from_iter((0..words).flat_map(|_| rng.below(u64::MAX).to_le_bytes())),
-            );
-            self.session(1).register(&format!("case-{case}.{TLD}"));
-            self.admin(1, &format!("case open case-{case}.{TLD} --category other"));
-            self.admin(1, &format!("case attach {case} evidence.bin"));
+            let attach = self.prepare_attachment((mib - written).min(FILE_MIB_MAX) << 20);
+            self.admin(1, &attach);
         }
 
         let name = format!("after-{}.{TLD}", self.cases);
         self.session(1).register(&name);
         name
+    }
+
+    /// Plans the TLD `han`, with an IDN table of this many groups of variants. 126 make an entry of 6 MiB. Returns the
+    /// command that applies the plan, and the size of the table's file.
+    pub fn plan_large_entry(&self, node: u64, groups: usize) -> (String, usize) {
+        let table = idn_table(groups);
+        self.write("zh.txt", &table);
+        self.write("han.toml", "zone = \"han\"\nroid_suffix = \"HAN\"\nidn = [\"zh.txt\"]\n");
+
+        let output = self.admin(node, "tld plan han.toml");
+        let plan = output.rsplit("--plan ").next().and_then(|rest| rest.split_whitespace().next());
+        (format!("tld apply han.toml --plan {}", plan.expect("a plan")), table.len())
+    }
+
+    /// Opens a case. Returns the command that attaches a file of this size to it, which can't be compressed.
+    pub fn prepare_attachment(&mut self, bytes: usize) -> String {
+        self.cases += 1;
+        let case = self.cases;
+        let mut rng = Rng::new(case);
+        self.write(
+            "evidence.bin",
+            Vec::from_iter((0..bytes / 8).flat_map(|_| rng.below(u64::MAX).to_le_bytes())),
+        );
+        self.session(1).register(&format!("case-{case}.{TLD}"));
+        self.admin(1, &format!("case open case-{case}.{TLD} --category other"));
+        format!("case attach {case} evidence.bin")
     }
 
     /// Purges the log of these voters, so that the nodes that are down need a snapshot. Node 1 leads afterwards.
@@ -312,7 +340,22 @@ impl WanCluster {
     }
 }
 
+/// An IDN table in the format of RFC 4290. Its command has the file and the compiled table: 126 groups of variants make
+/// both about as large as they may be.
+fn idn_table(groups: usize) -> String {
+    const GROUP: usize = 52;
+    let mut table = String::new();
+    for first in (0x4E00..).step_by(GROUP).take(groups) {
+        for own in first..first + GROUP {
+            let others =
+                (first..first + GROUP).filter(|other| *other != own).map(|other| format!("U+{other:X}"));
+            table += &format!("U+{own:X}|{} # {}\n", Vec::from_iter(others).join(":"), "x".repeat(270));
+        }
+    }
+    table
+}
+
 fn services(role: &str) -> impl Iterator<Item = (&'static str, u16)> {
     let epp = (role != "edge").then_some(("epp", EPP));
-    [("raft", 7001), ("admin", 7091), ("metrics", METRICS), ("das", DAS)].into_iter().chain(epp)
+    [("raft", RAFT), ("admin", 7091), ("metrics", METRICS), ("das", DAS)].into_iter().chain(epp)
 }

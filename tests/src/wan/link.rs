@@ -19,6 +19,30 @@ pub struct Link {
     pub lost_permille: u64,
     /// Full-sized packets to the machine are lost, as on a path with a smaller MTU. Heartbeats pass, but entries stop.
     pub drops_large_packets: bool,
+    /// These packets from the machine are lost.
+    pub drops_outgoing: Option<Packets>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Packets {
+    /// The size includes the IP header.
+    LargerThan(usize),
+    Ipv6,
+    /// TCP over IPv4.
+    ToPort(u16),
+}
+
+impl Packets {
+    pub(super) fn include(self, packet: &[u8]) -> bool {
+        const TCP: u8 = 6;
+        match self {
+            Packets::LargerThan(bytes) => packet.len() > bytes,
+            Packets::Ipv6 => packet[0] >> 4 == 6,
+            Packets::ToPort(port) => {
+                packet[0] == 0x45 && packet[9] == TCP && packet[22..24] == port.to_be_bytes()
+            }
+        }
+    }
 }
 
 impl Link {
@@ -27,7 +51,13 @@ impl Link {
     pub const SMALL_PACKETS_ONLY: Link = Link { drops_large_packets: true, ..Link::NEAR };
 
     pub const fn away(round_trip_ms: u64) -> Link {
-        Link { round_trip_ms, mbit_s: None, lost_permille: 0, drops_large_packets: false }
+        Link {
+            round_trip_ms,
+            mbit_s: None,
+            lost_permille: 0,
+            drops_large_packets: false,
+            drops_outgoing: None,
+        }
     }
 
     pub const fn with_rate(self, mbit_s: u64) -> Link {
@@ -36,6 +66,10 @@ impl Link {
 
     pub const fn with_loss(self, lost_permille: u64) -> Link {
         Link { lost_permille, ..self }
+    }
+
+    pub const fn without_outgoing(self, packets: Packets) -> Link {
+        Link { drops_outgoing: Some(packets), ..self }
     }
 }
 

@@ -4,6 +4,6 @@ mod cluster;
 mod link;
 mod network;
 
-pub use cluster::{DAS, EPP, METRICS, TLD, WanCluster};
-pub use link::Link;
+pub use cluster::{DAS, EPP, METRICS, RAFT, TLD, WanCluster};
+pub use link::{Link, Packets};
 pub use network::SimulatedWan;

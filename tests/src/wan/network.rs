@@ -11,7 +11,7 @@ use std::{
     ffi::OsStr,
     fs::File,
     io,
-    net::{Ipv4Addr, SocketAddr},
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
     os::fd::AsFd,
     panic,
     process::{self, Command},
@@ -134,6 +134,13 @@ impl SimulatedWan {
         self.machines[&machine].lock().is_behind_nat = true;
     }
 
+    /// Gives a machine an IPv6 address too, and returns it.
+    pub fn add_ipv6(&self, machine: u64) -> Ipv6Addr {
+        let address = Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, machine as u16);
+        self.configure(machine, &format!("address add {address}/64 dev {DEVICE} nodad"));
+        address
+    }
+
     /// Adds a direct cable between two machines, with these addresses in one /30. No [`Link`] applies to it.
     pub fn connect(&self, ends: [(u64, Ipv4Addr); 2]) {
         let [(one, _), (other, _)] = ends;
@@ -217,6 +224,9 @@ fn route_packets(machines: &Arc<BTreeMap<u64, Machine>>, from: u64) {
     while let Ok(length) = sender.device.recv(&mut buffer) {
         let packet = &mut buffer[..length];
         let Some(to) = destination(packet).filter(|to| machines.contains_key(to)) else { continue };
+        if sender.lock().link.drops_outgoing.is_some_and(|dropped| dropped.include(packet)) {
+            continue;
+        }
         if sender.lock().is_behind_nat {
             packet[12..16].copy_from_slice(&[10, 77, from as u8, 1]);
         }
@@ -260,10 +270,12 @@ fn spawn_route(machines: Arc<BTreeMap<u64, Machine>>, to: u64) -> mpsc::SyncSend
     route
 }
 
-/// The machine to which an IPv4 packet goes. `None` for others.
+/// The machine to which a packet goes. `None` for other addresses.
 fn destination(packet: &[u8]) -> Option<u64> {
-    match packet.get(16..20)? {
-        [10, 77, machine, 1] if packet[0] >> 4 == 4 => Some((*machine).into()),
+    let version = packet.first()? >> 4;
+    let address = if version == 6 { packet.get(24..40)? } else { packet.get(16..20)? };
+    match address {
+        [10, 77, machine, 1] | [0x20, 0x01, 0x0d, 0xb8, .., machine] => Some((*machine).into()),
         _ => None,
     }
 }
@@ -280,6 +292,8 @@ mod tests {
         assert_eq!(destination(&packet), Some(3));
         packet[0] = 0x60;
         assert_eq!(destination(&packet), None);
+        packet[24..40].copy_from_slice(&"2001:db8::2".parse::<Ipv6Addr>().unwrap().octets());
+        assert_eq!(destination(&packet), Some(2));
         assert_eq!(destination(&[0x45; 12]), None);
     }
 }
