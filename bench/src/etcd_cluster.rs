@@ -103,6 +103,11 @@ impl Members {
         Err("etcd has no leader".into())
     }
 
+    /// The process id of a member, counted from 0.
+    pub fn process_id(&self, member: usize) -> u32 {
+        self.programs[member].id()
+    }
+
     pub fn processes(&self) -> Processes {
         Processes::of(self.programs.iter().map(ChildProcess::id))
     }

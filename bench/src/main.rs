@@ -25,6 +25,7 @@ mod real_registry;
 mod reference_servers;
 mod report;
 mod seed_domains;
+mod sick;
 mod table_sizes;
 mod tld_setup;
 mod world;
@@ -86,6 +87,9 @@ enum Benchmark {
     /// How long writes stop when the leader dies or hands over leadership, and when its sessions are back
     #[command(after_help = "Example:\n  bench failover --rounds 20")]
     Failover(failover::Settings),
+    /// How long writes stop, and how many elections are held, when a disk or a network half works; needs root
+    #[command(after_help = "Example:\n  bench sick slow-kill lost-packets --sync-ms 1000")]
+    Sick(sick::Settings),
     /// A snapshot to an edge on another continent, and one whose connection breaks; needs root
     #[command(after_help = "Example:\n  bench distant-snapshot --names 40000 --cut")]
     DistantSnapshot(distant_snapshot::Settings),
@@ -118,6 +122,7 @@ fn main() -> ExitCode {
         Benchmark::Chart(settings) => settings.run(),
         Benchmark::Grow(settings) => on_one_thread(settings.run()),
         Benchmark::Failover(settings) => on_one_thread(settings.run()),
+        Benchmark::Sick(settings) => settings.run(),
         Benchmark::DistantSnapshot(settings) => settings.run(),
         Benchmark::World(settings) => settings.run(),
         Benchmark::WorldNetwork => world::network::serve(),
