@@ -76,6 +76,7 @@ mod sandbox;
 mod scenarios_over_epp;
 mod schema_download;
 mod self_repair;
+mod sick_leader;
 mod signed_marks;
 mod sql_how_to;
 mod systemd_service;
