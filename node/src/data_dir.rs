@@ -2,6 +2,7 @@
 
 use crate::{
     fatal_error::{DamageCause, FatalError},
+    fault_injection::FaultInjector,
     metrics::NodeMetrics,
 };
 use config::{MemoryBudget, NodeBundle};
@@ -55,6 +56,7 @@ impl NodeData {
         bundle: &NodeBundle,
         memory: &MemoryBudget,
         metrics: &NodeMetrics,
+        faults: &FaultInjector,
         errors: mpsc::UnboundedSender<String>,
     ) -> Result<NodeData, FatalError> {
         let dir = repository_dir(bundle);
@@ -72,7 +74,8 @@ impl NodeData {
 
         // Log and state are on the same disk, so they share this.
         let space = DiskSpace::default();
-        let log = Arc::new(Log::open_with(disk.clone(), log_options(memory, space.clone(), metrics))?);
+        let options = log_options(memory, space.clone(), metrics, faults);
+        let log = Arc::new(Log::open_with(disk.clone(), options)?);
         let writer = log.spawn_writer().map_err(thread_error)?;
 
         let store = Arc::new(open_store(disk, memory, space, errors.clone())?);
@@ -104,10 +107,17 @@ impl NodeData {
     }
 }
 
-fn log_options(memory: &MemoryBudget, space: DiskSpace, metrics: &NodeMetrics) -> LogOptions {
+fn log_options(
+    memory: &MemoryBudget,
+    space: DiskSpace,
+    metrics: &NodeMetrics,
+    faults: &FaultInjector,
+) -> LogOptions {
     let metrics = metrics.clone();
+    let faults = faults.clone();
     LogOptions {
-        on_commit: Some(Arc::new(move |took| metrics.observe_fsync(took))),
+        // This runs before the log acknowledges the write, so a drill's delay counts as part of the sync.
+        on_commit: Some(Arc::new(move |took| metrics.observe_fsync(took + faults.delay_sync()))),
         space,
         records_end: true,
         tail_bytes: memory.log as usize,

@@ -21,6 +21,12 @@ use tokio::time::sleep;
 
 /// The longest fault.
 pub const FAULT_DURATION_MAX: Duration = Duration::from_secs(60);
+/// What a slow disk adds to each sync of the log. A throttled cloud disk takes about this long.
+const SYNC_DELAY: Duration = Duration::from_millis(200);
+/// The longest message that passes a stuck link. It about fills one packet.
+pub const SMALL_MESSAGE_BYTES_MAX: usize = 1_400;
+/// How often a response that is stuck tries again.
+const RETRANSMIT_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The environment variable with which tests shorten the deadlines of jobs.
 const JOB_SPEEDUP: &str = "NAMINGO_JOB_SPEEDUP";
@@ -49,6 +55,8 @@ struct Inner {
     start: Instant,
     /// In ms since the start. 0 means never.
     partition_until: AtomicU64,
+    slow_disk_until: AtomicU64,
+    stuck_link_until: AtomicU64,
     clock_until: AtomicU64,
     clock_ahead_ms: AtomicI64,
     is_damaging_state: AtomicBool,
@@ -59,6 +67,8 @@ impl Default for FaultInjector {
         FaultInjector(Arc::new(Inner {
             start: Instant::now(),
             partition_until: AtomicU64::new(0),
+            slow_disk_until: AtomicU64::new(0),
+            stuck_link_until: AtomicU64::new(0),
             clock_until: AtomicU64::new(0),
             clock_ahead_ms: AtomicI64::new(0),
             is_damaging_state: AtomicBool::new(false),
@@ -80,6 +90,16 @@ impl FaultInjector {
         self.0.partition_until.store(self.deadline_after(length), Ordering::Relaxed);
     }
 
+    /// Delays each sync of this node's log.
+    pub fn slow_down_disk(&self, length: Duration) {
+        self.0.slow_disk_until.store(self.deadline_after(length), Ordering::Relaxed);
+    }
+
+    /// Lets the large messages that this node sends vanish, as a wrong MTU does.
+    pub fn block_large_messages(&self, length: Duration) {
+        self.0.stuck_link_until.store(self.deadline_after(length), Ordering::Relaxed);
+    }
+
     /// Makes this node's clock run ahead.
     pub fn shift_clock(&self, by: Duration, length: Duration) {
         self.0.clock_ahead_ms.store(by.as_millis() as i64, Ordering::Relaxed);
@@ -95,10 +115,31 @@ impl FaultInjector {
         if self.0.is_damaging_state.load(Ordering::Acquire) { DamageCause::Drill } else { DamageCause::Disk }
     }
 
+    /// Blocks the log's writer after a sync if the disk is to be slow. Returns for how long.
+    pub fn delay_sync(&self) -> Duration {
+        if self.remaining(&self.0.slow_disk_until).is_none() {
+            return Duration::ZERO;
+        }
+        std::thread::sleep(SYNC_DELAY);
+        SYNC_DELAY
+    }
+
     /// How long this node remains disconnected.
     fn partition_remaining(&self) -> Option<Duration> {
-        let until = self.0.partition_until.load(Ordering::Relaxed);
-        // Read the clock only during a fault, because this runs for every message.
+        self.remaining(&self.0.partition_until)
+    }
+
+    /// How long a stuck link still keeps this message from leaving.
+    fn stuck_remaining(&self, message: &[u8]) -> Option<Duration> {
+        if message.len() <= SMALL_MESSAGE_BYTES_MAX {
+            return None;
+        }
+        self.remaining(&self.0.stuck_link_until)
+    }
+
+    fn remaining(&self, until: &AtomicU64) -> Option<Duration> {
+        let until = until.load(Ordering::Relaxed);
+        // Read the clock only after a drill has begun, because this runs for every message and every sync.
         let left = if until == 0 { 0 } else { until.saturating_sub(self.now_ms()) };
         (left > 0).then(|| Duration::from_millis(left))
     }
@@ -115,7 +156,7 @@ impl FaultInjector {
     }
 }
 
-/// Sends messages to other nodes, unless this node is disconnected.
+/// Sends messages to other nodes, unless this node is disconnected or they are too large for its stuck link.
 #[derive(Clone)]
 pub struct FaultyNet {
     pub peers: TlsNetwork,
@@ -131,13 +172,15 @@ impl Network for FaultyNet {
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {
-        match self.faults.partition_remaining() {
-            None => self.peers.call(to, node, lane, request, limit).await,
-            Some(left) => {
-                sleep(left.min(limit)).await;
-                Err(PeerCallError::Unreachable("cut off by a drill".into()))
-            }
+        if let Some(left) = self.faults.partition_remaining() {
+            sleep(left.min(limit)).await;
+            return Err(PeerCallError::Unreachable("cut off by a drill".into()));
         }
+        if let Some(left) = self.faults.stuck_remaining(&request) {
+            sleep(left.min(limit)).await;
+            return Err(PeerCallError::Lost("a drill drops large messages".into()));
+        }
+        self.peers.call(to, node, lane, request, limit).await
     }
 
     fn round_trip(&self, to: u64) -> Option<Duration> {
@@ -149,7 +192,8 @@ impl Network for FaultyNet {
     }
 }
 
-/// Serves other nodes. While this node is disconnected, their messages are delayed, as in a slow network.
+/// Serves other nodes. While this node is disconnected, their messages are delayed, as in a slow network. While its
+/// link is stuck, so are its large responses.
 #[derive(Clone)]
 pub struct FaultyService<S> {
     pub service: S,
@@ -161,7 +205,12 @@ impl<S: PeerService> PeerService for FaultyService<S> {
         if let Some(left) = self.faults.partition_remaining() {
             sleep(left).await;
         }
-        self.service.handle(from, request).await
+        let response = self.service.handle(from, request).await;
+        // The drill may end the fault early.
+        while let Some(left) = self.faults.stuck_remaining(&response) {
+            sleep(left.min(RETRANSMIT_INTERVAL)).await;
+        }
+        response
     }
 
     fn connection_opened(&self, from: u64) {
@@ -190,5 +239,19 @@ mod tests {
         assert!(faults.wall().0 - crate::registry_clock::now().0 > 3_000_000);
         faults.shift_clock(hour, Duration::ZERO);
         assert!(faults.wall().0 - crate::registry_clock::now().0 < 3_000_000);
+    }
+
+    #[test]
+    fn stuck_link_holds_only_large_messages_until_it_ends() {
+        let faults = FaultInjector::default();
+        let large = [0; SMALL_MESSAGE_BYTES_MAX + 1];
+        assert!(faults.stuck_remaining(&large).is_none());
+
+        faults.block_large_messages(Duration::from_secs(3600));
+        assert!(faults.stuck_remaining(&large).is_some_and(|left| left <= FAULT_DURATION_MAX));
+        assert!(faults.stuck_remaining(&large[1..]).is_none());
+
+        faults.block_large_messages(Duration::ZERO);
+        assert!(faults.stuck_remaining(&large).is_none());
     }
 }

@@ -17,8 +17,12 @@ pub enum DrillError {
     NotReady(u64),
     #[error("node {node} does not answer, fix that first: {cause}")]
     Unreachable { node: u64, cause: Box<DrillError> },
-    #[error("no other voter could lead now")]
-    NoSuccessor,
+    #[error("node {0} runs a release that doesn't have this drill; upgrade all voters first")]
+    OldRelease(u64),
+    #[error("the disk of node {0} is slow already; fix that first")]
+    SlowDisk(u64),
+    #[error("node {0} has a stuck link already; fix that first")]
+    StuckLink(u64),
     #[error("leadership was not handed back to node {node}: {cause}")]
     NotHandedBack { node: u64, cause: raft::LeaderTransferError },
     #[error("node {node} is not fit for this drill, so nothing was damaged: {cause}")]
@@ -27,6 +31,14 @@ pub enum DrillError {
     NoPeers,
     #[error("its digest is unknown, or not that of the majority")]
     DigestDiffers,
+    #[error(
+        "the digest of node {0} is unknown, or not that of the majority; run `namingo-admin cluster status --digest`"
+    )]
+    StateDiffers(u64),
+    #[error("a write of the drill failed: {0}")]
+    WriteFailed(registry::Unavailable),
+    #[error("the acknowledged write {0} is lost; report this with the logs of all voters")]
+    WriteLost(registry::SvTrid),
     #[error("the digests can't be compared: {0}")]
     Compare(registry::Unavailable),
     #[error(transparent)]
@@ -43,6 +55,7 @@ pub enum DrillError {
     MilestoneMissed { milestone: String, timeout: Duration },
     #[error("node {node} is not healthy after {} s; look at its log", .timeout.as_secs())]
     NotRecovered { node: u64, timeout: Duration },
+    /// A newer release tells by this message that a node lacks a drill, so it must not change.
     #[error("the drill request is malformed")]
     MalformedRequest,
     #[error("the response is malformed")]

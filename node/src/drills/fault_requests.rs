@@ -2,8 +2,8 @@
 
 use super::{DrillError, DrillRunner};
 use crate::{fault_injection::FAULT_DURATION_MAX, process};
-use raft::{AppRequestError, RaftRole, network::PeerCallError};
-use serde::{Deserialize, Serialize};
+use raft::{AppRequestError, DiskCondition, RaftRole, network::PeerCallError};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::time::Duration;
 use storage::codec;
 use tokio::time::sleep;
@@ -43,6 +43,16 @@ pub(super) enum DrillRequest {
     /// Fails unless the node's whole state file is sound.
     Scrub,
     DamageState,
+    /// Only asks for the node's [`Symptoms`]. Releases up to 0.6.0 know neither this request nor the later ones.
+    Examine,
+    /// A length of 0 ends the fault.
+    SlowDisk {
+        ms: u64,
+    },
+    /// A length of 0 ends the fault.
+    StickLink {
+        ms: u64,
+    },
 }
 
 /// The status of a node.
@@ -53,6 +63,16 @@ pub(super) struct DrillResponse {
     pub(super) ready: bool,
 }
 
+/// What a node reports of the faults of `slow-disk` and `stuck-link`. The order is the wire format.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) struct Symptoms {
+    pub(super) is_ready: bool,
+    pub(super) has_slow_disk: bool,
+    pub(super) has_stuck_link: bool,
+    /// How often the process has stepped aside as the leader.
+    pub(super) step_asides: u64,
+}
+
 impl DrillRunner {
     /// Sends a request to a member.
     pub(super) async fn send_request(
@@ -60,6 +80,36 @@ impl DrillRunner {
         to: u64,
         order: DrillRequest,
     ) -> Result<DrillResponse, DrillError> {
+        self.call(to, order).await
+    }
+
+    /// Causes a fault in a member, which may be this node.
+    pub(super) async fn inject(&self, node: u64, fault: DrillRequest) -> Result<(), DrillError> {
+        if node == self.cluster.id() {
+            return self.execute(fault).await;
+        }
+        self.send_request(node, fault).await.map(drop)
+    }
+
+    /// Asks a member, which may be this node.
+    pub(super) async fn symptoms_of(&self, node: u64) -> Result<Symptoms, DrillError> {
+        if node == self.cluster.id() {
+            return Ok(self.own_symptoms());
+        }
+        self.call(node, DrillRequest::Examine).await
+    }
+
+    fn own_symptoms(&self) -> Symptoms {
+        let health = self.cluster.health();
+        Symptoms {
+            is_ready: self.readiness.is_ready(),
+            has_slow_disk: health.disk.condition != DiskCondition::Healthy,
+            has_stuck_link: !health.stuck_links.is_empty(),
+            step_asides: health.step_asides,
+        }
+    }
+
+    async fn call<T: DeserializeOwned>(&self, to: u64, order: DrillRequest) -> Result<T, DrillError> {
         let mut request = vec![DRILL_REQUEST];
         request.extend(codec::encode_record(&order));
         let limit = if order == DrillRequest::Scrub { SCRUB_TIMEOUT } else { RESPONSE_TIMEOUT };
@@ -87,11 +137,19 @@ impl DrillRunner {
             return Err(DrillError::FromEdge);
         }
         let order = codec::decode_record(&request[1..]).map_err(|_| DrillError::MalformedRequest)?;
+        if order != DrillRequest::Tell && !self.allowed {
+            return Err(DrillError::Forbidden);
+        }
+        if order == DrillRequest::Examine {
+            return Ok(codec::encode_record(&self.own_symptoms()));
+        }
+
         if order != DrillRequest::Tell {
-            if !self.allowed {
-                return Err(DrillError::Forbidden);
+            if matches!(order, DrillRequest::SlowDisk { ms: 0 } | DrillRequest::StickLink { ms: 0 }) {
+                tracing::info!(from, ?order, "a drill's fault ends here");
+            } else {
+                tracing::warn!(from, ?order, "a drill begins here");
             }
-            tracing::warn!(from, ?order, "a drill begins here");
             self.execute(order).await?;
         }
         let response = DrillResponse { boot: self.boot_id, ready: self.readiness.is_ready() };
@@ -101,7 +159,7 @@ impl DrillRunner {
     async fn execute(&self, order: DrillRequest) -> Result<(), DrillError> {
         let ms = |ms| Duration::from_millis(ms).min(FAULT_DURATION_MAX);
         match order {
-            DrillRequest::Tell => {}
+            DrillRequest::Tell | DrillRequest::Examine => {}
             DrillRequest::CheckRepairable => self.state.ensure_repairable()?,
             DrillRequest::Scrub => self.state.scrub().await?,
             DrillRequest::DamageState => drop(tokio::spawn(self.state.clone().inject(self.faults.clone()))),
@@ -115,6 +173,8 @@ impl DrillRunner {
             // Ignore errors: the node may already be stopping.
             DrillRequest::Restart => drop(self.restart.send(())),
             DrillRequest::Cut { ms: length } => self.faults.partition(ms(length)),
+            DrillRequest::SlowDisk { ms: length } => self.faults.slow_down_disk(ms(length)),
+            DrillRequest::StickLink { ms: length } => self.faults.block_large_messages(ms(length)),
             DrillRequest::FillDisk { ms: length } => self.cluster.store().space().simulate_full(ms(length)),
             DrillRequest::ShiftClock { by_ms, ms: length } => {
                 self.cluster.expect_clock_drill();

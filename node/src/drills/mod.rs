@@ -1,11 +1,14 @@
 //! Drills: a node causes a fault in other nodes, and observes the effects while it writes continuously.
 //!
-//! `fault_requests` has the messages between nodes, `write_probe` the writes, and `scenarios` the steps of each drill.
-//! [`crate::fault_injection`] has the faults themselves. Every fault ends automatically. All nodes keep the result.
+//! `fault_requests` has the messages between nodes, `write_probe` the writes, and `scenarios` the steps of each drill, except
+//! for the two in `sick_machines`. [`crate::fault_injection`] has the faults themselves. Every fault ends automatically.
+//! All nodes keep the result.
 
 mod error;
 mod fault_requests;
+mod milestones;
 mod scenarios;
+mod sick_machines;
 mod state_damage;
 mod write_probe;
 
@@ -25,7 +28,7 @@ use fault_requests::DrillRequest;
 use futures_util::future::join_all;
 use operations::{DateTime, DrillKind, DrillReport, Milestone};
 use raft::RaftRole;
-use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill_results::DrillRecord};
+use registry::{Actor, Backend, Command, SvTrid, SvTridGenerator, cluster::drill_results::DrillRecord};
 use state_damage::StateDamage;
 use std::{
     fs, io,
@@ -125,6 +128,9 @@ impl DrillRunner {
         if kind == DrillKind::DamagedDisk {
             self.repairable_follower().await?;
         }
+        if matches!(kind, DrillKind::SlowDisk | DrillKind::StuckLink) {
+            self.ensure_voters_well().await?;
+        }
 
         let skipped = if kind == DrillKind::RollingRestart { self.unready_edges().await } else { Vec::new() };
         let report = DrillReport {
@@ -204,12 +210,24 @@ impl DrillRunner {
 
     /// Gives the report to all nodes. The drill itself doesn't depend on it.
     async fn replicate_report(&self) {
-        let Some(report) = self.last() else { return };
-        let Some(DateTime(began)) = report.began else { return };
-        let command = Command::DrillRecord(Box::new(DrillRecord { began, drill: report.to_record() }));
-        if let Err(reason) = self.cluster.submit(command, Actor::System, self.svtrids.next()).await {
+        if let Err(reason) = self.store_report(0).await {
             tracing::warn!(%reason, "other nodes don't have the report of this drill");
         }
+    }
+
+    /// Stores the report as it is now, in a write that is larger by `padding_bytes`. Unlike the writes of the probe, this
+    /// one leaves a trace, which can be looked up by the returned svTRID.
+    async fn store_report(&self, padding_bytes: usize) -> Result<SvTrid, DrillError> {
+        let report = self.last().unwrap_or_default();
+        let began = report.began.map_or_else(|| self.cluster.now(), |DateTime(began)| began);
+        let mut drill = report.to_record();
+        // A zero is encoded as one byte.
+        drill.write_rate.resize(drill.write_rate.len() + padding_bytes, 0);
+
+        let svtrid = self.svtrids.next();
+        let command = Command::DrillRecord(Box::new(DrillRecord { began, drill }));
+        self.cluster.submit(command, Actor::System, svtrid).await.map_err(DrillError::WriteFailed)?;
+        Ok(svtrid)
     }
 
     /// Records an event.

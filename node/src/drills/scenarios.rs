@@ -3,6 +3,10 @@
 use super::{
     DrillError, DrillRunner,
     fault_requests::{DrillRequest, SCRUB_TIMEOUT},
+    milestones::{
+        BACKUP_READ, ELECTED, FAULT, NOTICED, OF_SLOW_DISK, OF_STUCK_LINK, RECOVERED, REPAIRED, RESTORED,
+        VERIFIED, WRITTEN, ready_milestone, stop_milestone,
+    },
     retry_handover,
     state_damage::ensure_free_space,
     write_probe::WriteProbe,
@@ -25,29 +29,13 @@ const STEP_TIMEOUT: Duration = Duration::from_secs(120);
 const FREE_SPACE_FACTOR: u64 = 4;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-const FAULT: &str = "the fault begins";
-const NOTICED: &str = "the others notice it";
-const ELECTED: &str = "another node leads";
-const WRITTEN: &str = "the first write after that";
-const RECOVERED: &str = "the node is well again";
-const VERIFIED: &str = "every voter has a sound state file";
-const REPAIRED: &str = "its new state file is sound, and has the digest of the others";
-const BACKUP_READ: &str = "the newest backup is read";
-const RESTORED: &str = "it is restored with the log behind it, and has its digest";
-
-fn stop_milestone(id: u64) -> String {
-    format!("node {id} stops")
-}
-
-fn ready_milestone(id: u64) -> String {
-    format!("node {id} is ready again")
-}
-
 impl DrillRunner {
     /// The events that should happen, in order.
     pub(super) fn expected_milestones(&self, kind: DrillKind, skipped: &[u64]) -> Vec<Milestone> {
         let names = match kind {
             DrillKind::DamagedDisk => [VERIFIED, FAULT, RECOVERED, REPAIRED].map(str::to_owned).to_vec(),
+            DrillKind::SlowDisk => OF_SLOW_DISK.map(str::to_owned).to_vec(),
+            DrillKind::StuckLink => OF_STUCK_LINK.map(str::to_owned).to_vec(),
             DrillKind::Restore => vec![BACKUP_READ.to_owned(), RESTORED.to_owned()],
             DrillKind::RollingRestart => self
                 .other_nodes(skipped)
@@ -92,6 +80,8 @@ impl DrillRunner {
             DrillKind::RollingRestart => self.restart_others(skipped, probe).await,
             DrillKind::DamagedDisk => self.damage_follower(probe).await,
             DrillKind::Restore => self.restore(probe).await,
+            DrillKind::SlowDisk => self.slow_down_disks(probe).await,
+            DrillKind::StuckLink => self.block_large_messages(probe).await,
         }
     }
 
@@ -111,23 +101,35 @@ impl DrillRunner {
         let leader = || self.cluster.status().leader;
         self.wait_until(NOTICED, probe, || leader() != Some(victim) || self.cluster.status().term != term)
             .await?;
-        self.wait_until(ELECTED, probe, || leader().is_some_and(|id| id != victim)).await?;
-        let elected = probe.now_ms();
-        self.wait_until(WRITTEN, probe, || probe.last_write() >= Some(elected)).await?;
+        self.wait_for_successor(victim, probe).await?;
         sleep(ends.saturating_duration_since(Instant::now())).await;
         self.wait_until_ready(victim, restarts.then_some(before.boot), STEP_TIMEOUT).await?;
         self.record_milestone(RECOVERED, probe);
         Ok(())
     }
 
+    /// Waits until another node leads, and a write has succeeded since.
+    pub(super) async fn wait_for_successor(
+        &self,
+        old_leader: u64,
+        probe: &WriteProbe,
+    ) -> Result<(), DrillError> {
+        self.wait_until(ELECTED, probe, || self.cluster.leader().is_some_and(|id| id != old_leader)).await?;
+        let elected = probe.now_ms();
+        self.wait_until(WRITTEN, probe, || probe.last_write() >= Some(elected)).await
+    }
+
     /// Returns the leader. If it is this node, hands over first.
-    async fn ensure_remote_leader(&self) -> Result<u64, DrillError> {
-        let own = self.cluster.status();
-        if own.leader == Some(own.id) {
-            let successor = own.successor().ok_or(DrillError::NoSuccessor)?;
-            self.cluster.transfer_leader(successor).await?;
+    pub(super) async fn ensure_remote_leader(&self) -> Result<u64, DrillError> {
+        self.move_leadership_from(self.cluster.id()).await
+    }
+
+    /// Returns the leader. If it is `node`, hands over first.
+    pub(super) async fn move_leadership_from(&self, node: u64) -> Result<u64, DrillError> {
+        if self.cluster.leader() == Some(node) {
+            self.cluster.hand_over().await?;
         }
-        self.cluster.leader().filter(|id| *id != own.id).ok_or(DrillError::NoLeader)
+        self.cluster.leader().filter(|id| *id != node).ok_or(DrillError::NoLeader)
     }
 
     async fn restart_others(&self, skipped: &[u64], probe: &WriteProbe) -> Result<(), DrillError> {
@@ -196,7 +198,7 @@ impl DrillRunner {
     }
 
     /// A voter that doesn't report the digest of the majority.
-    async fn voter_with_other_digest(&self) -> Result<Option<u64>, DrillError> {
+    pub(super) async fn voter_with_other_digest(&self) -> Result<Option<u64>, DrillError> {
         let all =
             self.cluster.compare_digests(self.svtrids.next(), false).await.map_err(DrillError::Compare)?;
         let digest = |id: &u64| all.members.get(id)?.as_ref().ok()?.recorded;

@@ -131,11 +131,11 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
     public::preflight(file, bundle.node).await?;
     let accounts = ExternalAccounts::load(file, bundle.node)?;
 
-    let data = open_data(context, &metrics.node, error_sender)?;
+    let faults = FaultInjector::default();
+    let data = open_data(context, &metrics.node, &faults, error_sender)?;
     let key_ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
 
     // Consensus starts. The addresses are part of this node's status, so they are set before a peer can ask for it.
-    let faults = FaultInjector::default();
     let cluster = raft_startup::start(context, &data, &faults, &metrics.node).await?;
     publish_addresses(context, &cluster);
     publish_tlds(context, &cluster);
@@ -245,6 +245,7 @@ fn listen_for_sighup(context: &StartContext<'_>) -> Result<Option<Signal>, Fatal
 fn open_data(
     context: &StartContext<'_>,
     metrics: &NodeMetrics,
+    faults: &FaultInjector,
     errors: mpsc::UnboundedSender<String>,
 ) -> Result<NodeData, FatalError> {
     let StartContext { file, bundle, .. } = *context;
@@ -252,7 +253,7 @@ fn open_data(
         tracing::warn!("{} {}", shortage.message(bundle.node), shortage.step(bundle.node));
     }
 
-    let data = NodeData::open(bundle, &file.memory_budget(bundle.node), metrics, errors)?;
+    let data = NodeData::open(bundle, &file.memory_budget(bundle.node), metrics, faults, errors)?;
     metrics.set_last_repair(SelfRepair::new(file, bundle).last_repair());
 
     // Only a node that has never been a member must keep its bootstrap address. The log shows whether it has been one,

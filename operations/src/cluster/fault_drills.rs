@@ -26,6 +26,10 @@ words::words! {
         Restore = "restore",
         /// A byte changes in a follower's state file, and the follower repairs itself.
         DamagedDisk = "damaged-disk",
+        /// Every voter's disk takes 200 ms longer for a sync, and the leader hands over.
+        SlowDisk = "slow-disk",
+        /// The leader's large messages vanish while its small ones arrive, and it steps aside.
+        StuckLink = "stuck-link",
     }
 }
 
@@ -39,7 +43,7 @@ impl FromStr for DrillKind {
 }
 
 /// Starts a drill: a deliberate fault, to see how the cluster copes. The node that gets this request watches, and is
-/// not affected. Poll `drill/status` for progress.
+/// affected only by `slow-disk`. Poll `drill/status` for progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StartDrill {

@@ -118,9 +118,21 @@ fn assert_reads_are_fresh(registry: &TestCluster, leader: u64) {
     }
 }
 
+/// 0.6.0 lacks these drills. Remove this check when the last release has them.
+fn assert_new_drills_are_refused(registry: &TestCluster, mix: &Mix) {
+    let node = if mix.minority == old_program() { 1 } else { 3 };
+    for kind in ["slow-disk", "stuck-link"] {
+        registry.wait_until("the drill is refused", || {
+            registry.admin(node, &["drill", kind]).1.contains("upgrade all voters first")
+        });
+    }
+    assert!(!registry.log().contains("a drill begins"), "{}", registry.log());
+}
+
 #[test]
 fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back() {
     with_both_mixes(|registry, mix, load| {
+        assert_new_drills_are_refused(registry, mix);
         for leader in [1, 3] {
             make_leader(registry, leader);
             assert_reads_are_fresh(registry, leader);

@@ -29,12 +29,15 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
     kill-leader      the leader's process ends at once, and starts again after five seconds\n  \
     partition        the leader and the other nodes can't reach each other for five seconds\n  \
     full-disk        the leader's disk takes nothing for five seconds\n  \
+    slow-disk        each sync takes 200 ms longer on all voters, and the leader hands over\n  \
+    stuck-link       the leader's messages above 1,400 bytes vanish, until another node leads\n  \
     damaged-disk     a byte changes in a follower's state file, and it fetches the state from a peer\n  \
     clock-jump       the leader's clock is an hour ahead for five seconds\n  \
     rolling-restart  every node but the one that is asked is stopped and started, one after the other\n  \
     restore          the newest backup is restored beside the registry, and its digest compared")]
 pub struct DrillArgs {
-    /// kill-leader, partition, full-disk, damaged-disk, clock-jump, rolling-restart or restore; status shows the last drill
+    /// kill-leader, partition, full-disk, slow-disk, stuck-link, damaged-disk, clock-jump, rolling-restart or restore;
+    /// status shows the last drill
     #[arg(value_name = "DRILL")]
     what: String,
     /// Also write the result as an HTML page with a chart

@@ -19,10 +19,12 @@ use registry::{
     cluster::{drill_results, drill_results::Drill},
 };
 
-const KINDS: [DrillKind; 7] = [
+const KINDS: [DrillKind; 9] = [
     DrillKind::KillLeader,
     DrillKind::Partition,
     DrillKind::FullDisk,
+    DrillKind::SlowDisk,
+    DrillKind::StuckLink,
     DrillKind::DamagedDisk,
     DrillKind::ClockJump,
     DrillKind::RollingRestart,
