@@ -135,6 +135,7 @@ fn a_test_follows_every_runbook_and_every_section_with_a_sample() {
         include_str!("failures.rs"),
         include_str!("full_sequence.rs"),
         include_str!("rolling_upgrade.rs"),
+        include_str!("sick_machines.rs"),
         include_str!("../panel/stolen_password.rs"),
     ]
     .concat();

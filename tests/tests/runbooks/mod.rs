@@ -9,6 +9,7 @@ mod rolling_upgrade;
 mod routine_jobs;
 pub mod s3_mock;
 mod samples;
+mod sick_machines;
 mod write_load;
 
 use cluster_harness::Deployment;
@@ -40,7 +41,7 @@ fn runbooks_for_stolen_key_frozen_zone_drill_and_node_replacement() {
     }
     deployment.publish();
     deployment.follow("A node's state differs");
-    deployment.follow("A disk is slow");
+    sick_machines::follow_runbooks_during_drills(&deployment);
     deployment.follow("A zone is broken");
     deployment.follow("Drills");
     let page = fs::read_to_string(deployment.path("drill.html")).unwrap();
