@@ -221,7 +221,9 @@ fn the_status_port_serves_three_pages_and_no_more() {
     let registry = TestCluster::start(1, 0);
     let at = registry.at(1, 7090);
     assert_eq!(http(at, "GET", "/healthz").unwrap(), (200, "alive\n".to_owned()));
-    assert_eq!(http(at, "GET", "/readyz").unwrap(), (200, "ready\n".to_owned()));
+    // A busy machine's disk can add a warning.
+    let (status, text) = http(at, "GET", "/readyz").unwrap();
+    assert_eq!((status, text.lines().next()), (200, Some("ready")));
     assert_eq!(http(at, "GET", "/").unwrap().0, 404);
     assert_eq!(http(at, "POST", "/metrics").unwrap().0, 405);
     assert_eq!(http(at, "HEAD", "/metrics").unwrap(), (200, String::new()));

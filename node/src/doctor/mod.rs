@@ -74,7 +74,9 @@ impl Observer {
     }
 
     async fn all_nodes(&self, cluster: &ClusterStatus, is_requested: bool) -> BTreeMap<u64, NodeObservation> {
-        let reachable = cluster.members.iter().filter(|member| member.reachable);
+        // An observation is large. If it were lost, it would also hold up the writes that share its connection.
+        let reachable =
+            cluster.members.iter().filter(|member| member.reachable && !member.has_stuck_link(cluster.node));
         let requests: Vec<_> = reachable.map(|member| self.node(member.id, is_requested)).collect();
         join_all(requests).await.into_iter().flatten().collect()
     }

@@ -3,7 +3,8 @@
 use super::{Fleet, reports::Detail};
 use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
-use raft::RaftRole;
+use operations::{DiskState, NodeHealth};
+use raft::{ConsensusHealth, DiskCondition, RaftRole};
 use std::{
     convert::Infallible,
     sync::Arc,
@@ -107,14 +108,16 @@ impl Fleet {
         }
         let is_chosen =
             self.state().chosen_leader.is_some_and(|it| it.id == leader && Instant::now() < it.until);
-        let is_fit = self.cluster.is_fit_to_lead() && self.cluster.health().stuck_links.is_empty();
+        let own = self.cluster.health();
+        let is_fit = self.cluster.is_fit_to_lead() && own.stuck_links.is_empty();
         if is_chosen || !is_fit || !self.readiness.is_ready() {
             return Situation::Yielding;
         }
 
+        let own = &own;
         let objects = |id: u64| async move {
             match self.health_of(id, Detail::Brief).await {
-                Some(health) => health.drill || (id == leader && health.prefer_leader),
+                Some(health) => health.drill || (id == leader && should_keep_leading(&health, own)),
                 None => false,
             }
         };
@@ -124,6 +127,13 @@ impl Fleet {
         }
         Situation::Following { term: status.term }
     }
+}
+
+/// Whether the leader is preferred too, has the better disk, or reaches a voter that this node doesn't.
+fn should_keep_leading(leader: &NodeHealth, own: &ConsensusHealth) -> bool {
+    let Some(report) = &leader.consensus else { return leader.prefer_leader };
+    let has_better_disk = own.disk.condition == DiskCondition::Slow && report.disk == DiskState::Healthy;
+    leader.prefer_leader || has_better_disk || !own.silent_links.is_subset(&report.silent_links)
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ pub use orders::ORDER_REQUEST;
 use crate::{
     consensus::RaftNode,
     drills::DrillRunner,
-    health::{Readiness, query_rates::QueryRates},
+    health::{Readiness, query_rates::QueryRates, resources},
     jobs::Jobs,
 };
 use config::{BootstrapManifest, ClusterFile, NodeBundle, NodeSection};
@@ -60,6 +60,8 @@ impl Fleet {
         });
         fleet.cluster.set_drained(fleet.readiness.drain.is_on());
 
+        let dir = bundle.dir.join(&file.repository.name);
+        tasks.spawn(resources::watch_disk_space(dir, fleet.readiness.clone()));
         tasks.spawn(fleet.clone().monitor(jobs.job_registry.clone()));
         if fleet.section().placement.prefer_leader {
             tasks.spawn(fleet.clone().reclaim_leadership(jobs.job_registry.clone()));

@@ -55,7 +55,7 @@ impl Fleet {
         while drained && leads() && self.cluster.voters().len() > 1 && Instant::now() < until {
             sleep(POLL_INTERVAL).await;
         }
-        Ok(DrainStatus { id, drained, leads: leads() })
+        Ok(DrainStatus { id, drained, leads: leads(), unavailable_services: Vec::new() })
     }
 
     async fn ensure_takes_orders(&self, id: u64) -> Result<(), OrderError> {

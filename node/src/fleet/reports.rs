@@ -2,15 +2,16 @@
 
 use super::Fleet;
 use crate::health::{
+    consensus_report,
     query_rates::SERVICES,
     recent_warnings::{self, WARNING_CHARS_MAX, WARNINGS_MAX, printable},
     resources,
 };
 use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
-use operations::{MemberState, NodeHealth};
+use operations::{ConsensusReport, MemberState, NodeHealth, Open};
 use raft::{AppRequestError, HEALTH_REQUEST, RaftRole, network::PeerCallError};
-use std::{convert::Infallible, sync::Arc, time::Duration};
+use std::{collections::BTreeSet, convert::Infallible, sync::Arc, time::Duration};
 
 /// How long a member may take to report its status.
 pub(super) const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
@@ -32,16 +33,18 @@ pub(super) struct LastContact {
 impl Fleet {
     /// The response to [`HEALTH_REQUEST`]. An edge gets nothing from this node's log.
     pub fn handle_health_request(&self, role: RaftRole, request: &[u8]) -> serde_json::Result<Vec<u8>> {
-        let has_warnings = role != RaftRole::Edge && request.get(1) == Some(&(Detail::WithWarnings as u8));
+        let is_asked = request.get(1) == Some(&(Detail::WithWarnings as u8));
+        // Without warnings the report fits into one small packet, so it still arrives to say that large ones don't.
+        let has_warnings = is_asked && role != RaftRole::Edge && self.cluster.health().stuck_links.is_empty();
         serde_json::to_vec(&self.own_health(if has_warnings { Detail::WithWarnings } else { Detail::Brief }))
     }
 
     fn own_health(&self, detail: Detail) -> NodeHealth {
         let replication = self.readiness.replication();
-        let dir = self.file.node_dir(self.cluster.id()).join(&self.file.repository.name);
-        let (disk_free_bytes, disk_size_bytes) = resources::disk_space(&dir).unzip();
+        let (disk_free_bytes, disk_size_bytes) = self.readiness.disk_space().unzip();
         NodeHealth {
             state: self.readiness.state().into(),
+            ready: Some(self.readiness.is_ready()),
             lag_ms: replication.map(|it| it.lag.as_millis() as u64),
             age_ms: replication.map(|it| it.age.as_millis() as u64),
             label: self.section().placement.label.clone(),
@@ -52,6 +55,7 @@ impl Fleet {
             memory_bytes: resources::resident_bytes(),
             queries_per_minute: self.state().query_rates.per_minute(),
             warnings: if detail == Detail::WithWarnings { recent_warnings::all() } else { Vec::new() },
+            consensus: Some(consensus_report(&self.cluster)),
         }
     }
 
@@ -62,13 +66,14 @@ impl Fleet {
         }
         let response = self.cluster.request(id, vec![HEALTH_REQUEST, detail as u8], STATUS_TIMEOUT).await;
 
+        let voters = self.cluster.voters();
         let mut state = self.state();
         let contact = state.contacts.entry(id).or_default();
         contact.has_timed_out = matches!(
             response,
             Err(AppRequestError::Call(PeerCallError::Lost(_) | PeerCallError::Unreachable(_)))
         );
-        let health = sanitize(serde_json::from_slice(&response.ok()?).ok()?);
+        let health = sanitize(serde_json::from_slice(&response.ok()?).ok()?, &voters);
         contact.label.clone_from(&health.label);
         Some(health)
     }
@@ -93,7 +98,7 @@ impl Fleet {
 }
 
 /// An edge runs anywhere, so its texts are not trusted.
-fn sanitize(mut health: NodeHealth) -> NodeHealth {
+fn sanitize(mut health: NodeHealth, voters: &BTreeSet<u64>) -> NodeHealth {
     health.state = health.state.known().unwrap_or(MemberState::Unknown).into();
     health.label = health.label.map(|label| printable(&label, config::LABEL_MAX));
     health.queries_per_minute.retain(|name, _| SERVICES.iter().any(|service| service.as_str() == name));
@@ -101,7 +106,20 @@ fn sanitize(mut health: NodeHealth) -> NodeHealth {
     for warning in &mut health.warnings {
         warning.text = printable(&warning.text, WARNING_CHARS_MAX);
     }
+    if let Some(report) = &mut health.consensus {
+        sanitize_consensus(report, voters);
+    }
     health
+}
+
+fn sanitize_consensus(report: &mut ConsensusReport, voters: &BTreeSet<u64>) {
+    report.disk = report.disk.known().map(Open::from).unwrap_or_default();
+    report.stuck_links.retain(|id| voters.contains(id));
+    report.silent_links.retain(|id| voters.contains(id));
+    report.overdue_ms.retain(|id, _| voters.contains(id));
+    if let Some(stall) = &mut report.write_stall {
+        stall.cause = stall.cause.known().map(Open::from).unwrap_or_default();
+    }
 }
 
 #[cfg(test)]
@@ -112,8 +130,13 @@ mod tests {
     fn a_report_cant_fill_a_page_or_steer_a_terminal() {
         let text = "\u{1b}[2J\n".repeat(500);
         let warning = serde_json::json!({"time": "2027-01-01T00:00:00Z", "text": text});
-        let report = serde_json::json!({"state": text, "label": text, "warnings": vec![warning; 99]});
-        let health = sanitize(serde_json::from_value(report).unwrap());
+        let links = Vec::from_iter(0..5000);
+        let consensus =
+            serde_json::json!({"disk": text, "stuck_links": links, "write_stall": {"cause": text}});
+        let mut report = serde_json::json!({"state": text, "label": text, "warnings": vec![warning; 99]});
+        report["consensus"] = consensus;
+        report["consensus"]["silent_links"] = links.into();
+        let health = sanitize(serde_json::from_value(report).unwrap(), &BTreeSet::from([1, 2, 3]));
         let json = serde_json::to_string(&health).unwrap();
         assert!(json.len() < 4000 && !json.contains('\\'), "{json}");
     }

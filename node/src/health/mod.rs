@@ -1,5 +1,6 @@
 //! The health of this node: what its checks answer, and what it reports to the others.
 
+mod consensus_report;
 mod drain;
 mod not_serving;
 pub mod query_rates;
@@ -11,6 +12,7 @@ mod serving;
 mod serving_query;
 mod validity;
 
+pub use consensus_report::consensus_report;
 pub use drain::Drain;
 pub use not_serving::NotServing;
 pub use readiness::Readiness;

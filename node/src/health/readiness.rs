@@ -1,6 +1,7 @@
 //! The facts behind the health checks, and `/readyz`: whether this node can serve registrars.
 
 use super::{NotServing, Replication, Validity, drain::Drain};
+use operations::NodeProblem;
 use raft::ClockState;
 use std::sync::{
     Arc, Mutex, OnceLock, PoisonError,
@@ -17,6 +18,9 @@ pub struct Readiness {
     pub(super) certificate: OnceLock<Validity>,
     has_quorum: AtomicBool,
     disk_full: AtomicBool,
+    /// The free and the whole space, in bytes.
+    disk_space: Mutex<Option<(u64, u64)>>,
+    problems: Mutex<Vec<NodeProblem>>,
     clock: Mutex<ClockState>,
     unreachable_leader: Mutex<Option<(u64, String)>>,
 }
@@ -30,6 +34,8 @@ pub enum NotReady {
     Starting,
     #[error("the disk is full: this node acknowledges nothing until there is room")]
     DiskFull,
+    #[error("{0}")]
+    Problem(NodeProblem),
     #[error("the clock: {0}")]
     Clock(ClockState),
     #[error("no leader with a majority: the answers are not getting fresher")]
@@ -62,6 +68,34 @@ impl Readiness {
         self.disk_full.store(value, Ordering::Release);
     }
 
+    pub(super) fn set_disk_space(&self, space: Option<(u64, u64)>) {
+        *self.disk_space.lock().unwrap_or_else(PoisonError::into_inner) = space;
+    }
+
+    /// The free and the whole space in bytes, as last measured.
+    pub fn disk_space(&self) -> Option<(u64, u64)> {
+        *self.disk_space.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// What this node has found wrong with its disk, its links and its writes.
+    pub fn set_problems(&self, problems: Vec<NodeProblem>) {
+        *self.problems.lock().unwrap_or_else(PoisonError::into_inner) = problems;
+    }
+
+    fn problems(&self) -> Vec<NodeProblem> {
+        self.problems.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The first of this node's problems that fails `/readyz`.
+    pub fn failing_problem(&self) -> Option<NodeProblem> {
+        self.problems().into_iter().find(|problem| problem.fails_readiness())
+    }
+
+    /// The problems that `/readyz` only warns of.
+    pub fn warnings(&self) -> Vec<NodeProblem> {
+        self.problems().into_iter().filter(|problem| !problem.fails_readiness()).collect()
+    }
+
     /// The state of this node's clock.
     pub fn set_clock(&self, state: ClockState) {
         *self.clock.lock().unwrap_or_else(PoisonError::into_inner) = state;
@@ -84,9 +118,22 @@ impl Readiness {
         self.check().is_ok()
     }
 
+    /// Whether `/readyz` passes, and its text: the verdict, and a line for each problem that only warns.
+    pub fn page(&self) -> (bool, String) {
+        let result = self.check();
+        let verdict = result.as_ref().map_or_else(NotReady::to_string, |()| "ready".to_owned());
+        let lines = self.warnings().into_iter().map(|problem| format!("warning: {problem}\n"));
+        (result.is_ok(), format!("{verdict}\n{}", lines.collect::<String>()))
+    }
+
     pub fn check(&self) -> Result<(), NotReady> {
         if self.drain.is_on() {
             return Err(NotServing::Drained.into());
+        }
+
+        // A stalled disk can be the cause of all that follows.
+        if let Some(problem) = self.failing_problem() {
+            return Err(NotReady::Problem(problem));
         }
 
         // This comes early, because it also keeps a node from starting. Without new entries, the leader may be gone.
@@ -115,5 +162,32 @@ impl Readiness {
             return Err(NotReady::NoQuorum);
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn a_slow_disk_warns_while_a_stalled_one_fails_only_readiness() {
+        let readiness = Readiness::default();
+        readiness.set_serving(true);
+        readiness.set_quorum(true);
+        readiness.set_replication(Replication {
+            age: Duration::ZERO,
+            lag: Duration::ZERO,
+            is_stalled: false,
+        });
+
+        readiness.set_problems(vec![NodeProblem::DiskSlow { node: 3, sync_ms: 200 }]);
+        let warning = "ready\nwarning: node 3 has a slow disk: a sync takes 200 ms\n";
+        assert_eq!(readiness.page(), (true, warning.to_owned()));
+
+        readiness.set_problems(vec![NodeProblem::DiskStalled { node: 3, wait_ms: 6000 }]);
+        let failure = "node 3 has a stalled disk: a write has waited for 6 s\n";
+        assert_eq!(readiness.page(), (false, failure.to_owned()));
+        assert_eq!(readiness.check_serving(None), Ok(()));
     }
 }

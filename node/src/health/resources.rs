@@ -1,9 +1,29 @@
 //! What the system says about this node's disk and memory.
 
-use std::{fs, path::Path};
+use super::Readiness;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+use tokio::{task::spawn_blocking, time::sleep};
+
+const MEASURE_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Measures the disk's space until the task is dropped. A disk that hangs can block that call, so no request waits for
+/// it, and only one runs at a time.
+pub async fn watch_disk_space(dir: PathBuf, readiness: Arc<Readiness>) {
+    loop {
+        let dir = dir.clone();
+        let space = spawn_blocking(move || disk_space(&dir)).await;
+        readiness.set_disk_space(space.ok().flatten());
+        sleep(MEASURE_INTERVAL).await;
+    }
+}
 
 /// The free and the whole space, in bytes.
-pub fn disk_space(dir: &Path) -> Option<(u64, u64)> {
+fn disk_space(dir: &Path) -> Option<(u64, u64)> {
     let disk = rustix::fs::statvfs(dir).ok()?;
     Some((disk.f_bavail * disk.f_frsize, disk.f_blocks * disk.f_frsize))
 }

@@ -2,7 +2,7 @@
 //! So if this node stops applying entries, something is wrong. It must also reach the leader, to forward writes.
 
 use super::Jobs;
-use crate::health::Replication;
+use crate::health::{Replication, consensus_report};
 use job::JobSpec;
 use std::{
     convert::Infallible,
@@ -26,6 +26,8 @@ impl Jobs {
 
         loop {
             let work = async {
+                readiness.set_problems(consensus_report(cluster).problems(cluster.id()));
+
                 let applied = cluster.store().applied();
                 // a new cluster has a leader a moment before it has a repository, without which nobody can log in
                 is_bootstrapped = is_bootstrapped

@@ -61,11 +61,20 @@ fn page(uri: &Uri, all: &[PartitionStatus], readiness: &[Arc<Readiness>]) -> Sta
     }
 
     // One is enough. Otherwise the outage of one cluster would take every edge out of the load balancer.
-    let is_ready = for_readiness.iter().any(|(status, _)| status.state == PartitionState::Ready);
-    verdict(
-        is_ready,
-        for_readiness.iter().map(|(status, _)| format!("{}: {}\n", status.name, status.state)).collect(),
-    )
+    let mut is_ready = false;
+    let mut text = String::new();
+    let mut warnings = String::new();
+    for (status, readiness) in for_readiness {
+        let problem = readiness.failing_problem();
+        is_ready |= status.state == PartitionState::Ready && problem.is_none();
+        let reason = problem.map_or_else(|| status.state.to_string(), |problem| problem.to_string());
+        text += &format!("{}: {reason}\n", status.name);
+        for problem in readiness.warnings() {
+            warnings += &format!("warning: {}: {problem}\n", status.name);
+        }
+    }
+    text += &warnings;
+    verdict(is_ready, text)
 }
 
 /// An edge that lacks a partition is degraded, but keeps its route while it has any.

@@ -2,7 +2,7 @@
 
 use crate::{
     consensus::RaftNode,
-    health::{Readiness, ServingQuery, resources},
+    health::{Readiness, ServingQuery},
     metrics::{NodeStats, RaftCollector},
     process::logging,
 };
@@ -14,7 +14,7 @@ use net::{
     http_connection::{ConnectionMetrics, HttpLimits},
 };
 use prometheus_client::registry::Registry;
-use std::{convert::Infallible, future::Future, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
+use std::{convert::Infallible, future::Future, net::SocketAddr, sync::Arc, time::Duration};
 
 /// Enough for a few scrapers and an operator.
 const LIMITS: ListenerLimits = ListenerLimits {
@@ -46,8 +46,6 @@ pub struct StatusServer {
     pub registry: Registry,
     pub readiness: Arc<Readiness>,
     pub metrics: Metrics,
-    /// The directory with this node's files.
-    pub dir: PathBuf,
 }
 
 impl StatusServer {
@@ -61,12 +59,11 @@ impl StatusServer {
         cluster: RaftNode,
     ) -> Result<impl Future<Output = ()> + use<>, BindError> {
         let readiness = self.readiness.clone();
-        let dir = self.dir.clone();
         let stats = move || NodeStats {
             status: cluster.status(),
             has_quorum: readiness.has_quorum(),
             ready: readiness.is_ready(),
-            disk: resources::disk_space(&dir),
+            disk: readiness.disk_space(),
             memory: cluster.store().stats(),
             writes: cluster.write_stats(),
             fast_failovers: cluster.fast_failovers(),
@@ -76,10 +73,10 @@ impl StatusServer {
 
         let readiness = self.readiness;
         let pages = Box::new(move |uri: &Uri| match uri.path() {
-            "/readyz" => match readiness.check() {
-                Ok(()) => verdict(true, "ready\n".into()),
-                Err(reason) => verdict(false, format!("{reason}\n")),
-            },
+            "/readyz" => {
+                let (passes, text) = readiness.page();
+                verdict(passes, text)
+            }
             "/servingz" => serving_page(uri, |query| {
                 let (passes, reason) = query.evaluate(readiness.check_serving(query.max_age));
                 verdict(passes, format!("{reason}\n"))

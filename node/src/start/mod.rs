@@ -308,12 +308,7 @@ async fn open_status_port(
 ) -> NodeResult {
     let Some(address) = context.section().addresses.metrics else { return Ok(()) };
 
-    let server = StatusServer {
-        registry,
-        readiness: jobs.readiness.clone(),
-        metrics: metrics.clone(),
-        dir: context.bundle.dir.join(&context.file.repository.name),
-    };
+    let server = StatusServer { registry, readiness: jobs.readiness.clone(), metrics: metrics.clone() };
     let serving = server.open(address, jobs.cluster.clone()).await?;
     tasks.spawn(serving);
     Ok(())

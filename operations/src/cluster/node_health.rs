@@ -1,7 +1,7 @@
-//! What a node reports about itself, and what follows from all reports. `cluster status`, `doctor` and the panel
-//! only translate this.
+//! What a node reports about itself, and the state that follows from all reports. `cluster status`, `doctor` and the
+//! panel only translate this.
 
-use crate::{ClusterStatus, DateTime, MemberStatus, Open};
+use crate::{ClusterStatus, ConsensusReport, DateTime, MemberStatus, Open};
 use registry::cluster::node::NodeRole;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -10,8 +10,6 @@ use words::words;
 
 /// A node that is farther behind its leader is neither ready nor serving.
 pub const LAG_MAX: Duration = Duration::from_secs(10);
-/// A voter that is farther behind would hold up writes. An idle cluster alone accounts for one second.
-const CURRENT_MAX_S: u64 = 3;
 
 words! {
     pub enum MemberState {
@@ -24,6 +22,8 @@ words! {
         /// It is behind, and makes no progress.
         Stuck = "stuck",
         NoCertificate = "no_certificate",
+        /// It is serving, but is not ready. No node reports this itself, because 0.6.0 wouldn't know the word.
+        DiskStalled = "disk_stalled",
         Silent = "silent",
         /// It answers, but runs a release that reports no health.
         Unknown = "unknown",
@@ -35,7 +35,11 @@ impl MemberState {
     pub fn is_available(self) -> bool {
         matches!(
             self,
-            MemberState::Serving | MemberState::Behind | MemberState::Stuck | MemberState::NoCertificate
+            MemberState::Serving
+                | MemberState::Behind
+                | MemberState::Stuck
+                | MemberState::NoCertificate
+                | MemberState::DiskStalled
         )
     }
 }
@@ -46,6 +50,8 @@ impl MemberState {
 pub struct NodeHealth {
     /// What its `/servingz` says.
     pub state: Open<MemberState>,
+    /// Whether its `/readyz` passes. Absent if it runs 0.6.0.
+    pub ready: Option<bool>,
     /// How far it is behind the last commit that it has heard of. Absent without data.
     pub lag_ms: Option<u64>,
     /// The age of its data.
@@ -62,6 +68,8 @@ pub struct NodeHealth {
     pub queries_per_minute: BTreeMap<String, u64>,
     /// The last warnings and errors in its log, newest first.
     pub warnings: Vec<NodeWarning>,
+    /// Absent if it runs 0.6.0.
+    pub consensus: Option<ConsensusReport>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -117,6 +125,7 @@ impl ClusterStatus {
             let state = match member.health.as_ref().and_then(|health| health.state.known()) {
                 _ if !member.reachable => MemberState::Silent,
                 Some(MemberState::Serving) if is_behind => MemberState::Stuck,
+                Some(MemberState::Serving) if member.has_stalled_disk() => MemberState::DiskStalled,
                 None if is_empty => MemberState::Starting,
                 None if is_behind => MemberState::Behind,
                 reported => reported.unwrap_or(MemberState::Unknown),
@@ -135,19 +144,13 @@ impl ClusterStatus {
         self.voters().count() / 2 + 1
     }
 
-    /// The voters that could acknowledge a write now. A drained one can.
-    pub fn current_voters(&self) -> impl Iterator<Item = &MemberStatus> {
-        self.voters().filter(|voter| {
-            let is_running = !matches!(voter.state(), MemberState::Silent | MemberState::Starting);
-            is_running && !voter.disk_full && voter.behind_s.is_none_or(|seconds| seconds <= CURRENT_MAX_S)
-        })
-    }
-
     /// Whether `member` is an edge that gets queries, and no other edge would answer them as well.
     pub fn is_last_edge(&self, member: &MemberStatus) -> bool {
         let own = member.state();
+        let is_serving =
+            |state: MemberState| matches!(state, MemberState::Serving | MemberState::DiskStalled);
         let can_replace = |state: MemberState| {
-            if own == MemberState::Serving { state == own } else { state.is_available() }
+            if is_serving(own) { is_serving(state) } else { state.is_available() }
         };
         let mut others =
             self.members.iter().filter(|other| other.role == NodeRole::Edge && other.id != member.id);
@@ -158,7 +161,45 @@ impl ClusterStatus {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::DiskState;
     use registry::Timestamp;
+
+    fn edge(id: u64, state: MemberState, lag_ms: u64, disk: DiskState) -> MemberStatus {
+        let health = NodeHealth {
+            state: state.into(),
+            lag_ms: Some(lag_ms),
+            consensus: Some(ConsensusReport { disk: disk.into(), ..ConsensusReport::default() }),
+            ..NodeHealth::default()
+        };
+        let role = NodeRole::Edge.into();
+        MemberStatus { id, role, reachable: true, health: Some(health), ..MemberStatus::default() }
+    }
+
+    #[test]
+    fn a_stalled_disk_hides_no_state_that_the_public_notices() {
+        for (reported, lag_ms, expected) in [
+            (MemberState::Serving, 0, MemberState::DiskStalled),
+            (MemberState::Serving, 60_000, MemberState::Stuck),
+            (MemberState::Behind, 60_000, MemberState::Behind),
+            (MemberState::NoCertificate, 0, MemberState::NoCertificate),
+        ] {
+            let members = vec![edge(4, reported, lag_ms, DiskState::Stalled)];
+            let status = ClusterStatus { members, ..ClusterStatus::default() }.assessed();
+            assert_eq!(status.members[0].state(), expected);
+        }
+    }
+
+    #[test]
+    fn an_edge_with_a_stalled_disk_counts_as_serving() {
+        let last_edges_beside = |other: MemberState| {
+            let stalled = edge(4, MemberState::Serving, 0, DiskState::Stalled);
+            let members = vec![stalled, edge(5, other, 0, DiskState::Healthy)];
+            let status = ClusterStatus { members, ..ClusterStatus::default() }.assessed();
+            Vec::from_iter(status.members.iter().filter(|it| status.is_last_edge(it)).map(|it| it.id))
+        };
+        assert_eq!(last_edges_beside(MemberState::Behind), [4]);
+        assert!(last_edges_beside(MemberState::Serving).is_empty());
+    }
 
     #[test]
     fn a_node_without_entries_is_starting_and_not_decades_behind() {

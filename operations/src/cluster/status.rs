@@ -76,7 +76,7 @@ pub struct MemberStatus {
     pub addresses: BTreeMap<String, String>,
     /// Whether it answered this request.
     pub reachable: bool,
-    /// `serving`, `starting`, `drained`, `behind`, `stuck`, `no_certificate`, `silent` or `unknown`.
+    /// `serving`, `starting`, `drained`, `behind`, `stuck`, `no_certificate`, `disk_stalled`, `silent` or `unknown`.
     #[serde(default)]
     pub state: Open<MemberState>,
     /// How many seconds it is behind the leader.

@@ -7,6 +7,7 @@ use super::{
     },
     DoctorFinding, FindingStatus, NodeObservation, Observations,
     finding::{comma_separated, node_subject},
+    node_problems,
 };
 use crate::{AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus};
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
         found.push(finding.with_step("Start a majority of the voters, and let them reach each other."));
     }
     found.extend(cluster.members.iter().filter_map(member));
+    found.extend(node_problems::check(cluster));
     found.extend(cluster.awaited.iter().map(awaited));
     found.extend(lag(cluster));
 
@@ -25,10 +27,16 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     let silent =
         comma_separated(ids.filter(|id| !seen.nodes.contains_key(id)).map(|id| format!("node {id}")));
     if !silent.is_empty() {
+        let is_link_stuck = cluster.voters().any(|voter| voter.has_stuck_link(cluster.node));
+        let step = if is_link_stuck {
+            "Repair the link that loses large messages."
+        } else {
+            "Start all nodes with this version."
+        };
         found.extend([Settings, Peers, Clocks, Memory, AuthorityKey, Backup, Certificates, Ports, Mail].map(
             |check| {
                 let finding = check.unknown("unreported", format!("There is no report from {silent}."));
-                finding.with_step("Start all nodes with this version.")
+                finding.with_step(step)
             },
         ));
     }
@@ -68,7 +76,9 @@ fn member(member: &MemberStatus) -> Option<DoctorFinding> {
             .warning(&subject, format!("Node {id} is drained."))
             .with_step(format!("When its maintenance is over, run `namingo-admin cluster undrain {id}`.")),
         // These have their own checks.
-        MemberState::Behind | MemberState::Stuck | MemberState::NoCertificate => return None,
+        MemberState::Behind | MemberState::Stuck | MemberState::NoCertificate | MemberState::DiskStalled => {
+            return None;
+        }
         MemberState::Serving | MemberState::Unknown => return None,
     })
 }
@@ -91,6 +101,8 @@ fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
         let problem = match member.state() {
             MemberState::Stuck => "is stuck",
             state if state == MemberState::Behind || seconds > LAG_MAX.as_secs() => "is",
+            // It applies entries from memory, so its figure would reassure wrongly.
+            MemberState::DiskStalled => continue,
             _ => {
                 current.push(format!("node {id} by {seconds} s"));
                 continue;

@@ -27,7 +27,7 @@ macro_rules! checks {
 }
 
 checks! {
-    Nodes "nodes" "cluster" "The cluster has a leader, and all nodes answer.",
+    Nodes "nodes" "cluster" "The cluster has a leader, and all nodes answer and do their work.",
     Lag "lag" "cluster" "No node that answers is behind the leader.",
     Settings "settings" "cluster" "All voters run with the same settings.",
     Peers "peers" "cluster" "No list of nodes that is in use is stale.",

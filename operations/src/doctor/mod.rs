@@ -9,6 +9,7 @@ mod dns_checks;
 mod finding;
 mod growth_checks;
 mod incident_checks;
+mod node_problems;
 mod observations;
 mod own_names;
 mod peer_checks;

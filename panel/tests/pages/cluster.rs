@@ -1,6 +1,9 @@
 //! The page of the cluster: drills, backups, jobs and elections.
 
 use crate::harness::{Harness, assert_has, assert_lacks};
+use operations::{
+    ConsensusReport, DiskState, MemberState, MemberStatus, NodeHealth, WriteStallCause, WriteStallReport,
+};
 
 #[tokio::test]
 async fn drill_needs_preview_and_step_up() {
@@ -64,4 +67,46 @@ async fn cluster_page_shows_stopped_jobs() {
         registry::Command::RestoreHold(registry::cluster::restore_hold::RestoreHold { is_on: true }),
     );
     assert!(harness.get("administrator", "/cluster").await.text.contains("restore-hold resume"));
+}
+
+#[tokio::test]
+async fn cluster_page_names_what_keeps_nodes_from_working() {
+    let voter = |id: u64, state: MemberState, report: ConsensusReport| MemberStatus {
+        addresses: [("epp".to_owned(), format!("192.0.2.{id}:700"))].into(),
+        health: Some(NodeHealth { state: state.into(), consensus: Some(report), ..NodeHealth::default() }),
+        ..fake_node::voter(id)
+    };
+    let disk = |state: DiskState| ConsensusReport {
+        disk: state.into(),
+        sync_ms: 200,
+        disk_wait_ms: 9000,
+        ..ConsensusReport::default()
+    };
+    let leader = ConsensusReport {
+        stuck_links: [2].into(),
+        write_stall: Some(WriteStallReport { cause: WriteStallCause::Replication.into(), duration_ms: 9000 }),
+        stepping_aside: true,
+        ..disk(DiskState::Healthy)
+    };
+    let members = vec![
+        voter(1, MemberState::Drained, leader),
+        voter(2, MemberState::Drained, disk(DiskState::Slow)),
+        voter(3, MemberState::Serving, disk(DiskState::Stalled)),
+    ];
+
+    let status = fake_node::cluster_status("test", 2, members).assessed();
+    let page = Harness::with_cluster(&status).get("operator", "/cluster").await;
+    assert_has(
+        &page,
+        &[
+            "Writes don’t complete",
+            "Large messages from node 1 to node 2 are lost",
+            "its entries don’t reach the disks of a majority",
+            "Node 1 is stepping aside",
+            "A sync takes 200 ms",
+            "The disk of node 3 is stalled",
+            "disk stalled",
+            "No node is available for epp",
+        ],
+    );
 }

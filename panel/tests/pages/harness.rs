@@ -6,7 +6,7 @@ use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use fake_node::FakeNode;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use operations::{BackupStatus, BackupView, DateTime, ElectionRecord, JobView, Services};
+use operations::{BackupStatus, BackupView, ClusterStatus, DateTime, ElectionRecord, JobView, Services};
 use panel::{PanelContext, PanelMemory};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
@@ -145,6 +145,7 @@ fn single_node() -> FakeNode {
 #[derive(Clone, Copy, Default)]
 struct Options<'a> {
     old_domains: &'a [&'a str],
+    cluster: Option<&'a ClusterStatus>,
     has_resolver: bool,
     is_sandbox: bool,
     is_empty: bool,
@@ -164,6 +165,10 @@ impl Harness {
         Harness::build(PanelMemory::default(), Options { old_domains: names, ..Options::default() })
     }
 
+    pub fn with_cluster(status: &ClusterStatus) -> Harness {
+        Harness::build(PanelMemory::default(), Options { cluster: Some(status), ..Options::default() })
+    }
+
     pub fn with_resolver() -> Harness {
         Harness::build(PanelMemory::default(), Options { has_resolver: true, ..Options::default() })
     }
@@ -178,7 +183,8 @@ impl Harness {
     }
 
     fn build(memory: PanelMemory, options: Options<'_>) -> Harness {
-        let node = FakeNode { has_resolver: options.has_resolver, ..single_node() };
+        let mut node = FakeNode { has_resolver: options.has_resolver, ..single_node() };
+        node.status = options.cluster.cloned().or(node.status);
         let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));
         let read = clock.clone();
         let backend = Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));

@@ -17,12 +17,18 @@ fn a_drained_voter_hands_over_but_leads_when_nobody_else_can() {
     let second = first % 3 + 1;
     let third = second % 3 + 1;
     for node in [second, first, first] {
-        admin(&registry, &format!("cluster drain {node}"));
+        let output = admin(&registry, &format!("cluster drain {node}"));
+        assert!(!output.contains("no node is available for epp"), "{output}");
     }
     registry.wait_until("the last voter leads", || registry.leader() == third);
     let (is_done, output) = registry.admin(1, &["cluster", "transfer-leader", &first.to_string()]);
     assert!(!is_done && output.contains("is drained"), "{output}");
     assert!(!registry.admin(1, &["cluster", "drain", "9"]).0);
+
+    let last = admin(&registry, &format!("cluster drain {third}"));
+    assert!(last.contains("Warning: no node is available for epp"), "{last}");
+    assert!(admin(&registry, "cluster status").contains("no node is available for epp"));
+    admin(&registry, &format!("cluster undrain {third}"));
 
     registry.kill(third);
     registry.wait_until("a drained voter leads", || {
@@ -102,6 +108,9 @@ fn a_stuck_voter_fails_the_checks_before_a_stop() {
     cluster.wait_until("it is stuck", |cluster| cluster.get(3, "/readyz").1.starts_with("stuck"));
     let (can_stop, reason) = cluster.try_admin(1, "cluster can-stop 2");
     assert!(!can_stop && reason.contains("Node 3 is stuck"), "{reason}");
+    cluster.wait_until("the link is named", |cluster| {
+        cluster.try_admin(1, "cluster can-stop 2").1.contains("to node 3 are lost")
+    });
     cluster.admin(1, "cluster can-stop 3");
     // It lacks few entries, but large ones.
     assert!(cluster.try_admin(1, "cluster transfer-leader 3").1.contains("node 3 lacks"));

@@ -6,7 +6,7 @@ use crate::{
     target_node::TargetNode,
 };
 use config::command_hint;
-use operations::DrainStatus;
+use operations::{ClusterStatus, DrainStatus, MemberState, NodeProblem, as_sentence};
 use serde::Serialize;
 use std::fmt::Write;
 
@@ -18,17 +18,22 @@ struct StopVerdict {
     current_voters: Vec<u64>,
     majority: usize,
     last_serving_edge: bool,
+    /// What is wrong with the nodes that answer.
+    problems: Vec<String>,
 }
 
 pub async fn can_stop(target: &TargetNode, id: u64) -> Result<CommandOutput, CliError> {
-    let status = status::fetch(target).await?;
+    render_stop_verdict(&status::fetch(target).await?, id)
+}
+
+fn render_stop_verdict(status: &ClusterStatus, id: u64) -> Result<CommandOutput, CliError> {
     let Some(member) = status.members.iter().find(|member| member.id == id) else {
         return Err(CliError::Failed(format!("node {id} is not a member; `cluster status` lists them")));
     };
     let current_voters: Vec<u64> =
         status.current_voters().map(|voter| voter.id).filter(|it| *it != id).collect();
     let majority = status.majority();
-    let can_stop = status.leader.is_some() && current_voters.len() >= majority;
+    let can_stop = status.can_stop(id);
     let last_serving_edge = status.is_last_edge(member);
 
     let verdict = if can_stop { "can" } else { "can't" };
@@ -38,17 +43,30 @@ pub async fn can_stop(target: &TargetNode, id: u64) -> Result<CommandOutput, Cli
     );
     if status.leader.is_none() {
         text += "The cluster has no leader.\n";
+    } else if !can_stop && current_voters.len() >= majority {
+        text += "But too few of them reach each other.\n";
     }
+
     for voter in status.voters().filter(|voter| voter.id != id && !current_voters.contains(&voter.id)) {
+        // For these, one of the problems below says why they don't count.
+        let looks_well =
+            voter.state() == MemberState::Serving && !voter.disk_full && !status.is_behind(voter);
+        if looks_well || voter.state() == MemberState::DiskStalled {
+            continue;
+        }
         let lag = voter.behind_s.map(|seconds| format!(", {seconds} s behind")).unwrap_or_default();
         let disk = if voter.disk_full { ", with a full disk" } else { "" };
         let _ = writeln!(text, "Node {} is {}{lag}{disk}.", voter.id, voter.state());
+    }
+    let problems: Vec<String> = status.problems().iter().map(NodeProblem::to_string).collect();
+    for problem in &problems {
+        let _ = writeln!(text, "{}", as_sentence(problem));
     }
     if last_serving_edge {
         text += "Warning: it is the last serving edge.\n";
     }
 
-    let verdict = StopVerdict { id, can_stop, current_voters, majority, last_serving_edge };
+    let verdict = StopVerdict { id, can_stop, current_voters, majority, last_serving_edge, problems };
     Ok(CommandOutput::new(&verdict, text)?.with_success(can_stop))
 }
 
@@ -59,9 +77,40 @@ pub fn render_drain(status: &DrainStatus) -> Result<CommandOutput, CliError> {
     }
 
     let leads = if status.leads { " It leads until another voter can." } else { "" };
+    let warning = match status.unavailable_services.as_slice() {
+        [] => String::new(),
+        services => format!("Warning: no node is available for {}.\n", services.join(", ")),
+    };
     let text = format!(
         "Node {id} is drained: it fails /readyz and /servingz, and keeps answering.{leads}\n\
-         To end that: namingo-admin cluster undrain {id}"
+         {warning}To end that: namingo-admin cluster undrain {id}"
     );
     CommandOutput::new(status, command_hint::complete(&text))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use operations::{ConsensusReport, DiskState, NodeHealth};
+
+    #[test]
+    fn a_refusal_names_the_stalled_disk() {
+        let stalled = ConsensusReport {
+            disk: DiskState::Stalled.into(),
+            disk_wait_ms: 8200,
+            ..ConsensusReport::default()
+        };
+        let mut status = fake_node::cluster_status("test", 2, (1..=3).map(fake_node::voter).collect());
+        let state = MemberState::Serving.into();
+        status.members[2].health =
+            Some(NodeHealth { state, consensus: Some(stalled), ..NodeHealth::default() });
+
+        let output = render_stop_verdict(&status.assessed(), 2).unwrap();
+        assert_eq!(output.status, 1);
+        assert_eq!(
+            output.text,
+            "Node 2 can't be stopped safely. Current voters without it: 1. Needed: 2.\n\
+             Node 3 has a stalled disk: a write has waited for 8 s.\n"
+        );
+    }
 }

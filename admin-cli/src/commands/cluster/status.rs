@@ -119,6 +119,13 @@ fn render_status(status: &ClusterStatus) -> String {
             let _ = writeln!(out, "node {} {problem}", member.id);
         }
     }
+    for problem in status.problems() {
+        let _ = writeln!(out, "{problem}");
+    }
+    let drained = status.drained_services();
+    if !drained.is_empty() {
+        let _ = writeln!(out, "no node is available for {}", drained.join(", "));
+    }
     for AwaitedNode { id, role, address, .. } in &status.awaited {
         let at = address.as_ref().map(|address| format!(" at {address}")).unwrap_or_default();
         let _ = writeln!(out, "node {id} is awaited: the {role}{at} has not joined");
@@ -145,6 +152,8 @@ fn render_status(status: &ClusterStatus) -> String {
 fn problem(state: MemberState) -> Option<&'static str> {
     Some(match state {
         MemberState::Serving | MemberState::Unknown => return None,
+        // It has its own line, with the figure.
+        MemberState::DiskStalled => return None,
         MemberState::Starting => "is starting: its public ports are closed",
         MemberState::Drained => "is drained, until `cluster undrain`",
         MemberState::Behind => "is behind: it is catching up, and may deny registered names",

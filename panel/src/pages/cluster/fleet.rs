@@ -42,6 +42,7 @@ pub fn state(ctx: &RequestContext, member: &MemberStatus) -> Inline {
         MemberState::Behind => (Severity::Warn, Shape::Triangle, "node-behind"),
         MemberState::Stuck => (Severity::Error, Shape::Square, "node-stuck"),
         MemberState::NoCertificate => (Severity::Warn, Shape::Triangle, "node-no-certificate"),
+        MemberState::DiskStalled => (Severity::Error, Shape::Square, "node-disk-stalled"),
         MemberState::Silent => (Severity::Error, Shape::Square, "no-answer"),
         MemberState::Unknown => (Severity::Idle, Shape::Ring, "not-known"),
     };

@@ -5,4 +5,5 @@
 pub mod drills;
 pub(crate) mod fleet;
 mod jobs;
+mod problems;
 pub mod status;

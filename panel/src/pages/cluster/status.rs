@@ -1,6 +1,6 @@
 //! The cluster: whether it can write, what it can lose, and the state of each node.
 
-use super::{drills, fleet};
+use super::{drills, fleet, problems};
 use crate::{
     auth::login,
     components::{
@@ -13,7 +13,7 @@ use crate::{
     pages::{self, billing::account_statement},
     request_context::RequestContext,
 };
-use operations::{ClusterStatus, ElectionRecord, MemberState};
+use operations::{ClusterStatus, ElectionRecord, MemberState, NodeProblem};
 use registry::{
     DAY_MS, auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld,
 };
@@ -25,6 +25,10 @@ const BACKUP_WARNING_MS: i64 = 2 * DAY_MS;
 
 /// How many voters can fail before the cluster stops writing.
 fn fault_tolerance(health: &ClusterStatus) -> usize {
+    // A stuck or cut link between two current voters can make a third one indispensable.
+    if !health.voters().all(|voter| health.can_stop(voter.id)) {
+        return 0;
+    }
     health.current_voters().count().saturating_sub(health.majority())
 }
 
@@ -32,10 +36,23 @@ fn fault_tolerance(health: &ClusterStatus) -> usize {
 pub fn summary(ctx: &RequestContext, health: &ClusterStatus) -> Inline {
     let has_unreachable = health.members.iter().any(|member| !member.reachable);
     let is_degraded = |state: MemberState| state.is_available() && state != MemberState::Serving;
+    let problems = health.problems();
+    let has_stalled_writes = problems.iter().any(|problem| {
+        matches!(problem, NodeProblem::WritesStalled { .. } | NodeProblem::SteppingAside { .. })
+    });
+
     match health.leader {
         None => Inline::Status(Severity::Error, Shape::Square, ctx.t("cluster-no-leader")),
+        Some(_) if has_stalled_writes => {
+            Inline::Status(Severity::Error, Shape::Square, ctx.t("cluster-writes-stalled"))
+        }
+        Some(_) if problems.iter().any(|problem| problem.is_failure()) => {
+            Inline::Status(Severity::Error, Shape::Square, ctx.t("cluster-disk-or-link"))
+        }
         Some(_) if has_unreachable => Inline::warning(ctx.t("cluster-silent")),
         Some(_) if health.voters().any(|member| member.disk_full) => Inline::warning(ctx.t("cluster-disk")),
+        Some(_) if !problems.is_empty() => Inline::warning(ctx.t("cluster-disk-or-link")),
+        Some(_) if !health.drained_services().is_empty() => Inline::warning(ctx.t("cluster-drained")),
         Some(_) if health.members.iter().any(|member| is_degraded(member.state())) => {
             Inline::warning(ctx.t("cluster-degraded"))
         }
@@ -187,6 +204,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     ];
 
     let mut live = health_alerts(&ctx, &health);
+    live.extend(problems::alerts(&ctx, &health));
     live.push(Block::Stats(stats));
     let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
     let card = Card::new("nodes", ctx.t("nodes")).hint(ctx.t("nodes-hint")).header_end(pause);

@@ -1,0 +1,414 @@
+//! Finds the nodes that answer but don't get their work done, and decides which voters are current.
+//!
+//! `/readyz`, the metrics, `cluster status`, `can-stop`, `doctor` and the panel only translate this.
+
+use crate::{ClusterStatus, ConsensusReport, DiskState, LAG_MAX, MemberState, MemberStatus, WriteStallCause};
+use registry::cluster::node::NodeRole;
+use std::fmt;
+
+/// A voter that is farther behind would hold up writes. An idle cluster alone accounts for one second.
+const CURRENT_MAX_S: u64 = 3;
+/// A write can wait for a running sync, for its own, and for the same on another node.
+const SYNCS_ALLOWED: u64 = 4;
+
+/// Why a node that answers doesn't do its work, or does it slowly.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NodeProblem {
+    DiskStalled {
+        node: u64,
+        wait_ms: u64,
+    },
+    DiskSlow {
+        node: u64,
+        sync_ms: u64,
+    },
+    LinkStuck {
+        from: u64,
+        to: u64,
+    },
+    /// Two voters run, but connections fail in one direction or both. `from` has the lower number.
+    LinkCut {
+        from: u64,
+        to: u64,
+    },
+    /// The leader waits for this voter, and no report says why.
+    Overdue {
+        node: u64,
+        overdue_ms: u64,
+    },
+    /// `cause` is `None` if a later version names one that this version doesn't know.
+    WritesStalled {
+        node: u64,
+        cause: Option<WriteStallCause>,
+        duration_ms: u64,
+    },
+    SteppingAside {
+        node: u64,
+    },
+}
+
+impl NodeProblem {
+    /// Whether the node that reports this fails `/readyz`. A slow disk doesn't, because all nodes may share one storage
+    /// system. Neither does a stuck link, which may be one that no write needs.
+    pub fn fails_readiness(self) -> bool {
+        matches!(self, NodeProblem::DiskStalled { .. } | NodeProblem::SteppingAside { .. })
+    }
+
+    /// Whether this needs a repair. The other problems may pass by themselves.
+    pub fn is_failure(self) -> bool {
+        !matches!(
+            self,
+            NodeProblem::DiskSlow { .. } | NodeProblem::LinkCut { .. } | NodeProblem::Overdue { .. }
+        )
+    }
+
+    /// The problem without figures, so that the text stays the same while the problem lasts.
+    pub fn summary(self) -> String {
+        match self {
+            NodeProblem::DiskStalled { node, .. } => format!("node {node} has a stalled disk"),
+            NodeProblem::DiskSlow { node, .. } => format!("node {node} has a slow disk"),
+            NodeProblem::LinkStuck { from, to } => {
+                format!("large messages from node {from} to node {to} are lost")
+            }
+            NodeProblem::LinkCut { from, to } => format!("node {from} can't reach node {to}"),
+            NodeProblem::Overdue { node, .. } => format!("node {node} doesn't store new entries"),
+            NodeProblem::WritesStalled { node, .. } => {
+                format!("node {node} leads, but its writes don't complete")
+            }
+            NodeProblem::SteppingAside { node } => format!("node {node} is stepping aside"),
+        }
+    }
+
+    /// What was measured.
+    pub fn detail(self) -> String {
+        match self {
+            NodeProblem::DiskStalled { wait_ms, .. } => {
+                format!("a write has waited for {} s", wait_ms / 1000)
+            }
+            NodeProblem::DiskSlow { sync_ms, .. } => format!("a sync takes {sync_ms} ms"),
+            NodeProblem::LinkStuck { .. } => "small ones arrive, so check the MTU".to_owned(),
+            NodeProblem::LinkCut { .. } => "both run, but connections between them fail".to_owned(),
+            NodeProblem::Overdue { overdue_ms, .. } => {
+                format!("the leader has waited for {} s", overdue_ms / 1000)
+            }
+            NodeProblem::WritesStalled { cause, duration_ms, .. } => {
+                let cause = cause.map_or("its log says why", WriteStallCause::phrase);
+                format!("the oldest has waited for {} s, and {cause}", duration_ms / 1000)
+            }
+            NodeProblem::SteppingAside { .. } => "it waits for another voter to take the lead".to_owned(),
+        }
+    }
+}
+
+impl fmt::Display for NodeProblem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.summary(), self.detail())
+    }
+}
+
+/// Makes a sentence of a problem's text.
+pub fn as_sentence(text: &str) -> String {
+    let mut chars = text.chars();
+    let first = chars.next().map(|first| first.to_ascii_uppercase());
+    first.into_iter().chain(chars).chain(['.']).collect()
+}
+
+impl ConsensusReport {
+    /// The problems that `node`, whose report this is, knows of by itself.
+    pub fn problems(&self, node: u64) -> Vec<NodeProblem> {
+        let mut found = Vec::from_iter(self.disk_problem(node));
+        found.extend(self.stuck_links.iter().map(|to| NodeProblem::LinkStuck { from: node, to: *to }));
+        found.extend(self.write_stall(node));
+        if self.stepping_aside {
+            found.push(NodeProblem::SteppingAside { node });
+        }
+        found
+    }
+
+    fn disk_problem(&self, node: u64) -> Option<NodeProblem> {
+        match self.disk.known()? {
+            DiskState::Stalled => Some(NodeProblem::DiskStalled { node, wait_ms: self.disk_wait_ms }),
+            DiskState::Slow => Some(NodeProblem::DiskSlow { node, sync_ms: self.sync_ms }),
+            // `disk_full` says so, also for a node of an earlier release.
+            DiskState::Healthy | DiskState::Full => None,
+        }
+    }
+
+    fn write_stall(&self, node: u64) -> Option<NodeProblem> {
+        let stall = self.write_stall.as_ref().filter(|stall| stall.duration_ms > self.delay_max_ms())?;
+        Some(NodeProblem::WritesStalled { node, cause: stall.cause.known(), duration_ms: stall.duration_ms })
+    }
+
+    /// How long an entry may take on this node. A slow disk gets the time that it needs, and one that hangs doesn't.
+    fn delay_max_ms(&self) -> u64 {
+        let sync_ms = if self.disk == DiskState::Slow { self.sync_ms } else { 0 };
+        sync_ms.saturating_mul(SYNCS_ALLOWED).saturating_add(CURRENT_MAX_S * 1000)
+    }
+}
+
+impl MemberStatus {
+    /// `None` if it is silent, or runs 0.6.0 or older.
+    pub fn consensus(&self) -> Option<&ConsensusReport> {
+        self.health.as_ref()?.consensus.as_ref()
+    }
+
+    pub(super) fn has_stalled_disk(&self) -> bool {
+        self.consensus().is_some_and(|report| report.disk == DiskState::Stalled)
+    }
+
+    /// Whether its link to node `to` loses large messages.
+    pub fn has_stuck_link(&self, to: u64) -> bool {
+        self.consensus().is_some_and(|report| report.stuck_links.contains(&to))
+    }
+
+    /// Whether its messages of any size arrive at `other`, as far as the two know.
+    fn reaches(&self, other: &MemberStatus) -> bool {
+        !self.has_stuck_link(other.id) && !self.is_cut_from(other)
+    }
+
+    /// Both ends must say so, because the others take a moment to notice that a voter has started.
+    fn is_cut_from(&self, other: &MemberStatus) -> bool {
+        let misses = |from: &MemberStatus, to: &MemberStatus| {
+            from.is_running() && from.consensus().is_some_and(|report| report.silent_links.contains(&to.id))
+        };
+        misses(self, other) && misses(other, self)
+    }
+
+    fn is_running(&self) -> bool {
+        !matches!(self.state(), MemberState::Silent | MemberState::Starting)
+    }
+}
+
+impl ClusterStatus {
+    /// The problems of all members, in the order of the members.
+    pub fn problems(&self) -> Vec<NodeProblem> {
+        self.members.iter().flat_map(|member| self.problems_of(member)).collect()
+    }
+
+    /// A stuck link belongs to its sender, and a cut one to the end with the lower number.
+    pub fn problems_of(&self, member: &MemberStatus) -> Vec<NodeProblem> {
+        let report = member.consensus();
+        // An edge runs anywhere, so it is believed only about its own disk.
+        if member.role != NodeRole::Voter {
+            return Vec::from_iter(report.and_then(|report| report.disk_problem(member.id)));
+        }
+
+        let mut found = report.map(|report| report.problems(member.id)).unwrap_or_default();
+        let cut_off = self.voters().filter(|other| member.id < other.id && member.is_cut_from(other));
+        found.extend(cut_off.map(|other| NodeProblem::LinkCut { from: member.id, to: other.id }));
+        if self.can_store_entries(member) {
+            found.extend(self.overdue(member));
+        }
+        found
+    }
+
+    /// The voters that could acknowledge a write now. A drained one can, and so can one with a slow disk.
+    pub fn current_voters(&self) -> impl Iterator<Item = &MemberStatus> {
+        self.voters().filter(|voter| self.is_current(voter))
+    }
+
+    /// Whether writes would go on without node `id`: one of the other current voters has working links to a majority.
+    pub fn can_stop(&self, id: u64) -> bool {
+        let rest: Vec<&MemberStatus> = self.current_voters().filter(|voter| voter.id != id).collect();
+        let could_lead = |voter: &&MemberStatus| {
+            // A link must work in both directions, because either end may win the election.
+            let linked = rest.iter().filter(|other| voter.reaches(other) && other.reaches(voter));
+            linked.count() >= self.majority()
+        };
+        self.leader.is_some() && rest.iter().any(could_lead)
+    }
+
+    fn is_current(&self, voter: &MemberStatus) -> bool {
+        let is_failing_leader = voter
+            .consensus()
+            .is_some_and(|report| report.stepping_aside || report.write_stall(voter.id).is_some());
+        let has_entries = self.can_store_entries(voter) && self.overdue(voter).is_none();
+        has_entries && !is_failing_leader && !self.is_behind(voter)
+    }
+
+    /// Whether a voter has applied too little to be current.
+    pub fn is_behind(&self, voter: &MemberStatus) -> bool {
+        // What a voter has applied also trails while a large entry moves, or a sync runs. So it counts for less if both
+        // the voter and its leader would report a fault.
+        let is_watched = voter.consensus().is_some() && self.leader_report().is_some();
+        let behind_max_s = if is_watched { LAG_MAX.as_secs() } else { CURRENT_MAX_S };
+        voter.behind_s.is_some_and(|seconds| seconds > behind_max_s)
+    }
+
+    /// Whether no known cause keeps the leader's entries from this voter's disk.
+    fn can_store_entries(&self, voter: &MemberStatus) -> bool {
+        let is_reached = self.leading_member().is_none_or(|leader| leader.reaches(voter));
+        voter.is_running() && is_reached && !voter.disk_full && !voter.has_stalled_disk()
+    }
+
+    /// Only the leader knows what a voter has on disk. This also covers a voter that reports nothing about its disk.
+    fn overdue(&self, voter: &MemberStatus) -> Option<NodeProblem> {
+        let overdue_ms = *self.leader_report()?.overdue_ms.get(&voter.id)?;
+        let max_ms = voter.consensus().map_or(CURRENT_MAX_S * 1000, ConsensusReport::delay_max_ms);
+        (overdue_ms > max_ms).then_some(NodeProblem::Overdue { node: voter.id, overdue_ms })
+    }
+
+    fn leading_member(&self) -> Option<&MemberStatus> {
+        self.voters().find(|voter| Some(voter.id) == self.leader)
+    }
+
+    fn leader_report(&self) -> Option<&ConsensusReport> {
+        self.leading_member()?.consensus()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{NodeHealth, WriteStallReport};
+
+    /// Three voters that have applied everything. Node 1 leads.
+    fn cluster(reports: [Option<ConsensusReport>; 3]) -> ClusterStatus {
+        let voter = |(id, consensus): (u64, Option<ConsensusReport>)| MemberStatus {
+            id,
+            role: NodeRole::Voter.into(),
+            reachable: true,
+            health: Some(NodeHealth {
+                state: MemberState::Serving.into(),
+                lag_ms: Some(0),
+                consensus,
+                ..NodeHealth::default()
+            }),
+            ..MemberStatus::default()
+        };
+        let members = (1..).zip(reports).map(voter).collect();
+        ClusterStatus { leader: Some(1), members, ..ClusterStatus::default() }.assessed()
+    }
+
+    fn disk(state: DiskState, ms: u64) -> ConsensusReport {
+        ConsensusReport { disk: state.into(), sync_ms: ms, disk_wait_ms: ms, ..ConsensusReport::default() }
+    }
+
+    fn healthy() -> ConsensusReport {
+        disk(DiskState::Healthy, 2)
+    }
+
+    fn waiting_for_node_3(ms: u64) -> ConsensusReport {
+        ConsensusReport { overdue_ms: [(2, 0), (3, ms)].into(), ..healthy() }
+    }
+
+    fn losing_messages_to(node: u64) -> ConsensusReport {
+        ConsensusReport { stuck_links: [node].into(), ..healthy() }
+    }
+
+    fn not_answered_by(node: u64) -> ConsensusReport {
+        ConsensusReport { silent_links: [node].into(), ..healthy() }
+    }
+
+    fn stall(duration_ms: u64) -> Option<WriteStallReport> {
+        Some(WriteStallReport { cause: WriteStallCause::Replication.into(), duration_ms })
+    }
+
+    fn stoppable(status: &ClusterStatus) -> Vec<u64> {
+        (1..=3).filter(|id| status.can_stop(*id)).collect()
+    }
+
+    #[test]
+    fn a_voter_with_a_stalled_disk_is_not_current_although_it_applies_entries() {
+        let status = cluster([waiting_for_node_3(9000), healthy(), disk(DiskState::Stalled, 9000)].map(Some));
+        assert_eq!(status.problems(), [NodeProblem::DiskStalled { node: 3, wait_ms: 9000 }]);
+        assert_eq!(status.members[2].state(), MemberState::DiskStalled);
+        assert_eq!(stoppable(&status), [3]);
+    }
+
+    #[test]
+    fn the_leader_notices_the_disk_of_a_voter_that_reports_none() {
+        let status = cluster([Some(waiting_for_node_3(4000)), Some(healthy()), None]);
+        assert_eq!(status.problems(), [NodeProblem::Overdue { node: 3, overdue_ms: 4000 }]);
+        assert_eq!(stoppable(&status), [3]);
+
+        let status = cluster([Some(waiting_for_node_3(500)), Some(healthy()), None]);
+        assert_eq!(stoppable(&status), [1, 2, 3]);
+    }
+
+    #[test]
+    fn voters_whose_syncs_take_a_second_are_current() {
+        let slow = disk(DiskState::Slow, 1000);
+        let leader =
+            ConsensusReport { overdue_ms: [(3, 4000)].into(), write_stall: stall(4000), ..slow.clone() };
+
+        let status = cluster([leader, slow.clone(), slow].map(Some));
+        assert_eq!(status.problems(), [1, 2, 3].map(|node| NodeProblem::DiskSlow { node, sync_ms: 1000 }));
+        assert_eq!(stoppable(&status), [1, 2, 3]);
+    }
+
+    #[test]
+    fn a_voter_that_receives_a_large_entry_is_current_only_if_its_leader_can_tell() {
+        let mut status = cluster([waiting_for_node_3(0), healthy(), healthy()].map(Some));
+        status.members[2].behind_s = Some(6);
+        assert_eq!(stoppable(&status), [1, 2, 3]);
+
+        let mut status = cluster([None, Some(healthy()), Some(healthy())]);
+        status.members[2].behind_s = Some(6);
+        assert_eq!(stoppable(&status), [3]);
+    }
+
+    #[test]
+    fn a_voter_that_gets_no_large_messages_from_the_leader_is_not_current() {
+        let status = cluster([losing_messages_to(3), healthy(), healthy()].map(Some));
+        assert_eq!(status.problems(), [NodeProblem::LinkStuck { from: 1, to: 3 }]);
+        assert_eq!(stoppable(&status), [3]);
+    }
+
+    #[test]
+    fn the_leader_must_stay_while_a_link_between_its_followers_is_stuck() {
+        let both_ways = cluster([healthy(), losing_messages_to(3), losing_messages_to(2)].map(Some));
+        assert_eq!(stoppable(&both_ways), [2, 3]);
+
+        let one_way = cluster([healthy(), losing_messages_to(3), healthy()].map(Some));
+        assert_eq!(stoppable(&one_way), [2, 3]);
+    }
+
+    #[test]
+    fn a_cut_link_makes_the_third_voter_indispensable() {
+        let between_followers = cluster([healthy(), not_answered_by(3), not_answered_by(2)].map(Some));
+        assert_eq!(between_followers.problems(), [NodeProblem::LinkCut { from: 2, to: 3 }]);
+        assert_eq!(stoppable(&between_followers), [2, 3]);
+
+        let from_leader = cluster([not_answered_by(3), healthy(), not_answered_by(1)].map(Some));
+        assert_eq!(from_leader.problems(), [NodeProblem::LinkCut { from: 1, to: 3 }]);
+        assert_eq!(stoppable(&from_leader), [3]);
+    }
+
+    #[test]
+    fn a_restart_is_no_cut_link() {
+        let restarted = cluster([not_answered_by(3), not_answered_by(3), healthy()].map(Some));
+        assert!(restarted.problems().is_empty());
+        assert_eq!(stoppable(&restarted), [1, 2, 3]);
+
+        for state in [MemberState::Silent, MemberState::Starting] {
+            let mut status = cluster([healthy(), not_answered_by(3), not_answered_by(2)].map(Some));
+            status.members[2].state = state.into();
+            assert!(status.problems().is_empty(), "{state}");
+        }
+
+        // Alone, a node can't tell a cut link from a voter that is down.
+        assert!(not_answered_by(3).problems(2).is_empty());
+    }
+
+    #[test]
+    fn a_leader_whose_writes_stall_is_not_current() {
+        let leader = ConsensusReport { write_stall: stall(7000), ..healthy() };
+        let status = cluster([leader, healthy(), healthy()].map(Some));
+        assert_eq!(
+            status.problems()[0].to_string(),
+            "node 1 leads, but its writes don't complete: the oldest has waited for 7 s, and its entries don't \
+             reach the disks of a majority of the voters"
+        );
+        assert_eq!(stoppable(&status), [1]);
+    }
+
+    #[test]
+    fn an_edge_is_believed_only_about_its_disk() {
+        let claims =
+            ConsensusReport { stepping_aside: true, stuck_links: [1].into(), ..disk(DiskState::Slow, 200) };
+        let mut status = cluster([healthy(), healthy(), claims].map(Some));
+        status.members[2].role = NodeRole::Edge.into();
+        assert_eq!(status.problems(), [NodeProblem::DiskSlow { node: 3, sync_ms: 200 }]);
+    }
+}
