@@ -43,6 +43,39 @@ groups:
           summary: "{{ $labels.instance }} answers with data that is {{ $value | humanizeDuration }} old."
           docs: A node is behind
 
+      - alert: VoterOverdue
+        # NodeDown covers a voter that doesn't answer.
+        expr: namingo_voter_overdue_seconds > 10 and on (job, node) namingo_node_info
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: Node {{ $labels.node }} answers, but has lacked an entry on disk for {{ $value | humanizeDuration }}. Stop no other voter.
+          docs: A node is behind
+
+      - alert: LinkStuck
+        expr: namingo_link_stuck == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: Large messages from {{ $labels.instance }} to node {{ $labels.node }} are lost. Small ones arrive, so check the MTU.
+          docs: A link is stuck
+
+      - alert: WritesStalled
+        # A leader that steps aside ends its stall, and the next one may stall again.
+        expr: max by (job) (max_over_time(namingo_writes_stalled[30s])) == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: A node leads, but its writes don't complete. `namingo-admin cluster status` names the cause.
+          docs: Writes don't complete
+
+      - alert: LeaderSteppedAside
+        expr: increase(namingo_raft_step_asides_total[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has stepped aside as the leader, because its writes didn't complete."
+          docs: Writes don't complete
+
       - alert: NodeNotServing
         expr: namingo_serving == 0 unless namingo_drained == 1
         for: 15m
@@ -138,6 +171,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left."
           docs: A disk is full
+
+      - alert: DiskStalled
+        expr: namingo_disk_stalled == 1
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: The disk of {{ $labels.instance }} completes no writes, so the node is not ready.
+          docs: A disk is stalled
 
       - alert: DiskSlow
         expr: histogram_quantile(0.99, rate(namingo_log_fsync_seconds_bucket[5m])) > 0.1

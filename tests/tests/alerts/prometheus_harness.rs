@@ -40,12 +40,16 @@ const SHORTER_THRESHOLDS: [(&str, &str); 7] = [
 const ENVIRONMENT_ALERTS: [&str; 2] = ["DoctorFindings", "DiskSlow"];
 
 /// Alerts that one late scrape, heartbeat or DNS response causes. In production their waiting times absorb that.
-const TRANSIENT_ALERTS: [&str; 8] = [
+const TRANSIENT_ALERTS: [&str; 12] = [
     "NodeNotServing",
     "NoNodeAnswers",
     "NodeDown",
     "NobodyLeads",
     "NodeBehind",
+    "VoterOverdue",
+    "LinkStuck",
+    "WritesStalled",
+    "DiskStalled",
     "ClockWrong",
     "PartitionUnavailable",
     "NameServerFails",

@@ -3,6 +3,9 @@
 use serde_json::json;
 use std::{fs, process::Command};
 
+/// The alerts that these tests look at. Others fire because a case lacks their series.
+const CHECKED: &str = "Job.*|Scrub.*|.*Mail.*|DiskSlow|.*Stalled|LinkStuck|VoterOverdue|LeaderSteppedAside";
+
 /// Series with a value each minute, and the minute at which the alerts are checked.
 struct Case<'a>(&'a [(&'a str, &'a str)], u32);
 
@@ -21,7 +24,7 @@ impl Case<'_> {
         let samples =
             alerts.iter().map(|alert| json!({ "labels": format!("{{alertname=\"{alert}\"}}"), "value": 1 }));
         let check = json!({
-            "expr": "count by (alertname) (ALERTS{alertstate=\"firing\", alertname=~\"Job.*|Scrub.*|.*Mail.*|DiskSlow\"})",
+            "expr": format!("count by (alertname) (ALERTS{{alertstate=\"firing\", alertname=~\"{CHECKED}\"}})"),
             "eval_time": format!("{}m", self.1),
             "exp_samples": samples.collect::<Vec<_>>(),
         });
@@ -84,4 +87,36 @@ fn a_disk_is_slow_only_if_it_stays_slow() {
     for minute in [6, 10, 11] {
         Case(&[(fast, "0+60x5 350+60x14"), slow, all], minute).assert_quiet();
     }
+}
+
+#[test]
+fn a_stalled_disk_or_a_stuck_link_is_noticed_if_it_lasts() {
+    let disk = [("namingo_disk_stalled{job=\"namingo\"}", "0 1 0 1x5")];
+    Case(&disk, 1).assert_quiet();
+    Case(&disk, 4).assert_fires("DiskStalled");
+
+    let link = [("namingo_link_stuck{job=\"namingo\",node=\"3\"}", "0 1 0 1x5")];
+    Case(&link, 1).assert_quiet();
+    Case(&link, 4).assert_fires("LinkStuck");
+}
+
+#[test]
+fn an_overdue_voter_has_its_own_alert_only_while_it_answers() {
+    let overdue = ("namingo_voter_overdue_seconds{job=\"namingo\",instance=\"a\",node=\"3\"}", "0+60x5");
+    let leader = ("namingo_node_info{job=\"namingo\",instance=\"a\",node=\"1\"}", "1x5");
+    let voter = ("namingo_node_info{job=\"namingo\",instance=\"c\",node=\"3\"}", "1x5");
+    Case(&[overdue, leader, voter], 3).assert_fires("VoterOverdue");
+    Case(&[overdue, leader], 3).assert_quiet();
+}
+
+#[test]
+fn stalled_writes_are_noticed_across_leaders() {
+    let first = ("namingo_writes_stalled{job=\"namingo\",instance=\"a\",cause=\"apply\"}", "0 1 0 0");
+    let second = ("namingo_writes_stalled{job=\"namingo\",instance=\"b\",cause=\"apply\"}", "0 0 1 0");
+    Case(&[first], 2).assert_quiet();
+    Case(&[first, second], 2).assert_fires("WritesStalled");
+
+    let step_asides = [("namingo_raft_step_asides_total{job=\"namingo\"}", "0x4 1x70")];
+    Case(&step_asides, 6).assert_fires("LeaderSteppedAside");
+    Case(&step_asides, 70).assert_quiet();
 }
