@@ -2,11 +2,7 @@
 //! client that gets no response sends the same command again, through any node. The history records what each client
 //! was told and when; `judge` checks it.
 
-use super::{
-    deterministic_runtime::Sim,
-    injected_bugs::Mutant,
-    shared_run_state::{NODES, World},
-};
+use super::{deterministic_runtime::Sim, injected_bugs::Mutant, shared_run_state::World};
 use openraft::type_config::TypeConfigExt;
 use registry::{
     Actor, Backend, Command, DomainName, Freshness, Outcome, RegistrarId, Reply, SvTrid, TldId, Unavailable,
@@ -93,20 +89,23 @@ impl History {
 
 /// Sends a command once, through one node. Returns `None` if the outcome is unknown.
 async fn attempt(world: &World, node: u64, svtrid: SvTrid, by: &Actor, command: &Command) -> Option<Outcome> {
-    let (backend, group) = world.node(node)?;
-    let by = by.clone();
-    let command = command.clone();
     let limit = Duration::from_millis(world.lock().rng.between(300, 4000));
+    Sim::timeout(limit, ask(world, node, svtrid, by.clone(), command.clone())).await.ok()?
+}
+
+/// Like [`attempt`], but waits for as long as the node takes.
+async fn ask(world: &World, node: u64, svtrid: SvTrid, by: Actor, command: Command) -> Option<Outcome> {
+    let (backend, group) = world.node(node)?;
     // runs in the node's group, so that a power failure also ends its sessions. After a timeout this attempt continues
     // beside the next one
     let asked = group.spawn(async move { backend.submit(command, by, svtrid).await });
-    match Sim::timeout(limit, asked).await {
-        Ok(Ok(Ok(outcome))) => Some(outcome),
-        Ok(Ok(Err(Unavailable::Storage(reason)))) => {
+    match asked.await {
+        Ok(Ok(outcome)) => Some(outcome),
+        Ok(Err(Unavailable::Storage(reason))) => {
             world.lock().violation(format!("node {node} answered with a fault: {reason}"));
             None
         }
-        Ok(Ok(Err(_)) | Err(_)) | Err(_) => None,
+        Ok(Err(_)) | Err(_) => None,
     }
 }
 
@@ -116,6 +115,16 @@ pub async fn submit_once(world: &World, node: u64, command: Command) -> Option<O
     let boot = world.lock().machines[&node].boots;
     let svtrid = world.lock().history.begin(node, boot, &by, &command);
     let outcome = attempt(world, node, svtrid, &by, &command).await?;
+    world.lock().history.end(svtrid, outcome.clone());
+    Some(outcome)
+}
+
+/// Like [`submit_once`], but waits for as long as the node takes.
+pub async fn submit_patiently(world: &World, node: u64, command: Command) -> Option<Outcome> {
+    let by = Actor::operator("simulation");
+    let boot = world.lock().machines[&node].boots;
+    let svtrid = world.lock().history.begin(node, boot, &by, &command);
+    let outcome = ask(world, node, svtrid, by, command).await?;
     world.lock().history.end(svtrid, outcome.clone());
     Some(outcome)
 }
@@ -144,7 +153,7 @@ pub async fn submit(world: &World, mut node: u64, by: Actor, command: Command) -
         }
         let pause = {
             let mut inner = world.lock();
-            node = inner.rng.pick(&NODES).unwrap();
+            node = inner.rng.pick(world.shape.nodes).unwrap();
             inner.rng.between(5, 100)
         };
         Sim::sleep(Duration::from_millis(pause)).await;
@@ -234,7 +243,17 @@ pub fn create(name: &str) -> Command {
     }))
 }
 
-fn reserve(label: &str, note: String) -> Command {
+/// The rule refuses this command, but only after it was replicated.
+pub fn large_command(bytes: usize) -> Command {
+    Command::ReserveLabel(ReserveLabel {
+        tld: "none".into(),
+        label: "large".into(),
+        kind: ReservationType::Reserved,
+        note: "x".repeat(bytes),
+    })
+}
+
+pub fn reserve(label: &str, note: String) -> Command {
     Command::ReserveLabel(ReserveLabel {
         tld: "example".into(),
         label: label.into(),

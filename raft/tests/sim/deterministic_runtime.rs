@@ -2,6 +2,7 @@
 //! Tasks belong to a group, so that a crash ends all tasks of a node at once.
 
 use super::deterministic_watch_channel::FifoWatch;
+use futures_util::future::BoxFuture;
 use openraft::{
     OptionalSend, RaftTypeConfig, async_runtime::AsyncRuntime, declare_raft_types,
     rt::deterministic_rng::DeterministicRng,
@@ -9,10 +10,13 @@ use openraft::{
 use openraft_rt_tokio::TokioRuntime;
 use raft::{LiveConfig, NodeInfo};
 use std::{
+    cell::RefCell,
+    collections::VecDeque,
     fmt,
-    future::Future,
+    future::{Future, poll_fn},
     io,
     sync::{Arc, Mutex, PoisonError},
+    task::{Poll, ready},
     time::Duration,
 };
 use tokio::task::{AbortHandle, JoinHandle};
@@ -29,22 +33,40 @@ tokio::task_local! {
     static GROUP: Group;
 }
 
+thread_local! {
+    /// What [`pause_task`] has collected during the current poll.
+    static PAUSES: RefCell<Vec<BoxFuture<'static, ()>>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Lets synchronous code take virtual time: once the current task of a group yields, it rests until `pause` has ended.
+pub fn pause_task(pause: impl Future<Output = ()> + Send + 'static) {
+    PAUSES.with_borrow_mut(|pauses| pauses.push(Box::pin(pause)));
+}
+
 /// Finished tasks are removed from the list when it has this many.
 const SWEEP_AT: usize = 512;
 
 /// The tasks of one node between two crashes.
-#[derive(Clone, Default)]
-pub struct Group(Arc<Mutex<Vec<AbortHandle>>>);
+#[derive(Clone)]
+pub struct Group {
+    tasks: Arc<Mutex<Vec<AbortHandle>>>,
+    after_poll: Arc<dyn Fn() + Send + Sync>,
+}
 
 impl Group {
+    /// `after_poll` runs whenever a task of the group has run. It notices changes that announce themselves to no task.
+    pub fn new(after_poll: impl Fn() + Send + Sync + 'static) -> Group {
+        Group { tasks: Arc::default(), after_poll: Arc::new(after_poll) }
+    }
+
     /// Runs a task in this group. Tasks that it spawns through the runtime join the group.
     pub fn spawn<F>(&self, future: F) -> JoinHandle<F::Output>
     where
         F: Future + Send + 'static,
         F::Output: Send + 'static,
     {
-        let task = Seeded::spawn(GROUP.scope(self.clone(), future));
-        let mut tasks = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let task = Seeded::spawn(GROUP.scope(self.clone(), self.supervise(Box::pin(future))));
+        let mut tasks = self.tasks.lock().unwrap_or_else(PoisonError::into_inner);
         if tasks.len() >= SWEEP_AT {
             tasks.retain(|t| !t.is_finished());
         }
@@ -52,9 +74,30 @@ impl Group {
         task
     }
 
+    /// Adds `after_poll` and [`pause_task`] to a task.
+    fn supervise<T>(&self, mut task: BoxFuture<'static, T>) -> impl Future<Output = T> + Send + use<T> {
+        let after_poll = self.after_poll.clone();
+        let mut pauses: VecDeque<BoxFuture<'static, ()>> = VecDeque::new();
+        poll_fn(move |context| {
+            while let Some(pause) = pauses.front_mut() {
+                ready!(pause.as_mut().poll(context));
+                pauses.pop_front();
+            }
+
+            let polled: Poll<T> = task.as_mut().poll(context);
+            after_poll();
+            pauses.extend(PAUSES.take());
+            if !pauses.is_empty() {
+                // A pause begins when it is first polled.
+                context.waker().wake_by_ref();
+            }
+            polled
+        })
+    }
+
     /// Ends all tasks before they run again.
     pub fn abort(&self) {
-        for task in std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner)) {
+        for task in std::mem::take(&mut *self.tasks.lock().unwrap_or_else(PoisonError::into_inner)) {
             task.abort();
         }
     }

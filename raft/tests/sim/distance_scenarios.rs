@@ -1,27 +1,19 @@
 //! Long and thin links as fixed scenarios. All times are virtual.
 
 use super::{
+    client_workload::large_command,
     failover_scenarios::{STANDBY, roles, simulate_with_clients, sleep_ms, write},
     shared_run_state::{VOTERS, World},
     simulated_links::SlowLink,
 };
 use futures_util::future::join_all;
-use registry::{
-    Actor, Backend, Command, Freshness,
-    tld::{ReservationType, ReserveLabel},
-};
+use registry::{Actor, Backend, Freshness};
 use std::{sync::Arc, time::Duration};
 
 const FARTHEST: SlowLink = SlowLink { round_trip_ms: 600, handshake_ms: 1_200, bytes_per_s: Some(250_000) };
 
-/// The rule refuses this command, but only after it was replicated.
 async fn write_bytes(world: &World, id: u64, bytes: usize) {
-    let command = Command::ReserveLabel(ReserveLabel {
-        tld: "none".into(),
-        label: "large".into(),
-        kind: ReservationType::Reserved,
-        note: "x".repeat(bytes),
-    });
+    let command = large_command(bytes);
     let by = Actor::operator("simulation");
     let svtrid = world.lock().history.begin(id, 0, &by, &command);
     world.node(id).unwrap().0.submit(command, by, svtrid).await.unwrap();

@@ -6,7 +6,7 @@ use super::{
     injected_bugs::Mutant,
     run_scenario,
     shared_run_state::{NODES, VOTERS, World},
-    simulated_connections::{Link, links_of},
+    simulated_connections::Link,
     with_clients,
 };
 use openraft::type_config::TypeConfigExt;
@@ -142,7 +142,7 @@ fn load_and_delay_cause_no_election_even_with_resets() {
             world.lock().machines.values_mut().for_each(|machine| machine.sync_ms = sync_ms);
             let resets = async {
                 for _ in 0..8 {
-                    world.lock().reset(&links_of(leader));
+                    world.lock().reset(&world.shape.links_of(leader));
                     sleep_ms(370).await;
                 }
             };
@@ -189,7 +189,7 @@ fn a_stalled_leader_stays_although_its_connections_close() {
         let stalls = async {
             for _ in 0..5 {
                 world.lock().network.hung.insert(leader);
-                world.lock().reset(&links_of(leader));
+                world.lock().reset(&world.shape.links_of(leader));
                 sleep_ms(350).await;
                 world.lock().network.hung.clear();
                 sleep_ms(300).await;
@@ -247,7 +247,7 @@ fn a_leader_that_one_voter_cannot_reach_hands_over_to_the_third_after_a_while() 
 #[test]
 fn a_leader_behind_a_flapping_link_stays_until_the_election_timeout() {
     simulate(7, async |world: &Arc<World>| {
-        let links = links_of(roles(world).0);
+        let links = world.shape.links_of(roles(world).0);
         assert_eq!(elections_during(world, flap(world, &links, &[80, 300, 20, 250, 150, 300])).await, 0);
         let (gap, _) = fail_over(world, World::kill).await;
         assert!(gap > LEASE, "{gap:?}");
@@ -259,7 +259,7 @@ fn a_leader_behind_a_flapping_link_stays_until_the_election_timeout() {
 #[test]
 fn a_network_that_flaps_everywhere_causes_no_election() {
     simulate(8, async |world: &Arc<World>| {
-        let links: Vec<Link> = NODES.into_iter().flat_map(links_of).collect();
+        let links: Vec<Link> = NODES.into_iter().flat_map(|id| world.shape.links_of(id)).collect();
         assert_eq!(elections_during(world, flap(world, &links, &[300, 150, 50, 300, 200])).await, 0);
     });
 }
@@ -270,7 +270,7 @@ fn a_leader_that_is_wrongly_taken_for_gone_serves_no_stale_read() {
     simulate(9, async |world: &Arc<World>| {
         let (leader, [follower, _]) = roles(world);
         let (old, group) = world.node(leader).unwrap();
-        let links = links_of(leader);
+        let links = world.shape.links_of(leader);
         let elections = elections_during(world, async {
             world.lock().reject(&links);
             let (index, gap) = write(world, follower).await;

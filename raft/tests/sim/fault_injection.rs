@@ -3,9 +3,9 @@
 use super::{
     client_workload,
     deterministic_runtime::Sim,
-    shared_run_state::{Inner, NODES, VOTERS, World},
-    simulated_connections::links_of,
+    shared_run_state::{Inner, World},
     simulated_links::SlowLink,
+    simulated_machine::Sickness,
     simulated_network::NetworkFaults,
 };
 use openraft::type_config::TypeConfigExt;
@@ -38,11 +38,11 @@ impl World {
     /// # Errors
     /// Anything that fails although there was no fault yet.
     pub async fn bootstrap(self: &Arc<Self>) -> Result<(), String> {
-        for id in NODES {
+        for &id in self.shape.nodes {
             self.boot(id);
         }
         let until = self.elapsed() + BOOTSTRAP_LIMIT;
-        while self.nodes().len() < NODES.len() {
+        while self.nodes().len() < self.shape.nodes.len() {
             if self.elapsed() > until {
                 return Err("some node does not start".into());
             }
@@ -51,7 +51,7 @@ impl World {
         }
         let initial_members = self.initial_members();
         let mut bootstrap = Vec::new();
-        for id in NODES {
+        for &id in self.shape.nodes {
             let (node, group) = self.node(id).ok_or("a node went away")?;
             let initial_members = initial_members.clone();
             bootstrap.push(group.spawn(async move { node.bootstrap(&initial_members).await }));
@@ -138,22 +138,22 @@ impl World {
         let leader = self.leader().map(|node| node.id());
         let mut inner = self.lock();
         match inner.rng.below(120) {
-            0..6 => inner.rng.pick(&NODES).into_iter().collect(),
+            0..6 => inner.rng.pick(self.shape.nodes).into_iter().collect(),
             6..12 => leader.into_iter().collect(),
-            12..15 => NODES.into_iter().filter(|_| inner.rng.permille(500)).collect(),
-            15..20 => NODES.to_vec(),
+            12..15 => self.shape.nodes.iter().copied().filter(|_| inner.rng.permille(500)).collect(),
+            15..20 => self.shape.nodes.to_vec(),
             20..27 => {
                 partition(&mut inner);
                 Vec::new()
             }
             27..33 => {
-                let from = inner.rng.pick(&NODES);
-                let to = inner.rng.pick(&NODES);
+                let from = inner.rng.pick(self.shape.nodes);
+                let to = inner.rng.pick(self.shape.nodes);
                 inner.network.cut.extend(from.zip(to).filter(|(a, b)| a != b));
                 Vec::new()
             }
             33..36 => {
-                let peer = inner.rng.pick(&NODES);
+                let peer = inner.rng.pick(self.shape.nodes);
                 inner.network.hung.extend(peer);
                 Vec::new()
             }
@@ -174,7 +174,7 @@ impl World {
                 Vec::new()
             }
             62..68 => {
-                let to = inner.rng.pick(&VOTERS);
+                let to = inner.rng.pick(self.shape.voters);
                 drop(inner);
                 self.hand_over(to);
                 Vec::new()
@@ -204,29 +204,30 @@ impl World {
         if inner.now_ms < inner.clocks_accepted_ms + ACCEPT_LIMIT_MS {
             return;
         }
-        let id = inner.rng.pick(&NODES).unwrap();
+        let id = inner.rng.pick(self.shape.nodes).unwrap();
         let wrong_ms =
             inner.rng.pick(&[3_000, -8_000, 45_000, -45_000, 3_600_000, -3_600_000, YEAR_MS]).unwrap();
         // Once they have restarted, a majority with the same wrong time can't be told from one with the right time. The
         // registry then runs in the future, and only a restore leads back.
         let agrees = |other: &u64| *other != id && self.clock_error_ms(*other) == wrong_ms;
-        if wrong_ms > TOLERATED_MS && VOTERS.contains(&id) && VOTERS.iter().any(agrees) {
+        if wrong_ms > TOLERATED_MS && self.shape.voters.contains(&id) && self.shape.voters.iter().any(agrees)
+        {
             return;
         }
         inner.note(format_args!("the clock of {id} is wrong by {wrong_ms} ms"));
         self.set_clock(id, wrong_ms);
     }
 
-    fn set_clocks_right(&self) {
-        NODES.iter().for_each(|id| self.set_clock(*id, 0));
+    pub fn set_clocks_right(&self) {
+        self.shape.nodes.iter().for_each(|id| self.set_clock(*id, 0));
     }
 
     /// If the clocks are right, confirms them wherever a node waits for the operator.
-    fn accept_clocks(&self) {
+    pub fn accept_clocks(&self) {
         if !self.are_clocks_right() {
             return;
         }
-        for (node, group) in NODES.iter().filter_map(|id| self.node(*id)) {
+        for (node, group) in self.shape.nodes.iter().filter_map(|id| self.node(*id)) {
             if matches!(node.clock_state(), ClockState::Jumped { .. } | ClockState::Gap { .. }) {
                 let mut inner = self.lock();
                 inner.clocks_accepted_ms = inner.now_ms;
@@ -237,7 +238,7 @@ impl World {
     }
 
     fn hand_over(self: &Arc<Self>, to: Option<u64>) {
-        let via = self.lock().rng.pick(&NODES);
+        let via = self.lock().rng.pick(self.shape.nodes);
         if let (Some(to), Some((node, group))) = (to, via.and_then(|via| self.node(via))) {
             let world = self.clone();
             drop(group.spawn(async move {
@@ -250,7 +251,16 @@ impl World {
     fn all_have(&self, index: u64) -> bool {
         let last = self.lock().invariants.last();
         let nodes = self.nodes();
-        nodes.len() == NODES.len() && nodes.iter().all(|n| n.store().applied() >= index.max(last))
+        nodes.len() == self.shape.nodes.len() && nodes.iter().all(|n| n.store().applied() >= index.max(last))
+    }
+
+    /// Switches on the machines that are off.
+    pub fn boot_all(self: &Arc<Self>) {
+        for &id in self.shape.nodes {
+            if self.is_down(id) {
+                self.boot(id);
+            }
+        }
     }
 
     /// Repairs everything and waits until all nodes have applied the same entries.
@@ -260,11 +270,7 @@ impl World {
     pub async fn repair(self: &Arc<Self>, limit: Duration) -> Result<u64, String> {
         self.set_clocks_right();
         self.lock().clear_faults();
-        for id in NODES {
-            if self.is_down(id) {
-                self.boot(id);
-            }
-        }
+        self.boot_all();
         let until = self.elapsed() + limit;
         // gives the nodes time to notice that their clocks are right again
         Sim::sleep(ms(2500)).await;
@@ -277,7 +283,7 @@ impl World {
         };
         // attempts that clients have given up may still add entries
         while !self.all_have(index) {
-            Sim::sleep(ms(1)).await;
+            Sim::sleep(ms(10)).await;
             self.stop_at_violation()?;
             if self.elapsed() > until {
                 let statuses: Vec<String> = self.nodes().iter().map(|n| { let s = n.status(); format!("{} {} of term {} led by {:?}: log {} committed {} applied {} purged {} drained {} matched {:?}", s.id, s.state, s.term, s.leader, s.last_log, s.committed, s.applied, s.purged, s.flushed, s.matched) }).collect();
@@ -303,19 +309,20 @@ impl Inner {
         slow.max_by_key(|(_, machine)| machine.sync_ms).map(|(id, _)| *id)
     }
 
-    fn clear_faults(&mut self) {
+    pub fn clear_faults(&mut self) {
         let snapshot_calls = self.network.snapshot_calls;
         self.network = NetworkFaults { snapshot_calls, ..NetworkFaults::default() };
         for machine in self.machines.values_mut() {
             (machine.sync_ms, machine.full) = (2, false);
+            machine.sickness = Sickness::default();
         }
         self.note(format_args!("all is calm"));
     }
 }
 
 fn slow_link(inner: &mut Inner) {
-    let id = inner.rng.pick(&NODES).unwrap();
-    let round_trip_ms = inner.rng.between(10, if VOTERS.contains(&id) { 100 } else { 600 });
+    let id = inner.rng.pick(inner.shape.nodes).unwrap();
+    let round_trip_ms = inner.rng.between(10, if inner.shape.voters.contains(&id) { 100 } else { 600 });
     let handshake_ms = round_trip_ms * inner.rng.between(2, 8);
     let link =
         SlowLink { round_trip_ms, handshake_ms, bytes_per_s: Some(inner.rng.between(20_000, 250_000)) };
@@ -325,9 +332,10 @@ fn slow_link(inner: &mut Inner) {
 
 /// Splits the nodes into two groups that can't reach each other.
 fn partition(inner: &mut Inner) {
-    let side: BTreeSet<u64> = NODES.into_iter().filter(|_| inner.rng.permille(400)).collect();
-    for a in NODES {
-        for b in NODES {
+    let nodes = inner.shape.nodes;
+    let side: BTreeSet<u64> = nodes.iter().copied().filter(|_| inner.rng.permille(400)).collect();
+    for &a in nodes {
+        for &b in nodes {
             if side.contains(&a) != side.contains(&b) {
                 inner.network.cut.insert((a, b));
             }
@@ -338,18 +346,18 @@ fn partition(inner: &mut Inner) {
 
 /// Resets some or all connections of a node, mostly the leader. A firewall may go on refusing them.
 fn reset_connections(inner: &mut Inner, leader: Option<u64>) {
-    let any = inner.rng.pick(&NODES).unwrap();
+    let any = inner.rng.pick(inner.shape.nodes).unwrap();
     let id = leader.filter(|_| inner.rng.permille(750)).unwrap_or(any);
     let share = inner.rng.pick(&[500, 1000]).unwrap();
     let is_lasting = inner.rng.permille(700);
-    let links: Vec<_> = links_of(id).into_iter().filter(|_| inner.rng.permille(share)).collect();
+    let links: Vec<_> = inner.shape.links_of(id).into_iter().filter(|_| inner.rng.permille(share)).collect();
     if is_lasting { inner.reject(&links) } else { inner.reset(&links) }
 }
 
 /// Makes a disk slow or full.
 fn slow_disk(inner: &mut Inner) {
-    let Inner { rng, machines, .. } = inner;
-    let id = rng.pick(&NODES).unwrap();
+    let Inner { shape, rng, machines, .. } = inner;
+    let id = rng.pick(shape.nodes).unwrap();
     let machine = machines.get_mut(&id).unwrap();
     match rng.below(3) {
         0 => machine.full = true,

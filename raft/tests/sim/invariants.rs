@@ -1,10 +1,7 @@
 //! What must always be true: committed entries never change and are durable on a majority; all nodes have the same
 //! state at the same index; state time never goes backwards.
 
-use super::{
-    deterministic_runtime::Sim,
-    shared_run_state::{VOTERS, World},
-};
+use super::{deterministic_runtime::Sim, shared_run_state::World};
 use openraft::{EntryPayload, RaftTypeConfig};
 use registry::{
     billing::Reconciliation,
@@ -156,7 +153,7 @@ impl World {
             match inner.invariants.entry(id, index, bytes) {
                 Ok(true) => {
                     let copies = durable.values().filter(|last| **last >= Some(index)).count();
-                    if 2 * copies <= VOTERS.len() {
+                    if 2 * copies <= self.shape.voters.len() {
                         inner.violation(format!("index {index} is applied and durable only at {durable:?}"));
                     }
                 }

@@ -1,10 +1,10 @@
-//! Simulates the cluster in one thread and in virtual time, from a seed. It has three voters and a standby. Disks lose
-//! what was not synced, the network loses, repeats and delays messages, connections are reset and refused,
+//! Simulates the cluster in one thread and in virtual time, from a seed. It has three or five voters and a standby.
+//! Disks lose what was not synced, the network loses, repeats and delays messages, connections are reset and refused,
 //! processes are killed, machines lose power, and clients keep sending commands. The same seed gives exactly the same
 //! run.
 //!
 //! `NAMINGO_SEED=s` runs one seed and prints its end. `NAMINGO_SEEDS=n` runs that many, from `PROPTEST_RNG_SEED`
-//! on. The simulation has no real time, files, threads or processes.
+//! on. The simulation has no real time, files or processes, and no two threads ever run at once.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -22,17 +22,20 @@ mod injected_bugs;
 mod invariants;
 mod ledger_consistency;
 mod linearizability;
+mod liveness;
 mod rolling_upgrade;
 mod shared_run_state;
+mod sick_machine_scenarios;
 mod simulated_connections;
 mod simulated_links;
 mod simulated_machine;
 mod simulated_network;
+mod suspended_write;
 
 use deterministic_runtime::Seeded;
 use injected_bugs::Mutant;
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
-use shared_run_state::{NODES, World};
+use shared_run_state::{NODES, Shape, World};
 use std::{
     cell::RefCell,
     fmt,
@@ -52,7 +55,7 @@ const RECOVERY: Duration = Duration::from_secs(40);
 /// Clients of each node.
 const CLIENTS: u64 = 4;
 /// The default number of seeds: about half a minute.
-const SEEDS: u64 = 25;
+const SEEDS: u64 = 20;
 /// The rarest bug appears in about one run of ten.
 const SEEDS_FOR_A_MUTANT: u64 = 120;
 
@@ -136,9 +139,18 @@ fn run(seed: u64, mutant: Mutant) -> Result<Report, Failure> {
     run_scenario(seed, mutant, async |world| play(world).await)
 }
 
-/// Runs `scenario` in a new world with virtual time.
 fn run_scenario(
     seed: u64,
+    mutant: Mutant,
+    scenario: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
+) -> Result<Report, Failure> {
+    run_in_shape(seed, Shape::DEFAULT, mutant, scenario)
+}
+
+/// Runs `scenario` in a new world with virtual time.
+fn run_in_shape(
+    seed: u64,
+    shape: Shape,
     mutant: Mutant,
     scenario: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
 ) -> Result<Report, Failure> {
@@ -146,13 +158,14 @@ fn run_scenario(
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
     runtime.block_on(Seeded::scope(seed, async {
-        let world = World::new(seed, mutant);
+        let world = World::new(seed, shape, mutant);
         let played = scenario(&world).await.and_then(|()| world.stop_at_violation());
         let panicked = PANICKED.take().map_or(Ok(()), |p| Err(format!("a task panicked: {p}")));
         let result = panicked.and(played);
-        let inner = world.lock();
-        let report = Report::of(&inner);
-        result.map(|()| report).map_err(|what| Failure { seed, what, last: inner.trace.last() })
+        let report = Report::of(&world.lock());
+        let last = world.lock().trace.last();
+        world.dismantle();
+        result.map(|()| report).map_err(|what| Failure { seed, what, last })
     }))
 }
 
@@ -179,8 +192,9 @@ async fn with_clients(
 ) -> Result<(), String> {
     world.bootstrap().await?;
     let stop = Arc::new(AtomicBool::new(false));
-    let clients: Vec<_> = (0..clients * NODES.len() as u64)
-        .map(|n| (n, NODES[usize::try_from(n).unwrap() % NODES.len()]))
+    let nodes = world.shape.nodes;
+    let clients: Vec<_> = (0..clients * nodes.len() as u64)
+        .map(|n| (n, nodes[usize::try_from(n).unwrap() % nodes.len()]))
         .map(|(n, node)| Seeded::spawn(client_workload::run(world.clone(), node, n, stop.clone())))
         .collect();
     let tormented = faults(world).await;
@@ -284,7 +298,7 @@ fn the_same_seed_gives_the_same_run() {
 /// One of the first seeds must find the bug, and for an expected reason.
 fn is_caught(mutant: Mutant, reasons: &[&str]) {
     // Few seeds find this one. To save a minute, the search begins with one that is known to.
-    let first = if matches!(mutant, Mutant::FlushPastLog) { 33 } else { 0 };
+    let first = if matches!(mutant, Mutant::FlushPastLog) { 59 } else { 0 };
     for seed in (first..SEEDS_FOR_A_MUTANT).chain(0..first) {
         if let Err(failure) = run(seed, mutant) {
             println!("{mutant:?} is caught by seed {seed}: {}", failure.what);

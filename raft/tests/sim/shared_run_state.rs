@@ -11,7 +11,7 @@ use super::{
     simulated_machine::{Machine, Node},
     simulated_network::NetworkFaults,
 };
-use raft::{RaftRole, membership::bootstrap::InitialMember};
+use raft::{RaftRole, TimingProfile, membership::bootstrap::InitialMember};
 use registry::Timestamp;
 use std::{
     collections::BTreeMap,
@@ -30,10 +30,30 @@ const START_MS: i64 = 1_767_225_600_000;
 /// Two clocks of a cluster differ by less than twice this.
 const CLOCK_OFFSET_MS: u64 = 950;
 
+/// Those of [`Shape::DEFAULT`].
 pub const VOTERS: [u64; 3] = [1, 2, 3];
 pub const NODES: [u64; 4] = [1, 2, 3, 4];
 
+/// What a cluster consists of.
+#[derive(Clone, Copy, Debug)]
+pub struct Shape {
+    pub voters: &'static [u64],
+    /// The voters, and then the standby.
+    pub nodes: &'static [u64],
+    pub profile: TimingProfile,
+    /// The state is flushed every few seconds, instead of several times a second. That makes long runs cheap.
+    pub flushes_rarely: bool,
+}
+
+impl Shape {
+    pub const DEFAULT: Shape =
+        Shape { voters: &VOTERS, nodes: &NODES, profile: TimingProfile::REGION, flushes_rarely: false };
+    pub const FIVE_VOTERS: Shape =
+        Shape { voters: &[1, 2, 3, 4, 5], nodes: &[1, 2, 3, 4, 5, 6], ..Shape::DEFAULT };
+}
+
 pub struct World {
+    pub shape: Shape,
     pub mutant: Mutant,
     began: Instant,
     clock_offset_ms: BTreeMap<u64, i64>,
@@ -44,6 +64,7 @@ pub struct World {
 
 /// The parts that change. Lock them only briefly, never across an await.
 pub struct Inner {
+    pub shape: Shape,
     pub rng: Rng,
     pub trace: Trace,
     pub machines: BTreeMap<u64, Machine>,
@@ -85,13 +106,14 @@ impl Inner {
 }
 
 impl World {
-    pub fn new(seed: u64, mutant: Mutant) -> Arc<World> {
+    pub fn new(seed: u64, shape: Shape, mutant: Mutant) -> Arc<World> {
         let mut rng = Rng::new(seed);
         let mut offset =
             || i64::try_from(rng.below(2 * CLOCK_OFFSET_MS)).unwrap() - CLOCK_OFFSET_MS.cast_signed();
-        let clock_offset_ms = NODES.iter().map(|id| (*id, offset())).collect();
-        let machines = NODES.iter().map(|id| (*id, Machine::new(*id))).collect();
+        let clock_offset_ms = shape.nodes.iter().map(|id| (*id, offset())).collect();
+        let machines = shape.nodes.iter().map(|id| (*id, Machine::new(*id))).collect();
         let inner = Inner {
+            shape,
             rng,
             trace: Trace::default(),
             machines,
@@ -103,9 +125,17 @@ impl World {
             now_ms: 0,
             violation: None,
         };
-        let clock_wrong_ms = NODES.iter().map(|id| (*id, AtomicI64::new(0))).collect();
+        let clock_wrong_ms = shape.nodes.iter().map(|id| (*id, AtomicI64::new(0))).collect();
         let inner = Mutex::new(inner);
-        Arc::new(World { mutant, began: Instant::now(), clock_offset_ms, clock_wrong_ms, inner })
+        Arc::new(World { shape, mutant, began: Instant::now(), clock_offset_ms, clock_wrong_ms, inner })
+    }
+
+    /// Frees the nodes. They refer to the world, so a long series of runs would keep them all.
+    pub fn dismantle(&self) {
+        let machines = std::mem::take(&mut self.lock().machines);
+        for running in machines.values().filter_map(|machine| machine.running.as_ref()) {
+            running.group.abort();
+        }
     }
 
     pub fn lock(&self) -> MutexGuard<'_, Inner> {
@@ -145,8 +175,13 @@ impl World {
     }
 
     pub fn initial_members(&self) -> BTreeMap<u64, InitialMember> {
-        let role = |id: &u64| if VOTERS.contains(id) { RaftRole::Voter } else { RaftRole::Standby };
-        NODES.iter().map(|id| (*id, InitialMember { role: role(id), raft: "127.0.0.1:1".into() })).collect()
+        let role =
+            |id: &u64| if self.shape.voters.contains(id) { RaftRole::Voter } else { RaftRole::Standby };
+        self.shape
+            .nodes
+            .iter()
+            .map(|id| (*id, InitialMember { role: role(id), raft: "127.0.0.1:1".into() }))
+            .collect()
     }
 
     /// A started node and the group of its tasks.
@@ -157,7 +192,7 @@ impl World {
     }
 
     pub fn nodes(&self) -> Vec<Node> {
-        NODES.iter().filter_map(|id| self.node(*id)).map(|(node, _)| node).collect()
+        self.shape.nodes.iter().filter_map(|id| self.node(*id)).map(|(node, _)| node).collect()
     }
 
     pub fn leader(&self) -> Option<Node> {
@@ -171,6 +206,6 @@ impl World {
     /// The last durable index of each voter's log. For a voter that is down: when it crashed.
     pub fn durable(&self) -> BTreeMap<u64, Option<u64>> {
         let inner = self.lock();
-        VOTERS.iter().map(|id| (*id, inner.machines[id].durable())).collect()
+        self.shape.voters.iter().map(|id| (*id, inner.machines[id].durable())).collect()
     }
 }

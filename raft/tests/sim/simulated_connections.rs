@@ -3,7 +3,7 @@
 
 use super::{
     deterministic_runtime::Sim,
-    shared_run_state::{Inner, NODES},
+    shared_run_state::{Inner, Shape},
     simulated_machine::Machine,
 };
 use openraft::type_config::TypeConfigExt;
@@ -43,9 +43,12 @@ impl Connections {
     }
 }
 
-/// The links from and to a node.
-pub fn links_of(id: u64) -> Vec<Link> {
-    NODES.into_iter().filter(|other| *other != id).flat_map(|other| [(id, other), (other, id)]).collect()
+impl Shape {
+    /// The links from and to a node.
+    pub fn links_of(&self, id: u64) -> Vec<Link> {
+        let others = self.nodes.iter().filter(|other| **other != id);
+        others.flat_map(|other| [(id, *other), (*other, id)]).collect()
+    }
 }
 
 impl Inner {
@@ -95,7 +98,7 @@ impl Inner {
 
     pub fn end_connections_of(&mut self, id: u64, ending: Ending) {
         self.connections.endings.insert(id, ending);
-        links_of(id).into_iter().for_each(|link| self.close(link, ending == Ending::PowerLoss));
+        self.shape.links_of(id).into_iter().for_each(|link| self.close(link, ending == Ending::PowerLoss));
     }
 
     /// The receiver learns of it after the network's delay, or by keepalive if no packet tells it.

@@ -2,26 +2,38 @@
 //! the purge as tasks. The seed decides how their steps interleave.
 
 use super::{
-    deterministic_runtime::{Group, Sim},
+    deterministic_runtime::{Group, Sim, pause_task},
     injected_bugs::{LyingDisk, Mutant, forget_outcomes},
     shared_run_state::World,
     simulated_connections::Ending,
     simulated_network::SimNet,
+    suspended_write::{self, SuspendedWrite},
 };
 use openraft::type_config::TypeConfigExt;
-use raft::{
-    ClockTolerance, Cluster, DiskWorkMode, NodeRelease, RaftConfig, StartError, TimingProfile, WriteLimits,
-};
+use raft::{ClockTolerance, Cluster, DiskWorkMode, NodeRelease, RaftConfig, StartError, WriteLimits};
 use registry::engine::{backend::Clock, tables};
 use std::{sync::Arc, time::Duration};
 use storage::{
     Disk, FlushOutcome, Log, LogOptions, MonotonicClock, Read, SimDisk, StorageError, Store, StoreOptions,
+    WritePressure,
 };
+use tokio::sync::Notify;
 
 pub type Node = Cluster<Sim, SimNet>;
 
-/// How often the log's writer looks for work.
-const WRITER_POLL_INTERVAL: Duration = Duration::from_millis(1);
+/// How often a task that hangs looks whether its fault has ended.
+const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Lasting faults of a machine. They outlive its processes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Sickness {
+    /// Every sync takes exactly this long, whatever `Machine::sync_ms` says.
+    pub fixed_sync_ms: Option<u64>,
+    pub is_log_hung: bool,
+    pub is_flush_hung: bool,
+    /// How long the apply of each batch takes.
+    pub apply_ms: u64,
+}
 
 pub struct Machine {
     pub log_disk: SimDisk,
@@ -35,6 +47,9 @@ pub struct Machine {
     pub sync_ms: u64,
     /// The disk is full.
     pub full: bool,
+    pub sickness: Sickness,
+    /// Each of its processes is drained from its start.
+    is_drained: bool,
     pub boots: u64,
     /// Elections that its earlier processes started because the leader was gone.
     earlier_fast_failovers: u64,
@@ -49,6 +64,10 @@ pub struct Running {
     /// `None` until consensus has started.
     pub node: Option<Node>,
     lying: Option<LyingDisk>,
+    /// Wakes the log's writer.
+    log_work: Arc<Notify>,
+    /// The write of the log that waits for a fixed sync.
+    syncing: Option<SuspendedWrite>,
     pub release: NodeRelease,
 }
 
@@ -62,6 +81,8 @@ impl Machine {
             drained: None,
             sync_ms: 2 + id % 2,
             full: false,
+            sickness: Sickness::default(),
+            is_drained: false,
             boots: 0,
             earlier_fast_failovers: 0,
             release: NodeRelease::default(),
@@ -77,8 +98,8 @@ impl Machine {
         self.earlier_fast_failovers + node.map_or(0, Node::fast_failovers)
     }
 
-    fn open(&self, mutant: Mutant, clock: &MonotonicClock) -> Result<Running, StorageError> {
-        let lying = (mutant == Mutant::AckBeforeSync).then(|| LyingDisk::new(self.log_disk.clone()));
+    fn open(&self, world: &World, clock: &MonotonicClock) -> Result<Running, StorageError> {
+        let lying = (world.mutant == Mutant::AckBeforeSync).then(|| LyingDisk::new(self.log_disk.clone()));
         let disk: Arc<dyn Disk> = match &lying {
             Some(lying) => Arc::new(lying.clone()),
             None => Arc::new(self.log_disk.clone()),
@@ -87,6 +108,7 @@ impl Machine {
             tail_bytes: 16 << 10,
             segment_bytes: if self.boots.is_multiple_of(2) { 16 << 10 } else { 256 << 10 },
             clock: clock.clone(),
+            on_commit: Some(Arc::new(|_| suspended_write::wait_if_suspended())),
             ..LogOptions::default()
         };
         let log = Arc::new(Log::open_with(disk, options)?);
@@ -96,15 +118,26 @@ impl Machine {
         }
         let options = StoreOptions {
             assert_fresh: true,
-            freeze_rows: 60,
-            freeze_age: Duration::from_secs(2),
+            freeze_rows: if world.shape.flushes_rarely { 250 } else { 60 },
+            freeze_age: Duration::from_secs(if world.shape.flushes_rarely { 10 } else { 2 }),
             sync_every_bytes: 64 << 10,
             cache_bytes: 1 << 20,
             clock: clock.clone(),
             ..StoreOptions::default()
         };
         let store = Arc::new(Store::open(Arc::new(self.state_disk.clone()), tables::ALL, options)?);
-        Ok(Running { group: Group::default(), log, store, node: None, lying, release: self.release.clone() })
+
+        // The log itself can wake only a thread.
+        let log_work = Arc::new(Notify::new());
+        let watched = log.clone();
+        let writer = log_work.clone();
+        let group = Group::new(move || {
+            if watched.has_work() {
+                writer.notify_one();
+            }
+        });
+        let release = self.release.clone();
+        Ok(Running { group, log, store, node: None, lying, log_work, syncing: None, release })
     }
 }
 
@@ -129,7 +162,7 @@ impl World {
         let boots = machine.boots;
         let before = machine.durable_at_crash;
         let flushed = machine.drained;
-        let running = match machine.open(self.mutant, &clock) {
+        let running = match machine.open(self, &clock) {
             Ok(running) => running,
             Err(error) => return inner.violation(format!("node {id} can't open its files: {error}")),
         };
@@ -137,6 +170,7 @@ impl World {
         let log = running.log.clone();
         let store = running.store.clone();
         let lying = running.lying.clone();
+        let log_work = running.log_work.clone();
         machine.running = Some(running);
         inner.note(format_args!("{id} boots, life {boots}, log durable {:?}", log.synced()));
         inner.check(check_log_covers_state(flushed, &log, &store).map_err(|e| format!("node {id}: {e}")));
@@ -148,9 +182,25 @@ impl World {
             ));
         }
         drop(inner);
-        drop(group.spawn(write_log(self.clone(), id, log.clone(), lying)));
+        drop(group.spawn(write_log(self.clone(), id, log.clone(), log_work, lying)));
         drop(group.spawn(flush_loop(self.clone(), id, log.clone(), store.clone())));
         drop(group.spawn(run(self.clone(), id, log, store)));
+    }
+
+    /// Drains a node, also after each restart.
+    pub fn drain(&self, id: u64) {
+        self.lock().machines.get_mut(&id).unwrap().is_drained = true;
+        if let Some((node, _)) = self.node(id) {
+            node.set_drained(true);
+        }
+    }
+
+    fn sickness(&self, id: u64) -> Sickness {
+        self.lock().machines[&id].sickness
+    }
+
+    fn replace_sync(&self, id: u64, write: Option<SuspendedWrite>) {
+        self.lock().machines.get_mut(&id).unwrap().running.as_mut().unwrap().syncing = write;
     }
 
     fn flushed(&self, id: u64, index: u64, rows: usize) {
@@ -170,15 +220,16 @@ impl World {
         self.end_process(id, Ending::Kill);
     }
 
-    fn end_process(&self, id: u64, ending: Ending) {
+    pub fn end_process(&self, id: u64, ending: Ending) {
         let mut inner = self.lock();
         let how = inner.rng.below(4);
         let after = inner.rng.below(12);
         let seed = inner.rng.next_u64();
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.earlier_fast_failovers = machine.fast_failovers();
-        let Some(running) = machine.running.take() else { return };
+        let Some(mut running) = machine.running.take() else { return };
         running.group.abort();
+        running.syncing = None;
         match how {
             0 => {
                 machine.log_disk.fail_writes_after(after);
@@ -212,19 +263,26 @@ impl World {
 }
 
 /// The log's writer. Each step is one durable commit and takes as long as a sync.
-async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, lying: Option<LyingDisk>) {
+async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, work: Arc<Notify>, lying: Option<LyingDisk>) {
     loop {
-        let sync = {
-            let mut inner = world.lock();
-            let machine = &inner.machines[&id];
-            let full = machine.full;
-            let sync_ms = machine.sync_ms;
-            (!full && log.has_work()).then(|| Duration::from_millis(inner.rng.between(0, sync_ms)))
-        };
-        let Some(sync) = sync else {
-            Sim::sleep(WRITER_POLL_INTERVAL).await;
+        if !log.has_work() {
+            work.notified().await;
             continue;
-        };
+        }
+
+        let Machine { full, sync_ms, sickness, .. } = world.lock().machines[&id];
+        if full || sickness.is_log_hung {
+            Sim::sleep(HUNG_POLL_INTERVAL).await;
+            continue;
+        }
+        if let Some(sync_ms) = sickness.fixed_sync_ms {
+            world.replace_sync(id, Some(SuspendedWrite::begin(log.clone())));
+            Sim::sleep(Duration::from_millis(sync_ms)).await;
+            world.replace_sync(id, None);
+            continue;
+        }
+
+        let sync = Duration::from_millis(world.lock().rng.between(0, sync_ms));
         if let Some(lying) = &lying {
             log.write_step();
             Sim::sleep(2 * sync).await;
@@ -238,16 +296,18 @@ async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, lying: Option<Lyin
 
 /// The flush. It also freezes at random times. Commit and publication are separate steps.
 async fn flush_loop(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
+    let is_rare = world.shape.flushes_rarely;
     loop {
-        let pause = world.lock().rng.between(1, 120);
+        let pause = world.lock().rng.between(1, if is_rare { 1_000 } else { 120 });
         Sim::sleep(Duration::from_millis(pause)).await;
         let (full, early, slow_ms) = {
             let mut inner = world.lock();
             let slow = inner.machines[&id].sync_ms >= 60;
-            let early = inner.rng.permille(if slow { 500 } else { 150 });
+            let early = !is_rare && inner.rng.permille(if slow { 500 } else { 150 });
             (inner.machines[&id].full, early, inner.rng.below(90))
         };
-        if full {
+        let sickness = world.sickness(id);
+        if full || sickness.is_flush_hung {
             continue;
         }
         if early {
@@ -257,7 +317,9 @@ async fn flush_loop(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>
         match store.commit_flush(synced) {
             Ok(FlushOutcome::Done { header, rows }) => {
                 world.flushed(id, header.index, rows);
-                Sim::sleep(Duration::from_millis(slow_ms)).await;
+                // A commit of the state has two syncs.
+                let syncs_ms = 2 * sickness.fixed_sync_ms.unwrap_or(0);
+                Sim::sleep(Duration::from_millis(slow_ms + syncs_ms)).await;
                 store.publish_flush();
             }
             Ok(_) => {}
@@ -279,6 +341,7 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
         let mut inner = world.lock();
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.running.as_mut().unwrap().node = Some(node.clone());
+        node.set_drained(machine.is_drained);
         machine.boots
     };
     // after a restart the node bootstraps or joins by itself; at the first start, the world does this for all nodes
@@ -304,6 +367,25 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
     world.lock().violation(format!("consensus failed on node {id}: {reason:?}"));
 }
 
+/// The time that a sick machine takes for a batch. It ends early when the machine is repaired.
+async fn slow_apply(world: Arc<World>, id: u64) {
+    let began = world.elapsed();
+    loop {
+        let left = Duration::from_millis(world.sickness(id).apply_ms).saturating_sub(world.elapsed() - began);
+        if left.is_zero() {
+            return;
+        }
+        Sim::sleep(left.min(HUNG_POLL_INTERVAL)).await;
+    }
+}
+
+/// Apply waits for the same by itself, but looks each millisecond. That is costly if the flush hangs for a minute.
+async fn wait_for_flush(store: Arc<Store>) {
+    while store.pressure() == WritePressure::Full {
+        Sim::sleep(HUNG_POLL_INTERVAL).await;
+    }
+}
+
 /// So little that a node that was away needs a snapshot.
 const KEEP_BYTES: u64 = 12 << 10;
 
@@ -321,13 +403,19 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
             .map(|running| running.release.clone())
             .unwrap_or_default(),
         cluster: "simulation".into(),
-        profile: TimingProfile::REGION,
+        profile: world.shape.profile,
         incarnation: u128::from(id) + 100,
         wall_clock: clock.clone(),
         registry_clock: clock,
         on_apply: Arc::new(move |batch| {
             if let (Some(log), Some(store)) = (l.upgrade(), s.upgrade()) {
                 seen.applied(id, batch.entries, &log, &store);
+                if seen.sickness(id).apply_ms > 0 {
+                    pause_task(slow_apply(seen.clone(), id));
+                }
+                if seen.shape.flushes_rarely && store.pressure() == WritePressure::Full {
+                    pause_task(wait_for_flush(store));
+                }
             }
         }),
         disk_work: DiskWorkMode::Inline,

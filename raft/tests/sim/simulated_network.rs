@@ -5,7 +5,7 @@
 use super::{
     deterministic_runtime::{Seeded, Sim},
     shared_run_state::{Inner, World},
-    simulated_links::Links,
+    simulated_links::{Links, Transit},
 };
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
 use raft::{
@@ -24,6 +24,8 @@ const VOTE: u8 = 1;
 const LEADER_GONE: u8 = 21;
 const SNAPSHOT_HAS_PART: u8 = 26;
 const PIPELINED_APPEND: u8 = 29;
+const PROBE: u8 = 30;
+const STEP_ASIDE: u8 = 31;
 const UNKNOWN_KIND: u8 = 127;
 
 #[derive(Debug)]
@@ -108,10 +110,7 @@ impl SimNet {
     fn plan_delivery(&self, to: u64, lane: TrafficClass, request: &[u8]) -> Delivery {
         let bytes = request.len();
         let mut inner = self.world.lock();
-        let Inner { rng, network, connections, .. } = &mut *inner;
-        if request.get(1) == Some(&VOTE) {
-            connections.candidacies.insert(request.to_vec());
-        }
+        let Inner { rng, network, .. } = &mut *inner;
         let fate = if network.cut.contains(&(self.from, to)) {
             if rng.permille(500) { Delivery::Unreachable } else { Delivery::Lost }
         } else if (lane == TrafficClass::Snapshot && network.is_snapshot_withheld(self.from, request))
@@ -154,7 +153,7 @@ impl SimNet {
                 Sim::sleep(HUNG_POLL_INTERVAL).await;
             }
             let response = net.deliver(to, request).await;
-            let (back_ms, lost) = net.return_path(to);
+            let (back_ms, lost) = net.return_path(to, response.as_ref().map_or(0, Vec::len));
             Sim::sleep(Duration::from_millis(back_ms)).await;
             if let (Some(reply), false) = (reply, lost) {
                 // the caller may have given up
@@ -189,8 +188,10 @@ impl SimNet {
         };
         let from = self.from;
         let connection = self.world.lock().connect((from, self.life), to);
-        if matches!(request.get(1), Some(&(LEADER_GONE | SNAPSHOT_HAS_PART | PIPELINED_APPEND)))
-            && self.world.lock().runs_old_release(to)
+        if matches!(
+            request.get(1),
+            Some(&(LEADER_GONE | SNAPSHOT_HAS_PART | PIPELINED_APPEND | PROBE | STEP_ASIDE))
+        ) && self.world.lock().runs_old_release(to)
         {
             request[1] = UNKNOWN_KIND;
         }
@@ -202,11 +203,17 @@ impl SimNet {
         }
     }
 
-    fn return_path(&self, to: u64) -> (u64, bool) {
+    fn return_path(&self, to: u64, bytes: usize) -> (u64, bool) {
         let mut inner = self.world.lock();
         let Inner { rng, network, .. } = &mut *inner;
-        let lost = network.cut.contains(&(to, self.from)) || rng.permille(network.lost_permille);
-        (rng.between(0, network.delay_ms) + network.links.between(self.from, to).round_trip_ms / 2, lost)
+        let back = (to, self.from);
+        let lost = network.cut.contains(&back)
+            || network.links.is_too_large(back, bytes)
+            || rng.permille(network.lost_permille);
+        let sending_ms = network.links.sending_time(back, bytes).as_millis() as u64;
+        let way_ms =
+            rng.between(0, network.delay_ms) + network.links.between(self.from, to).round_trip_ms / 2;
+        (sending_ms + way_ms, lost)
     }
 }
 
@@ -219,6 +226,10 @@ impl Network for SimNet {
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {
+        if request.get(1) == Some(&VOTE) {
+            self.world.lock().connections.candidacies.insert(request.clone());
+        }
+
         let mut limit = deadlines::for_distance(limit, self.round_trip(to));
         let handshake = self.handshake_left(to, lane);
         if !handshake.is_zero() {
@@ -228,10 +239,17 @@ impl Network for SimNet {
             return Err(PeerCallError::Unreachable("no connection in time".into()));
         }
 
-        let transit = self.enqueue(to, lane, request.len());
+        let transit = self.enqueue(to, lane, request.len(), limit);
         limit += deadlines::transfer_time(request.len());
+        let (queued, total_ms) = match transit {
+            Transit::Moves { queued, total_ms } => (queued, total_ms),
+            Transit::Stuck(closed_after) => {
+                Sim::sleep(if lane.is_bulk() { closed_after } else { closed_after.min(limit) }).await;
+                return Err(PeerCallError::Lost("the connection is stuck".into()));
+            }
+        };
         if lane.is_bulk() {
-            limit += transit.queued;
+            limit += queued;
         }
 
         let until = Sim::now() + limit;
@@ -244,9 +262,9 @@ impl Network for SimNet {
             Delivery::Lost => {}
             Delivery::Arrives { after_ms, again_after_ms } => {
                 if let Some(again) = again_after_ms {
-                    self.spawn_delivery(to, request.clone(), transit.total_ms + again, None);
+                    self.spawn_delivery(to, request.clone(), total_ms + again, None);
                 }
-                self.spawn_delivery(to, request, transit.total_ms + after_ms, Some(reply));
+                self.spawn_delivery(to, request, total_ms + after_ms, Some(reply));
                 if let Ok(Ok(response)) = Sim::timeout(limit, replied).await {
                     return response;
                 }
