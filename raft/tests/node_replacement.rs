@@ -97,6 +97,21 @@ async fn only_allocated_nodes_join_and_only_with_their_role() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_was_elected_as_the_only_voter_can_step_aside() {
+    let mut harness = Harness::new(&[RaftRole::Voter]).await;
+    harness.seed().await;
+    for _ in 0..2 {
+        let id = harness.add(NodeRole::Voter).await;
+        harness.join(id, RaftRole::Voter).await.unwrap();
+    }
+    write(&harness, &harness.node(3), "before").await;
+
+    harness.lose_entries_of(1);
+    write(&harness, &harness.node(3), "after").await;
+    assert_ne!(harness.node(3).leader(), Some(1));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_removed_node_gets_no_answers() {
     let mut harness =
         Harness::new(&[RaftRole::Voter, RaftRole::Voter, RaftRole::Voter, RaftRole::Standby]).await;

@@ -68,6 +68,8 @@ struct Shared {
     snapshot_interceptor: Option<Interceptor>,
     nodes: BTreeMap<u64, Node>,
     cut: BTreeSet<u64>,
+    /// Nodes whose appends with entries are lost, while their heartbeats arrive.
+    loses_entries: BTreeSet<u64>,
     /// Nodes that are cut off as soon as they are offered leadership.
     dies_offered: BTreeSet<u64>,
     /// Changes to how some nodes introduce themselves.
@@ -98,6 +100,9 @@ impl Network for MemNet {
             if shared.dies_offered.contains(&to) && request[1] == TRANSFER_LEADER {
                 shared.cut.insert(to);
                 return Err(PeerCallError::Lost("nobody is there".into()));
+            }
+            if lane == TrafficClass::Entries && shared.loses_entries.contains(&self.from) {
+                return Err(PeerCallError::Lost("the link is stuck".into()));
             }
             let is_besieged = shared.reachable_only_by.get(&to).is_some_and(|only| *only != self.from);
             let cut = shared.cut.contains(&to) || shared.cut.contains(&self.from) || is_besieged;
@@ -441,6 +446,10 @@ impl Harness {
     /// Cuts a node off as soon as it is offered leadership.
     pub fn cut_when_offered(&self, id: u64) {
         self.shared.lock().unwrap().dies_offered.insert(id);
+    }
+
+    pub fn lose_entries_of(&self, id: u64) {
+        self.shared.lock().unwrap().loses_entries.insert(id);
     }
 
     pub fn heal(&self) {
