@@ -1,7 +1,7 @@
 //! Gives an election the time that the disks need.
 //!
-//! An election takes four syncs, one after the other: the candidate's vote, the voter's, the winner's again, and the
-//! voter's again. openraft's timeouts are fixed, and each new campaign discards the votes of the last. So with slow
+//! An election takes two syncs, one after the other: the candidate's vote, and the voter's. Each may first wait for an
+//! earlier write. openraft's timeouts are fixed, and each new campaign discards the votes of the last. So with slow
 //! disks, no election would end.
 //!
 //! A campaign after an election timeout begins with a pre-vote. While an election that this node takes part in may still

@@ -1,7 +1,10 @@
 //! Runs openraft's own tests with our log and state machine.
 
+use futures_util::FutureExt;
 use openraft::{
-    StorageError,
+    RaftLogReader, StorageError,
+    impls::Vote,
+    storage::RaftLogStorage,
     testing::log::{StoreBuilder, Suite},
 };
 use raft::{ApplyProgress, LiveConfig, LogStore, StateMachine};
@@ -60,4 +63,23 @@ async fn the_storage_suite_of_openraft_passes() {
     )
     .await
     .unwrap();
+}
+
+/// The suite never loses power, so it can't tell which writes wait for their sync.
+#[tokio::test]
+async fn a_vote_waits_for_its_sync_unless_only_its_victory_is_new() {
+    let disk = SimDisk::new();
+    let open = || Arc::new(Log::open(Arc::new(disk.clone())).unwrap());
+    let log = open();
+    let mut store = LogStore::<LiveConfig>::new(log.clone());
+
+    for vote in [Vote::new(4, 2), Vote::new_committed(4, 3), Vote::new(5, 2)] {
+        assert!(store.save_vote(&vote).now_or_never().is_none(), "{vote}");
+        assert!(log.write_step());
+    }
+    store.save_vote(&Vote::new_committed(5, 2)).now_or_never().unwrap().unwrap();
+
+    disk.crash();
+    let stored = LogStore::<LiveConfig>::new(open()).read_vote().await.unwrap();
+    assert_eq!(stored, Some(Vote::new(5, 2)));
 }

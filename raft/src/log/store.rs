@@ -240,8 +240,16 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let bytes = codec::encode_shared_record(vote);
-        self.pacing.begin_storing_vote();
-        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, self.timed(done))).await?;
+
+        // Only the choice of a candidate must be durable before it is used. That it has won can go with the next sync:
+        // after a crash, its next heartbeat says so again, and a former leader never resumes.
+        let is_chosen = self::vote(&self.log)?.is_some_and(|stored| stored.leader_id == vote.leader_id);
+        if vote.committed && is_chosen {
+            self.write_and_wait(|log, done| log.put_meta_deferred(LogMetaKey::Vote, bytes, done)).await?;
+        } else {
+            self.pacing.begin_storing_vote();
+            self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, self.timed(done))).await?;
+        }
         self.pacing.vote_stored(vote, self.measured.disk.expected_sync());
         Ok(())
     }

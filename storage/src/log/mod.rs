@@ -43,7 +43,7 @@ pub type CommitObserver = Arc<dyn Fn(Duration) + Send + Sync>;
 /// The keys of the log's metadata records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum LogMetaKey {
-    /// This node's vote. It must be durable before it is used.
+    /// This node's vote. Its choice of a candidate must be durable before it is used.
     Vote,
     /// The last known commit index: a hint that makes a start faster.
     Committed,
