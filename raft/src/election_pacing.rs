@@ -15,6 +15,7 @@ use crate::{
 };
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use std::{
+    collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
@@ -28,7 +29,9 @@ const FREE_ROUNDS: u32 = 2;
 /// The backoff doubles with each further vote, until an entry is committed.
 const BACKOFF_MIN: Duration = Duration::from_millis(250);
 const BACKOFF_MAX: Duration = Duration::from_secs(4);
-/// An unfit voter lets the others go first: for this long, and three election timeouts.
+/// A candidate whose pre-votes lead nowhere gets a head start only once in this time.
+const HEAD_START_INTERVAL: Duration = Duration::from_secs(10);
+/// An unfit voter lets the others go first: for this long, three election timeouts, and one step of an election.
 const UNFIT_DELAY: Duration = Duration::from_secs(1);
 
 pub(crate) struct ElectionPacing<C: TypeConfig> {
@@ -45,6 +48,8 @@ struct State<C: TypeConfig> {
     /// The votes for candidates since the last commit.
     rounds: u32,
     backoff: Duration,
+    /// When each candidate's last head start ends.
+    head_starts: BTreeMap<u64, InstantOf<C>>,
     /// The last sign of a leader or an election.
     last_activity: InstantOf<C>,
     /// This node is unfit, and another voter is not.
@@ -68,6 +73,7 @@ impl<C: TypeConfig> ElectionPacing<C> {
             is_storing_vote: false,
             rounds: 0,
             backoff: Duration::ZERO,
+            head_starts: BTreeMap::new(),
             last_activity: C::now(),
             defers: false,
             stepped_aside: None,
@@ -161,14 +167,38 @@ impl<C: TypeConfig> ElectionPacing<C> {
         state.is_storing_vote || self.election_deadline(&state).is_some_and(|deadline| C::now() < deadline)
     }
 
+    /// Gives `candidate` the time to store its vote, before which nobody hears of its campaign. A second candidate of the
+    /// same term could depose it, and then lack its first entry.
+    pub(crate) fn pre_vote_granted(&self, candidate: u64) {
+        let now = C::now();
+        let head_start = 2 * self.measured.voters.sync_of(candidate).min(HEALTHY_SYNC);
+        let mut state = self.lock();
+        state.head_starts.retain(|_, until| now < *until + HEAD_START_INTERVAL);
+        state.head_starts.entry(candidate).or_insert(now + head_start);
+    }
+
+    /// Whether a pre-vote of `candidate` may be granted, as far as other campaigns are concerned.
+    pub(crate) fn admits_candidate(&self, candidate: u64) -> bool {
+        let now = C::now();
+        let is_overtaking =
+            self.lock().head_starts.iter().any(|(id, until)| *id != candidate && now < *until);
+        !is_overtaking && !self.is_election_running()
+    }
+
     pub(crate) fn may_campaign(&self) -> bool {
+        if !self.admits_candidate(self.id) {
+            return false;
+        }
+
+        let sync = self.measured.quorum_sync();
         let state = self.lock();
-        let mut earliest = state.last_activity + SYNCS_OF_SILENCE * self.measured.quorum_sync();
+        let mut earliest = state.last_activity + SYNCS_OF_SILENCE * sync;
         if let Some(deadline) = self.election_deadline(&state) {
             earliest = earliest.max(deadline + state.backoff);
         }
         if state.defers {
-            earliest += UNFIT_DELAY + 3 * Duration::from_millis(self.profile.election_max_ms);
+            earliest +=
+                UNFIT_DELAY + 3 * Duration::from_millis(self.profile.election_max_ms) + SYNCS_PER_STEP * sync;
         }
         C::now() >= earliest
     }
@@ -200,7 +230,10 @@ fn backoff(rounds: u32, seed: u64) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::LiveConfig;
+    use crate::{
+        LiveConfig,
+        health::voters::{ProbeResult, VoterReport},
+    };
     use tokio::time::advance;
 
     const SECOND: Duration = Duration::from_secs(1);
@@ -224,6 +257,19 @@ mod tests {
         pacing.vote_stored(&Vote::new(6, 2), SECOND);
         pacing.leader_heard(&Vote::new_committed(6, 2));
         assert!(!pacing.is_election_running() && pacing.may_campaign());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_candidate_gets_a_head_start_but_can_not_keep_others_out() {
+        let pacing = pacing();
+        let report = ProbeResult::Report(VoterReport { sync_ms: 1_000, ..VoterReport::default() });
+        pacing.measured.voters.record_round([(2, report)].into());
+
+        pacing.pre_vote_granted(2);
+        assert!(pacing.admits_candidate(2) && !pacing.admits_candidate(3));
+        advance(2 * SECOND).await;
+        pacing.pre_vote_granted(2);
+        assert!(pacing.admits_candidate(3));
     }
 
     #[tokio::test(start_paused = true)]

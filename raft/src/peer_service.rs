@@ -208,11 +208,16 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     }
 
     async fn pre_vote(&self, request: VoteRequest) -> Vec<u8> {
-        if self.node.pacing.is_election_running() {
+        let candidate = request.vote.leader_id.node_id;
+        if !self.node.pacing.admits_candidate(candidate) {
             return encode_error("an election is still running");
         }
         let rpc = openraft::raft::VoteRequest::new(request.vote, request.last_log_id);
-        encode_result(self.node.raft.pre_vote(rpc).await)
+        let response = self.node.raft.pre_vote(rpc).await;
+        if response.as_ref().is_ok_and(|response| response.vote_granted) {
+            self.node.pacing.pre_vote_granted(candidate);
+        }
+        encode_result(response)
     }
 
     /// openraft overrides its lease only for a transfer from the leader that it follows. The request doesn't name that
