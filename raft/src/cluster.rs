@@ -292,7 +292,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     }
 
     /// False if this node's disk is much slower than those of the others, its apply is behind, its large messages don't
-    /// reach a majority, or it has stepped aside in the last minute.
+    /// reach a majority, or it has failed as the leader in the last minute.
     pub fn is_fit_to_lead(&self) -> bool {
         self.inner.eligibility.is_fit()
     }

@@ -4,7 +4,11 @@
 //! A node that may lead can still be unfit, drained, or unreachable for a majority. It lets others go first, but may be
 //! elected, because it is better than none.
 
-use super::{reachability::InboundProbes, status::RaftStatus, step_aside::StepAside};
+use super::{
+    reachability::InboundProbes,
+    status::RaftStatus,
+    step_aside::{StepAside, UNFIT_PERIOD},
+};
 use crate::{
     clock_trust::{ClockMonitor, ClockState},
     config::RaftConfig,
@@ -13,12 +17,15 @@ use crate::{
     shared_node_state::Node,
     type_config::TypeConfig,
 };
-use openraft::async_runtime::WatchReceiver;
+use openraft::{
+    async_runtime::WatchReceiver,
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::{
     sync::{
-        Arc,
+        Arc, Mutex, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -51,6 +58,8 @@ pub(crate) struct Eligibility<C: TypeConfig, N: Network> {
     /// The node is about to stop and accepts no leadership.
     shutting_down: AtomicBool,
     drained: AtomicBool,
+    /// When it last handed over because of its links.
+    bad_links_at: Mutex<Option<InstantOf<C>>>,
 }
 
 impl<C: TypeConfig, N: Network> Eligibility<C, N> {
@@ -61,6 +70,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             step_aside: StepAside::spawn(&node, config.profile),
             shutting_down: AtomicBool::new(false),
             drained: AtomicBool::new(false),
+            bad_links_at: Mutex::new(None),
             node,
         }
     }
@@ -150,6 +160,17 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             && is_majority(&self.node.configs(), &not_stuck)
             && !measured.disk.is_slower_than(measured.quorum_sync())
             && !findings.was_aside_lately
+            && !self.had_bad_links_lately()
+    }
+
+    /// A link that flaps quickly looks sound half of the time, and a drained successor would hand leadership back.
+    pub(super) fn record_bad_links(&self) {
+        *self.bad_links_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(C::now());
+    }
+
+    fn had_bad_links_lately(&self) -> bool {
+        let at = *self.bad_links_at.lock().unwrap_or_else(PoisonError::into_inner);
+        at.is_some_and(|at| C::now() - at < UNFIT_PERIOD)
     }
 
     /// Whether another voter should be elected first. If all are unfit, as they can be in an import, none waits.

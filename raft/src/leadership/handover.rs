@@ -283,6 +283,9 @@ impl<C: TypeConfig> AutomaticHandover<C> {
                 tracing::debug!(to, ?reason, %error, "leadership could not be handed over");
                 continue;
             }
+            if reason == Reason::Links {
+                own.record_bad_links();
+            }
             self.record(to, reason);
             return;
         }

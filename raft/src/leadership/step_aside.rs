@@ -45,8 +45,8 @@ const BACKOFF_MAX: Duration = Duration::from_secs(300);
 const ELECTION_WAIT: Duration = Duration::from_secs(2);
 /// A leader without a stall for this long is settled, and the wait is the shortest again.
 const SETTLED_AFTER: Duration = Duration::from_secs(30);
-/// For this long after it stepped aside, a voter is unfit to lead.
-const UNFIT_PERIOD: Duration = Duration::from_secs(60);
+/// For this long after it has failed as the leader, a voter is unfit to lead.
+pub(super) const UNFIT_PERIOD: Duration = Duration::from_secs(60);
 const NOTICE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What the last check has found.
