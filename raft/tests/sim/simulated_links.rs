@@ -99,11 +99,11 @@ impl SimNet {
         let is_too_large = links.is_too_large((self.from, to), bytes);
         let lane = links.lanes.entry((self.from, to, class)).or_default();
 
-        let patience = limit.max(SILENT_AFTER) + deadlines::transfer_time(bytes);
+        let timeout = limit.max(SILENT_AFTER) + deadlines::transfer_time(bytes);
         if now < lane.blocked.end {
             if !class.is_bulk() {
                 // A call with a shorter limit closes the silent connection sooner.
-                lane.blocked.end = lane.blocked.end.min((lane.blocked.start + patience).max(now + limit));
+                lane.blocked.end = lane.blocked.end.min((lane.blocked.start + timeout).max(now + limit));
             }
             return Transit::Stuck(lane.blocked.end - now);
         }
@@ -112,8 +112,8 @@ impl SimNet {
         if !class.is_bulk() && queued > BACKLOG_MAX {
             return Transit::Stuck(limit);
         }
-        if is_too_large || sending > patience {
-            let silence = if is_too_large { patience.min(USER_TIMEOUT) } else { patience };
+        if is_too_large || sending > timeout {
+            let silence = if is_too_large { timeout.min(USER_TIMEOUT) } else { timeout };
             lane.blocked = now + queued..now + queued + silence;
             return Transit::Stuck(queued + silence);
         }
