@@ -27,6 +27,7 @@ item-transfer = Transfer
 item-restore = Wiederherstellung
 item-registry-lock = Registry Lock
 item-early-access = Early-Access-Gebühr
+item-drop-fee = Freigabegebühr
 item-agp = Löschung über dem Add-Grace-Limit
 item-manual = Korrektur
 item-payment = Anzahlung

@@ -27,6 +27,7 @@ item-transfer = Transfer
 item-restore = Restore
 item-registry-lock = Registry lock
 item-early-access = Early access fee
+item-drop-fee = Drop fee
 item-agp = Deletion over the add grace limit
 item-manual = Adjustment
 item-payment = Payment in advance

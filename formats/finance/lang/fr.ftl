@@ -27,6 +27,7 @@ item-transfer = Transfert
 item-restore = Restauration
 item-registry-lock = Verrou de registre
 item-early-access = Frais d’accès anticipé
+item-drop-fee = Frais de libération
 item-agp = Suppression au-delà de la limite du délai de grâce
 item-manual = Ajustement
 item-payment = Acompte

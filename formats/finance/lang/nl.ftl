@@ -27,6 +27,7 @@ item-transfer = Verhuizing
 item-restore = Herstel
 item-registry-lock = Registry lock
 item-early-access = Toeslag voor vroege toegang
+item-drop-fee = Vrijgavetoeslag
 item-agp = Opheffing boven de add-grace-limiet
 item-manual = Correctie
 item-payment = Vooruitbetaling

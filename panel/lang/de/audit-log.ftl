@@ -177,6 +177,7 @@ did-tld-pause = Fristen ausgesetzt
 did-outage-pause = Fristen nach einem Ausfall ausgesetzt
 did-defer = Frist auf das Ende der Pause verschoben
 did-attribute-scan = Nameserver indexiert
+did-drop-fee-end = Freigabegebühr beendet
 did-registrar-delete = Registrar gelöscht
 did-label-batch = Namen reserviert, blockiert oder freigegeben
 did-list-write = Listenteil übernommen

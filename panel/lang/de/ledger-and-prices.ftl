@@ -57,6 +57,7 @@ entry-auto-renew = Automatische Verlängerung
 entry-transfer = Transfer
 entry-restore = Wiederherstellung
 entry-early-access = Early Access
+entry-drop-fee = Freigabegebühr
 entry-agp = Löschungen über dem Kulanzlimit
 entry-payment = Zahlung
 entry-manual = Korrektur

@@ -127,6 +127,7 @@ key-price = Preise
 key-promotion = Aktionen
 key-phases = Einführungsphasen
 key-early-access = Early-Access-Gebühr
+key-drop-fee = Gebühr für frei gewordene Namen
 key-registry-lock-fee = Registry-Lock-Gebühr pro Jahr
 key-dns = Nameserver der TLD
 key-dns-hint = Einer pro Zeile, mit IP-Adressen, falls er innerhalb der TLD liegt. Ohne Nameserver wird die Zone nicht veröffentlicht.

@@ -177,6 +177,7 @@ did-tld-pause = Deadlines paused
 did-outage-pause = Deadlines paused after an outage
 did-defer = Deadline moved to the end of the pause
 did-attribute-scan = Name servers indexed
+did-drop-fee-end = Drop fee ended
 did-registrar-delete = Registrar deleted
 did-label-batch = Names reserved, blocked or released
 did-list-write = List batch applied

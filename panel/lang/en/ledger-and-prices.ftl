@@ -57,6 +57,7 @@ entry-auto-renew = Automatic renewal
 entry-transfer = Transfer
 entry-restore = Restore
 entry-early-access = Early access
+entry-drop-fee = Drop fee
 entry-agp = Deletions over the add grace limit
 entry-payment = Payment
 entry-manual = Adjustment

@@ -127,6 +127,7 @@ key-price = Prices
 key-promotion = Promotions
 key-phases = Launch phases
 key-early-access = Early access fee
+key-drop-fee = Fee for released names
 key-registry-lock-fee = Registry lock fee per year
 key-dns = Name servers of the TLD
 key-dns-hint = One per line, followed by its IP addresses if it is inside the TLD. Without name servers, the zone isn’t published.

@@ -177,6 +177,7 @@ did-tld-pause = Échéances suspendues
 did-outage-pause = Échéances suspendues après une panne
 did-defer = Échéance reportée à la fin de la pause
 did-attribute-scan = Serveurs de noms indexés
+did-drop-fee-end = Fin des frais de libération
 did-registrar-delete = Bureau supprimé
 did-label-batch = Noms réservés, bloqués ou libérés
 did-list-write = Lot de liste appliqué

@@ -57,6 +57,7 @@ entry-auto-renew = Renouvellement automatique
 entry-transfer = Transfert
 entry-restore = Restauration
 entry-early-access = Accès anticipé
+entry-drop-fee = Frais de libération
 entry-agp = Suppressions au-delà de la limite de grâce
 entry-payment = Paiement
 entry-manual = Ajustement

@@ -127,6 +127,7 @@ key-price = Tarifs
 key-promotion = Promotions
 key-phases = Phases de lancement
 key-early-access = Frais d’accès anticipé
+key-drop-fee = Frais pour les noms libérés
 key-registry-lock-fee = Frais annuels du verrou de registre
 key-dns = Serveurs de noms du TLD
 key-dns-hint = Un par ligne, suivi de ses adresses IP s’il se trouve dans le TLD. Sans serveurs de noms, la zone n’est pas publiée.

@@ -177,6 +177,7 @@ did-tld-pause = Termijnen gepauzeerd
 did-outage-pause = Termijnen gepauzeerd na een storing
 did-defer = Termijn verschoven naar het einde van de pauze
 did-attribute-scan = Nameservers geïndexeerd
+did-drop-fee-end = Vrijgavetoeslag beëindigd
 did-registrar-delete = Registrar verwijderd
 did-label-batch = Namen gereserveerd, geblokkeerd of vrijgegeven
 did-list-write = Deel van lijst toegepast

@@ -57,6 +57,7 @@ entry-auto-renew = Automatische verlenging
 entry-transfer = Verhuizing
 entry-restore = Herstel
 entry-early-access = Vroege toegang
+entry-drop-fee = Vrijgavetoeslag
 entry-agp = Verwijderingen boven de respijtlimiet
 entry-payment = Betaling
 entry-manual = Correctie

@@ -127,6 +127,7 @@ key-price = Prijzen
 key-promotion = Acties
 key-phases = Lanceringsfasen
 key-early-access = Early-accesstarief
+key-drop-fee = Toeslag voor vrijgekomen namen
 key-registry-lock-fee = Registry-locktarief per jaar
 key-dns = Nameservers van de TLD
 key-dns-hint = Eén per regel, gevolgd door de IP-adressen als deze binnen de TLD ligt. Zonder nameservers wordt de zone niet gepubliceerd.

@@ -103,3 +103,7 @@ status-pendingTransfer = Zieht zu einem anderen Registrar um
 status-pendingUpdate = Eine Änderung wartet auf Freigabe
 link-drop-list = Frei werdende Domains unter { $tld } (CSV)
 link-registrant = Eigene Registrierungsdaten ansehen
+
+drop-fee = Zusätzliche Gebühr
+drop-fee-text = Diese Domain ist vor Kurzem frei geworden. Die Registry berechnet Registraren zusätzlich zum Preis eine einmalige Gebühr, die stufenweise sinkt und dann entfällt. Die Beträge enthalten keine Steuer.
+drop-fee-until = Bis { $time }

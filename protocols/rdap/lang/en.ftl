@@ -103,3 +103,7 @@ status-pendingTransfer = Moving to another registrar
 status-pendingUpdate = A change is waiting for approval
 link-drop-list = Drop list for { $tld } (CSV)
 link-registrant = View your registration data
+
+drop-fee = Extra fee
+drop-fee-text = This domain was released recently. The registry charges registrars a one-time fee on top of its price, which falls in steps and then ends. Amounts exclude tax.
+drop-fee-until = Until { $time }

@@ -103,3 +103,7 @@ status-pendingTransfer = En cours de transfert vers un autre bureau d’enregist
 status-pendingUpdate = Une modification est en attente d’approbation
 link-drop-list = Domaines du { $tld } bientôt libérés (CSV)
 link-registrant = Consulter vos données d’enregistrement
+
+drop-fee = Frais supplémentaires
+drop-fee-text = Ce domaine a été libéré récemment. En plus de son prix, le registre facture aux bureaux d’enregistrement des frais uniques, qui baissent par paliers puis disparaissent. Les montants sont hors taxes.
+drop-fee-until = Jusqu’au { $time }

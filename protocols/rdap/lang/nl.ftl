@@ -103,3 +103,7 @@ status-pendingTransfer = Wordt verhuisd naar een andere registrar
 status-pendingUpdate = Een wijziging wacht op goedkeuring
 link-drop-list = Vrijkomende domeinen onder { $tld } (CSV)
 link-registrant = Uw registratiegegevens bekijken
+
+drop-fee = Toeslag
+drop-fee-text = Dit domein is onlangs vrijgekomen. De registry rekent registrars boven op de prijs een eenmalige toeslag, die in stappen daalt en dan vervalt. De bedragen zijn exclusief belasting.
+drop-fee-until = Tot { $time }

@@ -9,7 +9,7 @@ use std::{
 
 use bytes::Bytes;
 use registry::{
-    Backend, DomainName, Freshness, Timestamp,
+    Backend, DomainName, Freshness, Timestamp, domain,
     engine::journal::JournalKey,
     tld::{self, Tld},
     view::{self, DroppingName},
@@ -55,16 +55,47 @@ impl DropLists {
             return Ok(Some(csv));
         }
 
-        // An A-label needs no quotes, and can't begin a spreadsheet's formula.
-        let mut text = String::from("name,release_time,restorable\r\n");
-        for DroppingName { release, name, is_restorable } in view::drop_list(db, name, &tld)? {
-            let _ = write!(text, "{name},{release},{is_restorable}\r\n");
-        }
-
-        let csv = Bytes::from(text);
+        let csv = Bytes::from(build_csv(db, name, &tld)?);
         let list = CachedList { csv: csv.clone(), built: view::state_time(db), revision: tld.row };
         self.cached.lock().unwrap_or_else(PoisonError::into_inner).insert(name.clone(), list);
         Ok(Some(csv))
+    }
+}
+
+fn build_csv(db: &View, tld_name: &DomainName, tld: &Tld) -> Result<String, StorageError> {
+    let has_fee = tld.policy.drop_fee.is_some();
+    let mut text = String::from("name,release_time,restorable");
+    if has_fee {
+        text.push_str(",drop_fee_until");
+        for currency in &tld.policy.currencies {
+            let _ = write!(text, ",drop_fee_{currency}");
+        }
+    }
+    text.push_str("\r\n");
+
+    for entry in view::drop_list(db, tld_name, tld)? {
+        // An A-label needs no quotes, and can't begin a spreadsheet's formula.
+        let _ = write!(text, "{},{},{}", entry.name, entry.release, entry.is_restorable);
+        if has_fee {
+            write_fee(&mut text, tld, &entry, view::state_time(db));
+        }
+        text.push_str("\r\n");
+    }
+    Ok(text)
+}
+
+/// Adds the end and the amounts of the step that runs now, or of the first one if the name isn't free yet.
+fn write_fee(text: &mut String, tld: &Tld, entry: &DroppingName, now: Timestamp) {
+    let currencies = &tld.policy.currencies;
+    let at = now.max(entry.release);
+    let Some(steps) = domain::drop_fee_from(tld, &entry.name, entry.release, at) else {
+        text.push_str(&",".repeat(1 + currencies.len()));
+        return;
+    };
+
+    let _ = write!(text, ",{}", steps.step_end(at));
+    for currency in currencies {
+        let _ = write!(text, ",{}", currency.format_amount(steps.fee(*currency, at).unwrap_or_default()));
     }
 }
 

@@ -83,6 +83,7 @@ pub(crate) use crate::billing::{
 pub use money::{Currency, Decimal, Money};
 pub(crate) use pricing::purchase_terms::waived_fees;
 pub use pricing::{
+    drop_fee::DropFee,
     early_access::EarlyAccess,
     launch_phase::{LaunchPhase, OPEN, SUNRISE, phase_at},
     promotion::{Discount, Promotion, PromotionStatus},

@@ -78,6 +78,8 @@ pub enum TaskTarget {
     DataRepair,
     /// The search for host attributes below other domains.
     AttributeScan,
+    /// The drop fee of a released name: the TLD, and the label or index label.
+    ReleasedLabel(DomainName, String),
 }
 
 impl TaskTarget {
@@ -138,6 +140,7 @@ impl Key for TaskTarget {
             TaskTarget::Application(name, id) => (21u8, name.clone(), *id).encode(out),
             TaskTarget::DataRepair => 22u8.encode(out),
             TaskTarget::AttributeScan => 23u8.encode(out),
+            TaskTarget::ReleasedLabel(tld, label) => (24u8, tld.clone(), label.clone()).encode(out),
             TaskTarget::IdnIndex(tld) => (9u8, *tld).encode(out),
             TaskTarget::DomainCase(number) => (10u8, *number).encode(out),
             TaskTarget::RegistryLock(name) => {
@@ -166,6 +169,7 @@ impl Key for TaskTarget {
             21 => Ok(TaskTarget::Application(DomainName::decode(b)?, u64::decode(b)?)),
             22 => Ok(TaskTarget::DataRepair),
             23 => Ok(TaskTarget::AttributeScan),
+            24 => Ok(TaskTarget::ReleasedLabel(DomainName::decode(b)?, String::decode(b)?)),
             kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
         }
     }
@@ -192,6 +196,7 @@ impl fmt::Display for TaskTarget {
             TaskTarget::ListChange(number) => write!(f, "list change {number}"),
             TaskTarget::DataRepair => f.write_str("data"),
             TaskTarget::AttributeScan => f.write_str("host attributes"),
+            TaskTarget::ReleasedLabel(tld, label) => write!(f, "drop fee of {label}.{tld}"),
         }
     }
 }
@@ -397,6 +402,7 @@ pub(crate) fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<Sc
         TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
         TaskTarget::DataRepair => crate::integrity::RepairState::load(db)?.next_task(),
         TaskTarget::AttributeScan => domain::links::host_attributes::next_task(db)?,
+        TaskTarget::ReleasedLabel(tld, label) => domain::releases::next_task(db, tld, label)?,
     })
 }
 
@@ -552,6 +558,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<TaskName, 
         TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
         TaskTarget::DataRepair => crate::integrity::run_task(ctx),
         TaskTarget::AttributeScan => Ok(domain::links::host_attributes::run_task(ctx)?),
+        TaskTarget::ReleasedLabel(tld, label) => domain::releases::run_task(ctx, tld, label),
     }
 }
 

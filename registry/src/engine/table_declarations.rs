@@ -384,6 +384,8 @@ declare! {
         .only_if(links::host_attributes::is_complete)
         .has_only(DOMAIN.meta(), |db, key, _| links::host_attributes::is_used(db, key));
     ATTRIBUTE_SCAN: deadline(|db, _, _| task_of(db, &TaskTarget::AttributeScan));
+    // It may outlive its TLD.
+    RELEASED_LABEL: deadline(|db, key, _| task_of(db, &TaskTarget::ReleasedLabel(key.0.clone(), key.1.clone())));
     DATA_REPAIR: deadline(|db, _, _| task_of(db, &TaskTarget::DataRepair));
     // The past: it names what existed then.
     JOURNAL: none();

@@ -82,6 +82,9 @@ pub const DOMAIN_HOST: Index<(HostId, DomainName)> = Index::new(9, "domain_host"
 pub const ATTRIBUTE_LINK: Index<(String, DomainName)> = Index::new(205, "attribute_link");
 /// 0 → how far the search for those attributes is, while it runs.
 pub const ATTRIBUTE_SCAN: Table<u8, crate::domain::AttributeScan> = Table::new(206, "attribute_scan");
+/// (TLD, label or index label) → its release, while its drop fee lasts.
+pub const RELEASED_LABEL: Table<(DomainName, String), crate::domain::ReleasedLabel> =
+    Table::new(209, "released_label");
 pub const HOST: Table<HostId, Host> = Table::new(10, "host").cached();
 pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name").cached();
 /// (superordinate domain, host)

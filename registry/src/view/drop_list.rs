@@ -22,7 +22,8 @@ pub struct DroppingName {
     pub is_restorable: bool,
 }
 
-/// The names that will be free, earliest first. Reserved and blocked ones won't.
+/// The names that will be free, earliest first. Reserved and blocked ones won't. A free name stays on the list while it
+/// has a drop fee.
 ///
 /// Until the indexes are complete, this reads the scheduled tasks as far ahead as the TLD's periods reach, which takes
 /// seconds in a large registry.
@@ -45,9 +46,10 @@ pub fn drop_list(
         Err(error) => Some(Err(error)),
     });
     let deleted = is_indexed.then(|| indexes::dropping_domains(db, tld_name));
+    let released = domain::releases::released_names(db, tld_name)?.into_iter().map(Ok);
 
     let mut list = BTreeSet::new();
-    for name in due.chain(deleted.into_iter().flatten()) {
+    for name in due.chain(deleted.into_iter().flatten()).chain(released) {
         let name = name?;
         let entry = match domain::find_effective(db, &name)?.map(|domain| domain.stage) {
             Some(DomainStage::Redemption { until, .. }) => {
@@ -56,7 +58,11 @@ pub fn drop_list(
             Some(DomainStage::PendingDelete { until, .. }) => {
                 DroppingName { release: until, name, is_restorable: false }
             }
-            _ => continue,
+            None => {
+                let Some(steps) = domain::drop_fee(db, tld, &name, now)? else { continue };
+                DroppingName { release: steps.from, name, is_restorable: false }
+            }
+            Some(_) => continue,
         };
         let is_listed = tld::label_entry(db, tld, &entry.name)?.is_some_and(|label| label.kind.is_some());
         if !is_listed && !tld::is_own_name(db, tld, &entry.name)? {

@@ -36,6 +36,15 @@ pub(crate) fn general(old: &Policy, new: &Policy) -> Vec<String> {
             "Commands that cost more than the new fee_over fail at once unless they name their fee.",
         ),
         (
+            old.drop_fee.is_none() && new.drop_fee.is_some(),
+            "Names that are released from now on cost a drop fee, and a create fails unless it states the fee. \
+             Registrars get no message about this, so tell them first.",
+        ),
+        (
+            old.drop_fee.is_some() && old.drop_fee != new.drop_fee,
+            "The change of drop_fee applies at once, also to names whose fee is already falling.",
+        ),
+        (
             new.cds != tld::CdsPolicy::Off && new.dns.ttl_s.ds > ROLLBACK_TTL_MAX_S,
             "A wrong DS record stays in caches for over 15 minutes. Set dns.ttl_s.ds to 900 for DS automation.",
         ),

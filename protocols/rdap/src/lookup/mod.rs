@@ -2,6 +2,7 @@
 //! nothing from another server.
 
 mod domain_cards;
+mod drop_fee_card;
 mod page;
 mod typed_name;
 
@@ -270,7 +271,15 @@ impl<'a, B> Lookup<'a, B> {
             self.page.json_url = Some(format!("domain/{name}"));
         }
 
-        let at = texts.date_time(view::state_time(db));
+        let now = view::state_time(db);
+        if status == DasStatus::Free
+            && let NameLocation::Registrable { tld, .. } = service.cache.tlds(db)?.locate(&name)
+            && let Some(fee) = registry::domain::drop_fee(db, &tld, &name, now)?
+        {
+            self.page.cards.push(drop_fee_card::card(texts, &fee, now));
+        }
+
+        let at = texts.date_time(now);
         self.page.as_of = Some(texts.with("as-of", &[("time", at.into())]));
         self.page.title = format!("{} · {}", verdict.name, verdict.label);
         self.page.verdict = Some(verdict);

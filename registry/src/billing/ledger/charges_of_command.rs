@@ -5,7 +5,8 @@ use super::{account::AccountChanges, add_grace_refund_limit};
 use crate::{
     RegistrarId, TldId,
     billing::{
-        AccountOwner, Currency, Discount, LedgerEntry, LedgerEntryKind, Money, PricedBy, Quote, STANDARD,
+        AccountOwner, Currency, Discount, EarlyAccess, LedgerEntry, LedgerEntryKind, Money, PricedBy, Quote,
+        STANDARD,
         pricing::{
             allocation_token::return_token_use,
             quote::{Order, account_in, count_use, needs_no_fee, no_account, renewal_obstacle},
@@ -39,6 +40,8 @@ pub(crate) struct PendingCharges {
     pub(crate) discount: Option<Discount>,
     /// Set for an application, whose price was agreed outside early access.
     pub(crate) skips_early_access: bool,
+    /// The steps of the drop fee, if the command creates a name that has one.
+    pub(crate) drop_fee: Option<EarlyAccess>,
     /// Above this sum, the client must state its fee.
     fee_over: Option<i64>,
     /// Whether the TLD reports balances in its replies; `None`: no price was looked up.
@@ -133,7 +136,10 @@ impl RuleContext<'_> {
         let money = quote.money;
         self.add_pending(mode, item, quote, Some(charge));
         if service == BillableService::Create && !self.charges.skips_early_access {
-            self.charge_early_access(item, money);
+            let early = item.tld.policy.early_access.as_ref();
+            self.charge_falling_fee(item, LedgerEntryKind::EarlyAccess, early, money.currency);
+            let drop_fee = self.charges.drop_fee.take();
+            self.charge_falling_fee(item, LedgerEntryKind::DropFee, drop_fee.as_ref(), money.currency);
         }
         Ok(Charged { charge, refundable: (item.grace_days > 0).then_some(money) })
     }
@@ -287,15 +293,20 @@ impl RuleContext<'_> {
         self.charges.lines.push(Line { mode, entry, grace_days, is_standard });
     }
 
-    /// The early access fee: it comes on top of the price, and is never discounted or refunded.
-    fn charge_early_access(&mut self, item: &BillableItem<'_>, price: Money) {
-        let early = item.tld.policy.early_access.as_ref();
-        let Some(fee) = early.and_then(|early| early.fee(price.currency, self.at)) else { return };
+    /// The early access fee or the drop fee: it comes on top of the price, and is never discounted or refunded.
+    fn charge_falling_fee(
+        &mut self,
+        item: &BillableItem<'_>,
+        kind: LedgerEntryKind,
+        steps: Option<&EarlyAccess>,
+        currency: Currency,
+    ) {
+        let Some(fee) = steps.and_then(|steps| steps.fee(currency, self.at)) else { return };
         let units = if self.terms.waives_fee { 0 } else { -fee };
         let entry = LedgerEntry {
             tld: item.tld.id,
             list_price: fee,
-            ..entry(item.registrar, LedgerEntryKind::EarlyAccess, Money { units, ..price })
+            ..entry(item.registrar, kind, Money { units, currency })
         };
         self.charges.lines.push(Line { mode: ChargeMode::Charge, entry, grace_days: 0, is_standard: false });
     }

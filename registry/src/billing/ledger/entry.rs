@@ -34,6 +34,8 @@ words! {
         Vat = "vat" => "tax",
         /// A year of a registry lock.
         RegistryLock = "registry_lock" => "registry lock",
+        /// The fee for a name that was just released, on top of a create.
+        DropFee = "drop_fee" => "drop fee",
     }
     /// The description in replies and on invoices.
     pub fn description;
@@ -101,7 +103,10 @@ impl LedgerEntry {
     pub fn charge_at(&self, key: EventKey) -> Option<EventKey> {
         self.charge.or(matches!(
             self.kind,
-            LedgerEntryKind::EarlyAccess | LedgerEntryKind::AddGrace | LedgerEntryKind::RegistryLock
+            LedgerEntryKind::EarlyAccess
+                | LedgerEntryKind::AddGrace
+                | LedgerEntryKind::RegistryLock
+                | LedgerEntryKind::DropFee
         )
         .then_some(key))
     }

@@ -2,7 +2,7 @@
 
 use super::quote::no_account;
 use crate::{
-    RegistrarId,
+    DomainName, RegistrarId,
     billing::{
         Currency, FeeData, FeeLine, LedgerEntryKind, Money, OPEN, Order, STANDARD, TokenHash, TokenUse,
         account_in, phase_at,
@@ -84,7 +84,7 @@ impl DomainFees {
 /// A name, with everything that its price depends on.
 struct PricedDomain<'a> {
     tld: &'a Tld,
-    label: &'a str,
+    name: &'a DomainName,
     domain: Option<&'a Domain>,
     label_entry: Option<&'a LabelEntry>,
     class: &'a str,
@@ -135,7 +135,7 @@ pub fn check_fees(
 
     let priced = PricedDomain {
         tld: &found.tld,
-        label: found.name.label(),
+        name: &found.name,
         domain: domain.as_ref(),
         label_entry: label_entry.as_ref(),
         class: class.unwrap_or(STANDARD),
@@ -266,7 +266,7 @@ impl PricedDomain<'_> {
                         .is_some_and(|label_entry| label_entry.kind == Some(ReservationType::Token));
                 let requested = TokenUse {
                     tld: self.tld,
-                    label: self.label,
+                    label: self.name.label(),
                     class: self.class,
                     is_reserved,
                     service,
@@ -353,10 +353,25 @@ impl PricedDomain<'_> {
         });
         let mut fee = self.priced(view, BillableService::Create, years, at, phase)?;
 
-        let early = self.tld.policy.early_access.as_ref().and_then(|early| early.fee(self.currency, at));
-        if let Some(units) = early.filter(|_| fee.reason.is_none()) {
-            fee.lines.push(line(LedgerEntryKind::EarlyAccess, Money { units, currency: self.currency }, 0));
-            fee.is_standard = false;
+        if fee.reason.is_some() {
+            return Ok(fee);
+        }
+
+        // Whoever waits for a deleted name must know what to state at its release.
+        let drop_fee = if self.domain.is_some_and(|domain| domain.stage.is_deleted()) {
+            domain::drop_fee_from(self.tld, self.name, at, at)
+        } else {
+            domain::drop_fee(view, self.tld, self.name, at)?
+        };
+        let falling = [
+            (LedgerEntryKind::EarlyAccess, self.tld.policy.early_access.as_ref()),
+            (LedgerEntryKind::DropFee, drop_fee.as_ref()),
+        ];
+        for (kind, steps) in falling {
+            if let Some(units) = steps.and_then(|steps| steps.fee(self.currency, at)) {
+                fee.lines.push(line(kind, Money { units, currency: self.currency }, 0));
+                fee.is_standard = false;
+            }
         }
         Ok(fee)
     }

@@ -1,6 +1,7 @@
 //! What a service costs: price lists, promotions, allocation tokens and fee checks.
 
 pub(crate) mod allocation_token;
+pub(crate) mod drop_fee;
 pub(crate) mod early_access;
 pub mod fee_check;
 pub(crate) mod launch_phase;

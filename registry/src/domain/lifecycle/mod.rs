@@ -10,6 +10,7 @@ pub(crate) mod deferred_deadlines;
 pub(crate) mod expiry_exemption;
 pub(crate) mod grace_periods;
 pub(crate) mod loss_warning;
+pub(crate) mod releases;
 
 use super::{Domain, PendingCreate, TransferStatus, find_without_hosts, variant_sets, write};
 use crate::{
@@ -428,6 +429,7 @@ pub(super) fn purge(ctx: &mut RuleContext<'_>, name: &DomainName, old: &Domain) 
         unlink_hosts(ctx, name)?;
     }
     old.cancel_pending_create(ctx, name)?;
+    releases::record(ctx, name, old)?;
     host::purge_subordinates(ctx, name)?;
     if let Some(report) = ctx.get(&RESTORE_REPORT, name)? {
         ctx.remove(&RESTORE_REPORT, name, &report)?;

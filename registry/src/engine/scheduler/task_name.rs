@@ -16,6 +16,7 @@ words::words! {
         CreateDeadline = "create_deadline",
         UrsExpiry = "urs_expiry",
         AttributeScan = "attribute_scan",
+        DropFeeEnd = "drop_fee_end",
 
         TransferDeadline = "transfer_deadline",
         EmailChangeDeadline = "email_change_deadline",

@@ -28,7 +28,7 @@ pub(crate) mod verification_settings;
 
 use crate::{
     DAY_MS,
-    billing::{Currency, EarlyAccess, LaunchPhase, PriceRow, Promotion},
+    billing::{Currency, DropFee, EarlyAccess, LaunchPhase, PriceRow, Promotion},
     contact::ContactRole,
     domain::Domain,
     idn::IdnTableRef,
@@ -276,6 +276,8 @@ policy! {
     approval_covers_registrant: bool = false, None, "storage::Since::<6>";
     /// true: registrants can get a new authInfo (transfer code) on their page
     registrant_authinfo: bool = false, None, "storage::Since::<6>";
+    /// a fee on top of the create of a released name, which falls in steps from its release
+    drop_fee: Option<DropFee> = None, Later, "storage::Since::<7>";
 }
 
 impl Policy {

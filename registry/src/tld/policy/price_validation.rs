@@ -7,6 +7,9 @@ use crate::{
 };
 use std::collections::BTreeSet;
 
+/// How many steps a drop fee can have.
+const DROP_FEE_STEPS_MAX: usize = 100;
+
 impl Policy {
     /// Whether the TLD has prices.
     pub fn is_priced(&self) -> bool {
@@ -70,6 +73,42 @@ impl Policy {
             add("agp_percent", None, "be 100 at most".into());
         }
 
+        errors
+    }
+
+    /// All errors that `drop_fee` causes.
+    pub(super) fn drop_fee_errors(&self) -> Vec<PolicyError> {
+        let Some(fee) = &self.drop_fee else { return Vec::new() };
+        let mut errors = Vec::new();
+        let mut add = |key: &'static str, conflicts_with: &'static str, must: String| {
+            errors.push(PolicyError { key, conflicts_with, nth: None, must });
+        };
+        let key = "drop_fee";
+
+        let count = fee.steps.iter().map(|(_, fees)| fees.len()).max().unwrap_or_default();
+        if fee.hours == 0 || !(1..=DROP_FEE_STEPS_MAX).contains(&count) {
+            add(key, key, format!("have 1 to {DROP_FEE_STEPS_MAX} steps of at least 1 hour"));
+        }
+
+        for (currency, fees) in &fee.steps {
+            if !self.currencies.contains(currency) {
+                add(key, "currencies", format!("be in one of the currencies: {currency} is not"));
+            }
+            if fees.iter().any(|units| *units <= 0) || !fees.iter().rev().is_sorted() {
+                add(key, key, format!("have fees above 0 that never rise: check those in {currency}"));
+            }
+        }
+
+        for currency in &self.currencies {
+            if !fee.steps.iter().any(|(known, fees)| known == currency && fees.len() == count) {
+                let must = format!("have a fee for every step in every currency: {currency} lacks some");
+                add(key, "currencies", must);
+            }
+        }
+
+        if self.pending_create_days > 0 {
+            add("pending_create_days", key, "be 0, since drop_fee can't be reserved".into());
+        }
         errors
     }
 

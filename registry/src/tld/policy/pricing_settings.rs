@@ -7,7 +7,7 @@ use super::{
 use crate::{
     RegistrarId,
     billing::{
-        Currency, Decimal, Discount, EarlyAccess, Money, Price, PriceRow, PriceScope, PricedCommand,
+        Currency, Decimal, Discount, DropFee, EarlyAccess, Money, Price, PriceRow, PriceScope, PricedCommand,
         Promotion, STANDARD,
     },
     engine::{
@@ -88,6 +88,7 @@ impl Policy {
             "promotion" => set(&mut self.promotion, rows("promotion", value, reader, promotion)),
             "phases" => set(&mut self.phases, rows("phases", value, reader, super::launch_settings::phase)),
             "early_access" => set(&mut self.early_access, early_access(value, reader)),
+            "drop_fee" => set(&mut self.drop_fee, drop_fee(value, reader)),
             "idn" => set(&mut self.idn, super::label_settings::table_files(value, reader)),
             _ => return false,
         };
@@ -349,10 +350,24 @@ fn early_access(value: &SpannedValue, reader: &mut PolicyReader) -> Option<Optio
         return Some(None);
     }
     let from = fields.require("from", reader).and_then(|value| reader.instant("from", value));
+    let steps = fee_steps(&mut fields, "currency, from or hours", reader);
+    Some(Some(steps?.starting_at(from?)))
+}
+
+fn drop_fee(value: &SpannedValue, reader: &mut PolicyReader) -> Option<Option<DropFee>> {
+    let mut fields = reader.table("drop_fee", value)?;
+    if fields.left.is_empty() {
+        return Some(None);
+    }
+    fee_steps(&mut fields, "currency or hours", reader).map(Some)
+}
+
+/// Reads `hours`, and takes each other field as the fees in a currency. `known` names the fields in an error.
+fn fee_steps(fields: &mut TableFields<'_>, known: &str, reader: &mut PolicyReader) -> Option<DropFee> {
     let hours = fields.require("hours", reader).and_then(|value| reader.number("hours", value, 8760));
     let steps = std::mem::take(&mut fields.left).into_iter().map(|(code, value)| {
         let Some(of) = Currency::parse(code) else {
-            reader.error(value.at, format!("{code} is no currency, from or hours"));
+            reader.error(value.at, format!("{code} is no {known}"));
             return None;
         };
         let fees = reader.list(code, value)?;
@@ -360,7 +375,7 @@ fn early_access(value: &SpannedValue, reader: &mut PolicyReader) -> Option<Optio
     });
     let steps = every(steps);
     let hours = hours.and_then(|hours| u16::try_from(hours).ok());
-    Some(Some(EarlyAccess { from: from?, hours: hours?, steps: steps? }))
+    Some(DropFee { hours: hours?, steps: steps? })
 }
 
 /// `2027-06-01T00:00:00Z`
@@ -521,10 +536,23 @@ impl PolicyValue for Option<EarlyAccess> {
     fn text(&self) -> String {
         let Some(early) = self else { return "{}".into() };
         let own = [("from", instant(early.from)), ("hours", early.hours.to_string())];
-        let fees = early.steps.iter().map(|(of, fees)| {
-            let fees: Vec<_> = fees.iter().map(|units| format_amount(*of, *units)).collect();
-            (of.to_string(), format!("[{}]", fees.join(", ")))
-        });
+        let fees = early.steps.iter().map(steps_field);
         table(own.into_iter().map(|(key, value)| (key.to_owned(), value)).chain(fees))
     }
+}
+
+impl PolicyValue for Option<DropFee> {
+    const FORM: &'static str = "have hours, and fees for each currency";
+
+    fn text(&self) -> String {
+        let Some(fee) = self else { return "{}".into() };
+        let hours = ("hours".to_owned(), fee.hours.to_string());
+        table(std::iter::once(hours).chain(fee.steps.iter().map(steps_field)))
+    }
+}
+
+/// `EUR = ["500.00", "100.00"]`
+fn steps_field((currency, fees): &(Currency, Vec<i64>)) -> (String, String) {
+    let fees: Vec<_> = fees.iter().map(|units| format_amount(*currency, *units)).collect();
+    (currency.to_string(), format!("[{}]", fees.join(", ")))
 }

@@ -57,6 +57,7 @@ impl Policy {
         errors.extend(self.label_errors());
         errors.extend(self.registrant_errors());
         errors.extend(self.launch_errors());
+        errors.extend(self.drop_fee_errors());
         errors
     }
 

@@ -22,6 +22,7 @@ pinned! { taxes TaxTreatment { Standard, ReverseCharge, Outside } }
 
 pinned! { kinds_of_entries LedgerEntryKind {
     Create, Renew, AutoRenew, Transfer, Restore, EarlyAccess, AddGrace, Payment, Manual, Vat, RegistryLock,
+    DropFee,
 } }
 
 pinned! { priced_by PricedBy {
