@@ -70,7 +70,7 @@ pub(crate) fn replacement(
     NameServerSet::default().put_into(&mut draft);
     draft.add_name_servers(ctx, name, &tld.policy, &requested)?;
     let add = SecDns { ds: ds.to_vec(), ..SecDns::default() };
-    draft.change_dnssec(name, DnssecInterface::Ds, &SecDns::default(), &add)?;
+    draft.change_dnssec(ctx, name, DnssecInterface::Ds, &SecDns::default(), &add)?;
     Ok(NameServerSet::of(&draft))
 }
 

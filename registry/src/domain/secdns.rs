@@ -7,6 +7,7 @@ use super::{
 };
 use crate::{
     engine::{
+        feature_level,
         refusal::{CommandField, Refusal, RuleError},
         rule::RuleContext,
     },
@@ -18,6 +19,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
+use storage::Read;
 
 /// DNSSEC data as requested: records or keys, never both.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +65,7 @@ impl Domain {
     /// Removes `rem`, then adds `add`. `owner`: the domain's name, which is part of every digest.
     pub(crate) fn change_dnssec(
         &mut self,
+        db: &impl Read,
         owner: &DomainName,
         form: DnssecInterface,
         rem: &SecDns,
@@ -71,6 +74,7 @@ impl Domain {
         rem.ensure_interface(form)?;
         add.ensure_interface(form)?;
 
+        let level = feature_level::current(db)?;
         match form {
             DnssecInterface::Ds => {
                 // keys from before the TLD switched to DS records
@@ -78,14 +82,14 @@ impl Domain {
                 rem.ds
                     .iter()
                     .try_for_each(|ds| remove(&mut self.ds, ds, || absent(CommandField::Ds, &tag(ds))))?;
-                Ok(add_to(&mut self.ds, &add.ds, CommandField::Ds, |ds| (ds.key_tag, ds.validate()))?)
+                Ok(add_to(&mut self.ds, &add.ds, CommandField::Ds, |ds| (ds.key_tag, ds.validate(level)))?)
             }
             DnssecInterface::Key => {
                 let known = |key: &DnsKey| key.tag().to_string();
                 rem.keys.iter().try_for_each(|key| {
                     remove(&mut self.keys, key, || absent(CommandField::Key, &known(key)))
                 })?;
-                add_to(&mut self.keys, &add.keys, CommandField::Key, |key| (key.tag(), key.validate()))?;
+                add_to(&mut self.keys, &add.keys, CommandField::Key, |key| (key.tag(), key.validate(level)))?;
                 self.ds = self.keys.iter().map(|key| key.ds(owner)).collect();
                 Ok(())
             }

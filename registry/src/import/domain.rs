@@ -157,7 +157,7 @@ impl ImportedDomain {
 
         // Outdated DS records would be refused as new ones, so they are added after the validation.
         let (old, secdns) = self.split_outdated_ds(&tld);
-        new.change_dnssec(&name, tld.policy.dnssec, &SecDns::default(), &secdns)?;
+        new.change_dnssec(ctx, &name, tld.policy.dnssec, &SecDns::default(), &secdns)?;
         new.ds.extend(old);
 
         // The ROID and the id are taken last: the batch goes on after a refused item, without undoing its writes.

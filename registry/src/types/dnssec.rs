@@ -4,11 +4,12 @@
 //! Accepted algorithms may sign a zone and are not deprecated. The same goes for digest types: SHA-1 must not be used
 //! for delegation (RFC 8624 section 3.3, RFC 9905).
 
-use crate::{engine::refusal::OffendingElement, types::domain_name::DomainName};
+use crate::{Feature, engine::refusal::OffendingElement, types::domain_name::DomainName};
 use data_encoding::{HEXUPPER, HEXUPPER_PERMISSIVE};
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::{fmt, ops::RangeInclusive, str::FromStr};
+use storage::codec::FIRST;
 
 /// One DS record.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -88,8 +89,8 @@ fn digest_len(digest_type: u8) -> Option<u16> {
     }
 }
 
-/// Possible key lengths of an algorithm, in bytes; `None` if it can't or must not sign a zone.
-fn key_len_range(algorithm: u8) -> Option<RangeInclusive<usize>> {
+/// Possible key lengths of an algorithm, in bytes; `None` if it can't or must not sign a zone at a feature level.
+fn key_len_range(algorithm: u8, level: u8) -> Option<RangeInclusive<usize>> {
     match algorithm {
         // RFC 3110: an exponent with its length, and a modulus of 1,024 to 4,096 bits
         8 | 10 => Some(130..=1027),
@@ -97,13 +98,14 @@ fn key_len_range(algorithm: u8) -> Option<RangeInclusive<usize>> {
         14 => Some(96..=96),
         15 => Some(32..=32),
         16 => Some(57..=57),
+        18 if Feature::MlDsaAlgorithm.is_on_at(level) => Some(1312..=1312),
         _ => None,
     }
 }
 
 impl DnsKey {
-    /// Returns the first error found, in this order: flags, protocol, algorithm, length.
-    pub fn validate(&self) -> Result<(), DsError> {
+    /// Returns the first error at a feature level, in this order: flags, protocol, algorithm, length.
+    pub fn validate(&self, level: u8) -> Result<(), DsError> {
         let DnsKey { flags, protocol, algorithm, .. } = *self;
         // a key that signs keys, and is not revoked
         if flags != 257 {
@@ -112,7 +114,7 @@ impl DnsKey {
         if protocol != 3 {
             return Err(DsError::Protocol { number: protocol });
         }
-        let bytes = key_len_range(algorithm).ok_or(DsError::Algorithm { number: algorithm })?;
+        let bytes = key_len_range(algorithm, level).ok_or(DsError::Algorithm { number: algorithm })?;
         if bytes.contains(&self.key.len()) { Ok(()) } else { Err(DsError::KeyLength { algorithm }) }
     }
 
@@ -148,9 +150,9 @@ impl DnsKey {
 }
 
 impl Ds {
-    /// Returns the first error found, in this order: algorithm, digest type, digest length.
-    pub fn validate(&self) -> Result<(), DsError> {
-        if key_len_range(self.algorithm).is_none() {
+    /// Returns the first error at a feature level, in this order: algorithm, digest type, digest length.
+    pub fn validate(&self, level: u8) -> Result<(), DsError> {
+        if key_len_range(self.algorithm, level).is_none() {
             return Err(DsError::Algorithm { number: self.algorithm });
         }
         let expected =
@@ -168,9 +170,10 @@ impl Ds {
             3 => Some(32),
             known => digest_len(known).map(usize::from),
         };
+        // Later algorithms were never used with these digest types.
         let is_known =
-            key_len_range(self.algorithm).is_some() || matches!(self.algorithm, 3 | 5 | 6 | 7 | 12);
-        self.validate().is_err() && is_known && bytes == Some(self.digest.len())
+            key_len_range(self.algorithm, FIRST).is_some() || matches!(self.algorithm, 3 | 5 | 6 | 7 | 12);
+        self.validate(FIRST).is_err() && is_known && bytes == Some(self.digest.len())
     }
 
     /// The digest as upper-case hex.
@@ -230,15 +233,15 @@ mod tests {
             .into_iter()
             .chain(0xccd91c9a41a11430010117d52c59240e_u128.to_be_bytes());
         let key = DnsKey { flags: 257, protocol: 3, algorithm: 15, key: bytes.collect() };
-        assert_eq!(key.validate(), Ok(()));
+        assert_eq!(key.validate(FIRST), Ok(()));
         let ds = key.ds(&DomainName::parse("example.com").unwrap());
         assert_eq!((ds.key_tag, ds.algorithm, ds.digest_type), (3613, 15, 2));
         assert_eq!(ds.digest_hex(), "3AA5AB37EFCE57F737FC1627013FEE07BDF241BD10F3B1964AB55C78E79A304B");
-        assert_eq!(ds.validate(), Ok(()));
+        assert_eq!(ds.validate(FIRST), Ok(()));
     }
 
     fn ds(algorithm: u8, digest_type: u8, bytes: usize) -> Result<(), DsError> {
-        Ds { key_tag: 1, algorithm, digest_type, digest: vec![0xAB; bytes].into() }.validate()
+        Ds { key_tag: 1, algorithm, digest_type, digest: vec![0xAB; bytes].into() }.validate(FIRST)
     }
 
     #[test]

@@ -1,7 +1,10 @@
 //! The operator's own records in a zone: `dns.records` in its policy, one line of a zone file each (RFC 1035 section 5).
 
 use crate::{
-    engine::tables::{DOMAIN, TLD},
+    engine::{
+        feature_level,
+        tables::{DOMAIN, TLD},
+    },
     tld::{DnsPolicy, PolicyError},
     types::{
         dnssec::{Ds, DsError, parse_hex},
@@ -133,6 +136,11 @@ pub struct OwnRecord {
 impl OwnRecord {
     /// Parses a line. Names without a final dot are relative to `zone`, and `@` is the zone itself.
     pub fn parse(line: &str, zone: &DomainName) -> Result<OwnRecord, RecordError> {
+        OwnRecord::parse_at(line, zone, feature_level::NEWEST)
+    }
+
+    /// The feature level decides which algorithms a DS record can have.
+    fn parse_at(line: &str, zone: &DomainName, level: u8) -> Result<OwnRecord, RecordError> {
         if line.len() > LINE_MAX || !line.bytes().all(|b| b == b'\t' || (b' '..=b'~').contains(&b)) {
             return Err(RecordError::Form);
         }
@@ -181,7 +189,7 @@ impl OwnRecord {
         }
 
         let record = OwnRecord { owner, ttl_s, rtype, data };
-        record.ds().map_or(Ok(()), |ds| ds.validate()).map_err(RecordError::Ds)?;
+        record.ds().map_or(Ok(()), |ds| ds.validate(level)).map_err(RecordError::Ds)?;
         Ok(record)
     }
 
@@ -342,10 +350,11 @@ impl DnsPolicy {
 
     /// What is wrong with `records`, also in view of the zone's delegations.
     pub fn record_errors(&self, db: &impl Read, zone: &DomainName) -> Result<Vec<PolicyError>, StorageError> {
+        let level = feature_level::current(db)?;
         let mut errors = Vec::new();
         let mut earlier = Vec::new();
         for line in &self.records {
-            let error = match OwnRecord::parse(line, zone) {
+            let error = match OwnRecord::parse_at(line, zone, level) {
                 Ok(record) => {
                     let error = self.contradiction(zone, &record, &earlier);
                     let error = error.or(misplacement(db, zone, &record)?);

@@ -11,7 +11,8 @@ use registry::{
     domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, SecDns},
     engine::feature_level,
     poll::queue,
-    tld::{CdsPolicy, DataModel, DnsPolicy, ParentDs, Percent, Policy, ServerCount},
+    tld::{CdsPolicy, DataModel, DnsPolicy, DnssecInterface, ParentDs, Percent, Policy, ServerCount},
+    types::dnssec::{DnsKey, Ds, DsError},
     view::{self, DasLookup, DasStatus, ViewCache},
     zone::{
         self, CdsApply, CdsOptOut, CdsRequest, CdsVerdict, CheckedDomain, DelegationReport, FindingKind,
@@ -284,5 +285,49 @@ fn the_progress_of_a_scan_is_stored_for_the_next_leader() {
         let report = DelegationReport { domains: Vec::new(), progress: progress.clone() };
         fixture.done(&Actor::System, Command::DelegationReport(Box::new(report)));
         assert_eq!(zone::scan_progress(&fixture.view()).unwrap(), progress);
+    }
+}
+
+#[test]
+fn ml_dsa_is_accepted_everywhere_from_its_level_on() {
+    let record = Ds { algorithm: 18, ..ds(2) };
+    let with_key = |text: &str, bytes: usize| {
+        let keys = vec![DnsKey { algorithm: 18, key: vec![7; bytes].into(), ..key() }];
+        create(DomainCreate { secdns: SecDns { keys, ..SecDns::default() }, ..domain(text) })
+    };
+
+    for (level, is_accepted) in [(6, false), (7, true)] {
+        let fixture = Fixture::at_level(level);
+        let mut inner = new_tld("co.example", DataModel::Minimum, &[], "CO");
+        inner.policy.dnssec = DnssecInterface::Key;
+        fixture.operate(create_tld(inner));
+        fixture.operate(set_policy(
+            &fixture,
+            "example",
+            Policy { cds: CdsPolicy::Bootstrap, ..Policy::default() },
+        ));
+        fixture.done(&ALPHA, create_host(SERVERS[0], &[]));
+        fixture.done(&ALPHA, create(delegated("a.example", 1)));
+
+        let mut scanned = apply("a.example", stored(&fixture).row, &[], 100);
+        scanned.request.ds.push(record.clone());
+        let secdns = SecDns { ds: vec![record.clone()], ..SecDns::default() };
+        for (by, command) in [
+            (ALPHA, create(DomainCreate { secdns, ..domain("b.example") })),
+            (ALPHA, with_key("c.co.example", 1312)),
+            (Actor::System, Command::CdsApply(Box::new(scanned))),
+            (operator(), set_policy(&fixture, "example", with_records(&[&format!("co DS {record}")]))),
+        ] {
+            let outcome = fixture.run(&by, command);
+            assert_eq!(matches!(outcome, Outcome::Done(_)), is_accepted, "level {level}: {outcome:?}");
+        }
+
+        let expected = if is_accepted {
+            DsError::KeyLength { algorithm: 18 }
+        } else {
+            DsError::Algorithm { number: 18 }
+        };
+        let refusal = fixture.refused(&ALPHA, with_key("d.co.example", 1311));
+        assert!(matches!(&refusal, Refusal::DsInvalid { fault, .. } if *fault == expected), "{refusal:?}");
     }
 }

@@ -8,6 +8,7 @@ use crate::{
     domain::{self, Domain, REGISTRY_LOCK},
     engine::{
         event::Event,
+        feature_level,
         journal::JournalKey,
         outcome::Reply,
         refusal::RuleError,
@@ -51,10 +52,10 @@ impl CdsRequest {
             || (self.inception == old.inception && is_later(self.serial, old.serial))
     }
 
-    fn is_acceptable(&self) -> bool {
+    fn is_acceptable(&self, level: u8) -> bool {
         self.ds.len() <= usize::from(DS_MAX)
-            && self.ds.iter().all(|ds| ds.validate().is_ok())
-            && self.keys.iter().all(|key| key.validate().is_ok())
+            && self.ds.iter().all(|ds| ds.validate(level).is_ok())
+            && self.keys.iter().all(|key| key.validate(level).is_ok())
     }
 }
 
@@ -171,7 +172,7 @@ impl CdsApply {
             () if is_repeated && !Feature::DsAutomationPractice.is_on(db)? => FindingKind::CdsOverridden,
             () if is_as_old && !is_repeated => FindingKind::CdsSerialUnchanged,
             () if !is_as_old && !is_fresh => FindingKind::CdsReplayed,
-            () if !new.is_acceptable() => FindingKind::CdsUnacceptable,
+            () if !new.is_acceptable(feature_level::current(db)?) => FindingKind::CdsUnacceptable,
             () => return Ok(CdsVerdict::Change),
         };
         Ok(CdsVerdict::Refuse(kind.about("")))
