@@ -2,9 +2,10 @@
 
 use crate::{ApiError, Context, DateTime, Mutation, Prepared};
 use clap::Args;
-use registry::{Command, tld};
+use registry::{Command, DomainName, tld};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// Moves a TLD's harmful deadlines before a time to that time, or extends such a pause.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -17,14 +18,27 @@ pub struct PauseTld {
     /// The end of the pause, at most 30 days from now
     #[arg(long, value_name = "TIME")]
     pub until: DateTime,
+    /// Also pause the TLDs inside this one, such as co.example. One approval covers them all
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub with_inner_tlds: bool,
     /// Kept in the journal
     #[arg(long)]
     pub reason: String,
 }
 
 impl Mutation for PauseTld {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let pause = tld::TldPause { name: self.name, until: self.until.0 };
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        // The rule refuses an invalid name.
+        let mut inner = BTreeSet::new();
+        if self.with_inner_tlds
+            && let Ok(outer) = DomainName::parse(&self.name)
+        {
+            let view = context.view().await?;
+            inner.extend(tld::inner(&view, &outer)?.into_iter().map(|(name, _)| name));
+        }
+
+        let pause = tld::TldPause { name: self.name, until: self.until.0, inner };
         Ok(Prepared::with_reason(Command::TldPause(pause), self.reason))
     }
 }

@@ -7,6 +7,7 @@ tld-pause = Fristen aussetzen
 tld-pause-text = Während der Pause sperrt, löscht oder überträgt keine Frist eine Domain oder gibt sie frei. Ablaufdaten und automatische Verlängerungen bleiben unverändert.
 tld-pause-until = Bis (UTC)
 tld-pause-until-hint = Höchstens 30 Tage ab jetzt. Eine Pause lässt sich verlängern, aber nicht verkürzen.
+tld-pause-inner = Auch in den TLDs innerhalb dieser TLD aussetzen
 tld-paused = Fristen sind bis { $date } ausgesetzt
 tld-delete-text = Nur eine TLD ohne Domains und Buchungen kann gelöscht werden. Ihr Verlauf bleibt erhalten.
 at-expiry = Bei Ablauf

@@ -7,6 +7,7 @@ tld-pause = Pause deadlines
 tld-pause-text = During the pause, no deadline suspends, deletes, releases or transfers a domain. Expiry dates and automatic renewals are unchanged.
 tld-pause-until = Until (UTC)
 tld-pause-until-hint = At most 30 days from now. You can extend a pause, but not shorten it.
+tld-pause-inner = Also pause the TLDs inside this one
 tld-paused = Deadlines are paused until { $date }
 tld-delete-text = Only a TLD without domains or ledger entries can be deleted. Its history is kept.
 at-expiry = On expiry

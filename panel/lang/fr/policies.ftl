@@ -7,6 +7,7 @@ tld-pause = Suspendre les échéances
 tld-pause-text = Pendant la pause, aucune échéance ne suspend, ne supprime, ne libère ni ne transfère un domaine. Les dates d’expiration et les renouvellements automatiques ne changent pas.
 tld-pause-until = Jusqu’au (UTC)
 tld-pause-until-hint = Dans 30 jours au plus. Une pause peut être prolongée, mais pas raccourcie.
+tld-pause-inner = Suspendre aussi les échéances des TLD situés sous celui-ci
 tld-paused = Les échéances sont suspendues jusqu’au { $date }
 tld-delete-text = Seul un TLD sans domaines ni écritures peut être supprimé. Son historique est conservé.
 at-expiry = À l’expiration

@@ -7,6 +7,7 @@ tld-pause = Termijnen pauzeren
 tld-pause-text = Tijdens de pauze wordt geen domein door een termijn opgeschort, verwijderd, vrijgegeven of verhuisd. Vervaldatums en automatische verlengingen blijven gelijk.
 tld-pause-until = Tot (UTC)
 tld-pause-until-hint = Hoogstens 30 dagen vanaf nu. U kunt een pauze verlengen, maar niet inkorten.
+tld-pause-inner = Ook de TLD’s binnen deze TLD pauzeren
 tld-paused = Termijnen zijn gepauzeerd tot { $date }
 tld-delete-text = Alleen een TLD zonder domeinen of boekingen kan worden verwijderd. De geschiedenis blijft bewaard.
 at-expiry = Bij verlopen

@@ -234,6 +234,7 @@ features! {
     NewTldDrafts = 6, "A draft can describe a TLD that doesn't exist yet.";
     BouncePermission = 6, "The permission `mail.bounce` and the role `bounces` exist.";
     WithheldRemovalNotices = 6, "A registrar gets a poll message when its removals are withheld, and when they are released.";
+    InnerTldPauses = 7, "A pause of a TLD can include the TLDs inside it.";
     MlDsaAlgorithm = 7, "DS records and keys can have the DNSSEC algorithm 18, ML-DSA-44.";
 }
 

@@ -17,7 +17,7 @@ use crate::{
     registrar,
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{collections::BTreeSet, fmt};
 use storage::{Read, StorageError, Tx};
 
 /// How far ahead a pause can end.
@@ -73,6 +73,9 @@ pub fn defer_for(
 pub struct TldPause {
     pub name: String,
     pub until: Timestamp,
+    /// TLDs inside it that are paused too. One that is paused for as long already is skipped.
+    #[serde(with = "storage::Since::<7>")]
+    pub inner: BTreeSet<DomainName>,
 }
 
 impl Rule for TldPause {
@@ -84,20 +87,32 @@ impl Rule for TldPause {
         ctx.by.ensure_operator()?;
         ctx.by.ensure_reason()?;
         let name = CommandField::Object.parse_name(&self.name)?;
-        let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
-        let old = by_name(ctx, &name)?.ok_or_else(missing)?;
-
-        // Registrars rely on the end that they were told.
+        let missing =
+            |name: &DomainName| Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
+        let old = by_name(ctx, &name)?.ok_or_else(|| missing(&name))?;
         let after = old.defer(ctx.at);
+
+        let mut tlds = vec![(name.clone(), old)];
+        for inner in &self.inner {
+            match by_name(ctx, inner)? {
+                Some(found) if inner.is_subdomain_of(&name) => tlds.push((inner.clone(), found)),
+                _ => return Err(missing(inner).into()),
+            }
+        }
+        tlds.retain(|(_, tld)| tld.defer(ctx.at) < self.until);
+
+        // Registrars rely on the end that they were told. The same end can be given again, to add inner TLDs.
         let latest = ctx.at.plus_days(PAUSE_DAYS_MAX);
-        if self.until <= after || self.until > latest {
+        if tlds.is_empty() || self.until < after || self.until > latest {
             return Err(Refusal::PauseEnd { after, latest }.into());
         }
 
         // Views have shown overdue tasks as done.
         scheduler::ensure_none_overdue(ctx)?;
-        let from = old.pause.filter(|pause| ctx.at < pause.until).map_or(ctx.at, |pause| pause.from);
-        begin(ctx, &name, &old, Pause { from, until: self.until }, false)?;
+        for (name, old) in tlds {
+            let from = old.pause.filter(|pause| ctx.at < pause.until).map_or(ctx.at, |pause| pause.from);
+            begin(ctx, &name, &old, Pause { from, until: self.until }, false)?;
+        }
         Ok(Reply::Ok)
     }
 }

@@ -29,7 +29,7 @@ const PRICES: &str = r#"currencies = ["EUR"]
     price = [{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#;
 
 pub fn pause(tld: &str, until: Timestamp) -> Command {
-    Command::TldPause(TldPause { name: tld.into(), until })
+    Command::TldPause(TldPause { name: tld.into(), until, inner: [].into() })
 }
 
 pub fn random(object: usize, view: &storage::View) -> Command {
@@ -295,4 +295,40 @@ pub fn refusals() -> Vec<Case> {
     fixture.done(&staff(), pause("example", day(10)));
     cases.push((refused(day(9)), Refusal::PauseEnd { after: day(10), latest: day(30) }));
     cases
+}
+
+#[test]
+fn a_pause_takes_the_listed_inner_tlds_along_and_shortens_none() {
+    let fixture = Fixture::new();
+    for inner in ["co.example", "or.example", "go.example"] {
+        fixture.operate(create_tld(new_tld(inner, DataModel::Minimum, &[], "INNER")));
+    }
+    let with_inner = |until: u16, inner: &[&str]| {
+        let inner = inner.iter().map(|text| name(text)).collect();
+        Command::TldPause(TldPause { name: "example".into(), until: day(until), inner })
+    };
+    let ends = || {
+        ["example", "co.example", "or.example", "go.example"]
+            .map(|tld| fixture.stored_tld(tld).paused_until(START))
+    };
+    let messages = || queue::len(&fixture.view(), RegistrarId(3)).unwrap();
+    let both = ["co.example", "or.example"];
+
+    fixture.done(&staff(), pause("or.example", day(20)));
+    fixture.done(&staff(), pause("example", day(10)));
+    assert_eq!(ends(), [Some(day(10)), None, Some(day(20)), None]);
+
+    for foreign in ["test", "example", "no.example"] {
+        assert!(matches!(fixture.refused(&staff(), with_inner(12, &[foreign])), Refusal::NotFound { .. }));
+    }
+    assert!(matches!(fixture.refused(&staff(), with_inner(9, &both)), Refusal::PauseEnd { .. }));
+
+    // The same end adds what was forgotten, but only once.
+    let before = messages();
+    fixture.done(&staff(), with_inner(10, &both));
+    assert_eq!((ends(), messages() - before), ([Some(day(10)), Some(day(10)), Some(day(20)), None], 1));
+    assert!(matches!(fixture.refused(&staff(), with_inner(10, &both)), Refusal::PauseEnd { .. }));
+
+    fixture.done(&staff(), with_inner(25, &both));
+    assert_eq!((ends(), messages() - before), ([Some(day(25)), Some(day(25)), Some(day(25)), None], 4));
 }

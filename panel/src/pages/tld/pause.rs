@@ -3,7 +3,7 @@
 use super::{find, path};
 use crate::{
     components::{Banner, Form, Severity},
-    forms::{Reason, Time, form},
+    forms::{Checkbox, Reason, Time, form},
     layout::object_page::ObjectPage,
     page_response::PageResult,
     pages::domain,
@@ -11,11 +11,16 @@ use crate::{
     review::preview::{self, Dialog},
 };
 use operations::PauseTld;
-use registry::{DomainName, auth::Permission, tld::Tld};
+use registry::{
+    DomainName, Feature,
+    auth::Permission,
+    tld::{self, Tld},
+};
 
 form! {
-    struct PauseForm(ctx) {
+    struct PauseForm(ctx, has_inner_tlds: bool) {
         until: Time = "tld-pause-until" => hint("tld-pause-until-hint"),
+        with_inner_tlds: Checkbox = "tld-pause-inner" => value("yes").only_if(has_inner_tlds),
         reason: Reason => hint("reason-all-hint").value(""),
     }
 }
@@ -28,16 +33,20 @@ pub(super) fn banner(ctx: &RequestContext, tld: &Tld) -> Option<Banner> {
 
 pub(super) fn add_form(ctx: &RequestContext, object: &mut ObjectPage<'_>, name: &DomainName) {
     if ctx.is_staff() && ctx.has_permission(Permission::RulesDraft) {
-        let form = Form::review(ctx, format!("{}/pause", path(name)), PauseForm::fields(ctx));
+        // The review names the inner TLDs that are left out, also if this fails.
+        let has_inner_tlds = Feature::InnerTldPauses.is_on(&ctx.view).unwrap_or(false)
+            && tld::inner(&ctx.view, name).is_ok_and(|inner| !inner.is_empty());
+        let form = Form::review(ctx, format!("{}/pause", path(name)), PauseForm::fields(ctx, has_inner_tlds));
         object.form("pause", ctx.t("tld-pause"), ctx.t("tld-pause-text"), form);
     }
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let (name, _) = find(&ctx)?;
-    let PauseForm { until, reason } = PauseForm::parse(&ctx)?;
+    let PauseForm { until, with_inner_tlds, reason } = PauseForm::parse(&ctx)?;
     let title = ctx.t_args("will-tld-pause", &[("name", domain::unicode(&name).into())]);
     let dialog =
         Dialog::new(title, ctx.t("tld-pause"), path(&name)).back(format!("{}?form=pause", path(&name)));
-    preview::propose(&ctx, PauseTld { name: name.to_string(), until, reason }, dialog, None).await
+    let request = PauseTld { name: name.to_string(), until, with_inner_tlds, reason };
+    preview::propose(&ctx, request, dialog, None).await
 }

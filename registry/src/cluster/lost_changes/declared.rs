@@ -85,12 +85,13 @@ fn subject_of(restored: &View, lost: &View, row: &JournalRow) -> Result<Option<S
         return Ok((!rest.is_empty()).then(|| rest.join(" ")));
     }
 
+    let mut pauses = Vec::new();
     for event in &row.events {
-        if let Event::Broadcast { message: PollMessage::TldPaused { until, .. }, .. } = event {
-            return Ok(Some(format!("{} until {until}", row.object)));
+        if let Event::Broadcast { message: PollMessage::TldPaused { tld, until, .. }, .. } = event {
+            pauses.push(format!("{tld} until {until}"));
         }
     }
-    Ok(Some(row.object.to_string()))
+    Ok(Some(if pauses.is_empty() { row.object.to_string() } else { pauses.join(", ") }))
 }
 
 /// The contacts and domains of the restored state that show the public something that they no longer did in the end. They
