@@ -33,6 +33,7 @@ async fn an_empty_registry_leads_to_its_first_domain() {
         assert!(!is_left(path).await, "{path}");
     };
     let draft = harness.post(STAFF, "/new-tld", &[("name", "live"), ("data", "minimum"), REASON]).await;
+    assert_has(&harness.get(STAFF, &draft.location).await, &["Reserve names", "only=patterns"]);
     confirm(&harness, STAFF, &harness.get(STAFF, &draft.location).await).await;
     complete("/registrars/new", &[("name", "Alpha"), ("handle", "alpha"), REASON]).await;
     let order = [("names", "first.live"), ("sponsor", "alpha"), ("years", "10"), REASON];
@@ -45,6 +46,12 @@ async fn an_empty_registry_leads_to_its_first_domain() {
     let draft = harness.post(STAFF, "/zones/live/prices", &prices).await;
     confirm(&harness, STAFF, &harness.get(STAFF, &draft.location).await).await;
     complete("/registrars/alpha/account", &[("currency", "EUR"), ("limit", "100"), REASON]).await;
+
+    let asks_for_names = async || harness.get(STAFF, "/").await.text.contains("/reserved?zone=live");
+    assert!(asks_for_names().await);
+    cases::confirm(&harness, STAFF, "/reserved", &[("name", "gov"), ("zone", "live"), ("kind", "reserved")])
+        .await;
+    assert!(!asks_for_names().await);
 
     assert!(is_left("/zones/live?form=open").await);
     assert_has(&harness.get(STAFF, "/zones/live?form=open").await, &["action=\"/zones/live/open\""]);

@@ -1,8 +1,8 @@
 //! What state a TLD is in, why, and what comes next. Interfaces only translate it.
 
-use super::{AdmittedRegistrars, Policy, Tld, payers};
+use super::{AdmittedRegistrars, Policy, Tld, label_entries, payers};
 use crate::{
-    Timestamp,
+    Timestamp, TldId,
     billing::{SUNRISE, phase_at},
     launch::PhaseKind,
     registrar, sandbox,
@@ -44,6 +44,7 @@ words! {
     pub enum SetupStep {
         Prices = "prices" => "set prices",
         NameServers = "name-servers" => "enter its name servers",
+        ReservedNames = "reserved-names" => "reserve names with `tld reserve` or the key patterns",
         Registrar = "registrar" => "add a registrar",
         Account = "account" => "open a registrar's account in its currency",
         Open = "open" => "open it with registrars = \"all\" in its policy",
@@ -88,7 +89,7 @@ impl Tld {
         }
         if policy.admits_nobody() {
             return Ok(TldState {
-                steps_left: policy.steps_left(db)?,
+                steps_left: policy.steps_left(db, Some(self.id))?,
                 ..with_reason(TldReason::NoRegistrars)
             });
         }
@@ -106,20 +107,36 @@ impl Policy {
         matches!(&self.registrars, AdmittedRegistrars::These(handles) if handles.is_empty())
     }
 
-    /// The steps of a TLD's setup that are not done.
-    pub fn steps_left(&self, db: &impl Read) -> Result<Vec<SetupStep>, StorageError> {
+    /// The steps of a TLD's setup that are not done. A TLD that doesn't exist yet has no `id`.
+    pub fn steps_left(&self, db: &impl Read, id: Option<TldId>) -> Result<Vec<SetupStep>, StorageError> {
         let counterparty = sandbox::counterparty(db)?;
         let has_registrar =
             registrar::all(db)?.iter().any(|(id, it)| it.suspended.is_none() && Some(*id) != counterparty);
         let has_account = payers(db, self)?.iter().any(|(id, _)| Some(*id) != counterparty);
+        let reserves_names = self.reserves_names(db, id)?;
         let is_done = |step: &SetupStep| match step {
             SetupStep::Prices => self.is_priced(),
             SetupStep::NameServers => !self.dns.servers.is_empty(),
+            SetupStep::ReservedNames => reserves_names,
             SetupStep::Registrar => has_registrar,
             SetupStep::Account => has_account,
             SetupStep::Open => !self.admits_nobody(),
         };
         Ok(SetupStep::ALL.into_iter().filter(|step| !is_done(step)).collect())
+    }
+
+    /// Whether a pattern or the TLD's lists reserve or block any name.
+    fn reserves_names(&self, db: &impl Read, id: Option<TldId>) -> Result<bool, StorageError> {
+        if self.patterns.iter().any(|row| row.status.is_some()) {
+            return Ok(true);
+        }
+        let Some(id) = id else { return Ok(false) };
+        for row in label_entries(db, id, String::new())? {
+            if row?.1.kind.is_some() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Now, and each later instant at which a phase begins or ends.

@@ -34,7 +34,7 @@ form! {
     struct ReservationForm(ctx, tlds: Vec<(String, String)>) {
         name: Text = "names" => rows(4).hint("reserved-names-hint"),
         file as "names-file": File = "reserved-file" => hint("reserved-file-hint"),
-        zone: Text => select(tlds).hint("reserved-zone-hint"),
+        zone: Text => select(tlds).or_query().hint("reserved-zone-hint"),
         kind: Text => select_words("mark-{}", ["reserved", "blocked", "free-reserved", "free-blocked"]),
         note: Text,
     }

@@ -14,7 +14,7 @@ use crate::{
 };
 use operations::ReplacePolicy;
 use registry::{
-    Command, DomainName,
+    Command, DomainName, TldId,
     auth::{self, Permission, User},
     registrar,
     tld::{self, AdmittedRegistrars, Policy, SetupStep},
@@ -48,13 +48,17 @@ fn item(ctx: &RequestContext, key: &str, is_done: bool, href: Option<String>) ->
 }
 
 /// The pending requests for a TLD's policy, each with the steps that it leaves.
-fn requests(ctx: &RequestContext, name: &DomainName) -> Result<Vec<(u64, Vec<SetupStep>)>, PageError> {
+fn requests(
+    ctx: &RequestContext,
+    name: &DomainName,
+    id: Option<TldId>,
+) -> Result<Vec<(u64, Vec<SetupStep>)>, PageError> {
     let mut all = Vec::new();
     for (number, approval) in auth::approval::pending(&ctx.view, ctx.state_time())? {
         if let Some(Command::PolicySet(set)) = approval.planned.as_deref()
             && set.tld == name.as_str()
         {
-            all.push((number, set.policy.steps_left(&ctx.view)?));
+            all.push((number, set.policy.steps_left(&ctx.view, id)?));
         }
     }
     Ok(all)
@@ -67,8 +71,9 @@ fn tld_items(
     policy: &Policy,
     draft: Option<u64>,
 ) -> Result<Vec<CheckItem>, PageError> {
-    let left = policy.steps_left(&ctx.view)?;
-    let requests = requests(ctx, name)?;
+    let id = tld::by_name(&ctx.view, name)?.map(|tld| tld.id);
+    let left = policy.steps_left(&ctx.view, id)?;
+    let requests = requests(ctx, name, id)?;
     let in_draft = |sign: char| draft.map(|number| format!("{sign}draft={number}")).unwrap_or_default();
     let own = path(name);
     let account = match registrar::all(&ctx.view)?.as_slice() {
@@ -81,6 +86,11 @@ fn tld_items(
             SetupStep::NameServers => {
                 ("/zones/{zone}/rules", format!("{own}/rules?only=dns{}", in_draft('&')))
             }
+            // A draft has no lists yet.
+            SetupStep::ReservedNames if draft.is_some() => {
+                ("/zones/{zone}/rules", format!("{own}/rules?only=patterns{}", in_draft('&')))
+            }
+            SetupStep::ReservedNames => ("/reserved", format!("/reserved?zone={name}&form=change")),
             SetupStep::Registrar => ("/registrars/new", "/registrars/new".to_owned()),
             SetupStep::Account => ("/registrars/{handle}/credit", account.clone()),
             SetupStep::Open if draft.is_some() => {
@@ -95,7 +105,14 @@ fn tld_items(
             let waiting = item(ctx, step.as_str(), false, None);
             return CheckItem { severity: Severity::Warn, shape: Shape::Half, text, ..waiting };
         }
-        item(ctx, step.as_str(), !left.contains(&step), can_open(ctx, route).then_some(href))
+
+        let is_done = !left.contains(&step);
+        let shown = item(ctx, step.as_str(), is_done, can_open(ctx, route).then_some(href));
+        // The other steps can follow the opening, but a name that is sold stays sold.
+        if step == SetupStep::ReservedNames && !is_done && !policy.admits_nobody() {
+            return CheckItem { severity: Severity::Warn, shape: Shape::Triangle, ..shown };
+        }
+        shown
     };
     Ok(SetupStep::ALL.map(step_item).into())
 }

@@ -27,6 +27,6 @@ fn a_plain_create_succeeds_exactly_while_the_tld_is_open() {
     let closed = Policy { registrars: AdmittedRegistrars::These(Vec::new()), ..open };
     fixture.operate(set_policy(&fixture, "example", closed));
     assert_eq!(state().reason, TldReason::NoRegistrars);
-    assert_eq!(state().steps_left, [SetupStep::NameServers, SetupStep::Open]);
+    assert_eq!(state().steps_left, [SetupStep::NameServers, SetupStep::ReservedNames, SetupStep::Open]);
     assert!(!creates("closed"));
 }
