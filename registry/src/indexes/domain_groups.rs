@@ -103,6 +103,29 @@ pub(crate) fn dropping_domains(
     db.keys(&DOMAIN_GROUP, keys).map(|key| key.map(|(.., name)| name))
 }
 
+/// The domains of a registrar in any stage whose stored expiry is not after `at`, earliest first.
+pub(crate) fn past_expiry(
+    db: &impl Read,
+    sponsor: RegistrarId,
+    at: Timestamp,
+) -> Result<Vec<DomainName>, StorageError> {
+    let mut found = BTreeSet::new();
+    for tld in db.row_keys(&TLD, ..) {
+        let tld = tld?;
+        for stage in [ACTIVE, DROPPING, OTHER] {
+            let end = lowest(&tld, stage, RegistrarId(sponsor.0 + 1));
+            for (group, ..) in first_keys(db, lowest(&tld, stage, sponsor), &end)? {
+                let first = (group.clone(), i64::MIN, DomainName::lowest());
+                for key in db.keys(&DOMAIN_GROUP, first..(group, at.0 + 1, DomainName::lowest())) {
+                    let (_, expiry, name) = key?;
+                    found.insert((expiry, name));
+                }
+            }
+        }
+    }
+    Ok(found.into_iter().map(|(_, name)| name).collect())
+}
+
 /// The active domains of a registrar, or of all, as stored: each with its expiry in ms, in that order, from `from` on.
 pub(crate) fn active_by_expiry(
     db: &impl Read,

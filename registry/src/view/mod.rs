@@ -12,6 +12,7 @@ mod expiry_counts;
 mod freeze_expiries;
 mod idn;
 pub mod paged_lists;
+mod portfolio;
 mod public_contact;
 mod public_domain;
 mod public_host;
@@ -34,6 +35,7 @@ pub use freeze_expiries::freeze_expiries;
 pub use idn::{
     ascii_email, both_forms, parse_name, pasted_name, search_text, to_ascii, to_unicode, unicode_name,
 };
+pub use portfolio::{ExpiredDomain, domains_per_tld, expired_domains};
 pub use public_contact::{PublicEntity, entity};
 pub use public_domain::{HostObject, NameServerView, PublicDomain, PublicDomainContact, domain};
 pub use public_host::{PublicHost, host};

@@ -262,3 +262,38 @@ fn a_lock_request_from_before_a_freeze_is_never_confirmed() {
         fixture.done(&Actor::System, respond(&fixture, "b.example", 0, true));
     }
 }
+
+#[test]
+fn an_expired_domain_is_listed_until_its_purge_unless_its_registrar_deletes_it() {
+    // Level 4 has no index by expiry.
+    for fixture in [Fixture::at_level(4), Fixture::new()] {
+        let policy = Policy {
+            at_expiry: AtExpiry::Hold,
+            auto_renew_grace_days: 0,
+            expired_hold_days: 10,
+            ..Policy::default()
+        };
+        fixture.operate(set_policy(&fixture, "example", policy));
+        fixture.done(&ALPHA, create(domain("lapsed.example")));
+        fixture.done(&ALPHA, create(domain("unwanted.example")));
+        fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain("later.example") }));
+        fixture.done(&BETA, create(domain("foreign.example")));
+        fixture.advance(360 * DAY);
+        fixture.done(&ALPHA, crate::refusals::domain_lifecycle::delete("unwanted.example"));
+
+        for (days, is_deleted) in [(1, None), (5, Some(false)), (10, Some(true)), (60, None)] {
+            fixture.advance(days * DAY);
+            fixture.heartbeat();
+            // An overdue task counts as done.
+            for _ in ["overdue", "done"] {
+                let found = view::expired_domains(&fixture.view(), ALPHA_ID, 10).unwrap();
+                let listed = Vec::from_iter(found.iter().map(|it| (it.name.as_str(), it.is_deleted)));
+                assert_eq!(
+                    listed,
+                    Vec::from_iter(is_deleted.map(|is_deleted| ("lapsed.example", is_deleted)))
+                );
+                fixture.tick(100);
+            }
+        }
+    }
+}
