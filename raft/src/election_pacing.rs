@@ -33,6 +33,8 @@ const BACKOFF_MAX: Duration = Duration::from_secs(4);
 const HEAD_START_INTERVAL: Duration = Duration::from_secs(10);
 /// An unfit voter lets the others go first: for this long, three election timeouts, and one step of an election.
 const UNFIT_DELAY: Duration = Duration::from_secs(1);
+/// For this long after it has failed as the leader, a voter is unfit to lead.
+const UNFIT_PERIOD: Duration = Duration::from_secs(60);
 
 pub(crate) struct ElectionPacing<C: TypeConfig> {
     id: u64,
@@ -52,8 +54,12 @@ struct State<C: TypeConfig> {
     head_starts: BTreeMap<u64, InstantOf<C>>,
     /// The last sign of a leader or an election.
     last_activity: InstantOf<C>,
-    /// This node is unfit, and another voter is not.
+    /// This node's disk, apply or links are bad, and another voter is fit.
     defers: bool,
+    /// When this node last stepped aside, or handed over because of its links.
+    failed_at: Option<InstantOf<C>>,
+    /// The other voters may be able to elect a leader without this one.
+    is_replaceable: bool,
     /// The leader that has stepped aside, and has sent no heartbeat since.
     stepped_aside: Option<Vote>,
 }
@@ -76,6 +82,8 @@ impl<C: TypeConfig> ElectionPacing<C> {
             head_starts: BTreeMap::new(),
             last_activity: C::now(),
             defers: false,
+            failed_at: None,
+            is_replaceable: true,
             stepped_aside: None,
         };
         ElectionPacing { id, profile, measured, state: Mutex::new(state) }
@@ -138,6 +146,18 @@ impl<C: TypeConfig> ElectionPacing<C> {
         self.lock().defers = defers;
     }
 
+    pub(crate) fn set_replaceable(&self, is_replaceable: bool) {
+        self.lock().is_replaceable = is_replaceable;
+    }
+
+    pub(crate) fn failed_as_leader(&self) {
+        self.lock().failed_at = Some(C::now());
+    }
+
+    pub(crate) fn has_failed_lately(&self) -> bool {
+        self.lock().failed_at.is_some_and(|at| C::now() - at < UNFIT_PERIOD)
+    }
+
     pub(crate) fn leader_stepped_aside(&self, leader: Vote) {
         self.lock().stepped_aside = Some(leader);
     }
@@ -191,12 +211,13 @@ impl<C: TypeConfig> ElectionPacing<C> {
         }
 
         let sync = self.measured.quorum_sync();
+        let has_failed = self.has_failed_lately();
         let state = self.lock();
         let mut earliest = state.last_activity + SYNCS_OF_SILENCE * sync;
         if let Some(deadline) = self.election_deadline(&state) {
             earliest = earliest.max(deadline + state.backoff);
         }
-        if state.defers {
+        if state.defers || (has_failed && state.is_replaceable) {
             earliest +=
                 UNFIT_DELAY + 3 * Duration::from_millis(self.profile.election_max_ms) + SYNCS_PER_STEP * sync;
         }
@@ -270,6 +291,22 @@ mod tests {
         advance(2 * SECOND).await;
         pacing.pre_vote_granted(2);
         assert!(pacing.admits_candidate(3));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_failed_leader_lets_the_others_go_first_unless_they_need_it() {
+        let pacing = pacing();
+        pacing.failed_as_leader();
+        pacing.set_deferring(false);
+        assert!(!pacing.may_campaign(), "a round of probes doesn't undo it");
+
+        pacing.set_replaceable(false);
+        assert!(pacing.may_campaign());
+
+        pacing.set_replaceable(true);
+        advance(UNFIT_PERIOD).await;
+        pacing.leader_heard(&Vote::new_committed(4, 3));
+        assert!(pacing.may_campaign());
     }
 
     #[tokio::test(start_paused = true)]

@@ -4,11 +4,7 @@
 //! A node that may lead can still be unfit, drained, or unreachable for a majority. It lets others go first, but may be
 //! elected, because it is better than none.
 
-use super::{
-    reachability::InboundProbes,
-    status::RaftStatus,
-    step_aside::{StepAside, UNFIT_PERIOD},
-};
+use super::{reachability::InboundProbes, status::RaftStatus, step_aside::StepAside};
 use crate::{
     clock_trust::{ClockMonitor, ClockState},
     config::RaftConfig,
@@ -17,15 +13,12 @@ use crate::{
     shared_node_state::Node,
     type_config::TypeConfig,
 };
-use openraft::{
-    async_runtime::WatchReceiver,
-    type_config::{TypeConfigExt, alias::InstantOf},
-};
+use openraft::async_runtime::WatchReceiver;
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::{
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -58,8 +51,6 @@ pub(crate) struct Eligibility<C: TypeConfig, N: Network> {
     /// The node is about to stop and accepts no leadership.
     shutting_down: AtomicBool,
     drained: AtomicBool,
-    /// When it last handed over because of its links.
-    bad_links_at: Mutex<Option<InstantOf<C>>>,
 }
 
 impl<C: TypeConfig, N: Network> Eligibility<C, N> {
@@ -70,7 +61,6 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             step_aside: StepAside::spawn(&node, config.profile),
             shutting_down: AtomicBool::new(false),
             drained: AtomicBool::new(false),
-            bad_links_at: Mutex::new(None),
             node,
         }
     }
@@ -146,9 +136,14 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             && self.step_aside.findings().apply_wait < APPLY_WAIT_MAX
     }
 
-    /// Whether nothing suggests that this node would be a bad leader. Silent voters don't count against it: after an
-    /// outage of the network, all would be unfit.
+    /// Whether nothing suggests that this node would be a bad leader.
     pub(crate) fn is_fit(&self) -> bool {
+        self.is_healthy() && !self.node.pacing.has_failed_lately()
+    }
+
+    /// Whether its disk, apply and links work now. Silent voters don't count against it: after an outage of the network,
+    /// all would be unfit.
+    fn is_healthy(&self) -> bool {
         let measured = &self.node.measured;
         let stuck = measured.voters.stuck_links();
         let not_stuck = self.node.voters().into_iter().filter(|id| !stuck.contains(id)).collect();
@@ -159,32 +154,16 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             && findings.apply_wait < APPLY_WAIT_MAX
             && is_majority(&self.node.configs(), &not_stuck)
             && !measured.disk.is_slower_than(measured.quorum_sync())
-            && !findings.was_aside_lately
-            && !self.had_bad_links_lately()
-    }
-
-    /// A link that flaps quickly looks sound half of the time, and a drained successor would hand leadership back.
-    pub(super) fn record_bad_links(&self) {
-        *self.bad_links_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(C::now());
-    }
-
-    fn had_bad_links_lately(&self) -> bool {
-        let at = *self.bad_links_at.lock().unwrap_or_else(PoisonError::into_inner);
-        at.is_some_and(|at| C::now() - at < UNFIT_PERIOD)
     }
 
     /// Whether another voter should be elected first. If all are unfit, as they can be in an import, none waits.
     pub(super) fn defers(&self) -> bool {
-        if self.step_aside.findings().was_aside_lately {
-            return true;
-        }
-
         // The last report of a leader that has just died proves nothing.
         let mut reports = self.node.measured.voters.reports();
         if let Some((leader, _)) = self.node.leader() {
             reports.remove(&leader);
         }
-        !self.is_fit() && reports.values().any(|report| report.is_fit && report.may_lead)
+        !self.is_healthy() && reports.values().any(|report| report.is_fit && report.may_lead)
     }
 
     /// Whether this node can lead. A clock behind state time is no obstacle: all nodes have the same problem, and reads

@@ -283,8 +283,9 @@ impl<C: TypeConfig> AutomaticHandover<C> {
                 tracing::debug!(to, ?reason, %error, "leadership could not be handed over");
                 continue;
             }
+            // A link that flaps quickly looks sound half of the time, and a drained successor would hand leadership back.
             if reason == Reason::Links {
-                own.record_bad_links();
+                own.node.pacing.failed_as_leader();
             }
             self.record(to, reason);
             return;

@@ -45,8 +45,6 @@ const BACKOFF_MAX: Duration = Duration::from_secs(300);
 const ELECTION_WAIT: Duration = Duration::from_secs(2);
 /// A leader without a stall for this long is settled, and the wait is the shortest again.
 const SETTLED_AFTER: Duration = Duration::from_secs(30);
-/// For this long after it has failed as the leader, a voter is unfit to lead.
-pub(super) const UNFIT_PERIOD: Duration = Duration::from_secs(60);
 const NOTICE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What the last check has found.
@@ -57,7 +55,6 @@ pub(crate) struct Findings {
     pub(crate) overdue: BTreeMap<u64, Duration>,
     pub(crate) stall: Option<WriteStall>,
     pub(crate) is_aside: bool,
-    pub(crate) was_aside_lately: bool,
     pub(crate) is_settled: bool,
     /// How often this node has stepped aside: since its start, and since a leader was last settled.
     pub(crate) total: u64,
@@ -152,7 +149,6 @@ struct Watcher<C: TypeConfig> {
     apply: ApplyTimer<C>,
     term: Option<Term<C>>,
     checked_at: InstantOf<C>,
-    last_aside: Option<InstantOf<C>>,
     findings: Findings,
 }
 
@@ -176,7 +172,6 @@ impl<C: TypeConfig> Watcher<C> {
             apply: ApplyTimer::new(),
             term: None,
             checked_at: C::now(),
-            last_aside: None,
             findings: Findings::default(),
         }
     }
@@ -185,6 +180,8 @@ impl<C: TypeConfig> Watcher<C> {
         let now = C::now();
         let reports = node.measured.voters.reports();
         self.findings.apply_wait = self.apply.measure(node);
+        let others = Others::assess(node, &reports);
+        node.pacing.set_replaceable(others != Others::CouldNot);
 
         let vote = node.leader_vote();
         if self.term.take_if(|term| Some(term.vote) != vote).is_some() {
@@ -200,7 +197,7 @@ impl<C: TypeConfig> Watcher<C> {
                 aside_until: None,
                 is_unanswered: false,
             });
-            self.check_as_leader(node, &mut term, &reports);
+            self.check_as_leader(node, &mut term, &reports, others);
             self.term = Some(term);
         } else {
             self.findings.overdue.clear();
@@ -210,7 +207,6 @@ impl<C: TypeConfig> Watcher<C> {
         let findings = &mut self.findings;
         findings.is_aside = self.term.as_ref().is_some_and(|term| term.aside_until.is_some());
         findings.is_settled = self.term.as_ref().is_some_and(|term| now - term.last_stall >= SETTLED_AFTER);
-        findings.was_aside_lately = self.last_aside.is_some_and(|at| now - at < UNFIT_PERIOD);
         if findings.is_settled || reports.values().any(|report| report.is_settled) {
             findings.in_vain = 0;
         }
@@ -222,9 +218,9 @@ impl<C: TypeConfig> Watcher<C> {
         node: &Arc<Node<C, N>>,
         term: &mut Term<C>,
         reports: &BTreeMap<u64, VoterReport>,
+        others: Others,
     ) {
         let now = C::now();
-        let others = Others::assess(node, reports);
         if others == Others::CouldNot || now - self.checked_at >= PAUSE_MIN {
             term.replaceable_since = now;
         }
@@ -288,10 +284,9 @@ impl<C: TypeConfig> Watcher<C> {
         let election_timeout = Duration::from_millis(self.profile.election_max_ms);
         term.aside_until = Some(now + ELECTION_WAIT + 4 * election_timeout + 6 * others.sync());
         term.last_stall = now;
-        self.last_aside = Some(now);
 
         // If it loses the term, it must not win the next one with its longer log.
-        node.pacing.set_deferring(true);
+        node.pacing.failed_as_leader();
         node.leader_state.set_aside(Some(term.vote));
         notify_voters(node, term.vote);
     }
