@@ -228,10 +228,16 @@ impl<C: TypeConfig> ElectionPacing<C> {
     /// an earlier write, one for a vote, and one for the request.
     pub(crate) fn disk_allowance(&self, peer: u64) -> Duration {
         let state = self.lock();
-        // The winner never hears a leader, so its election ends only with its time.
-        let is_running = self.election_deadline(&state).is_some_and(|deadline| C::now() < deadline);
+        let now = C::now();
+
+        // The winner never hears a leader, so its election ends only with its time. The first test spares its appends
+        // the cost of the second.
+        let is_running = |election: &Election<C>| {
+            now - election.last_step < SYNCS_PER_STEP * SYNC_MAX
+                && self.election_deadline(&state).is_some_and(|deadline| now < deadline)
+        };
         let own = match &state.election {
-            Some(election) if is_running => election.sync,
+            Some(election) if is_running(election) => election.sync,
             _ => Duration::ZERO,
         };
         3 * own.max(self.measured.voters.sync_of(peer)) + state.backoff
