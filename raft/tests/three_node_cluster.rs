@@ -340,7 +340,7 @@ async fn leadership_is_not_handed_to_a_silent_voter_and_the_leader_goes_on() {
     harness.cut(silent);
     tokio::time::sleep(Duration::from_secs(3)).await;
     let term = leader.status().term;
-    assert_ne!(leader.status().successor(), Some(silent), "a silent voter inherits");
+    assert!(!leader.status().successors().contains(&silent), "a silent voter inherits");
     let handed = leader.transfer_leader(silent).await;
     assert!(handed.is_err(), "handed to a voter that is not there");
     let written = harness.submit(&leader, Harness::reserve("on")).await;
@@ -392,7 +392,7 @@ async fn a_stopping_voter_gets_no_leadership() {
     assert!(matches!(error, raft::LeaderTransferError::Ineligible(_)), "{error}");
     // the leader would now choose the other voter
     let deadline = Deadline::start();
-    while leader.status().successor() != Some(second) {
+    while leader.status().successors().first() != Some(&second) {
         deadline.check("the leader hears of the shutdown");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

@@ -13,10 +13,10 @@ use backlog::Backlog;
 use disk::{DiskHealth, DiskMonitor};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fmt,
     time::Duration,
 };
 use voters::VoterReports;
+use words::words;
 
 /// Deadlines allow for syncs of up to this length, so that a hung disk can't stretch them without end.
 pub(crate) const SYNC_MAX: Duration = Duration::from_secs(3);
@@ -46,22 +46,12 @@ pub struct WriteStall {
     pub duration: Duration,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StallCause {
-    NoMajority,
-    Replication,
-    Apply,
-    Full,
-}
-
-impl fmt::Display for StallCause {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            StallCause::NoMajority => "a majority of the voters doesn't answer it in time",
-            StallCause::Replication => "its entries don't reach the disks of a majority of the voters",
-            StallCause::Apply => "it doesn't apply committed entries",
-            StallCause::Full => "its disk is full, or too far behind its memory",
-        })
+words! {
+    pub enum StallCause {
+        NoMajority = "no_majority",
+        Replication = "replication",
+        Apply = "apply",
+        Full = "full",
     }
 }
 

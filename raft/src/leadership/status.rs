@@ -89,13 +89,8 @@ impl RaftStatus {
         }
     }
 
-    /// The first of [`RaftStatus::successors`].
-    pub fn successor(&self) -> Option<u64> {
-        self.successors().first().copied()
-    }
-
     /// The voters that answer and can lead, first the one with most of this leader's log.
-    pub(crate) fn successors(&self) -> Vec<u64> {
+    pub fn successors(&self) -> Vec<u64> {
         let others = self.voters.iter().copied().filter(|id| *id != self.id);
         let eligible = others.filter(|id| !self.ineligible.contains(id) && !self.silent.contains(id));
         let mut near: Vec<u64> = eligible.filter(|id| self.lag(*id) < LAG_MAX).collect();

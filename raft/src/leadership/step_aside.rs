@@ -273,8 +273,8 @@ impl<C: TypeConfig> Watcher<C> {
         if !term.is_unanswered {
             tracing::warn!(
                 overdue_s = stall.duration.as_secs(),
-                "this leader steps aside, so that the other voters can elect one: {}",
-                stall.cause
+                cause = %stall.cause,
+                "this leader steps aside, so that the other voters can elect one: its writes don't complete"
             );
             self.findings.total += 1;
             self.findings.in_vain = self.findings.in_vain.saturating_add(1);

@@ -10,6 +10,7 @@
 //! the others too. If the read comes from a voter, its request already contains its vote.
 
 use crate::{
+    health::is_majority,
     network::{Network, TrafficClass},
     peer::messages::{PeerRequest, ReadIndex},
     shared_node_state::Node,
@@ -89,16 +90,12 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         // The newest membership in this log, or the previous one while a change is being written. Either will do, because
         // the majorities of two successive memberships intersect. openraft adds a joint one where they would not.
         let (configs, mut others) = self.quorum(&followers);
-        let is_enough = |followers: &BTreeSet<u64>| {
-            // During a membership change, both the old and the new voters must have a majority.
-            configs.iter().all(|voters| voters.intersection(followers).count() > voters.len() / 2)
-        };
 
         self.leader_state.sort(&mut others);
         let needed = (0..=others.len()).find(|n| {
             let hoped: BTreeSet<u64> =
                 followers.iter().copied().chain(others[..*n].iter().map(|(id, _)| *id)).collect();
-            is_enough(&hoped)
+            is_majority(&configs, &hoped)
         });
         let (now, later) = match needed {
             None => return false,
@@ -125,7 +122,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
                 Some(Some(id)) => {
                     self.leader_state.answered(id);
                     followers.insert(id);
-                    if is_enough(&followers) {
+                    if is_majority(&configs, &followers) {
                         return true;
                     }
                 }
