@@ -21,16 +21,15 @@ use operations::{
 };
 use raft::{ClockState, RaftRole};
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc, time::Duration};
-use tokio::time::timeout;
 
 /// The first byte of a request for a node's observation. The second is 1 if a user waits for it.
 pub const OBSERVATION_REQUEST: u8 = 0xBD;
-/// How long a node may take for its observation, and the DNS for all zones.
-const OBSERVE_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a node may take for its observation. The mail server can need a look-up, a probe, and 5 s for its QUIT.
+const OBSERVE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long the DNS may take for all zones.
+const ZONES_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long one server may take, after the look-up of its name.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(8);
-/// How long the mail server may take with the look-up, so that the observation is still in time.
-const MAIL_TIMEOUT: Duration = Duration::from_secs(18);
 const ONLY_LOOPBACK: &str = "a dev cluster contacts only loopback addresses";
 
 pub struct Observer {
@@ -157,15 +156,15 @@ impl Observer {
             return Some(Probe::Unknown(ONLY_LOOPBACK.into()));
         }
 
-        Some(match timeout(MAIL_TIMEOUT, server.open_within(PROBE_TIMEOUT)).await {
-            Ok(Ok(connection)) => {
+        Some(match server.open_within(PROBE_TIMEOUT).await {
+            Ok(connection) => {
                 connection.close().await;
                 Probe::Passed(())
             }
-            Ok(Err(mail::SmtpConnectError::Timeout { .. })) | Err(_) => {
+            Err(mail::SmtpConnectError::Timeout { .. }) => {
                 Probe::Failed(format!("{server:?} does not respond"))
             }
-            Ok(Err(error)) => Probe::Failed(error.to_string()),
+            Err(error) => Probe::Failed(error.to_string()),
         })
     }
 

@@ -1,6 +1,6 @@
 //! Looks at the published zones from outside.
 
-use super::{OBSERVE_TIMEOUT, ONLY_LOOPBACK, Observer};
+use super::{ONLY_LOOPBACK, Observer, ZONES_TIMEOUT};
 use crate::dev_mode::CLUSTER_NAME;
 use dns::checks::{CheckSettings, PublicView, Referral, ResolverAnswer};
 use futures_util::future::join_all;
@@ -37,7 +37,7 @@ impl Observer {
 
         // A round asks all providers' servers, wherever they are, so a dev cluster starts none here.
         if sound != published && self.file.name != CLUSTER_NAME {
-            timeout(OBSERVE_TIMEOUT, Box::pin(checks.check_zones(&|| ()))).await.ok();
+            timeout(ZONES_TIMEOUT, Box::pin(checks.check_zones(&|| ()))).await.ok();
         }
         checks.zones.statuses()
     }
@@ -52,8 +52,7 @@ impl Observer {
         let mut probes = Vec::new();
         for (name, own_referral) in zones {
             probes.push(async move {
-                let observed =
-                    timeout(OBSERVE_TIMEOUT, Box::pin(self.zone(public, &name, own_referral))).await;
+                let observed = timeout(ZONES_TIMEOUT, Box::pin(self.zone(public, &name, own_referral))).await;
                 observed.ok().map(|observed| (name, observed))
             });
         }
