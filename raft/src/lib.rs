@@ -27,6 +27,7 @@ mod golden_bytes_tests;
 mod health;
 mod leadership;
 mod log;
+mod long_work;
 pub mod membership;
 pub mod network;
 mod node_version;

@@ -9,7 +9,7 @@ use std::{
     collections::BTreeMap,
     io,
     sync::{
-        Arc, Mutex, MutexGuard, OnceLock, PoisonError,
+        Arc, Mutex, MutexGuard, OnceLock, PoisonError, TryLockError,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
 };
@@ -36,6 +36,13 @@ pub(crate) enum StateAccess {
     Open,
     /// Consensus has stopped on this node.
     Closed,
+}
+
+fn ensure_open(guard: MutexGuard<'_, StateAccess>) -> io::Result<MutexGuard<'_, StateAccess>> {
+    match *guard {
+        StateAccess::Open => Ok(guard),
+        StateAccess::Closed => Err(io::Error::other("consensus has stopped on this node")),
+    }
 }
 
 /// Orders readers by the index that they wait for, then by arrival.
@@ -90,10 +97,15 @@ impl ApplyProgress {
     /// # Errors
     /// Consensus has stopped on this node.
     pub(crate) fn state_lock(&self) -> io::Result<MutexGuard<'_, StateAccess>> {
-        let guard = self.state_lock.lock().unwrap_or_else(PoisonError::into_inner);
-        match *guard {
-            StateAccess::Open => Ok(guard),
-            StateAccess::Closed => Err(io::Error::other("consensus has stopped on this node")),
+        ensure_open(self.state_lock.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// The same, but `None` during an apply. Waiting for a long one would hold up the heartbeats.
+    pub(crate) fn try_state_lock(&self) -> io::Result<Option<MutexGuard<'_, StateAccess>>> {
+        match self.state_lock.try_lock() {
+            Ok(guard) => ensure_open(guard).map(Some),
+            Err(TryLockError::Poisoned(poisoned)) => ensure_open(poisoned.into_inner()).map(Some),
+            Err(TryLockError::WouldBlock) => Ok(None),
         }
     }
 

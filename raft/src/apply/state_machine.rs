@@ -5,6 +5,7 @@
 
 use super::progress::ApplyProgress;
 use crate::{
+    long_work,
     node_version::NodeRelease,
     type_config::{
         AppliedOutcome, Leader, LogId, MemberSet, Membership, Meta, Payload, RaftEntry, TypeConfig,
@@ -311,11 +312,12 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
         while let Some(item) = entries.next().await {
             let (entry, responder) = item?;
             let ends_chunk = may_write_much(&entry);
+            let may_be_large = long_work::may_be_large(&entry);
             chunk.push((entry, responder));
 
             if ends_chunk || chunk.len() == BATCH_MAX {
                 let began = C::now();
-                self.apply_chunk(std::mem::take(&mut chunk))?;
+                long_work::run(may_be_large, || self.apply_chunk(std::mem::take(&mut chunk)))?;
                 self.yield_after(C::now() - began).await;
                 wait_for_flush::<C>(&self.store, &self.progress).await;
             }
@@ -398,8 +400,7 @@ pub(crate) async fn wait_until_flushed<C: TypeConfig>(
 
     while !covers(&store.flushed_header()) {
         // The freeze is repeated, because it does nothing while an earlier memtable is still flushing.
-        {
-            let _guard = progress.state_lock()?;
+        if let Some(_guard) = progress.try_state_lock()? {
             store.freeze();
         }
         C::sleep(Duration::from_millis(2)).await;
@@ -426,6 +427,33 @@ impl<C: TypeConfig> RaftSnapshotBuilder<C> for SnapshotBuilder<C> {
 mod tests {
     use super::*;
     use crate::type_config::LiveConfig;
+    use registry::{Actor, Request, SvTrid, Timestamp};
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+    async fn other_tasks_run_while_one_entry_of_staff_is_applied() {
+        let wait_for_task: ApplyCallback = Arc::new(|_| {
+            let (sender, receiver) = std::sync::mpsc::channel();
+            tokio::spawn(async move { sender.send(()) });
+            receiver.recv_timeout(test_support::TIMEOUT).expect("another task runs");
+        });
+        let store = Arc::new(Store::memory(registry::engine::tables::ALL));
+        let mut machine = StateMachine::<LiveConfig>::new(store, Arc::default(), wait_for_task).unwrap();
+
+        let request = Request {
+            svtrid: SvTrid { node: 1, boot: 1, seq: 1 },
+            issued: Timestamp(0),
+            by: Actor::operator("test"),
+            command: Command::Checkpoint,
+        };
+        let entry = RaftEntry {
+            log_id: LogId::new(Leader { term: 1, node_id: 1 }, 1),
+            payload: Payload::Normal(StampedRequest { at: Timestamp(0), request }),
+        };
+
+        // The test itself doesn't run on the runtime's one thread.
+        let entries = futures_util::stream::iter([Ok((entry, None))]);
+        tokio::spawn(async move { machine.apply(entries).await }).await.unwrap().unwrap();
+    }
 
     #[tokio::test]
     async fn other_tasks_run_while_a_backlog_is_applied() {

@@ -5,6 +5,7 @@ use super::recent_entries::RecentEntries;
 use crate::{
     election_pacing::ElectionPacing,
     health::Measurements,
+    long_work,
     timing_profile::TimingProfile,
     type_config::{LogId, Payload, RaftEntry, TypeConfig, Vote},
 };
@@ -164,7 +165,8 @@ pub(crate) fn vote(log: &Log) -> io::Result<Option<Vote>> {
 }
 
 fn read_record<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
-    codec::decode_record(bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+    let decoded = long_work::run(long_work::is_large(bytes), || codec::decode_record(bytes));
+    decoded.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {

@@ -6,6 +6,7 @@
 
 use crate::{
     apply::state_machine::replication_meta,
+    long_work,
     network::{PeerCallError, RemoteError},
     node_version::NodeRelease,
     type_config::{Leader, LogId, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
@@ -318,7 +319,7 @@ pub(crate) fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 }
 
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, StorageError> {
-    codec::decode_record(bytes)
+    long_work::run(long_work::is_large(bytes), || codec::decode_record(bytes))
 }
 
 /// Decodes a peer's response: a value, or its error message.

@@ -9,6 +9,7 @@ use crate::{
     apply::state_machine::{Snapshot, SnapshotHandle},
     deadlines,
     election_pacing::ElectionPacing,
+    long_work,
     network::{Network, PeerCallError, TrafficClass},
     peer::{
         self,
@@ -150,13 +151,14 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
         let counts_for_ranking = self.node.role == RaftRole::Voter && !append.entries.is_empty();
         let measurement = counts_for_ranking.then(|| self.leader_state.begin_append(self.id));
 
+        let may_be_large = append.entries.iter().any(long_work::may_be_large);
         let is_plain = self.appends().is_in_plain_period();
         let request = if is_plain {
             PeerRequest::Append(append)
         } else {
             PeerRequest::PipelinedAppend { append, has_predecessor }
         };
-        let bytes = peer::messages::encode(&request);
+        let bytes = long_work::run(may_be_large, || peer::messages::encode(&request));
         let size_bytes = bytes.len();
 
         // Only an append without a predecessor may be sent again as a plain one. Any other could overtake its
