@@ -99,9 +99,10 @@ pub(crate) fn lifecycle_view(
     Ok(LifecycleView {
         periods: domain.rgp_statuses(at).into_iter().map(period).collect(),
         transfer: transfer.transpose()?,
-        next: state
-            .next
-            .map(|(at, event)| NextDeadline { at: DateTime(at), what: describe_next(at, event, policy) }),
+        next: state.next.map(|(at, event)| NextDeadline {
+            at: DateTime(at),
+            what: describe_next(at, event, domain, policy),
+        }),
         verification: state.case.as_ref().map(|case| {
             let wanted: Vec<_> = case.wanted.iter().map(|claim| claim.to_string()).collect();
             let start = if case.suspends(domain) {
@@ -116,7 +117,8 @@ pub(crate) fn lifecycle_view(
     })
 }
 
-fn describe_next(at: Timestamp, event: NextEvent, policy: &Policy) -> String {
+fn describe_next(at: Timestamp, event: NextEvent, domain: &Domain, policy: &Policy) -> String {
+    let release = domain.release_time(policy, at);
     let text = match event {
         NextEvent::TransferApproved => "the transfer is approved if its registrar has not answered",
         NextEvent::TransferRejected => "the transfer is rejected if its registrar has not answered",
@@ -128,8 +130,8 @@ fn describe_next(at: Timestamp, event: NextEvent, policy: &Policy) -> String {
         NextEvent::CreateRejected => "it is rejected, if staff have not approved it",
         NextEvent::DeletedAfterExpiry => "it is deleted, if nobody renews it",
         NextEvent::RestoreLapses => "it is deleted again, if the restore's report has not come",
-        NextEvent::RedemptionEnds if policy.drop_hour.0.is_some() => {
-            return format!("only staff can still restore it; it is free at {}", policy.release_time(at));
+        NextEvent::RedemptionEnds if policy.drop_hour.0.is_some() || release > policy.release_time(at) => {
+            return format!("only staff can still restore it; it is free at {release}");
         }
         NextEvent::RedemptionEnds if policy.pending_delete_days > 0 => {
             let days = policy.pending_delete_days;

@@ -3,6 +3,7 @@
 use super::{
     DeletedBy, Domain, DomainStage, NameServers, TransferStatus,
     contact_list_changes::{ensure_contacts_supported, linked_or_sponsored},
+    lifecycle::safeguards,
     secdns::SecDns,
     variant_sets, write,
 };
@@ -27,18 +28,19 @@ pub(crate) fn impose(
     old: &Domain,
     new: &mut Domain,
 ) -> Result<(), RuleError> {
+    let tld = tld::for_domain(ctx, name)?;
     if new.statuses.has(Status::ServerTransferProhibited) {
-        let tld = tld::for_domain(ctx, name)?;
         new.end_transfer(ctx, name, &tld, TransferStatus::ServerCancelled, TransferEndCause::Lock)?;
     }
-    new.release_hold(ctx.at);
+    new.resume_hold(ctx, &tld, old)?;
     new.updated = Some(ctx.at);
     write(ctx, name, Some(old), Some(&mut *new))?;
+
     let lock = Status::ServerDeleteProhibited;
     if old.statuses.has(lock) && !new.statuses.has(lock) {
         verification::on_unlock(ctx, name, new)?;
     }
-    Ok(())
+    safeguards::announce_deadline(ctx, name, &tld, old, new)
 }
 
 /// Checks other name servers and DS records for a domain, as an update would. Missing host objects are created for its
@@ -107,7 +109,7 @@ pub(crate) fn impose_delete(
     new.end_transfer(ctx, name, &tld, TransferStatus::ServerCancelled, TransferEndCause::Delete)?;
     new.close_graces(ctx, &tld, |_| true)?;
     // never at this instant: the rule still needs the domain
-    let until = tld.policy.release_time(ctx.at).max(ctx.at.plus_ms(1));
+    let until = old.release_time(&tld.policy, ctx.at).max(ctx.at.plus_ms(1));
     if !matches!(old.stage, DomainStage::PendingDelete { .. }) {
         new.stage = DomainStage::PendingDelete { until, deleted_by: DeletedBy::Operator };
     }

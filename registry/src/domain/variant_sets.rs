@@ -3,7 +3,7 @@
 
 use super::{
     Domain, DomainAction, find,
-    lifecycle::{prepare_purge, purge},
+    lifecycle::{prepare_purge, purge, safeguards},
     prohibited_actions::status_prohibits,
     write,
 };
@@ -139,6 +139,7 @@ pub(super) fn follow_transfer(
         moved.after_transfer(ctx, &variant, tld)?;
         moved.touch(ctx);
         write(ctx, &variant, Some(&was), Some(&mut moved))?;
+        safeguards::announce_deadline(ctx, &variant, tld, &was, &moved)?;
     }
 
     Ok(())

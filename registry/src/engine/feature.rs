@@ -236,6 +236,12 @@ features! {
     WithheldRemovalNotices = 6, "A registrar gets a poll message when its removals are withheld, and when they are released.";
     InnerTldPauses = 7, "A pause of a TLD can include the TLDs inside it.";
     MlDsaAlgorithm = 7, "DS records and keys can have the DNSSEC algorithm 18, ML-DSA-44.";
+
+    TimeToRenew = 7,
+        "Five days to renew remain after the registry's lock against deletion, and once for each expiry after a pending \
+         transfer. A poll message has the new deadline, and a new sponsor of an expired domain gets one too.";
+    HeldNamesStayTaken = 7,
+        "A name that its registrar deletes or cancels under a server status is free after 30 days at the earliest.";
 }
 
 impl Feature {

@@ -146,6 +146,7 @@ impl ImportedDomain {
             transferred: resolved.transferred,
             class,
             transfer_quote: None,
+            safeguards: Default::default(),
             verification: None,
             roid: resolved.roid.clone(),
             authinfo: self.authinfo.stored_unchecked(tld.policy.authinfo_until(ctx.at)),

@@ -236,9 +236,15 @@ impl<'v> JournalCounter<'v> {
     }
 }
 
-/// Whether a row purges a domain in its add grace period.
+/// Whether a row purges a domain that was deleted in its add grace period.
 pub(super) fn is_in_add_grace(row: &JournalRow, was: &DomainPrevious) -> bool {
-    was.graces.iter().flatten().any(|it| it.service == BillableService::Create && it.until > effective(row))
+    let was_held = was.safeguards.is_some_and(|it| it.is_create_refunded);
+    was_held
+        || was
+            .graces
+            .iter()
+            .flatten()
+            .any(|it| it.service == BillableService::Create && it.until > effective(row))
 }
 
 pub(super) fn reply(row: &JournalRow) -> Option<&Reply> {

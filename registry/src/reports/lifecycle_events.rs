@@ -17,6 +17,7 @@ use crate::{
         record_with_history::RecordChange,
         tables::{ENDED, JOURNAL},
     },
+    poll::message::{OperatorAction, PollMessage},
     tld,
     types::{
         roid,
@@ -291,22 +292,32 @@ fn kind_of_change(row: &JournalRow, change: &RecordChange<DomainPrevious>) -> Op
     }
 }
 
+/// Whether a row deletes its domains. Locks, transfers and renewals change the stage of an expired domain too.
+fn is_deletion(row: &JournalRow) -> bool {
+    let reports_deletion = |event: &Event| {
+        let Event::Notice { message, .. } = event else { return false };
+        matches!(
+            message,
+            PollMessage::DomainAutoDeleted { .. }
+                | PollMessage::DomainOperated { operation: OperatorAction::Delete { .. }, .. }
+        )
+    };
+    matches!(reply(row), Some(Reply::DomainDeleted { .. })) || row.events.iter().any(reports_deletion)
+}
+
 /// Why a domain has left a stage. The row doesn't have the new one.
 fn kind_after_stage(row: &JournalRow, was: &DomainStage) -> Option<LifecycleEventKind> {
     if matches!(reply(row), Some(Reply::DomainRestored { report_until: None })) {
         return Some(LifecycleEventKind::Restore);
     }
     let task = row.task_name();
-    let stays = charges(row).next().is_some()
-        || task == Some(TaskName::SandboxShift)
-        || row.command_kind() == Some(CommandKind::DomainExempt);
     match was {
         _ if matches!(task, Some(TaskName::Defer | TaskName::ExpireInZone)) => None,
         DomainStage::Active | DomainStage::Expired { .. } if task == Some(TaskName::Expire) => {
             Some(LifecycleEventKind::Expire)
         }
         DomainStage::Active => Some(LifecycleEventKind::Delete),
-        DomainStage::Expired { .. } | DomainStage::OnHold { .. } if !stays => {
+        DomainStage::Expired { .. } | DomainStage::OnHold { .. } if is_deletion(row) => {
             Some(LifecycleEventKind::Delete)
         }
         _ => None,

@@ -123,6 +123,11 @@ impl Domain {
         dates.extend(new.updated.as_mut());
         dates.extend(new.transferred.as_mut());
         dates.extend(new.authinfo.as_mut().map(|authinfo| &mut authinfo.until));
+        dates.extend(new.safeguards.renewable_until.as_mut());
+        dates.extend(new.safeguards.earliest_release.as_mut());
+        if let Some(extension) = &mut new.safeguards.extension {
+            dates.extend([&mut extension.expiry, &mut extension.requested]);
+        }
         for grace in &mut new.graces {
             dates.extend([&mut grace.until, &mut grace.before, &mut grace.after]);
         }

@@ -261,7 +261,8 @@ fn delete(
     Ok(TaskName::VerifyDelete)
 }
 
-/// A name that was to be deleted may be deleted now: this is done at this instant.
+/// A name that was to be deleted may be deleted now. The lock may have kept its registrant from acting, so the deadline
+/// leaves some days.
 pub(crate) fn on_unlock(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -273,7 +274,17 @@ pub(crate) fn on_unlock(
     }
     let key = CaseKey::new(id, &contact::load_linked(ctx, id)?, &tld_name);
     let Some(old) = find(ctx, &key)? else { return Ok(()) };
-    if old.delete.is_some_and(|delete| delete <= ctx.at) && old.affects(domain) {
+    let Some(delete) = old.delete else { return Ok(()) };
+    if !old.affects(domain) {
+        return Ok(());
+    }
+
+    let earliest = ctx.at.plus_days(domain::RENEWAL_DAYS_MIN);
+    if delete < earliest && Feature::TimeToRenew.is_on(&*ctx)? {
+        // A task before the deadline is a reminder, so everybody hears the new date at once.
+        let new = VerificationCase { delete: Some(earliest), next: ctx.at, ..old.clone() };
+        write(ctx, &key, Some(&old), Some(&new))?;
+    } else if delete <= ctx.at {
         write(ctx, &key, Some(&old), Some(&VerificationCase { next: ctx.at, ..old.clone() }))?;
     }
     Ok(())

@@ -37,7 +37,8 @@ pub fn drop_list(
     let is_indexed = indexes::has_objects(db)?;
 
     // The index lacks only the domains that an overdue task will delete.
-    let last_release = policy.release_time(tld.defer(now).plus_days(policy.redemption_days));
+    let days = policy.redemption_days.max(domain::HELD_RELEASE_DAYS);
+    let last_release = policy.release_time(tld.defer(now).plus_days(days));
     let horizon = if is_indexed { now } else { last_release };
     let tasks = db.keys(&DUE, ..(horizon.plus_ms(1).0, 0, TaskTarget::Domain(DomainName::lowest())));
     let due = tasks.filter_map(|key| match key {
@@ -51,11 +52,12 @@ pub fn drop_list(
     let mut list = BTreeSet::new();
     for name in due.chain(deleted.into_iter().flatten()).chain(released) {
         let name = name?;
-        let entry = match domain::find_effective(db, &name)?.map(|domain| domain.stage) {
-            Some(DomainStage::Redemption { until, .. }) => {
-                DroppingName { release: policy.release_time(until), name, is_restorable: true }
+        let Some(domain) = domain::find_effective(db, &name)? else { continue };
+        let entry = match domain.stage {
+            DomainStage::Redemption { until, .. } => {
+                DroppingName { release: domain.release_time(policy, until), name, is_restorable: true }
             }
-            Some(DomainStage::PendingDelete { until, .. }) => {
+            DomainStage::PendingDelete { until, .. } => {
                 DroppingName { release: until, name, is_restorable: false }
             }
             None => {

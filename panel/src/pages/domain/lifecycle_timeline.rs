@@ -10,12 +10,17 @@ use registry::{
     domain::{DomainStage, NameCondition, NameState, NextEvent},
     tld::AtExpiry,
 };
+use storage::StorageError;
 
 fn days_ms(number: u16) -> i64 {
     i64::from(number) * DAY_MS
 }
 
-pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Card {
+pub(super) fn card(
+    ctx: &RequestContext,
+    found: &VisibleDomain,
+    state: &NameState,
+) -> Result<Card, StorageError> {
     let mut card = Card::new("life", ctx.t("life-cycle"));
     let is_verifying = state.case.as_ref().is_some_and(|case| !case.needs_staff());
     if is_verifying && found.domain.stage == DomainStage::Active {
@@ -27,10 +32,14 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameStat
             card = card.footer(ctx.t("add-grace-limit"));
         }
     }
-    card.section(Section::Lifecycle(stages(ctx, found, state)))
+    Ok(card.section(Section::Lifecycle(stages(ctx, found, state)?)))
 }
 
-fn stages(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Vec<Stage> {
+fn stages(
+    ctx: &RequestContext,
+    found: &VisibleDomain,
+    state: &NameState,
+) -> Result<Vec<Stage>, StorageError> {
     let domain = &found.domain;
     let policy = &found.tld.policy;
     let texts = ctx.texts;
@@ -51,7 +60,7 @@ fn stages(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Vec
         Some(pause) if pause.until == end => stage("past", id, String::new()),
         _ => on("past", id, end.plus_ms(-days_ms(days))),
     };
-    let hold_end = |start: Timestamp| found.tld.defer(start).plus_ms(days_ms(policy.expired_hold_days));
+    let hold_end = |start: Timestamp| domain.hold_end(policy, found.tld.defer(start));
     let deleted = if policy.redemption_days > 0 { "restorable" } else { "deleted" };
 
     let mut all = vec![on("past", "registered", domain.created)];
@@ -72,6 +81,8 @@ fn stages(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Vec
             if let Some((end, NextEvent::DeletedAtExpiry)) = state.next =>
         {
             let free = policy.release_time(found.tld.defer(end.plus_days(policy.redemption_days)));
+            let held_until = domain.held_release_time(&ctx.view, policy, end)?;
+            let free = free.max(held_until.unwrap_or(free));
             all.extend([until("active", end), on("risk", "deleted", end), on("next", "free", free)]);
         }
         (DomainStage::Expired { until: end }, _) if policy.at_expiry == AtExpiry::Renew => {
@@ -103,7 +114,7 @@ fn stages(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Vec
             began("deleted", *end, policy.redemption_days),
             until("restorable", *end),
             on("risk", "leaving", *end),
-            on("next", "free", policy.release_time(*end)),
+            on("next", "free", domain.release_time(policy, *end)),
         ]),
         (DomainStage::PendingRestore { until: end, .. }, _) => {
             all.extend([
@@ -120,5 +131,5 @@ fn stages(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Vec
             ]);
         }
     }
-    all
+    Ok(all)
 }

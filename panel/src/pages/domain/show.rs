@@ -86,7 +86,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     aside.extend(idn_card::card(&ctx, name, tld)?);
 
     let checks = delegations::domain_card(&ctx, name, domain)?;
-    let mut main = vec![Block::Card(lifecycle_timeline::card(&ctx, &found, &state))];
+    let mut main = vec![Block::Card(lifecycle_timeline::card(&ctx, &found, &state)?)];
     if registry::zone::findings(&ctx.view, name)?.is_some_and(|row| !row.findings.is_empty()) {
         main.extend(checks.clone());
     }

@@ -1,8 +1,10 @@
 //! What the pause of its TLD does to the deadlines of a domain.
 
+use super::safeguards;
 use crate::{
-    DomainName,
-    domain::{Domain, DomainStage, TransferStatus},
+    DomainName, RuleError,
+    domain::{Domain, DomainStage, TransferStatus, write},
+    engine::rule::RuleContext,
     tld::{self, NameLocation, Tld},
 };
 use storage::{Read, StorageError};
@@ -27,6 +29,29 @@ impl Domain {
     }
 }
 
+/// Writes the deadlines that views have shown, before a task acts on them. Returns whether any has moved.
+pub(super) fn store(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    tld: &Tld,
+    old: &Domain,
+) -> Result<bool, RuleError> {
+    let mut paused = old.clone();
+    if tld.paused_until(ctx.at).is_some() {
+        paused.defer_deadlines(tld);
+    }
+    let mut new = paused.clone();
+    new.outlast_transfer(ctx, tld)?;
+    if new == *old {
+        return Ok(false);
+    }
+
+    write(ctx, name, Some(old), Some(&mut new))?;
+    // Registrars were told the end of the pause when it began.
+    safeguards::announce_deadline(ctx, name, tld, &paused, &new)?;
+    Ok(true)
+}
+
 /// A domain with the deadlines that will really hold. The result is for display, and must not be written.
 pub fn with_deferred_deadlines(
     db: &impl Read,
@@ -37,6 +62,7 @@ pub fn with_deferred_deadlines(
     let has_deadline = domain.stage != DomainStage::Active || domain.pending_transfer().is_some();
     if has_deadline && let NameLocation::Registrable { tld, .. } = tld::locate(db, name)? {
         domain.defer_deadlines(&tld);
+        domain.outlast_transfer(db, &tld)?;
     }
     Ok(domain)
 }

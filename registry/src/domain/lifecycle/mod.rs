@@ -11,6 +11,7 @@ pub(crate) mod expiry_exemption;
 pub(crate) mod grace_periods;
 pub(crate) mod loss_warning;
 pub(crate) mod releases;
+pub(crate) mod safeguards;
 
 use super::{Domain, PendingCreate, TransferStatus, find_without_hosts, variant_sets, write};
 use crate::{
@@ -149,13 +150,8 @@ pub(crate) fn run_task(
 ) -> Result<TaskName, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
 
-    if tld.paused_until(ctx.at).is_some() {
-        let mut new = old.clone();
-        new.defer_deadlines(&tld);
-        if new != *old {
-            write(ctx, name, Some(old), Some(&mut new))?;
-            return Ok(TaskName::Defer);
-        }
+    if deferred_deadlines::store(ctx, name, &tld, old)? {
+        return Ok(TaskName::Defer);
     }
 
     // if both are due at the same instant, the transfer comes first
@@ -164,6 +160,7 @@ pub(crate) fn run_task(
         let (status, cause) = transfer.at_deadline(ctx)?;
         new.end_transfer(ctx, name, &tld, status, cause)?;
         write(ctx, name, Some(old), Some(&mut new))?;
+        safeguards::announce_deadline(ctx, name, &tld, old, &new)?;
         variant_sets::follow_transfer(ctx, &tld, name, old, &new)?;
         return Ok(TaskName::TransferDeadline);
     }
@@ -190,8 +187,8 @@ pub(crate) fn run_task(
         (DomainStage::PendingRestore { deleted_by, .. }, _) => {
             auto_delete(ctx, name, old, &tld, deleted_by.clone())
         }
-        (DomainStage::Redemption { deleted_by, .. }, _) if release_time(ctx, &tld.policy) > ctx.at => {
-            let until = release_time(ctx, &tld.policy);
+        (DomainStage::Redemption { deleted_by, .. }, _) if release_time(ctx, &tld.policy, old) > ctx.at => {
+            let until = release_time(ctx, &tld.policy, old);
             let mut new = Domain {
                 stage: DomainStage::PendingDelete { until, deleted_by: deleted_by.clone() },
                 ..old.clone()
@@ -306,11 +303,10 @@ fn expire(
         return Ok(if task == TaskName::AutoDelete { TaskName::DeleteAtExpiry } else { task });
     }
 
-    let wait = tld.policy.expired_hold_days;
-    if wait == 0 && !old.statuses.has(Status::ServerDeleteProhibited) {
+    let until = old.hold_end(&tld.policy, ctx.at);
+    if until == ctx.at && !old.is_delete_locked() {
         return auto_delete(ctx, name, old, tld, DeletedBy::Scheduler);
     }
-    let until = ctx.at.plus_ms(days(wait));
     let mut new = Domain { stage: DomainStage::OnHold { until }, ..old.clone() };
     loss_warning::send(ctx, name, old, &new.stage, &tld.policy)?;
     write(ctx, name, Some(old), Some(&mut new))?;
@@ -326,12 +322,18 @@ fn auto_delete(
     tld: &Tld,
     deleted_by: DeletedBy,
 ) -> Result<TaskName, RuleError> {
-    let stage = stage_after_delete(ctx, &tld.policy, deleted_by);
+    let mut new = old.clone();
+    // A hold ends whether or not the registrar has cancelled the domain.
+    if old.is_cancelled(&tld.policy) && !matches!(old.stage, DomainStage::OnHold { .. }) {
+        new.preserve_measures(ctx, &tld.policy, ctx.at)?;
+    }
+
+    let stage = stage_after_delete(ctx, &tld.policy, &new, deleted_by);
     // before any notification: this may take several steps
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
         return Ok(TaskName::PurgeHosts);
     }
-    let mut new = old.clone();
+
     new.end_transfer(ctx, name, tld, TransferStatus::ServerCancelled, TransferEndCause::Expiry)?;
     if let Some(stage) = &stage {
         loss_warning::send(ctx, name, old, stage, &tld.policy)?;
@@ -349,7 +351,7 @@ pub(crate) fn delete_unverified(
 ) -> Result<bool, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
     let is_new = old.is_new(ctx.at);
-    let stage = stage_after_delete(ctx, &tld.policy, DeletedBy::Scheduler).filter(|_| !is_new);
+    let stage = if is_new { None } else { stage_after_delete(ctx, &tld.policy, old, DeletedBy::Scheduler) };
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
         return Ok(false);
     }
@@ -388,18 +390,19 @@ fn begin_deletion(
 pub(super) fn stage_after_delete(
     ctx: &RuleContext<'_>,
     policy: &Policy,
+    domain: &Domain,
     deleted_by: DeletedBy,
 ) -> Option<DomainStage> {
     if policy.redemption_days > 0 {
         return Some(DomainStage::Redemption { until: ctx.at.plus_days(policy.redemption_days), deleted_by });
     }
-    let until = release_time(ctx, policy);
+    let until = release_time(ctx, policy, domain);
     (until > ctx.at).then_some(DomainStage::PendingDelete { until, deleted_by })
 }
 
 /// When a name is free whose redemption ends now.
-fn release_time(ctx: &RuleContext<'_>, policy: &Policy) -> Timestamp {
-    ctx.by_calendar(ctx.at, |at| policy.release_time(at))
+fn release_time(ctx: &RuleContext<'_>, policy: &Policy, domain: &Domain) -> Timestamp {
+    domain.delay_release(ctx.by_calendar(ctx.at, |at| policy.release_time(at)))
 }
 
 /// For a rule that loads several domains, and then purges those that are pending creates. It calls this for each name

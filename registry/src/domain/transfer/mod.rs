@@ -6,8 +6,10 @@ pub mod contact_copies;
 pub(crate) mod move_to_registrar;
 
 use super::{
-    Domain, DomainStage, Period, by_name, find, find_effective, lifecycle::days,
-    prohibited_actions::status_prohibits, variant_sets, write,
+    Domain, DomainStage, Period, by_name, find, find_effective,
+    lifecycle::{days, safeguards},
+    prohibited_actions::status_prohibits,
+    variant_sets, write,
 };
 use crate::{
     Feature, RegistrarId,
@@ -84,6 +86,7 @@ impl Rule for DomainTransfer {
                     ctx.charge(&new.item_without_years(&tld, BillableService::Transfer))?;
                 }
             } else {
+                new.outlast_transfer(ctx, &tld)?;
                 new.transfer_quote = old.reserve_transfer_price(ctx, &tld, &transfer)?;
                 let transfer = new.transfer_info(ctx, &name, &tld.policy, ctx.at)?;
                 let unanswered = unanswered_status(&tld.policy);
@@ -99,6 +102,7 @@ impl Rule for DomainTransfer {
 
         new.touch(ctx);
         write(ctx, &name, Some(&old), Some(&mut new))?;
+        safeguards::announce_deadline(ctx, &name, &tld, &old, &new)?;
         variant_sets::follow_transfer(ctx, &tld, &name, &old, &new)?;
         Ok(Reply::DomainTransferred(new.transfer_info(ctx, &name, &tld.policy, ctx.at)?))
     }
@@ -279,6 +283,12 @@ impl Domain {
     ) -> Result<(), RuleError> {
         let Some(pending) = self.pending_transfer().copied() else { return Ok(()) };
 
+        // An early answer takes back no day that was announced. A transfer that never waited has cost no time.
+        let has_waited = !matches!(cause, TransferEndCause::NoWait | TransferEndCause::Redemption);
+        if has_waited {
+            self.outlast_transfer(ctx, tld)?;
+        }
+
         if let Some(held) = &self.transfer_quote {
             ctx.release_funds(pending.gaining, held.money);
             if !status.is_approval() {
@@ -292,6 +302,10 @@ impl Domain {
             if let Some(flat_fee) = self.transfer_quote.take().filter(|_| pending.years == 0) {
                 let item = self.item_without_years(tld, BillableService::Transfer);
                 ctx.charge(&BillableItem { agreed: Some(Some(flat_fee)), ..item })?;
+            }
+            // The transfer may have ended a cancellation, under which there was no hold to extend.
+            if has_waited && pending.years == 0 {
+                self.outlast_transfer(ctx, tld)?;
             }
             self.after_transfer(ctx, name, tld)?;
             if cause != TransferEndCause::Redemption {

@@ -7,7 +7,7 @@ use crate::{
     billing::renewal_obstacle,
     domain::{
         Domain, find_effective, find_without_hosts,
-        lifecycle::{prepare_purge, purge},
+        lifecycle::{prepare_purge, purge, safeguards},
         load_sponsored,
         prohibited_actions::status_prohibits,
         variant_sets, write,
@@ -57,6 +57,7 @@ impl Rule for DomainMove {
         new.after_transfer(ctx, &name, &tld)?;
         new.touch(ctx);
         write(ctx, &name, Some(&old), Some(&mut new))?;
+        safeguards::announce_deadline(ctx, &name, &tld, &old, &new)?;
         variant_sets::follow_transfer(ctx, &tld, &name, &old, &new)?;
         Ok(Reply::Ok)
     }
