@@ -20,18 +20,27 @@ const CHANGES_MAX: usize = 20;
 
 impl Domain {
     /// Gives a deleted domain its years back, at the price that was refunded. Returns the stage in which it had expired,
-    /// if that would still last.
+    /// if that would still last. `has_bought_years`: a repeated restore request may have paid for some of them.
     pub(super) fn reverse_deletion(
         &mut self,
         ctx: &mut RuleContext<'_>,
         name: &DomainName,
         tld: &Tld,
+        has_bought_years: bool,
     ) -> Result<Option<DomainStage>, StorageError> {
         let Some((deleted, was)) = find_deletion(ctx, name, self.row)? else { return Ok(None) };
         for grace in was.graces.into_iter().flatten().filter(|grace| grace.until > deleted) {
-            self.charge_again(ctx, tld, &grace)?;
+            let is_paid = has_bought_years && grace.after <= self.expiry;
+            if !is_paid {
+                self.charge_again(ctx, tld, &grace)?;
+            }
         }
-        self.expiry = was.expiry.unwrap_or(self.expiry);
+
+        let former = was.expiry.unwrap_or(self.expiry);
+        self.expiry = if has_bought_years { former.max(self.expiry) } else { former };
+        if has_bought_years && self.expiry > ctx.at {
+            return Ok(None);
+        }
 
         let lasts = |stage: &DomainStage| matches!(stage, DomainStage::OnHold { until } | DomainStage::Expired { until } if *until > ctx.at);
         Ok(was.stage.filter(lasts))

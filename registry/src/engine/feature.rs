@@ -242,6 +242,7 @@ features! {
          transfer. A poll message has the new deadline, and a new sponsor of an expired domain gets one too.";
     HeldNamesStayTaken = 7,
         "A name that its registrar deletes or cancels under a server status is free after 30 days at the earliest.";
+    RepeatedRestoresRenew = 7, "A restore request after a missed report buys the missing years at once.";
 }
 
 impl Feature {

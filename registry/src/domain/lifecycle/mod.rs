@@ -327,6 +327,9 @@ fn auto_delete(
     if old.is_cancelled(&tld.policy) && !matches!(old.stage, DomainStage::OnHold { .. }) {
         new.preserve_measures(ctx, &tld.policy, ctx.at)?;
     }
+    if matches!(old.stage, DomainStage::PendingRestore { .. }) {
+        new.safeguards.has_missed_report = Feature::RepeatedRestoresRenew.is_on(ctx)?;
+    }
 
     let stage = stage_after_delete(ctx, &tld.policy, &new, deleted_by);
     // before any notification: this may take several steps
