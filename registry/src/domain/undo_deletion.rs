@@ -1,8 +1,8 @@
 //! Reverses what a deletion did besides deleting: it refunded the open grace periods, and took their years back.
 
-use super::{Domain, DomainPrevious, DomainStage, GracePeriod};
+use super::{Domain, DomainPrevious, DomainStage, GracePeriod, is_exempt};
 use crate::{
-    DAY_MS, DomainName, Timestamp,
+    DAY_MS, DomainName, Feature, Timestamp,
     billing::{BillableItem, Charged, Money, PricedBy, Quote},
     engine::{
         event::Event,
@@ -11,7 +11,7 @@ use crate::{
         rule::RuleContext,
         tables::JOURNAL,
     },
-    tld::Tld,
+    tld::{AtExpiry, Tld},
 };
 use storage::{Read, StorageError};
 
@@ -19,8 +19,8 @@ use storage::{Read, StorageError};
 const CHANGES_MAX: usize = 20;
 
 impl Domain {
-    /// Gives a deleted domain its years back, at the price that was refunded. Returns the stage in which it had expired,
-    /// if that would still last. `has_bought_years`: a repeated restore request may have paid for some of them.
+    /// Gives a deleted domain its years back, at the price that was refunded. Returns its stage, if it comes back as
+    /// expired. `has_bought_years`: a repeated restore request may have paid for some of them.
     pub(super) fn reverse_deletion(
         &mut self,
         ctx: &mut RuleContext<'_>,
@@ -42,8 +42,35 @@ impl Domain {
             return Ok(None);
         }
 
+        // A registrar gets no further days, or it could delete and undo for ever.
+        if ctx.is_staff_undo && Feature::UndoKeepsExpiry.is_on(ctx)? && !is_exempt(ctx, name)? {
+            return Ok(was.stage.and_then(|stage| self.continue_expiry(tld, &stage, ctx.at)));
+        }
         let lasts = |stage: &DomainStage| matches!(stage, DomainStage::OnHold { until } | DomainStage::Expired { until } if *until > ctx.at);
         Ok(was.stage.filter(lasts))
+    }
+
+    /// The stage that `former` would have led to by now, with time to renew; `None`: it would be active.
+    fn continue_expiry(&mut self, tld: &Tld, former: &DomainStage, now: Timestamp) -> Option<DomainStage> {
+        let policy = &tld.policy;
+        let would_be_active = self.expiry > now || policy.at_expiry == AtExpiry::Renew;
+        let mut leaves_zone = self.expiry.plus_days(policy.expired_zone_days);
+        if let DomainStage::Expired { until } = *former {
+            leaves_zone = leaves_zone.max(until);
+        }
+        let leaves_zone = tld.defer(leaves_zone);
+
+        self.stage = match *former {
+            DomainStage::OnHold { until } => DomainStage::OnHold { until },
+            DomainStage::Expired { until } if until > now => DomainStage::Expired { until },
+            _ if would_be_active => return None,
+            _ if leaves_zone > now => DomainStage::Expired { until: leaves_zone },
+            _ => DomainStage::OnHold { until: self.hold_end(policy, leaves_zone) },
+        };
+        // A pause can cover a deadline that has passed.
+        self.defer_deadlines(tld);
+        self.keep_renewable_after(now);
+        Some(self.stage.clone())
     }
 
     fn charge_again(

@@ -243,6 +243,9 @@ features! {
     HeldNamesStayTaken = 7,
         "A name that its registrar deletes or cancels under a server status is free after 30 days at the earliest.";
     RepeatedRestoresRenew = 7, "A restore request after a missed report buys the missing years at once.";
+    UndoKeepsExpiry = 7,
+        "Where names don't renew themselves, staff's undo of a deletion brings an expired domain back as expired, with \
+         at least five days to renew. It charges no year.";
 }
 
 impl Feature {
