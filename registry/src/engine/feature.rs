@@ -246,6 +246,8 @@ features! {
     UndoKeepsExpiry = 7,
         "Where names don't renew themselves, staff's undo of a deletion brings an expired domain back as expired, with \
          at least five days to renew. It charges no year.";
+    TransferForecasts = 7,
+        "The expiry and the credit of a pending transfer are those of its deadline, not those of the present.";
 }
 
 impl Feature {

@@ -2,7 +2,7 @@
 
 use super::quote::no_account;
 use crate::{
-    DomainName, RegistrarId,
+    DomainName, Feature, RegistrarId,
     billing::{
         Currency, FeeData, FeeLine, LedgerEntryKind, Money, OPEN, Order, STANDARD, TokenHash, TokenUse,
         account_in, phase_at,
@@ -148,7 +148,7 @@ pub fn check_fees(
 }
 
 /// The years of a pending transfer, and what it means for a registrar (RFC 8748 section 5.1.2): the fee for the gaining one,
-/// and for the losing one the credit that completion would bring now. `None`: no money moves, or it is no party.
+/// and for the losing one the credit that completion at the deadline brings. `None`: no money moves, or it is no party.
 ///
 /// # Errors
 /// The name is malformed.
@@ -179,10 +179,10 @@ pub fn pending_transfer(
         return Ok(None);
     }
 
+    let now = Timestamp(view.header().state_time);
+    let completion = if Feature::TransferForecasts.is_on(view)? { transfer.action } else { now };
     // a grace period is shorter than a year, so only one automatic renewal can be refunded
-    let renewal = domain
-        .open_graces(Timestamp(view.header().state_time))
-        .find(|grace| grace.service == BillableService::AutoRenew);
+    let renewal = domain.open_graces(completion).find(|grace| grace.service == BillableService::AutoRenew);
     Ok(match renewal.and_then(|grace| grace.refundable).filter(|refundable| refundable.units > 0) {
         Some(refundable) => Some(bill(
             refundable.currency,

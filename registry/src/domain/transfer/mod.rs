@@ -6,7 +6,7 @@ pub mod contact_copies;
 pub(crate) mod move_to_registrar;
 
 use super::{
-    Domain, DomainStage, Period, by_name, find, find_effective,
+    Domain, DomainStage, Period, by_name, find, find_effective, is_exempt,
     lifecycle::{days, safeguards},
     prohibited_actions::status_prohibits,
     variant_sets, write,
@@ -25,7 +25,7 @@ use crate::{
     },
     mail::{self, MailNoticeKind},
     poll::message::{PollMessage, TransferEndCause},
-    tld::{self, Policy, Tld, TransferCost, UnansweredTransfer},
+    tld::{self, AtExpiry, Policy, Tld, TransferCost, UnansweredTransfer},
     types::{
         authinfo::{AuthInfo, AuthProof},
         domain_name::DomainName,
@@ -369,6 +369,28 @@ impl Domain {
         (years > 0).then(|| Domain::capped_expiry(expiry, years, policy, at))
     }
 
+    /// The domain with the year of an automatic renewal that is still to come, if a transfer at `at` can't refund it.
+    fn with_final_renewal(
+        &self,
+        db: &impl Read,
+        name: &DomainName,
+        policy: &Policy,
+        at: Timestamp,
+    ) -> Result<Domain, StorageError> {
+        let mut later = self.clone();
+        let renews_itself = policy.at_expiry == AtExpiry::Renew && !self.is_cancelled(policy);
+        let (renewal, grace_days) = match self.stage {
+            DomainStage::Active if is_exempt(db, name)? => (self.expiry, 0),
+            DomainStage::Active if renews_itself => (self.expiry, policy.auto_renew_grace_days),
+            DomainStage::Expired { until } if renews_itself => (until, policy.auto_renew_grace_days),
+            _ => return Ok(later),
+        };
+        if renewal < at && renewal.plus_days(grace_days) <= at {
+            later.expiry = self.expiry.plus_years(1);
+        }
+        Ok(later)
+    }
+
     /// The last transfer, as EPP's `trnData` reports it.
     ///
     /// # Errors
@@ -383,7 +405,12 @@ impl Domain {
         let none = || Refusal::NotPendingTransfer { name: name.to_string() };
         let mut transfer = self.transfer.ok_or_else(none)?;
         if transfer.status == TransferStatus::Pending {
-            transfer.expiry = self.expiry_after_transfer(transfer.years, policy, at);
+            transfer.expiry = if Feature::TransferForecasts.is_on(db)? {
+                let later = self.with_final_renewal(db, name, policy, transfer.action)?;
+                later.expiry_after_transfer(transfer.years, policy, transfer.action)
+            } else {
+                self.expiry_after_transfer(transfer.years, policy, at)
+            };
         }
         Ok(transfer.info(db, ObjectKind::Domain, name)?)
     }
