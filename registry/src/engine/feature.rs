@@ -248,6 +248,9 @@ features! {
          at least five days to renew. It charges no year.";
     TransferForecasts = 7,
         "The expiry and the credit of a pending transfer are those of its deadline, not those of the present.";
+    RestoresUnderAnyPrices = 7,
+        "Without a redemption period, a restore that has no price is free. Staff's restore buys its years one by one if \
+         their period isn't sold.";
 }
 
 impl Feature {

@@ -261,6 +261,7 @@ impl RuleContext<'_> {
                 }
                 Ok(Some(Quote { token: self.terms.token, ..quote }))
             }
+            Err(RuleError::Refused(_)) if order.has_optional_price(self)? => Ok(None),
             Err(RuleError::Refused(no)) => {
                 self.charges.obstacle.get_or_insert(no);
                 Ok(None)

@@ -304,6 +304,9 @@ impl PricedDomain<'_> {
             discount: token.as_ref().and_then(|token| token.terms.discount.as_ref()),
         };
 
+        // A redemption period goes on after the policy has dropped it, with its price.
+        let is_in_redemption =
+            self.domain.is_some_and(|it| matches!(it.stage, domain::DomainStage::Redemption { .. }));
         match order.quote_in(view, self.currency) {
             Ok(quote) => {
                 let policy = &self.tld.policy;
@@ -321,6 +324,9 @@ impl PricedDomain<'_> {
                     is_standard: quote.is_standard,
                     ..CommandFee::default()
                 })
+            }
+            Err(RuleError::Refused(_)) if is_in_redemption && order.has_optional_price(view)? => {
+                Ok(CommandFee { is_standard: true, ..CommandFee::default() })
             }
             Err(RuleError::Refused(no)) => Ok(CommandFee { years: period, ..refused(&no.to_string()) }),
             Err(stop) => Err(stop),

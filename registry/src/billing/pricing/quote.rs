@@ -173,6 +173,12 @@ impl Order<'_> {
         })
     }
 
+    /// Whether a valid price list may lack its price. It is free then.
+    pub(crate) fn has_optional_price(&self, db: &impl Read) -> Result<bool, StorageError> {
+        let is_optional = self.service == BillableService::Restore && self.tld.policy.redemption_days == 0;
+        Ok(is_optional && Feature::RestoresUnderAnyPrices.is_on(db)?)
+    }
+
     /// Whether a client must state the fee of a create: the price is not an ordinary one, or it is large.
     pub fn requires_fee_extension(&self, db: &impl Read, quote: &Quote) -> Result<bool, StorageError> {
         let policy = &self.tld.policy;
