@@ -2,6 +2,7 @@
 
 mod keys;
 pub mod random;
+mod safeguards;
 mod stories;
 mod timeline;
 
