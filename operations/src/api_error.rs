@@ -85,6 +85,9 @@ impl From<Unavailable> for ApiError {
             }
             Unavailable::ClockHeld => ApiError::new(ApiErrorKind::Unavailable, "clock_held", message),
             Unavailable::Busy => ApiError::new(ApiErrorKind::Unavailable, "busy", message),
+            Unavailable::OverBudget { .. } => {
+                ApiError::new(ApiErrorKind::Unavailable, "rate_limited", message)
+            }
             Unavailable::DiskFull => ApiError::new(ApiErrorKind::Unavailable, "disk_full", message),
             Unavailable::Storage(_) => ApiError::new(ApiErrorKind::Internal, "fault", message),
             Unavailable::Unknown { svtrid } => ApiError {

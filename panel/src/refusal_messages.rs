@@ -161,6 +161,7 @@ pub fn unavailable_message(texts: Texts, error: &Unavailable) -> String {
         Unavailable::NoLeader => "unavailable-no-leader",
         Unavailable::Unknown { .. } => "unavailable-unknown",
         Unavailable::Busy => "unavailable-busy",
+        Unavailable::OverBudget { .. } => "unavailable-over-budget",
         Unavailable::ClockDiffers { .. } | Unavailable::ClockHeld => "unavailable-clock",
         Unavailable::DiskFull | Unavailable::Storage(_) => "unavailable-node",
     };

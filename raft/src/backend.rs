@@ -18,6 +18,7 @@ use crate::{
     read::queue::READ_TIMEOUT,
     repair::digest_check::DigestComparison,
     type_config::{AppliedOutcome, NodeInfo, TypeConfig},
+    write_budgets::{Admission, WAIT_MAX},
 };
 use futures_util::future::{Either, FusedFuture, select};
 use openraft::{
@@ -25,8 +26,8 @@ use openraft::{
     type_config::{TypeConfigExt, alias::InstantOf},
 };
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, Refusal, Reply, Request, StampedRequest, SvTrid, Timestamp,
-    Unavailable,
+    Actor, Backend, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Request, StampedRequest,
+    SvTrid, Timestamp, Unavailable,
     engine::{feature_level, journal, trace_spans::TraceSpan},
 };
 use std::{pin::pin, time::Duration};
@@ -84,39 +85,43 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
 
     async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
         let _span = TraceSpan::of("submit", &by, svtrid);
-        let request = Request { svtrid, issued: self.inner.node.registry_time(), by, command };
+        let mut request = Request { svtrid, issued: self.inner.node.registry_time(), by, command };
         if let Some(refusal) = self.feature_level_refusal(&request).await? {
             return Ok(Outcome::Refused(refusal));
         }
 
-        // One deadline covers the wait for a permit here and the wait for one at the leader.
-        let permit_deadline = C::now() + PERMIT_TIMEOUT;
-        let _permit = match self.inner.backpressure.acquire_write::<C>(&request.by).await {
-            Ok(permit) => permit,
-            Err(overload) => return Err(self.inner.refuse_for(overload)),
-        };
-
-        // A command expires some time after it was issued. The wait for the permit doesn't count.
-        let request = Request { issued: self.inner.node.registry_time(), ..request };
-
-        // The watch begins before the command is sent, so that it can't miss the apply.
-        let watch = self.inner.node.progress.watch(svtrid);
-        let transfer_time = transfer_time(peer::messages::encode(&request).len());
-        let mut submission = Submission { inner: &self.inner, watch, transfer_time };
-
-        let result = submission.run(&request, permit_deadline).await;
-        match result {
-            Ok(outcome) => {
-                submission.wait_for_large_entry().await;
-                Ok(outcome)
+        // This runs at most twice, because a command that is paid for is not delayed again.
+        let mut charge = Charge::Due;
+        loop {
+            let result = self.inner.submit_with_permit(&mut request, charge).await;
+            match result {
+                Ok(outcome) => return Ok(outcome),
+                Err(SubmitError::Delayed(wait)) => {
+                    self.inner.record_throttling(&request.by, wait);
+                    // The command holds no permit meanwhile, and its deadlines begin again afterwards.
+                    C::sleep(wait).await;
+                    charge = Charge::Paid;
+                }
+                Err(SubmitError::OverBudget(retry_after)) => {
+                    self.inner.record_throttling(&request.by, retry_after);
+                    let retry_after_s = retry_after.as_secs_f64().ceil() as u32;
+                    return Err(Unavailable::OverBudget { retry_after_s });
+                }
+                Err(SubmitError::Overloaded(overload)) => return Err(self.inner.refuse_for(overload)),
+                Err(SubmitError::Unavailable(reason)) => return Err(self.inner.explain(reason)),
             }
-            Err(SubmitError::Overloaded(overload)) => Err(self.inner.refuse_for(overload)),
-            Err(SubmitError::Unavailable(reason)) => Err(self.inner.explain(reason)),
         }
     }
 }
 
 impl<C: TypeConfig, N: Network> Cluster<C, N> {
+    /// On the leader: charges a registrar's budget for writes that a job has made for it. Returns how long the job must
+    /// pause.
+    pub fn charge_writes(&self, registrar: RegistrarId, writes: u64) -> Duration {
+        let node = &self.inner.node;
+        self.inner.budgets.charge(&node.store.view(), registrar, writes, node.uptime())
+    }
+
     /// Submits a checkpoint and compares all members' digests after it. Those that differ from the majority must
     /// withdraw. With `recompute`, each member also hashes all its rows, which takes seconds per million.
     ///
@@ -148,8 +153,19 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     }
 }
 
+/// Whether the leader must still charge a command to its registrar's write budget.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Charge {
+    Due,
+    Paid,
+}
+
 /// Why there is no outcome.
 enum SubmitError {
+    /// The command is charged, and may be sent again after this time. Nothing was proposed.
+    Delayed(Duration),
+    /// The client may try again after this time. Nothing was proposed.
+    OverBudget(Duration),
     /// The leader stayed overloaded until the time limit. Nothing was proposed.
     Overloaded(Overload),
     Unavailable(Unavailable),
@@ -198,6 +214,7 @@ struct Submission<'a, C: TypeConfig, N: Network> {
     watch: OutcomeWatch,
     /// Zero, unless the command is large.
     transfer_time: Duration,
+    charge: Charge,
 }
 
 impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
@@ -222,6 +239,18 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
                 SubmitResponse::TooManyProposals => failed.overload = Some(Overload::Leader),
                 SubmitResponse::ClockHeld => failed.reason = Unavailable::ClockHeld,
                 SubmitResponse::ClockOff { by_ms } => failed.record_clock_difference(request.svtrid, by_ms),
+                // A command that may be in the log has been charged, and its outcome must be found out.
+                SubmitResponse::Delayed { .. } | SubmitResponse::OverBudget { .. }
+                    if failed.may_be_in_log || self.charge == Charge::Paid =>
+                {
+                    self.charge = Charge::Paid;
+                }
+                SubmitResponse::Delayed { wait_ms } => {
+                    return Err(SubmitError::Delayed(Duration::from_millis(wait_ms).min(WAIT_MAX)));
+                }
+                SubmitResponse::OverBudget { retry_after_ms } => {
+                    return Err(SubmitError::OverBudget(Duration::from_millis(retry_after_ms)));
+                }
             }
 
             if failed.overload.is_some() {
@@ -252,8 +281,9 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         };
 
         let transfer_time = self.transfer_time;
+        let charge = self.charge;
         let response = pin!(async {
-            let sending = pin!(inner.send_to_leader(leader_id, &leader, request, transfer_time));
+            let sending = pin!(inner.send_to_leader(leader_id, &leader, request, transfer_time, charge));
             let leader_changed = pin!(inner.node.leader_changed(leader_id));
             match select(sending, leader_changed).await {
                 Either::Left((response, _)) => response,
@@ -295,6 +325,43 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
 }
 
 impl<C: TypeConfig, N: Network> Inner<C, N> {
+    /// Waits for a write permit, and holds it while the command is on its way.
+    async fn submit_with_permit(
+        &self,
+        request: &mut Request,
+        charge: Charge,
+    ) -> Result<Outcome, SubmitError> {
+        // One deadline covers the wait for a permit here and the wait for one at the leader.
+        let permit_deadline = C::now() + PERMIT_TIMEOUT;
+        let _permit =
+            self.backpressure.acquire_write::<C>(&request.by).await.map_err(SubmitError::Overloaded)?;
+
+        // A command expires some time after it was issued. The waits before this don't count.
+        request.issued = self.node.registry_time();
+
+        // The watch begins before the command is sent, so that it can't miss the apply.
+        let watch = self.node.progress.watch(request.svtrid);
+        let transfer_time = transfer_time(peer::messages::encode(&*request).len());
+        let mut submission = Submission { inner: self, watch, transfer_time, charge };
+
+        let outcome = submission.run(request, permit_deadline).await?;
+        submission.wait_for_large_entry().await;
+        Ok(outcome)
+    }
+
+    /// Notes that a write was delayed or refused because of its registrar's budget.
+    fn record_throttling(&self, by: &Actor, wait: Duration) {
+        let Some(registrar) = by.registrar() else { return };
+        if !self.node.is_leader() {
+            self.budgets.record_wait(
+                &self.node.store.view(),
+                registrar,
+                wait.min(WAIT_MAX),
+                self.node.uptime(),
+            );
+        }
+    }
+
     /// Waits until this node has applied everything that was acknowledged before, on any node.
     async fn catch_up(&self) -> Result<(), Unavailable> {
         let until = C::now() + READ_TIMEOUT;
@@ -355,15 +422,20 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         leader: &NodeInfo,
         request: &Request,
         transfer_time: Duration,
+        charge: Charge,
     ) -> SubmitResponse {
         if leader_id == self.node.id {
-            return self.propose(request.clone(), self.node.wall_clock(), transfer_time).await;
+            return self.propose(request.clone(), self.node.wall_clock(), transfer_time, charge).await;
         }
 
         // Large commands have their own connection, so that small ones don't wait behind them.
         let lane = if transfer_time.is_zero() { TrafficClass::Forward } else { TrafficClass::Upload };
-        let message =
-            PeerRequest::Submit { command: Box::new(request.clone()), sent: self.node.wall_clock() };
+        let command = Box::new(request.clone());
+        let sent = self.node.wall_clock();
+        let message = match charge {
+            Charge::Due => PeerRequest::Submit { command, sent },
+            Charge::Paid => PeerRequest::SubmitCharged { command, sent },
+        };
         match self.node.call_on(lane, leader_id, leader, &message, SEND_TIMEOUT).await {
             Ok(response) => response,
             // A request that was never accepted can't be in the log, but one whose response was lost can.
@@ -396,12 +468,25 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         is_from_registrar && self.node.store.is_volatile_full()
     }
 
+    /// Charges a command to its registrar's budget. Returns the response if it can't be proposed now.
+    fn throttle(&self, request: &Request) -> Option<SubmitResponse> {
+        let ms = |time: Duration| time.as_nanos().div_ceil(1_000_000) as u64;
+        match self.budgets.admit(&self.node.store.view(), request, || self.node.uptime()) {
+            Admission::Now => None,
+            Admission::After(wait) => Some(SubmitResponse::Delayed { wait_ms: ms(wait) }),
+            Admission::Refused { retry_after } => {
+                Some(SubmitResponse::OverBudget { retry_after_ms: ms(retry_after) })
+            }
+        }
+    }
+
     /// Adds the time to a command and proposes it, if this node leads. `sent` is the time on the sender's clock.
     pub(crate) async fn propose(
         &self,
         request: Request,
         sent: Timestamp,
         transfer_time: Duration,
+        charge: Charge,
     ) -> SubmitResponse {
         let _span = TraceSpan::of("lead", &request.by, request.svtrid);
 
@@ -440,6 +525,13 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let at = self.node.registry_time();
         if !self.eligibility.clocks.may_propose(&self.node, at) {
             return SubmitResponse::ClockHeld;
+        }
+
+        // This check is the last, so that a command that is sent again for another reason pays only once.
+        if charge == Charge::Due
+            && let Some(throttled) = self.throttle(&request)
+        {
+            return throttled;
         }
 
         // The write owns its data, so that it can outlive this call.

@@ -39,6 +39,7 @@ use crate::{
     shared_node_state::{Node, StartTime},
     startup_checks::{self, StartError},
     type_config::{RaftRole, TypeConfig},
+    write_budgets::WriteBudgets,
 };
 use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use std::{
@@ -66,6 +67,7 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) eligibility: Arc<Eligibility<C, N>>,
     pub(crate) failover: Arc<FastFailover<C, N>>,
     pub(crate) backpressure: Backpressure,
+    pub(crate) budgets: WriteBudgets,
     pub(crate) reads: ReadQueue<C>,
     pub(crate) digests: DigestChecker<C, N>,
     pub(crate) offsets: OffsetCheck<C, N>,
@@ -85,6 +87,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
             eligibility,
             backpressure: Backpressure::new(config.write_limits),
+            budgets: WriteBudgets::new(),
             reads: ReadQueue::new(),
             digests: DigestChecker::new(node.clone(), config.disk_work),
             offsets: OffsetCheck::new(node.clone(), config.disk_work),

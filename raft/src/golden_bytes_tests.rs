@@ -62,7 +62,7 @@ impl Sample {
             "PipelinedAppend" => self.assert_is_response::<peer::messages::HintedResponse>(),
             "Vote" | "PreVote" => self.assert_is_response::<VoteResponse<LiveConfig>>(),
             "TransferLeader" => self.assert_is_response::<Result<(), TransferLeaderError<LiveConfig>>>(),
-            "Submit" => self.assert_is_response::<SubmitResponse>(),
+            "Submit" | "SubmitCharged" => self.assert_is_response::<SubmitResponse>(),
             "ReadIndex" => self.assert_is_response::<ReadIndex>(),
             "Hello" => self.assert_is_response::<Hello>(),
             "Status" => self.assert_is_response::<RaftStatus>(),

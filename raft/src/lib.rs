@@ -42,6 +42,7 @@ mod startup_checks;
 mod timing_profile;
 pub mod transport;
 mod type_config;
+mod write_budgets;
 
 pub use apply::{
     flusher::{FlushCallback, FlushErrorCallback, Flusher},

@@ -1,7 +1,7 @@
 //! Answers the requests of peers.
 
 use crate::{
-    backend::transfer_time,
+    backend::{Charge, transfer_time},
     cluster::{Cluster, Inner},
     leadership::handover::{self, LeaderTransferError},
     network::{Network, PeerService, RemoteError},
@@ -92,7 +92,10 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::StepAside { leader } => encode_value(&self.node.pacing.leader_stepped_aside(leader)),
             PeerRequest::Probe { .. } => encode_value(&self.eligibility.report()),
             PeerRequest::Submit { command, sent } => {
-                encode_value(&self.propose(*command, sent, transfer_time(request_bytes)).await)
+                encode_value(&self.propose(*command, sent, transfer_time(request_bytes), Charge::Due).await)
+            }
+            PeerRequest::SubmitCharged { command, sent } => {
+                encode_value(&self.propose(*command, sent, transfer_time(request_bytes), Charge::Paid).await)
             }
             PeerRequest::ReadIndex { follows } => {
                 encode_value(&self.node.read_index_for_peer(follows.map(|leader| (from, leader))).await)

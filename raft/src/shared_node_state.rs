@@ -100,6 +100,10 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         (self.time)()
     }
 
+    pub(crate) fn uptime(&self) -> Duration {
+        C::now() - self.started.monotonic
+    }
+
     fn commit_times(&self) -> MutexGuard<'_, CommitTimes> {
         self.commit_times.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -473,6 +473,7 @@ pub fn settings_pairs(settings: &RepositorySettings) -> Vec<(&'static str, Strin
         mail_domains,
         retention,
         registrar_api,
+        write_budget,
     } = settings;
     [
         ("email_change_hours", email_change_hours.to_string()),
@@ -481,6 +482,7 @@ pub fn settings_pairs(settings: &RepositorySettings) -> Vec<(&'static str, Strin
         ("open_requests", open_requests.to_string()),
         ("mail_domains", format!("[{}]", mail_domains.join(", "))),
         ("registrar_api", registrar_api.to_string()),
+        ("write_budget", write_budget.to_string()),
     ]
     .into_iter()
     .chain(retention.by_name().map(|(name, days)| (name, days.to_string())))

@@ -5,10 +5,13 @@
 mod credentials;
 mod freeze;
 pub(crate) mod onboarding;
+mod write_budget;
 
 pub use credentials::*;
 pub use freeze::*;
 pub use onboarding::*;
+pub use write_budget::WriteBudgetView;
+pub(crate) use write_budget::requested_budget;
 
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, SubmittedCommand,
@@ -203,11 +206,24 @@ pub struct UpdateRegistrar {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[arg(long, value_name = "true|false")]
     pub status_tolerance: Option<bool>,
+    /// Its own write budget, over all interfaces and nodes together; 0: no limit
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "NUMBER")]
+    pub max_writes_per_second: Option<u32>,
+    /// How many writes pass at once after a quiet time; by default those of 25 seconds
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "NUMBER", requires = "max_writes_per_second")]
+    pub write_burst: Option<u32>,
+    /// Remove its own write budget, so that the default applies
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long, conflicts_with_all = ["max_writes_per_second", "write_burst"])]
+    pub default_write_budget: bool,
 }
 
 impl Mutation for UpdateRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let access = access_change(&self)?;
+        let write_budget = write_budget_change(&self)?;
         // the rule asks for this permission only if nothing else changes
         if access != AccessChange::default() {
             context.ensure_permission(&context.view().await?, Permission::RegistrarAccess)?;
@@ -234,8 +250,21 @@ impl Mutation for UpdateRegistrar {
             maximum_data: self.maximum_data,
             attests: self.attests,
             status_tolerance: self.status_tolerance,
+            write_budget,
         };
         Ok(Prepared::new(Command::RegistrarUpdate(Box::new(update))))
+    }
+}
+
+fn write_budget_change(update: &UpdateRegistrar) -> Result<Edit<registrar::WriteBudget>, ApiError> {
+    match requested_budget(update.max_writes_per_second, update.write_burst)? {
+        Some(_) if update.default_write_budget => Err(ApiError::bad_request(
+            "write_budget",
+            "set either max_writes_per_second or default_write_budget",
+        )),
+        Some(own) => Ok(Some(Some(own))),
+        None if update.default_write_budget => Ok(Some(None)),
+        None => Ok(None),
     }
 }
 
@@ -452,6 +481,9 @@ pub struct RegistrarView {
     /// Whether the operator refuses the HTTP API to it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub api_refused: bool,
+    /// Its own write budget. Absent: the default applies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub write_budget: Option<WriteBudgetView>,
 }
 
 /// What is no phone number stays as it is, so that the rule reports it.
@@ -498,6 +530,7 @@ fn to_view(registrar: Registrar, api_refused: bool) -> RegistrarView {
         maximum_data: registrar.maximum_data,
         attests: registrar.attests,
         status_tolerance: registrar.status_tolerance,
+        write_budget: registrar.write_budget.map(WriteBudgetView::from),
         api_refused,
     }
 }

@@ -1,6 +1,8 @@
 //! The settings for verification, mail, disclosure and retention that hold in all TLDs.
 
-use crate::{ApiError, Context, Mutation, Prepared, Query, Workflow};
+use crate::{
+    ApiError, Context, Mutation, Prepared, Query, Workflow, WriteBudgetView, registrar::requested_budget,
+};
 use clap::Args;
 use registry::{
     Command,
@@ -55,6 +57,14 @@ pub struct UpdateSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[arg(skip)]
     pub registrar_api: Option<bool>,
+    /// The default write budget of a registrar; 0: no limit
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(skip)]
+    pub max_writes_per_second: Option<u32>,
+    /// How many of its writes pass at once after a quiet time; by default those of 25 seconds
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(skip)]
+    pub write_burst: Option<u32>,
 }
 
 impl Workflow for UpdateSettings {
@@ -85,6 +95,8 @@ impl UpdateSettings {
             open_requests: self.open_requests.unwrap_or(old.open_requests),
             mail_domains: domains.unwrap_or(old.mail_domains),
             registrar_api: self.registrar_api.unwrap_or(old.registrar_api),
+            write_budget: requested_budget(self.max_writes_per_second, self.write_burst)?
+                .unwrap_or(old.write_budget),
             retention: registry::privacy::RetentionSettings {
                 unused_contact_days: self.unused_contact_days.unwrap_or(old.retention.unused_contact_days),
                 unused_host_days: self.unused_host_days.unwrap_or(old.retention.unused_host_days),
@@ -119,6 +131,9 @@ pub struct SettingsView {
     /// Whether registrars can use the HTTP API.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub registrar_api: bool,
+    /// The write budget of each registrar that has none of its own. Absent: no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub write_budget: Option<WriteBudgetView>,
 }
 
 fn settings_view(settings: &RepositorySettings) -> SettingsView {
@@ -130,6 +145,7 @@ fn settings_view(settings: &RepositorySettings) -> SettingsView {
         unused_host_days: settings.retention.unused_host_days,
         former_contact_days: settings.retention.former_contact_days,
         registrar_api: settings.registrar_api,
+        write_budget: settings.write_budget.is_limited().then(|| settings.write_budget.into()),
         open_requests: settings.open_requests,
         mail_domains: settings.mail_domains.iter().map(ToString::to_string).collect(),
     }

@@ -118,6 +118,7 @@ problem-fault-text = Falls Sie etwas ändern wollten, prüfen Sie, ob es ausgef�
 unavailable-no-leader = Der Cluster hat keinen Leader, daher können keine Änderungen gespeichert werden. Ihre Eingaben bleiben erhalten. Versuchen Sie es in einigen Sekunden erneut.
 unavailable-unknown = Zeitüberschreitung: Die Änderung wurde möglicherweise gespeichert. Sie können es erneut versuchen, sie wird nicht doppelt ausgeführt.
 unavailable-busy = Die Registry ist ausgelastet. Es wurde nichts geändert. Versuchen Sie es erneut.
+unavailable-over-budget = Ihr Schreibbudget ist aufgebraucht. Es wurde nichts geändert. Versuchen Sie es in einigen Minuten erneut.
 unavailable-clock = Änderungen können nicht gespeichert werden, weil die Uhren der Knoten voneinander abweichen.
 unavailable-node = Dieser Knoten kann gerade nichts speichern. Es wurde nichts geändert. Versuchen Sie es erneut.
 outcome-internal = Ein interner Fehler ist aufgetreten. Es wurde nichts geändert.

@@ -62,6 +62,7 @@ field-certificates = Client-Zertifikate
 field-allowed-from = Erlaubte Adressen
 field-suspended = Gesperrt
 field-sessions-at-most = Sitzungslimit
+field-write-budget = Schreibbudget
 field-maximum-data = Übermittelt Kontaktdaten
 field-verifies-holders = Verifiziert Inhaber
 field-vat-number = USt-IdNr.

@@ -121,6 +121,7 @@ problem-fault-text = If you were making a change, check whether it was applied. 
 unavailable-no-leader = The cluster has no leader, so changes can’t be saved. Your input is still here. Try again in a few seconds.
 unavailable-unknown = The request timed out, and the change may have been saved. It’s safe to try again: it won’t be applied twice.
 unavailable-busy = The registry is busy. Nothing was changed. Try again.
+unavailable-over-budget = Your write budget is used up. Nothing was changed. Try again in a few minutes.
 unavailable-clock = Changes can’t be saved because the nodes’ clocks are out of sync.
 unavailable-node = This node can’t save changes right now. Nothing was changed. Try again.
 outcome-internal = An internal error occurred. Nothing was changed.

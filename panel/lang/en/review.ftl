@@ -62,6 +62,7 @@ field-certificates = Client certificates
 field-allowed-from = Allowed addresses
 field-suspended = Suspended
 field-sessions-at-most = Session limit
+field-write-budget = Write budget
 field-maximum-data = Sends contact data
 field-verifies-holders = Verifies registrants
 field-vat-number = VAT number

@@ -115,6 +115,7 @@ problem-fault-text = Si vous faisiez une modification, vérifiez si elle a été
 unavailable-no-leader = Le cluster n’a pas de leader : impossible d’enregistrer. Votre saisie est conservée. Réessayez dans quelques secondes.
 unavailable-unknown = Le délai est dépassé ; la modification a peut-être été enregistrée. Vous pouvez réessayer : elle ne sera pas appliquée deux fois.
 unavailable-busy = Le registre est surchargé. Rien n’a été modifié. Réessayez.
+unavailable-over-budget = Votre quota d’écritures est épuisé. Rien n’a été modifié. Réessayez dans quelques minutes.
 unavailable-clock = Impossible d’enregistrer : les horloges des nœuds sont désynchronisées.
 unavailable-node = Ce nœud ne peut rien enregistrer pour le moment. Rien n’a été modifié. Réessayez.
 outcome-internal = Une erreur interne s’est produite. Rien n’a été modifié.

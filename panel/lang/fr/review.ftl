@@ -62,6 +62,7 @@ field-certificates = Certificats client
 field-allowed-from = Adresses autorisées
 field-suspended = Suspendu
 field-sessions-at-most = Limite de sessions
+field-write-budget = Quota d’écritures
 field-maximum-data = Transmet les contacts
 field-verifies-holders = Vérifie les titulaires
 field-vat-number = Numéro de TVA

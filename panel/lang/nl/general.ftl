@@ -112,6 +112,7 @@ problem-fault-text = Als u iets wijzigde, controleer dan of dat is uitgevoerd. D
 unavailable-no-leader = Het cluster heeft geen leader, dus wijzigingen kunnen niet worden opgeslagen. Uw invoer blijft bewaard. Probeer het over enkele seconden opnieuw.
 unavailable-unknown = Time-out: de wijziging is mogelijk opgeslagen. U kunt het veilig opnieuw proberen; ze wordt niet twee keer uitgevoerd.
 unavailable-busy = De registry is overbelast. Er is niets gewijzigd. Probeer het opnieuw.
+unavailable-over-budget = Uw schrijfbudget is op. Er is niets gewijzigd. Probeer het over enkele minuten opnieuw.
 unavailable-clock = Wijzigingen kunnen niet worden opgeslagen omdat de klokken van de nodes uiteenlopen.
 unavailable-node = Deze node kan nu niets opslaan. Er is niets gewijzigd. Probeer het opnieuw.
 outcome-internal = Er is een interne fout opgetreden. Er is niets gewijzigd.

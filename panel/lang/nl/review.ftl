@@ -62,6 +62,7 @@ field-certificates = Clientcertificaten
 field-allowed-from = Toegestane adressen
 field-suspended = Opgeschort
 field-sessions-at-most = Sessielimiet
+field-write-budget = Schrijfbudget
 field-maximum-data = Levert contactgegevens
 field-verifies-holders = Verifieert houders
 field-vat-number = Btw-nummer

@@ -143,9 +143,10 @@ pub(crate) fn from_rule_error(error: RuleError) -> EppError {
 /// session. Otherwise the client could take a later response for the missing one.
 pub(crate) fn unavailable(cause: &Unavailable) -> EppError {
     match cause {
-        Unavailable::NoLeader | Unavailable::Busy | Unavailable::DiskFull => {
-            EppError::new(ResultCode::Failed, cause.to_string())
-        }
+        Unavailable::NoLeader
+        | Unavailable::Busy
+        | Unavailable::OverBudget { .. }
+        | Unavailable::DiskFull => EppError::new(ResultCode::Failed, cause.to_string()),
         Unavailable::ClockDiffers { .. } => {
             EppError::new(ResultCode::Failed, "no writes at this node; use another")
         }

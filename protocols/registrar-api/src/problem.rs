@@ -22,6 +22,8 @@ pub(crate) struct Problem {
     pub field: Option<String>,
     /// Whether a rule wrote `detail`. Only then is it free of personal data.
     pub is_refusal: bool,
+    /// For `Retry-After`, if the status has it.
+    pub retry_after_s: u32,
 }
 
 /// Why a request failed (RFC 9457).
@@ -54,6 +56,7 @@ impl Problem {
             detail: detail.into(),
             field: None,
             is_refusal: false,
+            retry_after_s: 1,
         }
     }
 
@@ -253,6 +256,9 @@ impl From<Unavailable> for Problem {
                 Problem::new(2500, "unknown_outcome", detail)
             }
             Unavailable::Storage(reason) => Problem::internal(&reason),
+            Unavailable::OverBudget { retry_after_s } => {
+                Problem { retry_after_s, ..Problem::new(2502, "rate_limited", cause.to_string()) }
+            }
             Unavailable::NoLeader | Unavailable::Busy => Problem::new(2400, "unavailable", cause.to_string()),
             _ => Problem::new(
                 2400,

@@ -314,7 +314,7 @@ fn respond(answer: Answer<Vec<u8>>, activity: &Activity, path: &str) -> Response
             match status {
                 401 => add("www-authenticate", "Bearer"),
                 405 => add("allow", &allowed_methods(path)),
-                429 | 503 => add("retry-after", "1"),
+                429 | 503 => add("retry-after", &problem.retry_after_s.to_string()),
                 _ => {}
             }
             let document = Success::ok(problem.into_document(activity.svtrid)).encode();

@@ -142,6 +142,11 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     StepAside {
         leader: Vote,
     },
+    /// A `Submit` that has been charged to its registrar's budget. It is sent only after an answer about that budget.
+    SubmitCharged {
+        command: Box<Request>,
+        sent: Timestamp,
+    },
 }
 
 /// Asks for a vote or a pre-vote. openraft's own type has another layout.
@@ -291,6 +296,15 @@ pub(crate) enum SubmitResponse {
     Unknown,
     /// Not proposed: the leader has too many proposals.
     TooManyProposals,
+    /// Not proposed, but charged to its registrar's budget: send it as `SubmitCharged` after this time. Budgets need
+    /// feature level 7, so older nodes get neither this nor the next.
+    Delayed {
+        wait_ms: u64,
+    },
+    /// Not proposed: its registrar's budget is used up.
+    OverBudget {
+        retry_after_ms: u64,
+    },
 }
 
 /// The read index, or `None` if this node can't provide one now.

@@ -169,6 +169,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             }
             // these are checked where they are handled
             PeerRequest::Submit { .. }
+            | PeerRequest::SubmitCharged { .. }
             | PeerRequest::Application { .. }
             | PeerRequest::Join(_)
             | PeerRequest::Moved { .. } => Ok(()),

@@ -32,6 +32,8 @@ pub enum Unavailable {
     Unknown { svtrid: SvTrid },
     /// Too many commands are waiting; nothing was done.
     Busy,
+    /// The registrar has used up its write budget; nothing was done.
+    OverBudget { retry_after_s: u32 },
     /// This node's clock is `by_ms` ahead of the leader's; nothing was done.
     ClockDiffers { by_ms: i64 },
     /// The leader's clock jumped too far and waits for the operator, or it is behind state time; nothing was done.
@@ -50,6 +52,9 @@ impl fmt::Display for Unavailable {
                 write!(f, "the outcome of {svtrid} is unknown; ask again in a minute")
             }
             Unavailable::Busy => f.write_str("the cluster is busy; try again"),
+Unavailable::OverBudget { retry_after_s } => {
+write!(f, "you have exceeded your write budget; nothing was done, try again in {retry_after_s} s")
+}
             Unavailable::DiskFull => f.write_str("this node's disk is full; use another node"),
             Unavailable::ClockDiffers { by_ms } => {
                 write!(

@@ -65,6 +65,7 @@ impl ImportedRegistrar {
             attests: false,
             status_tolerance: false,
             freeze_index: None,
+            write_budget: None,
             row: ctx.row,
         };
 

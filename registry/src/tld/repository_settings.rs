@@ -9,6 +9,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables,
     },
+    registrar::WriteBudget,
     types::{domain_name::DomainName, roid, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
@@ -49,6 +50,9 @@ pub struct RepositorySettings {
     /// Whether registrars can use the HTTP API.
     #[serde(with = "storage::Since::<4>")]
     pub registrar_api: bool,
+    /// For each registrar that has none of its own.
+    #[serde(with = "storage::Since::<7>")]
+    pub write_budget: WriteBudget,
 }
 
 impl Default for RepositorySettings {
@@ -61,6 +65,7 @@ impl Default for RepositorySettings {
             mail_domains: Vec::new(),
             retention: crate::privacy::RetentionSettings::default(),
             registrar_api: false,
+            write_budget: WriteBudget::default(),
         }
     }
 }
@@ -90,9 +95,14 @@ impl Rule for SettingsSet {
             mail_domains,
             retention,
             registrar_api: _,
+            write_budget,
         } = &self.settings;
 
         retention.validate()?;
+        if let Some((field, reason)) = write_budget.invalid_field() {
+            return Err(Refusal::RepositoryInvalid { field: field.into(), reason }.into());
+        }
+
         let is_listed = |domain: &str| {
             DomainName::parse(domain).is_ok_and(|name| name.as_str() == domain && !name.is_single_label())
         };

@@ -5,6 +5,7 @@ mod checklist;
 mod freeze;
 pub(crate) mod move_all;
 mod onboard;
+mod write_budget;
 
 use crate::{
     commands::audit::history::ObjectArgs,
@@ -42,15 +43,24 @@ pub enum RegistrarCommand {
         namingo-admin registrar create beta --name \"Beta Inc\" --iana-id 9996 --url https://beta.example \\\n      \
         --abuse-email abuse@beta.example --abuse-phone +1.5555551234 --password-stdin < beta.password")]
     Create(Box<CreateRegistrarArgs>),
-    /// Change a registrar's data, its certificates and networks, or its number of sessions.
+    /// Change a registrar's data, its certificates and networks, its number of sessions, or its write budget.
     ///
     /// Everything else stays as it is. An empty text ("") empties a field. A lower limit ends no session.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar update alpha --max-sessions 200\n  \
+        namingo-admin registrar update alpha --max-writes-per-second 50\n  \
         namingo-admin registrar update alpha --allow-from 192.0.2.0/24 2001:db8::/48\n  \
         namingo-admin registrar update alpha --add-certificate alpha-2027.crt\n  \
         namingo-admin registrar update alpha --name \"Alpha and Sons Ltd\" --url https://alpha.example --fax \"\"")]
     Update(Box<UpdateRegistrarArgs>),
+    /// Show or set how fast each registrar may write by default.
+    ///
+    /// Beyond its budget, EPP and the control panel slow down, and the HTTP API answers 429. `registrar update` sets
+    /// exceptions.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin registrar write-budget\n  \
+        namingo-admin registrar write-budget --max-writes-per-second 20")]
+    WriteBudget(write_budget::WriteBudgetArgs),
     /// List all registrars.
     #[command(after_long_help = "Example:\n  namingo-admin registrar list")]
     List(ListOptions),
@@ -160,6 +170,7 @@ impl RegistrarCommand {
                     &format!("registrar {} is changed", request.handle),
                 )
             }
+            RegistrarCommand::WriteBudget(args) => args.run(&client).await,
             RegistrarCommand::Checklist(request) => checklist::show(&client, &request).await,
             RegistrarCommand::List(options) => list(&client, &options).await,
             RegistrarCommand::History(args) => args.run(&client, HistoryObjectKind::Registrar).await,
@@ -293,6 +304,7 @@ fn render(r: &RegistrarView) -> String {
         )
         .with_each("connects from", or(r.allow_from.clone(), "anywhere"))
         .with("sessions", &format!("at most {}", r.sessions_max))
+        .with_optional("write budget", r.write_budget)
         .with(
             "new domains",
             if r.maximum_data {

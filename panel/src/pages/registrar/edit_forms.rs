@@ -17,7 +17,7 @@ use operations::{
 use registry::registrar::{PostalAddress, Registrar, RegistrarProfile};
 
 form! {
-    struct ProfileForm(ctx, profile: &RegistrarProfile, address: Option<&PostalAddress>, sessions_max: u32) {
+    struct ProfileForm(ctx, profile: &RegistrarProfile, address: Option<&PostalAddress>, registrar: &Registrar) {
         name: Edited = "full-name" => value(&profile.name).required(),
         iana: Edited<Optional<Number<u32>>> = "iana-id" => values(profile.iana_id),
         url: Edited = "website" => values(&profile.url),
@@ -33,7 +33,9 @@ form! {
         postal_code: Edited<Optional> = "postal-code" => values(address.and_then(|it| it.postal_code.as_ref())),
         state: Edited<Optional> = "state-or-province" => values(address.and_then(|it| it.state.as_ref())),
         country: Edited => values(address.map(|it| &it.country)).kind(countries()),
-        sessions: Optional<Number<u32>> = "epp-sessions" => value(sessions_max),
+        sessions: Optional<Number<u32>> = "epp-sessions" => value(registrar.sessions_max),
+        max_writes_per_second: Edited<Optional<Number<u32>>> = "max-writes-per-second"
+            => values(registrar.write_budget.map(|it| it.per_second)).hint("max-writes-per-second-hint"),
     }
 }
 
@@ -53,7 +55,7 @@ form! {
 }
 
 fn profile_fields(ctx: &RequestContext, registrar: &Registrar) -> Vec<Field> {
-    ProfileForm::fields(ctx, &registrar.profile, registrar.profile.address.as_ref(), registrar.sessions_max)
+    ProfileForm::fields(ctx, &registrar.profile, registrar.profile.address.as_ref(), registrar)
 }
 
 /// The form of this request's route.
@@ -118,6 +120,8 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
         abuse_phone: input.abuse_phone.map(phone),
         address: (address != old).then(|| address.clone()),
         sessions_max: input.sessions,
+        max_writes_per_second: input.max_writes_per_second.flatten(),
+        default_write_budget: input.max_writes_per_second == Some(None),
         ..UpdateRegistrar::default()
     };
     propose(&ctx, update, &registrar).await
