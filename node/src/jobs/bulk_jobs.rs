@@ -5,11 +5,12 @@ use crate::random::random;
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,
-    bulk::{self, BulkRunner, PlanError},
+    bulk::{self, BulkRunner, BulkStep, PlanError},
+    registrar::WriteBudget,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 /// Somebody waits for an undo, so the pauses are short. Planning reads a whole portfolio before the first progress.
@@ -20,20 +21,35 @@ const SPEC: JobSpec = JobSpec {
     ..JobSpec::DEFAULT
 };
 
+/// How often to look again while all jobs wait for their registrars' write budgets.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// A job between two steps.
+struct RunningJob {
+    runner: BulkRunner,
+    /// When its author's write budget allows the next step.
+    next_step_at: Instant,
+}
+
 impl Jobs {
     /// Runs until the task is dropped.
     pub async fn run_bulk_jobs(self) {
         let mut job = self.leader_job("bulk-jobs", SPEC);
         let progress = job.progress();
+        // They outlast a run that one job's failure ends, so that the others keep their pauses.
+        let mut runners = BTreeMap::new();
         loop {
             job.wait().await;
-            job.run(self.send_bulk_steps(&progress)).await;
+            job.run(self.send_bulk_steps(&mut runners, &progress)).await;
         }
     }
 
     /// The jobs take turns, so that neither a large one nor a failing one holds up an urgent one.
-    async fn send_bulk_steps(&self, progress: &JobProgress) -> Result<(), JobError> {
-        let mut runners = BTreeMap::new();
+    async fn send_bulk_steps(
+        &self,
+        runners: &mut BTreeMap<u64, RunningJob>,
+        progress: &JobProgress,
+    ) -> Result<(), JobError> {
         let mut ended = BTreeSet::new();
         let mut result = Ok(());
         while self.cluster.is_leader() {
@@ -44,10 +60,19 @@ impl Jobs {
                 break;
             }
 
+            numbers.retain(|number| runners.get(number).is_none_or(|job| job.next_step_at <= Instant::now()));
+            if numbers.is_empty() {
+                // A job that has failed is tried again in the next run, which must not wait for a slow one to finish.
+                if result.is_err() {
+                    break;
+                }
+                tokio::time::sleep(POLL_INTERVAL).await;
+            }
+
             for number in numbers {
-                match self.send_bulk_step(number, runners.remove(&number)).await {
-                    Ok(Some(runner)) => {
-                        runners.insert(number, runner);
+                match self.send_bulk_step(number, runners.remove(&number).map(|job| job.runner)).await {
+                    Ok(Some(job)) => {
+                        runners.insert(number, job);
                         progress.report();
                     }
                     other => {
@@ -58,28 +83,49 @@ impl Jobs {
                 }
             }
         }
+
+        if !self.cluster.is_leader() {
+            runners.clear();
+        }
         result
     }
 
-    /// Returns the runner for the next step. `None`: the job is finished.
+    /// Returns `None` if the job is finished.
     async fn send_bulk_step(
         &self,
         number: u64,
         runner: Option<BulkRunner>,
-    ) -> Result<Option<BulkRunner>, JobError> {
+    ) -> Result<Option<RunningJob>, JobError> {
         let view = self.cluster.store().view();
+        let registrar = bulk::by_number(&view, number)?.and_then(|job| job.author.registrar());
+        let budget =
+            registrar.map(|id| WriteBudget::of_registrar(&view, id)).transpose()?.unwrap_or_default();
+
         let key_ring = self.key_ring.clone();
         let plan = move || -> Result<_, PlanError> {
             let mut runner = runner.map_or_else(|| BulkRunner::new(&view, number), Ok)?;
             let step = runner.next_step(&view, key_ring.keys(), random)?;
             Ok((runner, step))
         };
-        let (runner, Some(step)) = tokio::task::spawn_blocking(plan).await?? else { return Ok(None) };
+        let (runner, Some(mut step)) = tokio::task::spawn_blocking(plan).await?? else { return Ok(None) };
+        fit_to_budget(&mut step, budget);
+        let writes = step.items.len() as u64;
 
         match self.submit(Command::BulkStep(Box::new(step)), Actor::System).await? {
             // The next step starts at the stored cursor.
-            Outcome::Done(_) | Outcome::Superseded | Outcome::Expired => Ok(Some(runner)),
-            other => Err(other.into()),
+            Outcome::Done(_) | Outcome::Superseded | Outcome::Expired => {}
+            other => return Err(other.into()),
         }
+        let pause = registrar.map(|id| self.cluster.charge_writes(id, writes)).unwrap_or_default();
+        Ok(Some(RunningJob { runner, next_step_at: Instant::now() + pause }))
+    }
+}
+
+/// Cuts a step to one second of the budget, because the registrar's other writes wait until it is paid for.
+fn fit_to_budget(step: &mut BulkStep, budget: WriteBudget) {
+    let items_max = budget.per_second as usize;
+    if budget.is_limited() && step.items.len() > items_max {
+        step.remaining += (step.items.len() - items_max) as u64;
+        step.items.truncate(items_max);
     }
 }
