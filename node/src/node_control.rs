@@ -159,6 +159,10 @@ impl NodeControl for NodeController {
         crate::epp_connections::cluster_sessions(&self.cluster, &self.epp_sessions, registrar).await
     }
 
+    async fn registrar_load(&self, only: Option<registry::RegistrarId>) -> operations::ClusterLoad {
+        self.fleet.cluster_load(only).await
+    }
+
     async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
         let file = self.file.clone();
         let node = self.cluster.id();

@@ -7,7 +7,9 @@ use crate::{
 use async_trait::async_trait;
 use command_log::{CommandMatches, CommandQuery};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
-use registry::{DomainName, Timestamp, Unavailable, crypto::keys::KeyFingerprint};
+use registry::{
+    DomainName, RegistrarId, Timestamp, Unavailable, crypto::keys::KeyFingerprint, registrar::LoadCounts,
+};
 use std::collections::BTreeMap;
 use storage::View;
 
@@ -34,6 +36,22 @@ pub struct EppSessions {
     pub count: u32,
     /// When the oldest of them logged in.
     pub since: Timestamp,
+}
+
+/// What a registrar has sent recently. It travels between nodes, so its fields can't change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct RegistrarLoad {
+    pub last_minute: LoadCounts,
+    /// For how long its budget has throttled it, without a break of a minute. 0 after such a break.
+    pub throttled_for_s: u64,
+}
+
+/// The load of the registrars that were active in the last minute, at all nodes together.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ClusterLoad {
+    pub registrars: BTreeMap<RegistrarId, RegistrarLoad>,
+    /// The nodes that did not answer, or whose release doesn't count the load.
+    pub missing_nodes: Vec<u64>,
 }
 
 /// How registrars connect to EPP.
@@ -118,8 +136,13 @@ pub trait NodeControl: Send + Sync {
     }
 
     /// The open EPP sessions of a registrar on all nodes, and the nodes that did not answer.
-    async fn epp_sessions(&self, _registrar: registry::RegistrarId) -> (Vec<EppSessions>, Vec<u64>) {
+    async fn epp_sessions(&self, _registrar: RegistrarId) -> (Vec<EppSessions>, Vec<u64>) {
         Default::default()
+    }
+
+    /// The load of one registrar, or of all.
+    async fn registrar_load(&self, _only: Option<RegistrarId>) -> ClusterLoad {
+        ClusterLoad::default()
     }
 
     /// `None` if this node doesn't serve EPP.
@@ -227,7 +250,7 @@ pub trait NodeControl: Send + Sync {
     /// Checks a domain for a registrar or for staff. Returns the findings, and whether its DS records changed.
     async fn check_delegation(
         &self,
-        _by: Option<registry::RegistrarId>,
+        _by: Option<RegistrarId>,
         _target: ScanTarget,
     ) -> Result<(Vec<Finding>, bool), DelegationCheckError> {
         Err(DelegationCheckError::NoResolver)

@@ -18,6 +18,8 @@ pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 pub trait DynBackend: Send + Sync {
     /// See [`Backend::count`]. Submitted commands are counted by themselves.
     fn count(&self, _view: &View, _counter: Counter, _by: RegistrarId, _names: &[&str]) {}
+    /// See [`Backend::count_answer`].
+    fn count_answer(&self, _by: RegistrarId, _code: u16) {}
     fn now(&self) -> Timestamp;
     /// See [`Backend::is_clock_wrong`].
     fn is_clock_wrong(&self) -> bool {
@@ -45,6 +47,10 @@ pub trait DynBackend: Send + Sync {
 impl<B: Backend> DynBackend for B {
     fn count(&self, view: &View, counter: Counter, by: RegistrarId, names: &[&str]) {
         Backend::count(self, view, counter, by, names);
+    }
+
+    fn count_answer(&self, by: RegistrarId, code: u16) {
+        Backend::count_answer(self, by, code);
     }
 
     fn now(&self) -> Timestamp {

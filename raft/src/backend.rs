@@ -29,6 +29,7 @@ use registry::{
     Actor, Backend, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Request, StampedRequest,
     SvTrid, Timestamp, Unavailable,
     engine::{feature_level, journal, trace_spans::TraceSpan},
+    registrar::LoadCounts,
 };
 use std::{pin::pin, time::Duration};
 use storage::View;
@@ -119,7 +120,10 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// pause.
     pub fn charge_writes(&self, registrar: RegistrarId, writes: u64) -> Duration {
         let node = &self.inner.node;
-        self.inner.budgets.charge(&node.store.view(), registrar, writes, node.uptime())
+        let pause = self.inner.budgets.charge(&node.store.view(), registrar, writes, node.uptime());
+        let throttled = if pause.is_zero() { 0 } else { writes };
+        self.inner.counters.add_load(registrar, LoadCounts { writes, throttled, ..LoadCounts::default() });
+        pause
     }
 
     /// Submits a checkpoint and compares all members' digests after it. Those that differ from the majority must
@@ -345,6 +349,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let mut submission = Submission { inner: self, watch, transfer_time, charge };
 
         let outcome = submission.run(request, permit_deadline).await?;
+        if let Some(registrar) = request.by.registrar() {
+            self.counters.add_load(registrar, LoadCounts { writes: 1, ..LoadCounts::default() });
+        }
         submission.wait_for_large_entry().await;
         Ok(outcome)
     }
@@ -352,6 +359,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
     /// Notes that a write was delayed or refused because of its registrar's budget.
     fn record_throttling(&self, by: &Actor, wait: Duration) {
         let Some(registrar) = by.registrar() else { return };
+        self.counters.add_load(registrar, LoadCounts { throttled: 1, ..LoadCounts::default() });
         if !self.node.is_leader() {
             self.budgets.record_wait(
                 &self.node.store.view(),

@@ -149,6 +149,7 @@ fn metrics_have_the_promised_names_and_labels() {
         "namingo_queries_total{service=\"rdap\",answer=\"not_found\"} 1",
         "namingo_queries_total{service=\"das\",answer=\"registered\"} 1",
         "namingo_connections{service=\"epp\"} ",
+        "namingo_registrar_commands_total{registrar=\"alpha\"} ",
         // These have not happened yet, but rates need a 0 first.
         "namingo_connections_refused_total{service=\"whois\"} 0",
         "namingo_epp_commands_total{verb=\"domain:renew\",code=\"2400\"} 0",
@@ -161,11 +162,14 @@ fn metrics_have_the_promised_names_and_labels() {
     for line in metrics.lines().filter(|line| !line.starts_with('#')) {
         assert!(line.starts_with("namingo_"), "a name of ours: {line}");
     }
-    // Label values must be our own words: nothing from clients, and nothing that grows without bound.
+    // Label values must be our own words or clIDs: nothing from clients, and nothing that grows without bound.
     let values: BTreeSet<&str> = metrics.lines().filter(|l| !l.starts_with('#')).flat_map(labels).collect();
     let plain = |value: &&str| value.chars().all(|c| c.is_ascii_alphanumeric() || "_:.+-".contains(c));
     assert!(values.iter().all(plain) && values.len() < 400, "{values:?}");
-    for word in ["alpha", "hidden", "127.0.0.1", "secret", "password"] {
+    for line in metrics.lines().filter(|line| line.contains("alpha")) {
+        assert!(line.starts_with("namingo_registrar_"), "only these metrics name a registrar: {line}");
+    }
+    for word in ["hidden", "127.0.0.1", "secret", "password"] {
         assert!(!values.iter().any(|value| value.contains(word)), "{word} in {values:?}");
     }
 }

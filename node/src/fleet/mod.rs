@@ -3,20 +3,23 @@
 mod leader_preference;
 mod metrics;
 mod orders;
+mod registrar_load;
 mod reports;
 mod status;
 
 pub use metrics::FleetCollector;
 pub use orders::ORDER_REQUEST;
+pub use registrar_load::LOAD_REQUEST;
 
 use crate::{
     consensus::RaftNode,
     drills::DrillRunner,
-    health::{Readiness, query_rates::QueryRates, resources},
+    health::{Readiness, load_rates::LoadRates, query_rates::QueryRates, resources},
     jobs::Jobs,
 };
 use config::{BootstrapManifest, ClusterFile, NodeBundle, NodeSection};
 use leader_preference::ChosenLeader;
+use registry::Backend;
 use reports::LastContact;
 use std::{
     collections::BTreeMap,
@@ -35,6 +38,7 @@ pub struct Fleet {
 
 struct FleetState {
     query_rates: QueryRates,
+    load_rates: LoadRates,
     contacts: BTreeMap<u64, LastContact>,
     chosen_leader: Option<ChosenLeader>,
 }
@@ -50,13 +54,19 @@ impl Fleet {
         metrics: &net::Metrics,
     ) -> Arc<Fleet> {
         let query_rates = QueryRates::new(metrics.clone());
+        let load_rates = LoadRates::new(jobs.cluster.counters().cloned().unwrap_or_default());
         let fleet = Arc::new(Fleet {
             cluster: jobs.cluster.clone(),
             readiness: jobs.readiness.clone(),
             drills: drills.clone(),
             file: file.clone(),
             bootstrap: bundle.manifest.clone(),
-            state: Mutex::new(FleetState { query_rates, contacts: BTreeMap::new(), chosen_leader: None }),
+            state: Mutex::new(FleetState {
+                query_rates,
+                load_rates,
+                contacts: BTreeMap::new(),
+                chosen_leader: None,
+            }),
         });
         fleet.cluster.set_drained(fleet.readiness.drain.is_on());
 

@@ -11,7 +11,12 @@ use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
 use operations::{ConsensusReport, MemberState, NodeHealth, Open};
 use raft::{AppRequestError, HEALTH_REQUEST, RaftRole, network::PeerCallError};
-use std::{collections::BTreeSet, convert::Infallible, sync::Arc, time::Duration};
+use std::{
+    collections::BTreeSet,
+    convert::Infallible,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 /// How long a member may take to report its status.
 pub(super) const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
@@ -78,12 +83,13 @@ impl Fleet {
         Some(health)
     }
 
-    /// Samples the query counters. A node with a control panel also finds out whom its pages should not wait for.
+    /// Samples the counters. A node with a control panel also finds out whom its pages should not wait for.
     pub(super) async fn monitor(self: Arc<Fleet>, job_registry: JobRegistry) {
         let mut job = job_registry.register("fleet", SPEC);
         loop {
             let work = async {
                 self.state().query_rates.sample();
+                self.state().load_rates.sample(Instant::now());
                 let members = self.cluster.status().members;
                 self.state().contacts.retain(|id, _| members.contains_key(id));
                 if self.section().addresses.panel.is_some() {

@@ -2,6 +2,7 @@
 
 mod consensus_report;
 mod drain;
+pub mod load_rates;
 mod not_serving;
 pub mod query_rates;
 mod readiness;

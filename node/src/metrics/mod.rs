@@ -9,6 +9,7 @@ pub(crate) mod defects;
 pub(crate) mod mail;
 pub(crate) mod mass_changes;
 pub(crate) mod pending_creates;
+pub(crate) mod registrars;
 pub(crate) mod zones;
 
 use prometheus_client::{

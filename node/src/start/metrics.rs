@@ -6,11 +6,13 @@ use crate::{
     jobs::{Jobs, zone::dnssec_metrics::DnssecCollector},
     metrics::{
         NodeMetrics, cases::CaseCollector, defects::DefectCollector, mail::MailCollector,
-        mass_changes::MassChangeCollector, pending_creates::PendingCreateCollector, zones::ZoneCollector,
+        mass_changes::MassChangeCollector, pending_creates::PendingCreateCollector,
+        registrars::RegistrarCollector, zones::ZoneCollector,
     },
 };
 use config::{ClusterFile, NodeBundle, expiry_of};
 use prometheus_client::registry::Registry;
+use registry::Backend;
 use std::sync::Arc;
 
 /// Prometheus's registry, and the handles with which the parts of a node update it.
@@ -43,10 +45,12 @@ impl RegisteredMetrics {
         let checks = jobs.dns_checks.clone();
         let keys = jobs.key_ring.keys().clone();
         let has_mail_server = file.mail.is_some();
+        let counters = jobs.cluster.counters().cloned().unwrap_or_default();
 
         registry.register_collector(Box::new(FleetCollector(fleet.clone())));
         registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch }));
         registry.register_collector(Box::new(PendingCreateCollector(store.clone())));
+        registry.register_collector(Box::new(RegistrarCollector { store: store.clone(), counters }));
         registry.register_collector(Box::new(MassChangeCollector(store.clone())));
         registry.register_collector(Box::new(DnssecCollector { store: store.clone(), checks }));
         registry.register_collector(Box::new(CaseCollector(store.clone())));

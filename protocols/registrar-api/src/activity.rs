@@ -92,6 +92,7 @@ impl Activity {
         }
 
         let code = self.epp_code(answer);
+        backend.count_answer(self.registrar, code);
         let ms = u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX);
         let verb = if self.is_dry_run { "dry_run" } else { route.verb };
         let refusal = answer.as_ref().err().map(|problem| problem.code.as_str());

@@ -3,9 +3,11 @@
 use crate::{
     Actor, Command, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
     engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
+    registrar::LoadCounts,
     reports::{Counter, RunningTotal, RunningTotals},
 };
 use std::{
+    collections::BTreeMap,
     fmt,
     future::{Future, ready},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -101,6 +103,13 @@ pub trait Backend: Clone + Send + Sync + 'static {
         }
     }
 
+    /// Counts a registrar's command that was answered with this result code.
+    fn count_answer(&self, by: RegistrarId, code: u16) {
+        if let Some(counters) = self.counters() {
+            counters.add_load(by, LoadCounts::of_command(code));
+        }
+    }
+
     /// A view at least as fresh as requested. Waits up to five seconds for a leader if it needs one.
     fn view(&self, freshness: Freshness) -> impl Future<Output = Result<View, Unavailable>> + Send;
 
@@ -164,13 +173,16 @@ async fn precheck<B: Backend>(
 /// The wall clock, as a value that tests can replace.
 pub type Clock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
 
-/// What this process has answered, for the monthly reports. No rule reads it. Clones share it.
+/// What this process has answered, for the monthly reports and the usage page. No rule reads it. Clones share it.
 #[derive(Clone, Debug, Default)]
-pub struct QueryCounters(Arc<Mutex<RunningTotals>>);
+pub struct QueryCounters {
+    totals: Arc<Mutex<RunningTotals>>,
+    load: Arc<Mutex<BTreeMap<RegistrarId, LoadCounts>>>,
+}
 
 impl QueryCounters {
     fn lock(&self) -> MutexGuard<'_, RunningTotals> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.totals.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Says that this process offers a service. It then has 0 in a month without queries, and not an empty column.
@@ -190,6 +202,17 @@ impl QueryCounters {
         for tld in counter.tlds(db, names) {
             self.lock().add(at, tld, counter, registrar);
         }
+    }
+
+    pub fn add_load(&self, registrar: RegistrarId, more: LoadCounts) {
+        let mut all = self.load.lock().unwrap_or_else(PoisonError::into_inner);
+        let counts = all.entry(registrar).or_default();
+        *counts = counts.plus(more);
+    }
+
+    /// The load of each registrar since this process started.
+    pub fn load(&self) -> BTreeMap<RegistrarId, LoadCounts> {
+        self.load.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// The totals of this month and the one before.

@@ -36,6 +36,7 @@ pub struct FakeNode {
     pub last_drill: Mutex<Option<DrillReport>>,
     pub mail_server: Option<String>,
     pub has_resolver: bool,
+    pub load: operations::ClusterLoad,
     /// A node without any serves no zones.
     pub secondaries: Vec<SecondaryView>,
 }
@@ -117,6 +118,10 @@ impl NodeControl for FakeNode {
 
     async fn jobs(&self, _silent: &[u64]) -> (Vec<JobView>, Vec<u64>) {
         (self.jobs.clone(), self.silent_nodes.clone())
+    }
+
+    async fn registrar_load(&self, _only: Option<registry::RegistrarId>) -> operations::ClusterLoad {
+        self.load.clone()
     }
 
     async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {

@@ -64,7 +64,8 @@ pub fn path(ctx: &RequestContext, registrar: &Registrar) -> String {
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (id, registrar) = own_registrar(&ctx)?;
     let alert = activity::login_alert(&ctx, id, &registrar.handle).await;
-    Ok(alert.into_iter().fold(page(&ctx, &registrar).await, Page::alert).into())
+    let load = super::load::card_of_one(&ctx, id).await?;
+    Ok(alert.into_iter().fold(page(&ctx, &registrar).await.block(load), Page::alert).into())
 }
 
 /// What a client needs for its first login.

@@ -8,6 +8,7 @@ pub mod edit_forms;
 pub mod epp_access;
 pub mod epp_log;
 pub mod freeze;
+pub mod load;
 pub mod onboarding;
 
 use crate::{

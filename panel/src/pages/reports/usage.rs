@@ -1,15 +1,16 @@
-//! The public's queries: each node's current rate, and the counts of the last months.
+//! Who uses the registry: the registrars' load, and the public's queries now and in the last months.
 
 use crate::{
     components::{Block, Card, Cell, Chart, Column, Inline, Line, Page, Table, chart::Series},
     i18n::format_count,
     page_error::PageError,
     page_response::PageResult,
-    pages::{billing::account_statement::month_name, cluster::fleet},
+    pages::{billing::account_statement::month_name, cluster::fleet, registrar::load},
     request_context::RequestContext,
 };
 use operations::{ClusterStatus, MemberStatus};
 use registry::{
+    auth::Permission,
     reports::{self, Counter},
     types::time::Month,
 };
@@ -22,7 +23,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let cluster = ctx.panel.services.control.prompt_cluster_status().await;
     let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
     let rates = Card::new("rates", ctx.t("queries-now")).hint(ctx.t("queries-now-hint")).header_end(pause);
-    let live = Block::Live(vec![rates.section(rates_table(&ctx, &cluster)).into()]);
+    let mut cards = vec![Block::from(rates.section(rates_table(&ctx, &cluster)))];
+    if ctx.has_permission(Permission::RegistrarRead) {
+        cards.push(load::card_of_all(&ctx).await?.into());
+    }
+
+    let live = Block::Live(cards);
     Ok(Page::new("usage", ctx.t("menu-usage")).block(live).block(ctx.blocking(months_card).await?).into())
 }
 

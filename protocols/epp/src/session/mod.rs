@@ -10,7 +10,10 @@ mod exchange_log;
 pub mod open_sessions;
 mod revocation;
 
-use std::{sync::Arc, time::Instant};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use net::{CloseReason, CommandMetrics, ConnectionDeadline, Interrupted, Peer, Service, Shutdown};
 use registry::{
@@ -242,11 +245,7 @@ impl<B: Backend> Session<B> {
 
         let Handled { kind, object, result } = match parsed.request {
             Ok(EppRequest::Hello) => {
-                self.command_metrics.count(
-                    RequestKind::Hello.as_str(),
-                    ResultCode::Ok.number(),
-                    started.elapsed(),
-                );
+                self.count(RequestKind::Hello, ResultCode::Ok.number(), started.elapsed());
                 return Answer { xml: self.greeting().await, connection: Connection::KeepOpen };
             }
             Ok(EppRequest::Command(command)) => {
@@ -287,13 +286,20 @@ impl<B: Backend> Session<B> {
         response.to_xml()
     }
 
+    fn count(&mut self, kind: RequestKind, code: u16, took: Duration) {
+        self.command_metrics.count(kind.as_str(), code, took);
+        if let Some(client) = &self.client {
+            self.backend.count_answer(client.id, code);
+        }
+    }
+
     /// Counts a response in the metrics, and writes its line to the node's log.
     fn record(&mut self, kind: RequestKind, response: &Response, started: Instant) {
         let name = kind.as_str();
         let code = response.code().number();
         let took = started.elapsed();
         let refusal = response.refusal();
-        self.command_metrics.count(name, code, took);
+        self.count(kind, code, took);
         if let Some(word) = refusal {
             self.service.metrics.record_refusal(word);
         }
