@@ -61,6 +61,7 @@ checks! {
     Account "account" "users" "Every registrar has funds or credit for the TLDs with prices.",
     Login "login" "users" "Every registrar has logged in.",
     Poll "poll" "users" "Every registrar reads its poll messages.",
+    WriteBudget "write-budget" "users" "Registrars have a write budget, and none stays at its limit.",
 }
 
 impl DoctorCheck {

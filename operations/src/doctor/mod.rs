@@ -3,6 +3,7 @@
 //! The node makes the [`Observations`]. The modules for the five groups of checks compare them with the state.
 
 mod accept;
+mod budget_checks;
 mod cluster_checks;
 mod data_checks;
 mod dns_checks;

@@ -1,8 +1,9 @@
 //! Runs the checks and keeps their last result. A run ends the acceptance of each finding that has changed.
 
 use super::{
-    DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, cluster_checks, data_checks,
-    dns_checks, growth_checks, own_names, peer_checks, service_checks, user_checks,
+    DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, budget_checks,
+    cluster_checks, data_checks, dns_checks, growth_checks, own_names, peer_checks, service_checks,
+    user_checks,
 };
 use crate::{
     ApiError, ClusterStatus, Context, DateTime, Query, Services, auth::password_hasher::no_keys,
@@ -70,7 +71,8 @@ pub(super) async fn run_checks(
     let view = newest_view(services, &cluster).await?;
     let accepted = accepted_findings::all(&view)?;
     let mut value_check = services.value_check.lock().await;
-    let (seen, values) = tokio::join!(
+    let (load, seen, values) = tokio::join!(
+        services.control.registrar_load(None),
         services.control.observe(&cluster, is_requested),
         value_check.run(services, view, is_requested)
     );
@@ -87,6 +89,7 @@ pub(super) async fn run_checks(
         found.extend(own_names::check(view, &seen)?);
         found.extend(service_checks::check(&status, &seen));
         found.extend(user_checks::check(view, &seen)?);
+        found.extend(budget_checks::check(view, &load)?);
 
         let mut findings = with_passed_checks(&found);
         if registry::sandbox::is_sandbox(view)? {

@@ -55,6 +55,7 @@ doctor-check-account = Abrechnungskonten
 doctor-check-retention = Aufbewahrung
 doctor-check-client-certificates = Client-Zertifikate
 doctor-check-poll = Poll-Nachrichten
+doctor-check-write-budget = Schreibbudgets
 doctor-check-login = Erste Anmeldung
 did-finding-accept = Befund akzeptiert oder wieder geöffnet
 done-finding-accept = Ihre Entscheidung zu { $name } ist gespeichert.

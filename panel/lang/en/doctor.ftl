@@ -55,6 +55,7 @@ doctor-check-account = Billing accounts
 doctor-check-retention = Retention
 doctor-check-client-certificates = Client certificates
 doctor-check-poll = Poll messages
+doctor-check-write-budget = Write budgets
 doctor-check-login = First login
 did-finding-accept = Finding accepted or reopened
 done-finding-accept = Your decision about { $name } is saved.

@@ -55,6 +55,7 @@ doctor-check-account = Comptes de facturation
 doctor-check-retention = Conservation
 doctor-check-client-certificates = Certificats clients
 doctor-check-poll = Messages en file d’attente
+doctor-check-write-budget = Quotas d’écritures
 doctor-check-login = Première connexion
 did-finding-accept = Constat accepté ou rouvert
 done-finding-accept = Votre décision sur { $name } est enregistrée.

@@ -55,6 +55,7 @@ doctor-check-account = Factuurrekeningen
 doctor-check-retention = Bewaartermijnen
 doctor-check-client-certificates = Clientcertificaten
 doctor-check-poll = Pollberichten
+doctor-check-write-budget = Schrijfbudgetten
 doctor-check-login = Eerste aanmelding
 did-finding-accept = Bevinding geaccepteerd of heropend
 done-finding-accept = Uw besluit over { $name } is opgeslagen.
