@@ -136,8 +136,7 @@ impl Call {
             let outcome = if self.is_dry_run {
                 apply::dry_run(&view, &self.actor, &command, backend.now())?.0
             } else {
-                drop(view);
-                self.submit(command, svtrid).await?
+                self.submit(view, command, svtrid).await?
             };
             match outcome {
                 Outcome::Done(reply) => {
@@ -229,10 +228,13 @@ impl Call {
     }
 
     /// Like an EPP session, a connection whose writes keep succeeding skips the early check of its creates.
-    async fn submit(&self, command: Command, svtrid: SvTrid) -> Result<Outcome, Problem> {
+    async fn submit(&self, view: View, command: Command, svtrid: SvTrid) -> Result<Outcome, Problem> {
         let backend = &self.services().backend;
         let writes_done = &self.connection.writes_done;
-        let outcome = if skips_dry_run(&command, writes_done.load(Ordering::Relaxed)) {
+        let is_direct = skips_dry_run(&view, self.cache(), &command, writes_done.load(Ordering::Relaxed));
+        drop(view);
+
+        let outcome = if is_direct {
             backend.submit(command, self.actor.clone(), svtrid).await
         } else {
             backend.execute(command, self.actor.clone(), svtrid).await

@@ -4,6 +4,7 @@
 //! Everything here can be read without keys, so edge nodes can answer queries.
 
 mod cache;
+mod contested_names;
 mod das_availability;
 mod domain_search;
 mod drop_list;
@@ -23,6 +24,7 @@ mod row_lookups;
 mod search_pattern;
 
 pub use cache::{PollHead, ViewCache};
+pub use contested_names::may_be_contested;
 pub use das_availability::{DasLookup, DasStatus, das};
 pub use domain_search::{
     DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, MatchingNames, UNVERIFIED, count_domains, count_up_to,

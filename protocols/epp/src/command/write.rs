@@ -4,8 +4,13 @@ use std::{fmt, future::ready};
 
 use registry::{
     Actor, Backend, Command, CommandKind, Freshness, Outcome, Reply, SvTrid, Unavailable,
-    billing::PurchaseTerms, engine::feature_level, reports::Counter, tld::repository_settings::Repository,
+    billing::PurchaseTerms,
+    engine::feature_level,
+    reports::Counter,
+    tld::repository_settings::Repository,
+    view::{ViewCache, may_be_contested},
 };
+use storage::View;
 
 use super::read::{ReadContext, ReadFn};
 use crate::{
@@ -121,8 +126,17 @@ impl fmt::Debug for WriteCommand {
 const WRITES_WITH_DRY_RUN: u32 = 32;
 
 /// Whether a command enters the log without a dry run, after its client's last `writes_done` writes succeeded.
-pub fn skips_dry_run(command: &Command, writes_done: u32) -> bool {
-    writes_done >= WRITES_WITH_DRY_RUN && command.kind() == CommandKind::DomainCreate
+///
+/// The create of a contested name never does. It could leave a follower before the name's release and arrive just after,
+/// while another client's create still waits for its dry run.
+pub fn skips_dry_run(view: &View, cache: &ViewCache, command: &Command, writes_done: u32) -> bool {
+    if writes_done < WRITES_WITH_DRY_RUN || command.kind() != CommandKind::DomainCreate {
+        return false;
+    }
+    let mut name = command.object();
+    name.make_ascii_lowercase();
+    // After an error, the dry run reports it.
+    matches!(may_be_contested(view, cache, &name), Ok(false))
 }
 
 impl<B: Backend> Session<B> {
@@ -217,7 +231,11 @@ impl<B: Backend> Session<B> {
     /// Carries out a command. Refused commands are kept out of the log by a dry run, which costs as much as the rule
     /// itself. A session whose writes keep succeeding saves that for its creates, until one is refused.
     async fn execute(&mut self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
-        let outcome = if skips_dry_run(&command, self.writes_done) {
+        let view = self.backend.view(Freshness::Local).await?;
+        let is_direct = skips_dry_run(&view, &self.service.cache, &command, self.writes_done);
+        drop(view);
+
+        let outcome = if is_direct {
             self.backend.submit(command, by, svtrid).await
         } else {
             registry::execute(&self.backend, command, by, svtrid).await
