@@ -4,7 +4,7 @@ use super::{assert_none, manifests, source_scanner::root};
 use std::{collections::BTreeSet, fs};
 
 /// Which crates of this workspace each crate may use. `tests`, `fuzz`, `bench` and `node` may use all.
-/// All may use `words`.
+/// All may use `words` and `durable`.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
@@ -16,6 +16,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("acme", &["http-client", "net"]),
     ("net", &["tls-provider"]),
     ("dial", &[]),
+    ("durable", &[]),
     ("job", &[]),
     ("test-support", &["tls-provider"]),
     ("fake-node", &["operations", "registry", "storage"]),
@@ -112,7 +113,7 @@ fn crates_use_only_what_is_below_them() {
     for &(name, allowed) in MAY_USE {
         let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
         for (dependency, kind) in dependencies {
-            if dependency == "words" || is_test_kit(dependency, kind.as_deref()) {
+            if dependency == "words" || dependency == "durable" || is_test_kit(dependency, kind.as_deref()) {
                 continue;
             }
             let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());

@@ -1,12 +1,14 @@
 //! A real directory. Opening it takes an exclusive lock until the value is dropped or the process ends. Don't use it on
 //! network file systems: their locks and syncs are less reliable.
 
+#![allow(clippy::disallowed_methods, reason = "the log and the state file decide when they sync")]
+
 use super::{Disk, DiskFile, already_open, validate_name};
 use crate::StorageError;
 use std::{
-    fs::{DirBuilder, File, OpenOptions, TryLockError},
+    fs::{File, OpenOptions, TryLockError},
     io,
-    os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt},
+    os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt},
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
 };
@@ -32,7 +34,7 @@ impl DirDisk {
     pub fn open(path: impl AsRef<Path>) -> Result<DirDisk, StorageError> {
         let path = path.as_ref().to_owned();
         let io = |e: io::Error| StorageError::io(&format!("open directory {}", path.display()), &e);
-        DirBuilder::new().recursive(true).mode(0o700).create(&path).map_err(io)?;
+        durable::create_private_dir_all(&path).map_err(io)?;
         let lock = open_file(&path.join(LOCK_FILE)).map_err(io)?;
         match lock.try_lock() {
             Ok(()) => {}
