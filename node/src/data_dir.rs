@@ -9,8 +9,7 @@ use config::{MemoryBudget, NodeBundle};
 use raft::{FlushCallback, FlushErrorCallback, Flusher};
 use registry::engine::tables;
 use std::{
-    fs::{self, File},
-    io,
+    fs, io,
     path::{Path, PathBuf},
     sync::Arc,
     time::Instant,
@@ -226,7 +225,8 @@ fn ensure_file(dir: &Path, name: &str, text: &str) -> Result<(), FatalError> {
     if has_text(&path, text) {
         return Ok(());
     }
-    write_durably(dir, &path, text).map_err(|error| FatalError::with_context(path.display(), error))
+    durable::replace(&path, text, durable::DEFAULT_MODE)
+        .map_err(|error| FatalError::with_context(path.display(), error))
 }
 
 fn has_text(path: &Path, text: &str) -> bool {
@@ -259,17 +259,6 @@ fn ensure_owner(dir: &Path, owner: &str) -> Result<(), FatalError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         Err(error) => Err(FatalError::with_context(path.display(), error)),
     }
-}
-
-/// Writes a file in `dir` atomically, even if the machine stops.
-pub fn write_durably(dir: &Path, path: &Path, text: &str) -> io::Result<()> {
-    let temporary = path.with_extension("new");
-    fs::write(&temporary, text)?;
-    File::open(&temporary)?.sync_all()?;
-
-    // The new name is durable only once the directory is.
-    fs::rename(&temporary, path)?;
-    File::open(dir)?.sync_all()
 }
 
 #[cfg(test)]

@@ -1,13 +1,13 @@
 //! Quarantines a node whose state differs from the cluster's. The node stops, and refuses to start again.
 
-use crate::{data_dir::write_durably, fatal_error::FatalError};
+use crate::fatal_error::FatalError;
 use config::paths::QUARANTINE_MARKER as FILE;
 use std::{fs, io, path::Path};
 
 /// Writes the file and returns the error for the operator.
 pub fn record(dir: &Path, reason: &str) -> FatalError {
     let path = dir.join(FILE);
-    if let Err(error) = write_durably(dir, &path, &format!("{reason}\n")) {
+    if let Err(error) = durable::replace(&path, format!("{reason}\n"), durable::DEFAULT_MODE) {
         tracing::error!(path = %path.display(), %error, "the withdrawal could not be recorded");
     }
     FatalError::with_context("this node is withdrawn: its state is not the cluster's", reason)

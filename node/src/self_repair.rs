@@ -5,7 +5,7 @@
 
 use crate::{
     consensus,
-    data_dir::{store_options, write_durably},
+    data_dir::store_options,
     fatal_error::{DamageCause, FatalError, NodeResult},
     quarantine,
     servers::{self, status::plain},
@@ -105,7 +105,7 @@ impl<'a> SelfRepair<'a> {
         };
         let marker = self.dir.join(MARKER);
         // A full disk may still take an empty file.
-        let written = write_durably(&self.dir, &marker, &reason).or_else(|_| fs::write(&marker, ""));
+        let written = durable::write(&marker, &reason).or_else(|_| durable::write(&marker, ""));
         written
             .map_err(|e| FatalError::with_context(format!("{damage}; can't write {}", marker.display()), e))
     }
@@ -268,8 +268,7 @@ impl<'a> SelfRepair<'a> {
         if is_fault {
             ignore_missing(disk.rename(STATE_FILE, DAMAGED_FILE))?;
         }
-        fs::rename(staging.join(STATE_FILE), self.dir.join(STATE_FILE))?;
-        disk.sync_dir()?;
+        durable::rename(staging.join(STATE_FILE), self.dir.join(STATE_FILE))?;
         fs::remove_dir_all(staging)?;
 
         // A snapshot from the leader needs room for a second state file.

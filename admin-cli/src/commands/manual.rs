@@ -2,7 +2,7 @@
 
 use crate::output::result::{CliError, CommandOutput};
 use clap::Args;
-use std::{fs, path::PathBuf};
+use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 #[command(after_long_help = "Example:\n  namingo-admin manual /usr/local/share/man/man1")]
@@ -14,8 +14,10 @@ pub struct ManualArgs {
 impl ManualArgs {
     pub fn run(&self, program: clap::Command) -> Result<CommandOutput, CliError> {
         let failed = |e| CliError::Usage(format!("{}: {e}", self.directory.display()));
-        fs::create_dir_all(&self.directory).map_err(failed)?;
+        durable::create_dir_all(&self.directory).map_err(failed)?;
+        let name = program.get_name().to_owned();
         clap_mangen::generate_to(program, &self.directory).map_err(failed)?;
+        durable::sync_files(&self.directory, &name).map_err(failed)?;
         CommandOutput::new(&self.directory, format!("the manual pages are in {}", self.directory.display()))
     }
 }

@@ -1,9 +1,8 @@
 //! What the registry is built from, and so what each answer must be.
 
 use crate::load_subcommands::BenchResult;
-use escrow::SyncedFile;
+use durable::FileWriter;
 use std::{
-    fs::File,
     io::{self, BufWriter, Write},
     path::Path,
 };
@@ -70,8 +69,8 @@ impl Population {
 
     /// Writes the files of an import. They also have one contact that no domain uses.
     pub fn write(self, folder: &Path) -> io::Result<()> {
-        let file = |name: &str, heading: &str| -> io::Result<BufWriter<SyncedFile>> {
-            let mut file = BufWriter::new(SyncedFile::from(File::create(folder.join(name))?));
+        let file = |name: &str, heading: &str| -> io::Result<BufWriter<FileWriter>> {
+            let mut file = BufWriter::new(FileWriter::create(&folder.join(name), durable::DEFAULT_MODE)?);
             writeln!(file, "{heading}")?;
             Ok(file)
         };

@@ -10,8 +10,7 @@ use registry::{
 use serde_json::json;
 use std::{
     collections::BTreeMap,
-    fs::{self, OpenOptions},
-    io::Write,
+    io::{self, Write},
     path::Path,
 };
 use storage::View;
@@ -32,18 +31,29 @@ pub(crate) fn write(lost: &View, index: u64, dir: &Path) -> Result<BTreeMap<Stri
             let handle = registrar::handle_of(lost, id)?;
             let path = dir.join(file_name(&handle));
             let append = || {
-                fs::create_dir_all(dir)?;
-                OpenOptions::new().create(true).append(true).open(&path)?.write_all(lines.concat().as_bytes())
+                durable::create_dir_all(dir)?;
+                durable::FileWriter::append(&path)?.write_all(lines.concat().as_bytes())
             };
-            append().map_err(|error| BackupError::state(format!("{}: {error}", path.display())))?;
+            append().map_err(|error| failed(&path, &error))?;
             *counts.entry(handle).or_default() += lines.len();
         }
 
         if !scan.has_more {
-            return Ok(counts);
+            break;
         }
         cursor = scan.cursor;
     }
+
+    // Once for each file, not for each batch.
+    for handle in counts.keys() {
+        let path = dir.join(file_name(handle));
+        durable::sync(&path).map_err(|error| failed(&path, &error))?;
+    }
+    Ok(counts)
+}
+
+fn failed(path: &Path, error: &io::Error) -> BackupError {
+    BackupError::state(format!("{}: {error}", path.display()))
 }
 
 fn line(event: &RegistrarEvent) -> String {

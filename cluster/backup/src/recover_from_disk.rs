@@ -12,6 +12,7 @@ use crate::{
     trial_restore::store_options,
 };
 use config::{FormerMember, KnownMembers, NodeBundle, SealingKeys, load_keys, paths};
+use durable::DEFAULT_MODE;
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
 use std::{fs, io, path::Path, sync::Arc, thread};
@@ -179,7 +180,7 @@ pub fn recover(
     let unwritable =
         |e| BackupError::state(format!("{}: {e}; the old node must be marked as replaced", marker.display()));
     let probe = marker.with_extension("new");
-    fs::write(&probe, "").and_then(|()| fs::remove_file(&probe)).map_err(unwritable)?;
+    durable::replace(&probe, "", DEFAULT_MODE).and_then(|()| fs::remove_file(&probe)).map_err(unwritable)?;
 
     let target = RestoreTarget::prepare(config, is_dry_run)?;
     // Sound pages are all that is left, so a digest that misses their rows is corrected, with a warning.
@@ -210,7 +211,10 @@ pub fn recover(
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);
-        fs::write(&marker, reason).map_err(unwritable)?;
+        // A full disk may still take an empty file.
+        durable::replace(&marker, reason, DEFAULT_MODE)
+            .or_else(|_| durable::replace(&marker, "", DEFAULT_MODE))
+            .map_err(unwritable)?;
     }
 
     Ok((loss, bootstrapped))

@@ -25,7 +25,6 @@ mod record_error;
 mod repository_ids;
 mod source_report;
 mod statuses;
-mod synced_file;
 mod timestamp;
 mod write_any_format;
 
@@ -44,6 +43,5 @@ pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary}
 pub use record_error::RecordError;
 pub use repository_ids::is_repository_id;
 pub use source_report::{CensusCount, NoticeKind, SourceNotice, SourceReport};
-pub use synced_file::SyncedFile;
 pub use timestamp::RecordTime;
 pub use write_any_format::RecordWriter;

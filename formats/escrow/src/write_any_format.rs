@@ -1,16 +1,15 @@
 //! Writes the objects of a registry in any of the formats.
 
 use crate::{
-    DataFormat, DepositHeader, ObjectRecord, RecordKind, SyncedFile,
+    DataFormat, DepositHeader, ObjectRecord, RecordKind,
     deposit::{CsvDepositWriter, XmlDepositWriter},
     error::SourceError,
     plain_csv::PlainCsvWriter,
 };
+use durable::FileWriter;
 use std::{
     collections::BTreeMap,
-    fs::{self, File, OpenOptions},
     io::Write,
-    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
 };
 
@@ -44,7 +43,7 @@ impl RecordWriter {
         if folder.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
             return Err(SourceError::in_file(folder, "the folder is not empty: name a new one"));
         }
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(SourceError::io(folder))?;
+        durable::create_private_dir_all(folder).map_err(SourceError::io(folder))?;
 
         let out = match format {
             DataFormat::XmlDeposit => {
@@ -95,9 +94,9 @@ impl RecordWriter {
     pub fn write_left_out(&self, lines: &[String]) -> Result<(), SourceError> {
         let Some(folder) = &self.folder else { return Ok(()) };
         let path = folder.join(LEFT_OUT_FILE);
-        let mut file = create(&path)?.file;
+        let mut file = create(&path)?;
         writeln!(file, "This export leaves out:\n\n{}", lines.join("\n"))
-            .and_then(|()| file.sync_all())
+            .and_then(|()| file.finish())
             .map_err(SourceError::io(&path))
     }
 
@@ -109,17 +108,15 @@ impl RecordWriter {
             FormatWriter::Tables(tables) => tables.finish(&self.counts)?,
             FormatWriter::Plain(files) => files.finish()?,
         }
-        if let Some(folder) = &self.folder {
-            for path in is_deposit.then(|| folder.join("deposit.xml")).iter().chain([folder]) {
-                File::open(path).and_then(|file| file.sync_all()).map_err(SourceError::io(path))?;
-            }
+        if is_deposit && let Some(folder) = &self.folder {
+            let path = folder.join("deposit.xml");
+            durable::sync(&path).map_err(SourceError::io(&path))?;
         }
         Ok(self.counts)
     }
 }
 
 /// A new file that only its owner can read.
-pub(crate) fn create(path: &Path) -> Result<SyncedFile, SourceError> {
-    let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
-    file.map(SyncedFile::from).map_err(SourceError::io(path))
+pub(crate) fn create(path: &Path) -> Result<FileWriter, SourceError> {
+    FileWriter::create_new(path, durable::PRIVATE_MODE).map_err(SourceError::io(path))
 }

@@ -47,6 +47,17 @@ pub fn sync(path: &Path) -> io::Result<()> {
     sync_name(path)
 }
 
+/// Syncs the files in `dir` whose names begin with `prefix`, after a library has written them.
+pub fn sync_files(dir: &Path, prefix: &str) -> io::Result<()> {
+    for entry in fs::read_dir(dir)? {
+        let entry = entry?;
+        if entry.file_name().to_string_lossy().starts_with(prefix) && entry.file_type()?.is_file() {
+            sync_file(&File::open(entry.path())?)?;
+        }
+    }
+    sync_dir(dir)
+}
+
 /// Makes it durable that `path` was created or removed.
 pub fn sync_name(path: &Path) -> io::Result<()> {
     sync_dir(parent(path))

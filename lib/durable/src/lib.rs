@@ -20,7 +20,7 @@ mod temporary;
 mod tests;
 mod user_file;
 
-pub use directory::{create_dir_all, create_private_dir_all, rename, sync, sync_name};
+pub use directory::{create_dir_all, create_private_dir_all, rename, sync, sync_files, sync_name};
 pub use file_writer::FileWriter;
 pub use own_file::{replace, replace_with, write_new};
 pub use temporary::temp_dir;

@@ -21,7 +21,7 @@ pub fn replace(path: &Path, bytes: impl AsRef<[u8]>, mode: u32) -> io::Result<()
     replace_with(path, bytes, mode, |_| Ok(()))
 }
 
-/// Like [`replace`]. `prepare` gets the complete file before it has its name, to set its owner or its exact mode.
+/// Like [`replace`]. `prepare` gets the file before it has its name, to add to it or to set its owner and mode.
 pub fn replace_with(
     path: &Path,
     bytes: impl AsRef<[u8]>,

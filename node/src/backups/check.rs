@@ -5,7 +5,7 @@ use super::{BackupService, BackupServiceError, newest::READ_TIMEOUT};
 use backup::{ArchiveCheck, BackupCatalog, BackupError, BackupLocation, ClusterMarker};
 use job::{Job, JobProgress};
 use registry::{Timestamp, view};
-use std::{fs, path, sync::Arc, time::Duration};
+use std::{path, sync::Arc, time::Duration};
 use tokio::{
     task::spawn_blocking,
     time::{Instant, sleep, timeout},
@@ -70,7 +70,7 @@ impl BackupService {
         let has_marker = ClusterMarker::exists(location).await?;
         if has_marker && !is_known {
             let file = self.location_file.clone();
-            if let Err(error) = spawn_blocking(move || fs::write(file, name)).await? {
+            if let Err(error) = spawn_blocking(move || durable::write(file, name)).await? {
                 tracing::warn!(%error, "the backup location can't be noted; its loss may go unnoticed");
             }
         }

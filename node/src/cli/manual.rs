@@ -4,7 +4,6 @@ use crate::fatal_error::{FatalError, NodeResult};
 use clap::Args;
 use clap_complete::Shell;
 use std::{
-    fs,
     io::{self, Write},
     path::PathBuf,
 };
@@ -33,8 +32,10 @@ impl CompletionArgs {
 impl ManualArgs {
     pub fn run(&self, program: clap::Command) -> NodeResult {
         let failed = |error: io::Error| FatalError::with_context(self.directory.display(), error);
-        fs::create_dir_all(&self.directory).map_err(failed)?;
+        durable::create_dir_all(&self.directory).map_err(failed)?;
+        let name = program.get_name().to_owned();
         clap_mangen::generate_to(program, &self.directory).map_err(failed)?;
+        durable::sync_files(&self.directory, &name).map_err(failed)?;
         print(format!("the manual pages are in {}\n", self.directory.display()).as_bytes())
     }
 }

@@ -122,7 +122,8 @@ async fn fill(
             incident::stage(&seeder).await?;
         }
         jobs.count_journal(Some(progress)).await?;
-        fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
+        let marker = data_dir.join(INCOMPLETE_MARKER);
+        fs::remove_file(&marker).and_then(|()| durable::sync_name(&marker)).map_err(StorageError::Io)?;
     }
 
     minimal_data::create_domain(&seeder).await

@@ -3,7 +3,7 @@
 use super::{DevOptions, prepare_data_dir};
 use crate::{demo, dev_mode::PARTITION_PREFIX, fatal_error::FatalError};
 use config::{ClusterFile, ConfiguredRole, PartitionSection, PartitionsFile, command_hint::quote, paths};
-use std::{fs, net::SocketAddr};
+use std::net::SocketAddr;
 
 /// Difference between the ports of two partitions.
 const PORT_STEP: u16 = 3;
@@ -53,7 +53,7 @@ pub fn write_files(
         let file =
             PartitionsFile { path, metrics, partitions: clusters.iter().enumerate().map(section).collect() };
 
-        fs::write(&file.path, file.to_string())
+        durable::write(&file.path, file.to_string())
             .map_err(|e| FatalError::with_context(file.path.display(), e))?;
         files.push(file);
     }

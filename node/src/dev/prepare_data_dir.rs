@@ -12,14 +12,7 @@ use config::{
     DEFAULT_STATE_CACHE_MIB, ElectionProfile, HttpsConfig, LimitsConfig, NodeAddresses, NodeBundle,
     NodeSection, RepositoryConfig, TermsOfUse, paths,
 };
-use std::{
-    collections::BTreeMap,
-    fs::{self, OpenOptions},
-    io::{self, Write},
-    net::SocketAddr,
-    os::unix::fs::OpenOptionsExt,
-    path::Path,
-};
+use std::{collections::BTreeMap, fs, io, net::SocketAddr, path::Path};
 
 /// Difference between the ports of two nodes.
 const PORT_STEP: u16 = 100;
@@ -41,13 +34,13 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
         requested.path.try_exists().map_err(|e| FatalError::with_context(requested.path.display(), e))?;
     if !exists {
         ensure_dir_empty(options)?;
-        fs::create_dir_all(&options.data_dir)
+        durable::create_dir_all(&options.data_dir)
             .map_err(|e| FatalError::with_context(options.data_dir.display(), e))?;
         config::init(&requested)?;
         write_passwords(&options.data_dir, (!options.is_minimal).then_some(MAIN_REGISTRAR))?;
         if !options.is_minimal {
             let marker = options.data_dir.join(INCOMPLETE_MARKER);
-            fs::write(&marker, "").map_err(|e| FatalError::with_context(marker.display(), e))?;
+            durable::write(&marker, "").map_err(|e| FatalError::with_context(marker.display(), e))?;
         }
         // Last, because a directory without this file counts as incomplete.
         requested.write().map_err(|e| FatalError::with_context(requested.path.display(), e))?;
@@ -127,10 +120,8 @@ fn write_passwords(data_dir: &Path, further: Option<&str>) -> Result<(), FatalEr
     for registrar in REGISTRARS.map(|(handle, _)| handle).into_iter().chain(further) {
         let path = paths::registrar_password(data_dir, registrar);
         let write = || {
-            fs::create_dir_all(path.parent().unwrap_or(data_dir))?;
-            let mut file =
-                OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&path)?;
-            writeln!(file, "{registrar}-secret")
+            durable::create_dir_all(path.parent().unwrap_or(data_dir))?;
+            durable::write_private(&path, format!("{registrar}-secret\n"))
         };
         write().map_err(|e| FatalError::with_context(path.display(), e))?;
     }

@@ -10,7 +10,7 @@ use operations::{
 };
 use std::{
     env,
-    fs::{self, File},
+    fs::File,
     path::{Path, PathBuf},
     process::{Command, Stdio},
     time::Duration,
@@ -95,7 +95,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
 
         let path = options.data_dir.join("dns/trust-anchors.conf");
         let zone = published.first().map_or("", |first| first.zone.as_str());
-        fs::write(&path, format!("trust-anchors {{\n{}}};\n", anchors.concat())).map_err(failed)?;
+        durable::write(&path, format!("trust-anchors {{\n{}}};\n", anchors.concat())).map_err(failed)?;
         return Ok(format!(
             "Knot signs the zones. For a validated answer, and for the keys:\n  \
              delv @127.0.0.1 -p {validator} -a {} +root={zone} {zone} SOA\n  \
@@ -120,8 +120,9 @@ fn trust_anchor(zone: &ZoneView) -> Option<String> {
 fn spawn(knot: &Path, dir: &Path, file: &ServerConfigFile) -> std::io::Result<()> {
     let own = dir.join(&file.name);
     let config = dir.join(format!("{}.conf", file.name));
-    fs::create_dir_all(&own)?;
-    fs::write(&config, file.text.expose())?;
+    durable::create_dir_all(&own)?;
+    durable::write(&config, file.text.expose())?;
+    #[allow(clippy::disallowed_methods, reason = "a log")]
     let log = File::create(dir.join(format!("{}.log", file.name)))?;
     let mut command = Command::new("sh");
     command.args(["-c", SUPERVISE]).arg(knot).arg(config);

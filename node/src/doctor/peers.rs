@@ -33,13 +33,13 @@ impl Observer {
         serde_json::from_slice(&bytes).unwrap_or_default()
     }
 
-    /// Only a warning depends on the record, so it need not survive a crash.
+    /// Only a warning depends on the record, so a failure is only logged.
     pub fn record_primaries(&self, provider: &str, generated: GeneratedPrimaries) {
         let mut all = self.primaries();
         all.insert(provider.to_owned(), generated);
 
         let path = self.log_dir().join(paths::PRIMARIES);
-        if let Err(error) = fs::write(&path, serde_json::to_vec(&all).unwrap_or_default()) {
+        if let Err(error) = durable::write(&path, serde_json::to_vec(&all).unwrap_or_default()) {
             tracing::warn!(file = %path.display(), %error, "doctor won't see when the name servers' files are stale");
         }
     }

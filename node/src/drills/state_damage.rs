@@ -70,6 +70,7 @@ impl StateDamage {
         Ok(())
     }
 
+    #[allow(clippy::disallowed_methods, reason = "it damages the state file on purpose")]
     fn flip_byte(&self, offset: u64) -> io::Result<()> {
         let file = OpenOptions::new().read(true).write(true).open(&self.path)?;
         let mut byte = [0_u8];

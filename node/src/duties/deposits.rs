@@ -27,9 +27,7 @@ use registry::{
     },
 };
 use std::{
-    fs::{self, DirBuilder},
-    io,
-    os::unix::fs::DirBuilderExt,
+    fs, io,
     path::{Path, PathBuf},
     sync::Arc,
     time::Duration,
@@ -45,7 +43,7 @@ struct WorkFolder(PathBuf);
 impl WorkFolder {
     fn create(parent: &Path) -> io::Result<WorkFolder> {
         let path = parent.join(format!("{:016x}", random_u64()));
-        DirBuilder::new().recursive(true).mode(0o700).create(&path)?;
+        durable::create_private_dir_all(&path)?;
         Ok(WorkFolder(path))
     }
 }

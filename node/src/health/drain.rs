@@ -3,8 +3,7 @@
 
 use config::paths::DRAIN_MARKER;
 use std::{
-    fs::{self, File},
-    io,
+    fs, io,
     path::PathBuf,
     sync::atomic::{AtomicBool, Ordering},
 };
@@ -32,11 +31,11 @@ impl Drain {
             let marker = dir.join(DRAIN_MARKER);
             if is_on {
                 // An empty file fits on a full disk.
-                File::create(marker)?;
+                durable::write(marker, "")?;
             } else if marker.try_exists()? {
-                fs::remove_file(marker)?;
+                fs::remove_file(&marker)?;
+                durable::sync_name(&marker)?;
             }
-            File::open(dir)?.sync_all()?;
         }
         self.is_on.store(is_on, Ordering::Release);
         Ok(())

@@ -143,7 +143,7 @@ fn run_member(
 ) -> Result<AfterStop, FatalError> {
     file.nodes.entry(bundle.node).and_modify(config::NodeSection::remove_public_services);
     let create = |dir: PathBuf| {
-        let created = fs::create_dir_all(&dir)
+        let created = durable::create_dir_all(&dir)
             .and_then(|()| fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)));
         created.map_err(|e| FatalError::with_context(dir.display(), e)).map(|()| dir)
     };

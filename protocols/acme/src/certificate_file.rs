@@ -4,9 +4,7 @@ use crate::{AcmeError, http_client::RETRY_AFTER_MAX, unix_time};
 use instant_acme::CertificateIdentifier;
 use net::tls::ServerIdentity;
 use std::{
-    fs::{self, DirBuilder, OpenOptions},
-    io::{self, Write},
-    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    fs,
     path::{Path, PathBuf},
 };
 use x509_parser::prelude::{FromDer, ParsedExtension, X509Certificate};
@@ -60,8 +58,7 @@ impl CertificateFile {
     /// Records that the server wants no order for some time. It is on disk, so that a restart doesn't order either.
     pub(crate) fn postpone(&self, until_s: i64, reason: &str) -> Result<(), AcmeError> {
         let path = self.path.with_extension("retry-after");
-        let draft = write_draft(&path, format!("{}{until_s} {reason}", self.heading()).as_bytes())?;
-        fs::rename(draft, &path).map_err(AcmeError::file(&path))
+        write_secret(&path, format!("{}{until_s} {reason}", self.heading()).as_bytes())
     }
 
     /// The recorded error, while it applies. A time that is too far ahead came from a wrong clock.
@@ -80,21 +77,16 @@ impl CertificateFile {
 
     /// Replaces the file, unless the certificate doesn't match the key.
     pub(crate) fn store(&self, key: &str, chain: &str) -> Result<(), AcmeError> {
-        let draft = write_draft(&self.path, format!("{}{key}{chain}", self.heading()).as_bytes())?;
+        let draft = self.path.with_added_extension("draft");
+        write_secret(&draft, format!("{}{key}{chain}", self.heading()).as_bytes())?;
         ServerIdentity::load(&draft, &draft)?.web_config()?;
-        fs::rename(&draft, &self.path).map_err(AcmeError::file(&self.path))
+        durable::rename(&draft, &self.path).map_err(AcmeError::file(&self.path))
     }
 }
 
-/// Writes a file that only its owner can read beside `path`, and returns its name.
-pub(crate) fn write_draft(path: &Path, bytes: &[u8]) -> Result<PathBuf, AcmeError> {
-    let draft = path.with_added_extension("draft");
-    let write = || -> io::Result<()> {
-        DirBuilder::new().recursive(true).mode(0o700).create(path.parent().unwrap_or(Path::new(".")))?;
-        let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;
-        file.write_all(bytes)?;
-        file.sync_all()
-    };
-    write().map_err(AcmeError::file(&draft))?;
-    Ok(draft)
+/// Creates or replaces a file that only its owner can read.
+pub(crate) fn write_secret(path: &Path, bytes: &[u8]) -> Result<(), AcmeError> {
+    durable::create_private_dir_all(path.parent().unwrap_or(Path::new(".")))
+        .and_then(|()| durable::replace(path, bytes, durable::PRIVATE_MODE))
+        .map_err(AcmeError::file(path))
 }

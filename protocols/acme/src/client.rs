@@ -1,6 +1,6 @@
 //! The account, and the order of a certificate.
 
-use crate::{AcmeError, CertificateFile, Challenge, certificate_file::write_draft, http_client::HttpClient};
+use crate::{AcmeError, CertificateFile, Challenge, certificate_file::write_secret, http_client::HttpClient};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use instant_acme::{
     Account, AccountCredentials, AuthorizationStatus, ChallengeType, Error, ExternalAccountKey, Identifier,
@@ -149,8 +149,7 @@ impl Client {
         let (account, credentials) =
             builder.create(&new, directory.clone(), self.external_account.as_ref()).await?;
         let json = serde_json::to_vec(&AccountFile { directory: directory.clone(), credentials });
-        let draft = write_draft(account_file, &json.map_err(Error::from)?)?;
-        fs::rename(draft, account_file).map_err(AcmeError::file(account_file))?;
+        write_secret(account_file, &json.map_err(Error::from)?)?;
         Ok(account)
     }
 }

@@ -1,7 +1,8 @@
 //! The `.ryde` format (Specification 2 of ICANN's registry agreement, part A.4): `NAME.xml` in `NAME.tar`, in one
 //! OpenPGP message, which is split into parts. Each part has a detached signature `NAME.sig`.
 
-use escrow::{DepositArchive, DepositName, SourceError, SyncedFile};
+use durable::{DEFAULT_MODE, FileWriter};
+use escrow::{DepositArchive, DepositName, SourceError};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use ring::digest::{Context, SHA256};
 use std::{
@@ -87,10 +88,11 @@ impl Packing {
         out.flush().map_err(io_error(&first))?;
         let mut signatures = Vec::new();
         for part in &out.paths {
+            durable::sync(part).map_err(io_error(part))?;
             let mut data = BufReader::new(File::open(part).map_err(io_error(part))?);
             let signature = self.signer.sign(&mut data, self.armors_signatures).map_err(pgp_error(part))?;
             let path = part.with_extension("sig");
-            fs::write(&path, signature).map_err(io_error(&path))?;
+            durable::write(&path, signature).map_err(io_error(&path))?;
             signatures.push(path);
         }
         out.paths.iter().chain(&signatures).map(|path| describe(path).map_err(io_error(path))).collect()
@@ -108,7 +110,7 @@ pub fn add_report(
     report: &str,
 ) -> io::Result<()> {
     let path = folder.join(format!("{name}.rep"));
-    fs::write(&path, report)?;
+    durable::write(&path, report)?;
     let parts = files.iter().take_while(|file| is_ryde(Path::new(&file.name))).count();
     files.insert(parts, describe(&path)?);
     Ok(())
@@ -119,7 +121,7 @@ struct PartWriter<'a> {
     folder: &'a Path,
     name: &'a DepositName,
     paths: Vec<PathBuf>,
-    file: Option<BufWriter<SyncedFile>>,
+    file: Option<BufWriter<FileWriter>>,
     /// How many bytes still fit into the open part.
     room: u64,
 }
@@ -136,8 +138,8 @@ impl Write for PartWriter<'_> {
             }
             let part = u32::try_from(self.paths.len() + 1).unwrap_or(u32::MAX);
             let path = self.folder.join(format!("{}.ryde", self.name.with_part(part)));
-            (self.file, self.room) =
-                (Some(BufWriter::new(File::create_new(&path)?.into())), self.packing.part_bytes);
+            self.file = Some(BufWriter::new(FileWriter::create_new(&path, DEFAULT_MODE)?));
+            self.room = self.packing.part_bytes;
             self.paths.push(path);
         }
         let fitting = &bytes[..bytes.len().min(usize::try_from(self.room).unwrap_or(usize::MAX))];

@@ -3,9 +3,8 @@
 
 use std::{
     collections::BTreeMap,
-    fs::{self, OpenOptions},
+    fs,
     io::{self, Write},
-    os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
     process::Stdio,
     time::Duration,
@@ -215,12 +214,12 @@ fn parse_listing(output: &str) -> Listing {
     output.lines().filter_map(file).collect()
 }
 
-/// A file that only its owner can read, until it is dropped.
+/// A file that only its owner can read, until it is dropped. It is not synced, because it need not survive a crash.
 struct PrivateFile(PathBuf);
 
 impl PrivateFile {
     fn create(path: PathBuf, text: &str) -> io::Result<PrivateFile> {
-        let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&path)?;
+        let mut file = durable::FileWriter::create(&path, durable::PRIVATE_MODE)?;
         let private = PrivateFile(path);
         file.write_all(text.as_bytes())?;
         Ok(private)

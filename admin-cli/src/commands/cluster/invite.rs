@@ -21,10 +21,8 @@ use serde::Serialize;
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt::Display,
-    fs::{self, DirBuilder, OpenOptions},
-    io::{self, Write},
+    io,
     net::{SocketAddr, UdpSocket},
-    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -350,10 +348,6 @@ fn warn_of_equal_certificates(file: &ClusterFile) {
 
 /// A script that waits for the file never sees half of it.
 fn write_token(dir: &Path, name: &str, token: &JoinToken) -> io::Result<()> {
-    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
-    let draft = dir.join(format!(".{name}"));
-    let _ = fs::remove_file(&draft);
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
-    writeln!(file, "{}", token.encode())?;
-    fs::rename(draft, dir.join(name))
+    durable::create_private_dir_all(dir)?;
+    durable::replace(&dir.join(name), format!("{}\n", token.encode()), durable::PRIVATE_MODE)
 }

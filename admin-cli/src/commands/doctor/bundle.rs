@@ -6,7 +6,7 @@ use config::ClusterFile;
 use operations::{ListZones, RunDoctor, ShowClusterStatus, ShowJobs};
 use serde::Serialize;
 use serde_json::{Value, json};
-use std::{env::consts, fs::File, io, path::Path, time::UNIX_EPOCH};
+use std::{env::consts, io, path::Path, time::UNIX_EPOCH};
 
 /// The fields that can name a user or a registrant's domain, or quote a URL with a token.
 const PRIVATE_FIELDS: [&str; 7] = ["warnings", "by", "reason", "step", "command", "last_error", "concern"];
@@ -63,7 +63,7 @@ fn remove_private_fields(value: &mut Value) {
 }
 
 fn archive(path: &Path, files: &[(&str, Value)]) -> io::Result<()> {
-    let mut archive = tar::Builder::new(File::create_new(path)?);
+    let mut archive = tar::Builder::new(Vec::new());
     for (name, value) in files {
         let text = format!("{value:#}\n");
         let mut header = tar::Header::new_ustar();
@@ -72,5 +72,5 @@ fn archive(path: &Path, files: &[(&str, Value)]) -> io::Result<()> {
         header.set_mtime(UNIX_EPOCH.elapsed().unwrap_or_default().as_secs());
         archive.append_data(&mut header, format!("namingo-doctor/{name}"), text.as_bytes())?;
     }
-    archive.into_inner()?.sync_all()
+    durable::write_new(path, archive.into_inner()?, durable::DEFAULT_MODE)
 }

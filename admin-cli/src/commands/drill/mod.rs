@@ -12,7 +12,7 @@ use crate::{
 use admin::CallError;
 use clap::Args;
 use operations::{DrillKind, DrillReport, ShowDrill, StartDrill};
-use std::{fmt::Write, fs, path::PathBuf, time::Duration};
+use std::{fmt::Write, path::PathBuf, time::Duration};
 
 /// How often to ask the node for progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -66,7 +66,7 @@ impl DrillArgs {
         };
 
         if let Some(file) = &self.html {
-            let written = fs::write(file, html_report::drill_report_html(&report));
+            let written = durable::write(file, html_report::drill_report_html(&report));
             written.map_err(|e| CliError::Failed(format!("{}: {e}", file.display())))?;
         }
 

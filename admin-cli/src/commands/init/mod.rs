@@ -11,8 +11,7 @@ use registry::DomainName;
 use serde::Serialize;
 use std::{
     fmt::Display,
-    fs::{self, File},
-    io::Write,
+    fs,
     net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
 };
@@ -311,12 +310,13 @@ fn write_all(files: &[(PathBuf, String)]) -> Result<Vec<PathBuf>, CliError> {
     let mut written = Vec::new();
     for (path, text) in files {
         let dir = path.parent().unwrap_or(Path::new("."));
-        let created = fs::create_dir_all(dir).and_then(|()| File::create_new(path));
-        written.extend(created.is_ok().then(|| path.clone()));
-        if let Err(error) = created.and_then(|mut file| file.write_all(text.as_bytes())) {
+        let created =
+            durable::create_dir_all(dir).and_then(|()| durable::write_new(path, text, durable::DEFAULT_MODE));
+        if let Err(error) = created {
             remove_all(&written);
             return Err(CliError::Failed(format!("{}: {error}", path.display())));
         }
+        written.push(path.clone());
     }
     Ok(written)
 }

@@ -21,6 +21,7 @@ const RETRY_DELAY: Duration = Duration::from_millis(100);
 pub(super) fn create_cluster(config: &Path) -> Result<ClusterFile, CliError> {
     // Root's umask must not hide the configuration from the node's user.
     fs::set_permissions(config, Permissions::from_mode(0o644))
+        .and_then(|()| durable::sync(config))
         .map_err(|error| CliError::Failed(format!("{}: {error}", config.display())))?;
     let file = ClusterFile::load(config).map_err(|error| CliError::Failed(error.to_string()))?;
     config::init(&file).map_err(|error| CliError::Failed(error.to_string()))?;
@@ -35,7 +36,7 @@ fn give_away_backup_directory(file: &ClusterFile) {
     let is_unused = fs::read_dir(&dir)
         .is_ok_and(|mut entries| entries.all(|entry| entry.is_ok_and(|it| it.file_name() == "lost+found")));
     if is_unused && fs::metadata(&dir).is_ok_and(|found| found.uid() == 0) {
-        let _ = chown(&dir, Some(owner.uid()), Some(owner.gid()));
+        let _ = chown(&dir, Some(owner.uid()), Some(owner.gid())).and_then(|()| durable::sync(&dir));
     }
 }
 

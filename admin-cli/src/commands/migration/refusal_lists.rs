@@ -1,12 +1,12 @@
 //! Lists of refused or differing objects: the first ones on the screen, and all of them in a file.
 
 use crate::output::{one_line, result::CliError};
+use durable::FileWriter;
 use escrow::{FileLocation, RecordKind};
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, HashSet},
     fmt::{self, Write as _},
-    fs::File,
     io::{BufWriter, Write},
     path::Path,
 };
@@ -38,12 +38,13 @@ impl ImportFinding {
 
 /// A file that an option asked for, if it did.
 #[derive(Default)]
-pub struct ListFile(Option<BufWriter<File>>);
+pub struct ListFile(Option<BufWriter<FileWriter>>);
 
 impl ListFile {
     pub fn create(path: Option<&Path>) -> Result<ListFile, CliError> {
         let create = |path: &Path| {
-            File::create(path).map_err(|cause| CliError::Failed(format!("{}: {cause}", path.display())))
+            FileWriter::create(path, durable::DEFAULT_MODE)
+                .map_err(|cause| CliError::Failed(format!("{}: {cause}", path.display())))
         };
         Ok(ListFile(path.map(create).transpose()?.map(BufWriter::new)))
     }
@@ -53,15 +54,15 @@ impl ListFile {
     }
 
     pub fn finish(&mut self) -> Result<(), CliError> {
-        self.write(Write::flush)
+        self.write(|file| file.flush().and_then(|()| file.get_ref().finish()))
     }
 
     fn write(
         &mut self,
-        write: impl FnOnce(&mut BufWriter<File>) -> std::io::Result<()>,
+        write: impl FnOnce(&mut BufWriter<FileWriter>) -> std::io::Result<()>,
     ) -> Result<(), CliError> {
-        let written = self.0.as_mut().map_or(Ok(()), write);
-        written.map_err(|cause| CliError::Failed(format!("the list can't be written: {cause}")))
+        let Some(file) = &mut self.0 else { return Ok(()) };
+        write(file).map_err(|cause| CliError::Failed(format!("{}: {cause}", file.get_ref().path().display())))
     }
 }
 

@@ -104,8 +104,9 @@ impl ImportArgs {
         let started = Instant::now();
         let imported = self.send_all(client, &mut plan, import, open.parts).await?;
         let seconds = started.elapsed().as_secs_f64();
-        record_step(client, &open, ImportStep::Import, ImportStepResult::Passed).await?;
+        // The list comes first, because an import that has passed can't be repeated.
         plan.refused.finish()?;
+        record_step(client, &open, ImportStep::Import, ImportStepResult::Passed).await?;
 
         let mut text = format!(
             "import {import}: {imported} objects were imported in {seconds:.1} s, {} were refused\n{}{}",

@@ -136,7 +136,7 @@ async fn write(
     drop(writing);
     syncer.join().map_err(|_| io::Error::other("syncing it failed"))??;
     remove_with_journals(path)?;
-    draft.persist(path).map_err(|failure| failure.error)?;
+    durable::rename(draft.path(), path)?;
     Ok(counts)
 }
 

@@ -20,7 +20,6 @@ use registry::view::both_forms;
 use std::{
     collections::BTreeMap,
     fmt::Write,
-    fs,
     path::{Path, PathBuf},
 };
 
@@ -102,12 +101,13 @@ impl ExportPolicyArgs {
         let text = client.call(&request).await?;
         let Some(directory) = self.to else { return CommandOutput::data(&text, text.file.clone()) };
         let policy = (format!("{}.toml", request.name), text.file.clone());
-        fs::create_dir_all(&directory)
+        durable::create_dir_all(&directory)
             .map_err(|e| CliError::Usage(format!("{}: {e}", directory.display())))?;
         let mut written = String::new();
         for (name, content) in text.lists.clone().into_iter().chain([policy]) {
             let path = directory.join(name);
-            fs::write(&path, content).map_err(|e| CliError::Usage(format!("{}: {e}", path.display())))?;
+            durable::write(&path, content)
+                .map_err(|e| CliError::Usage(format!("{}: {e}", path.display())))?;
             written += &format!("{}\n", path.display());
         }
         CommandOutput::new(&text, written)

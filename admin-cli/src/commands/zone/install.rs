@@ -1,15 +1,15 @@
 //! `zone config --install`: puts the files of this machine's name servers where Debian's packages read them.
 
 use crate::{input, output::result::CliError};
+use durable::PRIVATE_MODE;
 use operations::{NameServerSoftware, ServerConfigFile};
 use std::{
-    fs::{self, Permissions},
-    io::{self, Write},
+    fs::{File, Permissions},
+    io,
     net::{SocketAddr, UdpSocket},
     os::unix::fs::{PermissionsExt, fchown},
     path::Path,
 };
-use tempfile::NamedTempFile;
 
 /// A name server, as Debian installs it.
 pub struct Package {
@@ -66,24 +66,25 @@ fn group_id(groups: &str, name: &str) -> Option<u32> {
 
 /// Replaces a file at once. The new one has secrets, so only its owner and `group` may ever read it.
 fn replace(path: &Path, text: &str, group: u32) -> io::Result<()> {
-    let mut new = NamedTempFile::new_in(path.parent().unwrap_or(path))?;
-    new.write_all(text.as_bytes())?;
-    fchown(new.as_file(), None, Some(group))?;
-    new.as_file().set_permissions(Permissions::from_mode(0o640))?;
-    new.as_file().sync_all()?;
-
     // Repeating the command must not overwrite the copy of the earlier file.
     if path.exists() && !input::read_text(path, input::FILE_MAX).is_ok_and(|old| old == text) {
-        fs::copy(path, path.with_extension("conf.old"))?;
+        let mut old = File::open(path)?;
+        durable::replace_with(&path.with_extension("conf.old"), "", PRIVATE_MODE, |mut copy| {
+            io::copy(&mut old, &mut copy)?;
+            copy.set_permissions(old.metadata()?.permissions())
+        })?;
     }
-    new.persist(path)?;
-    Ok(())
+
+    durable::replace_with(path, text, PRIVATE_MODE, |new| {
+        fchown(new, None, Some(group))?;
+        new.set_permissions(Permissions::from_mode(0o640))
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::os::unix::fs::MetadataExt;
+    use std::{fs, os::unix::fs::MetadataExt};
 
     #[test]
     fn an_installed_file_is_private_and_the_earlier_one_stays() {

@@ -17,9 +17,7 @@ use registry::{
 use serde::Serialize;
 use std::{
     fmt::Write as _,
-    fs::{self, OpenOptions, Permissions},
-    io::{self, Write as _},
-    os::unix::fs::{OpenOptionsExt, PermissionsExt},
+    io,
     path::{Path, PathBuf},
 };
 
@@ -125,11 +123,9 @@ impl ConfigArgs {
 
     fn write(&self, file: &ServerConfigFile) -> io::Result<PathBuf> {
         let name = file.name.replace('/', "_");
-        fs::create_dir_all(if self.local { self.output.join(&name) } else { self.output.clone() })?;
+        durable::create_dir_all(if self.local { self.output.join(&name) } else { self.output.clone() })?;
         let path = self.output.join(format!("{name}.conf"));
-        let mut out = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&path)?;
-        out.set_permissions(Permissions::from_mode(0o600))?;
-        out.write_all(file.text.expose().as_bytes())?;
+        durable::write_private(&path, file.text.expose())?;
         Ok(path)
     }
 

@@ -14,8 +14,6 @@ use object_store::{
 };
 use std::{
     fmt,
-    fs::DirBuilder,
-    os::unix::fs::DirBuilderExt,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -96,7 +94,7 @@ impl BackupLocation {
     /// It can't be created; otherwise as [`BackupLocation::open`].
     pub fn open_or_create(name: &str) -> Result<BackupLocation, BackupError> {
         if !name.starts_with(S3_SCHEME) {
-            let made = DirBuilder::new().recursive(true).mode(0o700).create(name);
+            let made = durable::create_private_dir_all(name);
             made.map_err(|e| BackupError::location(name, e))?;
         }
         BackupLocation::open(name)

@@ -9,7 +9,7 @@ use crate::{
     JoinManifest, NodeAddress, NodeAddresses, NodeBundle, NodeSection, NodeSpec, PeerIdentity, SealingKeys,
     bootstrap::{
         init::write_certificates,
-        staging_dir::{PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
+        staging_dir::{PUBLIC, StagingDir, create_private_dir, write_new},
     },
     command_hint, paths,
     pki::{
@@ -19,7 +19,7 @@ use crate::{
 };
 use std::{
     collections::BTreeMap,
-    fmt, fs,
+    fmt,
     io::Write,
     path::{Path, PathBuf},
 };
@@ -163,7 +163,6 @@ impl PendingNode {
         for (epoch, secret) in self.keys.by_epoch() {
             SealingKeys::store(&dir, *epoch, secret)?;
         }
-        sync_dir(&dir)?;
 
         // Find errors now instead of when the node starts.
         NodeBundle::load(&dir, id)?;
@@ -226,9 +225,9 @@ fn with_section(text: &str, id: u64, section: &NodeSection) -> String {
 }
 
 fn append(path: &Path, text: &str) -> std::io::Result<()> {
-    let mut file = fs::OpenOptions::new().append(true).open(path)?;
+    let mut file = durable::FileWriter::append(path)?;
     file.write_all(text.as_bytes())?;
-    file.sync_all()
+    file.finish()
 }
 
 impl fmt::Display for AddedNode {

@@ -6,7 +6,7 @@
 use crate::{
     BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, JoinManifest, NodeAddress,
     NodeAddresses, NodeSpec, PeerIdentity, SealingKeys,
-    bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
+    bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, create_private_dir, write_new},
     command_hint, paths,
     pki::{
         certificate_authority::{CertificateAuthority, CertificatePurpose},
@@ -106,12 +106,10 @@ pub(crate) fn write_cluster_files(
     write_new(&dir.join(paths::CA_CERTIFICATE), ca.as_bytes(), PUBLIC)?;
     write_new(&dir.join(paths::CA_KEY), ca_pem.key.as_bytes(), PRIVATE)?;
     write_new(&dir.join(paths::BOOTSTRAP_MANIFEST), manifest_text.as_bytes(), PUBLIC)?;
-    sync_dir(&dir)?;
 
     let dir = create_private_dir(&paths::admin_dir(staging))?;
     write_pair(&dir, paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, &admin)?;
     write_new(&dir.join(paths::CA_CERTIFICATE), ca.as_bytes(), PUBLIC)?;
-    sync_dir(&dir)?;
 
     let joins = joining.iter().map(|(id, joining)| (id, &joining.node));
     for (id, spec) in manifest.node.iter().chain(joins) {
@@ -128,7 +126,6 @@ pub(crate) fn write_cluster_files(
                 SealingKeys::store(&dir, *epoch, secret).map_err(InitError::Keys)?;
             }
         }
-        sync_dir(&dir)?;
     }
     Ok(())
 }

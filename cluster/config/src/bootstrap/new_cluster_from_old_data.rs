@@ -9,7 +9,7 @@ use crate::{
     NodeAddress, NodeSpec, ProvisionError, SealingKeys,
     bootstrap::{
         init::{random_bytes, write_cluster_files},
-        staging_dir::{StagingDir, create_private_dir, sync_dir},
+        staging_dir::{StagingDir, create_private_dir},
     },
     config::file::edit_node_sections::{FileDraft, renumbered, without_sections},
     local_node::is_own_address,
@@ -18,7 +18,6 @@ use crate::{
 use data_encoding::HEXLOWER;
 use std::{
     collections::BTreeMap,
-    fs,
     path::{Path, PathBuf},
 };
 
@@ -218,8 +217,7 @@ impl Rebootstrap {
         write_cluster_files(self.staging.dir(), &manifest, &joining, keys)?;
         let node = paths::node_dir(self.staging.dir(), first);
         let path = node.join(&file.repository.name);
-        fs::rename(self.data(), &path).map_err(|e| InitError::io(&path, e))?;
-        sync_dir(&node)?;
+        durable::rename(self.data(), &path).map_err(|e| InitError::io(&path, e))?;
 
         let draft = FileDraft::write(&file.path, &text)?;
         let mut written = Vec::new();

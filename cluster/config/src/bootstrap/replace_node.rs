@@ -8,7 +8,7 @@ use crate::{
     ProvisionError, SealingKeys,
     bootstrap::{
         add_node::{find_local_keys, load_authority},
-        staging_dir::{PUBLIC, StagingDir, sync_dir, write_new},
+        staging_dir::{PUBLIC, StagingDir, write_new},
     },
     config::file::edit_node_sections::{FileDraft, renumbered},
     load_keys, paths,
@@ -116,7 +116,6 @@ impl NodeReplacement {
         self.pending.write_bundle(staging.dir(), new, contacts)?;
         let dir = paths::node_dir(staging.dir(), new);
         write_new(&dir.join(paths::REPLACES), format!("{}\n", self.old).as_bytes(), PUBLIC)?;
-        sync_dir(&dir)?;
         Ok((staging, draft_renumbered(file, self.old, new)?))
     }
 }

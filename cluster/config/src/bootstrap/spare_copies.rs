@@ -4,12 +4,16 @@
 
 use super::{
     manifest_checksum,
-    staging_dir::{PUBLIC, replace_file},
+    staging_dir::{PRIVATE, PUBLIC, replace_file},
 };
-use crate::{InitError, bounded_read::read_text, paths};
+use crate::{
+    InitError,
+    bounded_read::{read_bytes, read_text},
+    paths,
+};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::{
-    fs, io,
+    io,
     path::{Path, PathBuf},
 };
 use x509_parser::prelude::{FromDer, X509Certificate};
@@ -56,7 +60,9 @@ pub fn restore_damaged(node_dir: &Path) -> Result<Vec<PathBuf>, InitError> {
 
         if is_damaged && !path.is_symlink() {
             // It may be unreadable, and is only for inspection.
-            let _ = fs::copy(&path, path.with_added_extension("damaged"));
+            if let Ok(bytes) = read_bytes(&path) {
+                let _ = replace_file(&path.with_added_extension("damaged"), &bytes, PRIVATE);
+            }
             replace_file(&path, copy.as_bytes(), PUBLIC)?;
             restored.push(path);
         }

@@ -2,9 +2,8 @@
 
 use crate::InitError;
 use std::{
-    fs::{self, DirBuilder, File, OpenOptions},
-    io::Write,
-    os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, lchown},
+    fs::{self, File},
+    os::unix::fs::{MetadataExt, fchown, lchown},
     path::{Path, PathBuf},
 };
 
@@ -44,7 +43,7 @@ impl StagingDir {
             if name.starts_with("node-") {
                 chown_like(&self.dir.join(name), &self.data_dir)?;
             }
-            if let Err(e) = fs::rename(self.dir.join(name), &path) {
+            if let Err(e) = durable::rename(self.dir.join(name), &path) {
                 for taken_back in &committed {
                     // Report only the first error. If a directory can't be removed here, the next run reports it.
                     let _ = fs::remove_dir_all(taken_back);
@@ -53,7 +52,6 @@ impl StagingDir {
             }
             committed.push(path);
         }
-        sync_dir(&self.data_dir)?;
         Ok(committed)
     }
 }
@@ -61,7 +59,7 @@ impl StagingDir {
 impl Drop for StagingDir {
     fn drop(&mut self) {
         // A failure is harmless: the directory is hidden and has a unique name.
-        let _ = fs::remove_dir_all(&self.dir);
+        let _ = fs::remove_dir_all(&self.dir).and_then(|()| durable::sync_name(&self.dir));
         for parent in &self.created {
             // It stays if something was committed.
             let _ = fs::remove_dir(parent);
@@ -71,32 +69,29 @@ impl Drop for StagingDir {
 
 /// Creates a directory, and its parents, that only the owner can enter.
 pub(crate) fn create_private_dir(path: &Path) -> Result<PathBuf, InitError> {
-    DirBuilder::new().mode(0o700).recursive(true).create(path).map_err(|e| InitError::io(path, e))?;
+    durable::create_private_dir_all(path).map_err(|e| InitError::io(path, e))?;
     Ok(path.to_owned())
 }
 
 pub(crate) fn write_new(path: &Path, bytes: &[u8], mode: u32) -> Result<(), InitError> {
-    let write = || {
-        let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
-        file.write_all(bytes)?;
-        file.sync_all()
-    };
-    write().map_err(|e| InitError::io(path, e))
+    durable::write_new(path, bytes, mode).map_err(|e| InitError::io(path, e))
 }
 
 /// Makes sure that a file has these bytes. The change is atomic and durable.
 pub(crate) fn replace_file(path: &Path, bytes: &[u8], mode: u32) -> Result<(), InitError> {
     if crate::bounded_read::read_bytes(path).is_ok_and(|found| found == bytes) {
-        return Ok(());
+        // A process that was killed may have written it without a sync.
+        return sync(path);
     }
-    let dir = path.parent().unwrap_or(path);
-    let draft = path.with_added_extension("draft");
-    // A crash may have left one behind.
-    let _ = fs::remove_file(&draft);
-    write_new(&draft, bytes, mode)?;
-    chown_like(&draft, dir)?;
-    fs::rename(&draft, path).map_err(|e| InitError::io(path, e))?;
-    sync_dir(dir)
+
+    let give_to_owner_of_dir = |file: &File| {
+        let owner = fs::metadata(path.parent().unwrap_or(path))?;
+        if owner.uid() != 0 && file.metadata()?.uid() == 0 {
+            fchown(file, Some(owner.uid()), Some(owner.gid()))?;
+        }
+        Ok(())
+    };
+    durable::replace_with(path, bytes, mode, give_to_owner_of_dir).map_err(|e| InitError::io(path, e))
 }
 
 /// Gives what root has created to the user who owns `like`, with everything below it. Else a node that runs as that
@@ -110,6 +105,9 @@ pub(crate) fn chown_like(path: &Path, like: &Path) -> Result<(), InitError> {
     let metadata = fs::symlink_metadata(path).map_err(failed)?;
     if metadata.uid() == 0 {
         lchown(path, Some(owner.uid()), Some(owner.gid())).map_err(failed)?;
+        if metadata.is_file() || metadata.is_dir() {
+            sync(path)?;
+        }
     }
     if metadata.is_dir() {
         for entry in fs::read_dir(path).map_err(failed)? {
@@ -119,7 +117,6 @@ pub(crate) fn chown_like(path: &Path, like: &Path) -> Result<(), InitError> {
     Ok(())
 }
 
-/// Syncs a directory, so that its new entries survive a crash.
-pub(crate) fn sync_dir(dir: &Path) -> Result<(), InitError> {
-    File::open(dir).and_then(|dir| dir.sync_all()).map_err(|e| InitError::io(dir, e))
+pub(crate) fn sync(path: &Path) -> Result<(), InitError> {
+    durable::sync(path).map_err(|e| InitError::io(path, e))
 }

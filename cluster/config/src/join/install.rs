@@ -9,9 +9,7 @@ use super::{
 };
 use crate::{
     ClusterFile, ConfiguredRole, InitError, NodeBundle, SealingKeys,
-    bootstrap::staging_dir::{
-        PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync_dir, write_new,
-    },
+    bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync, write_new},
     bounded_read::read_text,
     machine_memory_mib, paths, spare_copies,
 };
@@ -114,7 +112,7 @@ fn install(
         return Err(JoinError::OtherMachine { own, invited: node });
     }
 
-    fs::create_dir_all(parent(config)).map_err(|e| InitError::io(parent(config), e))?;
+    durable::create_dir_all(parent(config)).map_err(|e| InitError::io(parent(config), e))?;
     let staging = StagingDir::open(&file.data_dir(), &format!("join-{node}"))?;
     let dir = create_private_dir(&paths::node_dir(staging.dir(), node))?;
     write_bundle(&dir, keys, grant)?;
@@ -129,7 +127,6 @@ fn install(
         chown_like(&path, &file.data_dir())?;
         written.push(path);
     }
-    sync_dir(parent(config))?;
 
     // The directory comes last, because a join can be repeated until it exists.
     written.extend(staging.commit(&[format!("node-{node}")])?);
@@ -181,20 +178,21 @@ fn write_bundle(dir: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Result<(), Jo
     for (epoch, secret) in &grant.sealing_keys {
         SealingKeys::store(dir, *epoch, secret.as_slice().try_into().map_err(|_| JoinError::Protocol)?)?;
     }
-    Ok(sync_dir(dir)?)
+    Ok(())
 }
 
 /// Keeps a file with another text as `NAME.old`.
 fn replace(path: &Path, text: &str, mode: u32) -> Result<(), InitError> {
     if read_text(path).is_ok_and(|old| old == text) {
-        return Ok(());
+        return sync(path);
     }
     if path.is_file() {
-        fs::rename(path, path.with_added_extension("old")).map_err(|e| InitError::io(path, e))?;
+        durable::rename(path, path.with_added_extension("old")).map_err(|e| InitError::io(path, e))?;
     }
     write_new(path, text.as_bytes(), mode)?;
     // Root's umask must not hide the configuration from the node's user.
-    fs::set_permissions(path, fs::Permissions::from_mode(mode)).map_err(|e| InitError::io(path, e))
+    fs::set_permissions(path, fs::Permissions::from_mode(mode)).map_err(|e| InitError::io(path, e))?;
+    sync(path)
 }
 
 fn parent(config: &Path) -> &Path {

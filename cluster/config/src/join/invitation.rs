@@ -187,7 +187,9 @@ impl Invitation {
         }
 
         let dir = transit_dir(&self.file, node);
-        fs::remove_dir_all(&dir).map_err(|e| InitError::io(&dir, e))?;
+        fs::remove_dir_all(&dir)
+            .and_then(|()| durable::sync_name(&dir))
+            .map_err(|e| InitError::io(&dir, e))?;
         Ok(InvitationEvent::Joined { node, from })
     }
 
@@ -196,7 +198,7 @@ impl Invitation {
         let grant = self.grant(&prepared, &caller.request)?;
 
         // The node may be on this machine, and then needs the directory's place.
-        fs::rename(&prepared.dir, transit_dir(&self.file, node))
+        durable::rename(&prepared.dir, transit_dir(&self.file, node))
             .map_err(|e| InitError::io(&prepared.dir, e))?;
         channel::send(&mut caller.stream, Message::Grant(grant))?;
         match channel::receive(&mut caller.stream)? {

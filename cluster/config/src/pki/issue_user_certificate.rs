@@ -8,7 +8,7 @@ use crate::{
     bootstrap::{
         add_node::load_authority,
         init::write_pair,
-        staging_dir::{PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
+        staging_dir::{PUBLIC, StagingDir, create_private_dir, write_new},
     },
     paths,
     pki::{certificate_authority::CertificatePurpose, certificate_identity::is_admin_name},
@@ -58,7 +58,6 @@ impl PendingUserCertificate {
         let ca = paths::ca_dir(&file.data_dir()).join(paths::CA_CERTIFICATE);
         let ca = crate::bounded_read::read_bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         write_new(&dir.join(paths::CA_CERTIFICATE), &ca, PUBLIC)?;
-        sync_dir(&dir)?;
 
         // Find errors now.
         let files = [paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, paths::CA_CERTIFICATE];

@@ -8,7 +8,7 @@ use crate::{
     bootstrap::{
         add_node::load_authority,
         init::write_node_certificate,
-        staging_dir::{PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
+        staging_dir::{PUBLIC, StagingDir, create_private_dir, write_new},
     },
     paths,
 };
@@ -60,7 +60,6 @@ impl CertificateRenewal {
         let ca = paths::ca_dir(&file.data_dir()).join(paths::CA_CERTIFICATE);
         let ca = crate::bounded_read::read_bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         write_new(&dir.join(paths::CA_CERTIFICATE), &ca, PUBLIC)?;
-        sync_dir(&dir)?;
 
         // Find errors now instead of when the node starts.
         let [certificate, key, ca] =

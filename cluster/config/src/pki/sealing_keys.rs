@@ -2,7 +2,7 @@
 
 use crate::{
     BundleError,
-    bootstrap::staging_dir::{PRIVATE, chown_like, create_private_dir, replace_file, sync_dir, write_new},
+    bootstrap::staging_dir::{PRIVATE, chown_like, create_private_dir, replace_file, write_new},
     paths,
 };
 use data_encoding::HEXLOWER;
@@ -60,9 +60,9 @@ impl SealingKeys {
         let _ = fs::remove_file(&draft);
         write_new(&draft, secret, PRIVATE).map_err(failed)?;
         let path = dir.join(paths::epoch_file(epoch));
-        fs::rename(&draft, &path).map_err(|e| BundleError::new(&path, format!("cannot be written: {e}")))?;
+        durable::rename(&draft, &path)
+            .map_err(|e| BundleError::new(&path, format!("cannot be written: {e}")))?;
         chown_like(&dir, node_dir).map_err(failed)?;
-        sync_dir(&dir).map_err(failed)?;
         SealingKeys::record_fingerprint(node_dir, epoch, fingerprint(secret))
     }
 

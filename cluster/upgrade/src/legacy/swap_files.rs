@@ -5,9 +5,7 @@
 
 use crate::{Error, LOCK_FILE, STATE_FILE};
 use std::{
-    fs::{self, DirBuilder, File},
-    io,
-    os::unix::fs::DirBuilderExt,
+    fs, io,
     path::{Path, PathBuf},
 };
 
@@ -61,8 +59,8 @@ pub fn switch(dir: &Path, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
     let old = dir.join(OLD_FILES);
 
     if !has_state(&old) {
-        DirBuilder::new().recursive(true).mode(0o700).create(&partial)?;
-        sync(&[&draft, dir])?;
+        durable::create_private_dir_all(&partial)?;
+        durable::sync(&draft)?;
         progress("created the directory for the old files");
         let state = has_state(dir).then(|| STATE_FILE.to_owned());
         for name in state.into_iter().chain(log_files(dir)?) {
@@ -70,8 +68,7 @@ pub fn switch(dir: &Path, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
             progress(&format!("moved the old {name} aside"));
         }
 
-        fs::rename(&partial, &old)?;
-        sync(&[dir])?;
+        durable::rename(&partial, &old)?;
         progress(&format!("the old files are in {OLD_FILES}/"));
     }
 
@@ -100,10 +97,5 @@ fn log_files(dir: &Path) -> io::Result<Vec<String>> {
 }
 
 fn move_file(name: &str, from: &Path, to: &Path) -> io::Result<()> {
-    fs::rename(from.join(name), to.join(name))?;
-    sync(&[to, from])
-}
-
-fn sync(dirs: &[&Path]) -> io::Result<()> {
-    dirs.iter().try_for_each(|dir| File::open(dir)?.sync_all())
+    durable::rename(from.join(name), to.join(name))
 }

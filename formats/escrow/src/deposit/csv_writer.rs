@@ -7,10 +7,11 @@ use super::{
 };
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
-    RecordKind, RecordMeta, RecordTime, RegistrarRecord, SyncedFile, TransferRecord, error::SourceError,
+    RecordKind, RecordMeta, RecordTime, RegistrarRecord, TransferRecord, error::SourceError,
     input_file::InputFile, write_any_format::create,
 };
 use csv::Writer;
+use durable::FileWriter;
 use std::{
     collections::BTreeMap,
     io::BufWriter,
@@ -199,7 +200,7 @@ fn tables(header: &DepositHeader) -> Vec<Table> {
 pub(crate) struct CsvDepositWriter {
     folder: PathBuf,
     header: DepositHeader,
-    files: BTreeMap<&'static str, Writer<BufWriter<SyncedFile>>>,
+    files: BTreeMap<&'static str, Writer<BufWriter<FileWriter>>>,
 }
 
 impl CsvDepositWriter {
@@ -244,7 +245,7 @@ impl CsvDepositWriter {
             let path = self.folder.join(format!("{name}.csv"));
             let out = file.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
             let synced = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
-            synced.file.sync_all().map_err(SourceError::io(&path))?;
+            synced.finish().map_err(SourceError::io(&path))?;
         }
 
         // The XML comes last, because it contains the checksums of the finished CSV files.

@@ -3,9 +3,10 @@
 use super::{columns::columns, file_name};
 use crate::{
     AddressRecord, ContactRecord, DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, ObjectRecord,
-    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, SyncedFile, error::SourceError,
+    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, error::SourceError,
     write_any_format::create,
 };
+use durable::FileWriter;
 use spreadsheet::{CsvCell, CsvWriter};
 use std::{
     collections::BTreeMap,
@@ -16,7 +17,7 @@ use std::{
 /// One open file for each kind.
 pub(crate) struct PlainCsvWriter {
     folder: PathBuf,
-    files: BTreeMap<RecordKind, CsvWriter<BufWriter<SyncedFile>>>,
+    files: BTreeMap<RecordKind, CsvWriter<BufWriter<FileWriter>>>,
 }
 
 pub(crate) type Row = BTreeMap<&'static str, String>;
@@ -49,7 +50,7 @@ impl PlainCsvWriter {
             let path = self.folder.join(file_name(kind));
             let out = writer.finish().map_err(SourceError::io(&path))?;
             let synced = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
-            synced.file.sync_all().map_err(SourceError::io(&path))?;
+            synced.finish().map_err(SourceError::io(&path))?;
         }
         Ok(())
     }

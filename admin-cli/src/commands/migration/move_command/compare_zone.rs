@@ -10,7 +10,7 @@ use domain::base::iana::Rtype;
 use operations::ExportZone;
 use registry::import::ImportStep;
 use serde::Serialize;
-use std::{collections::HashSet, fs, path::Path};
+use std::{collections::HashSet, path::Path};
 
 /// How many differences of each kind are printed.
 const PRINTED_MAX: usize = 20;
@@ -62,7 +62,7 @@ impl Move<'_> {
 fn list(title: &str, lines: &[String], file: Option<&Path>) -> Result<String, CliError> {
     if let Some(path) = file {
         let all: String = lines.iter().flat_map(|line| [line.as_str(), "\n"]).collect();
-        fs::write(path, all).map_err(|error| CliError::Usage(format!("{}: {error}", path.display())))?;
+        durable::write(path, all).map_err(|error| CliError::Usage(format!("{}: {error}", path.display())))?;
     }
     if lines.is_empty() {
         return Ok(String::new());

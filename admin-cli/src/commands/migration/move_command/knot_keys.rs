@@ -146,8 +146,8 @@ impl KeyArgs {
         let DnsKey { flags, protocol, algorithm, key: bytes } = key.public;
         let public =
             format!("{}. IN DNSKEY {flags} {protocol} {algorithm} {}\n", key.zone, BASE64.encode(bytes));
-        fs::write(folder.path().join("K.key"), public)?;
-        fs::write(folder.path().join("K.private"), private)?;
+        durable::write(folder.path().join("K.key"), public)?;
+        durable::write(folder.path().join("K.private"), private)?;
         for name in ["K.key", "K.private", ""] {
             chown(folder.path().join(name), Some(Self::knot_user(&owner)), None)?;
         }

@@ -1,10 +1,8 @@
 //! Changes the `[node.N]` sections of a file as text, so that the operator's comments and layout stay.
 
-use crate::{InitError, bootstrap::staging_dir::write_new};
+use crate::InitError;
 use std::{
     collections::BTreeMap,
-    fs,
-    os::unix::fs::{MetadataExt, chown},
     path::{Path, PathBuf},
 };
 
@@ -45,35 +43,21 @@ pub(crate) fn without_sections(text: &str, nodes: &[u64]) -> String {
     out + &comments
 }
 
-/// A new version of a file, written beside it. Dropping it leaves the file as it was.
+/// A new version of a file. Dropping it leaves the file as it was.
 pub(crate) struct FileDraft {
-    draft: PathBuf,
+    draft: durable::Draft,
     path: PathBuf,
 }
 
 impl FileDraft {
     /// The new version keeps the file's mode and owner. A symbolic link is followed.
     pub fn write(path: &Path, text: &str) -> Result<FileDraft, InitError> {
-        let path = fs::canonicalize(path).map_err(|e| InitError::io(path, e))?;
-        let old = fs::metadata(&path).map_err(|e| InitError::io(&path, e))?;
-        let draft = FileDraft { draft: path.with_added_extension("draft"), path };
-        let _ = fs::remove_file(&draft.draft);
-        write_new(&draft.draft, text.as_bytes(), old.mode() & 0o777)?;
-        fs::set_permissions(&draft.draft, old.permissions()).map_err(|e| InitError::io(&draft.draft, e))?;
-        // Only root may give a file away.
-        let _ = chown(&draft.draft, Some(old.uid()), Some(old.gid()));
-        Ok(draft)
+        let draft = durable::Draft::new(path, text).map_err(|e| InitError::io(path, e))?;
+        Ok(FileDraft { draft, path: path.to_owned() })
     }
 
-    /// Replaces the file atomically.
     pub fn commit(self) -> Result<(), InitError> {
-        fs::rename(&self.draft, &self.path).map_err(|e| InitError::io(&self.path, e))
-    }
-}
-
-impl Drop for FileDraft {
-    fn drop(&mut self) {
-        let _ = fs::remove_file(&self.draft);
+        self.draft.commit().map_err(|e| InitError::io(&self.path, e))
     }
 }
 

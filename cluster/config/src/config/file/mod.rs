@@ -34,7 +34,7 @@ use crate::{
 };
 use std::{
     collections::BTreeMap,
-    fs, io,
+    io,
     path::{Path, PathBuf},
 };
 
@@ -188,7 +188,7 @@ impl ClusterFile {
 
     /// Writes the file, with comments, to its `path`. Replaces an existing file.
     pub fn write(&self) -> io::Result<()> {
-        fs::write(&self.path, self.to_string())
+        durable::write(&self.path, self.to_string())
     }
 
     /// Resolves a path that is relative to the file.
