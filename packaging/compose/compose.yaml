@@ -34,6 +34,9 @@ x-health-script: &health-script |
 x-node: &node
   <<: *container
   depends_on: [authority]
+  # `backup verify` builds a whole state there, and /tmp is memory.
+  environment:
+    TMPDIR: /var/lib/namingo
   restart: unless-stopped
   stop_grace_period: 60s
   ulimits:

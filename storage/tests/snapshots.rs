@@ -351,7 +351,7 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
         let header = header.clone();
         let staged = within(TIMEOUT, move || receiver.stage(&mut stream.as_slice(), &header).map(drop));
         let reason = staged.expect("it waits for room that it takes itself").unwrap_err();
-        assert!(matches!(&reason, SnapshotError::DiskFull), "{room}: {reason}");
+        assert!(matches!(&reason, SnapshotError::DiskFull(_)), "{room}: {reason}");
         assert!(!disk.exists("state.new").unwrap() && !store.space().is_full(), "{room}");
     }
     // with enough space the snapshot is accepted, and from then on writes to its file wait for space again

@@ -23,7 +23,7 @@ use registry::{
 };
 use ring::rand::{SecureRandom, SystemRandom};
 use std::{collections::BTreeMap, path::Path, sync::Arc, time::UNIX_EPOCH};
-use storage::{DirDisk, Log, Read, StorageError, Store, View};
+use storage::{DirDisk, Log, LogOptions, Read, StorageError, Store, View};
 
 /// A new cluster that continues with another cluster's data.
 #[derive(Clone, Debug)]
@@ -79,8 +79,10 @@ impl RestoreTarget {
             staging.dry_run();
         }
         let disk = Arc::new(DirDisk::open(staging.data())?);
-        let log = Log::open(disk.clone())?;
-        let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, store_options())?);
+        let options = store_options();
+        let log_options = LogOptions { space: options.space.clone(), ..LogOptions::default() };
+        let log = Log::open_with(disk.clone(), log_options)?;
+        let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, options)?);
         Ok(RestoreTarget { store, log, staging })
     }
 

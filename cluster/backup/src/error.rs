@@ -34,6 +34,16 @@ impl BackupError {
     }
 }
 
+impl From<SnapshotError> for BackupError {
+    fn from(error: SnapshotError) -> BackupError {
+        match error {
+            // The cause names the folder.
+            SnapshotError::DiskFull(cause) => BackupError::state(cause),
+            other => BackupError::state(other),
+        }
+    }
+}
+
 macro_rules! state_errors {
     ($($error:ty),* $(,)?) => {
         $(impl From<$error> for BackupError {
@@ -44,10 +54,4 @@ macro_rules! state_errors {
     };
 }
 
-state_errors!(
-    StorageError,
-    SnapshotError,
-    config::ProvisionError,
-    config::BundleError,
-    tokio::task::JoinError
-);
+state_errors!(StorageError, config::ProvisionError, config::BundleError, tokio::task::JoinError);

@@ -78,7 +78,7 @@ pub(crate) async fn into_store(
     // A failed read also cuts the import short, so its error is the cause and comes first.
     read?;
     built.map_err(|error| match &error {
-        SnapshotError::Storage(_) | SnapshotError::Busy { .. } | SnapshotError::DiskFull => error.into(),
+        SnapshotError::Storage(_) | SnapshotError::Busy { .. } | SnapshotError::DiskFull(_) => error.into(),
         SnapshotError::Refused(_) | SnapshotError::Stream(_) => {
             BackupError::damaged(&format!("{location}/{}", manifest::folder(manifest.index)), error)
         }

@@ -13,7 +13,7 @@ use registry::{
     Timestamp,
     engine::apply::{CommittedEntry, apply_batch},
 };
-use std::{path::Path, sync::Arc};
+use std::{fs, path::Path, sync::Arc};
 use storage::{Read, Store};
 
 /// How many entries are applied in one transaction.
@@ -117,7 +117,11 @@ async fn examine(
                 loss = Some(found);
             }
             Err(error) if options.repeats_revocations => return Err(error),
-            Err(error) => warnings.push(format!("What this restore takes back is not known: {error}.")),
+            Err(error) => {
+                // A full disk may have cut the registrars' files short.
+                let _ = fs::remove_dir_all(target.staging.lost_events());
+                warnings.push(format!("What this restore takes back is not known: {error}."));
+            }
         }
     }
 

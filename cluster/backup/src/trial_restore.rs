@@ -23,7 +23,11 @@ pub async fn test_restore(catalog: &BackupCatalog, dir: &Path) -> Result<(), Bac
 
 /// A restore reads and writes nearly everything in the order of the keys, so a node's large cache would only take memory.
 pub(crate) fn store_options() -> StoreOptions {
-    StoreOptions { cache_bytes: CACHE_BYTES, freeze_bytes: CACHE_BYTES, ..StoreOptions::default() }
+    let options =
+        StoreOptions { cache_bytes: CACHE_BYTES, freeze_bytes: CACHE_BYTES, ..StoreOptions::default() };
+    // The restore itself may have filled the disk, so waiting would not help.
+    options.space.give_up();
+    options
 }
 
 pub(crate) fn open_store(dir: &Path) -> Result<Arc<Store>, BackupError> {

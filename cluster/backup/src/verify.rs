@@ -29,7 +29,7 @@ pub struct BackupVerification {
 }
 
 /// Loads each backup, replays the log after it, and checks the result as a restore does. `keys` is a file written by
-/// `keys export`. The system's temporary directory needs room for one state.
+/// `keys export`. [`durable::temp_dir`] needs room for one state.
 ///
 /// # Errors
 /// The location or the keys can't be read, or a state can't be built here. Damage is part of the result, not an error.
@@ -124,6 +124,6 @@ fn private_temp_dir() -> Result<TempDir, BackupError> {
     let created = tempfile::Builder::new()
         .prefix("namingo-verify-")
         .permissions(Permissions::from_mode(0o700))
-        .tempdir();
+        .tempdir_in(durable::temp_dir());
     created.map_err(|error| BackupError::state(format!("{error}; set TMPDIR to another directory")))
 }

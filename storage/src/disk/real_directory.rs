@@ -3,7 +3,7 @@
 
 #![allow(clippy::disallowed_methods, reason = "the log and the state file decide when they sync")]
 
-use super::{Disk, DiskFile, already_open, validate_name};
+use super::{Disk, DiskFile, already_open, retry_when_full::is_full, validate_name};
 use crate::StorageError;
 use std::{
     fs::{File, OpenOptions, TryLockError},
@@ -58,11 +58,19 @@ fn open_file(path: &Path) -> io::Result<File> {
     OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(path)
 }
 
+/// Says which disk is full. Only this layer knows a path.
+fn locate(error: io::Error, dir: &Path) -> io::Error {
+    if !is_full(&error) {
+        return error;
+    }
+    io::Error::new(error.kind(), format!("{}: {error}; free some space, or use a larger disk", dir.display()))
+}
+
 impl Disk for DirDisk {
     fn open(&self, name: &str) -> io::Result<Arc<dyn DiskFile>> {
-        let file = open_file(&self.file_path(name)?)?;
+        let file = open_file(&self.file_path(name)?).map_err(|e| locate(e, &self.path))?;
         match file.try_lock() {
-            Ok(()) => Ok(Arc::new(DirFile { file, direct: OnceLock::new() })),
+            Ok(()) => Ok(Arc::new(DirFile { file, dir: self.path.clone(), direct: OnceLock::new() })),
             Err(TryLockError::WouldBlock) => Err(already_open(name)),
             Err(TryLockError::Error(e)) => Err(e),
         }
@@ -104,6 +112,7 @@ impl Disk for DirDisk {
 #[derive(Debug)]
 struct DirFile {
     file: File,
+    dir: PathBuf,
     /// The same file with `O_DIRECT`, if the file system has that.
     direct: OnceLock<Option<File>>,
 }
@@ -152,14 +161,14 @@ impl DiskFile for DirFile {
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        self.file.write_all_at(data, offset)
+        self.file.write_all_at(data, offset).map_err(|e| locate(e, &self.dir))
     }
 
     fn set_size(&self, size: u64) -> io::Result<()> {
-        self.file.set_len(size)
+        self.file.set_len(size).map_err(|e| locate(e, &self.dir))
     }
 
     fn sync(&self) -> io::Result<()> {
-        self.file.sync_data()
+        self.file.sync_data().map_err(|e| locate(e, &self.dir))
     }
 }

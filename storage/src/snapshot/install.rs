@@ -111,7 +111,7 @@ impl Store {
                 match e {
                     SnapshotError::Storage(StorageError::Io(e)) if is_full(&e) => {
                         tracing::error!("the disk has no space for a snapshot beside the state file");
-                        Err(SnapshotError::DiskFull)
+                        Err(SnapshotError::DiskFull(e))
                     }
                     // The file that is damaged is the new one, not the state.
                     SnapshotError::Storage(StorageError::Damaged { reason }) => {

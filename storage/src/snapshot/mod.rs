@@ -29,7 +29,7 @@ pub enum SnapshotError {
     Refused(String),
     /// The snapshot doesn't fit on the disk. Nothing was changed.
     #[error("the snapshot is refused: the disk has no space for it beside the state file")]
-    DiskFull,
+    DiskFull(#[source] std::io::Error),
     /// Another snapshot is being written. One is written to a peer at a time, and one to anywhere else.
     #[error("another snapshot has been written for {} s: try again when it is done", since.as_secs())]
     Busy { since: Duration },

@@ -59,7 +59,7 @@ pub enum BackupCommand {
     Show(ShowArgs<BackupSourceArgs>),
     /// Try to restore every backup with the archived log, and name what is damaged (works without a node).
     ///
-    /// The temporary directory (TMPDIR) needs room for one state file.
+    /// The temporary directory (TMPDIR, or else /var/tmp) needs room for one state file.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup verify --from /media/backup\n  \
         namingo-admin backup verify --newest")]

@@ -3,11 +3,10 @@
 use crate::output::result::CliError;
 use escrow::{ObjectRecord, RecordKind};
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::File,
     hash::{BuildHasher, RandomState},
-    io::{self, BufWriter, Write},
-    os::unix::fs::{FileExt, OpenOptionsExt},
-    process,
+    io::{BufWriter, Write},
+    os::unix::fs::FileExt,
 };
 
 /// The offset of an object that was taken.
@@ -23,13 +22,9 @@ pub struct Spool {
 }
 
 impl Spool {
-    /// The file loses its name at once: nobody else can open it, and nothing is left behind.
+    /// The file has no name: nobody else can open it, and nothing is left behind.
     pub fn new() -> Result<Spool, CliError> {
-        let path = std::env::temp_dir().join(format!("namingo-compare-{}", process::id()));
-        let failed = |cause: io::Error| CliError::Failed(format!("{}: {cause}", path.display()));
-        let file = OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(&path);
-        let file = BufWriter::new(file.map_err(failed)?);
-        fs::remove_file(&path).map_err(failed)?;
+        let file = BufWriter::new(tempfile::tempfile_in(durable::temp_dir()).map_err(failed)?);
         Ok(Spool { file, end: 0, hasher: RandomState::new(), offsets: Vec::new(), is_sorted: true })
     }
 
@@ -96,5 +91,8 @@ impl Spool {
 }
 
 fn failed(cause: impl std::fmt::Display) -> CliError {
-    CliError::Failed(format!("the temporary file of the comparison (in $TMPDIR): {cause}"))
+    CliError::Failed(format!(
+        "the temporary file of the comparison in {}: {cause}; set TMPDIR to another directory",
+        durable::temp_dir().display()
+    ))
 }
