@@ -24,7 +24,7 @@ use backup::{
 use clap::{Args, Subcommand};
 use config::{ClusterFile, InstalledService, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
-use registry::{DAY_MS, Timestamp};
+use registry::{DAY_MS, MINUTE_MS, Timestamp};
 use restore_loss::RestoreLossReport;
 use serde::Serialize;
 use std::{
@@ -41,6 +41,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const PROGRESS_FILES: u64 = 50;
 /// How much later than planned the log may reach the archive.
 const ARCHIVE_DELAY_MAX_MS: i64 = 60_000;
+/// How long an idle cluster collects heartbeats before it archives them.
+const ARCHIVE_IDLE_MAX_MS: i64 = 10 * MINUTE_MS;
 
 #[derive(Debug, Subcommand)]
 pub enum BackupCommand {
@@ -237,8 +239,7 @@ impl BackupSourceArgs {
     /// A warning if the cluster's own location has not received its log lately. `--from` may name an old copy.
     fn stale_archive(&self, target: &TargetNode, until: Timestamp, now: Timestamp) -> Option<String> {
         let config = ClusterFile::load(&target.cluster_file(self.config.as_deref())).ok()?.backup?;
-        let is_stale = until.plus_ms(i64::from(config.log_every_s) * 1000 + ARCHIVE_DELAY_MAX_MS) < now;
-        (self.from.is_none() && is_stale).then(|| {
+        (self.from.is_none() && is_stale(until, config.log_every_s, now)).then(|| {
             config::command_hint::complete(&format!(
                 "the archive ends at {until}. If the cluster is running, this location is not shared with its leader, or \
                  backups fail: see `namingo-admin doctor`"
@@ -272,6 +273,11 @@ impl BackupSourceArgs {
         let selected = backup::select(&open_location(&location)?, selector).await?;
         Ok((selected, configured))
     }
+}
+
+/// Whether a running cluster would have archived something after `until`.
+fn is_stale(until: Timestamp, log_every_s: u32, now: Timestamp) -> bool {
+    until.plus_ms(ARCHIVE_IDLE_MAX_MS + i64::from(log_every_s) * 1000 + ARCHIVE_DELAY_MAX_MS) < now
 }
 
 /// The ID of the cluster that a file describes, if one of its nodes is on this machine.
@@ -470,5 +476,23 @@ fn to_view(backup: &BackupManifest) -> BackupView {
         digest: backup.digest.clone(),
         octets: backup.bytes(),
         keys: backup.keys.keys().copied().collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_archive_of_an_idle_cluster_is_not_stale() {
+        for (minutes, log_every_s, expected) in
+            [(3, 5, false), (11, 5, false), (12, 5, true), (70, 3600, false)]
+        {
+            assert_eq!(
+                is_stale(Timestamp(0), log_every_s, Timestamp(minutes * MINUTE_MS)),
+                expected,
+                "{minutes}"
+            );
+        }
     }
 }
