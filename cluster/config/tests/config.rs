@@ -542,3 +542,12 @@ fn a_url_needs_a_valid_host_and_plain_http_stays_on_this_machine() {
         );
     }
 }
+
+#[test]
+fn an_ipv4_network_may_be_written_as_ipv6() {
+    let refused = |list: &str| parse(&format!("{GOOD}[access]\nrefused = [{list}]")).unwrap().access.refused;
+    assert_eq!(
+        refused("'::ffff:192.0.2.77', '::ffff:198.51.100.9/120'"),
+        refused("'192.0.2.77', '198.51.100.0/24'")
+    );
+}

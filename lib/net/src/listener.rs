@@ -358,6 +358,7 @@ impl Acceptor {
         let service = self.listener.service;
         loop {
             let (tcp, address) = self.listener.tcp.accept().await?;
+            let address = canonical(address);
 
             // Many clients share a proxy's address, so the limits apply to the client that it names.
             if self.admission.access.is_proxy(address.ip()) {
@@ -468,7 +469,7 @@ impl<T: Transport, H> Server<T, H> {
         let name = self.service.as_str();
         let header = proxy_protocol::read_client_address(tcp, proxy);
         let client = match timeout(self.handshake_timeout, header).await {
-            Ok(Ok(client)) => client,
+            Ok(Ok(client)) => canonical(client),
             Ok(Err(cause)) => {
                 self.metrics.record_close(self.service, CloseReason::Handshake);
                 warn!(service = name, %proxy, %cause, "a connection of a proxy can't be used");
@@ -495,6 +496,12 @@ impl<T: Transport, H> Server<T, H> {
         }
         timeout(self.handshake_timeout, self.transport.handshake(tcp)).await?
     }
+}
+
+/// A socket for both families, ours or a proxy's, reports an IPv4 client as `::ffff:192.0.2.1`.
+fn canonical(mut address: SocketAddr) -> SocketAddr {
+    address.set_ip(address.ip().to_canonical());
+    address
 }
 
 /// Turns on TCP keepalive. If a client disappears silently, as behind a restarted firewall, its connection ends within

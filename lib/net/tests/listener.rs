@@ -200,6 +200,11 @@ async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
     assert_eq!(response(&header([198, 51, 100, 7])).await, "198.51.100.7:7");
     assert_eq!(response(&header([192, 0, 2, 7])).await, "");
     assert_eq!(response(b"no header, but an octet or two more").await, "");
+
+    let mapped = std::net::Ipv4Addr::new(198, 51, 100, 7).to_ipv6_mapped().octets();
+    let as_ipv6 =
+        [b"\r\n\r\n\0\r\nQUIT\n\x21\x21\0\x24".as_slice(), &mapped, &mapped, &[0, 7, 0, 43]].concat();
+    assert_eq!(response(&as_ipv6).await, "198.51.100.7:7");
 }
 
 #[cfg(target_os = "linux")]

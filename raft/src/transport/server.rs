@@ -69,7 +69,8 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
         // The permit is taken before accepting, so that excess connections wait in the kernel's backlog.
         let Ok(handshake) = handshakes.clone().acquire_owned().await else { return };
         match listener.accept().await {
-            Ok((tcp, peer)) => {
+            Ok((tcp, mut peer)) => {
+                peer.set_ip(peer.ip().to_canonical());
                 let Some(permit) = (acceptor.handshake_permit)(peer.ip()) else {
                     tracing::debug!(%peer, "refused: too many unverified connections from this address");
                     (acceptor.on_rejected)();
@@ -203,7 +204,8 @@ impl PeerAcceptor {
         tcp: TcpStream,
     ) -> io::Result<(u64, CertificateDer<'static>, TlsStream<TcpStream>)> {
         socket_options::prepare(&tcp)?;
-        let address: SocketAddr = tcp.peer_addr()?;
+        let mut address: SocketAddr = tcp.peer_addr()?;
+        address.set_ip(address.ip().to_canonical());
         let handshake = TlsAcceptor::from(self.tls.clone()).accept(tcp);
         let began = Instant::now();
         let stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;

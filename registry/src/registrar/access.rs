@@ -110,7 +110,7 @@ pub fn access(db: &impl Read, registrar: RegistrarId) -> Result<Option<AccessRul
 }
 
 /// The stored form of a network: IPv4 addresses written as IPv6 become IPv4, and bits after the prefix are cleared.
-fn canonical(network: &IpNet) -> IpNet {
+pub fn canonical_network(network: &IpNet) -> IpNet {
     let IpNet::V6(v6) = network else { return network.trunc() };
     let mapped = v6.prefix_len().checked_sub(MAPPED).zip(v6.network().to_ipv4_mapped());
     match mapped {
@@ -130,7 +130,7 @@ pub(super) fn networks(requested: &[IpNet]) -> Result<Vec<IpNet>, Refusal> {
 }
 
 fn allow(all: &mut Vec<IpNet>, requested: &[IpNet]) -> Result<(), Refusal> {
-    for network in requested.iter().map(canonical) {
+    for network in requested.iter().map(canonical_network) {
         if !all.contains(&network) {
             all.push(network);
         }
@@ -204,7 +204,7 @@ impl AccessChange {
         if self.allow_from_anywhere {
             all.clear();
         }
-        for removed in self.disallow_from.iter().map(canonical) {
+        for removed in self.disallow_from.iter().map(canonical_network) {
             let index = all.iter().position(|old| *old == removed);
             all.remove(index.ok_or_else(|| invalid("allow_from", &format!("{removed} is not in the list")))?);
         }

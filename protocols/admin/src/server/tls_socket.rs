@@ -57,7 +57,7 @@ impl Listener for TlsSocket {
     type Authenticator = MutualTls;
 
     async fn accept(&self) -> io::Result<(TcpStream, Option<IpAddr>)> {
-        self.listener.accept().await.map(|(stream, address)| (stream, Some(address.ip())))
+        self.listener.accept().await.map(|(stream, address)| (stream, Some(address.ip().to_canonical())))
     }
 
     fn authenticator(&self) -> MutualTls {

@@ -7,6 +7,7 @@ use super::{
 };
 use crate::AccessConfig;
 use ipnet::IpNet;
+use registry::registrar::canonical_network;
 use std::{
     fmt::{self, Formatter},
     net::IpAddr,
@@ -29,7 +30,7 @@ pub(super) fn networks(section: &Section<'_>, key: &str) -> Result<Option<Vec<Ip
     let network = |text: &str| {
         let network = text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
         let reason = || section.error(key, format!("{text:?} is not a network, such as \"192.0.2.0/24\""));
-        network.map(|network| network.trunc()).map_err(|_| reason())
+        network.map(|network| canonical_network(&network)).map_err(|_| reason())
     };
     let Some(texts) = section.texts(key)? else { return Ok(None) };
     texts.into_iter().map(network).collect::<Result<_, _>>().map(Some)
