@@ -191,7 +191,7 @@ impl<'a> SelfRepair<'a> {
             registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
             let text = "the state file is damaged: this node is getting a new one\n";
             let pages = Box::new(move |_: &hyper::Uri| plain(StatusCode::SERVICE_UNAVAILABLE, text));
-            tasks.spawn(servers::status::open(address, registry, metrics, pages).await?);
+            tasks.spawn(servers::status::open(address, &self.file.access, registry, metrics, pages).await?);
         }
         Ok(tasks)
     }

@@ -467,7 +467,14 @@ impl<T: Transport, H> Server<T, H> {
     /// Reads a proxy's header. Returns `None` if it is unusable or late, or if its client may not connect.
     async fn admit_proxied(&self, tcp: &mut TcpStream, proxy: SocketAddr) -> Option<ProxiedClient> {
         let name = self.service.as_str();
-        let header = proxy_protocol::read_client_address(tcp, proxy);
+        let is_optional = self.service == Service::Status;
+        let header = async {
+            // Whether a health check has the header depends on the proxy's settings. A scraper on its machine has none.
+            if is_optional && !proxy_protocol::is_next(tcp).await {
+                return Ok(proxy);
+            }
+            proxy_protocol::read_client_address(tcp, proxy).await
+        };
         let client = match timeout(self.handshake_timeout, header).await {
             Ok(Ok(client)) => canonical(client),
             Ok(Err(cause)) => {

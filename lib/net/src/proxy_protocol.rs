@@ -7,11 +7,20 @@ use std::{
     io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
 };
-use tokio::io::{AsyncRead, AsyncReadExt};
+use tokio::{
+    io::{AsyncRead, AsyncReadExt},
+    net::TcpStream,
+};
 
 const SIGNATURE: [u8; 12] = *b"\r\n\r\n\0\r\nQUIT\n";
 /// Longest header after its first 16 bytes. Addresses take at most 36 bytes, and proxies add a few hundred.
 const REST_MAX: usize = 2048;
+
+/// Whether a header comes next, rather than an HTTP request. The first byte tells, and stays unread.
+pub(crate) async fn is_next(stream: &TcpStream) -> bool {
+    let mut first = [0];
+    stream.peek(&mut first).await.is_ok() && first[0] == SIGNATURE[0]
+}
 
 /// Reads the header and returns the client. For the proxy's own connections, such as health checks, returns the proxy.
 ///

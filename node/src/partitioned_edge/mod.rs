@@ -87,8 +87,10 @@ async fn serve(
     readiness.iter().for_each(|it| certificates.report_to(it, &first.nodes[&node]));
     let mut tasks = JoinSet::new();
     if let Some(address) = file.metrics {
-        tasks
-            .spawn(status::open(address, registry, metrics.clone(), table.clone(), readiness.clone()).await?);
+        tasks.spawn(
+            status::open(address, &first.access, registry, metrics.clone(), table.clone(), readiness.clone())
+                .await?,
+        );
     }
     let hangups = certificates::listen_for_sighup(demo)?;
     tasks.spawn(reload_tlds(hangups, file.clone(), table.clone()));

@@ -24,6 +24,7 @@ use std::{fmt, net::SocketAddr, sync::Arc};
 /// The port can't be bound.
 pub async fn open(
     address: SocketAddr,
+    access: &config::AccessConfig,
     mut registry: Registry,
     metrics: Metrics,
     table: Arc<PartitionTable>,
@@ -31,7 +32,7 @@ pub async fn open(
 ) -> Result<impl Future<Output = ()> + use<>, BindError> {
     registry.register_collector(Box::new(PartitionCollector(table.clone())));
     let pages = Box::new(move |uri: &Uri| page(uri, &table.status(), &readiness));
-    servers::status::open(address, registry, metrics, pages).await
+    servers::status::open(address, access, registry, metrics, pages).await
 }
 
 fn page(uri: &Uri, all: &[PartitionStatus], readiness: &[Arc<Readiness>]) -> StatusResponse {

@@ -7,10 +7,11 @@ use crate::{
     process::logging,
 };
 use bytes::Bytes;
+use config::AccessConfig;
 use http_body_util::Full;
 use hyper::{Method, Request, Response, StatusCode, Uri, body::Incoming, header, service::service_fn};
 use net::{
-    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, Service,
+    AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service,
     http_connection::{ConnectionMetrics, HttpLimits},
 };
 use prometheus_client::registry::Registry;
@@ -20,7 +21,7 @@ use std::{convert::Infallible, future::Future, net::SocketAddr, sync::Arc, time:
 const LIMITS: ListenerLimits = ListenerLimits {
     connections: 64,
     connections_per_source: 32,
-    handshake: Duration::from_secs(1),
+    handshake: HTTP_LIMITS.head_timeout,
     drain: Duration::ZERO,
     timeout: ClientTimeouts { idle: HTTP_LIMITS.head_timeout, write: HTTP_LIMITS.write_timeout },
 };
@@ -56,6 +57,7 @@ impl StatusServer {
     pub async fn open(
         mut self,
         address: SocketAddr,
+        access: &AccessConfig,
         cluster: RaftNode,
     ) -> Result<impl Future<Output = ()> + use<>, BindError> {
         let readiness = self.readiness.clone();
@@ -84,7 +86,7 @@ impl StatusServer {
             _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz, /readyz and /servingz\n"),
         });
 
-        open(address, self.registry, self.metrics, pages).await
+        open(address, access, self.registry, self.metrics, pages).await
     }
 }
 
@@ -100,11 +102,15 @@ struct Endpoint {
 /// The port can't be bound.
 pub async fn open(
     address: SocketAddr,
+    access: &AccessConfig,
     registry: Registry,
     metrics: Metrics,
     pages: StatusPages,
 ) -> Result<impl Future<Output = ()> + use<>, BindError> {
     let listener = Listener::bind(address, Service::Status, LIMITS, metrics.clone()).await?;
+    // The other lists are for the public services.
+    let access = AccessList { proxies: access.proxies.clone(), ..AccessList::default() };
+    let listener = listener.with_access(Arc::new(access), QueryRates::default());
     Ok(serve(listener, Arc::new(Endpoint { registry, metrics, pages })))
 }
 

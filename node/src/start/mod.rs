@@ -309,7 +309,7 @@ async fn open_status_port(
     let Some(address) = context.section().addresses.metrics else { return Ok(()) };
 
     let server = StatusServer { registry, readiness: jobs.readiness.clone(), metrics: metrics.clone() };
-    let serving = server.open(address, jobs.cluster.clone()).await?;
+    let serving = server.open(address, &context.file.access, jobs.cluster.clone()).await?;
     tasks.spawn(serving);
     Ok(())
 }
