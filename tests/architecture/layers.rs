@@ -8,7 +8,7 @@ use std::{collections::BTreeSet, fs};
 const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
-    ("config", &["dial", "registry", "tls-provider"]),
+    ("config", &["dial", "http-client", "registry", "tls-provider"]),
     ("raft", &["dial", "storage", "registry"]),
     ("upgrade", &["storage", "registry"]),
     ("tls-provider", &[]),
@@ -32,7 +32,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("rdap", &["net", "registry", "storage", "translations"]),
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
-    ("backup", &["tls-provider", "config", "upgrade", "raft", "registry", "storage"]),
+    ("backup", &["http-client", "tls-provider", "config", "upgrade", "raft", "registry", "storage"]),
     (
         "panel",
         &[

@@ -149,6 +149,10 @@ fn a_written_file_reads_back() {
         access: AccessConfig::default(),
         limits: LimitsConfig::default(),
         dns_checks: config::DnsChecksConfig { resolver: "127.0.0.1:53".parse().ok(), ..Default::default() },
+        http_proxy: Some(http_client::Proxy {
+            url: "http://user:secret@proxy.example:3128".parse().unwrap(),
+            no_proxy: vec!["nic.example".into(), "10.0.0.0/8".into(), "2001:db8::1".into()],
+        }),
         webhooks: config::WebhooksConfig {
             ca_file: Some("ca.pem".into()),
             ..config::WebhooksConfig::loopback()
@@ -550,4 +554,19 @@ fn an_ipv4_network_may_be_written_as_ipv6() {
         refused("'::ffff:192.0.2.77', '::ffff:198.51.100.9/120'"),
         refused("'192.0.2.77', '198.51.100.0/24'")
     );
+}
+
+#[test]
+fn an_unusable_proxy_is_refused_without_its_password() {
+    let error = |keys: &str| parse(&format!("{GOOD}[http_proxy]\n{keys}")).unwrap_err();
+    for url in
+        ["proxy.example:3128", "socks5://a:hunter2@proxy.example", "http://proxy.example/proxy.pac", ""]
+    {
+        let error = error(&format!("url = '{url}'"));
+        assert!(error.contains("http_proxy.url") && !error.contains("hunter2"), "{error}");
+    }
+    for entry in ["*.example", "a.example,b.example", "a.example:443", "10.0.0.0/33", ""] {
+        let error = error(&format!("url = 'http://proxy.example'\nno_proxy = ['{entry}']"));
+        assert!(error.contains("http_proxy.no_proxy"), "{error}");
+    }
 }

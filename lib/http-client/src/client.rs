@@ -1,9 +1,9 @@
 //! Builds a client, and sends its requests.
 
-use crate::{HttpError, Response};
+use crate::{HttpError, Proxy, Response};
 use bytes::Bytes;
 use reqwest::{
-    Method, RequestBuilder,
+    Method, NoProxy, RequestBuilder,
     dns::{Addrs, Name, Resolve, Resolving},
     header::HeaderMap,
     redirect,
@@ -19,6 +19,7 @@ pub enum Addresses {
     /// Wherever the URL leads, also into a private network. For URLs that the operator chooses.
     Any,
     /// Only to these. The host is not resolved again, because a second answer could differ from the checked one.
+    /// A [`Proxy`] would do that, so none is used.
     Only(Vec<IpAddr>),
 }
 
@@ -48,6 +49,9 @@ impl Client {
             reqwest::Client::builder().timeout(deadline).redirect(redirect::Policy::none()).no_proxy();
         if let Addresses::Only(allowed) = &addresses {
             builder = builder.dns_resolver(FixedResolver(allowed.clone()));
+        } else if let Some(proxy) = Proxy::current() {
+            let exceptions = NoProxy::from_string(&proxy.exceptions());
+            builder = builder.proxy(reqwest::Proxy::all(proxy.url)?.no_proxy(exceptions));
         }
         if let Some(tls) = tls {
             builder = builder.tls_backend_preconfigured(tls);

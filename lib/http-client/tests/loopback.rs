@@ -1,6 +1,6 @@
 //! The client against servers that each test starts on the loopback address.
 
-use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, trust};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Proxy, Response, trust};
 use std::{
     io,
     net::{Ipv4Addr, Ipv6Addr},
@@ -143,4 +143,28 @@ async fn an_error_names_its_cause_and_can_hide_the_url() {
     assert!(error.with_causes().contains(&url));
     let hidden = error.without_url().with_causes();
     assert!(hidden.ends_with("before message completed") && !hidden.contains("secret"), "{hidden}");
+}
+
+/// The proxy stays set for the other tests, whose requests are all direct.
+#[tokio::test]
+async fn a_proxy_gets_all_but_loopback_and_checked_addresses() {
+    let server = Server::start(TEN_BYTES).await;
+    let proxy = Server::start("HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n").await;
+    Proxy::set_current(Some(Proxy { url: proxy.url().parse().unwrap(), no_proxy: Vec::new() }));
+    let any = client(LONG, Addresses::Any);
+    let checked = client(LONG, Addresses::Only(vec![Ipv4Addr::LOCALHOST.into()]));
+
+    for (client, host, status) in [
+        (&any, "service.invalid", 403_u16),
+        (&any, "localhost", 200),
+        (&any, "127.0.0.1", 200),
+        (&checked, "service.invalid", 200),
+    ] {
+        let url = format!("http://{host}:{}/", server.port);
+        assert_eq!(client.request(Method::GET, &url).send(10).await.unwrap().status(), status, "{host}");
+    }
+
+    let refused = any.request(Method::GET, "https://service.invalid/").send(10).await.unwrap_err();
+    assert!(refused.reason().contains("tunnel"), "{refused:?}");
+    assert_eq!(proxy.connections(), 2);
 }

@@ -206,6 +206,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         limits: limits(),
         dns_checks: config::DnsChecksConfig::default(),
         webhooks: config::WebhooksConfig::loopback(),
+        http_proxy: None,
         backup: (!options.is_minimal).then(|| config::BackupConfig::to("backups")),
         mail: None,
         service: None,

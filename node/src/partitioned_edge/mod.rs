@@ -35,6 +35,7 @@ use tokio::{runtime::Handle, signal::unix::Signal, task::JoinSet};
 pub fn run(path: &Path, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
     let file = PartitionsFile::load(path)?;
     let clusters = file.load_clusters()?;
+    clusters[0].install_http_proxy();
     start::load_translations(&clusters[0])?;
     let threads = process::runtimes::serve()?;
     let result = threads.block_on(serve(&file, &clusters, socket_dir, demo));

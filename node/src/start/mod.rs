@@ -60,6 +60,7 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, dev_mode: DevMode)
     // This comes first, because the errors below may already suggest a command.
     hint_options(&file, id).install();
 
+    file.install_http_proxy();
     load_translations(&file)?;
     finance::load_fallback_fonts(&file.invoice_fonts())
         .map_err(|error| FatalError::with_context("cluster.invoice_fonts", error))?;

@@ -5,13 +5,14 @@ use config::{ClusterFile, LimitsConfig};
 use std::{collections::BTreeMap, path::Path};
 
 /// Every section, with the keys that it needs.
-const SECTIONS: [(&str, &str); 17] = [
+const SECTIONS: [(&str, &str); 18] = [
     ("cluster", "name = 'c'\ndata_dir = 'data'"),
     ("repository", "name = 'main'\nroid_suffix = 'TEST'"),
     ("node.1", "role = 'voter'\nraft = '127.0.0.1:7001'\nadmin = '127.0.0.1:7091'"),
     ("access", ""),
     ("dns_checks", ""),
     ("webhooks", ""),
+    ("http_proxy", "url = 'http://proxy.example:3128'"),
     ("backup", "to = 'backups'"),
     ("mail", "server = 'localhost'\nfrom = 'a@nic.example'\npages = 'https://nic.example/'"),
     ("service", "url = 'https://verify.example/'\nsecret_file = 'secret'"),
@@ -69,6 +70,7 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
             ("dns_checks.scan_rate", file.dns_checks.scan_rate.to_string()),
             ("webhooks.allow_networks", networks(&file.webhooks.allow_networks)),
             ("webhooks.allow_http", file.webhooks.allow_http.to_string()),
+            ("http_proxy.no_proxy", format!("{:?}", file.http_proxy.as_ref().unwrap().no_proxy)),
             ("backup.every_h", backup.every_h.to_string()),
             ("backup.keep_days", backup.keep_days.to_string()),
             ("backup.log_every_s", backup.log_every_s.to_string()),

@@ -217,7 +217,7 @@ impl BackupCommand {
 
 impl RestoreBackupArgs {
     async fn run(self) -> Result<CommandOutput, CliError> {
-        let location = open_location(&self.from)?;
+        let location = open_location(&self.from, &self.config)?;
         let at = self.at.map(|at| at.0);
         let selector = ClusterSelector { cluster: self.cluster.as_deref(), configured: None, at };
         let SelectedCluster { catalog, notice, warning } = backup::select(&location, selector).await?;
@@ -270,7 +270,7 @@ impl BackupSourceArgs {
         };
         let selector =
             ClusterSelector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
-        let selected = backup::select(&open_location(&location)?, selector).await?;
+        let selected = backup::select(&open_location(&location, &config)?, selector).await?;
         Ok((selected, configured))
     }
 }
@@ -430,7 +430,16 @@ pub fn render_bootstrap(
 }
 
 /// Opens a backup location, and shows progress while it is used.
-fn open_location(name: &str) -> Result<BackupLocation, CliError> {
+fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> {
+    match ClusterFile::load(config) {
+        Ok(file) => file.install_http_proxy(),
+        Err(error) if name.starts_with("s3://") && config.exists() => {
+            output::note(&format!("{error}; any [http_proxy] in it is ignored"));
+        }
+        // With `--from`, there need not be a file.
+        Err(_) => {}
+    }
+
     let state = Mutex::new((Progress::default(), 0_u64));
     Ok(BackupLocation::open(name)?.with_progress(move || {
         let (progress, count) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);

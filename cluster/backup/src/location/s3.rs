@@ -2,7 +2,7 @@
 
 use super::credentials::{self, CredentialEnvironment, CredentialSource, S3ConfigError, is_true};
 use object_store::{
-    ClientConfigKey::{AllowHttp, ConnectTimeout, NoSystemCertificates, Timeout},
+    ClientConfigKey::{AllowHttp, ConnectTimeout, NoSystemCertificates, ProxyExcludes, ProxyUrl, Timeout},
     Error, ObjectStore, RetryConfig,
     aws::{AmazonS3Builder, AmazonS3ConfigKey as Key},
 };
@@ -40,6 +40,13 @@ impl S3Settings {
             if credentials != CredentialSource::Role {
                 builder = builder.with_config(Key::Client(NoSystemCertificates), "true");
             }
+        }
+        if let Some(proxy) = http_client::Proxy::current()
+            && !found.contains_key(&Key::Client(ProxyUrl))
+        {
+            builder = builder
+                .with_config(Key::Client(ProxyUrl), proxy.url.as_str())
+                .with_config(Key::Client(ProxyExcludes), proxy.exceptions());
         }
         // `DefaultRegion` applies only while no region is set, so the order doesn't matter.
         for (key, value) in found {

@@ -10,6 +10,7 @@ mod dns_checks_section;
 pub(crate) mod edit_node_sections;
 mod error;
 mod feed_sections;
+mod http_proxy_section;
 mod https_keys;
 mod limits_section;
 mod mail_section;
@@ -76,6 +77,7 @@ pub struct ClusterFile {
     pub limits: LimitsConfig,
     pub dns_checks: crate::DnsChecksConfig,
     pub webhooks: WebhooksConfig,
+    pub http_proxy: Option<http_client::Proxy>,
     /// `None` if there are no backups.
     pub backup: Option<BackupConfig>,
     /// `None` if this registry sends no mail.
@@ -189,6 +191,11 @@ impl ClusterFile {
     /// Writes the file, with comments, to its `path`. Replaces an existing file.
     pub fn write(&self) -> io::Result<()> {
         durable::write(&self.path, self.to_string())
+    }
+
+    /// Makes the HTTP clients that this process builds from now on follow `[http_proxy]`.
+    pub fn install_http_proxy(&self) {
+        http_client::Proxy::set_current(self.http_proxy.clone());
     }
 
     /// Resolves a path that is relative to the file.

@@ -83,6 +83,7 @@ impl Display for ClusterFile {
         limits_section::write(f, &self.limits)?;
         super::dns_checks_section::write(f, &self.dns_checks)?;
         super::webhooks_section::write(f, &self.webhooks)?;
+        super::http_proxy_section::write(f, self.http_proxy.as_ref())?;
         if let Some(config) = &self.backup {
             backup_section::write(f, config)?;
         }
