@@ -1,5 +1,7 @@
 //! Lists the files `lang/TAG/TOPIC.ftl`, so that a new one needs no line in the code.
 
+#![allow(clippy::disallowed_methods, reason = "the files of a build need no sync")]
+
 use std::{env, fs, io, path::PathBuf};
 
 fn main() -> io::Result<()> {

@@ -2,6 +2,8 @@
 //! prints a text table, or JSON with `--json`. Compare only figures of the same run: other machines and other days give
 //! different ones.
 
+#![allow(clippy::disallowed_methods, reason = "the files of benchmarks need no sync")]
+
 mod chart;
 mod child_process;
 mod clients;

@@ -14,6 +14,8 @@
 //!
 //! Not here: rules of the registry, wire formats, consensus. See `docs/explanation/architecture.md`.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+
 mod backups;
 mod certificates;
 mod cli;

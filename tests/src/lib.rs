@@ -1,5 +1,7 @@
 //! Shared by the tests: nodes as processes, an EPP client, scenarios.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
+
 pub mod admin_cli;
 pub mod api_client;
 pub mod calendar;

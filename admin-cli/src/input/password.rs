@@ -96,6 +96,7 @@ pub fn read_existing(owner: &str, file: Option<&Path>) -> Result<Secret, CliErro
 fn prompt_hidden<const N: usize>(prompts: [&str; N], instead: &str) -> Result<[Secret; N], CliError> {
     let failed =
         |e: io::Error| CliError::Failed(format!("there is no terminal to ask at: {e}; use {instead}"));
+    #[allow(clippy::disallowed_methods, reason = "a terminal is no file on a disk")]
     let tty = OpenOptions::new().read(true).write(true).open("/dev/tty").map_err(failed)?;
     let _silent = EchoGuard::new(&tty).map_err(failed)?;
     let mut inputs = [const { None }; N];

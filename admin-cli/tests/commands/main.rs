@@ -1,5 +1,6 @@
 //! Runs the program like an operator, against a node without consensus.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod announcements;

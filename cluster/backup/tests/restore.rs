@@ -1,5 +1,6 @@
 //! Tests backups in a directory, without nodes: any second can be restored, and no damage is overlooked.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod cases;

@@ -8,6 +8,8 @@
 //! error names the file, the line, and what would be right. What a reader ignores, assumes or changes is in the
 //! [`SourceReport`], together with a census that checks the readers.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+
 mod census;
 mod cocca;
 mod compare_objects;

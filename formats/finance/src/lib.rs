@@ -2,6 +2,8 @@
 //!
 //! Everything here is a function of its input, and of the operator's texts and fonts. The rules about money are in `registry::billing`.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+
 mod epc_qr;
 mod pdf;
 mod statement;

@@ -1,5 +1,6 @@
 //! Tests of the reader and the writer of tables.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod cell_values;

@@ -4,6 +4,8 @@
 //!
 //! They contain no secrets and no personal data, since `mask_personal_data` removes both. Who may read them is decided elsewhere.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+
 mod mask_personal_data;
 mod rotating_writer;
 mod search;

@@ -1,5 +1,7 @@
 //! Writes the command log: one thread appends to the newest file, and the oldest ones are deleted.
 
+#![allow(clippy::disallowed_methods, reason = "a log must not wait for syncs")]
+
 use crate::{CommandMatches, CommandQuery, CommandRecord, search};
 use std::{
     collections::BTreeMap,

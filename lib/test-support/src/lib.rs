@@ -1,5 +1,7 @@
 //! What the tests of all crates share. Neither program depends on this crate.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
+
 #[cfg(feature = "tls")]
 mod accept_any_certificate;
 mod deadline;

@@ -3,6 +3,8 @@
 //! Each part of the product that shows text to users has a [`Catalog`] of built-in texts. The operator's files change texts
 //! and add languages. A text that a language lacks is English.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+
 mod language;
 mod operator_files;
 

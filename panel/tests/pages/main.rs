@@ -1,5 +1,6 @@
 //! Requests the panel's pages as a browser does: who may see what, what a change needs, and that it happens once.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
 mod approvals;

@@ -1,6 +1,7 @@
 //! After random commands, the zone must be the same by AXFR, by a chain of IXFRs, as a file, and in the registry's
 //! tables, on every node. Independent zone checkers must accept it.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
 mod random_commands;

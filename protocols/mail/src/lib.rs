@@ -6,6 +6,8 @@
 //!
 //! Addresses and links are only in the mails: never in a log, nor in an error.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+
 mod bounce_classification;
 pub mod bounce_parser;
 mod case_notices;

@@ -1,6 +1,7 @@
 //! Reads a folder as an import does: a deposit in the XML or the CSV model, plain CSV files, or an export of CoCCA.
 //! It also verifies the deposit, and reads the input as the tar archive of a `.ryde` file.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![no_main]
 
 use escrow::{

@@ -2,6 +2,7 @@
 
 #![no_main]
 
+#[allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
 

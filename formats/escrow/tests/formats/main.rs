@@ -1,5 +1,6 @@
 //! Tests of the files that an import reads and an export writes.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
 mod cocca_bad_rows;

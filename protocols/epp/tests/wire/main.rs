@@ -1,5 +1,6 @@
 //! Tests EPP from outside: sends frames and checks the responses. The schemas check both.
 
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod fair_scheduling;
