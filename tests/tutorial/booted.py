@@ -11,9 +11,10 @@ ADDRESS_DELAY_S = 4
 
 
 class BootedMachine(Machine):
-    def __init__(self, number: int, work: Path, package: Path) -> None:
+    def __init__(self, number: int, work: Path, image: Path, package: Path) -> None:
         super().__init__(number)
         self.work = work
+        self.image = image
         self.package = package
 
     def start_system(self) -> None:
@@ -22,6 +23,8 @@ class BootedMachine(Machine):
         for name in ["changes", "work", "root"]:
             (disk / name).mkdir(parents=True)
         (self.folder / "disk").symlink_to(disk)
+        # A kept machine may reboot in a later call, which names another suite.
+        (disk / "image").symlink_to(self.image)
         self.boot()
         self.wait_for_boot()
 
@@ -48,7 +51,7 @@ class BootedMachine(Machine):
                 mkdir -p $hierarchy/{cgroup}
                 echo $$ >$hierarchy/{cgroup}/cgroup.procs
             done
-            mount -t overlay -o 'lowerdir={self.work}/image,upperdir={disk}/changes,workdir={disk}/work,volatile' none '{disk}/root'
+            mount -t overlay -o 'lowerdir={disk}/image,upperdir={disk}/changes,workdir={disk}/work,volatile' none '{disk}/root'
             exec systemd-nspawn --quiet --directory '{disk}/root' --machine server{self.number} --boot --register=no --keep-unit \\
                 --console=pipe --resolv-conf=off --link-journal=no --bind /mnt --network-namespace-path={self.folder}/network
         """, ("unshare", "--mount"))
@@ -89,7 +92,9 @@ class BootedMachine(Machine):
             self.bring(self.package)
             # As with NFS, the user's ID is the same on all machines.
             if owner := Path("/mnt/backup").stat().st_uid:
-                self.run(f"adduser --quiet --system --group --uid {owner} --home /var/lib/namingo namingo")
+                # On Debian 13, another group has that number.
+                self.run("addgroup --quiet --system namingo")
+                self.run(f"adduser --quiet --system --ingroup namingo --uid {owner} --home /var/lib/namingo namingo")
         self.run(f"DEBIAN_FRONTEND=noninteractive {command}")
 
     def bring(self, package: Path) -> None:

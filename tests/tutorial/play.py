@@ -37,6 +37,7 @@ def parse_arguments() -> argparse.Namespace:
     source = parser.add_mutually_exclusive_group(required=True)
     source.add_argument("--programs", nargs=2, metavar=("NAMINGO-ADMIN", "NAMINGO-NODE"))
     source.add_argument("--work", type=Path, help="the directory of packaging/try, in whose namespaces this runs")
+    parser.add_argument("--image", type=Path)
     parser.add_argument("--package", type=Path)
     parser.add_argument("--old", type=Path)
     parser.add_argument("steps", nargs="+", choices=STEPS)
@@ -78,7 +79,7 @@ def main() -> None:
         check_counts()
         if program := missing_program():
             sys.exit(f"{program} is not installed; run tests/install")
-        machine = partial(BootedMachine, work=arguments.work, package=arguments.package)
+        machine = partial(BootedMachine, work=arguments.work, image=arguments.image, package=arguments.package)
     elif os.getpid() != 1:
         isolate()
         return
