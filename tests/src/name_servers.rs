@@ -63,6 +63,12 @@ impl NameServer {
     }
 }
 
+/// The path of a name server's program. Those in the folder `NAMINGO_KNOT` replace the installed ones.
+pub fn server_program(name: &str) -> PathBuf {
+    let unpacked = std::env::var_os("NAMINGO_KNOT").map(|folder| Path::new(&folder).join(name));
+    unpacked.filter(|path| path.exists()).unwrap_or_else(|| Path::new("/usr/sbin").join(name))
+}
+
 /// Whether all programs are installed; says so loudly where one is not.
 pub fn are_installed(programs: &[&str]) -> bool {
     let dirs = ["/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin"];
@@ -192,7 +198,7 @@ impl NameServer {
                 named
             }
             _ => {
-                let mut knot = Command::new("/usr/sbin/knotd");
+                let mut knot = Command::new(server_program("knotd"));
                 knot.arg("-c").arg(&config);
                 knot
             }
@@ -212,7 +218,7 @@ impl NameServer {
         meanwhile();
         let log =
             fs::OpenOptions::new().append(true).open(self.dir.path().join("log")).expect("the log file");
-        let mut knot = Command::new("/usr/sbin/knotd");
+        let mut knot = Command::new(server_program("knotd"));
         self.child = knot.arg("-c").arg(self.dir.path().join(file)).stderr(log).spawn().expect("Knot starts");
     }
 

@@ -125,7 +125,7 @@ def add_zone(machines: list[Machine]) -> None:
     status = one.wait_for("ahead of the signer", "namingo-admin zone status")
     one.expect("namingo-admin doctor", 1, "192.0.2.3:53 ignores org.example", "zone status` prints")
     raised = one.run(re.findall(r"namingo-admin zone raise-serial .*", status)[0])
-    one.run(re.findall(r"keymgr .*", raised)[0])
+    one.run(re.findall(r"knotc zone-read .*", raised)[0])
     for machine in machines:
         machine.wait_for("RRSIG", f"kdig @{machine.address} +dnssec org.example SOA")
 

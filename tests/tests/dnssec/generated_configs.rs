@@ -8,7 +8,10 @@ use super::{
     },
 };
 use std::{fs, net::SocketAddr, path::Path, process::Command};
-use tests::{name_servers::are_installed, test_cluster::TestCluster};
+use tests::{
+    name_servers::{are_installed, server_program},
+    test_cluster::TestCluster,
+};
 
 const SECRET: &str = "cGllcidzIG93biBzZWNyZXQsIDMyIGJ5dGVzIGxvbmcu";
 
@@ -130,6 +133,27 @@ fn one_knot_signs_and_feeds_an_outside_secondary() {
     });
 
     check_system_files(&registry);
+    raise_serial(&registry, &files[&chain[0]].1, chain);
+}
+
+/// Runs the step that `zone raise-serial` prints for Knot.
+fn raise_serial(registry: &TestCluster, config: &str, [signer, public]: [SocketAddr; 2]) {
+    let serial =
+        |at| dig(at, "+short +tcp xx SOA").split_whitespace().nth(2).unwrap().parse::<u32>().unwrap();
+    let above = serial(signer) + 400_000_000;
+    let printed = admin(registry, 1, &format!("zone raise-serial xx --above {above}"));
+    let step = printed.lines().find(|line| line.contains("knotc ")).unwrap();
+    let step = step.replace("knotc ", &format!("{} -c {config} ", server_program("knotc").display()));
+
+    println!("{}", run(Path::new("/"), "sh", &["-c", &step]));
+    assert!(serial(signer) > above);
+    signed::create_domain(registry, 1, "later.xx", &["ns.host.invalid"], &[]);
+    registry.wait_until("a later change", || dig(public, "+tcp later.xx NS").contains("ns.host.invalid"));
+    let reached = serial(public);
+    assert!(reached > above + 1);
+
+    run(Path::new("/"), "sh", &["-c", &step]);
+    assert!(serial(signer) >= reached, "repeating the step has lowered the serial");
 }
 
 /// Has each program check the files for Debian's directories.
@@ -145,7 +169,9 @@ fn check_system_files(registry: &TestCluster) {
             let text = fs::read_to_string(&path).unwrap();
             let file = path.to_str().unwrap();
             match () {
-                () if text.contains("rundir") => run(&dir, "/usr/sbin/knotc", &["-c", file, "conf-check"]),
+                () if text.contains("rundir") => {
+                    run(&dir, server_program("knotc").to_str().unwrap(), &["-c", file, "conf-check"])
+                }
                 () if text.contains("zonesdir") => run(&dir, "/usr/sbin/nsd-checkconf", &[file]),
                 () => run(&dir, "named-checkconf", &[file]),
             };

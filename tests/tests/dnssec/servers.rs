@@ -10,6 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
+use tests::name_servers::server_program;
 
 pub const PROGRAMS: [&str; 7] =
     ["knotd", "knotc", "kdig", "nsd", "unbound", "dnssec-signzone", "dnssec-keygen"];
@@ -65,7 +66,7 @@ impl Daemon {
             other => (other, &["-d"]),
         };
         let log = File::create(config.with_extension("log")).unwrap();
-        let mut command = Command::new(Path::new("/usr/sbin").join(program));
+        let mut command = Command::new(server_program(program));
         match software {
             "powerdns" => command.arg(format!("--config-dir={}", config.parent().unwrap().display())),
             _ => command.args(flags).arg("-c").arg(config),
@@ -82,7 +83,7 @@ impl Daemon {
     pub fn knotc(&self, command: &str) {
         let mut arguments = vec!["-c", self.config.to_str().unwrap(), "-b"];
         arguments.extend(command.split(' '));
-        run(Path::new("/"), "/usr/sbin/knotc", &arguments);
+        run(Path::new("/"), server_program("knotc").to_str().unwrap(), &arguments);
     }
 }
 

@@ -8,12 +8,26 @@ use registry::{view::both_forms, zone::soa_serial::is_later};
 pub fn signer_step(zone: &ZoneView, above: u32) -> Option<String> {
     let signer = SecondaryView::signer(&zone.secondaries)
         .filter(|signer| !signer.serial.is_some_and(|serial| is_later(serial, above)))?;
-    let name = &zone.zone;
     Some(format!(
-        "The public serial is that of the signer {}. BIND takes over the registry's. Knot doesn't, so run there:\n  \
-         keymgr {name} local-serial {above} && knotc -b -f zone-purge +expire +journal {name} && knotc zone-retransfer {name}\n",
-        signer.address
+        "The public serial is that of the signer {}. BIND takes over the registry's. Knot doesn't, so run this there, once it has the zone:\n  {}\n",
+        signer.address,
+        knot_step(&zone.zone, above)
     ))
+}
+
+/// A shell command that edits the SOA record, and then shows it. `keymgr local-serial` has no effect since Knot 3.4.5.
+///
+/// Knot 3.2 would also lower a serial, so the command leaves one alone that is higher already (RFC 1982).
+fn knot_step(zone: &str, above: u32) -> String {
+    let serial = above.wrapping_add(1);
+    // It prints: [example.] example. TTL SOA PRIMARY MAILBOX SERIAL ...
+    let read = format!("knotc zone-read {zone} @ SOA");
+    format!(
+        "{read} | awk '$4 == \"SOA\" && ({above} - $7 + 2^32) % 2^32 < 2^31 {{ $7 = \"{serial}\"; print }}' | \
+         while read -r _ _ ttl _ soa; do \
+         knotc zone-begin {zone} && knotc zone-set {zone} @ $ttl SOA \"$soa\" && knotc -b zone-commit {zone}; \
+         done && {read}"
+    )
 }
 
 /// The remedies for a zone's servers; empty if none is known.
