@@ -132,6 +132,10 @@ impl NameServer {
             );
             text = text.replace(&format!("{of} "), "127.0.0.1 ");
         }
+        if file.starts_with("bind") {
+            // All would share the port of rndc.
+            text += "controls { };\n";
+        }
         NameServer::run(file, &text, ports.address(address), dir)
     }
 
@@ -179,6 +183,17 @@ impl NameServer {
     /// The whole zone `example`, as whoever has the key of the chain gets it.
     pub fn transfer(&self) -> String {
         self.dig(&["example", "AXFR", "-y", &format!("hmac-sha256:chain:{CHAIN_KEY}")])
+    }
+
+    /// # Panics
+    /// The server doesn't refuse to transfer a zone to a client without a key.
+    pub fn assert_refuses_transfers(&self, zone: &str) {
+        for rtype in ["AXFR", "IXFR=1"] {
+            let mut kdig = Command::new("kdig");
+            kdig.arg(format!("@{}", self.at.ip())).arg("-p").arg(self.at.port().to_string());
+            let output = crate::process::printed(&kdig.args([zone, rtype]).output().expect("kdig runs"));
+            assert!(output.contains("REFUSED") || output.contains("NOTAUTH"), "{rtype} of {zone}: {output}");
+        }
     }
 
     /// Starts the program that a configuration is for.

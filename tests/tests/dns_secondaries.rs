@@ -2,6 +2,7 @@
 
 use crate::alerts::prometheus_harness::Prometheus;
 use std::{
+    process::Command,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -56,6 +57,10 @@ fn resolves_at_knot_nsd_and_bind_across_leader_crash() {
     let follower = registry.nodes().find(|node| *node != leader).unwrap();
     create(&mut registry.session(follower, "alpha"), "first.example");
     servers.iter().for_each(|server| wait_resolves(server, "first.example"));
+    servers.iter().for_each(|server| server.assert_refuses_transfers("example"));
+    let mut control = Command::new("/usr/sbin/nsd-control");
+    control.arg("-c").arg(servers[0].dir().join("nsd-secondary.conf"));
+    assert!(control.args(["zonestatus", "example"]).output().unwrap().status.success());
     let before: Vec<u32> = servers.iter().map(|server| server.serial().unwrap()).collect();
 
     // whoever asks the leader now waits in the middle of an answer, until it is dead
@@ -101,6 +106,8 @@ fn catalog_zone_provisions_new_zones() {
     for server in &servers {
         server.wait_for(&["later", "NS"], "ns.elsewhere.invalid.");
         assert!(server.serial_of("later").is_some());
+        server.assert_refuses_transfers("later");
+        server.assert_refuses_transfers("main.catalog.invalid");
     }
 }
 
@@ -175,6 +182,9 @@ fn badly_signed_zone_is_not_distributed() {
         create(&mut session, &name);
         wait_resolves(&public, &name);
         public.wait_for(&["example", "SOA", "+dnssec"], "RRSIG");
+        for server in [&signer, &validator, &public] {
+            server.assert_refuses_transfers("example");
+        }
 
         // the signer goes wrong: a new serial under an old signature
         let serial = public.serial().unwrap();
