@@ -7,6 +7,7 @@
 pub mod checks;
 mod notify;
 mod record_conversion;
+mod reply_socket;
 mod request_handler;
 mod response_builder;
 mod served_zone;
@@ -17,12 +18,13 @@ pub mod zone_file;
 mod zone_transfer;
 
 pub use notify::{Notifier, SampleMismatch, SecondaryMonitor, SecondaryStatus};
+pub use reply_socket::ReplySocket;
 pub use served_zone::catalog_name;
 
 use net::{Listener, Metrics, PlainTcp, ResponseMetrics, Service, Shutdown};
 use registry::{Backend, crypto::seal::Keys};
 use std::sync::Arc;
-use tokio::{net::UdpSocket, sync::Semaphore};
+use tokio::sync::Semaphore;
 use tsig_keys::TsigKeys;
 
 /// How many transfers of a whole zone run at the same time. Each one keeps its view of the state until it ends.
@@ -55,7 +57,7 @@ impl DnsContext {
 /// Answers over TCP and UDP until `shutdown` is requested.
 pub async fn serve<B: Backend>(
     listener: Listener,
-    datagrams: UdpSocket,
+    datagrams: ReplySocket,
     backend: B,
     context: Arc<DnsContext>,
     shutdown: Shutdown,

@@ -2,6 +2,7 @@
 
 use crate::{
     DnsContext,
+    reply_socket::ReplySocket,
     request_handler::{self, Reply, Transport},
 };
 use net::Shutdown;
@@ -10,7 +11,6 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::net::UdpSocket;
 use tracing::{debug, error};
 
 /// The maximum size of a request, in bytes.
@@ -20,7 +20,7 @@ const PAUSE: Duration = Duration::from_millis(10);
 
 /// Answers requests one after the other until `shutdown` is requested.
 pub(crate) async fn serve<B: Backend>(
-    socket: UdpSocket,
+    socket: ReplySocket,
     backend: &B,
     context: &Arc<DnsContext>,
     mut shutdown: Shutdown,
@@ -30,9 +30,9 @@ pub(crate) async fn serve<B: Backend>(
         let received = tokio::select! {
             biased;
             () = shutdown.requested() => return,
-            received = socket.recv_from(&mut bytes) => received,
+            received = socket.receive(&mut bytes) => received,
         };
-        let (length, from) = match received {
+        let (length, path) = match received {
             Ok(received) => received,
             Err(cause) => {
                 debug!(service = "dns", %cause, "a datagram could not be read");
@@ -49,7 +49,7 @@ pub(crate) async fn serve<B: Backend>(
 
         match reply {
             // the length is only for TCP
-            Ok(Reply::Message(message)) => drop(socket.send_to(&message[2..], from).await),
+            Ok(Reply::Message(message)) => drop(socket.reply(&message[2..], &path).await),
             Ok(Reply::Nothing | Reply::Transfer(_)) => {}
             Err(error) => {
                 context.responses.count("error", 1);

@@ -5,13 +5,13 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
     jobs::zone::notify::notify,
 };
-use dns::{DnsContext, Notifier};
+use dns::{DnsContext, Notifier, ReplySocket};
 use net::Service;
 use std::{
     net::{Ipv4Addr, SocketAddr},
     sync::Arc,
 };
-use tokio::{net::UdpSocket, task::JoinSet};
+use tokio::task::JoinSet;
 
 pub async fn open(tasks: &mut JoinSet<()>, context: &ServerContext<'_>) -> NodeResult {
     let ServerContext { file, deps, .. } = *context;
@@ -38,7 +38,7 @@ async fn open_transfers(
 ) -> NodeResult {
     let listener = context.listen(Service::Dns, address).await?;
     let datagrams =
-        UdpSocket::bind(address).await.map_err(|error| FatalError::bind("dns", address, &error))?;
+        ReplySocket::bind(address).await.map_err(|error| FatalError::bind("dns", address, &error))?;
 
     let cluster = context.jobs.cluster.clone();
     tasks.spawn(dns::serve(listener, datagrams, cluster, dns_context, context.shutdown.clone()));

@@ -47,7 +47,7 @@ impl Secondary {
         // A port that is free for TCP may be taken for UDP.
         let (listener, datagrams) = loop {
             let listener = Listener::bind(any, Service::Dns, limits, metrics.clone()).await.unwrap();
-            match UdpSocket::bind(listener.address()).await {
+            match dns::ReplySocket::bind(listener.address()).await {
                 Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => {}
                 bound => break (listener, bound.unwrap()),
             }
