@@ -353,7 +353,7 @@ fn init_takes_a_host_name() {
     let file = ClusterFile::load(&machines.path("a/cluster.toml")).unwrap();
     let addresses = &file.nodes[&1].addresses;
     assert_eq!(addresses.raft.to_string(), "localhost:7001");
-    assert!(addresses.epp.unwrap().ip().is_unspecified());
+    assert_eq!(addresses.epp.unwrap().ip(), addresses.raft.listen_address().ip());
     assert!(machines.read("a/prometheus.yml").contains("\"localhost:7090\""));
 
     // Loopback is no glue.

@@ -43,7 +43,7 @@ pub use crate::{
             FeedConfig, LABEL_MAX, NodeSection, PARTITIONS_MAX, PartitionSection, PartitionsFile, Placement,
             StripeConfig, TermsOfUse, WebhooksConfig,
         },
-        host::Host,
+        host::{Host, local_address},
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},
         limits::{EppLimits, LimitsConfig, ServiceLimits},
         mail::{MailConfig, MailTls},

@@ -10,7 +10,7 @@ use rustls::{CertificateError, pki_types::ServerName};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs, io,
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    net::SocketAddr,
     sync::Arc,
 };
 use tokio::{io::AsyncWriteExt, net::TcpStream, time::timeout};
@@ -49,14 +49,8 @@ impl Observer {
         source(service).or_else(|| source(TlsService::Epp))
     }
 
-    async fn certificate(&self, service: TlsService, mut at: SocketAddr) -> Probe<Option<Timestamp>> {
-        if at.ip().is_unspecified() {
-            at.set_ip(if at.is_ipv4() {
-                IpAddr::V4(Ipv4Addr::LOCALHOST)
-            } else {
-                IpAddr::V6(Ipv6Addr::LOCALHOST)
-            });
-        }
+    async fn certificate(&self, service: TlsService, listener: SocketAddr) -> Probe<Option<Timestamp>> {
+        let at = config::local_address(listener);
         if !self.may_contact(&at.ip().to_string()) {
             return Probe::Unknown(ONLY_LOOPBACK.into());
         }

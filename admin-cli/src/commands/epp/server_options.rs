@@ -61,7 +61,12 @@ impl EppServerArgs {
         // The test certificate of a node that listens on all addresses has none of them.
         let name = name.or_else(|| address.ip().is_unspecified().then(|| "localhost".to_owned()));
         let trust = ca_file.unwrap_or(trust);
-        Ok(EppEndpoint { hosts: vec![address.to_string()], trust, name, data_dir: Some(data_dir) })
+        Ok(EppEndpoint {
+            hosts: vec![config::local_address(address).to_string()],
+            trust,
+            name,
+            data_dir: Some(data_dir),
+        })
     }
 }
 

@@ -4,7 +4,7 @@ use super::node_address::is_host;
 use crate::{NodeAddress, ParseAddressError};
 use std::{
     fmt,
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket},
     str::FromStr,
 };
 
@@ -30,10 +30,7 @@ impl Host {
 
     /// Where its services listen. With a name, that is every address: the name may be a router's, and may change.
     pub fn listen_ip(&self) -> IpAddr {
-        match self {
-            Host::Ip(ip) => *ip,
-            Host::Name(_) => wildcard(self.resolve().iter().any(IpAddr::is_ipv6)),
-        }
+        self.with_port(0).listen_address().ip()
     }
 
     /// Also finds the machine of a name by its address, or by another name.
@@ -56,6 +53,19 @@ impl Host {
 /// The wildcard of IPv6 also takes connections over IPv4, but not every machine has it.
 pub(crate) fn wildcard(has_ipv6: bool) -> IpAddr {
     if has_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() }
+}
+
+/// Where a program reaches a listener of its own machine.
+pub fn local_address(listener: SocketAddr) -> SocketAddr {
+    if !listener.ip().is_unspecified() {
+        return listener;
+    }
+    // A machine on which IPv6 is switched off still listens on `[::]`, but has no `::1`.
+    if listener.is_ipv6() && UdpSocket::bind((Ipv6Addr::LOCALHOST, 0)).is_ok() {
+        (Ipv6Addr::LOCALHOST, listener.port()).into()
+    } else {
+        (Ipv4Addr::LOCALHOST, listener.port()).into()
+    }
 }
 
 impl NodeAddress {
