@@ -93,11 +93,12 @@ impl Observer {
         let cluster = &self.jobs.cluster;
         let is_voter =
             cluster.status().members.get(&cluster.id()).is_some_and(|own| own.role == RaftRole::Voter);
-        let (round_trips_ms, backup, mail, certificates) = tokio::join!(
+        let (round_trips_ms, backup, mail, certificates, primaries) = tokio::join!(
             async { if is_voter { self.round_trips_ms().await } else { BTreeMap::new() } },
             async { if is_voter { Box::pin(self.newest_backup(is_requested)).await } else { None } },
             async { if is_voter { Box::pin(self.mail_session()).await } else { None } },
             self.certificates(),
+            self.checked_primaries(),
         );
 
         let authority = paths::ca_dir(&self.file.data_dir());
@@ -118,7 +119,7 @@ impl Observer {
             round_trips_ms,
             round_trip_max_ms: self.file.profile.round_trip_max_ms(),
             peers: self.listed_peers(has_key),
-            primaries: self.primaries(),
+            primaries,
             authority_dir: has_key.then(|| authority.display().to_string()),
             backup,
             mail,

@@ -2,6 +2,7 @@
 
 use super::Observer;
 use config::{ClusterFile, KnownMembers, paths};
+use futures_util::future::join_all;
 use operations::{GeneratedPrimaries, Probe};
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
@@ -27,8 +28,22 @@ impl Observer {
         })
     }
 
+    /// [`Observer::primaries`], after looking up their host names again.
+    pub(super) async fn checked_primaries(&self) -> BTreeMap<String, GeneratedPrimaries> {
+        let mut checks = Vec::new();
+        for (provider, mut generated) in self.primaries() {
+            checks.push(async move {
+                if let Some(chosen) = &generated.chosen {
+                    generated.chosen_check = Some(chosen.check().await);
+                }
+                (provider, generated)
+            });
+        }
+        join_all(checks).await.into_iter().collect()
+    }
+
     /// What this node last wrote into the files of each provider.
-    pub(super) fn primaries(&self) -> BTreeMap<String, GeneratedPrimaries> {
+    fn primaries(&self) -> BTreeMap<String, GeneratedPrimaries> {
         let bytes = fs::read(self.log_dir().join(paths::PRIMARIES)).unwrap_or_default();
         serde_json::from_slice(&bytes).unwrap_or_default()
     }

@@ -1,6 +1,6 @@
 //! What the nodes have seen outside the replicated state.
 
-use crate::{ClusterStatus, DataCheckSummary};
+use crate::{ChosenPrimaries, ClusterStatus, DataCheckSummary};
 use registry::{DomainName, Timestamp, zone::SigningStatus};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -111,6 +111,10 @@ pub struct GeneratedPrimaries {
     pub at: Timestamp,
     /// Each with its `dns` address. `None`: the user has chosen the addresses.
     pub nodes: Option<BTreeMap<u64, String>>,
+    /// What their host names were resolved to. Version 0.6.0 doesn't record that.
+    pub chosen: Option<ChosenPrimaries>,
+    /// Whether `chosen` still holds. Only an observation has it.
+    pub chosen_check: Option<Probe>,
 }
 
 impl GeneratedPrimaries {

@@ -50,18 +50,39 @@ fn server_files(
 ) -> Option<DoctorFinding> {
     let is_current = |files: &GeneratedPrimaries| files.nodes.as_ref().is_none_or(|nodes| nodes == current);
     let generated = seen.nodes.values().filter_map(|node| node.primaries.get(provider));
-    let newest =
-        generated.max_by_key(|files| (files.at, is_current(files))).filter(|files| !is_current(files))?;
+    let newest = generated.max_by_key(|files| (files.at, is_current(files)))?;
 
-    let list = |nodes: &BTreeMap<u64, String>| {
-        comma_separated(nodes.iter().map(|(id, address)| format!("node {id} at {address}")))
+    let subject = format!("provider-{provider}");
+    let stale = |reason: &str| {
+        let step = "Run `namingo-admin zone config` again, with the same options as before. Install the files, and \
+            reload the servers.";
+        Peers
+            .warning(&subject, format!("The name servers' files of {provider} are stale. {reason}."))
+            .with_step(step)
     };
-    let message = format!(
-        "The name servers' files of {provider} are stale. They take the zones only from {}, but the cluster has {}.",
-        list(newest.nodes.as_ref()?),
-        if current.is_empty() { "no dns address".to_owned() } else { list(current) }
-    );
-    let step = "Run `namingo-admin zone config` again, with the same options as before. Install the files, and reload \
-        the servers.";
-    Some(Peers.warning(&format!("provider-{provider}"), message).with_step(step))
+
+    if !is_current(newest) {
+        let list = |nodes: &BTreeMap<u64, String>| {
+            comma_separated(nodes.iter().map(|(id, address)| format!("node {id} at {address}")))
+        };
+        return Some(stale(&format!(
+            "They take the zones only from {}, but the cluster has {}",
+            list(newest.nodes.as_ref()?),
+            if current.is_empty() { "no dns address".to_owned() } else { list(current) }
+        )));
+    }
+
+    match newest.chosen_check.as_ref()? {
+        Probe::Passed(()) => None,
+        Probe::Failed(reason) => Some(stale(reason)),
+        Probe::Unknown(reason) => {
+            let message =
+                format!("The addresses in the name servers' files of {provider} were not checked: {reason}.");
+            Some(
+                Peers
+                    .unknown(&subject, message)
+                    .with_step("Check that each node can resolve the nodes' host names."),
+            )
+        }
+    }
 }

@@ -2,6 +2,7 @@
 
 mod anycast;
 mod leadership;
+mod primaries;
 mod rejoining;
 mod states;
 

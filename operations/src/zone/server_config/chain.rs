@@ -2,7 +2,7 @@
 //! validator, the signer answers the public itself and feeds the other servers.
 
 use registry::DomainName;
-use std::net::SocketAddr;
+use std::{collections::BTreeMap, net::SocketAddr};
 use words::words;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +53,8 @@ pub(super) struct Zone {
 }
 
 pub(super) struct Chain {
-    pub nodes: Vec<SocketAddr>,
+    /// The nodes' addresses, for each of `signers` and for the standby.
+    pub primaries: BTreeMap<SocketAddr, Vec<SocketAddr>>,
     pub zones: Vec<Zone>,
     /// The servers that take the zones from the registry. If no server is behind them, they are public and don't sign.
     pub signers: Vec<SocketAddr>,
@@ -143,13 +144,17 @@ impl Chain {
             return self
                 .signers
                 .iter()
-                .map(|at| server(ServerRole::Public, *at, &self.own, &self.nodes))
+                .map(|at| server(ServerRole::Public, *at, &self.own, &self.primaries[at]))
                 .collect();
         }
 
-        let mut servers: Vec<_> =
-            self.signers.iter().map(|at| server(ServerRole::Signer, *at, &self.own, &self.nodes)).collect();
-        servers.extend(self.standby.map(|at| server(ServerRole::Standby, at, &self.own, &self.nodes)));
+        let mut servers: Vec<_> = self
+            .signers
+            .iter()
+            .map(|at| server(ServerRole::Signer, *at, &self.own, &self.primaries[at]))
+            .collect();
+        servers
+            .extend(self.standby.map(|at| server(ServerRole::Standby, at, &self.own, &self.primaries[&at])));
         let signers: Vec<_> = servers.iter().map(|signer| signer.alias.unwrap_or(signer.at)).collect();
 
         servers.extend(self.validator.map(|at| server(ServerRole::Validator, at, &self.own, &signers)));

@@ -6,8 +6,10 @@ mod bind;
 mod chain;
 mod knot;
 mod nsd;
+mod primaries;
 
 pub use chain::ServerRole;
+pub use primaries::ChosenPrimaries;
 
 use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, GeneratedPrimaries, Open, Secret, Workflow};
 use base64::{Engine, prelude::BASE64_STANDARD};
@@ -20,7 +22,7 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::net::SocketAddr;
+use std::{collections::BTreeMap, net::SocketAddr};
 use storage::View;
 
 /// The longest TTL with which timings of seconds are safe.
@@ -110,7 +112,6 @@ impl Workflow for GenerateServerConfig {
         let cluster = control.cluster_status().await;
         let statuses = control.check_signed_zones().await;
         let mut warnings = Vec::new();
-        let nodes = self.nodes(&cluster, &mut warnings).await?;
         let view = context.view().await?;
 
         let providers = zone::providers(&view)?;
@@ -119,7 +120,7 @@ impl Workflow for GenerateServerConfig {
             |(_, other): &&(String, DnsProvider)| other.secondaries.iter().all(|server| server.behind_signer);
         let guests = providers.iter().filter(is_guest).map(|(name, guest)| party(context, name, guest));
         let mut chain = Chain {
-            nodes,
+            primaries: BTreeMap::new(),
             zones: self.zones(&view, provider, &statuses, &mut warnings)?,
             signers: provider
                 .secondaries
@@ -168,12 +169,15 @@ impl Workflow for GenerateServerConfig {
         }
 
         drop(view);
+        let chosen = self.set_primaries(&mut chain, &cluster, &mut warnings).await?;
+
         let guest_names = providers.iter().filter(is_guest).map(|(guest, _)| guest.as_str());
         let filter = [name].into_iter().chain(guest_names).collect::<Vec<_>>().join(" ");
         context.write(Command::ListExport(ListExport { list: "tsig-secrets".into(), filter })).await?;
 
         let nodes = self.primaries.is_empty().then(|| GeneratedPrimaries::nodes_of(&cluster));
-        control.record_primaries(name, GeneratedPrimaries { at: context.services().backend.now(), nodes });
+        let at = context.services().backend.now();
+        control.record_primaries(name, GeneratedPrimaries { at, nodes, chosen, chosen_check: None });
 
         let servers = chain.servers(self.directory.as_deref(), self.short_timings);
         let files: Vec<_> = servers.iter().map(|server| self.file(server, signer)).collect();
@@ -198,17 +202,6 @@ fn collisions(files: &[ServerConfigFile]) -> Vec<String> {
         }));
     }
     warnings
-}
-
-/// Where others reach a node that listens on `dns`. If that is all addresses, it is where its peers reach it.
-async fn reachable(dns: SocketAddr, raft: Option<&dial::Lookup>) -> Option<SocketAddr> {
-    if !dns.ip().is_unspecified() {
-        return Some(dns);
-    }
-    let found = raft?.addresses().await.ok()?;
-    // The choice must not depend on the order of the answer, so that the files stay the same.
-    let ip = found.iter().map(SocketAddr::ip).min_by_key(|ip| (ip.is_loopback(), *ip))?;
-    Some(SocketAddr::new(ip, dns.port()))
 }
 
 impl GenerateServerConfig {
@@ -253,41 +246,33 @@ impl GenerateServerConfig {
         }
     }
 
-    async fn nodes(
+    /// Gives primaries to the servers that take the zones from the registry. `None`: the user has named them.
+    async fn set_primaries(
         &self,
+        chain: &mut Chain,
         cluster: &ClusterStatus,
         warnings: &mut Vec<String>,
-    ) -> Result<Vec<SocketAddr>, ApiError> {
+    ) -> Result<Option<ChosenPrimaries>, ApiError> {
+        let servers: Vec<_> = chain.signers.iter().copied().chain(chain.standby).collect();
         if !self.primaries.is_empty() {
-            return self.primaries.iter().map(|text| super::parse_address(text)).collect();
+            let named = self
+                .primaries
+                .iter()
+                .map(|text| super::parse_address(text))
+                .collect::<Result<Vec<_>, _>>()?;
+            chain.primaries = servers.into_iter().map(|at| (at, named.clone())).collect();
+            return Ok(None);
         }
 
-        // All look-ups begin now, so that a dead resolver costs its time only once.
-        let members = cluster.members.iter();
-        let lookups: Vec<_> =
-            members.map(|member| member.addresses.get("raft").map(|at| dial::look_up(at))).collect();
-
-        let mut nodes = Vec::new();
-        for (member, raft) in cluster.members.iter().zip(&lookups) {
-            let found = match member.addresses.get("dns").and_then(|dns| dns.parse().ok()) {
-                Some(dns) => Some(reachable(dns, raft.as_ref()).await),
-                None => None,
-            };
-            match found {
-                Some(Some(at)) => nodes.push(at),
-                None if member.reachable => {}
-                _ => warnings.push(format!(
-                    "node {} is left out, because its dns address is unknown; see --primary",
-                    member.id
-                )),
-            }
+        let chosen = ChosenPrimaries::choose(cluster, &servers, warnings).await;
+        if let Some((server, _)) = chosen.by_server.iter().find(|(_, primaries)| primaries.is_empty()) {
+            return Err(invalid(format!(
+                "no node has a known dns address that {server} can reach; name one with --primary ADDRESS:PORT. \
+                 A loopback address, which /etc/hosts often gives a host name, works only on the same machine"
+            )));
         }
-
-        if nodes.is_empty() {
-            Err(invalid("no node has a known dns address; name one with --primary"))
-        } else {
-            Ok(nodes)
-        }
+        chain.primaries.clone_from(&chosen.by_server);
+        Ok(Some(chosen))
     }
 
     fn zones(
