@@ -179,6 +179,7 @@ impl NodeControl for NodeController {
             serial: secondary.serial,
             behind_s: secondary.behind.map(|behind| behind.as_secs()),
             error: secondary.error,
+            unchecked: secondary.is_unchecked,
         };
         self.dns_checks.secondaries.statuses().into_iter().map(view).collect()
     }

@@ -221,7 +221,8 @@ fn wait_status(registry: &TestCluster, is_wanted: impl Fn(&serde_json::Value) ->
 }
 
 fn is_current(server: &serde_json::Value) -> bool {
-    server["behind_s"].is_null() && server["error"].is_null() && server["serial"].is_number()
+    ["behind_s", "error", "unchecked"].iter().all(|field| server[*field].is_null())
+        && server["serial"].is_number()
 }
 
 /// Without a NOTIFY, Knot would wait for the SOA refresh of 15 minutes.

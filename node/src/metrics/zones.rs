@@ -72,6 +72,9 @@ impl Collector for ZoneCollector {
         let help = "For how long a provider's server has lacked the newest zone, as this node sees it";
         let lag = each(|secondary| secondary.behind.map_or(0.0, |behind| behind.as_secs_f64()));
         encode_family(&mut encoder, "namingo_secondary_lag", help, Some(&Unit::Seconds), lag)?;
+        let help = "Whether the last sample has left open if a provider's server has the right records (1) or not (0)";
+        let unchecked = each(|secondary| f64::from(u8::from(secondary.is_unchecked)));
+        encode_family(&mut encoder, "namingo_secondary_unchecked", help, None, unchecked)?;
         let help = "Whether a provider's server refuses what this node says, is silent or has wrong data (1) or not (0)";
         let failing = each(|secondary| f64::from(u8::from(secondary.error.is_some())));
         encode_family(&mut encoder, "namingo_secondary_failing", help, None, failing)

@@ -133,12 +133,19 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
         return Some(Serials.failure(zone, message).with_step(INSTALL_CONFIGS));
     }
 
-    (servers().next().is_none() || servers().any(|server| server.serial.is_none())).then(|| {
+    if all.is_empty() || servers().any(|server| server.serial.is_none()) {
+        let message = format!("Not all name servers of {zone} have reported a serial.");
         let step = "Give each provider its servers' addresses, and check again at a node that has `dns`.";
-        Serials
-            .unknown(zone, format!("Not all name servers of {zone} have reported a serial."))
-            .with_step(step)
-    })
+        return Some(Serials.unknown(zone, message).with_step(step));
+    }
+
+    let unchecked: BTreeSet<&String> = servers().filter(|it| it.unchecked).map(|it| &it.address).collect();
+    if unchecked.is_empty() {
+        return None;
+    }
+    let message = format!("The records of {zone} could not be compared at {}.", comma_separated(unchecked));
+    let step = "Check again in a few minutes. If this lasts, exempt the nodes from the servers' rate limits.";
+    Some(Serials.unknown(zone, message).with_step(step))
 }
 
 /// What the parent should have. Only name servers inside the zone need glue.

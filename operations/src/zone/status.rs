@@ -127,6 +127,9 @@ pub struct SecondaryView {
     /// For how many seconds it has not had the newest version; `None`: it has it.
     pub behind_s: Option<u64>,
     pub error: Option<String>,
+    /// Whether the last sample has left open if its records are right.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchecked: bool,
 }
 
 fn to_view(

@@ -55,6 +55,7 @@ dns-in-parent-unknown = Unbekannt
 dns-servers = Server von
 dns-server = Server
 dns-provider = Anbieter
+dns-server-unknown = Unbekannt
 dns-server-current = Aktuell
 dns-server-behind = { $n } s im Rückstand
 dns-server-failing = Gestört

@@ -55,6 +55,7 @@ dns-in-parent-unknown = Unknown
 dns-servers = Servers of
 dns-server = Server
 dns-provider = Provider
+dns-server-unknown = Unknown
 dns-server-current = Up to date
 dns-server-behind = { $n } s behind
 dns-server-failing = Failing

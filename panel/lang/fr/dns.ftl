@@ -55,6 +55,7 @@ dns-in-parent-unknown = Inconnu
 dns-servers = Serveurs de
 dns-server = Serveur
 dns-provider = Prestataire
+dns-server-unknown = Inconnu
 dns-server-current = À jour
 dns-server-behind = { $n } s de retard
 dns-server-failing = En échec

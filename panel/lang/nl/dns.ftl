@@ -55,6 +55,7 @@ dns-in-parent-unknown = Onbekend
 dns-servers = Servers van
 dns-server = Server
 dns-provider = Aanbieder
+dns-server-unknown = Onbekend
 dns-server-current = Actueel
 dns-server-behind = { $n } s achter
 dns-server-failing = Storing

@@ -17,7 +17,7 @@ mod udp;
 pub mod zone_file;
 mod zone_transfer;
 
-pub use notify::{Notifier, SampleMismatch, SecondaryMonitor, SecondaryStatus};
+pub use notify::{Notifier, SampleMismatch, SampleResults, SecondaryMonitor, SecondaryStatus};
 pub use reply_socket::ReplySocket;
 pub use served_zone::catalog_name;
 

@@ -19,7 +19,7 @@ use registry::{
 use ring::rand::{SecureRandom, SystemRandom};
 use secondary_state::{SecondaryState, Target};
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     io,
     net::{IpAddr, SocketAddr},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -50,6 +50,16 @@ pub struct SecondaryStatus {
     pub behind: Option<Duration>,
     /// What is wrong with the server.
     pub error: Option<String>,
+    /// Whether the last sample has left open if its records are right.
+    pub is_unchecked: bool,
+}
+
+/// What the last samples showed. Nothing is known about a server that is in neither list.
+#[derive(Clone, Debug, Default)]
+pub struct SampleResults {
+    pub mismatches: Vec<SampleMismatch>,
+    /// Each zone with each server that had the whole sample right.
+    pub matching: BTreeSet<(DomainName, SocketAddr)>,
 }
 
 /// A server whose records for a name differ from the published zone.
@@ -81,6 +91,7 @@ impl SampleMismatch {
             serial: Some(self.serial),
             behind: None,
             error: Some(self.error()),
+            is_unchecked: false,
         }
     }
 }
@@ -89,7 +100,7 @@ impl SampleMismatch {
 #[derive(Debug, Default)]
 pub struct SecondaryMonitor {
     states: Mutex<BTreeMap<Target, SecondaryState>>,
-    mismatches: Mutex<Vec<SampleMismatch>>,
+    samples: Mutex<SampleResults>,
 }
 
 /// A request that waits for its response.
@@ -113,17 +124,25 @@ impl SecondaryMonitor {
         let now = Instant::now();
         let mut all: Vec<_> =
             self.states().iter().filter_map(|(target, state)| state.status(target, now)).collect();
-        for mismatch in self.mismatches.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+
+        let samples = self.samples.lock().unwrap_or_else(PoisonError::into_inner);
+        for status in &mut all {
+            status.is_unchecked = !samples.matching.contains(&(status.zone.clone(), status.at));
+        }
+        for mismatch in &samples.mismatches {
             match all.iter_mut().find(|it| it.zone == mismatch.zone && it.at == mismatch.at) {
-                Some(status) => status.error = status.error.take().or_else(|| Some(mismatch.error())),
+                Some(status) => {
+                    status.error.get_or_insert_with(|| mismatch.error());
+                    status.is_unchecked = false;
+                }
                 None => all.push(mismatch.to_status()),
             }
         }
         all
     }
 
-    pub fn set_mismatches(&self, mismatches: Vec<SampleMismatch>) {
-        *self.mismatches.lock().unwrap_or_else(PoisonError::into_inner) = mismatches;
+    pub fn set_samples(&self, samples: SampleResults) {
+        *self.samples.lock().unwrap_or_else(PoisonError::into_inner) = samples;
     }
 
     fn receive(&self, pending: &PendingRequest, response: Response) {

@@ -5,6 +5,7 @@
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
 mod random_commands;
+mod samples;
 mod transfer_client;
 
 use random_commands::Registrar;

@@ -297,7 +297,11 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
         let name = both_forms(&zone.zone).into_owned();
         let behind = move |s: u64| format!("{s} s behind");
         let each = zone.secondaries.iter().map(move |server| {
-            let state = if server.error.is_some() { "failing" } else { "current" };
+            let state = match server.error {
+                Some(_) => "failing",
+                None if server.unchecked => "unknown",
+                None => "current",
+            };
             let lag = server.behind_s.map_or_else(|| state.to_owned(), behind);
             let lag = server
                 .ahead_of(zone.serial, &zone.secondaries)

@@ -63,5 +63,15 @@ pub fn advice(zone: &ZoneView) -> String {
              namingo-admin zone config --output dns\n"
         );
     }
+    if zone
+        .secondaries
+        .iter()
+        .any(|server| server.unchecked && server.error.is_none() && server.behind_s.is_none())
+    {
+        text += &format!(
+            "\nSome servers of {shown} are unknown: their records could not be compared yet.\n  \
+             If that lasts for minutes, exempt the nodes from the servers' rate limits.\n"
+        );
+    }
     command_hint::complete(&text)
 }

@@ -9,11 +9,11 @@ use dns::checks::{CheckError, CheckResult, CheckSettings, Scanner, ZoneWatch, no
 use job::{JobProgress, JobSpec};
 use operations::DelegationCheckError;
 use registry::{
-    Backend, MINUTE_MS, RegistrarId, SvTridGenerator,
+    Backend, DomainName, MINUTE_MS, RegistrarId, SvTridGenerator,
     zone::{self, CdsApply, ScanProgress, ScanTarget, SigningStatus},
 };
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{
         Arc, Mutex, PoisonError,
         atomic::{AtomicI64, Ordering},
@@ -27,6 +27,9 @@ const CHECKS_PER_MINUTE: u32 = 30;
 const CHECK_TIMEOUT: Duration = Duration::from_secs(25);
 /// How old this node's data may be for a comparison with the zones' servers.
 const DATA_AGE_MAX: Duration = Duration::from_secs(5);
+/// How soon an unknown server that has the newest version is compared, and how often between two rounds.
+const UNKNOWN_POLL_EVERY: Duration = Duration::from_millis(500);
+const EXTRA_SAMPLES_MAX: u32 = 2;
 /// Silent servers can fill all places for a while.
 const SCAN: JobSpec = JobSpec { deadline: Duration::from_mins(10), ..JobSpec::DEFAULT };
 
@@ -106,13 +109,48 @@ impl DnsChecks {
             }
         }
 
-        // A node that is behind would blame the servers for its own old data.
-        let mut mismatches = Vec::new();
-        if self.cluster.data_age().age <= DATA_AGE_MAX {
-            mismatches = self.zones.compare_samples(self.cluster.store(), &|| progress.report()).await?;
+        self.compare_samples(&|_| true, &|| progress.report()).await
+    }
+
+    async fn compare_samples(
+        &self,
+        is_due: &(dyn Fn(&DomainName) -> bool + Sync),
+        done: &(dyn Fn() + Sync),
+    ) -> Result<(), CheckError> {
+        // A node that is behind would blame the servers for its own old data. It keeps its reports, and vouches for none.
+        let is_behind = self.cluster.data_age().age > DATA_AGE_MAX;
+        let is_compared = |zone: &DomainName| !is_behind && is_due(zone);
+        let mut samples = self.zones.compare_samples(self.cluster.store(), &is_compared, done).await?;
+        if is_behind {
+            samples.matching.clear();
         }
-        self.secondaries.set_mismatches(mismatches);
+        self.secondaries.set_samples(samples);
         Ok(())
+    }
+
+    /// Runs between two rounds, so that a server that is new or back isn't unknown until the next one.
+    async fn compare_unknown_servers(&self) {
+        let mut attempts = BTreeMap::new();
+        loop {
+            tokio::time::sleep(UNKNOWN_POLL_EVERY).await;
+            let mut due = BTreeSet::new();
+            for server in self.secondaries.statuses() {
+                let count = attempts.entry((server.zone.clone(), server.at)).or_insert(0);
+                if server.is_unchecked
+                    && server.behind.is_none()
+                    && server.error.is_none()
+                    && *count < EXTRA_SAMPLES_MAX
+                {
+                    *count += 1;
+                    due.insert(server.zone);
+                }
+            }
+
+            if !due.is_empty() {
+                // The next round reports an error that lasts.
+                self.compare_samples(&|zone| due.contains(zone), &|| ()).await.ok();
+            }
+        }
     }
 
     /// Retries the requests that wait. Then continues the scan that is running, or starts one if it is due.
@@ -155,7 +193,10 @@ impl Jobs {
         // by then the node has applied its log
         job.next_in(every.min(Duration::from_secs(5)));
         loop {
-            job.wait().await;
+            tokio::select! {
+                _ = job.wait() => {}
+                () = Box::pin(self.dns_checks.compare_unknown_servers()) => {}
+            }
             job.run(Box::pin(self.dns_checks.watch(&progress))).await;
             // somebody who is setting up a signer waits for the result
             let is_starting = |status: &SigningStatus| status.keys.is_empty() && !status.problems.is_empty();

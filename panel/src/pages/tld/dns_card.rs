@@ -47,6 +47,7 @@ fn status(ctx: &RequestContext, secondary: &SecondaryView) -> Inline {
             Inline::warning(ctx.t_args("fresh-behind", &[("span", span.into())]))
         }
         (None, None) if secondary.serial.is_none() => Inline::Muted(ctx.t("no-answer")),
+        (None, None) if secondary.unchecked => Inline::Muted(ctx.t("dns-server-unknown")),
         (None, None) => Inline::ok(ctx.t("up-to-date")),
     }
 }

@@ -141,6 +141,7 @@ fn server_row(ctx: &RequestContext, server: &SecondaryView) -> Vec<Cell> {
     let state = match (&server.error, server.behind_s) {
         (Some(_), _) => Inline::Status(Severity::Error, Shape::Square, ctx.t("dns-server-failing")),
         (None, Some(seconds)) => Inline::warning(ctx.t_args("dns-server-behind", &[("n", seconds.into())])),
+        (None, None) if server.unchecked => Inline::Muted(ctx.t("dns-server-unknown")),
         (None, None) => Inline::ok(ctx.t("dns-server-current")),
     };
     vec![

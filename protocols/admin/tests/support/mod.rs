@@ -65,6 +65,7 @@ pub fn two_nodes() -> FakeNode {
         secondaries: vec![
             secondary("192.0.2.1:53", None, None),
             secondary("192.0.2.2:53", Some(90), Some("asked for its serial, it gives no answer")),
+            SecondaryView { unchecked: true, ..secondary("192.0.2.3:53", None, None) },
         ],
         ..FakeNode::default()
     }
@@ -105,6 +106,7 @@ fn secondary(address: &str, behind_s: Option<u64>, error: Option<&str>) -> Secon
         serial: Some(1_800_000_000),
         behind_s,
         signed: false,
+        unchecked: false,
         error: error.map(str::to_owned),
     }
 }

@@ -251,6 +251,7 @@ impl SecondaryState {
             serial: self.serial,
             behind: self.behind_since.map(|since| now.saturating_duration_since(since)),
             error: self.query_error.as_ref().or(notify_error).cloned(),
+            is_unchecked: true,
         })
     }
 }

@@ -75,6 +75,22 @@ impl Registrar {
         new
     }
 
+    /// With `d50.example` to `d54.example`, which have one name server and no DS record.
+    pub fn with_unsigned_delegations() -> Registrar {
+        let mut new = Registrar::new(0);
+        let host = "ns9.elsewhere.invalid";
+        let create = HostCreate { name: host.into(), addresses: Vec::new(), sponsor: None };
+        new.run(Command::HostCreate(Box::new(create)));
+        for n in 50..55 {
+            let name_servers = NameServers::Objects(vec![host.to_owned()]);
+            let random = new.create(format!("d{n}.example"), host);
+            let create = DomainCreate { name_servers, secdns: SecDns::default(), ..random };
+            new.run(Command::DomainCreate(Box::new(create)));
+        }
+        new.publish();
+        new
+    }
+
     pub fn approve_removals(&self) {
         let approve = ZoneDecide { zone: "example".into(), decision: ZoneDecision::Approve };
         assert!(matches!(self.replicate(Command::ZoneDecide(approve), Actor::System), Outcome::Done(_)));

@@ -138,6 +138,11 @@ fn transfer_problems(zone: &ZoneView, old_serial: Option<u32>) -> Vec<String> {
                 );
             }
             _ if server.behind_s.is_some() => problems.push(format!("{address} lacks the newest version")),
+            _ if server.unchecked => {
+                problems.push(format!(
+                    "the records of {address} could not be compared yet; see `namingo-admin zone status`"
+                ));
+            }
             _ => {}
         }
     }

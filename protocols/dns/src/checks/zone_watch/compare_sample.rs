@@ -1,22 +1,16 @@
 //! Compares random delegations at each server with the published zone. A serial alone doesn't show that a server has the
 //! whole zone.
 
-use super::{WatchedZone, ZONES_AT_ONCE, ZoneWatch};
+use super::{WatchedZone, ZONES_AT_ONCE, ZoneWatch, sample_queries::Answers};
 use crate::{
-    checks::{
-        client::{Client, Data, ParsedRecord, lock},
-        signatures::RrSet,
-    },
-    notify::{SampleMismatch, random_id},
-    record_conversion::{WireName, wire_name},
+    checks::client::lock,
+    notify::{SampleMismatch, SampleResults, random_id},
 };
-use domain::base::{ToName, iana::Rtype};
 use futures_util::future::join_all;
 use registry::{
     DomainName, Timestamp,
-    types::dnssec::Ds,
     view::state_time,
-    zone::{self, PublishedZone, ZoneRecords, ZoneTransferKind, soa_serial::is_later},
+    zone::{self, PublishedZone, ZoneTransferKind, soa_serial::is_later},
 };
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -27,7 +21,6 @@ use storage::{StorageError, Store, View};
 
 /// A server that lacks a tenth of the zone is found in one round with a chance of 96 %.
 const SAMPLE: usize = 32;
-const NAMES_AT_ONCE: usize = 8;
 /// How long a change may take to reach a server whose serial doesn't say which version it has.
 const GRACE_MS: i64 = 90_000;
 /// A server may get a version from another node before this one has applied it.
@@ -40,9 +33,26 @@ pub(super) struct SampleMemory {
     serials: VecDeque<(Timestamp, u32)>,
     /// Their names are in every sample, so that a report lasts until the server is repaired.
     mismatches: BTreeMap<SocketAddr, SampleMismatch>,
+    /// The servers that had the whole last sample right.
+    matching: BTreeSet<SocketAddr>,
 }
 
 impl SampleMemory {
+    fn note(&mut self, at: SocketAddr, mut verdict: Verdict) {
+        // Only a right answer ends a report. Silence doesn't.
+        let mismatch = match self.mismatches.remove(&at) {
+            Some(old) if verdict.suspects.contains(&old.name) => {
+                Some(verdict.wrong.remove(&old.name).unwrap_or(old))
+            }
+            _ => verdict.wrong.into_values().next(),
+        };
+        if let Some(mismatch) = mismatch {
+            self.mismatches.insert(at, mismatch);
+        } else if verdict.suspects.is_empty() {
+            self.matching.insert(at);
+        }
+    }
+
     /// Notes the present serial, and returns one that every server should have by now.
     fn settled_serial(&mut self, zone: &PublishedZone, now: Timestamp) -> Option<u32> {
         if self.serials.back().map(|(_, serial)| *serial) != zone.serial {
@@ -56,40 +66,26 @@ impl SampleMemory {
     }
 }
 
-/// What a server says about a name.
-#[derive(PartialEq)]
-struct Delegation {
-    /// `None`: it also serves the zone below, and answers from that.
-    ns: Option<BTreeSet<WireName>>,
-    ds: Vec<Ds>,
-}
-
-impl Delegation {
-    fn matches(&self, records: &ZoneRecords) -> bool {
-        let ns: BTreeSet<WireName> = records.ns.iter().map(wire_name).collect();
-        let has_same_ds =
-            self.ds.len() == records.ds.len() && records.ds.iter().all(|ds| self.ds.contains(ds));
-        has_same_ds && self.ns.as_ref().is_none_or(|found| *found == ns)
-    }
-}
-
-struct Answers {
-    at: SocketAddr,
-    is_signed: bool,
-    /// Its serial before and after the queries.
-    serials: (u32, u32),
-    delegations: BTreeMap<DomainName, Delegation>,
+/// What a sample says about a server. All other names of the sample are right.
+#[derive(Default)]
+struct Verdict {
+    /// The names that were wrong twice.
+    wrong: BTreeMap<DomainName, SampleMismatch>,
+    /// These, and the names whose last answer was wrong or missing.
+    suspects: BTreeSet<DomainName>,
 }
 
 impl ZoneWatch {
-    /// Returns the servers whose data is wrong. `done` is called now and then.
+    /// Compares the zones that `is_due` chooses, and returns the last results of all. `done` is called now and then.
     pub async fn compare_samples(
         &self,
         store: &Store,
+        is_due: &(dyn Fn(&DomainName) -> bool + Sync),
         done: &(dyn Fn() + Sync),
-    ) -> Result<Vec<SampleMismatch>, StorageError> {
+    ) -> Result<SampleResults, StorageError> {
         let zones = self.prepare(&store.view())?;
-        for some in zones.chunks(ZONES_AT_ONCE) {
+        let due: Vec<_> = zones.iter().filter(|zone| is_due(&zone.name)).collect();
+        for some in due.chunks(ZONES_AT_ONCE) {
             let checks: Vec<_> = some.iter().map(|zone| self.compare_sample(store, zone)).collect();
             join_all(checks).await.into_iter().collect::<Result<(), _>>()?;
             done();
@@ -97,13 +93,24 @@ impl ZoneWatch {
 
         let mut samples = lock(&self.samples);
         samples.retain(|name, _| zones.iter().any(|zone| zone.name == *name));
-        Ok(samples.values().flat_map(|memory| memory.mismatches.values().cloned()).collect())
+        let mut results = SampleResults::default();
+        for (zone, memory) in samples.iter() {
+            results.mismatches.extend(memory.mismatches.values().cloned());
+            results.matching.extend(memory.matching.iter().map(|at| (zone.clone(), *at)));
+        }
+        Ok(results)
     }
 
     async fn compare_sample(&self, store: &Store, zone: &WatchedZone) -> Result<(), StorageError> {
-        let servers = self.servers(zone).await;
+        let (servers, is_complete) = self.servers(zone).await;
+        let mut servers: BTreeSet<SocketAddr> = servers.into_keys().collect();
         let mut memory = lock(&self.samples).get(&zone.name).cloned().unwrap_or_default();
-        memory.mismatches.retain(|at, _| servers.contains_key(at));
+        if is_complete {
+            memory.mismatches.retain(|at, _| servers.contains(at));
+        } else {
+            // A silent resolver ends no report either.
+            servers.extend(memory.mismatches.keys().copied());
+        }
 
         let mut names: BTreeSet<DomainName> = memory.mismatches.values().map(|it| it.name.clone()).collect();
         let mut settled = None;
@@ -117,19 +124,12 @@ impl ZoneWatch {
         }
         drop(view);
 
-        let queries: Vec<_> =
-            servers.keys().map(|at| self.client.delegations(*at, &zone.name, &names)).collect();
-        for answers in join_all(queries).await.into_iter().flatten() {
-            // A public address may be anycast, so that each answer comes from another machine.
-            let is_listed = zone.servers.iter().any(|(_, at)| *at == answers.at);
-            let comparison = Comparison { zone: &zone.name, answers: &answers, is_listed, settled };
-            let Some(wrong) = self.confirmed_wrong_names(store, &comparison).await? else { continue };
-
-            let reported = memory.mismatches.remove(&answers.at).map(|it| it.name);
-            if let Some(name) =
-                reported.filter(|name| wrong.contains(name)).or_else(|| wrong.first().cloned())
-            {
-                memory.mismatches.insert(answers.at, comparison.mismatch(name));
+        let checks: Vec<_> =
+            servers.iter().map(|at| self.verdict(store, zone, *at, &names, settled)).collect();
+        memory.matching.clear();
+        for (at, verdict) in servers.iter().zip(join_all(checks).await) {
+            if let Some(verdict) = verdict? {
+                memory.note(*at, verdict);
             }
         }
 
@@ -137,24 +137,35 @@ impl ZoneWatch {
         Ok(())
     }
 
-    /// Asks again after a while, so that a single stale answer is no fault.
-    async fn confirmed_wrong_names(
+    /// `None`: the server's answers can't be judged now.
+    async fn verdict(
         &self,
         store: &Store,
-        first: &Comparison<'_>,
-    ) -> Result<Option<BTreeSet<DomainName>>, StorageError> {
-        if first.wrong_names(&store.view())?.is_some_and(|names| names.is_empty()) {
-            return Ok(Some(BTreeSet::new()));
+        zone: &WatchedZone,
+        at: SocketAddr,
+        names: &BTreeSet<DomainName>,
+        settled: Option<u32>,
+    ) -> Result<Option<Verdict>, StorageError> {
+        let Some(answers) = self.client.ask_for_sample(at, &zone.name, names).await else { return Ok(None) };
+        // A public address may be anycast, so that each answer comes from another machine.
+        let is_listed = zone.servers.iter().any(|(_, listed)| *listed == at);
+        let first = Comparison { zone: &zone.name, answers: &answers, is_listed, settled };
+        let unanswered = answers.unanswered();
+        if unanswered.is_empty() && first.wrong_names(&store.view())?.is_some_and(|names| names.is_empty()) {
+            return Ok(Some(Verdict::default()));
         }
-        tokio::time::sleep(APPLY_DELAY).await;
 
-        let Some(suspects) = first.wrong_names(&store.view())? else { return Ok(None) };
-        let Some(again) = self.client.delegations(first.answers.at, first.zone, &suspects).await else {
-            return Ok(None);
-        };
-        let is_repeated =
-            |name: &DomainName| again.delegations.get(name) == first.answers.delegations.get(name);
-        Ok(Some(suspects.into_iter().filter(is_repeated).collect()))
+        // Asks again after a while, so that a single stale or lost answer changes nothing.
+        tokio::time::sleep(APPLY_DELAY).await;
+        let Some(wrong_first) = first.wrong_names(&store.view())? else { return Ok(None) };
+        let delegations = self.client.delegations(at, &(&wrong_first | &unanswered)).await;
+        let again = Answers { at, is_signed: answers.is_signed, serials: answers.serials, delegations };
+        let second = Comparison { answers: &again, ..first };
+        let Some(wrong_again) = second.wrong_names(&store.view())? else { return Ok(None) };
+
+        let wrong =
+            wrong_first.intersection(&wrong_again).map(|name| (name.clone(), second.mismatch(name.clone())));
+        Ok(Some(Verdict { wrong: wrong.collect(), suspects: &wrong_again | &again.unanswered() }))
     }
 }
 
@@ -174,7 +185,7 @@ impl Comparison<'_> {
         };
         let mut wrong = BTreeSet::new();
         for (name, found) in &self.answers.delegations {
-            if !found.matches(&zone::records(view, self.zone, &published, name)?) {
+            if found.contradicts(&zone::records(view, self.zone, &published, name)?) {
                 wrong.insert(name.clone());
             }
         }
@@ -219,54 +230,5 @@ impl Comparison<'_> {
             is_missing: delegations.get(&name).and_then(|it| it.ns.as_ref()).is_some_and(BTreeSet::is_empty),
             name,
         }
-    }
-}
-
-impl Client {
-    /// `None`: the server did not answer everything. Other checks report that.
-    async fn delegations(
-        &self,
-        at: SocketAddr,
-        zone: &DomainName,
-        names: &BTreeSet<DomainName>,
-    ) -> Option<Answers> {
-        let (before, is_signed) = self.serial(at, zone).await?;
-        let mut delegations = BTreeMap::new();
-        for some in Vec::from_iter(names).chunks(NAMES_AT_ONCE) {
-            let queries: Vec<_> = some.iter().map(|name| self.delegation(at, name)).collect();
-            for (name, found) in some.iter().zip(join_all(queries).await) {
-                delegations.insert((*name).clone(), found?);
-            }
-        }
-        let (after, _) = self.serial(at, zone).await?;
-        Some(Answers { at, is_signed, serials: (before, after), delegations })
-    }
-
-    /// The serial, and whether it is signed.
-    async fn serial(&self, at: SocketAddr, zone: &DomainName) -> Option<(u32, bool)> {
-        let answer = self.ask(at, &wire_name(zone), Rtype::SOA).await.ok()?.answer;
-        let serial = answer.iter().find_map(|record| match record.data() {
-            Data::Soa(soa) => Some(soa.serial().into_int()),
-            _ => None,
-        });
-        Some((serial?, answer.iter().any(|record| record.rtype() == Rtype::RRSIG)))
-    }
-
-    async fn delegation(&self, at: SocketAddr, name: &DomainName) -> Option<Delegation> {
-        let name = wire_name(name);
-        let servers = |section: &[ParsedRecord]| -> BTreeSet<WireName> {
-            let own = section.iter().filter(|record| record.owner().name_eq(&name));
-            own.filter_map(|record| match record.data() {
-                Data::Ns(ns) => Some(ns.nsdname().to_vec()),
-                _ => None,
-            })
-            .collect()
-        };
-
-        // A referral has no authority, which `ask` would refuse.
-        let referral = self.query(at, &name, Rtype::NS, false).await.ok().filter(|it| it.is_conclusive())?;
-        let ns = servers(&referral.answer).is_empty().then(|| servers(&referral.authority));
-        let response = self.ask(at, &name, Rtype::DS).await.ok()?;
-        Some(Delegation { ns, ds: RrSet::of(&response.answer, &name, Rtype::DS).ds() })
     }
 }

@@ -2,6 +2,7 @@
 
 mod assessment;
 mod compare_sample;
+mod sample_queries;
 
 use super::{
     cds_request::agreed_request,
@@ -171,13 +172,16 @@ impl ZoneWatch {
         }
     }
 
-    /// The providers' servers and the public ones.
-    async fn servers(&self, zone: &WatchedZone) -> BTreeMap<SocketAddr, Role> {
+    /// The providers' servers and the public ones, and whether the resolver has answered for all of those.
+    async fn servers(&self, zone: &WatchedZone) -> (BTreeMap<SocketAddr, Role>, bool) {
         let mut servers = zone.servers.clone();
+        let mut is_complete = true;
         // naming a resolver is what allows queries to addresses that no provider lists
         if self.client.settings.resolver.is_some() {
             for server in &zone.dns.servers {
-                let resolved = self.client.addresses_of(&wire_name(&server.name)).await.unwrap_or_default();
+                let resolved = self.client.addresses_of(&wire_name(&server.name)).await;
+                is_complete &= resolved.is_ok();
+                let resolved = resolved.unwrap_or_default();
                 for address in server.addresses.iter().chain(&resolved) {
                     servers.extend(self.client.permitted(*address).map(|at| (Role::Public, at)));
                 }
@@ -193,12 +197,12 @@ impl ZoneWatch {
                 role
             });
         }
-        unique
+        (unique, is_complete)
     }
 
     /// Asks all servers. The signer comes first.
     async fn observe(&self, zone: &WatchedZone) -> Vec<Observation> {
-        let unique = self.servers(zone).await;
+        let (unique, _) = self.servers(zone).await;
         let checks: Vec<_> =
             unique.keys().map(|at| self.client.check_server(*at, &zone.name, &zone.sample)).collect();
         let mut observations = Vec::new();
