@@ -17,9 +17,9 @@ use tests::{
 };
 
 const GUIDE: &str = include_str!("../../../docs/how-to/anycast.md");
-const BIRD: &str = include_str!("../../../docs/anycast/bird.conf");
+pub(super) const BIRD: &str = include_str!("../../../docs/anycast/bird.conf");
 const SERVICE: &str = include_str!("../../../docs/anycast/namingo-anycast.service");
-const CHECK: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/anycast/namingo-anycast");
+pub(super) const CHECK: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/anycast/namingo-anycast");
 
 const EDGES: [u64; 3] = [2, 3, 4];
 const ROUTER: u64 = 5;
@@ -31,7 +31,8 @@ fn after(text: &'static str, start: &str) -> &'static str {
 }
 
 fn start_bird(cluster: &WanCluster, machine: u64, config: &str) -> Process {
-    fs::write(cluster.folder(machine).join("bird.conf"), config.replace("syslog", "stderr")).unwrap();
+    let config = config.replace("syslog", "stderr").replace("/run/bird", ".");
+    fs::write(cluster.folder(machine).join("bird.conf"), config).unwrap();
     Process::spawn(&mut cluster.shell(machine, "bird -f -c bird.conf -s bird.ctl"))
 }
 
@@ -53,8 +54,9 @@ fn set_up(cluster: &mut WanCluster) -> Vec<Process> {
         processes.push(start_bird(cluster, edge, &config));
 
         cluster.run(edge, after(SERVICE, "ExecStartPre=+"));
+        let settings = [("NAMINGO_ANYCAST_QUIET_S", "0"), ("NAMINGO_ANYCAST_DIR", ".")];
         let check = format!("'{CHECK}' {} -s bird.ctl", cluster.wan.at(edge, METRICS));
-        processes.push(Process::spawn(&mut cluster.shell(edge, &check)));
+        processes.push(Process::spawn(cluster.shell(edge, &check).envs(settings)));
     }
     processes.push(start_bird(cluster, ROUTER, &router));
     processes

@@ -1,6 +1,7 @@
 //! Health checks, drains, anycast, leader preference, and how nodes come back.
 
 mod anycast;
+mod anycast_damping;
 mod leadership;
 mod primaries;
 mod rejoining;
