@@ -20,6 +20,7 @@ pub mod name_servers;
 pub mod permit;
 pub mod process;
 mod set_tld_policy;
+pub mod sync_trace;
 pub mod test_cluster;
 pub mod text;
 pub mod wait;

@@ -13,6 +13,7 @@ use tempfile::TempDir;
 use tests::{
     admin_cli::plan_number,
     process::{Process, append_to, printed},
+    sync_trace,
     test_cluster::{PortRange, is_ready, program},
     wait_until,
 };
@@ -509,4 +510,29 @@ fn small_machines_get_a_memory_limit_and_a_node_that_does_not_fit_says_so() {
 
     let report = machines.run("a", "admin doctor --data-dir data --json", 1, "memory:node-2");
     assert!(!report.contains("memory:node-1") && !report.contains("memory:node-3"), "{report}");
+}
+
+#[test]
+fn init_and_join_leave_nothing_unsynced() {
+    if !sync_trace::is_available() {
+        return;
+    }
+    let machines = Machines::new();
+    let traced = |machine: &str, line: &str| {
+        sync_trace::assert_synced(&machines.command(machine, line), machines.dir.path());
+    };
+
+    let voter = machines.ip(1);
+    let init = format!(
+        "admin init --tld xx --service-domain nic.xx --voter {voter} --node-data-dir var/data \
+         --resolver {voter}:7054 --mail {voter}:7025 --mail-user registry"
+    );
+    traced("a", &init);
+    fs::write(machines.path("a/mail.password"), "secret\n").unwrap();
+    machines.use_high_ports();
+    traced("a", "admin cluster init");
+
+    let _invitation = machines.invite("1");
+    machines.token(1);
+    traced("b", "node join --config etc/cluster.toml --token-file ../tokens/node-1.token");
 }

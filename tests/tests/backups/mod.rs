@@ -5,6 +5,7 @@ mod card_payments;
 mod clean_stop;
 mod clock_jump;
 mod damaged_state;
+mod disks;
 mod local_directory;
 mod lost_files;
 mod rebuild;
