@@ -68,6 +68,7 @@ mod panel;
 mod partitions;
 mod peer_connections;
 mod production_tutorial;
+mod proxies;
 mod rdap_service;
 mod readme_commands;
 mod reference;
