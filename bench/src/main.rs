@@ -101,6 +101,9 @@ enum Benchmark {
     /// The network of `world` without nodes; obeys the lines `cut N` and `restore N` until its input ends; needs root
     #[command(after_help = "Example:\n  bench world-network")]
     WorldNetwork,
+    /// A registrar's loop and its nightly renewals under the advised write budget; needs root
+    #[command(after_help = "Example:\n  bench budget loop --seconds 60")]
+    Budget(world::budget::Settings),
     /// The jobs of a large, lopsided registry, with each answer checked; resumes in the same --data-dir
     #[command(after_help = "Example:\n  bench national --names 5000000 --data-dir data/national")]
     National(national::Settings),
@@ -128,6 +131,7 @@ fn main() -> ExitCode {
         Benchmark::DistantSnapshot(settings) => settings.run(),
         Benchmark::World(settings) => settings.run(),
         Benchmark::WorldNetwork => world::network::serve(),
+        Benchmark::Budget(settings) => settings.run(),
         Benchmark::National(settings) => settings.run(),
     };
 

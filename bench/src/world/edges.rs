@@ -65,7 +65,7 @@ pub fn lag(seconds: u32) -> Rows {
 }
 
 /// Asks DAS for each acknowledged name until it is registered.
-fn watch(at: std::net::SocketAddr, names: &mpsc::Receiver<(String, Instant)>) -> io::Result<Samples> {
+pub fn watch(at: std::net::SocketAddr, names: &mpsc::Receiver<(String, Instant)>) -> io::Result<Samples> {
     let mut names = names.iter().peekable();
     // The server would close a connection that waits for the logins.
     names.peek();

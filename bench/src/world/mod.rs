@@ -1,6 +1,7 @@
 //! Measures a cluster across the world: three voters 100 ms apart, a standby at 300 ms, and edges at 150, 300 and
 //! 600 ms. Each node has a network namespace, and single packets are delayed. Clients are beside their node.
 
+pub mod budget;
 mod catch_up;
 mod creates;
 mod edges;
@@ -66,6 +67,13 @@ struct Row {
     reference: f64,
 }
 
+impl Row {
+    fn print(&self) {
+        let Row { what, value, against, reference } = self;
+        println!("{what:<58} {value:>8.1}  {:>5.2} of {against} ({reference:.1})", value / reference);
+    }
+}
+
 impl Settings {
     /// # Errors
     /// This user may not make network namespaces, etcd is missing, or a command fails.
@@ -84,12 +92,7 @@ impl Settings {
                 Part::CatchUp => catch_up::against_tcp(self.backlog_mib.into()),
             }?;
             if !self.json {
-                for Row { what, value, against, reference } in &rows {
-                    println!(
-                        "{what:<58} {value:>8.1}  {:>5.2} of {against} ({reference:.1})",
-                        value / reference
-                    );
-                }
+                rows.iter().for_each(Row::print);
             }
             all.extend(rows);
         }
