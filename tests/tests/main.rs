@@ -88,6 +88,7 @@ mod upgrade;
 mod user_certificates;
 mod values;
 mod vm_snapshot;
+mod write_budgets;
 
 // Shared with the tests of the rules.
 #[allow(dead_code, reason = "the tests of the rules use the rest")]

@@ -6,7 +6,9 @@ use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use fake_node::FakeNode;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use operations::{BackupStatus, BackupView, ClusterStatus, DateTime, ElectionRecord, JobView, Services};
+use operations::{
+    BackupStatus, BackupView, ClusterLoad, ClusterStatus, DateTime, ElectionRecord, JobView, Services,
+};
 use panel::{PanelContext, PanelMemory};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
@@ -147,6 +149,7 @@ struct Options<'a> {
     old_domains: &'a [&'a str],
     cluster: Option<&'a ClusterStatus>,
     has_resolver: bool,
+    load: ClusterLoad,
     is_sandbox: bool,
     is_empty: bool,
 }
@@ -169,6 +172,10 @@ impl Harness {
         Harness::build(PanelMemory::default(), Options { cluster: Some(status), ..Options::default() })
     }
 
+    pub fn with_load(load: ClusterLoad) -> Harness {
+        Harness::build(PanelMemory::default(), Options { load, ..Options::default() })
+    }
+
     pub fn with_resolver() -> Harness {
         Harness::build(PanelMemory::default(), Options { has_resolver: true, ..Options::default() })
     }
@@ -183,7 +190,8 @@ impl Harness {
     }
 
     fn build(memory: PanelMemory, options: Options<'_>) -> Harness {
-        let mut node = FakeNode { has_resolver: options.has_resolver, ..single_node() };
+        let mut node =
+            FakeNode { has_resolver: options.has_resolver, load: options.load.clone(), ..single_node() };
         node.status = options.cluster.cloned().or(node.status);
         let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));
         let read = clock.clone();

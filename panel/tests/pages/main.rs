@@ -59,3 +59,4 @@ mod untouched_fields;
 mod verification;
 mod withheld_removals;
 mod working_day;
+mod write_budgets;
