@@ -11,6 +11,7 @@ mod login_sec;
 mod malformed_xml;
 mod object_commands;
 mod password_cache;
+mod races;
 mod random_xml_mutator;
 mod registrar_access;
 mod registrar_suspension;
