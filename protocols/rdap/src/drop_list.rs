@@ -9,7 +9,7 @@ use std::{
 
 use bytes::Bytes;
 use registry::{
-    Backend, DomainName, Freshness, Timestamp, domain,
+    Backend, DomainName, Freshness, Timestamp,
     engine::journal::JournalKey,
     tld::{self, Tld},
     view::{self, DroppingName},
@@ -87,12 +87,13 @@ fn build_csv(db: &View, tld_name: &DomainName, tld: &Tld) -> Result<String, Stor
 /// Adds the end and the amounts of the step that runs now, or of the first one if the name isn't free yet.
 fn write_fee(text: &mut String, tld: &Tld, entry: &DroppingName, now: Timestamp) {
     let currencies = &tld.policy.currencies;
-    let at = now.max(entry.release);
-    let Some(steps) = domain::drop_fee_from(tld, &entry.name, entry.release, at) else {
+    let Some((fee, start)) = tld.policy.drop_fee.as_ref().zip(entry.fee_start) else {
         text.push_str(&",".repeat(1 + currencies.len()));
         return;
     };
 
+    let steps = fee.starting_at(start);
+    let at = now.max(entry.release);
     let _ = write!(text, ",{}", steps.step_end(at));
     for currency in currencies {
         let _ = write!(text, ",{}", currency.format_amount(steps.fee(*currency, at).unwrap_or_default()));

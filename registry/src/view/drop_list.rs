@@ -20,6 +20,8 @@ pub struct DroppingName {
     pub name: DomainName,
     /// Whether it is in its redemption period, and so may never be released.
     pub is_restorable: bool,
+    /// When the steps of its drop fee begin; `None`: it has none.
+    pub fee_start: Option<Timestamp>,
 }
 
 /// The names that will be free, earliest first. Reserved and blocked ones won't. A free name stays on the list while it
@@ -51,21 +53,7 @@ pub fn drop_list(
 
     let mut list = BTreeSet::new();
     for name in due.chain(deleted.into_iter().flatten()).chain(released) {
-        let name = name?;
-        let Some(domain) = domain::find_effective(db, &name)? else { continue };
-        let entry = match domain.stage {
-            DomainStage::Redemption { until, .. } => {
-                DroppingName { release: domain.release_time(policy, until), name, is_restorable: true }
-            }
-            DomainStage::PendingDelete { until, .. } => {
-                DroppingName { release: until, name, is_restorable: false }
-            }
-            None => {
-                let Some(steps) = domain::drop_fee(db, tld, &name, now)? else { continue };
-                DroppingName { release: steps.from, name, is_restorable: false }
-            }
-            Some(_) => continue,
-        };
+        let Some(entry) = entry_of(db, tld, name?)? else { continue };
         let is_listed = tld::label_entry(db, tld, &entry.name)?.is_some_and(|label| label.kind.is_some());
         if !is_listed && !tld::is_own_name(db, tld, &entry.name)? {
             list.insert(entry);
@@ -75,4 +63,20 @@ pub fn drop_list(
         }
     }
     Ok(list)
+}
+
+/// `None`: the name is neither deleted, nor free with a drop fee.
+fn entry_of(db: &View, tld: &Tld, name: DomainName) -> Result<Option<DroppingName>, StorageError> {
+    let Some(domain) = domain::find_effective(db, &name)? else {
+        let fee_start = domain::drop_fee(db, tld, &name, state_time(db))?.map(|steps| steps.from);
+        return Ok(fee_start.map(|release| DroppingName { release, name, is_restorable: false, fee_start }));
+    };
+
+    let (release, is_restorable) = match domain.stage {
+        DomainStage::Redemption { until, .. } => (domain.release_time(&tld.policy, until), true),
+        DomainStage::PendingDelete { until, .. } => (until, false),
+        _ => return Ok(None),
+    };
+    let fee = domain::releases::drop_fee_at_release(db, tld, &name, &domain, release)?;
+    Ok(Some(DroppingName { release, name, is_restorable, fee_start: fee.map(|steps| steps.from) }))
 }

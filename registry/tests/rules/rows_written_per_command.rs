@@ -89,6 +89,23 @@ fn a_bare_domain_is_four_rows_and_the_journal() {
 }
 
 #[test]
+fn a_drop_fee_adds_two_to_a_release_and_none_to_a_create() {
+    let [without, with] = ["", crate::drop_fee::KEY].map(|key| {
+        let fixture = Fixture::new();
+        fixture.operate(crate::charges::sell(&fixture, &format!("{}{key}", crate::charges::PRICES)));
+        crate::charges::open(&fixture, "alpha", "EUR");
+        let created = cost(&fixture, |fixture| drop(fixture.done(&ALPHA, create(domain("a.example")))));
+        assert!(created.0.iter().all(|(table, _)| *table != RELEASED_LABEL.meta().name));
+
+        fixture.advance(10 * DAY);
+        fixture.done(&ALPHA, domain_lifecycle::delete("a.example"));
+        let (_, released) = cost(&fixture, |fixture| crate::expiry::run_until(fixture, START.plus_days(45)));
+        (created, released)
+    });
+    assert_eq!(with, (without.0, without.1 + 2));
+}
+
+#[test]
 fn an_idempotency_key_adds_two() {
     let fixture = Fixture::new();
     let order = |name: &str| crate::conditional::keyed(name, create(domain(name)));

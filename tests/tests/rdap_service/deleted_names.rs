@@ -40,6 +40,39 @@ fn an_edge_serves_the_drop_list_by_itself() {
 }
 
 #[test]
+fn the_drop_list_the_look_up_page_and_epp_agree_on_the_drop_fee() {
+    let registry = TestCluster::start_with_fixed_clock(1, START);
+    admin_args(&registry, &["money", "account", "alpha", "EUR", "--limit", "1000.00"]);
+    let price =
+        r#"[{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
+    let fee = r#"{ hours = 24, EUR = ["500.00", "100.00", "20.00"] }"#;
+    let keys = [("currencies", r#"["EUR"]"#), ("price", price), ("drop_fee", fee), ("drop_list", "true")];
+    registry.set_policy("example", &keys);
+    let buy =
+        |fee: &str| registry.admin(1, &["epp", "--as", "alpha", "create", "gone.example", "--fee", fee]).0;
+    assert!(buy("9.00 EUR"));
+    admin_args(&registry, &["clock", "advance", "10d"]);
+    admin_args(&registry, &["domain", "delete", "gone.example", "--reason", "unused"]);
+
+    let base = base_url(&registry, 1);
+    for (by, end) in
+        [("1m", "true,2027-04-16T12:00:00.000Z,500.00"), ("36d", "false,2027-04-17T12:00:00.000Z,100.00")]
+    {
+        admin_args(&registry, &["clock", "advance", by]);
+        let header = "name,release_time,restorable,drop_fee_until,drop_fee_EUR";
+        let list = format!("{header}\r\ngone.example,2027-04-15T12:00:00.000Z,{end}\r\n");
+        let url = format!("{base}drop-list/example.csv");
+        registry.wait_until("the list has the fee", || curl(&registry, &url, &[]).body == list);
+    }
+
+    let lookup = curl(&registry, &format!("{base}?q=gone.example"), &["-H", "Accept: text/html"]).body;
+    let is_shown =
+        ["500.00 EUR", "100.00 EUR", "20.00 EUR", "18 April 2027, 12:00"].map(|text| lookup.contains(text));
+    assert_eq!(is_shown, [false, true, true, true], "{lookup}");
+    assert_eq!(["108.99 EUR", "109.00 EUR"].map(buy), [false, true]);
+}
+
+#[test]
 fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::serve(&mut registry) else { return };

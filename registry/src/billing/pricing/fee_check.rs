@@ -364,10 +364,9 @@ impl PricedDomain<'_> {
         }
 
         // Whoever waits for a deleted name must know what to state at its release.
-        let drop_fee = if self.domain.is_some_and(|domain| domain.stage.is_deleted()) {
-            domain::drop_fee_from(self.tld, self.name, at, at)
-        } else {
-            domain::drop_fee(view, self.tld, self.name, at)?
+        let drop_fee = match self.domain.filter(|domain| domain.stage.is_deleted()) {
+            Some(deleted) => domain::releases::drop_fee_at_release(view, self.tld, self.name, deleted, at)?,
+            None => domain::drop_fee(view, self.tld, self.name, at)?,
         };
         let falling = [
             (LedgerEntryKind::EarlyAccess, self.tld.policy.early_access.as_ref()),

@@ -74,13 +74,19 @@ pub fn drop_fee(
     Ok(released.and_then(|released| drop_fee_from(tld, name, released, at)))
 }
 
-/// The steps of a name with this time of release, if a create at `at` pays one of them.
-pub fn drop_fee_from(
+/// The same for a deleted domain, if it is released and created at `at`.
+pub(crate) fn drop_fee_at_release(
+    db: &View,
     tld: &Tld,
     name: &DomainName,
-    released: Timestamp,
+    domain: &Domain,
     at: Timestamp,
-) -> Option<EarlyAccess> {
+) -> Result<Option<EarlyAccess>, StorageError> {
+    if starts_steps(domain, at) { Ok(drop_fee_from(tld, name, at, at)) } else { drop_fee(db, tld, name, at) }
+}
+
+/// The steps of a name with this time of release, if a create at `at` pays one of them.
+fn drop_fee_from(tld: &Tld, name: &DomainName, released: Timestamp, at: Timestamp) -> Option<EarlyAccess> {
     let steps = tld.policy.drop_fee.as_ref()?.starting_at(released);
     // Applications don't race, and their price is agreed in advance.
     let is_application = tld.policy.phase_for(name.label(), at).is_some_and(LaunchPhase::takes_applications);
@@ -123,8 +129,7 @@ fn keys(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<Vec<LabelKey>, S
 pub(super) fn record(ctx: &mut RuleContext<'_>, name: &DomainName, domain: &Domain) -> Result<(), RuleError> {
     let NameLocation::Registrable { tld, .. } = tld::locate(ctx, name)? else { return Ok(()) };
     let Some(fee) = &tld.policy.drop_fee else { return Ok(()) };
-    // Otherwise a registrar could put the fee on any free name, at no cost.
-    if domain.is_new(ctx.at) || is_late_purge_of_new(domain, ctx.at) {
+    if !starts_steps(domain, ctx.at) {
         return Ok(());
     }
 
@@ -145,9 +150,9 @@ pub(super) fn record(ctx: &mut RuleContext<'_>, name: &DomainName, domain: &Doma
     Ok(())
 }
 
-/// A delete in the add grace period takes all years back. If many domains use its hosts, a task purges it right after.
-fn is_late_purge_of_new(domain: &Domain, at: Timestamp) -> bool {
-    domain.expiry <= domain.created && domain.updated == Some(at.plus_ms(-1))
+/// A delete in the add grace period starts none, or a registrar could put the fee on any free name at no cost.
+fn starts_steps(domain: &Domain, purge: Timestamp) -> bool {
+    !domain.is_new(purge) && !domain.safeguards.is_create_refunded
 }
 
 fn target((tld_name, label): &LabelKey) -> TaskTarget {

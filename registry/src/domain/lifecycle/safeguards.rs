@@ -28,7 +28,7 @@ pub struct Safeguards {
     pub extension: Option<TransferExtension>,
     /// While it is deleted: the name isn't free before this instant.
     pub earliest_release: Option<Timestamp>,
-    /// While it waits for that instant: whether it was deleted in its add grace period.
+    /// While it waits for its purge: whether it was deleted in its add grace period.
     pub is_create_refunded: bool,
     /// While it is deleted: whether a restore has ended without its report.
     pub has_missed_report: bool,

@@ -191,7 +191,7 @@ pub fn random_log(rng: &mut Rng) -> Vec<CommittedEntry> {
 }
 
 /// Ends with what the other histories hardly have: a sealed URL, a host attribute below another domain, a token for one
-/// registrar, and a change of IDN tables that takes several steps.
+/// registrar, a drop fee, and a change of IDN tables that takes several steps.
 fn log_with_rare_rows() -> Vec<CommittedEntry> {
     let mut log = log_of(&[]);
     let store = trusting_store();
@@ -220,6 +220,7 @@ fn log_with_rare_rows() -> Vec<CommittedEntry> {
     let dependent = create(domain::DomainCreate { name_servers, ..domain("a.rare") });
     for (by, command) in [webhook, (operator(), rare_tld), (ALPHA, dependent)]
         .into_iter()
+        .chain(crate::drop_fee::release_commands())
         .chain(of_staff.map(|command| (operator(), command)))
     {
         let step = committed(log.len() as u64 + 1, START, &by, command);
