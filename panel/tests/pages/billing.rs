@@ -6,7 +6,7 @@ use crate::{
 };
 use registry::{
     Command,
-    billing::{Currency, Money, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
+    billing::{Currency, DropFee, Money, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
     engine::tables::SELLER,
     tld::{DataModel, Policy},
 };
@@ -100,6 +100,34 @@ async fn domain_page_shows_charges_and_refund() {
     }
     let page = harness.get("alpha-engineer", "/domains/salt.shop?tab=billing").await;
     assert!(page.status == 200 && !page.text.contains("21.00"), "{}", page.text);
+}
+
+#[tokio::test]
+async fn a_released_name_is_offered_with_its_drop_fee() {
+    let harness = Harness::new();
+    let currency = Currency::parse("EUR").unwrap();
+    let policy = Policy {
+        currencies: vec![currency],
+        price: vec![price("standard", 1050)],
+        drop_fee: Some(DropFee { hours: 24, steps: vec![(currency, vec![3000])] }),
+        add_grace_days: 0,
+        redemption_days: 0,
+        restore_report_days: 0,
+        pending_delete_days: 0,
+        ..Policy::default()
+    };
+    harness.create_tld("shop", policy);
+    harness.operate(Harness::create_domain("salt.shop", "alpha"));
+    let delete = registry::domain::DomainDelete { name: "salt.shop".into(), cltrid: None };
+    harness.run_ok(&registry::Actor::Registrar(harness.registrar("alpha").0), Command::DomainDelete(delete));
+
+    let offer = harness.get("alpha-owner", "/domains/new?names=salt.shop").await;
+    assert!(offer.text.contains("40.50 EUR"), "{}", offer.text);
+    let preview = harness.post("alpha-owner", "/domains/new", &[("pick", "salt.shop")]).await;
+    assert!(preview.text.contains("40.50"), "{}", preview.text);
+    harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&preview, "ticket"))]).await;
+    let page = harness.get("alpha-owner", "/domains/salt.shop?tab=billing").await;
+    assert!(page.text.contains("Drop fee") && page.text.contains("−30.00"), "{}", page.text);
 }
 
 #[tokio::test]

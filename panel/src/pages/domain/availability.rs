@@ -105,7 +105,9 @@ fn check_availability(
     // This form takes no signed marks.
     let needs_mark = launch_fields::phase_kind(ctx, name)?.is_some_and(PhaseKind::needs_mark);
     let no_mark = needs_mark.then(|| Refusal::MarkRequired { name: name.into() });
-    match check::availability(&ctx.view, &ctx.panel.cache, &by, name).map(|refusal| refusal.or(no_mark)) {
+    // The form shows the price, and its review states the fee.
+    let checked = check::availability_with(&ctx.view, &ctx.panel.cache, &by, name, None, true);
+    match checked.map(|refusal| refusal.or(no_mark)) {
         Ok(None) => {}
         Ok(Some(Refusal::Exists { .. })) => {
             let own = view::parse_name(name)
@@ -139,8 +141,11 @@ fn check_availability(
     });
     let no_price = prices.reason.as_deref().filter(|_| prices.currency.is_some() && buyer.is_some());
     let no_price = no_price.map(|reason| Inline::warning(refusal_messages::to_sentence(reason)));
-    let is_standard = prices.class.as_deref().is_none_or(|class| class == STANDARD);
-    let class = prices.class.filter(|_| !is_standard).map(|class| Inline::Tag(Severity::Neutral, class));
+    // A second line is an early access fee or a drop fee.
+    let is_standard = prices.class.as_deref().is_none_or(|class| class == STANDARD)
+        && prices.fees.first().is_none_or(|create| create.lines.len() <= 1);
+    let class =
+        prices.class.filter(|class| class != STANDARD).map(|class| Inline::Tag(Severity::Neutral, class));
     let status = Line::from(Inline::ok(ctx.t("available")))
         .and(class)
         .and(launch_fields::tags(ctx, name)?)
