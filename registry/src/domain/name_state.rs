@@ -3,7 +3,6 @@
 use super::{Domain, DomainStage, find_effective, is_exempt};
 use crate::{
     DAY_MS, DomainName, Timestamp,
-    engine::scheduler::TaskKind,
     tld::{self, AtExpiry, NameLocation, Tld},
     types::epp_status::Status,
     verification::{self, VerificationCase},
@@ -197,20 +196,33 @@ fn next_of_domain(
     at_expiry: NextEvent,
     is_approved: bool,
 ) -> Option<(Timestamp, NextEvent)> {
-    let task = domain.next_task()?;
+    let of_stage = next_of_stage(domain, tld, at_expiry);
+    let Some(transfer) = domain.pending_transfer() else { return of_stage };
+
+    // A cancelled domain waits for a transfer that was requested before its expiry.
+    let waits = |event| event == NextEvent::DeletedAtExpiry && transfer.requested < domain.expiry;
+    if of_stage.is_some_and(|(at, event)| at < transfer.action && !waits(event)) {
+        return of_stage;
+    }
+    Some((
+        transfer.action,
+        if is_approved { NextEvent::TransferApproved } else { NextEvent::TransferRejected },
+    ))
+}
+
+fn next_of_stage(domain: &Domain, tld: &Tld, at_expiry: NextEvent) -> Option<(Timestamp, NextEvent)> {
+    let end = domain.next_stage()?;
     let event = match domain.stage {
-        _ if task.kind == TaskKind::Transfer && is_approved => NextEvent::TransferApproved,
-        _ if task.kind == TaskKind::Transfer => NextEvent::TransferRejected,
         DomainStage::Active if at_expiry == NextEvent::Expires => {
-            let leaves = tld.defer(task.at.plus_days(tld.policy.expired_zone_days));
-            return Some((leaves, if leaves == task.at { at_expiry } else { NextEvent::LeavesZone }));
+            let leaves = tld.defer(end.plus_days(tld.policy.expired_zone_days));
+            return Some((leaves, if leaves == end { at_expiry } else { NextEvent::LeavesZone }));
         }
         DomainStage::Active if at_expiry == NextEvent::DeletedAtExpiry => {
-            return Some((tld.defer(task.at), at_expiry));
+            return Some((tld.defer(end), at_expiry));
         }
         DomainStage::Expired { .. } if at_expiry == NextEvent::Expires => {
             let leaves = domain.expiry.plus_days(tld.policy.expired_zone_days);
-            return Some((tld.defer(leaves.max(task.at)), NextEvent::LeavesZone));
+            return Some((tld.defer(leaves.max(end)), NextEvent::LeavesZone));
         }
         DomainStage::Active | DomainStage::Expired { .. } => at_expiry,
         DomainStage::PendingCreate(_) => NextEvent::CreateRejected,
@@ -219,7 +231,7 @@ fn next_of_domain(
         DomainStage::Redemption { .. } => NextEvent::RedemptionEnds,
         DomainStage::PendingDelete { .. } => NextEvent::Released,
     };
-    Some((task.at, event))
+    Some((end, event))
 }
 
 /// The deadline of a case, unless it waits for staff.

@@ -108,7 +108,7 @@ impl Domain {
         [deadline, stage].into_iter().flatten().min()
     }
 
-    fn next_stage(&self) -> Option<Timestamp> {
+    pub(super) fn next_stage(&self) -> Option<Timestamp> {
         match self.stage {
             // the latest possible expiry, in the year 9999, is never reached
             DomainStage::Active => Some(self.expiry).filter(|expiry| *expiry < Timestamp::LAST),
