@@ -80,6 +80,8 @@ impl Domain {
         grace: &GracePeriod,
     ) -> Result<(), StorageError> {
         let agreed = grace.refundable.map(|money| former_quote(ctx, grace, money)).transpose()?;
+        // The deletion has refunded no early access fee.
+        ctx.charges.skips_early_access = Feature::HeldNamesStayTaken.is_on(ctx)?;
         let open_ms = (grace.until.0 - ctx.at.0).max(0);
         let Charged { charge, refundable } = ctx.charge(&BillableItem {
             tld,

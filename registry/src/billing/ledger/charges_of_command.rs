@@ -38,7 +38,7 @@ pub(crate) struct PendingCharges {
     obstacle: Option<Refusal>,
     /// The discount of the command's token.
     pub(crate) discount: Option<Discount>,
-    /// Set for an application, whose price was agreed outside early access.
+    /// Set for an application, whose price was agreed outside early access, and for an undo.
     pub(crate) skips_early_access: bool,
     /// The steps of the drop fee, if the command creates a name that has one.
     pub(crate) drop_fee: Option<EarlyAccess>,
