@@ -30,6 +30,9 @@ pub struct BulkStart {
     /// The domains, hosts and contacts that an undo leaves as they are.
     #[serde(with = "storage::Since::<6>")]
     pub excluded_names: Vec<String>,
+    /// Like `is_converging`, for [`crate::Feature::RepeatedUndo`].
+    #[serde(with = "storage::Since::<7>")]
+    pub repeats_undone: bool,
 }
 
 /// The order is replicated: append only.
@@ -99,6 +102,7 @@ impl BulkStart {
     pub fn new(db: &impl Read, work: BulkWork, reviewed: u64) -> Result<BulkStart, StorageError> {
         Ok(BulkStart {
             is_converging: work.kind() == BulkKind::Undo && Feature::ConvergingUndo.is_on(db)?,
+            repeats_undone: work.kind() == BulkKind::Undo && Feature::RepeatedUndo.is_on(db)?,
             work,
             reviewed,
             waives_fees: false,

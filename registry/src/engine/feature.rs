@@ -251,6 +251,8 @@ features! {
     RestoresUnderAnyPrices = 7,
         "Without a redemption period, a restore that has no price is free. Staff's restore buys its years one by one if \
          their period isn't sold.";
+    RepeatedUndo = 7,
+        "A new undo takes changes back again that came back because their undo was undone.";
 }
 
 impl Feature {

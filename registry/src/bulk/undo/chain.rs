@@ -7,6 +7,7 @@
 //! A -t-> B -t-> C -undo-> B            an earlier undo, with the changes that it took back: A
 //! A -t-> B -case-> S -case-> B         changes that cancel out: A
 //! A -t-> B -other-> A -other-> B       but here somebody has repaired the field, and then chosen B: B
+//! A -t-> B -undo-> A -its undo-> B     an undo that was undone has taken nothing back: A
 //! ```
 
 use super::Undo;
@@ -131,7 +132,10 @@ impl Undo<'_> {
             if n < skipped {
                 continue;
             } else if let Some(job) = link.made_by {
-                undos.push(job);
+                let is_void = is_undone && self.planner.order.repeats_undone;
+                if !is_void {
+                    undos.push(job);
+                }
             } else if is_undone {
                 if !is_blocked {
                     reach.oldest = Some(link);

@@ -153,7 +153,8 @@ impl Undo<'_> {
         let kept = BTreeSet::from_iter(kept.map(|link| link.key));
 
         let author = |change: &ObjectChange| {
-            if change.row.bulk.is_some_and(|job| self.scopes.reverses_undo(job)) {
+            let is_reversal = change.row.bulk.is_some_and(|job| self.scopes.reverses_undo(job));
+            if is_reversal && !self.planner.order.repeats_undone {
                 Author::Honest
             } else if self.scopes.is_undo(change) {
                 Author::Undo

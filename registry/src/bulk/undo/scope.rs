@@ -19,6 +19,7 @@ pub(in crate::bulk) struct UndoScope {
     excluded_groups: Vec<u64>,
     excluded_names: Vec<String>,
     /// Whether it had reached the hosts at the review. A job that was cancelled before may have had a wrong selection.
+    /// So may one that is undone, which counts as not run.
     pub(super) has_run: bool,
 }
 
@@ -77,7 +78,23 @@ impl UndoScopes {
                 scopes.earlier.insert(number, UndoScope { has_run, ..scope });
             }
         }
+
+        if order.repeats_undone {
+            scopes.discount_undone_jobs();
+        }
         Ok(Some(scopes))
+    }
+
+    /// The newest job comes first, because the undo of an undo can be undone too.
+    fn discount_undone_jobs(&mut self) {
+        let mut undone = Vec::from_iter(self.own.selection.bulk);
+        for (number, scope) in self.earlier.iter_mut().rev() {
+            if undone.contains(number) {
+                scope.has_run = false;
+            } else if scope.has_run {
+                undone.extend(scope.selection.bulk);
+            }
+        }
     }
 
     /// Whether `scope` selects a change of the object `name`. What the registry did by itself, such as an expiry, is never

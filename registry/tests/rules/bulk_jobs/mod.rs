@@ -189,6 +189,7 @@ pub fn undo_all_of_alpha(reviewed: u64) -> Command {
         waives_fees: false,
         reason: String::new(),
         is_converging: false,
+        repeats_undone: false,
         excluded_names: Vec::new(),
     })
 }

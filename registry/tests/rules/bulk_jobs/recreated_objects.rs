@@ -241,20 +241,66 @@ fn ds_records_are_removed_although_the_thief_had_first_created_a_host_of_that_na
     assert_eq!(state(&fixture), before);
 }
 
+/// Undoes a job of staff. A selection of alpha's changes would have none of it.
+fn reverse(fixture: &Fixture, job: u64) {
+    let selection = ChangeSelection { bulk: Some(job), ..ChangeSelection::default() };
+    run(fixture, &staff(), order(fixture, BulkWork::Undo { selection, excluded: Vec::new() }));
+}
+
 #[test]
-fn what_an_undo_of_an_undo_has_brought_back_stays() {
+fn what_an_undo_of_an_undo_has_brought_back_stays_unless_it_is_selected() {
     let fixture = registry();
     fixture.done(&ALPHA, change_host(GLUE_HOST, None, &[GLUE], &["208.77.190.9"]));
     fixture.done(&ALPHA, swap("a.test", NS0, NS1));
     let (mistake, _) = run(&fixture, &staff(), undo(&fixture));
-    run(&fixture, &staff(), undo_job(&fixture, mistake));
+    reverse(&fixture, mistake);
     publish_cds(&fixture, "beta.example");
     let honest = state(&fixture);
+    let renames = from_now(&fixture);
     fixture.done(&ALPHA, rename_host(NS0, STOLEN));
     fixture.done(&ALPHA, rename_host(NS1, "ns.away.invalid"));
 
-    assert_eq!(undo_twice(&fixture), NOTHING);
+    assert_eq!(run(&fixture, &staff(), order(&fixture, renames)).1, NOTHING);
     assert_eq!(state(&fixture), honest);
+}
+
+#[test]
+fn an_undo_that_was_undone_can_be_repeated() {
+    let thefts: [fn(&Fixture) -> Command; 7] = [
+        |_| swap("a.test", NS0, EVIL),
+        |_| set_ds("a.test", 666),
+        |_| statuses("a.test", &["clientHold"], &[]),
+        |_| edit_domain("a.test", |it| it.registrant = Some("tec-1".into())),
+        |fixture| update_contact(fixture, "reg-1", &crate::retention::named("Thief")),
+        |_| change_host(GLUE_HOST, None, &[GLUE], &["208.77.190.9"]),
+        |_| rename_host(NS0, STOLEN),
+    ];
+    for (n, theft) in thefts.into_iter().enumerate() {
+        let fixture = registry();
+        let honest = state(&fixture);
+        fixture.done(&ALPHA, theft(&fixture));
+        let stolen = state(&fixture);
+
+        for round in 1..=2 {
+            let (number, _) = run(&fixture, &staff(), undo(&fixture));
+            assert_eq!(state(&fixture), honest, "theft {n}, round {round}");
+            reverse(&fixture, number);
+            assert_eq!(state(&fixture), stolen, "theft {n}, round {round}");
+        }
+        assert_eq!(undo_twice(&fixture), NOTHING, "theft {n}");
+        assert_eq!(state(&fixture), honest, "theft {n}");
+    }
+}
+
+#[test]
+fn an_order_from_before_the_upgrade_repeats_no_undo() {
+    let fixture = registry();
+    fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
+    let (number, _) = run(&fixture, &staff(), undo(&fixture));
+    reverse(&fixture, number);
+
+    run(&fixture, &staff(), BulkStart { repeats_undone: false, ..undo(&fixture) });
+    assert_eq!(delegation(&fixture, "a.test"), on(EVIL));
 }
 
 #[test]
