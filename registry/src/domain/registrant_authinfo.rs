@@ -2,7 +2,7 @@
 
 use super::{Domain, DomainStage, find, prohibited_actions::status_prohibits, write};
 use crate::{
-    Actor, CommandKind, ContactId, DomainName, Refusal, Reply, RuleError, Timestamp,
+    Actor, CommandKind, ContactId, DomainName, Feature, Refusal, Reply, RuleError, Timestamp,
     cases::{self, CaseState, Category},
     contact::{self, Contact},
     engine::{
@@ -13,7 +13,10 @@ use crate::{
     },
     poll::message::PollMessage,
     registrar, registry_lock, tld,
-    types::{authinfo::NewAuthInfo, epp_status::Status},
+    types::{
+        authinfo::{AuthInfo, NewAuthInfo},
+        epp_status::Status,
+    },
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
@@ -71,12 +74,30 @@ impl Rule for AuthInfoIssue {
         }
 
         let until = tld.policy.authinfo_until(ctx.at);
-        let authinfo = self.authinfo.accepted(&[tld.policy.min_strength()], until)?;
+        let mut authinfo = self.authinfo.accepted(&[tld.policy.min_strength()], until)?;
+        if let Some(authinfo) = &mut authinfo
+            && Feature::AuthInfoEndsWithAddress.is_on(ctx)?
+        {
+            authinfo.issued_to = Some((self.registrant, self.serial));
+        }
+
         let mut new = Domain { authinfo, updated: Some(ctx.at), ..old.clone() };
         write(ctx, name, Some(&old), Some(&mut new))?;
         let domain = new.state(ctx, name, &tld, ctx.at)?;
         ctx.notify(old.sponsor, PollMessage::AuthInfoIssued { domain, until });
         Ok(Reply::Ok)
+    }
+}
+
+impl Domain {
+    /// Its authInfo, unless that was issued to an address that its registrant no longer has. It may have expired.
+    ///
+    /// A contact can have thousands of domains, so a new address clears none of their codes.
+    pub fn unrevoked_authinfo(&self, db: &impl Read) -> Result<Option<AuthInfo>, StorageError> {
+        let Some((id, serial)) = self.authinfo.and_then(|it| it.issued_to) else { return Ok(self.authinfo) };
+        let has_address = self.registrant == Some(id)
+            && contact::load_linked(db, id)?.verification.serials.address == serial;
+        Ok(if has_address { self.authinfo } else { None })
     }
 }
 

@@ -253,6 +253,8 @@ features! {
          their period isn't sold.";
     RepeatedUndo = 7,
         "A new undo takes changes back again that came back because their undo was undone.";
+    AuthInfoEndsWithAddress = 7,
+        "A new authInfo from the registrant's page ends when the registrant or its e-mail address changes.";
 }
 
 impl Feature {

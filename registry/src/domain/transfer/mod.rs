@@ -142,7 +142,7 @@ impl DomainTransfer {
         old.check_proof(ctx, &self.proof, ctx.at)?;
         // Its registrar could still give a contact an authInfo, and so hand a deleted domain to anybody.
         let proved = self.proof.matched()?;
-        if is_restore && !old.authinfo.is_some_and(|own| own.accepts(proved, ctx.at)) {
+        if is_restore && !old.unrevoked_authinfo(ctx)?.is_some_and(|own| own.accepts(proved, ctx.at)) {
             return Err(Refusal::AuthInfoWrong.into());
         }
 
@@ -186,7 +186,7 @@ impl Domain {
     fn check_proof(&self, db: &impl Read, proof: &AuthProof, at: Timestamp) -> Result<(), RuleError> {
         let proved = proof.matched()?;
         let opens = |stored: Option<AuthInfo>| stored.is_some_and(|stored| stored.accepts(proved, at));
-        if opens(self.authinfo) {
+        if opens(self.unrevoked_authinfo(db)?) {
             return Ok(());
         }
         for id in self.registrant.iter().chain(self.contacts.iter().map(|(_, id)| id)) {

@@ -7,6 +7,7 @@ mod strength;
 pub use strength::{AuthInfoStrength, MinStrength};
 
 use crate::{
+    ContactId,
     crypto::seal::{Keys, SealError},
     engine::{feature_level, refusal::Refusal},
     types::time::Timestamp,
@@ -25,6 +26,9 @@ pub struct AuthInfo {
     mac: [u8; 32],
     /// It is valid before this instant. The rule that sets it chooses the instant.
     pub(crate) until: Timestamp,
+    /// If it is from the registrant's page: the registrant, and the serial of the e-mail address that got the link.
+    #[serde(with = "storage::Since::<7>")]
+    pub(crate) issued_to: Option<(ContactId, u32)>,
 }
 
 impl AuthInfo {
@@ -140,7 +144,10 @@ impl NewAuthInfo {
         let tag = keys.sign(epoch, &salted(&salt, secret))?;
         let mut mac = [0; 32];
         mac.copy_from_slice(tag.as_ref());
-        Ok(NewAuthInfo { strength, stored: Some(AuthInfo { epoch, salt, mac, until: Timestamp::LAST }) })
+        Ok(NewAuthInfo {
+            strength,
+            stored: Some(AuthInfo { epoch, salt, mac, until: Timestamp::LAST, issued_to: None }),
+        })
     }
 }
 

@@ -22,13 +22,14 @@ use registry::{
 };
 use storage::View;
 
-const IN_ZONE: &str =
+pub(super) const IN_ZONE: &str =
     "at_expiry = 'hold'\nauto_renew_grace_days = 0\nexpired_zone_days = 10\nexpired_hold_days = 20";
-const QUARANTINE: &str = "data = 'maximum'\nadd_grace_days = 0\nauthinfo_days = 0\ndelete_at_expiry = true\n\
+pub(super) const QUARANTINE: &str = "data = 'maximum'\nadd_grace_days = 0\nauthinfo_days = 0\ndelete_at_expiry = true\n\
     transfer_in_redemption = true\nregistrant_page = true\nregistrant_authinfo = true";
-const APPROVED: &str = "data = 'maximum'\npending_create_days = 5\napproval_covers_registrant = true";
+pub(super) const APPROVED: &str =
+    "data = 'maximum'\npending_create_days = 5\napproval_covers_registrant = true";
 
-fn with_name(keys: &str) -> Fixture {
+pub(super) fn with_name(keys: &str) -> Fixture {
     let fixture = registry_with(policy_of(keys));
     register(&fixture, NAME);
     fixture

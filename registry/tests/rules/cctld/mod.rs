@@ -1,5 +1,6 @@
 //! The policy keys for ccTLDs.
 
+mod consent;
 mod keys;
 pub mod random;
 mod safeguards;
