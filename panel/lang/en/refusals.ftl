@@ -39,6 +39,7 @@ refusal-too-many-bulk-jobs = { $max } bulk actions are running already. Wait unt
 refusal-program-cannot-approve = { $name } is a program’s account, which can’t approve anything. Ask a colleague.
 refusal-registrant-approved = The registry approves registrants in this TLD, so only it can replace or rename one. Ask the registry about { $object }.
 refusal-recent-registrant-change = The registrant or its email address has changed in the last { $days } days. Ask your registrar for a transfer code.
+refusal-variant-not-deleted = { $name } is deleted, but its variant { $variant } is not. Request the transfer of the variant, which moves both.
 refusal-locked-or-disputed = { $name } has a registry lock or an open dispute. Ask the registry.
 refusal-status-prohibits = { $name } has the status { $status }, which prevents this.
 object-covered = A locked domain uses { $name }, so only registry staff can change it.

@@ -37,6 +37,7 @@ refusal-too-many-bulk-jobs = { $max } actions groupées sont déjà en cours. At
 refusal-program-cannot-approve = { $name } est le compte d’un programme, qui ne peut rien approuver. Demandez à un collègue.
 refusal-registrant-approved = Dans ce TLD, le registre approuve les titulaires. Lui seul peut en remplacer ou en renommer un. Contactez-le au sujet de { $object }.
 refusal-recent-registrant-change = Le titulaire ou son adresse e-mail a changé ces { $days } derniers jours. Demandez un code de transfert à votre bureau.
+refusal-variant-not-deleted = { $name } est supprimé, mais pas sa variante { $variant }. Demandez le transfert de la variante, qui déplace les deux.
 refusal-locked-or-disputed = { $name } fait l’objet d’un verrou de registre ou d’un litige en cours. Contactez le registre.
 refusal-status-prohibits = { $name } a le statut { $status }, qui empêche cette action.
 object-covered = Un domaine verrouillé utilise { $name } : seul le registre peut le modifier.

@@ -8,7 +8,7 @@ use super::{
     write,
 };
 use crate::{
-    DomainName, Refusal, RuleError,
+    DomainName, Feature, Refusal, RuleError,
     audit::history::ObjectKind,
     engine::rule::RuleContext,
     idn,
@@ -102,6 +102,15 @@ pub(super) fn ensure_transferable(
         }
         if let Some(status) = pending.or(transfer::prohibition(statuses).map(Status::as_str)) {
             return Err(status_prohibits(&variant, status).into());
+        }
+
+        // A deleted domain moves at once, and would take this one along without its sponsor's answer.
+        let skips_wait =
+            domain.stage.is_deleted() && !other.stage.is_deleted() && tld.policy.transfer_pending_days > 0;
+        if skips_wait && Feature::LiveVariantsWait.is_on(ctx)? {
+            return Err(
+                Refusal::VariantNotDeleted { name: name.to_string(), variant: variant.to_string() }.into()
+            );
         }
     }
     Ok(())

@@ -255,6 +255,8 @@ features! {
         "A new undo takes changes back again that came back because their undo was undone.";
     AuthInfoEndsWithAddress = 7,
         "A new authInfo from the registrant's page ends when the registrant or its e-mail address changes.";
+    LiveVariantsWait = 7,
+        "Where transfers wait for an answer, a deleted domain can't be transferred while it has a variant that isn't deleted.";
 }
 
 impl Feature {

@@ -598,6 +598,9 @@ refusals! {
         "the registrant or its e-mail address has changed in the last {days} days; ask the registrar for a transfer code";
     LockedOrDisputed { name: String } =>
         "locked_or_disputed", 2304, None, "{name} has a registry lock or an open dispute; ask the registry";
+    VariantNotDeleted { name: String, variant: String } =>
+        "variant_not_deleted", 2304, None,
+        "{name} is deleted, but its variant {variant} is not; request the transfer of {variant}, which moves both";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -4,7 +4,40 @@ use super::{
     keys::{QUARANTINE, with_name},
     *,
 };
-use registry::domain::info::authinfo_of;
+use crate::{
+    idn_variants::{ascii, set_tables},
+    refusals::Case,
+};
+use registry::{domain::info::authinfo_of, tld::VariantPolicy};
+
+const ORIGINAL: &str = "straße.test";
+const VARIANT: &str = "strasse.test";
+
+fn with_deleted_variant(pending_days: u16) -> Fixture {
+    let fixture = registry_with(policy_of(&format!("{QUARANTINE}\ntransfer_pending_days = {pending_days}")));
+    set_tables(&fixture, "test", &["de"], |policy| policy.variants = VariantPolicy::Registrant);
+    register(&fixture, &ascii(ORIGINAL));
+    register(&fixture, VARIANT);
+    fixture.done(&ALPHA, delete(VARIANT));
+    fixture
+}
+
+pub(super) fn deleted_variant() -> Case {
+    let expected = Refusal::VariantNotDeleted { name: VARIANT.into(), variant: ascii(ORIGINAL) };
+    (with_deleted_variant(5).refused(&BETA, take_over(VARIANT)), expected)
+}
+
+#[test]
+fn a_deleted_variant_moves_with_the_live_name_or_where_nothing_waits() {
+    for (pending_days, requested) in [(5, ORIGINAL), (0, VARIANT)] {
+        let fixture = with_deleted_variant(pending_days);
+        fixture.done(&BETA, take_over(&ascii(requested)));
+        run_until(&fixture, day(6));
+        for domain in [ORIGINAL, VARIANT] {
+            assert_eq!(Some(fixture.stored_domain(&ascii(domain)).sponsor), BETA.registrar());
+        }
+    }
+}
 
 #[test]
 fn a_code_from_the_registrants_page_ends_with_its_address() {

@@ -105,6 +105,7 @@ pub fn refusals() -> Vec<Case> {
         ),
         (changed.refused(&ALPHA, issue(&changed, NAME)), Refusal::NotOperator),
         (changed.refused(&Actor::System, issue_for(NAME, ContactId(1), 0)), Refusal::LinkInvalid),
+        consent::deleted_variant(),
     ]
 }
 
