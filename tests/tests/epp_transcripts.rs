@@ -107,6 +107,7 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("program_cannot_approve", "only staff approve"),
     ("registrant_approved", "`cctld_examples.rs` shows it, in a TLD with approvals"),
     ("variant_not_deleted", "it needs variants and transfers in redemption; the tests of the rules show it"),
+    ("pending_create_replaced", "only staff decide"),
     ("locked_or_disputed", "registrants use their page"),
     ("recent_registrant_change", "registrants use their page"),
     ("role_invalid", "people use the operator's API and the control panel"),

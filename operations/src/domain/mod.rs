@@ -8,7 +8,7 @@ pub(crate) mod input;
 mod lifecycle_view;
 mod list;
 mod panel_only_actions;
-mod pending_creates;
+pub(crate) mod pending_creates;
 mod pending_transfers;
 mod show;
 mod staff_actions;

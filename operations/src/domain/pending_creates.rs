@@ -1,10 +1,16 @@
 //! Lists, approves and rejects creates in TLDs with `pending_create_days`.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, context::scan};
+use crate::{ApiError, Context, DateTime, Effect, Mutation, Prepared, Query, context::scan};
 use clap::Args;
-use registry::{Command, contact, domain, registrar};
+use registry::{
+    Command, DomainId, DomainName, Feature, Refusal, contact,
+    domain::{self, Domain, DomainDecide},
+    registrar, tld,
+    types::roid,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use storage::View;
 
 /// How many pending creates are listed.
 pub const PENDING_CREATES_LISTED_MAX: usize = 1000;
@@ -32,6 +38,9 @@ pub struct PendingCreateView {
     pub requested: DateTime,
     /// It is rejected then, unless staff have approved it.
     pub deadline: DateTime,
+    /// Tells it from another create of the same name. Nodes of 0.6.0 leave it out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub roid: Option<String>,
 }
 
 impl Query for ListPendingCreates {
@@ -57,6 +66,7 @@ impl Query for ListPendingCreates {
                         price: pending.quote.as_ref().map(|quote| quote.money.to_string()),
                         requested: DateTime(found.created),
                         deadline: DateTime(pending.until),
+                        roid: Some(roid_of(view, &name, &found)?),
                     });
                 }
             }
@@ -78,11 +88,15 @@ pub struct ApproveCreate {
     #[serde(default)]
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
+    /// The ROID that `domain pending` showed. Nothing is decided if the registrar has applied again since
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "ROID")]
+    pub roid: Option<String>,
 }
 
 impl Mutation for ApproveCreate {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let decide = domain::DomainDecide { name: self.name, approve: true };
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let decide = decision(&context.view().await?, self.name, self.roid.as_deref(), true)?;
         Ok(Prepared::with_optional_reason(Command::DomainDecide(decide), self.reason))
     }
 }
@@ -97,11 +111,55 @@ pub struct RejectCreate {
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
+    /// The ROID that `domain pending` showed. Nothing is decided if the registrar has applied again since
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "ROID")]
+    pub roid: Option<String>,
 }
 
 impl Mutation for RejectCreate {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let decide = domain::DomainDecide { name: self.name, approve: false };
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let decide = decision(&context.view().await?, self.name, self.roid.as_deref(), false)?;
         Ok(Prepared::with_reason(Command::DomainDecide(decide), self.reason))
     }
+}
+
+fn roid_of(view: &View, name: &DomainName, domain: &Domain) -> Result<String, ApiError> {
+    let tld = tld::for_domain(view, name)?;
+    Ok(roid::domain(domain, &tld))
+}
+
+fn find_pending(view: &View, name: &str) -> Result<Option<(DomainName, Domain)>, ApiError> {
+    let Ok(name) = DomainName::parse(name) else { return Ok(None) };
+    let found = domain::by_name(view, &name)?.filter(|it| it.stage.is_pending_create());
+    Ok(found.map(|found| (name, found)))
+}
+
+/// A decision about the create that waits now. If none does, the rule says why.
+fn decision(
+    view: &View,
+    name: String,
+    reviewed_roid: Option<&str>,
+    approve: bool,
+) -> Result<DomainDecide, ApiError> {
+    // Without a pending create, the decision must not reach one that arrives before it.
+    let mut id = DomainId::NONE;
+    if let Some((parsed, found)) = find_pending(view, &name)? {
+        let roid = roid_of(view, &parsed, &found)?;
+        if reviewed_roid.is_some_and(|reviewed| !reviewed.eq_ignore_ascii_case(&roid)) {
+            return Err(Refusal::PendingCreateReplaced { name }.into());
+        }
+        id = found.id;
+    }
+    Ok(DomainDecide { name, approve, id: Feature::DecisionsNameTheirCreate.is_on(view)?.then_some(id) })
+}
+
+/// Whose create a decision is about.
+pub(crate) fn applicant(view: &View, decision: &DomainDecide) -> Result<Vec<Effect>, ApiError> {
+    let Some((name, found)) = find_pending(view, &decision.name)? else { return Ok(Vec::new()) };
+    Ok(vec![Effect::DecideCreate {
+        roid: roid_of(view, &name, &found)?,
+        registrar: registrar::handle_of(view, found.sponsor)?,
+        registrant: found.registrant.map(|id| contact::handle_of(view, id)).transpose()?,
+    }])
 }

@@ -43,6 +43,12 @@ pub enum Effect {
     },
     Case(CaseEffect),
     WaiveFee,
+    /// A pending create is approved or rejected. `registrant` is the applicant's handle.
+    DecideCreate {
+        roid: String,
+        registrar: String,
+        registrant: Option<String>,
+    },
     SetExpiryExemption {
         name: String,
         is_exempt: bool,
@@ -186,6 +192,7 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
 
     let effect = match command.clone() {
         Command::CommandWithTerms(order) if order.terms.waives_fee => Effect::WaiveFee,
+        Command::DomainDecide(it) => return crate::domain::pending_creates::applicant(view, &it),
         Command::DomainExempt(it) => Effect::SetExpiryExemption { name: it.name, is_exempt: it.is_exempt },
         Command::SellerSet(set) => Effect::SetSeller(Box::new(set.seller)),
         Command::TokenCreate(token) => Effect::CreateToken {
@@ -321,6 +328,10 @@ impl Display for Effect {
             }
             Effect::SetExpiryExemption { name, is_exempt: false } => {
                 write!(f, "end the exemption of {name} from expiry")
+            }
+            Effect::DecideCreate { roid, registrar, registrant } => {
+                write!(f, "decide the pending create {roid} of {registrar}")?;
+                registrant.iter().try_for_each(|handle| write!(f, ", for the applicant {handle}"))
             }
             Effect::WaiveFee => f.write_str("charge nothing"),
             Effect::UserEmail { user, email: Some(email) } => write!(f, "mail a link for {user} to {email}"),

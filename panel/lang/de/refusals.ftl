@@ -38,6 +38,7 @@ refusal-program-cannot-approve = { $name } ist das Konto eines Programms und kan
 refusal-registrant-approved = In dieser TLD gibt die Registry Inhaber frei. Nur sie kann einen ersetzen oder umbenennen. Wenden Sie sich wegen { $object } an sie.
 refusal-recent-registrant-change = Der Inhaber oder seine E-Mail-Adresse wurde in den letzten { $days } Tagen geändert. Bitten Sie Ihren Registrar um einen Transfercode.
 refusal-variant-not-deleted = { $name } ist gelöscht, die Variante { $variant } aber nicht. Beantragen Sie den Transfer der Variante. Er umfasst beide.
+refusal-pending-create-replaced = Der Antrag für { $name } ist nicht der, den Sie geprüft haben. Prüfen Sie den Antragsteller und entscheiden Sie erneut.
 refusal-locked-or-disputed = { $name } steht unter Registry Lock oder ist Gegenstand eines Streitfalls. Wenden Sie sich an die Registry.
 refusal-status-prohibits = { $name } hat den Status { $status }, der das verhindert.
 object-covered = Eine gesperrte Domain verwendet { $name }. Deshalb kann nur die Registry das ändern.

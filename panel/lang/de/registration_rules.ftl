@@ -5,6 +5,7 @@ pending-create-waiting = Warten auf Genehmigung
 pending-create-hint = Diese Domains sind noch nicht im DNS. Ihr Preis ist reserviert.
 pending-create-none = Keine Domain wartet auf eine Genehmigung.
 pending-create-registrant = Inhaber
+pending-create-roid = ROID
 pending-create-applicant = Antragsteller
 pending-create-deadline = Frist
 pending-create-decision = Entscheidung

@@ -40,6 +40,7 @@ refusal-program-cannot-approve = { $name } is a programâ€™s account, which canâ€
 refusal-registrant-approved = The registry approves registrants in this TLD, so only it can replace or rename one. Ask the registry about { $object }.
 refusal-recent-registrant-change = The registrant or its email address has changed in the last { $days } days. Ask your registrar for a transfer code.
 refusal-variant-not-deleted = { $name } is deleted, but its variant { $variant } is not. Request the transfer of the variant, which moves both.
+refusal-pending-create-replaced = The application for { $name } is not the one that you reviewed. Check its applicant, and decide again.
 refusal-locked-or-disputed = { $name } has a registry lock or an open dispute. Ask the registry.
 refusal-status-prohibits = { $name } has the status { $status }, which prevents this.
 object-covered = A locked domain uses { $name }, so only registry staff can change it.

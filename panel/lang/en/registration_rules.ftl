@@ -5,6 +5,7 @@ pending-create-waiting = Waiting for approval
 pending-create-hint = These domains are not in the DNS yet. Their price is reserved.
 pending-create-none = No domain is waiting for approval.
 pending-create-registrant = Registrant
+pending-create-roid = ROID
 pending-create-applicant = Applicant
 pending-create-deadline = Deadline
 pending-create-decision = Decision

@@ -38,6 +38,7 @@ refusal-program-cannot-approve = { $name } est le compte d’un programme, qui n
 refusal-registrant-approved = Dans ce TLD, le registre approuve les titulaires. Lui seul peut en remplacer ou en renommer un. Contactez-le au sujet de { $object }.
 refusal-recent-registrant-change = Le titulaire ou son adresse e-mail a changé ces { $days } derniers jours. Demandez un code de transfert à votre bureau.
 refusal-variant-not-deleted = { $name } est supprimé, mais pas sa variante { $variant }. Demandez le transfert de la variante, qui déplace les deux.
+refusal-pending-create-replaced = La demande pour { $name } n’est pas celle que vous avez examinée. Vérifiez le demandeur, puis décidez à nouveau.
 refusal-locked-or-disputed = { $name } fait l’objet d’un verrou de registre ou d’un litige en cours. Contactez le registre.
 refusal-status-prohibits = { $name } a le statut { $status }, qui empêche cette action.
 object-covered = Un domaine verrouillé utilise { $name } : seul le registre peut le modifier.

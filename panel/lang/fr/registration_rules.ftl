@@ -5,6 +5,7 @@ pending-create-waiting = En attente d’approbation
 pending-create-hint = Ces domaines ne sont pas encore dans le DNS. Leur prix est réservé.
 pending-create-none = Aucun domaine n’est en attente d’approbation.
 pending-create-registrant = Titulaire
+pending-create-roid = ROID
 pending-create-applicant = Demandeur
 pending-create-deadline = Échéance
 pending-create-decision = Décision

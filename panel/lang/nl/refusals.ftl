@@ -38,6 +38,7 @@ refusal-program-cannot-approve = { $name } is het account van een programma en k
 refusal-registrant-approved = In deze TLD keurt de registry houders goed. Alleen zij kan een houder vervangen of hernoemen. Neem contact op over { $object }.
 refusal-recent-registrant-change = De houder of het e-mailadres is in de afgelopen { $days } dagen gewijzigd. Vraag uw registrar om een verhuiscode.
 refusal-variant-not-deleted = { $name } is verwijderd, maar de variant { $variant } niet. Vraag de verhuizing van de variant aan. Dan verhuizen beide.
+refusal-pending-create-replaced = De aanvraag voor { $name } is niet de aanvraag die u hebt bekeken. Controleer de aanvrager en beslis opnieuw.
 refusal-locked-or-disputed = { $name } heeft een registry lock of een lopend geschil. Neem contact op met de registry.
 refusal-status-prohibits = { $name } heeft de status { $status }, die dit verhindert.
 object-covered = Een vergrendeld domein gebruikt { $name }. Daarom kan alleen de registry dit wijzigen.

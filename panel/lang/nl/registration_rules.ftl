@@ -5,6 +5,7 @@ pending-create-waiting = Wachten op goedkeuring
 pending-create-hint = Deze domeinen staan nog niet in het DNS. Hun prijs is gereserveerd.
 pending-create-none = Er wacht geen domein op goedkeuring.
 pending-create-registrant = Houder
+pending-create-roid = ROID
 pending-create-applicant = Aanvrager
 pending-create-deadline = Termijn
 pending-create-decision = Besluit

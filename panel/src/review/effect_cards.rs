@@ -182,6 +182,10 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
             let text = ctx.t(if is_exempt { "expiry-exempt-text" } else { "expiry-unexempt-text" });
             vec![("name", registry::view::both_forms(&name).into_owned()), ("expiry-exemption", text)]
         }
+        Effect::DecideCreate { roid, registrar, registrant } => {
+            let applicant = registrant.map(|handle| ("pending-create-applicant", handle));
+            applicant.into_iter().chain([("registrar", registrar), ("pending-create-roid", roid)]).collect()
+        }
         Effect::WaiveFee => vec![("plan-charged", ctx.t("free-of-charge"))],
         Effect::SetSeller(seller) => seller_rows(ctx, *seller),
         Effect::CreateToken { tld, terms, registrars, uses } => {

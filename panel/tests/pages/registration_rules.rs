@@ -1,8 +1,9 @@
 //! A registration in a TLD that has IDN tables, needs an identity number, and approves each name.
 
-use crate::harness::{Harness, assert_has, assert_lacks, confirm};
+use crate::harness::{Harness, assert_has, assert_lacks, confirm, domain, hidden_field};
 use registry::{
-    Command,
+    Actor, Command,
+    domain::DomainDelete,
     idn::{IdnSource, IdnTableAdd, IdnTableRef},
     tld::{IdentityPolicy, Policy},
 };
@@ -76,4 +77,37 @@ async fn a_registrar_applies_and_staff_approve() {
     );
     confirm(&harness, "administrator", &harness.post("administrator", &approve, &[]).await).await;
     assert!(!is_pending());
+}
+
+#[tokio::test]
+async fn an_approval_shows_its_applicant_and_holds_for_no_other() {
+    let harness = Harness::new();
+    harness.change_policy("test", |old| Policy { pending_create_days: 10, ..old });
+    let alpha = Actor::Registrar(harness.registrar("alpha").0);
+    let apply = |mark: &str| {
+        let mut command = domain("tax.test", "alpha", Some(harness.add_contact(mark, "alpha")));
+        if let Command::DomainCreate(create) = &mut command {
+            create.sponsor = None;
+        }
+        harness.run_ok(&alpha, command);
+    };
+    let path = "/pending-creates/tax.test/approve";
+
+    apply("ministry");
+    let roid = hidden_field(&harness.get("administrator", path).await, "roid");
+    let review = harness.post("administrator", path, &[("roid", &roid)]).await;
+    assert_has(&review, &["ministry-owner"]);
+
+    harness.run_ok(&alpha, Command::DomainDelete(DomainDelete { name: "tax.test".into(), cltrid: None }));
+    apply("stranger");
+    let confirmed =
+        harness.post("administrator", "/apply", &[("ticket", &hidden_field(&review, "ticket"))]).await;
+    assert_has(&confirmed, &["is not the one that you reviewed"]);
+    let form = harness.post("administrator", path, &[("roid", &roid)]).await;
+    assert_has(&form, &["is not the one that you reviewed", "stranger-owner"]);
+    assert!(harness.domain("tax.test").stage.is_pending_create());
+
+    let review = harness.post("administrator", path, &[("roid", &hidden_field(&form, "roid"))]).await;
+    confirm(&harness, "administrator", &review).await;
+    assert!(!harness.domain("tax.test").stage.is_pending_create());
 }

@@ -4,7 +4,7 @@
 
 use super::{Domain, DomainStage, lifecycle, load_sponsored, write};
 use crate::{
-    Actor, DomainName, Refusal, Reply, RuleError, SvTrid, Timestamp,
+    Actor, DomainId, DomainName, Refusal, Reply, RuleError, SvTrid, Timestamp,
     billing::{BillableItem, Quote},
     engine::{
         event::BillableService,
@@ -37,6 +37,9 @@ pub struct PendingCreate {
 pub struct DomainDecide {
     pub name: String,
     pub approve: bool,
+    /// The pending create that staff have reviewed. Its registrar can withdraw it, and apply for somebody else.
+    #[serde(with = "storage::Since::<7>")]
+    pub id: Option<DomainId>,
 }
 
 impl Rule for DomainDecide {
@@ -49,6 +52,10 @@ impl Rule for DomainDecide {
         let (name, old) = load_sponsored(ctx, &self.name)?;
         let pending =
             old.pending_create().ok_or_else(|| Refusal::NotPendingCreate { name: name.to_string() })?;
+        if self.id.is_some_and(|id| id != old.id) {
+            return Err(Refusal::PendingCreateReplaced { name: name.to_string() }.into());
+        }
+
         if !self.approve {
             ctx.by.ensure_reason()?;
             lifecycle::purge(ctx, &name, &old)?;

@@ -257,6 +257,8 @@ features! {
         "A new authInfo from the registrant's page ends when the registrant or its e-mail address changes.";
     LiveVariantsWait = 7,
         "Where transfers wait for an answer, a deleted domain can't be transferred while it has a variant that isn't deleted.";
+    DecisionsNameTheirCreate = 7,
+        "A decision about a pending create carries its ID, so it never reaches a later create of the same name.";
 }
 
 impl Feature {

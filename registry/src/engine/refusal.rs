@@ -601,6 +601,9 @@ refusals! {
     VariantNotDeleted { name: String, variant: String } =>
         "variant_not_deleted", 2304, None,
         "{name} is deleted, but its variant {variant} is not; request the transfer of {variant}, which moves both";
+    PendingCreateReplaced { name: String } =>
+        "pending_create_replaced", 2304, None,
+        "the pending create of {name} is not the one that you reviewed; check its applicant, and decide again";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

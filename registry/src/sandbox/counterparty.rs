@@ -115,7 +115,7 @@ impl Rule for SandboxOffer {
             options: CreateOptions::default(),
         };
         if let Reply::DomainCreatePending { .. } = ctx.on_behalf_of(&actor, |ctx| create.apply(ctx))? {
-            let approve = DomainDecide { name: self.name.clone(), approve: true };
+            let approve = DomainDecide { name: self.name.clone(), approve: true, id: None };
             ctx.on_behalf_of(&Actor::System, |ctx| approve.apply(ctx))?;
         }
 
@@ -193,7 +193,7 @@ pub(super) fn decide_create(
         writer,
         Actor::System,
         CommandKind::DomainDecide,
-        &DomainDecide { name: name.to_string(), approve },
+        &DomainDecide { name: name.to_string(), approve, id: None },
     )
 }
 

@@ -71,7 +71,7 @@ fn import_below_pending_create(fixture: &Fixture) -> Vec<&'static str> {
 }
 
 fn reject_hoster(fixture: &Fixture) {
-    let reject = DomainDecide { name: "hoster.example".into(), approve: false };
+    let reject = DomainDecide { name: "hoster.example".into(), approve: false, id: None };
     fixture.done(&operator().with_reason("test"), Command::DomainDecide(reject));
 }
 

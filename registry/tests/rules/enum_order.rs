@@ -317,7 +317,7 @@ pinned! { commands Command {
     SubjectAccess = crate::sign_in::sample("subject_access"),
     SubjectErase = crate::sign_in::sample("subject_erase"),
     IdnTableAdd = Command::IdnTableAdd(Box::new(registry::idn::IdnTableAdd { file: "de.xml".into(), source: registry::idn::IdnSource(String::new()), table: Default::default() })),
-    DomainDecide = Command::DomainDecide(registry::domain::DomainDecide { name: "a.example".into(), approve: true }),
+    DomainDecide = Command::DomainDecide(registry::domain::DomainDecide { name: "a.example".into(), approve: true, id: None }),
     ContactSearch = Command::ContactSearch(registry::contact::ContactSearch { found: Vec::new() }),
     DomainCaseOpen = crate::cases::open_case(crate::cases::new_case(registry::cases::Category::Urs, &[], None)),
     DomainCaseAct = crate::cases::act(1, registry::cases::CaseAction::Deadline { due: T }),

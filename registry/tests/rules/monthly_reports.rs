@@ -302,7 +302,7 @@ fn a_name_that_waits_for_approval_does_not_count() {
     register(&fixture, "2026-01-29", 1);
     fixture.done(&ALPHA, create(domain("never.example")));
     fixture.advance(4 * DAY);
-    let approve = registry::domain::DomainDecide { name: "a.example".into(), approve: true };
+    let approve = registry::domain::DomainDecide { name: "a.example".into(), approve: true, id: None };
     fixture.operate(Command::DomainDecide(approve));
     go_to(&fixture, "2026-03-01");
     assert_eq!(cells(&fixture, "2026-01"), [""; 0]);

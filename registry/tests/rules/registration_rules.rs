@@ -207,7 +207,7 @@ fn the_number_is_sealed_and_needs_the_upgrade() {
 }
 
 pub fn decide(name: &str, approve: bool) -> Command {
-    Command::DomainDecide(DomainDecide { name: name.into(), approve })
+    Command::DomainDecide(DomainDecide { name: name.into(), approve, id: None })
 }
 
 /// Alpha has asked for `tax.example` for two years at 21.50 EUR, and has 100.00 EUR.

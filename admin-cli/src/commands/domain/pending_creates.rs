@@ -14,10 +14,11 @@ pub async fn list(client: &Client, args: &ListArgs<ListPendingCreates>) -> Resul
         let registrant = or_dash(it.registrant.as_ref());
         let price = or_dash(it.price.as_ref());
         let name = args.options.name(&it.name);
-        [name, it.registrar.clone(), registrant, it.years.to_string(), price, it.deadline.to_string()]
+        let roid = or_dash(it.roid.as_ref());
+        [name, it.registrar.clone(), registrant, it.years.to_string(), price, it.deadline.to_string(), roid]
     };
     let list = args.options.cut_capped(&mut pending, PENDING_CREATES_LISTED_MAX)?;
-    list.rows(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE"], &pending, row)
+    list.rows(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE", "ROID"], &pending, row)
         .if_empty("No domain waits for approval.")
         .output(&pending)
 }

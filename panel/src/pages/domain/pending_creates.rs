@@ -19,13 +19,16 @@ use registry::{
     auth::Permission,
     contact::{self, Contact, ContactData},
     domain::{self, Domain},
-    tld, view,
+    tld,
+    types::roid,
+    view,
 };
 
 const PATH: &str = "/pending-creates";
 
 form! {
-    struct DecisionForm(ctx, approve: bool) {
+    struct DecisionForm(ctx, approve: bool, reviewed: &str) {
+        roid: Text => hidden(reviewed),
         reason: Text => hint("pending-create-reason")
             .with(|field| if approve { field } else { field.required() }),
     }
@@ -113,6 +116,13 @@ impl Decision {
         Ok(id.map(|id| contact::load_linked(&ctx.view, id)).transpose()?)
     }
 
+    /// The form carries it, so that a decision holds only for the applicant on its page.
+    fn roid(&self, ctx: &RequestContext) -> Result<String, PageError> {
+        let found = domain::by_name(&ctx.view, &self.name)?.ok_or(PageError::NotFound)?;
+        let tld = tld::for_domain(&ctx.view, &self.name)?;
+        Ok(roid::domain(&found, &tld))
+    }
+
     fn word(&self) -> &'static str {
         if self.approve { "approve" } else { "reject" }
     }
@@ -131,9 +141,10 @@ fn page_with(ctx: &RequestContext, applicant: Option<&ContactData>) -> Result<Pa
     let word = decision.word();
     let name = pages::domain::unicode(&decision.name);
     let title = ctx.t_args(&format!("pending-create-{word}-title"), &[("name", name.into())]);
-    let form = Form::review(ctx, decision.path(), DecisionForm::fields(ctx, decision.approve))
-        .hint(ctx.t(&format!("pending-create-{word}-hint")))
-        .back(ctx, PATH);
+    let form =
+        Form::review(ctx, decision.path(), DecisionForm::fields(ctx, decision.approve, &decision.roid(ctx)?))
+            .hint(ctx.t(&format!("pending-create-{word}-hint")))
+            .back(ctx, PATH);
     let mut page = Page::new("pending-creates", title).breadcrumb(PATH, ctx.t("menu-pending-creates"));
     page.blocks.extend(applicant_card(ctx, &decision, applicant)?.map(Into::into));
     Ok(page.form(form))
@@ -180,13 +191,14 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let decision = Decision::from_path(&ctx)?;
     let name = decision.name.to_string();
     let page = page(&ctx)?;
-    let DecisionForm { reason } = DecisionForm::parse(&ctx)?;
+    let DecisionForm { roid, reason } = DecisionForm::parse(&ctx)?;
+    let roid = Some(roid).filter(|roid| !roid.is_empty());
     let button = ctx.t(&format!("pending-create-{}", decision.word()));
     let dialog =
         Dialog::new(page.title.clone(), button, PATH).back(decision.path()).destructive(!decision.approve);
     match decision.approve {
-        true => preview::propose(&ctx, ApproveCreate { name, reason }, dialog, Some(page)).await,
-        false => preview::propose(&ctx, RejectCreate { name, reason }, dialog, Some(page)).await,
+        true => preview::propose(&ctx, ApproveCreate { name, reason, roid }, dialog, Some(page)).await,
+        false => preview::propose(&ctx, RejectCreate { name, reason, roid }, dialog, Some(page)).await,
     }
 }
 

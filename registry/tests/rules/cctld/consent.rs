@@ -1,14 +1,17 @@
 //! A code or an approval covers only what it was given for.
 
 use super::{
-    keys::{QUARANTINE, with_name},
+    keys::{APPROVED, QUARANTINE, with_name},
     *,
 };
 use crate::{
     idn_variants::{ascii, set_tables},
     refusals::Case,
 };
-use registry::{domain::info::authinfo_of, tld::VariantPolicy};
+use registry::{
+    domain::{DomainDecide, info::authinfo_of},
+    tld::VariantPolicy,
+};
 
 const ORIGINAL: &str = "straße.test";
 const VARIANT: &str = "strasse.test";
@@ -25,6 +28,21 @@ fn with_deleted_variant(pending_days: u16) -> Fixture {
 pub(super) fn deleted_variant() -> Case {
     let expected = Refusal::VariantNotDeleted { name: VARIANT.into(), variant: ascii(ORIGINAL) };
     (with_deleted_variant(5).refused(&BETA, take_over(VARIANT)), expected)
+}
+
+pub(super) fn replaced_create(approve: bool) -> Case {
+    let fixture = with_name(APPROVED);
+    let decision = || {
+        let id = Some(fixture.stored_domain(NAME).id);
+        Command::DomainDecide(DomainDecide { name: NAME.into(), approve, id })
+    };
+    let outdated = decision();
+    fixture.done(&ALPHA, delete(NAME));
+    register(&fixture, NAME);
+
+    let refusal = fixture.refused(&staff(), outdated);
+    fixture.done(&staff(), decision());
+    (refusal, Refusal::PendingCreateReplaced { name: NAME.into() })
 }
 
 #[test]

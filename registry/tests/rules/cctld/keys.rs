@@ -106,6 +106,8 @@ pub fn refusals() -> Vec<Case> {
         (changed.refused(&ALPHA, issue(&changed, NAME)), Refusal::NotOperator),
         (changed.refused(&Actor::System, issue_for(NAME, ContactId(1), 0)), Refusal::LinkInvalid),
         consent::deleted_variant(),
+        consent::replaced_create(true),
+        consent::replaced_create(false),
     ]
 }
 

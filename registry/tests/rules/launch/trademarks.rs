@@ -180,7 +180,7 @@ fn a_pending_create_is_reported_when_it_is_approved() {
     fixture.done(&ALPHA, register(LISTED, with_notice(notice())));
     go_to(&fixture, 3);
     assert!(reported(&fixture).is_empty());
-    fixture.operate(Command::DomainDecide(DomainDecide { name: name(LISTED), approve: true }));
+    fixture.operate(Command::DomainDecide(DomainDecide { name: name(LISTED), approve: true, id: None }));
     assert_eq!(
         Vec::from_iter(reported(&fixture).iter().map(|it| (it.applied, it.registered))),
         [(Some(START), day(3))]
