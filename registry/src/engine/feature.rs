@@ -259,6 +259,8 @@ features! {
         "Where transfers wait for an answer, a deleted domain can't be transferred while it has a variant that isn't deleted.";
     DecisionsNameTheirCreate = 7,
         "A decision about a pending create carries its ID, so it never reaches a later create of the same name.";
+    TimelyLossWarnings = 7,
+        "A registrant is also warned at the expiry of a domain that stays in the zone. A waiting warning follows a new address.";
 }
 
 impl Feature {

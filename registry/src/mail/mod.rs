@@ -168,7 +168,12 @@ impl MailNoticeKind {
 
     /// Whether the registrant must get it even if its address has changed meanwhile.
     pub(crate) fn follows_registrant(self) -> bool {
-        matches!(self, MailNoticeKind::Objection { .. } | MailNoticeKind::Disclosed { .. })
+        matches!(
+            self,
+            MailNoticeKind::Objection { .. }
+                | MailNoticeKind::Disclosed { .. }
+                | MailNoticeKind::LossWarning { .. }
+        )
     }
 
     pub fn as_str(self) -> &'static str {

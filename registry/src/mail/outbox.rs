@@ -492,7 +492,7 @@ pub fn open<'m>(
     let delivery = open_notices(view, keys, mail.notices.iter(), false)?;
     let mut following = mail.notices.iter().filter(|notice| notice.kind.follows_registrant()).peekable();
     match (&delivery, following.peek().map(|notice| notice.contact)) {
-        // Nobody has this address any more, but a registrant must still learn who asks for its data.
+        // Nobody has this address any more, but a registrant must still learn who asks for its data, or of a loss.
         (Ok(None), Some(registrant)) => {
             open_notices(view, keys, following.filter(|notice| notice.contact == registrant), true)
         }

@@ -2,7 +2,7 @@
 
 use super::{Mail, MailNotice, MailNoticeKind, MailRecipient};
 use crate::{
-    DAY_MS, TaskName,
+    DAY_MS, Feature, TaskName,
     contact::ValueHash,
     engine::{
         event::{Event, StaffAlert},
@@ -206,18 +206,28 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
 
     // This follows the write, because the new address may share this mailbox's quota row.
     for notice in moved {
-        if let Some(contact) =
-            ctx.get(&CONTACT, &notice.contact)?.filter(|it| MailRecipient::registrant(it) != notice.to)
-        {
-            send_or_queue(
-                ctx,
-                contact.hashes.mail_hashes(),
-                MailNotice { to: MailRecipient::registrant(&contact), ..notice },
-            )?;
-        }
+        forward(ctx, notice)?;
     }
 
     Ok(TaskName::MailDelayed)
+}
+
+/// Sends a notice to its registrant's new address, if there is one.
+fn forward(ctx: &mut RuleContext<'_>, notice: MailNotice) -> Result<(), StorageError> {
+    let Some(contact) = ctx.get(&CONTACT, &notice.contact)? else { return Ok(()) };
+    let to = MailRecipient::registrant(&contact);
+    if to == notice.to {
+        return Ok(());
+    }
+
+    let (mut mailbox, address) = contact.hashes.mail_hashes();
+    if matches!(notice.kind, MailNoticeKind::LossWarning { .. }) {
+        if !Feature::TimelyLossWarnings.is_on(ctx)? {
+            return Ok(());
+        }
+        mailbox = mailbox.for_loss_warnings();
+    }
+    send_or_queue(ctx, (mailbox, address), MailNotice { to, ..notice }).map(drop)
 }
 
 /// Whether a queued notice still has its recipient and is still true. Nobody is asked for what they have answered since.

@@ -253,3 +253,36 @@ fn a_flood_of_link_requests_is_limited_and_delays_no_warning() {
     run_until(&fixture, START.plus_days(11));
     assert_eq!(mails(&fixture)[2..].iter().map(Vec::len).collect::<Vec<_>>(), [1, 1, 2]);
 }
+
+#[test]
+fn a_name_that_stays_in_the_zone_has_a_warning_at_its_expiry_after_the_upgrade() {
+    let expiry = START.plus_years(1);
+    let warning = vec![(MailNoticeKind::LossWarning { is_deleted: false }, expiry.plus_days(30))];
+    for (level, expected) in [(6, Vec::new()), (7, vec![warning])] {
+        let fixture = Fixture::at_level(level).with_contacts();
+        let policy = Policy {
+            loss_warnings: true,
+            expired_zone_days: 30,
+            ..holding(fixture.stored_tld("test").policy)
+        };
+        fixture.operate(set_policy(&fixture, "test", policy));
+        fixture.done(&ALPHA, create(thick("a.test")));
+        run_until(&fixture, expiry);
+        assert_eq!(mails(&fixture), expected);
+    }
+}
+
+#[test]
+fn a_waiting_warning_follows_a_new_address() {
+    let fixture = with_registrant(true);
+    for name in ["b.test", "c.test"] {
+        fixture.done(&ALPHA, create(thick(name)));
+    }
+    let expiry = START.plus_years(1);
+    run_until(&fixture, expiry);
+    assert_eq!(mails(&fixture).len(), 2);
+
+    fixture.done(&ALPHA, crate::cctld::edit_registrant(&fixture, |it| it.email = "new@example.net".into()));
+    run_until(&fixture, expiry.plus_days(2));
+    assert_eq!(mails(&fixture).len(), 3);
+}

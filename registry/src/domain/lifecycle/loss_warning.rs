@@ -1,7 +1,7 @@
 //! Warns a registrant while an expired or deleted domain can still be saved.
 
 use crate::{
-    Actor, DomainName, RuleError, contact,
+    Actor, DomainName, Feature, RuleError, contact,
     domain::{Domain, DomainStage},
     engine::{
         rule::RuleContext,
@@ -20,8 +20,11 @@ pub(crate) fn send(
     policy: &Policy,
 ) -> Result<(), RuleError> {
     let Some(id) = domain.registrant.filter(|_| policy.loss_warnings) else { return Ok(()) };
-    let (DomainStage::OnHold { until } | DomainStage::Redemption { until, .. }) = stage else {
-        return Ok(());
+    let until = match stage {
+        DomainStage::OnHold { until } | DomainStage::Redemption { until, .. } => until,
+        // An address in the domain itself gets no later mail.
+        DomainStage::Expired { until } if Feature::TimelyLossWarnings.is_on(ctx)? => until,
+        _ => return Ok(()),
     };
     if *ctx.by == Actor::System && !tld::for_domain(ctx, name)?.is_pause_end(ctx.at) {
         // domains share a mailbox and its quota, so the order matters

@@ -277,6 +277,7 @@ fn expire(
     if leaves_zone > ctx.at && !is_cancelled {
         let until = tld.defer(leaves_zone);
         let mut new = Domain { stage: DomainStage::Expired { until }, ..old.clone() };
+        loss_warning::send(ctx, name, old, &new.stage, &tld.policy)?;
         write(ctx, name, Some(old), Some(&mut new))?;
         let domain = new.state(ctx, name, tld, ctx.at)?;
         ctx.notify(old.sponsor, PollMessage::DomainExpiredInZone { domain, until });
