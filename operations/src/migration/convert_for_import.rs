@@ -10,7 +10,7 @@ use escrow::{
     RecordTime, RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
 };
 use registry::{
-    Timestamp,
+    Feature, Timestamp,
     contact::{
         self, ContactData, ContactRole, Disclose, DiscloseItem, PostalInfo, PostalInfoType, PreparedContact,
     },
@@ -87,6 +87,7 @@ pub(crate) struct Importer {
     /// The hash of a password that nobody knows, for imported registrars.
     password: OnceLock<String>,
     watermark: Option<RecordTime>,
+    keeps_expired_stages: bool,
 }
 
 /// The converted objects, their positions in the request, and why others could not be converted.
@@ -100,6 +101,7 @@ impl Importer {
             repository: repository_settings::load(view)?,
             password: OnceLock::new(),
             watermark,
+            keeps_expired_stages: Feature::ImportKeepsExpiredStages.is_on(view)?,
         })
     }
 
@@ -259,6 +261,7 @@ impl Importer {
 
         Ok(ImportedDomain {
             is_deleted: domain.past.computed.iter().any(|status| status == "pendingDelete"),
+            is_on_hold: if self.keeps_expired_stages { is_on_hold(&domain.past) } else { None },
             provenance: provenance(domain.past)?,
             expiry: timestamp(domain.expiry.ok_or(ConvertError::NoExpiry)?),
             registrant: domain.registrant,
@@ -272,6 +275,15 @@ impl Importer {
             idn_table: domain.idn.as_ref().map(|idn| idn.table.clone()),
         })
     }
+}
+
+/// `None`: the files have no statuses, or a hold that somebody has set hides the stage.
+fn is_on_hold(meta: &RecordMeta) -> Option<bool> {
+    let has_hold = |statuses: &[String]| statuses.iter().any(|status| status == "serverHold");
+    if has_hold(&meta.statuses) || meta.statuses.is_empty() && meta.computed.is_empty() {
+        return None;
+    }
+    Some(has_hold(&meta.computed))
 }
 
 fn timestamp(time: RecordTime) -> Timestamp {

@@ -261,6 +261,8 @@ features! {
         "A decision about a pending create carries its ID, so it never reaches a later create of the same name.";
     TimelyLossWarnings = 7,
         "A registrant is also warned at the expiry of a domain that stays in the zone. A waiting warning follows a new address.";
+    ImportKeepsExpiredStages = 7,
+        "An imported domain that has expired keeps its stage, gets a full hold from the import, and needs no creation date.";
 }
 
 impl Feature {

@@ -3,6 +3,7 @@
 use super::{
     DomainOrigin, Provenance,
     batch::invalid,
+    expired_stage,
     provenance::ResolvedProvenance,
     reserved_name::priced_class,
     resolver::{ASSUMED_ID, Resolver},
@@ -66,6 +67,9 @@ pub struct ImportedDomain {
     /// The tag of its IDN table. If that table does not allow it here, it gets the first one that does.
     #[serde(with = "storage::Since::<3>")]
     pub idn_table: Option<String>,
+    /// Whether its dates keep it out of the zone; `None`: the files don't say. It counts only after the expiry.
+    #[serde(with = "storage::Since::<7>")]
+    pub is_on_hold: Option<bool>,
 }
 
 /// A period of RFC 3915. If its end is unknown, that of a grace period follows from the object's dates and the TLD's
@@ -99,7 +103,11 @@ impl ImportedDomain {
         resolver: &mut Resolver<'_>,
     ) -> Result<(), RuleError> {
         let (name, tld) = parse_registrable(ctx, resolver, &self.name)?;
-        let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
+        let mut resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
+        if self.provenance.created.is_none() && Feature::ImportKeepsExpiredStages.is_on(ctx)? {
+            resolved.created = ctx.at.min(self.expiry);
+        }
+
         if let Some(old) = ctx.get(&DOMAIN, &name)? {
             // The same domain is accepted again, so that an interrupted import can be repeated.
             let is_same =
@@ -153,6 +161,8 @@ impl ImportedDomain {
             row: ctx.row,
         };
 
+        self.keep_deadlines(ctx, &tld, &mut new)?;
+
         let servers = known_servers(ctx, resolver, &tld, &self.name_servers)?;
         new.add_name_servers(ctx, &name, &tld.policy, &servers)?;
 
@@ -167,6 +177,29 @@ impl ImportedDomain {
         write(ctx, &name, None, Some(&mut new))?;
         if let Some(table) = &self.idn_table {
             idn::sync_label(ctx, tld.id, name.label(), Some(table))?;
+        }
+        Ok(())
+    }
+
+    /// Makes up for the deadlines that no format carries.
+    fn keep_deadlines(&self, ctx: &RuleContext<'_>, tld: &Tld, new: &mut Domain) -> Result<(), RuleError> {
+        if !Feature::ImportKeepsExpiredStages.is_on(ctx)? {
+            return Ok(());
+        }
+
+        let policy = &tld.policy;
+        match new.stage {
+            DomainStage::Redemption { until, .. } => {
+                let deleted = until.plus_ms(-i64::from(policy.redemption_days) * DAY_MS).min(ctx.at);
+                new.safeguards.earliest_release = new.held_release_time(ctx, policy, deleted)?;
+            }
+            DomainStage::PendingRestore { .. } => {
+                new.safeguards.earliest_release = new.held_release_time(ctx, policy, ctx.at)?;
+            }
+            _ if new.expiry <= ctx.at && !new.stage.is_deleted() => {
+                new.stage = expired_stage::of(new, self.is_on_hold, tld, ctx.at);
+            }
+            _ => {}
         }
         Ok(())
     }

@@ -14,6 +14,7 @@ mod batch;
 mod contact;
 mod domain;
 mod dry_run;
+mod expired_stage;
 mod host;
 mod progress;
 mod provenance;

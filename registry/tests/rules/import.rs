@@ -80,6 +80,7 @@ pub fn imported_domain(name: &str) -> ImportedDomain {
         class: None,
         authinfo: unset(),
         idn_table: None,
+        is_on_hold: None,
     }
 }
 
@@ -387,7 +388,7 @@ fn lifecycle_continues_after_import() {
     assert_eq!(import_batch(&fixture, 0, items), []);
     assert_eq!(
         fixture.stored_domain("x.example").stage,
-        DomainStage::OnHold { until: expired.plus_ms(30 * DAY) }
+        DomainStage::OnHold { until: START.plus_ms(30 * DAY) }
     );
     let grace = fixture.stored_domain("n.example").graces.remove(0);
     assert_eq!((grace.years, grace.until), (2, START.plus_ms(4 * DAY)));

@@ -1,6 +1,7 @@
 //! The policy keys for ccTLDs.
 
 mod consent;
+mod imports;
 mod keys;
 pub mod random;
 mod safeguards;
