@@ -263,6 +263,8 @@ features! {
         "A registrant is also warned at the expiry of a domain that stays in the zone. A waiting warning follows a new address.";
     ImportKeepsExpiredStages = 7,
         "An imported domain that has expired keeps its stage, gets a full hold from the import, and needs no creation date.";
+    EarlyDeletionsLost = 7,
+        "The renewal rate counts a domain that is purged before its expiry as lost, in the month of that expiry.";
 }
 
 impl Feature {

@@ -41,6 +41,9 @@ fn required_level(command: &Command) -> u8 {
         Command::ZoneDecide(ZoneDecide { decision: ZoneDecision::Release(_), .. }) => {
             Feature::WithheldRemovalNotices.level()
         }
+        Command::FiguresCount(count) if count.rows.values().any(|row| row.get(Figure::GoneAtExpiry) != 0) => {
+            Feature::EarlyDeletionsLost.level()
+        }
         Command::FiguresCount(count)
             if count.rows.values().any(|row| row.get(Figure::DeletedBeforeExpiry) != 0) =>
         {

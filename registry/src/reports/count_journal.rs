@@ -93,13 +93,7 @@ impl<'v> JournalCounter<'v> {
                     if !was.stage.as_ref().is_some_and(DomainStage::is_pending_create) =>
                 {
                     self.count_missed_report(name, row, was)?;
-                    let is_new = is_in_add_grace(row, was);
-                    let figure = if is_new { Figure::DeletedInGrace } else { Figure::DeletedAfterGrace };
-                    self.add(name.as_str(), effective(row), was.sponsor, figure, 1);
-                    let is_early = !is_new && was.expiry.is_some_and(|expiry| effective(row) < expiry);
-                    if is_early && Feature::EarlyDeletionsCounted.is_on(self.view)? {
-                        self.add(name.as_str(), effective(row), was.sponsor, Figure::DeletedBeforeExpiry, 1);
-                    }
+                    self.count_purge(name.as_str(), row, was)?;
                 }
                 Event::Domain { name, change: RecordChange::Updated { was, .. } } => {
                     self.count_missed_report(name, row, was)?;
@@ -112,6 +106,29 @@ impl<'v> JournalCounter<'v> {
             self.add(&row.object, row.at, self.sponsor(row)?, Figure::Restored, 1);
         }
         ended_transfer(row).map_or(Ok(()), |transfer| self.count_transfer(row, transfer))
+    }
+
+    fn count_purge(
+        &mut self,
+        name: &str,
+        row: &JournalRow,
+        was: &DomainPrevious,
+    ) -> Result<(), StorageError> {
+        let at = effective(row);
+        if is_in_add_grace(row, was) {
+            self.add(name, at, was.sponsor, Figure::DeletedInGrace, 1);
+            return Ok(());
+        }
+        self.add(name, at, was.sponsor, Figure::DeletedAfterGrace, 1);
+
+        let Some(expiry) = was.expiry.filter(|expiry| at < *expiry) else { return Ok(()) };
+        if Feature::EarlyDeletionsCounted.is_on(self.view)? {
+            self.add(name, at, was.sponsor, Figure::DeletedBeforeExpiry, 1);
+        }
+        if Feature::EarlyDeletionsLost.is_on(self.view)? {
+            self.add(name, expiry, was.sponsor, Figure::GoneAtExpiry, 1);
+        }
+        Ok(())
     }
 
     fn count_charge(

@@ -45,6 +45,8 @@ pub enum Figure {
     Registrars,
     /// Those of [`Figure::DeletedAfterGrace`] that were purged before their expiry. No report has this column.
     DeletedBeforeExpiry,
+    /// The same domains, in the month in which they would have expired. No report has this column.
+    GoneAtExpiry,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,9 +79,10 @@ impl Figures {
         self.0.range(Figure::Adds(0)..=Figure::Adds(u8::MAX)).map(|(_, count)| count).sum()
     }
 
-    /// The domains that were purged after their expiry, and so were not renewed.
+    /// The domains that were not renewed: they were purged after their expiry, or were gone by then.
     pub fn lapses(&self) -> i64 {
         self.get(Figure::DeletedAfterGrace) - self.get(Figure::DeletedBeforeExpiry)
+            + self.get(Figure::GoneAtExpiry)
     }
 
     /// The renewals of all periods.
@@ -199,6 +202,10 @@ pub fn month_figures(
         add(exemption.registrar, Figure::ExemptedDomains, exemption.granted.into());
     }
 
+    // This figure alone must not give a registrar a line in a report, years after its last domain.
+    for figures in all.values_mut() {
+        figures.0.remove(&Figure::GoneAtExpiry);
+    }
     all.retain(|registrar, figures| *registrar != RegistrarId::NONE && !figures.is_empty());
     Ok(all)
 }

@@ -109,7 +109,24 @@ fn an_automatic_renewal_counts_after_45_days() {
 }
 
 #[test]
-fn only_a_purge_after_the_expiry_is_a_lapse() {
+fn an_early_purge_is_a_lapse_in_the_month_of_the_expiry_and_in_no_report() {
+    for (level, deleted, lapses) in [(6, "2026-03-20", 0), (7, "2026-03-20", 1), (7, "2026-01-12", 0)] {
+        let fixture = Fixture::at_level(level);
+        register(&fixture, "2026-01-10", 1);
+        go_to(&fixture, deleted);
+        fixture.done(&ALPHA, delete("a.example"));
+        go_to(&fixture, "2027-04-01");
+
+        let view = fixture.view();
+        let id = tld(&fixture).id;
+        let sums = registry::reports::month_sums(&view, id, month("2027-01"), None).unwrap();
+        assert_eq!(sums.lapses(), lapses, "level {level}, {deleted}");
+        assert!(registry::reports::month_figures(&view, id, month("2027-01")).unwrap().is_empty());
+    }
+}
+
+#[test]
+fn only_a_purge_after_the_expiry_is_a_lapse_in_its_own_month() {
     for (deleted, purged, lapses) in [("2026-03-20", "2026-04", 0), ("2027-01-20", "2027-02", 1)] {
         let fixture = Fixture::new();
         register(&fixture, "2026-01-10", 1);

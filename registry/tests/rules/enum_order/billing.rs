@@ -78,6 +78,7 @@ pinned! { figures Figure {
     AttemptedAdds,
     Registrars,
     DeletedBeforeExpiry,
+    GoneAtExpiry,
 } }
 
 pinned! { counters Counter {
