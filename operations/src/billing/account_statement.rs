@@ -97,7 +97,7 @@ pub struct EntryView {
     pub entry: String,
     pub at: DateTime,
     pub kind: Open<LedgerEntryKind>,
-    /// The domain, or the command's other object.
+    /// The domain, or the command's other object. A refund has that of its charge.
     pub object: String,
     pub years: u8,
     /// The period that was bought.
@@ -129,6 +129,7 @@ fn entry_view(
     let (_, reason) = field_text::actor(view, &booked.row.by)?;
     let at = DateTime(booked.at());
     let invoice = invoices.find(view, &booked)?;
+    let charge = booked.entry.corrected_charge(view)?;
 
     let billing::PostedEntry { key, entry, row } = booked;
     let currency = entry.money.currency;
@@ -137,7 +138,7 @@ fn entry_view(
         entry: key.to_string(),
         at,
         kind: entry.kind.into(),
-        object: row.object.into(),
+        object: charge.map_or(row.object, |charge| charge.row.object).into(),
         years: entry.years,
         from: entry.period.map(|(from, _)| DateTime(from)),
         until: entry.period.map(|(_, until)| DateTime(until)),

@@ -85,6 +85,8 @@ life-leaving-text = nur die Registry kann sie wiederherstellen
 life-free = Freigegeben
 life-free-text = für alle verfügbar
 next-title = Wie es weitergeht
+domain-refund = Erstattung
+domain-refund-of = der Belastung vom { $date }
 domain-money = Abrechnung
 delete-gives-back = Erstattung bei sofortiger Löschung
 

@@ -85,6 +85,8 @@ life-leaving-text = only the registry can restore it
 life-free = Released
 life-free-text = available to anyone
 next-title = What happens next
+domain-refund = Refund
+domain-refund-of = of the charge of { $date }
 domain-money = Billing
 delete-gives-back = Refund if deleted now
 

@@ -85,6 +85,8 @@ life-leaving-text = seul le registre peut le restaurer
 life-free = Libéré
 life-free-text = disponible pour tous
 next-title = Prochaines étapes
+domain-refund = Remboursement
+domain-refund-of = du débit du { $date }
 domain-money = Facturation
 delete-gives-back = Remboursement en cas de suppression
 

@@ -85,6 +85,8 @@ life-leaving-text = alleen de registry kan het herstellen
 life-free = Vrijgegeven
 life-free-text = voor iedereen beschikbaar
 next-title = Wat er hierna gebeurt
+domain-refund = Terugbetaling
+domain-refund-of = van de afschrijving van { $date }
 domain-money = Facturatie
 delete-gives-back = Terugbetaling bij verwijderen
 

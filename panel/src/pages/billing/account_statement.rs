@@ -340,18 +340,13 @@ fn daily_table(
         let mut groups: Vec<DayGroup> = Vec::new();
         for PostedEntry { key, entry, .. } in day {
             let name = entry_label(ctx, entry);
-            let found = groups.iter_mut().find(|group| group.name == name && group.tld == entry.tld);
+            let tld = statement_entries::tld_of(ctx, entry)?;
+            let found = groups.iter_mut().find(|group| group.name == name && group.tld == tld);
             if let Some(group) = found {
                 group.number += 1;
                 group.units += entry.money.units;
             } else {
-                groups.push(DayGroup {
-                    name,
-                    tld: entry.tld,
-                    newest: *key,
-                    number: 1,
-                    units: entry.money.units,
-                });
+                groups.push(DayGroup { name, tld, newest: *key, number: 1, units: entry.money.units });
             }
         }
 
@@ -396,11 +391,16 @@ fn group_page(
     let first =
         entries.first().filter(|it| it.entry.money.currency == currency).ok_or(PageError::NotFound)?;
     let label = entry_label(ctx, &first.entry);
-    let day = entries.iter().take_while(|it| is_same_day(it, first));
-    let group = day.filter(|it| it.entry.tld == first.entry.tld && entry_label(ctx, &it.entry) == label);
+    let tld = statement_entries::tld_of(ctx, &first.entry)?;
+    let mut group = Vec::new();
+    for posted in entries.iter().take_while(|it| is_same_day(it, first)) {
+        if entry_label(ctx, &posted.entry) == label && statement_entries::tld_of(ctx, &posted.entry)? == tld {
+            group.push(posted);
+        }
+    }
 
     let title = format!("{label}, {}", ctx.texts.date(first.at()));
-    let table = statement_entries::table(ctx, title.clone(), group.take(count))?;
+    let table = statement_entries::table(ctx, title.clone(), group.into_iter().take(count))?;
     Ok(Page { title, ..page }.block(Card::untitled().section(table)))
 }
 
@@ -491,7 +491,7 @@ fn csv_row(
         posted.at().to_string(),
         entry_label(ctx, entry),
         if domain.is_empty() { view::unicode_name(&posted.row.object).into_owned() } else { domain.clone() },
-        tlds.get(&entry.tld).map(unicode).unwrap_or_default(),
+        tlds.get(&statement_entries::tld_of(ctx, entry)?).map(unicode).unwrap_or_default(),
         entry.years.to_string(),
         from,
         until,

@@ -9,7 +9,7 @@ use crate::{
 use registry::{
     TldId,
     audit::history::field_text,
-    billing::{self, LedgerEntryKind, PostedEntry},
+    billing::{self, LedgerEntry, LedgerEntryKind, PostedEntry},
     view::unicode_name,
 };
 
@@ -39,6 +39,11 @@ impl EntrySubject {
         };
         Ok(EntrySubject { domain, reason })
     }
+}
+
+/// The TLD that earns an entry. A refund has that of its charge.
+pub fn tld_of(ctx: &RequestContext, entry: &LedgerEntry) -> Result<TldId, PageError> {
+    Ok(entry.corrected_charge(&ctx.view)?.map_or(entry.tld, |charge| charge.entry.tld))
 }
 
 pub fn table<'e>(

@@ -7,9 +7,15 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    DomainName, audit::history, auth::Permission, billing, billing::Money, domain::Domain,
-    engine::event::Event, registrar, view,
+    DomainName,
+    audit::history,
+    auth::Permission,
+    billing::{self, Money, PostedEntry},
+    domain::Domain,
+    engine::event::{Event, EventKey},
+    registrar, view,
 };
+use std::collections::BTreeMap;
 
 /// The most payments on the page.
 const ROWS: usize = 8;
@@ -25,16 +31,7 @@ pub fn card(
         return Ok(None);
     }
 
-    let mut rows = Vec::new();
-    for entry in changes {
-        if rows.len() >= ROWS {
-            break;
-        }
-        for posted in ledger_entries(ctx, name, entry)? {
-            rows.push(row(ctx, entry, &posted)?);
-        }
-    }
-
+    let rows = rows(ctx, name, changes)?;
     let refund = delete_refund(ctx, domain);
     if rows.is_empty() && refund.is_none() {
         return Ok(None);
@@ -51,20 +48,69 @@ pub fn card(
     Ok(Some(card))
 }
 
+/// The newest entries. Above a charge is the sum of its manual refunds, which are no changes of the domain.
+fn rows(
+    ctx: &RequestContext,
+    name: &DomainName,
+    changes: &[history::HistoryEntry],
+) -> Result<Vec<Vec<Cell>>, PageError> {
+    let mut rows = Vec::new();
+    let mut grace_refunds = BTreeMap::new();
+    for change in changes {
+        if rows.len() >= ROWS {
+            break;
+        }
+        for posted in ledger_entries(ctx, name, change)? {
+            let entry = &posted.entry;
+            let charge = entry.charge_at(posted.key);
+            if posted.is_charge() {
+                let refunded = -entry.money.units - posted.refundable(&ctx.view)?;
+                let units = refunded - grace_refunds.remove(&charge).unwrap_or(0);
+                if units > 0 {
+                    rows.push(refund_row(ctx, &posted, units));
+                }
+            } else {
+                grace_refunds.insert(charge, entry.money.units);
+            }
+            rows.push(row(ctx, change, entry)?);
+        }
+    }
+    Ok(rows)
+}
+
+fn refund_row(ctx: &RequestContext, charge: &PostedEntry, units: i64) -> Vec<Cell> {
+    let currency = charge.entry.money.currency;
+    let about = ctx.t_args("domain-refund-of", &[("date", ctx.texts.date(charge.at()).into())]);
+    let what = Line::from(ctx.t("domain-refund")).and(Inline::Muted(about));
+    vec![what.into(), format!("{} {currency}", account_statement::format_signed(currency, units)).into()]
+}
+
 /// The ledger entries of one change of the domain, as far as the user may see them.
 fn ledger_entries(
     ctx: &RequestContext,
     name: &DomainName,
     entry: &history::HistoryEntry,
-) -> Result<Vec<billing::LedgerEntry>, PageError> {
+) -> Result<Vec<PostedEntry>, PageError> {
     let Some(row) = view::journal_row(&ctx.view, entry.row)? else { return Ok(Vec::new()) };
-    let tenant = ctx.tenant()?;
-    let own = row.events.into_iter().filter_map(|event| match event {
-        Event::LedgerEntry(entry) if tenant.covers(entry.registrar) => Some(*entry),
-        _ => None,
-    });
     // a command for several names has entries of all of them
-    Ok(own.filter(|_| row.object.eq_ignore_ascii_case(name.as_str())).collect())
+    if !row.object.eq_ignore_ascii_case(name.as_str()) {
+        return Ok(Vec::new());
+    }
+
+    let tenant = ctx.tenant()?;
+    let mut own = Vec::new();
+    for (event, n) in row.events.iter().zip(0..=u16::MAX) {
+        if let Event::LedgerEntry(posted) = event
+            && tenant.covers(posted.registrar)
+        {
+            own.push(PostedEntry {
+                key: EventKey { row: entry.row, n },
+                entry: (**posted).clone(),
+                row: row.clone(),
+            });
+        }
+    }
+    Ok(own)
 }
 
 fn row(

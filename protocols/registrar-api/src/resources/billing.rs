@@ -85,15 +85,16 @@ struct Entry {
 }
 
 impl Entry {
-    fn new(posted: &PostedEntry) -> Entry {
+    /// `subject` is the entry that has the domain.
+    fn new(posted: &PostedEntry, subject: &PostedEntry) -> Entry {
         let PostedEntry { key, entry, row } = posted;
         let currency = entry.money.currency;
         Entry {
             id: key.to_string(),
             at: Time(posted.at()),
             kind: entry.kind.as_str(),
-            name: Some(row.object.to_string())
-                .filter(|name| entry.tld != registry::TldId::NONE && name.contains('.')),
+            name: Some(subject.row.object.to_string())
+                .filter(|name| subject.entry.tld != registry::TldId::NONE && name.contains('.')),
             years: entry.years,
             amount: currency.format_amount(entry.money.units),
             balance: currency.format_amount(entry.balance),
@@ -114,7 +115,8 @@ async fn entries(call: Arc<Call>, _: Empty) -> Answer<Page<Entry>> {
     let mut next = None;
     for posted in billing::entries(&view, call.registrar, currency, call.cursor()?).take(call.limit) {
         let posted = posted?;
-        items.push(Entry::new(&posted));
+        let charge = posted.entry.corrected_charge(&view)?;
+        items.push(Entry::new(&posted, charge.as_ref().unwrap_or(&posted)));
         next = posted.entry.previous;
     }
     call.page(items, next)

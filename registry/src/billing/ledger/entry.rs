@@ -120,6 +120,14 @@ impl LedgerEntry {
     pub fn counterparty(&self) -> AccountOwner {
         self.kind.counterparty(self.tld)
     }
+
+    /// The charge that a manual entry refunds, or whose refund it reverses. Only the charge has the domain and the TLD.
+    pub fn corrected_charge(&self, db: &impl Read) -> Result<Option<PostedEntry>, StorageError> {
+        match self.charge {
+            Some(charge) if self.kind == LedgerEntryKind::Manual => charge_of(db, charge),
+            _ => Ok(None),
+        }
+    }
 }
 
 /// An entry with its position in the journal.
