@@ -69,7 +69,9 @@ fn the_queries_agree_with_the_figures_and_the_invoices() {
 
     let queries = HOW_TO.split("```sql\n").skip(1).map(|rest| rest.split_once("```").unwrap().0);
     let answers: Vec<Vec<Value>> = queries.map(|sql| query(&file, sql)).collect();
-    let [growth, cohorts, shares, dnssec, transfers, expiries, revenue, debts] = answers.as_slice() else {
+    let [growth, cohorts, shares, dnssec, transfers, expiries, revenue, by_tld, deferred, debts] =
+        answers.as_slice()
+    else {
         panic!("the page has {} queries", answers.len())
     };
 
@@ -88,6 +90,8 @@ fn the_queries_agree_with_the_figures_and_the_invoices() {
     assert_eq!(sum(cohorts, "registered"), sum(growth, "registered"));
     assert!(sum(cohorts, "renewed") > 0 && sum(transfers, "gained") > 0);
     assert_eq!(sum(transfers, "gained"), sum(transfers, "lost"));
+    assert_eq!(sum(by_tld, "revenue"), sum(revenue, "revenue"));
+    assert!((1..sum(revenue, "revenue")).contains(&sum(deferred, "deferred_revenue")));
 
     let at = query(&file, "SELECT at FROM about");
     let last = Month::of(Timestamp::parse(at[0]["at"].as_str().unwrap()).unwrap()).previous().to_string();

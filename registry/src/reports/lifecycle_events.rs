@@ -52,6 +52,7 @@ pub struct LifecycleEvent {
     pub key: EventKey,
     pub at: Timestamp,
     pub kind: LifecycleEventKind,
+    pub name: DomainName,
     pub roid: String,
     /// The sponsor afterwards. For a refund, the registrar that had paid.
     pub registrar: RegistrarId,
@@ -259,6 +260,7 @@ impl<'v> LifecycleReader<'v> {
             at: effective(row),
             kind,
             registrar: self.sponsors.get(&domain.id).copied().unwrap_or(domain.sponsor),
+            name: domain.name,
             roid: domain.roid,
             former_registrar: None,
             years: None,

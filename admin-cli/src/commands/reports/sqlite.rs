@@ -35,6 +35,9 @@ const SYNC_INTERVAL: Duration = Duration::from_millis(20);
 pub struct SqliteArgs {
     /// The file to write. An earlier report is replaced, but no other file
     file: PathBuf,
+    /// Only this TLD, as for its owner: without balances, payments, tax and invoices. Can be repeated
+    #[arg(long = "tld", value_name = "TLD")]
+    tlds: Vec<String>,
     /// Leave out the ledger and invoices, which need the permission account.read
     #[arg(long)]
     without_billing: bool,
@@ -60,6 +63,16 @@ enum ReportError {
     Layout,
     #[error("the node's response ended early")]
     Incomplete,
+    #[error("this node can't limit a report with --tld: use a node of version 0.7.0 or later")]
+    TldsUnsupported,
+}
+
+/// What a written report has.
+struct Summary {
+    /// By table.
+    rows: BTreeMap<&'static str, u64>,
+    has_periods: bool,
+    omitted_tlds: Vec<String>,
 }
 
 impl SqliteArgs {
@@ -75,19 +88,34 @@ impl SqliteArgs {
             billing: !self.without_billing,
             personal_data: self.personal_data,
             reason: self.reason.unwrap_or_default(),
+            periods: true,
+            tlds: self.tlds,
         };
-        let counts = Box::pin(write(client, &request, &self.file)).await.map_err(|error| match error {
-            ReportError::Call(error) => CliError::Call(error),
-            other => CliError::Failed(format!("{name} was not written: {other}")),
-        })?;
+        let summary =
+            Box::pin(write_or_fall_back(client, request, &self.file)).await.map_err(|error| match error {
+                ReportError::Call(error) => CliError::Call(error),
+                other => CliError::Failed(format!("{name} was not written: {other}")),
+            })?;
 
         let rows: Vec<_> =
-            counts.iter().map(|(table, count)| [(*table).to_owned(), count.to_string()]).collect();
+            summary.rows.iter().map(|(table, count)| [(*table).to_owned(), count.to_string()]).collect();
         let mut text = format!("{name} is written\n\n{}", columns(["TABLE", "ROWS"], &rows));
         if self.personal_data {
             text += "\nIt has personal data, which a later erasure doesn't reach.";
         }
-        CommandOutput::new(&json!({ "file": name, "rows": counts }), text)
+        if !summary.has_periods {
+            text += "\nThe node is older than 0.7.0, so the ledger has no periods, and manual refunds have no TLD.";
+        }
+        if !summary.omitted_tlds.is_empty() {
+            text += &format!(
+                "\nThese inner TLDs are left out: {}. Add each with --tld.",
+                summary.omitted_tlds.join(", ")
+            );
+        }
+        let Summary { rows, has_periods, omitted_tlds } = summary;
+        let reply =
+            json!({ "file": name, "rows": rows, "has_periods": has_periods, "omitted_tlds": omitted_tlds });
+        CommandOutput::new(&reply, text)
     }
 }
 
@@ -98,12 +126,24 @@ fn is_report(path: &Path) -> bool {
         && id == APPLICATION_ID
 }
 
-/// Returns how many rows each table has.
-async fn write(
+/// A node of 0.6.0 knows neither periods nor TLDs. Its full report must never pass for a limited one.
+async fn write_or_fall_back(
     client: &Client,
-    request: &StreamReportRows,
+    request: StreamReportRows,
     path: &Path,
-) -> Result<BTreeMap<&'static str, u64>, ReportError> {
+) -> Result<Summary, ReportError> {
+    match write(client, &request, path).await {
+        Err(ReportError::Call(CallError::Failed(error)))
+            if error.message.contains("unknown field `periods`") => {}
+        result => return result,
+    }
+    if !request.tlds.is_empty() {
+        return Err(ReportError::TldsUnsupported);
+    }
+    write(client, &StreamReportRows { periods: false, ..request }, path).await
+}
+
+async fn write(client: &Client, request: &StreamReportRows, path: &Path) -> Result<Summary, ReportError> {
     // It has mode 0600, and is removed when it is dropped.
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let draft = tempfile::Builder::new().prefix("incomplete-report-").tempfile_in(folder)?;
@@ -122,7 +162,7 @@ async fn write(
     let id = i32::from_be_bytes(APPLICATION_ID);
     db.execute_batch(&format!("{SETTINGS} PRAGMA application_id = {id}; BEGIN;"))?;
     let mut progress = Progress::default();
-    let counts = Loader::new(&db, &mut progress)?.load(client, request).await?;
+    let summary = Loader::new(&db, &mut progress, request.periods)?.load(client, request).await?;
 
     // One sort for each index is faster than keeping it in order row by row.
     for table in REPORT_TABLES.iter().filter(|table| table.columns.iter().any(|it| it.name == "domain")) {
@@ -137,7 +177,7 @@ async fn write(
     syncer.join().map_err(|_| io::Error::other("syncing it failed"))??;
     remove_with_journals(path)?;
     durable::rename(draft.path(), path)?;
-    Ok(counts)
+    Ok(summary)
 }
 
 /// SQLite would apply an old file's journal to the new file of the same name ("How To Corrupt An SQLite Database File",
@@ -182,13 +222,19 @@ struct Loader<'d> {
     rows: u64,
     /// What the node is reading.
     stage: String,
+    has_periods: bool,
+    omitted_tlds: Vec<String>,
     is_complete: bool,
 }
 
 impl<'d> Loader<'d> {
-    fn new(db: &'d Connection, progress: &'d mut Progress) -> Result<Loader<'d>, ReportError> {
+    fn new(
+        db: &'d Connection,
+        progress: &'d mut Progress,
+        has_periods: bool,
+    ) -> Result<Loader<'d>, ReportError> {
         let mut inserts = BTreeMap::new();
-        for table in &REPORT_TABLES {
+        for table in &REPORT_TABLES.map(|table| table.with_periods(has_periods)) {
             db.execute_batch(&create_table(table))?;
             // The name of a deleted TLD or registrar can be used again. The newest one comes first, and stays.
             let places = vec!["?"; table.columns.len()].join(", ");
@@ -196,14 +242,18 @@ impl<'d> Loader<'d> {
                 db.prepare(&format!("INSERT INTO {} VALUES ({places}) ON CONFLICT DO NOTHING", table.name))?;
             inserts.insert(table.name, (insert, 0));
         }
-        Ok(Loader { inserts, progress, rows: 0, stage: "objects".into(), is_complete: false })
+        Ok(Loader {
+            inserts,
+            progress,
+            rows: 0,
+            stage: "objects".into(),
+            has_periods,
+            omitted_tlds: Vec::new(),
+            is_complete: false,
+        })
     }
 
-    async fn load(
-        mut self,
-        client: &Client,
-        request: &StreamReportRows,
-    ) -> Result<BTreeMap<&'static str, u64>, ReportError> {
+    async fn load(mut self, client: &Client, request: &StreamReportRows) -> Result<Summary, ReportError> {
         let mut line = Vec::new();
         let mut stopped = None;
         let streamed = client.stream(request, |chunk| {
@@ -227,12 +277,13 @@ impl<'d> Loader<'d> {
         if !self.is_complete {
             return Err(ReportError::Incomplete);
         }
-        Ok(self.inserts.into_iter().map(|(table, (_, count))| (table, count)).collect())
+        let rows = self.inserts.into_iter().map(|(table, (_, count))| (table, count)).collect();
+        Ok(Summary { rows, has_periods: self.has_periods, omitted_tlds: self.omitted_tlds })
     }
 
     fn add(&mut self, line: &[u8]) -> Result<(), ReportError> {
         match serde_json::from_slice::<ReportLine<'_>>(line)? {
-            ReportLine::Layout(layout) if layout == report_layout() => {}
+            ReportLine::Layout(layout) if layout == report_layout(self.has_periods) => {}
             ReportLine::Layout(_) => return Err(ReportError::Layout),
             ReportLine::Row(table, values) => {
                 let (insert, count) = self.inserts.get_mut(table).ok_or(ReportError::Layout)?;
@@ -246,6 +297,7 @@ impl<'d> Loader<'d> {
                 self.stage = format!("the journal, back to {date}");
                 self.show_progress();
             }
+            ReportLine::OmittedTlds(names) => self.omitted_tlds = names,
             ReportLine::End => self.is_complete = true,
             ReportLine::Error(error) => return Err(CallError::Failed(error).into()),
         }

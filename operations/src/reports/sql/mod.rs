@@ -3,6 +3,7 @@
 //! This part may not know SQLite, which only the CLI links.
 
 mod rows;
+mod scope;
 mod tables;
 
 pub use tables::{REPORT_TABLES, ReportColumn, ReportTable, report_layout};
@@ -33,6 +34,16 @@ pub struct StreamReportRows {
     /// Why this is done. The journal keeps it.
     #[serde(default)]
     pub reason: String,
+    /// Whether the ledger has the columns `charge`, `period_start` and `period_end`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub periods: bool,
+    /// Only these TLDs, without balances, payments, tax and invoices. An empty list means the whole registry.
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        deserialize_with = "crate::any_script::a_labels"
+    )]
+    pub tlds: Vec<String>,
 }
 
 /// One line of the reply to [`StreamReportRows`].
@@ -45,6 +56,8 @@ pub enum ReportLine<'t> {
     Row(&'t str, Vec<Value>),
     /// The date down to which the journal has been read.
     Journal(String),
+    /// The TLDs inside the requested ones that the report leaves out. Only a request with `tlds` gets it.
+    OmittedTlds(Vec<String>),
     End,
     Error(ApiError),
 }
@@ -59,7 +72,7 @@ impl Stream for StreamReportRows {
                 message: format!("{}. Without it, leave out the billing data", error.message),
                 ..error
             })?;
-            filter.push("with billing data");
+            filter.push("with billing data".to_owned());
         }
         if self.personal_data {
             context.ensure_permission(&view, Permission::ContactReveal)?;
@@ -67,7 +80,11 @@ impl Stream for StreamReportRows {
             if self.reason.trim().is_empty() {
                 return Err(ApiError::bad_request("reason", "personal data needs a reason, for the journal"));
             }
-            filter.push("with personal data");
+            filter.push("with personal data".to_owned());
+        }
+        let scope = scope::Scope::new(&view, &self.tlds)?;
+        if scope.is_limited() {
+            filter.push(format!("only {}", self.tlds.join(" ")));
         }
         drop(view);
 
@@ -81,7 +98,7 @@ impl Stream for StreamReportRows {
         let context = context.clone();
         net::blocking_stream(move |_| {
             let mut out = JsonLines::new(&chunks);
-            let sent = rows::send_all(&view, context.services(), &self, &mut out);
+            let sent = rows::send_all(&view, context.services(), &self, scope, &mut out);
             let last = sent.map_or_else(ReportLine::Error, |()| ReportLine::End);
             // nobody is left to tell if this fails
             let _ = out.line(&last).and_then(|()| out.flush());

@@ -2,7 +2,11 @@
 //!
 //! Objects are as they are stored. So a task that is overdue shows neither in them nor in the events.
 
-use super::{ReportLine, ReportTable, StreamReportRows, report_layout, tables};
+use super::{
+    ReportLine, ReportTable, StreamReportRows, report_layout,
+    scope::{Scope, tld_of},
+    tables,
+};
 use crate::{ApiError, Services, migration::JsonLines};
 use registry::{
     Actor, DomainName, RegistrarId, Timestamp, TldId,
@@ -24,7 +28,7 @@ use registry::{
     verification,
 };
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, View};
 
 /// After how many journal rows the client hears of the progress. Many rows have nothing for the report.
@@ -34,29 +38,47 @@ pub(super) fn send_all(
     view: &View,
     services: &Services,
     request: &StreamReportRows,
+    scope: Scope,
     out: &mut JsonLines<'_>,
 ) -> Result<(), ApiError> {
-    out.line(&ReportLine::Layout(report_layout()))?;
+    out.line(&ReportLine::Layout(report_layout(request.periods)))?;
     let at = Timestamp(view.header().state_time);
-    let mut rows = Rows { view, request, out, at, clids: BTreeMap::new(), tld_names: BTreeMap::new() };
+    let mut rows = Rows {
+        view,
+        request,
+        scope,
+        out,
+        at,
+        registrars: Vec::new(),
+        clids: BTreeMap::new(),
+        tld_names: BTreeMap::new(),
+    };
 
     rows.send(&tables::ABOUT, json!([at.to_string(), request.billing, request.personal_data]))?;
     for kind in LifecycleEventKind::ALL {
         rows.send(&tables::EVENT_KINDS, json!([kind.as_str(), kind.meaning()]))?;
     }
     for (_, found) in registrar::all(view)? {
-        rows.registrar(&found.handle, &found.profile, found.created, None)?;
+        rows.note_registrar(&found.handle, &found.profile, found.created, None);
     }
     let tlds: BTreeMap<DomainName, Tld> = tld::all(view)?.into_iter().collect();
     for (name, found) in &tlds {
         rows.tld(name, found.id, found.created, None)?;
     }
 
+    // The domains decide which contacts and hosts a limited report has, and all rows which registrars.
+    rows.domains(&tlds)?;
     rows.contacts(services)?;
     rows.hosts()?;
-    rows.domains(&tlds)?;
-    rows.invoices()?;
-    rows.journal()
+    if rows.scope.is_limited() {
+        let omitted =
+            tlds.keys().filter(|name| rows.scope.omits_inner(name)).map(ToString::to_string).collect();
+        rows.out.line(&ReportLine::OmittedTlds(omitted))?;
+    } else {
+        rows.invoices()?;
+    }
+    rows.journal()?;
+    rows.send_registrars()
 }
 
 struct Rows<'r, 'c> {
@@ -64,16 +86,16 @@ struct Rows<'r, 'c> {
     request: &'r StreamReportRows,
     out: &'r mut JsonLines<'c>,
     at: Timestamp,
+    scope: Scope,
+    /// The rows of all registrars with their clIDs, deleted ones last.
+    registrars: Vec<(String, Value)>,
+    /// The registrars that the rows so far name.
     clids: BTreeMap<RegistrarId, String>,
     tld_names: BTreeMap<TldId, String>,
 }
 
 fn time(at: Option<Timestamp>) -> Option<String> {
     at.map(|at| at.to_string())
-}
-
-fn tld_of(name: &DomainName) -> Option<&str> {
-    Some(name.as_str().split_once('.')?.1)
 }
 
 fn reason(row: &JournalRow) -> Option<&str> {
@@ -90,7 +112,7 @@ impl Rows<'_, '_> {
         if table.is_billing && !self.request.billing {
             return Ok(());
         }
-        values.resize(table.columns.len(), Value::Null);
+        values.resize(table.with_periods(self.request.periods).columns.len(), Value::Null);
         for (column, value) in table.columns.iter().zip(&mut values) {
             if column.is_personal && !self.request.personal_data {
                 *value = Value::Null;
@@ -108,17 +130,27 @@ impl Rows<'_, '_> {
         Ok(clid)
     }
 
-    fn registrar(
+    fn note_registrar(
         &mut self,
         clid: &str,
         profile: &RegistrarProfile,
         created: Timestamp,
         deleted: Option<Timestamp>,
-    ) -> Result<(), ApiError> {
+    ) {
         let country = profile.address.as_ref().map(|address| &address.country);
         let values =
             json!([clid, profile.name, profile.iana_id, country, created.to_string(), time(deleted)]);
-        self.send(&tables::REGISTRARS, values)
+        self.registrars.push((clid.to_owned(), values));
+    }
+
+    fn send_registrars(&mut self) -> Result<(), ApiError> {
+        let named: BTreeSet<String> = self.clids.values().cloned().collect();
+        for (clid, values) in std::mem::take(&mut self.registrars) {
+            if !self.scope.is_limited() || named.contains(&clid) {
+                self.send(&tables::REGISTRARS, values)?;
+            }
+        }
+        Ok(())
     }
 
     fn tld(
@@ -129,6 +161,9 @@ impl Rows<'_, '_> {
         deleted: Option<Timestamp>,
     ) -> Result<(), ApiError> {
         self.tld_names.insert(id, name.to_string());
+        if !self.scope.has_tld(Some(name.as_str())) {
+            return Ok(());
+        }
         self.send(&tables::TLDS, json!([name.as_str(), created.to_string(), time(deleted)]))
     }
 
@@ -136,6 +171,10 @@ impl Rows<'_, '_> {
         let view = self.view;
         for item in view.range(&CONTACT, ..) {
             let (id, found) = item?;
+            if !self.scope.has_contact(id) {
+                continue;
+            }
+
             let roid = roid::contact(view, id, &found)?;
             let clid = self.clid(found.sponsor)?;
             let mut values = vec![json!(id.0), json!(roid), json!(clid), json!(found.created.to_string())];
@@ -165,6 +204,10 @@ impl Rows<'_, '_> {
         let view = self.view;
         for item in view.range(&HOST, ..) {
             let (id, found) = item?;
+            if !self.scope.has_host(id, &found) {
+                continue;
+            }
+
             // A subordinate host belongs to its domain's sponsor.
             let above = found.superordinate.as_ref().map(|name| domain::by_name(view, name)).transpose()?;
             let clid = self.clid(above.flatten().map_or(found.sponsor, |domain| domain.sponsor))?;
@@ -185,6 +228,11 @@ impl Rows<'_, '_> {
         for item in view.range(&DOMAIN, ..) {
             let (name, found) = item?;
             let Some(tld) = name.parent().and_then(|parent| tlds.get(&parent)) else { continue };
+            if !self.scope.has_domain(&name) {
+                continue;
+            }
+            self.scope.add_links(&found);
+
             let roid = roid::domain(&found, tld);
             let clid = self.clid(found.sponsor)?;
             let values = json!([
@@ -279,6 +327,9 @@ impl Rows<'_, '_> {
             }
 
             for event in reader.read(key, &row)? {
+                if !self.scope.has_domain(&event.name) {
+                    continue;
+                }
                 let clid = self.clid(event.registrar)?;
                 let former = event.former_registrar.map(|id| self.clid(id)).transpose()?;
                 let quantity: i8 = if event.is_refund { -1 } else { 1 };
@@ -311,16 +362,17 @@ impl Rows<'_, '_> {
         for (event, n) in row.events.iter().zip(0..=u16::MAX) {
             match event {
                 Event::LedgerEntry(entry) if self.request.billing => {
-                    let roid = reader.roid_of_row(key, row)?;
-                    self.entry(EventKey { row: key, n }, row, entry, roid.as_deref())?;
+                    self.entry(reader, EventKey { row: key, n }, row, entry)?;
                 }
-                Event::Domain { name, change: RecordChange::Deleted { was, .. } } => {
+                Event::Domain { name, change: RecordChange::Deleted { was, .. } }
+                    if self.scope.has_domain(name) =>
+                {
                     let roid = reader.roid_at(name, key)?;
                     self.purged_domain(name, roid.as_deref(), was, at)?;
                 }
                 Event::Registrar { name, change: RecordChange::Deleted { was, .. } } => {
                     if let Some((profile, created)) = was.profile.as_ref().zip(was.created) {
-                        self.registrar(name, profile, created, Some(at))?;
+                        self.note_registrar(name, profile, created, Some(at));
                     }
                 }
                 Event::Tld { name, change: RecordChange::Deleted { was, .. } } => {
@@ -336,11 +388,25 @@ impl Rows<'_, '_> {
 
     fn entry(
         &mut self,
+        reader: &mut LifecycleReader<'_>,
         key: EventKey,
         row: &JournalRow,
         entry: &LedgerEntry,
-        roid: Option<&str>,
     ) -> Result<(), ApiError> {
+        // No refund has a period, and a manual one has neither a domain nor a TLD.
+        let earlier = entry.charge.filter(|charge| charge.row != key.row);
+        let charge = earlier.map(|charge| billing::charge_of(self.view, charge)).transpose()?.flatten();
+        let purchase = charge.as_ref().map_or(entry, |charge| &charge.entry);
+        let tld = self.tld_names.get(&purchase.tld).cloned();
+        if !self.scope.has_tld(tld.as_deref()) {
+            return Ok(());
+        }
+
+        let roid = match &charge {
+            Some(charge) => reader.roid_of_row(charge.key.row, &charge.row)?,
+            None => reader.roid_of_row(key.row, row)?,
+        };
+        let balance = if self.scope.is_limited() { None } else { Some(entry.balance) };
         let clid = self.clid(entry.registrar)?;
         let values = json!([
             key.to_string(),
@@ -349,15 +415,18 @@ impl Rows<'_, '_> {
             clid,
             entry.kind.as_str(),
             entry.kind.is_invoiced(),
-            self.tld_names.get(&entry.tld),
+            tld,
             roid,
             entry.years,
             entry.money.units,
-            entry.balance,
+            balance,
             entry.money.currency.as_str(),
             entry.money.currency.decimals(),
             Some(&*entry.reference).filter(|reference| !reference.is_empty()),
             reason(row),
+            charge.as_ref().map(|charge| charge.key.to_string()),
+            time(purchase.period.map(|(start, _)| start)),
+            time(purchase.period.map(|(_, end)| end)),
         ]);
         self.send(&tables::LEDGER, values)
     }

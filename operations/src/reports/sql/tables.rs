@@ -20,6 +20,8 @@ pub struct ReportColumn {
     pub is_optional: bool,
     /// Whether it has values only with personal data. Free text counts, because it can name people.
     pub is_personal: bool,
+    /// Whether it exists only on request, because programs of 0.6.0 refuse it. Such columns are the last of their table.
+    is_period: bool,
     /// The table whose key it holds.
     pub references: Option<&'static str>,
 }
@@ -33,6 +35,7 @@ const fn text(name: &'static str, meaning: &'static str) -> ReportColumn {
         is_key: false,
         is_optional: false,
         is_personal: false,
+        is_period: false,
         references: None,
     }
 }
@@ -54,6 +57,10 @@ impl ReportColumn {
         ReportColumn { is_personal: true, ..self.optional() }
     }
 
+    const fn period(self) -> ReportColumn {
+        ReportColumn { is_period: true, ..self.optional() }
+    }
+
     const fn of(self, table: &'static str) -> ReportColumn {
         ReportColumn { references: Some(table), ..self }
     }
@@ -64,6 +71,13 @@ const fn table(name: &'static str, meaning: &'static str, columns: &'static [Rep
 }
 
 impl ReportTable {
+    /// The table as a report with or without periods has it.
+    #[must_use]
+    pub fn with_periods(self, has_periods: bool) -> ReportTable {
+        let count = self.columns.iter().take_while(|column| has_periods || !column.is_period).count();
+        ReportTable { columns: &self.columns[..count], ..self }
+    }
+
     const fn billing(self) -> ReportTable {
         ReportTable { is_billing: true, ..self }
     }
@@ -225,15 +239,19 @@ pub(super) const LEDGER: ReportTable = table(
         text("registrar", "Whose account it is").of("registrars"),
         text("kind", "As on a statement, such as `create`, `payment` or `vat`"),
         integer("is_revenue", "0 for payments and tax, otherwise 1"),
-        text("tld", "The TLD that earns it").optional().of("tlds"),
+        text("tld", "The TLD that earns it; for a refund, that of its charge").optional().of("tlds"),
         DOMAIN.optional(),
         integer("years", "The period that was bought, or 0"),
         integer("amount", "The change of the balance: a charge is negative"),
-        integer("balance", "The balance afterwards"),
+        integer("balance", "The balance afterwards; NULL with `--tld`").optional(),
         CURRENCY,
         DECIMALS,
         text("reference", "The bank's reference, or what the entry refers to").personal(),
         REASON,
+        text("charge", "For a refund or its reversal, the entry that was charged").period().of("ledger"),
+        text("period_start", "When the period begins that was bought; for a refund, that of its charge")
+            .period(),
+        text("period_end", "When that period ends").period(),
     ],
 )
 .billing();
@@ -292,9 +310,9 @@ pub const REPORT_TABLES: [ReportTable; 15] = [
 ];
 
 /// Every column as `table.column`. Rows have no names, so their reader must have the same layout as their writer.
-pub fn report_layout() -> Vec<String> {
+pub fn report_layout(has_periods: bool) -> Vec<String> {
     let mut layout = Vec::new();
-    for table in REPORT_TABLES {
+    for table in REPORT_TABLES.map(|table| table.with_periods(has_periods)) {
         layout.extend(table.columns.iter().map(|column| format!("{}.{}", table.name, column.name)));
     }
     layout
