@@ -348,22 +348,12 @@ impl Harness {
             let verify = if name == "secure" { vec![level.clone()] } else { Vec::new() };
             self.create_tld(name, Policy { data, verify, ..Policy::default() });
         }
-        let seller = Seller {
-            name: "Registry of .test".into(),
-            address: address("Amsterdam"),
-            vat_id: Some("NL001234567B01".into()),
-            company_id: None,
-            rates: vec![(Timestamp(0), 2100)],
-            approval_threshold: Amounts::default(),
-            invoice_day: 2,
-            vat_at: VatAt::Invoice,
-            payment_days: 14,
-            bank_accounts: Vec::new(),
-            currency: None,
-        };
-        self.operate(Command::SellerSet(Box::new(SellerSet { seller })));
+        self.set_seller();
         for handle in ["alpha", "beta"] {
             self.add_registrar(handle);
+            let money = Money { units: -123_450, currency: Currency::parse("EUR").unwrap() };
+            let entry = ManualEntry { registrar: handle.into(), money, corrects: None };
+            self.run_ok(&Actor::operator("test").with_reason("agreed"), Command::ManualEntry(entry));
         }
         for name in old_domains {
             self.operate(Harness::create_domain(name, "alpha"));
@@ -392,8 +382,26 @@ impl Harness {
         self.run_ok(&user.actor(""), Command::SessionBegin(begin));
     }
 
-    /// With an account that has one entry.
-    fn add_registrar(&self, handle: &str) {
+    /// It charges 21 % VAT.
+    pub fn set_seller(&self) {
+        let seller = Seller {
+            name: "Registry of .test".into(),
+            address: address("Amsterdam"),
+            vat_id: Some("NL001234567B01".into()),
+            company_id: None,
+            rates: vec![(Timestamp(0), 2100)],
+            approval_threshold: Amounts::default(),
+            invoice_day: 2,
+            vat_at: VatAt::Invoice,
+            payment_days: 14,
+            bank_accounts: Vec::new(),
+            currency: None,
+        };
+        self.operate(Command::SellerSet(Box::new(SellerSet { seller })));
+    }
+
+    /// With an account in EUR.
+    pub fn add_registrar(&self, handle: &str) {
         let operator = Actor::operator("test");
         let sealed =
             password_hash::seal(&self.keys, REPOSITORY, handle, [1; 16], [2; 12], "alpha-secret").unwrap();
@@ -414,11 +422,6 @@ impl Harness {
         let currency = Currency::parse("EUR").unwrap();
         let open = AccountSet { registrar: handle.into(), currency, limit: Some(1_000_000), warn: None };
         self.run_ok(&operator, Command::AccountSet(open));
-        let money = Money { units: -123_450, currency };
-        self.run_ok(
-            &operator.with_reason("agreed"),
-            Command::ManualEntry(ManualEntry { registrar: handle.into(), money, corrects: None }),
-        );
     }
 
     /// Returns its ID. Its name and address have `mark` in them.

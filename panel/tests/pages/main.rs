@@ -29,6 +29,7 @@ mod frame;
 mod freeze;
 mod harness;
 mod inbox;
+mod inbox_figures;
 mod launch;
 mod lists;
 mod login;
