@@ -102,14 +102,34 @@ registrant-link =
     .subject = { $name }: Ihr Link zu Ihren Registrierungsdaten
     .text =
         Jemand hat einen Link zu den Daten angefordert, die die Registry über den Inhaber von { $name } gespeichert hat. Der Link gilt eine Stunde. Leiten Sie ihn nicht weiter. Wenn Sie ihn nicht angefordert haben, können Sie diese Nachricht ignorieren.
+domain-expired-in-zone =
+    .subject = { $name } ist abgelaufen: Verlängern Sie die Domain vor dem { $date }
+    .text =
+        Ihre Domain { $name } ist abgelaufen. Um sie zu behalten, lassen Sie sie vor dem { $date }, { $time } UTC verlängern. Danach funktionieren Website und E-Mail nicht mehr, und Sie können die Domain verlieren.
+domain-expired-locked =
+    .subject = { $name } ist abgelaufen: Verlängern Sie die Domain jetzt
+    .text =
+        Ihre Domain { $name } ist abgelaufen. Website und E-Mail funktionieren nicht mehr. Die Registry hat sie gegen Löschung gesperrt. Wenige Tage nach dem Ende dieser Sperre kann sie aber gelöscht werden. Um sie zu behalten, lassen Sie sie jetzt verlängern.
 domain-expired =
     .subject = { $name } ist abgelaufen: Verlängern Sie die Domain vor dem { $date }
     .text =
-        Ihre Domain { $name } ist abgelaufen. Website und E-Mail funktionieren nicht mehr. Um sie zu behalten, lassen Sie sie vor dem { $date }, { $time } UTC von Ihrem Registrar verlängern. Sonst wird sie gelöscht.
+        Ihre Domain { $name } ist abgelaufen. Website und E-Mail funktionieren nicht mehr. Um sie zu behalten, lassen Sie sie vor dem { $date }, { $time } UTC verlängern. Sonst wird sie gelöscht.
 domain-deleted =
     .subject = { $name } wurde gelöscht: Stellen Sie die Domain vor dem { $date } wieder her
     .text =
-        Ihre Domain { $name } wurde gelöscht. Website und E-Mail funktionieren nicht mehr. Um sie zu behalten, lassen Sie sie vor dem { $date }, { $time } UTC von Ihrem Registrar wiederherstellen. Sonst verlieren Sie sie, und jemand anderes kann sie registrieren. Wenn Sie sie nicht mehr brauchen, müssen Sie nichts tun.
+        Ihre Domain { $name } wurde gelöscht. Website und E-Mail funktionieren nicht mehr. Um sie zu behalten, lassen Sie sie vor dem { $date }, { $time } UTC wiederherstellen. Sonst verlieren Sie sie, und jemand anderes kann sie registrieren. Wenn Sie sie nicht mehr brauchen, müssen Sie nichts tun.
+help-registrar =
+    .text = Wenden Sie sich dazu an Ihren Registrar, { $registrar }.
+help-registry =
+    .text = Ihr Registrar, { $registrar }, kann das zurzeit nicht tun. Wenden Sie sich an die Registry.
+help-after-transfer =
+    .text = Ein Transfer von Ihrem Registrar, { $registrar }, zu einem anderen läuft noch. Lassen Sie die Domain danach von dem Registrar verlängern, der sie dann verwaltet, sofern der Transfer sie nicht verlängert hat.
+help-soon =
+    .text = Warten Sie nicht bis zum letzten Tag: Ihr Registrar kann die Domain früher löschen.
+help-any =
+    .text = Jeder andere Registrar kann sie mit ihrem Transfercode für Sie wiederherstellen.
+help-any-with-new-code =
+    .text = Jeder andere Registrar kann sie mit ihrem Transfercode für Sie wiederherstellen. Einen neuen Code erhalten Sie auf der Seite der Registry für Inhaber.
 
 ## To people who ask for data
 

@@ -107,14 +107,34 @@ registrant-link =
     .subject = { $name }: your link to your registration data
     .text =
         Somebody asked for a link to the data that the registry holds about the registrant of { $name }. The link works for one hour. Don't forward it. If you didn't ask for it, you can ignore this message.
+domain-expired-in-zone =
+    .subject = { $name } has expired: renew it before { $date }
+    .text =
+        Your domain { $name } has expired. To keep it, have it renewed before { $date }, { $time } UTC. After that, its website and e-mail won't work, and you can lose it.
+domain-expired-locked =
+    .subject = { $name } has expired: renew it now
+    .text =
+        Your domain { $name } has expired, so its website and e-mail no longer work. The registry has locked it against deletion, but it can be deleted a few days after that lock ends. To keep it, have it renewed now.
 domain-expired =
     .subject = { $name } has expired: renew it before { $date }
     .text =
-        Your domain { $name } has expired, so its website and e-mail no longer work. To keep it, ask your registrar to renew it before { $date }, { $time } UTC. Otherwise it will be deleted.
+        Your domain { $name } has expired, so its website and e-mail no longer work. To keep it, have it renewed before { $date }, { $time } UTC. Otherwise it will be deleted.
 domain-deleted =
     .subject = { $name } was deleted: restore it before { $date }
     .text =
-        Your domain { $name } was deleted, so its website and e-mail no longer work. To keep it, ask your registrar to restore it before { $date }, { $time } UTC. Otherwise you lose it, and somebody else can register it. If you no longer want it, you don't need to do anything.
+        Your domain { $name } was deleted, so its website and e-mail no longer work. To keep it, have it restored before { $date }, { $time } UTC. Otherwise you lose it, and somebody else can register it. If you no longer want it, you don't need to do anything.
+help-registrar =
+    .text = Ask your registrar, { $registrar }, to do this.
+help-registry =
+    .text = Your registrar, { $registrar }, can't do this at the moment. Contact the registry for help.
+help-after-transfer =
+    .text = A transfer from your registrar, { $registrar }, to another one is pending. Once it has ended, ask the registrar that has the domain to renew it, unless the transfer has done so.
+help-soon =
+    .text = Don't wait until the last day: your registrar can delete the domain earlier.
+help-any =
+    .text = Any other registrar can restore it for you with its transfer code.
+help-any-with-new-code =
+    .text = Any other registrar can restore it for you with its transfer code. You can get a new code on the registry's page for registrants.
 
 ## To people who ask for data
 

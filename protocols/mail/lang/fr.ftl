@@ -102,14 +102,34 @@ registrant-link =
     .subject = { $name } : votre lien vers vos données d'enregistrement
     .text =
         Quelqu'un a demandé un lien vers les données que le registre détient sur le titulaire de { $name }. Ce lien est valable une heure. Ne le transférez pas. Si vous ne l'avez pas demandé, vous pouvez ignorer ce message.
+domain-expired-in-zone =
+    .subject = { $name } a expiré : renouvelez-le avant le { $date }
+    .text =
+        Votre domaine { $name } a expiré. Pour le conserver, faites-le renouveler avant le { $date }, { $time } UTC. Ensuite, son site web et sa messagerie ne fonctionneront plus, et vous risquez de le perdre.
+domain-expired-locked =
+    .subject = { $name } a expiré : renouvelez-le maintenant
+    .text =
+        Votre domaine { $name } a expiré. Son site web et sa messagerie ne fonctionnent plus. Le registre l'a verrouillé contre la suppression, mais il peut être supprimé quelques jours après la fin de ce verrou. Pour le conserver, faites-le renouveler maintenant.
 domain-expired =
     .subject = { $name } a expiré : renouvelez-le avant le { $date }
     .text =
-        Votre domaine { $name } a expiré. Son site web et sa messagerie ne fonctionnent plus. Pour le conserver, demandez à votre bureau d'enregistrement de le renouveler avant le { $date }, { $time } UTC. Sinon, il sera supprimé.
+        Votre domaine { $name } a expiré. Son site web et sa messagerie ne fonctionnent plus. Pour le conserver, faites-le renouveler avant le { $date }, { $time } UTC. Sinon, il sera supprimé.
 domain-deleted =
     .subject = { $name } a été supprimé : restaurez-le avant le { $date }
     .text =
-        Votre domaine { $name } a été supprimé. Son site web et sa messagerie ne fonctionnent plus. Pour le conserver, demandez à votre bureau d'enregistrement de le restaurer avant le { $date }, { $time } UTC. Sinon, vous le perdrez et quelqu'un d'autre pourra l'enregistrer. Si vous n'en voulez plus, vous n'avez rien à faire.
+        Votre domaine { $name } a été supprimé. Son site web et sa messagerie ne fonctionnent plus. Pour le conserver, faites-le restaurer avant le { $date }, { $time } UTC. Sinon, vous le perdrez et quelqu'un d'autre pourra l'enregistrer. Si vous n'en voulez plus, vous n'avez rien à faire.
+help-registrar =
+    .text = Adressez-vous pour cela à votre bureau d'enregistrement, { $registrar }.
+help-registry =
+    .text = Votre bureau d'enregistrement, { $registrar }, ne peut pas le faire pour le moment. Contactez le registre.
+help-after-transfer =
+    .text = Un transfert de votre bureau d'enregistrement, { $registrar }, vers un autre est en cours. Ensuite, demandez le renouvellement à celui qui gère le domaine, sauf si le transfert l'a déjà renouvelé.
+help-soon =
+    .text = N'attendez pas le dernier jour : votre bureau d'enregistrement peut supprimer le domaine plus tôt.
+help-any =
+    .text = Tout autre bureau d'enregistrement peut le restaurer pour vous avec son code de transfert.
+help-any-with-new-code =
+    .text = Tout autre bureau d'enregistrement peut le restaurer pour vous avec son code de transfert. Vous pouvez obtenir un nouveau code sur la page du registre destinée aux titulaires.
 
 ## To people who ask for data
 

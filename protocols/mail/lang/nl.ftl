@@ -102,14 +102,34 @@ registrant-link =
     .subject = { $name }: uw link naar uw registratiegegevens
     .text =
         Iemand heeft een link aangevraagd naar de gegevens die de registry over de houder van { $name } bewaart. De link is een uur geldig. Stuur hem niet door. Hebt u hem niet aangevraagd, dan kunt u dit bericht negeren.
+domain-expired-in-zone =
+    .subject = { $name } is verlopen: verleng het domein vóór { $date }
+    .text =
+        Uw domein { $name } is verlopen. Wilt u het houden, laat het dan vóór { $date }, { $time } UTC verlengen. Daarna werken de website en e-mail niet meer, en kunt u het kwijtraken.
+domain-expired-locked =
+    .subject = { $name } is verlopen: verleng het domein nu
+    .text =
+        Uw domein { $name } is verlopen. De website en e-mail werken niet meer. De registry heeft het tegen verwijdering vergrendeld, maar enkele dagen na het einde daarvan kan het worden verwijderd. Wilt u het houden, laat het dan nu verlengen.
 domain-expired =
     .subject = { $name } is verlopen: verleng het domein vóór { $date }
     .text =
-        Uw domein { $name } is verlopen. De website en e-mail werken niet meer. Wilt u het houden, laat het dan vóór { $date }, { $time } UTC door uw registrar verlengen. Anders wordt het verwijderd.
+        Uw domein { $name } is verlopen. De website en e-mail werken niet meer. Wilt u het houden, laat het dan vóór { $date }, { $time } UTC verlengen. Anders wordt het verwijderd.
 domain-deleted =
     .subject = { $name } is verwijderd: herstel het domein vóór { $date }
     .text =
-        Uw domein { $name } is verwijderd. De website en e-mail werken niet meer. Wilt u het houden, laat het dan vóór { $date }, { $time } UTC door uw registrar herstellen. Anders raakt u het kwijt en kan iemand anders het registreren. Hebt u het niet meer nodig, dan hoeft u niets te doen.
+        Uw domein { $name } is verwijderd. De website en e-mail werken niet meer. Wilt u het houden, laat het dan vóór { $date }, { $time } UTC herstellen. Anders raakt u het kwijt en kan iemand anders het registreren. Hebt u het niet meer nodig, dan hoeft u niets te doen.
+help-registrar =
+    .text = Vraag dit aan uw registrar, { $registrar }.
+help-registry =
+    .text = Uw registrar, { $registrar }, kan dit op dit moment niet doen. Neem contact op met de registry.
+help-after-transfer =
+    .text = Er loopt een verhuizing van uw registrar, { $registrar }, naar een andere. Laat het domein daarna verlengen door de registrar die het dan beheert, tenzij de verhuizing het al heeft verlengd.
+help-soon =
+    .text = Wacht niet tot de laatste dag: uw registrar kan het domein eerder verwijderen.
+help-any =
+    .text = Elke andere registrar kan het met de verhuiscode voor u herstellen.
+help-any-with-new-code =
+    .text = Elke andere registrar kan het met de verhuiscode voor u herstellen. Een nieuwe code krijgt u op de pagina van de registry voor houders.
 
 ## To people who ask for data
 

@@ -384,6 +384,11 @@ fn day(at: Timestamp, language: MailLanguage) -> String {
 
 /// The registrar, if all notices are about domains of one.
 fn common_registrar(view: &View, notices: &[&MailNotice]) -> Result<Option<String>, StorageError> {
+    // A warning names the present registrar itself.
+    if notices.iter().any(|notice| matches!(notice.kind, MailNoticeKind::LossWarning { .. })) {
+        return Ok(None);
+    }
+
     let first = notices.first().and_then(|notice| notice.registrar);
     let Some(id) = first.filter(|id| notices.iter().all(|notice| notice.registrar == Some(*id))) else {
         return Ok(None);

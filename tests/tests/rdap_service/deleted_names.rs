@@ -76,8 +76,13 @@ fn the_drop_list_the_look_up_page_and_epp_agree_on_the_drop_fee() {
 fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::serve(&mut registry) else { return };
-    let keys =
-        [("contacts", "[]"), ("registrant_page", "true"), ("loss_warnings", "true"), ("add_grace_days", "0")];
+    let keys = [
+        ("transfer_in_redemption", "true"),
+        ("contacts", "[]"),
+        ("registrant_page", "true"),
+        ("loss_warnings", "true"),
+        ("add_grace_days", "0"),
+    ];
     registry.set_policy("test", &keys);
     let mail_about = |subject: &str| {
         let find = || server.mails().into_iter().find(|mail| header(mail, "Subject").contains(subject));
@@ -103,7 +108,59 @@ fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
 
     // The third and fourth warning wait for the mailbox's quota, and one of them is no longer true by then.
     admin_args(&registry, &["domain", "restore", "saved.test", "--reason", "paid"]);
+    admin_args(&registry, &["registrar", "update", "beta", "--name", "Successor"]);
+    admin_args(&registry, &["registrar", "move-all", "alpha", "--to", "beta", "--reason", "closed"]);
+    registry
+        .wait_until("the move", || admin_args(&registry, &["domain", "show", "last.test"]).contains("beta"));
     admin_args(&registry, &["clock", "advance", "1d"]);
-    assert!(!mail_about("last.test was deleted").contains("saved.test"));
+    let delayed = mail_about("last.test was deleted");
+    assert!(!delayed.contains("saved.test") && !delayed.contains("registered through"), "{delayed}");
+    // No other registrar can restore what staff have deleted.
+    assert!(
+        delayed.contains("Ask your registrar, Successor,") && !delayed.contains("Any other"),
+        "{delayed}"
+    );
     assert!(!registry.log().contains("ada@") && !registry.log().contains(&path));
+}
+
+#[test]
+fn each_warning_says_who_can_help() {
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
+    let Some(server) = MailServer::serve(&mut registry) else { return };
+    let keys = [
+        ("contacts", "[]"),
+        ("loss_warnings", "true"),
+        ("at_expiry", "\"hold\""),
+        ("auto_renew_grace_days", "0"),
+        ("expired_zone_days", "10"),
+        ("expired_hold_days", "10"),
+        ("transfer_in_redemption", "true"),
+    ];
+    registry.set_policy("test", &keys);
+    let assert_mail = |phrases: &[&str]| {
+        let has_all = |mail: &String| {
+            let text = Vec::from_iter(mail.replace("=\n", "").split_whitespace()).join(" ");
+            phrases.iter().all(|phrase| text.contains(phrase))
+        };
+        registry.wait_until(phrases[0], || server.mails().iter().any(has_all));
+    };
+    create(&registry, 1, "own", "ada@holder.example");
+    create(&registry, 1, "locked", "bea@holder.example");
+    admin_args(&registry, &["domain", "lock", "locked.test", "--reason", "dispute"]);
+
+    admin_args(&registry, &["clock", "advance", "367d"]);
+    assert_mail(&[
+        "own.test has expired. To keep it",
+        "11 March 2028",
+        "Ask your registrar",
+        "delete the domain earlier",
+    ]);
+
+    admin_args(&registry, &["registrar", "suspend", "alpha", "--note", "unpaid"]);
+    admin_args(&registry, &["clock", "advance", "10d"]);
+    assert_mail(&["own.test has expired, so", "21 March 2028", "Contact the registry"]);
+    assert_mail(&["locked.test has expired: renew it now"]);
+
+    admin_args(&registry, &["clock", "advance", "10d"]);
+    assert_mail(&["own.test was deleted", "20 April 2028", "Any other registrar"]);
 }
