@@ -4,15 +4,19 @@ use crate::ApiError;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     DomainName,
+    domain::{self, Domain, DomainStage},
     engine::{
         defect,
-        tables::{CASE, DOMAIN_CASE, EXPIRY_EXEMPT, HOST, PENDING_CREATE, REGISTRY_LOCK, RESTRICTION},
+        tables::{
+            CASE, DOMAIN, DOMAIN_CASE, EXPIRY_EXEMPT, HOST, PENDING_CREATE, REGISTRY_LOCK, RESTRICTION,
+        },
     },
     restriction::NameServerSet,
+    tld::{self, Policy},
 };
 use storage::{Read, View};
 
-/// A sentence for each open case, replaced delegation, registry lock and known defect in these TLDs.
+/// A sentence for each open case, replaced delegation, registry lock, moved deadline and known defect in these TLDs.
 /// None has personal data.
 pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiError> {
     let is_exported = |name: &DomainName| tlds.iter().any(|tld| name.is_child_of(tld));
@@ -60,11 +64,25 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
         }
     }
 
-    for (name, tld) in registry::tld::all(view)?.iter().filter(|(name, _)| tlds.contains(name)) {
+    for (name, tld) in tld::all(view)?.iter().filter(|(name, _)| tlds.contains(name)) {
         let until = tld.paused_until(registry::view::state_time(view));
         lines.extend(until.map(|until| {
             format!("{name}: its pause until {until}, which keeps expired domains in the zone")
         }));
+    }
+
+    for row in view.range(&DOMAIN, ..) {
+        let (name, stored) = row?;
+        let is_ordinary = stored.stage == DomainStage::Active
+            && stored.safeguards.renewable_until.is_none()
+            && !stored.is_due(registry::view::state_time(view));
+        if !is_ordinary
+            && is_exported(&name)
+            && let Some(found) = domain::find_effective(view, &name)?
+        {
+            let policy = &tld::for_domain(view, &name)?.policy;
+            lines.extend(moved_deadline(&found, policy).map(|what| format!("{name}: {what}")));
+        }
     }
 
     let mut verifications = 0;
@@ -73,6 +91,26 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
     }
     lines.extend((verifications > 0).then(|| format!("verification cases: {verifications}")));
     Ok(lines)
+}
+
+/// A deadline that no format has a place for, if it is later than the policy and the exported dates suggest.
+fn moved_deadline(domain: &Domain, policy: &Policy) -> Option<String> {
+    let leaves_zone = domain.expiry.plus_days(policy.expired_zone_days);
+    let hold_end = match domain.stage {
+        DomainStage::Expired { until } if until > leaves_zone => {
+            return Some(format!("its time in the zone until {until}, although it has expired"));
+        }
+        DomainStage::Redemption { until, .. } | DomainStage::PendingRestore { until, .. } => {
+            let release = domain.release_time(policy, until);
+            return (release > policy.release_time(until))
+                .then(|| format!("its release, not before {release}"));
+        }
+        DomainStage::PendingCreate(_) | DomainStage::PendingDelete { .. } => return None,
+        DomainStage::Active | DomainStage::Expired { .. } => domain.hold_end(policy, leaves_zone),
+        DomainStage::OnHold { until } => until,
+    };
+    (hold_end > leaves_zone.plus_days(policy.expired_hold_days))
+        .then(|| format!("its time to renew until {hold_end}"))
 }
 
 fn delegation(view: &View, saved: &NameServerSet) -> Result<String, ApiError> {

@@ -34,11 +34,15 @@ pub(crate) fn for_item(
             ),
         ]),
         (ImportItem::Label(label), _) => for_label(view, label, at)?,
-        (ImportItem::Contact(contact), _) => for_provenance(&contact.provenance, at),
-        (ImportItem::Host(host), _) => [for_provenance(&host.provenance, at), for_host(view, host)?].concat(),
-        (ImportItem::Domain(domain), Some(stored)) => {
-            [for_provenance(&domain.provenance, at), for_domain(view, domain, stored, at)?].concat()
+        (ImportItem::Contact(contact), _) => for_provenance(&contact.provenance, at, false),
+        (ImportItem::Host(host), _) => {
+            [for_provenance(&host.provenance, at, false), for_host(view, host)?].concat()
         }
+        (ImportItem::Domain(domain), Some(stored)) => [
+            for_provenance(&domain.provenance, at, domain.expiry < at),
+            for_domain(view, domain, stored, at)?,
+        ]
+        .concat(),
         _ => Vec::new(),
     })
 }
@@ -47,11 +51,16 @@ fn applicable<const N: usize>(all: [(bool, ImportEffect, &'static str); N]) -> V
     all.into_iter().filter(|(applies, ..)| *applies).map(|(_, effect, what)| (effect, what)).collect()
 }
 
-fn for_provenance(provenance: &Provenance, at: Timestamp) -> Vec<Note> {
+fn for_provenance(provenance: &Provenance, at: Timestamp, is_expired: bool) -> Vec<Note> {
+    let undated = if is_expired {
+        "has no creation date, and has expired: it gets its expiry date"
+    } else {
+        "has no creation date: it gets the time of the import"
+    };
     let pending = provenance.transfer.as_ref().filter(|transfer| transfer.status == TransferStatus::Pending);
     applicable([
         (provenance.roid.is_none(), Assumed, "has no ROID: it gets a new one"),
-        (provenance.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
+        (provenance.created.is_none(), Assumed, undated),
         (provenance.creator.is_none(), Assumed, "has no creator: its registrar counts as that"),
         (
             pending.is_some_and(|transfer| transfer.action <= at),
@@ -152,6 +161,11 @@ fn for_domain(
             Kept,
             "has DS records of an outdated kind: they stay until its registrar changes them",
         ),
+        (
+            stored.is_cancelled(policy),
+            Changed,
+            "has clientRenewProhibited, which cancels it in this TLD: it is deleted at its expiry",
+        ),
         (!has_name_servers && !stored.stage.is_deleted(), Kept, "has no name servers"),
         (
             domain.class.is_none() && stored.class.is_some(),
@@ -215,12 +229,18 @@ fn for_periods(domain: &ImportedDomain, stored: &Domain, at: Timestamp) -> Vec<N
 /// What the deadlines that have passed do to a domain.
 fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Option<Note> {
     let purge_after_delete =
-        |deleted: Timestamp| policy.release_time(deleted.plus_days(policy.redemption_days));
+        |deleted: Timestamp| stored.release_time(policy, deleted.plus_days(policy.redemption_days));
     let is_protected = stored.statuses.has(Status::ServerDeleteProhibited);
     let held = (Changed, "has expired: it is held and then deleted, as the TLD's policy says");
 
     let (ended, purge, what) = match stored.stage {
         DomainStage::PendingCreate(_) => return None,
+        DomainStage::Expired { until } if until <= at => {
+            return Some((Deleted, "has expired: it is deleted at once"));
+        }
+        DomainStage::Expired { until } if until > stored.expiry.plus_days(policy.expired_zone_days) => {
+            return Some((Assumed, "has expired, and the files show no hold: it stays in the zone for now"));
+        }
         DomainStage::Expired { .. } => return Some(held),
         DomainStage::Active if stored.expiry > at => return None,
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew && !stored.is_cancelled(policy) => {
@@ -231,7 +251,7 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
         DomainStage::OnHold { until }
             if until > stored.expiry.plus_days(policy.expired_zone_days + policy.expired_hold_days) =>
         {
-            return Some((Assumed, "expired longer ago than the TLD holds a domain: its hold begins again"));
+            return Some((Assumed, "has expired, and is out of the zone: its hold begins again"));
         }
         DomainStage::OnHold { until } if until > at => return Some(held),
         DomainStage::Active => {
@@ -243,9 +263,11 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
         DomainStage::PendingRestore { until, .. } => {
             (until, purge_after_delete(until), "has no restore report in time: it is deleted again at once")
         }
-        DomainStage::Redemption { until, .. } => {
-            (until, policy.release_time(until), "has a redemption period that is over: it can't be restored")
-        }
+        DomainStage::Redemption { until, .. } => (
+            until,
+            stored.release_time(policy, until),
+            "has a redemption period that is over: it can't be restored",
+        ),
 
         // No text is needed, because the end of this stage is the purge, which is reported below.
         DomainStage::PendingDelete { until, .. } => (until, until, ""),

@@ -65,9 +65,40 @@ fn deleted_and_expired_domains_keep_their_periods() {
     fixture.text(1, "domain show gone.example");
 
     fixture.create_tld("held", "at_expiry = \"hold\"\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
-    fixture.write("held/domains.csv", "name,created,expiry,registrar\na.held,2020-01-01,2026-01-01,beta\n");
+    fixture.write("held/domains.csv", "name,expiry,registrar\na.held,2026-01-01,beta\n");
     assert_eq!(noted(&fixture.import("held"), "assumed", "its hold begins again"), ["a.held"]);
     assert_has(&fixture.exported("domains", "a.held"), &["serverHold", "rgp=\n"]);
+    assert_stages_are_kept(&fixture);
+}
+
+fn assert_stages_are_kept(fixture: &Fixture) {
+    let periods = "expired_zone_days = 30\nexpired_hold_days = 31\nauto_renew_grace_days = 0";
+    fixture.create_tld("late", &format!("at_expiry = \"hold\"\n{periods}"));
+    fixture.create_tld("ending", "delete_at_expiry = true");
+    fixture.write(
+        "late/domains.csv",
+        "name,expiry,registrar,statuses,computed_statuses\n\
+         held.late,2027-01-04,beta,,serverHold\n\
+         paused.late,2027-01-04,beta,,ok\n\
+         usual.late,2027-02-20,beta,,ok\n\
+         future.ending,2028-01-01,beta,clientRenewProhibited,\n\
+         past.ending,2026-01-01,beta,clientRenewProhibited,\n",
+    );
+    let report = fixture.import("late");
+    assert_eq!(noted(&report, "assumed", "its hold begins again"), ["held.late"]);
+    assert_eq!(noted(&report, "assumed", "stays in the zone"), ["paused.late"]);
+    assert_eq!(noted(&report, "changed", "cancels it"), ["future.ending", "past.ending"]);
+    assert_eq!(noted(&report, "deleted", "at once"), ["past.ending"]);
+
+    let text = fixture.text(0, "export moved --tld late --reason test");
+    assert_has(
+        &text,
+        &[
+            "held.late: its time to renew until 2027-04-01",
+            "paused.late: its time in the zone until 2027-03-06",
+        ],
+    );
+    assert!(!text.contains("usual.late") && !text.contains("a.held"), "{text}");
 }
 
 #[test]

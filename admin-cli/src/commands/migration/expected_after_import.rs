@@ -164,13 +164,16 @@ impl ExpectedState<'_> {
 
         if let Some(expiry) = source.expiry.filter(|expiry| *expiry <= self.now && stage.is_none()) {
             let hold_ms = i64::from(tld.expired_hold_days) * DAY_MS;
+            let is_hold_over = !tld.renews_at_expiry && expiry.0 + hold_ms <= self.now.0;
+            let may_be_cancelled =
+                source.past.statuses.iter().any(|status| status == "clientRenewProhibited");
             if tld.renews_at_expiry && stored.expiry == self.renewed(expiry) {
                 source.expiry = stored.expiry;
                 let is_renewal = |grace: &RgpRecord| grace.status == "autoRenewPeriod";
                 graces.retain(|grace| !is_renewal(grace));
                 graces.extend(stored.rgp.iter().filter(|grace| is_renewal(grace)).cloned());
                 notes.push(note(Renewed, "had expired: the TLD's policy has renewed it"));
-            } else if !tld.renews_at_expiry && stored_stage.is_some() && expiry.0 + hold_ms <= self.now.0 {
+            } else if stored_stage.is_some() && (is_hold_over || may_be_cancelled) {
                 stage = stored_stage.cloned();
                 notes.push(note(Deleted, "had expired: the TLD's policy has deleted it"));
             }
