@@ -1,9 +1,9 @@
 //! Searches the EPP command logs of all nodes.
 
 use crate::consensus::RaftNode;
-use command_log::{CommandLog, CommandMatches, CommandQuery, CommandRecord};
+use command_log::{CommandLog, CommandPage, CommandRecord, CommandSearch, Gap, GapCause, LegacySearch};
 use futures_util::future::join_all;
-use raft::RaftRole;
+use raft::{AppRequestError, RaftRole};
 use std::time::Duration;
 use storage::codec;
 
@@ -11,8 +11,12 @@ use storage::codec;
 pub const COMMAND_LOG_REQUEST: u8 = 0xAC;
 /// The same query, answered in JSON, to which later versions can add fields.
 pub const COMMAND_LOG_JSON_REQUEST: u8 = 0xB8;
+/// A search by arrival, from version 0.7. Both it and its answer are JSON.
+pub const COMMAND_SEARCH_REQUEST: u8 = 0xC4;
 /// How long a node may take to search its files.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a node of 0.6.0 may take for all the queries of one page.
+const LEGACY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Largest response between nodes, in bytes. Older commands come with the next page.
 const RESPONSE_BYTES_MAX: usize = 60 << 10;
 
@@ -28,46 +32,92 @@ pub enum SearchError {
     Task(#[from] tokio::task::JoinError),
 }
 
-/// The matching commands of all nodes, newest first, and the nodes that did not answer.
+/// One page of the matching commands of all nodes.
 pub async fn search_cluster(
     cluster: &RaftNode,
     command_log: Option<CommandLog>,
-    query: CommandQuery,
-) -> (CommandMatches, Vec<u64>) {
+    search: &CommandSearch,
+) -> CommandPage {
     let status = cluster.status();
     let others = status.members.iter().filter(|(id, node)| **id != status.id && node.role != RaftRole::Edge);
-    let request = [&[COMMAND_LOG_JSON_REQUEST], &*codec::encode_record(&query)].concat();
-    let requests = others.map(|(id, _)| async {
-        let reply = cluster.request(*id, request.clone(), RESPONSE_TIMEOUT).await;
-        (*id, reply.ok().and_then(|reply| serde_json::from_slice::<CommandMatches>(&reply).ok()))
-    });
-    let (own, others) = tokio::join!(search_command_log(command_log, query.clone()), join_all(requests));
-    let mut all = own.unwrap_or_default();
-    let mut unreachable = Vec::new();
-    for (id, reply) in others {
-        match reply {
-            Some(found) => all.merge(found, query.most),
-            None => unreachable.push(id),
+    let requests = others.map(|(id, _)| async move { (*id, search_peer(cluster, *id, search).await) });
+    let (own, mut pages) =
+        tokio::join!(search_own(command_log, status.id, search.clone()), join_all(requests));
+    pages.push((status.id, own.ok()));
+
+    let mut all = CommandPage::default();
+    for (id, page) in pages {
+        match page {
+            Some(page) => all.merge(page, search),
+            None => all.gaps.push(Gap::unbounded(id, GapCause::Unavailable)),
         }
     }
-    (all, unreachable)
+    all.gaps.sort_by_key(|gap| (gap.cause, gap.node));
+    all
 }
 
-async fn search_command_log(
+async fn search_own(
     command_log: Option<CommandLog>,
-    query: CommandQuery,
-) -> Result<CommandMatches, SearchError> {
+    node: u64,
+    search: CommandSearch,
+) -> Result<CommandPage, SearchError> {
     let command_log = command_log.ok_or(SearchError::NoLog)?;
-    Ok(net::blocking(move || command_log.search(&query)).await??)
+    let page = net::blocking(move || command_log.search(node, &search)).await?;
+    Ok(page.inspect_err(|reason| tracing::warn!(%reason, "the command log can't be read"))?)
 }
 
-/// Handles another node's command log query.
-pub async fn handle_request(command_log: Option<CommandLog>, request: &[u8]) -> Result<Vec<u8>, SearchError> {
+async fn search_peer(cluster: &RaftNode, node: u64, search: &CommandSearch) -> Option<CommandPage> {
+    let mut request = vec![COMMAND_SEARCH_REQUEST];
+    serde_json::to_writer(&mut request, search).ok()?;
+    let reply = cluster.request(node, request, RESPONSE_TIMEOUT).await;
+    if matches!(reply, Err(AppRequestError::Remote(_))) {
+        // A node of 0.6.0 refuses the request.
+        return tokio::time::timeout(LEGACY_TIMEOUT, search_legacy_peer(cluster, node, search)).await.ok()?;
+    }
+    serde_json::from_slice(&reply.ok()?).ok()
+}
+
+async fn search_legacy_peer(cluster: &RaftNode, node: u64, search: &CommandSearch) -> Option<CommandPage> {
+    let mut legacy = LegacySearch::new(node, search);
+    loop {
+        let request = [&[COMMAND_LOG_JSON_REQUEST], &*codec::encode_record(&legacy.query())].concat();
+        let reply = cluster.request(node, request, RESPONSE_TIMEOUT).await.ok()?;
+        if let Some(page) = legacy.receive(&serde_json::from_slice(&reply).ok()?) {
+            return Some(page);
+        }
+    }
+}
+
+/// Handles another node's search. `node` is this one.
+pub async fn handle_request(
+    command_log: Option<CommandLog>,
+    node: u64,
+    request: &[u8],
+) -> Result<Vec<u8>, SearchError> {
+    let json = request.get(1..).unwrap_or_default();
+    let search: CommandSearch = serde_json::from_slice(json).map_err(|_| SearchError::MalformedQuery)?;
+    let mut page = search_own(command_log, node, search.clone()).await?;
+    loop {
+        let reply = serde_json::to_vec(&page).map_err(std::io::Error::from)?;
+        if reply.len() <= RESPONSE_BYTES_MAX || page.records.len() <= 1 {
+            return Ok(reply);
+        }
+        let fitting = page.records.len() * RESPONSE_BYTES_MAX / reply.len();
+        page.cut(&search, fitting);
+    }
+}
+
+/// Handles the query of a node of 0.6.0 or earlier.
+pub async fn handle_legacy_request(
+    command_log: Option<CommandLog>,
+    request: &[u8],
+) -> Result<Vec<u8>, SearchError> {
     let query = request
         .get(1..)
         .and_then(|query| codec::decode_record(query).ok())
         .ok_or(SearchError::MalformedQuery)?;
-    let mut found = search_command_log(command_log, query).await?;
+    let command_log = command_log.ok_or(SearchError::NoLog)?;
+    let mut found = net::blocking(move || command_log.search_legacy(query)).await??;
     let is_old = request.first() == Some(&COMMAND_LOG_REQUEST);
     if is_old {
         found.records.iter_mut().for_each(CommandRecord::clear_newer_fields);

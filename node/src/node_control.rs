@@ -5,7 +5,7 @@ use crate::{
     keys::KeyRing, metrics::NodeMetrics,
 };
 use async_trait::async_trait;
-use command_log::{CommandLog, CommandMatches, CommandQuery};
+use command_log::{CommandLog, CommandPage, CommandSearch};
 use config::BootstrapManifest;
 use operations::{
     BackupStatus, ClusterMembership, ClusterStatus, ControlError, DigestReport, DrillKind, DrillReport,
@@ -148,8 +148,8 @@ impl NodeControl for NodeController {
         crate::jobs::cluster_job_status::cluster_jobs(&self.cluster, &self.job_registry, silent).await
     }
 
-    async fn command_log(&self, query: CommandQuery) -> (CommandMatches, Vec<u64>) {
-        command_log_search::search_cluster(&self.cluster, self.command_log.clone(), query).await
+    async fn command_log(&self, search: CommandSearch) -> CommandPage {
+        command_log_search::search_cluster(&self.cluster, self.command_log.clone(), &search).await
     }
 
     async fn epp_sessions(

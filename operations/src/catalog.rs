@@ -209,6 +209,7 @@ catalog! {
     Query "history/as-of" => ShowAsOf -> PastStateView, [DomainRead];
     Workflow "outcome" => FindOutcome -> OutcomeView, [AuditRead];
     Query "journal" => SearchJournal -> JournalView, [AuditRead];
+    Query "epp-log" => SearchEppLog -> EppLogPage, [EppRead];
     Query "alarm/list" => ListAlarms -> Vec<AlarmView>, [AuditRead];
     Mutation "alarm/close" => CloseAlarm -> Receipt, [RegistrarManage];
 

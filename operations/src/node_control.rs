@@ -5,7 +5,7 @@ use crate::{
     DrillReport, JobView, SecondaryView,
 };
 use async_trait::async_trait;
-use command_log::{CommandMatches, CommandQuery};
+use command_log::{CommandPage, CommandSearch};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{
     DomainName, RegistrarId, Timestamp, Unavailable, crypto::keys::KeyFingerprint, registrar::LoadCounts,
@@ -130,8 +130,8 @@ pub trait NodeControl: Send + Sync {
         (Vec::new(), Vec::new())
     }
 
-    /// The commands that registrars sent to any node, newest first, and the nodes that did not answer.
-    async fn command_log(&self, _query: CommandQuery) -> (CommandMatches, Vec<u64>) {
+    /// One page of the commands that registrars sent to any node. A node that does not answer is one of its gaps.
+    async fn command_log(&self, _search: CommandSearch) -> CommandPage {
         Default::default()
     }
 

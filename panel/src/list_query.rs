@@ -89,6 +89,19 @@ impl ListQuery {
         url
     }
 
+    /// The URL of the current page, with more parameters.
+    pub fn page_url(&self, more: &[(&str, &str)]) -> String {
+        let skip = if self.skip == 0 { String::new() } else { self.skip.to_string() };
+        let trail = self.trail.join(",");
+        let mut changes = vec![
+            ("from", self.from.as_deref().unwrap_or_default()),
+            ("skip", skip.as_str()),
+            ("back", trail.as_str()),
+        ];
+        changes.extend_from_slice(more);
+        self.url(&changes)
+    }
+
     pub fn next_url(&self, cursor: &str, shown: usize) -> String {
         let mut trail = self.trail.clone();
         trail.extend(self.from.as_ref().map(|from| format!("{}:{from}", self.skip)));

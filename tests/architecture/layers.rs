@@ -19,7 +19,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("durable", &[]),
     ("job", &[]),
     ("test-support", &["tls-provider"]),
-    ("fake-node", &["operations", "registry", "storage"]),
+    ("fake-node", &["command-log", "operations", "registry", "storage"]),
     ("translations", &[]),
     ("command-log", &[]),
     ("words", &[]),

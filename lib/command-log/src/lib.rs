@@ -1,23 +1,39 @@
-//! The commands that registrars sent to this node, and its replies, so that a registrar can see why a command was
-//! refused. They are stored in separate files for 90 days or up to 2 GiB. Nothing of this goes through the cluster's
-//! log. Refused logins have files and a size limit of their own, so that strangers can't push out registrars' commands.
+//! The commands that registrars sent to this node, and its replies, so that a registrar can see when a command arrived
+//! and why it was refused. They are stored in files for up to 90 days. Nothing of this goes through the cluster's log.
 //!
 //! They contain no secrets and no personal data, since `mask_personal_data` removes both. Who may read them is decided elsewhere.
 
-#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
+#![allow(clippy::disallowed_methods, reason = "a log must not wait for syncs")]
 
+mod gap;
+mod index;
+mod legacy;
+mod log;
 mod mask_personal_data;
-mod rotating_writer;
+mod page;
+mod partition;
+mod queue;
+mod retention;
 mod search;
+#[cfg(test)]
+mod tests;
+mod writer;
 
+pub use gap::{Gap, GapCause};
+pub use legacy::{CommandMatches, CommandQuery, LegacySearch};
+pub use log::CommandLog;
 pub use mask_personal_data::{login_client, mask_frame, mask_response};
-pub use rotating_writer::{CommandLog, DailyCount, RetentionLimits};
-pub use search::{CommandMatches, CommandQuery};
+pub use page::{CommandPage, Position};
+pub use queue::DailyCount;
+pub use retention::RetentionLimits;
+pub use search::{CommandSearch, ROWS_MAX};
 
 use serde::{Deserialize, Serialize};
 
 /// The maximum size of a stored frame, in bytes.
 pub const FRAME_MAX: usize = 16 << 10;
+
+const DAY_MS: i64 = 86_400_000;
 
 /// A command and its reply.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,6 +60,7 @@ pub struct CommandRecord {
     /// The sentence in the reply.
     #[serde(default)]
     pub reason: String,
+    /// From its arrival to its answer, with all waits.
     pub ms: u64,
     /// The command's frame, if it was refused, without secrets and personal data.
     #[serde(default)]
@@ -60,6 +77,11 @@ pub struct CommandRecord {
 }
 
 impl CommandRecord {
+    /// When the node had read the command, in milliseconds since 1970.
+    pub fn arrived(&self) -> i64 {
+        self.at.saturating_sub_unsigned(self.ms)
+    }
+
     pub fn is_refused(&self) -> bool {
         self.code >= 2000
     }

@@ -1,47 +1,102 @@
-//! Searches commands, newest first.
+//! Searches a node's commands, from the latest arrival backwards.
 
-use crate::{CommandRecord, rotating_writer::list_files};
+use crate::{
+    CommandPage, CommandRecord, Position,
+    index::{self, Block},
+    partition::{Partition, if_exists},
+};
 use serde::{Deserialize, Serialize};
-use std::{fs, io, path::Path};
+use std::{
+    cmp::Reverse,
+    fs::File,
+    io,
+    os::unix::fs::FileExt,
+    path::Path,
+    rc::Rc,
+    time::{Duration, Instant},
+};
 
-/// How many bytes one search reads.
-const READ_MAX: u64 = 256 << 20;
-/// How many records one search returns.
-const RESULTS_MAX: usize = 200;
+/// After how many bytes a page ends.
+pub(crate) const READ_MAX: u64 = 256 << 20;
+/// It ends sooner on a slow disk, so that the node that waits for it gets an answer.
+const READ_TIME_MAX: Duration = Duration::from_millis(1500);
+/// How many records a page can have.
+pub const ROWS_MAX: usize = 1000;
 
-/// The search criteria. An empty field matches everything.
+/// The search criteria. An empty field matches everything. It travels between nodes as JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CommandQuery {
+#[serde(default)]
+pub struct CommandSearch {
     /// The number of a registrar; `None`: all of them.
     pub registrar: Option<u64>,
     /// Each word must be in the object, the command, the code or an identifier. `command:login` matches only the command.
     pub words: Vec<String>,
+    /// Only this command. As a word, it would also match another one that a client gave this clTRID.
+    pub svtrid: Option<String>,
     pub refused: bool,
-    /// Only commands answered before this instant.
-    pub before: Option<i64>,
-    pub most: usize,
+    /// Only commands that arrived at this instant or later.
+    pub since: Option<i64>,
+    /// Only commands that arrived before this position.
+    pub before: Option<Position>,
+    pub rows: usize,
     /// Whether to include the frames.
     pub frames: bool,
+    /// Whether the time of the answer counts instead of the arrival, as nodes of 0.6.0 expect.
+    #[serde(skip)]
+    pub is_by_answer: bool,
 }
 
-impl CommandQuery {
-    /// Those have small files of their own, so this search is quick however many commands there are.
-    pub(crate) fn is_for_refused_logins(&self) -> bool {
-        self.refused && self.words == ["command:login"]
+impl CommandSearch {
+    pub(crate) fn page_rows(&self) -> usize {
+        self.rows.clamp(1, ROWS_MAX)
+    }
+
+    pub(crate) fn position(&self, record: &CommandRecord) -> Position {
+        let at = if self.is_by_answer { record.at } else { record.arrived() };
+        Position { at, svtrid: record.svtrid.clone() }
+    }
+
+    /// Whether a position comes after the cursor, in the order of the search.
+    pub(crate) fn is_ahead(&self, position: &Position) -> bool {
+        self.before.as_ref().is_none_or(|before| position < before)
+    }
+
+    /// Whether a match can be in the milliseconds from `first` to `last`.
+    pub(crate) fn overlaps(&self, first: i64, last: i64) -> bool {
+        self.since.is_none_or(|since| since <= last) && self.is_ahead(&Position::start_of(first))
+    }
+
+    fn needs_partition(&self, partition: Partition) -> bool {
+        // Refused logins have small files of their own, so this search is quick however many commands there are.
+        let is_for_refused_logins = self.refused && self.words == ["command:login"];
+        match partition {
+            Partition::RefusedLogins => true,
+            _ if is_for_refused_logins => false,
+            Partition::Commands => true,
+            Partition::Overflow(registrar) => self.registrar.is_none_or(|wanted| wanted == registrar),
+        }
+    }
+
+    fn needs_block(&self, block: &Block) -> bool {
+        self.overlaps(block.first_arrival, block.last_answer)
+            && self.registrar.is_none_or(|registrar| block.may_have(registrar))
+            && (!self.refused || block.has_refusal)
     }
 
     /// What the line of a matching record must contain, in lower case. Words that JSON could escape are left out.
     fn required_texts(&self) -> Vec<String> {
         let is_plain =
             |word: &&str| word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte));
-        let words = self.words.iter().map(|word| word.strip_prefix("command:").unwrap_or(word));
+        let words =
+            self.words.iter().chain(&self.svtrid).map(|word| word.strip_prefix("command:").unwrap_or(word));
         words.filter(is_plain).map(str::to_ascii_lowercase).collect()
     }
 
-    fn matches(&self, record: &CommandRecord) -> bool {
+    pub(crate) fn matches(&self, record: &CommandRecord) -> bool {
         let has = |word: &String| {
             word.strip_prefix("command:") == Some(record.verb.as_str())
-                || record.object.contains(word.as_str())
+                // The object is stored as the client spelled it.
+                || record.object.to_ascii_lowercase().contains(&word.to_ascii_lowercase())
                 || record.verb.contains(word.as_str())
                 || record.cltrid.eq_ignore_ascii_case(word)
                 || record.svtrid == *word
@@ -49,201 +104,88 @@ impl CommandQuery {
                 || record.refusal == *word
                 || record.code.to_string() == *word
         };
+        let position = self.position(record);
         self.registrar.is_none_or(|id| record.registrar == id)
+            && self.svtrid.as_ref().is_none_or(|svtrid| record.svtrid == *svtrid)
             && (!self.refused || record.is_refused())
-            && self.before.is_none_or(|before| record.at < before)
+            && self.since.is_none_or(|since| position.at >= since)
+            && self.is_ahead(&position)
             && self.words.iter().all(has)
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CommandMatches {
-    /// Newest first.
-    pub records: Vec<CommandRecord>,
-    /// Whether the search ended before it had read everything.
-    pub is_partial: bool,
-}
+/// Reads blocks, the one with the latest answer first, until the page is full or `read_max` bytes are read.
+pub(crate) fn run(root: &Path, search: &CommandSearch, read_max: u64) -> io::Result<CommandPage> {
+    let started = Instant::now();
+    let mut page = CommandPage::default();
+    let mut blocks = candidates(root, search, &mut page.bytes_read)?;
+    blocks.sort_by_key(|(_, block)| Reverse(block.last_answer));
 
-impl CommandMatches {
-    /// Adds the matches of another log, and keeps the newest `most`.
-    pub fn merge(&mut self, other: CommandMatches, most: usize) {
-        self.records.extend(other.records);
-        self.records.sort_by_key(|record| std::cmp::Reverse(record.at));
-        self.is_partial |= other.is_partial || self.records.len() > most;
-        self.records.truncate(most.max(1));
-    }
-}
-
-pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatches> {
-    let mut found = CommandMatches::default();
-    let mut read = 0;
-    let max = query.most.clamp(1, RESULTS_MAX);
-    let required = query.required_texts();
-
-    for path in list_files(dir)?.into_iter().rev() {
-        let text = match fs::read(&path) {
-            Ok(text) => text,
-            // it was too old, and was deleted in the meantime
-            Err(reason) if reason.kind() == io::ErrorKind::NotFound => continue,
-            Err(reason) => return Err(reason),
-        };
-        read += text.len() as u64;
-
-        for line in String::from_utf8_lossy(&text).lines().rev() {
-            // Parsing costs far more than this test.
-            let lowercase = line.to_ascii_lowercase();
-            if !required.iter().all(|word| lowercase.contains(word.as_str())) {
-                continue;
-            }
-
-            // the last line may be incomplete
-            let Ok(mut record) = serde_json::from_str::<CommandRecord>(line) else { continue };
-            if !query.matches(&record) {
-                continue;
-            }
-
-            if !query.frames {
-                record.sent.clear();
-                record.response.clear();
-            }
-            found.records.push(record);
-            if found.records.len() == max {
-                found.is_partial = true;
-                return Ok(found);
-            }
-        }
-
-        if read > READ_MAX {
-            found.is_partial = true;
+    for (done, (file, block)) in blocks.iter().enumerate() {
+        // No command arrives after its answer, so all unread ones are before this position.
+        let reached = Position::start_of(block.last_answer.saturating_add(1));
+        let is_full = page.next.as_ref().is_some_and(|next| reached <= *next);
+        if is_full {
             break;
         }
-    }
 
+        // A page must get past its cursor, or the next one would be the same.
+        let has_advanced = done > 0 && search.is_ahead(&reached);
+        if has_advanced && (page.bytes_read >= read_max || started.elapsed() >= READ_TIME_MAX) {
+            page.next = Some(reached);
+            page.cut(search, search.page_rows());
+            break;
+        }
+
+        let records = if_exists(read_matches(file, block, search))?.unwrap_or_default();
+        page.merge(CommandPage { records, bytes_read: block.bytes(), ..CommandPage::default() }, search);
+    }
+    Ok(page)
+}
+
+/// The blocks that can have a match, each with its file.
+fn candidates(
+    root: &Path,
+    search: &CommandSearch,
+    bytes_read: &mut u64,
+) -> io::Result<Vec<(Rc<Path>, Block)>> {
+    let mut found = Vec::new();
+    for partition in Partition::all(root)?.into_iter().filter(|it| search.needs_partition(*it)) {
+        for file in partition.files(root)? {
+            let Some(index) = if_exists(index::load(&file))? else { continue };
+            *bytes_read += index.stored_bytes + index.scanned_bytes;
+
+            let file = Rc::<Path>::from(file);
+            let needed = index.blocks.into_iter().filter(|block| search.needs_block(block));
+            found.extend(needed.map(|block| (Rc::clone(&file), block)));
+        }
+    }
     Ok(found)
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{CommandLog, RetentionLimits};
-    use std::{
-        thread::sleep,
-        time::{Duration, SystemTime},
-    };
-    use test_support::Deadline;
+fn read_matches(file: &Path, block: &Block, search: &CommandSearch) -> io::Result<Vec<CommandRecord>> {
+    let mut bytes = vec![0; block.bytes() as usize];
+    File::open(file)?.read_exact_at(&mut bytes, block.start)?;
 
-    fn record(at: i64, registrar: u64, object: &str, code: u16) -> CommandRecord {
-        let svtrid = format!("1-00-{at}");
-        let command = "domain:create".into();
-        CommandRecord {
-            at,
-            registrar,
-            object: object.into(),
-            code,
-            svtrid,
-            verb: command,
-            ..CommandRecord::default()
+    let required = search.required_texts();
+    let mut records = Vec::new();
+    for line in String::from_utf8_lossy(&bytes).lines() {
+        // Parsing costs far more than this test.
+        if !required.iter().all(|word| line.to_ascii_lowercase().contains(word.as_str())) {
+            continue;
         }
+
+        // The last line may be incomplete.
+        let Ok(mut record) = serde_json::from_str::<CommandRecord>(line) else { continue };
+        if !search.matches(&record) {
+            continue;
+        }
+
+        if !search.frames {
+            record.sent.clear();
+            record.response.clear();
+        }
+        records.push(record);
     }
-
-    /// Waits until a search finds all records.
-    fn wait_for_records(log: &CommandLog, count: usize) -> Vec<CommandRecord> {
-        let query = CommandQuery { most: RESULTS_MAX, ..CommandQuery::default() };
-        for _ in 0..600 {
-            let found = log.search(&query).unwrap().records;
-            if found.len() >= count {
-                return found;
-            }
-            sleep(Duration::from_millis(100));
-        }
-        panic!("{count} records never came");
-    }
-
-    #[test]
-    fn filters_by_registrar_result_time_and_words() {
-        let dir = tempfile::tempdir().unwrap();
-        let log = CommandLog::open(dir.path(), RetentionLimits::default(), SystemTime::now).unwrap();
-        for (at, registrar, object, code) in
-            [(1, 3, "a.test", 1000), (2, 3, "b.test", 2302), (3, 4, "a.test", 2303)]
-        {
-            log.append(record(at, registrar, object, code));
-        }
-        assert_eq!(wait_for_records(&log, 3).iter().map(|r| r.at).collect::<Vec<_>>(), [3, 2, 1]);
-        let find = |query: CommandQuery| -> Vec<i64> {
-            let found = log.search(&CommandQuery { most: 10, ..query }).unwrap();
-            found.records.iter().map(|r| r.at).collect()
-        };
-        assert_eq!(find(CommandQuery { registrar: Some(3), ..CommandQuery::default() }), [2, 1]);
-        assert_eq!(find(CommandQuery { refused: true, before: Some(3), ..CommandQuery::default() }), [2]);
-        assert_eq!(
-            find(CommandQuery { words: vec!["a.test".into(), "2303".into()], ..CommandQuery::default() }),
-            [3]
-        );
-        assert_eq!(find(CommandQuery { words: vec!["1-00-2".into()], ..CommandQuery::default() }), [2]);
-
-        log.append(CommandRecord { cltrid: "Order-7".into(), ..record(4, 3, "a\"b.test", 1000) });
-        wait_for_records(&log, 4);
-        let words = ["oRDER-7", "a\"b", "command:domain:create"].map(String::from).to_vec();
-        assert_eq!(find(CommandQuery { words, ..CommandQuery::default() }), [4]);
-    }
-
-    #[test]
-    fn refused_logins_have_their_own_limit() {
-        let dir = tempfile::tempdir().unwrap();
-        let limits = RetentionLimits { file_bytes: 6400, total_bytes: 32_000, ..RetentionLimits::default() };
-        let log = CommandLog::open(dir.path(), limits, SystemTime::now).unwrap();
-        log.append(record(0, 3, "a.test", 2302));
-        for at in 1..=250 {
-            log.append_refused_login(record(at, 3, "alpha", 2200));
-        }
-        let has_both = |all: &[CommandRecord]| all[0].at == 250 && all[all.len() - 1].at == 0;
-        let deadline = Deadline::start();
-        while !has_both(&wait_for_records(&log, 2)) {
-            deadline.check("the command and the last refused login are found");
-            sleep(Duration::from_millis(100));
-        }
-        assert!(wait_for_records(&log, 2).len() < 12);
-        assert_eq!(log.take_counts().iter().map(|day| day.commands).sum::<u64>(), 1);
-    }
-
-    #[test]
-    fn a_file_expires_only_by_the_confirmed_time() {
-        let limits = RetentionLimits::default();
-        let long_ago = SystemTime::now() - 2 * limits.age;
-        for (confirmed_time, stays) in [(long_ago, true), (SystemTime::now(), false)] {
-            let dir = tempfile::tempdir().unwrap();
-            let old = dir.path().join("0.jsonl");
-            fs::File::create(&old).unwrap().set_modified(long_ago).unwrap();
-
-            let log = CommandLog::open(dir.path(), limits, move || confirmed_time).unwrap();
-            log.append(record(1, 3, "a.test", 1000));
-            let deadline = Deadline::start();
-            while log
-                .search(&CommandQuery { most: 1, ..CommandQuery::default() })
-                .map_or(true, |found| found.records.is_empty())
-            {
-                deadline.check("the record is found");
-                sleep(Duration::from_millis(100));
-            }
-            assert_eq!(old.exists(), stays);
-        }
-    }
-
-    #[test]
-    fn deletes_the_oldest_files() {
-        let dir = tempfile::tempdir().unwrap();
-        let limits = RetentionLimits { file_bytes: 200, total_bytes: 1000, ..RetentionLimits::default() };
-        let log = CommandLog::open(dir.path(), limits, SystemTime::now).unwrap();
-        for at in 0..100 {
-            log.append(record(at, 3, "a.test", 1000));
-        }
-        let deadline = Deadline::start();
-        while wait_for_records(&log, 1)[0].at != 99 {
-            deadline.check("the last record is found");
-            sleep(Duration::from_millis(100));
-        }
-        let bytes: u64 =
-            list_files(dir.path()).unwrap().iter().map(|path| fs::metadata(path).unwrap().len()).sum();
-        assert!(bytes < 1400, "{bytes} bytes");
-    }
+    Ok(records)
 }

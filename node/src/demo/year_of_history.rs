@@ -357,14 +357,9 @@ impl History<'_> {
         }
         let Some(log) = log else { return Ok(()) };
         super::refused_logins::append(seeder, log)?;
-        let mut uncounted = records.len() as u64;
         records.into_iter().for_each(|record| log.append(record));
         // The log counts its records for the job `usage`, but these are in the charts already.
-        let until = Instant::now() + Duration::from_secs(2);
-        while uncounted > 0 && Instant::now() < until {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-            uncounted = uncounted.saturating_sub(log.take_counts().iter().map(|day| day.commands).sum());
-        }
+        log.take_counts();
         Ok(())
     }
 }

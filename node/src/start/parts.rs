@@ -104,10 +104,10 @@ pub fn start(
     Ok(NodeParts { jobs, services, backups, challenges, command_log, restarts })
 }
 
-/// Opens the record of EPP commands, if this node serves EPP. If that fails, the node serves without it.
+/// Opens the record of EPP commands. If that fails, the node serves without it.
 fn open_command_log(context: &StartContext<'_>, cluster: &RaftNode) -> Option<CommandLog> {
-    let serves_epp = context.section().addresses.epp.is_some();
-    if !serves_epp {
+    // Only edges have none. A node without EPP may serve the registrar API, or have served EPP before.
+    if !context.section().role.holds_keys() {
         return None;
     }
 

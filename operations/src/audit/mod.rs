@@ -1,7 +1,8 @@
-//! Operations that read the journal.
+//! Operations that read the journal and the EPP log.
 
 mod as_of;
 mod change_selection;
+mod epp_log;
 mod journal;
 mod large_number;
 mod mass_changes;
@@ -10,6 +11,7 @@ pub(crate) mod outcome;
 
 pub use as_of::*;
 pub use change_selection::*;
+pub use epp_log::*;
 pub use journal::*;
 pub use mass_changes::*;
 pub use object_history::*;

@@ -5,13 +5,23 @@ message-read = Als gelesen markieren
 
 ## EPP activity
 
-epp-lede = EPP-Befehle und unsere Antworten der letzten 90 Tage.
+epp-lede = EPP-Befehle und unsere Antworten, bis zu 90 Tage aufbewahrt.
 epp-refused = Abgelehnt
 epp-all = Alle
-epp-none = Keine passenden Befehle in den letzten 90 Tagen.
+epp-none = Keine passenden Befehle gefunden.
 epp-filter = Befehle filtern
-epp-filter-hint = Geben Sie Domain, Befehl, Ergebniscode oder Transaktions-ID (clTRID oder svTRID) ein.
-epp-silent = Knoten { $nodes } hat nicht geantwortet, daher fehlen seine Befehle.
+epp-filter-hint = Geben Sie Domain, Befehl, Ergebniscode, Transaktions-ID (clTRID oder svTRID) oder eine Uhrzeit wie 14:02 ein.
+epp-none-earlier = Keine früheren Treffer gefunden.
+epp-clock-hint = Jeder Knoten nutzt seine eigene Uhr. Nur das Audit-Log belegt, welcher Befehl gewonnen hat.
+epp-arrived = Eingang (UTC)
+epp-period = Angezeigt werden Befehle, die zwischen { $since } und { $until } UTC eingingen.
+epp-searched-to = Zurück bis { $time } UTC durchsucht.
+epp-time-unreadable = „{ $text }“ ist nicht lesbar. Geben Sie eine Zeit in UTC ein, etwa 2027-03-01 14:02.
+epp-gap-unavailable = Knoten { $node } konnte nicht durchsucht werden, daher fehlen seine Befehle.
+epp-gap-old-version = Knoten { $node } kann bis zu seinem Upgrade nur einen Teil seines Logs durchsuchen.
+epp-gap-dropped = Knoten { $node } konnte { $count } der Befehle von { $since } bis { $until } UTC nicht aufzeichnen.
+epp-gap-deleted = Knoten { $node } hat aus Platzgründen einige Befehle bis { $until } UTC gelöscht.
+epp-gap-refused-logins = Knoten { $node } hatte bis { $until } UTC zu viele abgelehnte Anmeldungen, um alle aufzubewahren.
 epp-why-title = Warum { $name } abgelehnt wurde
 epp-done-title = { $name }: erfolgreich
 epp-syntax = Der Befehl entspricht nicht dem EPP-Schema und wurde nicht ausgeführt.
@@ -19,7 +29,6 @@ name-and-reason = Objekt und Grund
 result-code = Ergebniscode
 what-to-do = So beheben Sie es
 sent-hint = Passwörter, Auth-Codes und personenbezogene Daten sind maskiert.
-sent-at = Gesendet
 client-trid = Transaktions-ID des Clients (clTRID)
 server-trid = Transaktions-ID des Servers (svTRID)
 answered-in = in { $ms } ms von Knoten { $node } beantwortet

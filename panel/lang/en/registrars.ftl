@@ -5,13 +5,23 @@ message-read = Mark as read
 
 ## EPP activity
 
-epp-lede = EPP commands and our responses from the last 90 days.
+epp-lede = EPP commands and our responses, kept for up to 90 days.
 epp-refused = Refused
 epp-all = All
-epp-none = No matching commands in the last 90 days.
+epp-none = No matching commands were found.
 epp-filter = Filter commands
-epp-filter-hint = Enter a domain, command, result code or transaction ID (clTRID or svTRID).
-epp-silent = Node { $nodes } didn’t respond, so its commands aren’t shown.
+epp-filter-hint = Enter a domain, command, result code, transaction ID (clTRID or svTRID), or a time such as 14:02.
+epp-none-earlier = No earlier matches were found.
+epp-clock-hint = Each node uses its own clock, so only the audit log proves which command won.
+epp-arrived = Arrived (UTC)
+epp-period = Showing commands that arrived between { $since } and { $until } UTC.
+epp-searched-to = Searched back to { $time } UTC.
+epp-time-unreadable = We couldn’t read “{ $text }”. Enter a time in UTC, such as 2027-03-01 14:02.
+epp-gap-unavailable = Node { $node } couldn’t be searched, so its commands are missing.
+epp-gap-old-version = Node { $node } can search only part of its log until it is upgraded.
+epp-gap-dropped = Node { $node } couldn’t record { $count } of the commands from { $since } to { $until } UTC.
+epp-gap-deleted = Node { $node } deleted some commands up to { $until } UTC to make room.
+epp-gap-refused-logins = Node { $node } had too many refused logins to keep them all, up to { $until } UTC.
 epp-why-title = Why { $name } was refused
 epp-done-title = { $name } succeeded
 epp-syntax = The command doesn’t match the EPP schema, so it wasn’t processed.
@@ -19,7 +29,6 @@ name-and-reason = Object and reason
 result-code = Result code
 what-to-do = How to fix it
 sent-hint = Passwords, authorization codes and personal data are masked.
-sent-at = Sent
 client-trid = Client transaction ID (clTRID)
 server-trid = Server transaction ID (svTRID)
 answered-in = answered in { $ms } ms by node { $node }

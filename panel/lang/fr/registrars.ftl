@@ -5,13 +5,23 @@ message-read = Marquer comme lu
 
 ## EPP activity
 
-epp-lede = Commandes EPP et nos réponses des 90 derniers jours.
+epp-lede = Commandes EPP et nos réponses, conservées jusqu’à 90 jours.
 epp-refused = Refusées
 epp-all = Toutes
-epp-none = Aucune commande correspondante ces 90 derniers jours.
+epp-none = Aucune commande correspondante n’a été trouvée.
 epp-filter = Filtrer les commandes
-epp-filter-hint = Saisissez un domaine, une commande, un code de résultat ou un ID de transaction (clTRID ou svTRID).
-epp-silent = Le nœud { $nodes } n’a pas répondu : ses commandes ne sont pas affichées.
+epp-filter-hint = Saisissez un domaine, une commande, un code de résultat, un ID de transaction (clTRID ou svTRID) ou une heure comme 14:02.
+epp-none-earlier = Aucun résultat antérieur n’a été trouvé.
+epp-clock-hint = Chaque nœud a sa propre horloge. Seul le journal d’audit prouve quelle commande l’a emporté.
+epp-arrived = Réception (UTC)
+epp-period = Commandes reçues entre le { $since } et le { $until } UTC.
+epp-searched-to = La recherche est remontée jusqu’au { $time } UTC.
+epp-time-unreadable = Impossible de lire « { $text } ». Saisissez une date en UTC, par exemple 2027-03-01 14:02.
+epp-gap-unavailable = Le nœud { $node } n’a pas pu être interrogé. Ses commandes sont donc absentes.
+epp-gap-old-version = Le nœud { $node } ne peut parcourir qu’une partie de son journal avant sa mise à niveau.
+epp-gap-dropped = Le nœud { $node } n’a pas pu enregistrer { $count } des commandes du { $since } au { $until } UTC.
+epp-gap-deleted = Faute de place, le nœud { $node } a supprimé des commandes reçues jusqu’au { $until } UTC.
+epp-gap-refused-logins = Jusqu’au { $until } UTC, le nœud { $node } a refusé trop de connexions pour toutes les conserver.
 epp-why-title = Motif du refus de { $name }
 epp-done-title = { $name } : réussite
 epp-syntax = La commande ne respecte pas le schéma EPP et n’a pas été traitée.
@@ -19,7 +29,6 @@ name-and-reason = Objet et motif
 result-code = Code de résultat
 what-to-do = Comment corriger
 sent-hint = Les mots de passe, codes d’autorisation et données personnelles sont masqués.
-sent-at = Envoyée
 client-trid = ID de transaction client (clTRID)
 server-trid = ID de transaction serveur (svTRID)
 answered-in = réponse en { $ms } ms du nœud { $node }

@@ -5,13 +5,23 @@ message-read = Markeren als gelezen
 
 ## EPP activity
 
-epp-lede = EPP-commando’s en onze antwoorden van de laatste 90 dagen.
+epp-lede = EPP-commando’s en onze antwoorden, maximaal 90 dagen bewaard.
 epp-refused = Geweigerd
 epp-all = Alle
-epp-none = Geen commando’s gevonden in de laatste 90 dagen.
+epp-none = Geen commando’s gevonden.
 epp-filter = Commando’s filteren
-epp-filter-hint = Voer een domein, commando, resultaatcode of transactie-ID (clTRID of svTRID) in.
-epp-silent = Node { $nodes } reageerde niet, dus de commando’s daarvan ontbreken.
+epp-filter-hint = Voer een domein, commando, resultaatcode, transactie-ID (clTRID of svTRID) of een tijd zoals 14:02 in.
+epp-none-earlier = Geen eerdere resultaten gevonden.
+epp-clock-hint = Elke node gebruikt zijn eigen klok. Alleen de auditlog bewijst welk commando heeft gewonnen.
+epp-arrived = Ontvangen (UTC)
+epp-period = U ziet commando’s die tussen { $since } en { $until } UTC zijn ontvangen.
+epp-searched-to = Teruggezocht tot { $time } UTC.
+epp-time-unreadable = ‘{ $text }’ is niet leesbaar. Voer een tijdstip in UTC in, zoals 2027-03-01 14:02.
+epp-gap-unavailable = Node { $node } kon niet worden doorzocht, dus de commando’s daarvan ontbreken.
+epp-gap-old-version = Node { $node } kan tot de upgrade maar een deel van zijn log doorzoeken.
+epp-gap-dropped = Node { $node } kon { $count } van de commando’s van { $since } tot { $until } UTC niet vastleggen.
+epp-gap-deleted = Node { $node } heeft wegens ruimtegebrek een deel van de commando’s tot { $until } UTC verwijderd.
+epp-gap-refused-logins = Node { $node } had tot { $until } UTC te veel geweigerde aanmeldingen om ze allemaal te bewaren.
 epp-why-title = Waarom { $name } is geweigerd
 epp-done-title = { $name }: geslaagd
 epp-syntax = Het commando voldoet niet aan het EPP-schema en is niet verwerkt.
@@ -19,7 +29,6 @@ name-and-reason = Object en reden
 result-code = Resultaatcode
 what-to-do = Zo lost u het op
 sent-hint = Wachtwoorden, verhuiscodes en persoonsgegevens zijn gemaskeerd.
-sent-at = Verzonden
 client-trid = Transactie-ID van client (clTRID)
 server-trid = Transactie-ID van server (svTRID)
 answered-in = in { $ms } ms beantwoord door node { $node }

@@ -1,6 +1,6 @@
 //! A list to work with: views, a search field, filter chips, a table with its total and its pages, and an action bar.
 
-use super::{Column, Icon, Inline, Tab, Table};
+use super::{Alert, Column, Icon, Inline, Severity, Tab, Table};
 use crate::{
     i18n::{Texts, format_count},
     list_query::{Found, ListQuery, PAGE_SIZES},
@@ -19,6 +19,7 @@ pub struct List {
     table: Table,
     /// The text in place of an empty table.
     empty: String,
+    warnings: Vec<Alert>,
     notes: Vec<String>,
     /// `1–25 of 398`
     range: String,
@@ -100,6 +101,7 @@ impl List {
             chips: Vec::new(),
             table,
             empty: if is_unfinished { texts.t("list-none-so-far") } else { empty },
+            warnings: Vec::new(),
             notes: is_unfinished.then(|| texts.t("list-unfinished")).into_iter().collect(),
             range: if shown == 0 { String::new() } else { range },
             total: found.is_exact.then(|| count(found.total)),
@@ -167,6 +169,11 @@ impl List {
             .collect();
         let others = params.0.iter().filter(|(other, _)| other != name).cloned().collect();
         Filter { name, label, value, input, choices, others, remove: self.query.url(&[(name, "")]) }
+    }
+
+    /// Adds a warning above the table.
+    pub fn warn(&mut self, text: String) {
+        self.warnings.push(Alert::new(Severity::Warn, text));
     }
 
     /// Adds a sentence below the table.

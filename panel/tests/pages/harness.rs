@@ -3,7 +3,8 @@
 
 use axum::{Router, body::to_bytes, http::Request};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use fake_node::FakeNode;
+use command_log::{CommandPage, CommandSearch};
+use fake_node::{FakeNode, LogSearcher};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use operations::{
@@ -148,6 +149,7 @@ fn single_node() -> FakeNode {
 struct Options<'a> {
     old_domains: &'a [&'a str],
     cluster: Option<&'a ClusterStatus>,
+    command_log: Option<&'a LogSearcher>,
     has_resolver: bool,
     load: ClusterLoad,
     is_sandbox: bool,
@@ -176,6 +178,13 @@ impl Harness {
         Harness::build(PanelMemory::default(), Options { load, ..Options::default() })
     }
 
+    pub fn with_command_log(
+        search: impl Fn(&CommandSearch) -> CommandPage + Send + Sync + 'static,
+    ) -> Harness {
+        let searcher: LogSearcher = Arc::new(search);
+        Harness::build(PanelMemory::default(), Options { command_log: Some(&searcher), ..Options::default() })
+    }
+
     pub fn with_resolver() -> Harness {
         Harness::build(PanelMemory::default(), Options { has_resolver: true, ..Options::default() })
     }
@@ -193,6 +202,7 @@ impl Harness {
         let mut node =
             FakeNode { has_resolver: options.has_resolver, load: options.load.clone(), ..single_node() };
         node.status = options.cluster.cloned().or(node.status);
+        node.command_log = options.command_log.cloned();
         let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));
         let read = clock.clone();
         let backend = Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));

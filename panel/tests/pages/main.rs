@@ -24,6 +24,7 @@ mod developers;
 mod disclosure_requests;
 mod duties;
 mod email_confirmation_links;
+mod epp_log;
 mod fair_share;
 mod frame;
 mod freeze;

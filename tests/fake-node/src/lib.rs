@@ -3,6 +3,7 @@
 //! It is not in `test-support`, because the tests of the crates below `operations` would then have to compile that.
 
 use async_trait::async_trait;
+use command_log::{CommandPage, CommandSearch};
 use operations::{
     BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
     DrillReport, ElectionRecord, JobView, MemberDigest, MemberStatus, Milestone, NodeControl, NodeKeys,
@@ -12,8 +13,14 @@ use registry::{
     DomainName, Timestamp, Unavailable, cluster::node::NodeRole, crypto::keys::KeyFingerprint,
     engine::feature_level, zone,
 };
-use std::{collections::BTreeMap, sync::Mutex};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+};
 use storage::View;
+
+/// Answers a search of the command log.
+pub type LogSearcher = Arc<dyn Fn(&CommandSearch) -> CommandPage + Send + Sync>;
 
 /// A node that answers from its fields. The default is a node that offers nothing.
 #[derive(Default)]
@@ -34,6 +41,7 @@ pub struct FakeNode {
     /// When every drill begins.
     pub drill_time: Option<Timestamp>,
     pub last_drill: Mutex<Option<DrillReport>>,
+    pub command_log: Option<LogSearcher>,
     pub mail_server: Option<String>,
     pub has_resolver: bool,
     pub load: operations::ClusterLoad,
@@ -122,6 +130,10 @@ impl NodeControl for FakeNode {
 
     async fn registrar_load(&self, _only: Option<registry::RegistrarId>) -> operations::ClusterLoad {
         self.load.clone()
+    }
+
+    async fn command_log(&self, search: CommandSearch) -> CommandPage {
+        self.command_log.as_ref().map(|searcher| searcher(&search)).unwrap_or_default()
     }
 
     async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {

@@ -10,7 +10,7 @@ use crate::{
     routes::can_open,
     server::percent_encode,
 };
-use command_log::CommandQuery;
+use command_log::CommandSearch;
 use operations::EppSessions;
 use registry::{
     DAY_MS, RegistrarId, Timestamp,
@@ -80,22 +80,22 @@ pub async fn login_alert(ctx: &RequestContext, id: RegistrarId, handle: &str) ->
         return None;
     }
 
-    let query = CommandQuery {
+    let now = ctx.panel.services.backend.now();
+    let search = CommandSearch {
         registrar: Some(id.0),
         words: vec!["command:login".into()],
-        most: 10,
-        ..CommandQuery::default()
+        since: Some(now.0 - RECENT_MS),
+        rows: 10,
+        ..CommandSearch::default()
     };
-    let now = ctx.panel.services.backend.now();
 
-    // Finding an accepted login can mean reading the whole log, so that is left out for most registrars.
-    let (refused, _) =
-        ctx.panel.services.control.command_log(CommandQuery { refused: true, ..query.clone() }).await;
-    refused.records.first().filter(|newest| now.0 - newest.at <= RECENT_MS)?;
-
-    let (found, _) = ctx.panel.services.control.command_log(query).await;
+    // Finding an accepted login means reading all commands, so only those since the last refused one are read.
+    let control = &ctx.panel.services.control;
+    let refused = control.command_log(CommandSearch { refused: true, ..search.clone() }).await;
+    let since = Some(refused.records.first()?.arrived());
+    let found = control.command_log(CommandSearch { since, ..search }).await;
     let last = found.records.into_iter().find(|record| record.verb == "login")?;
-    if !last.is_refused() || now.0 - last.at > RECENT_MS {
+    if !last.is_refused() {
         return None;
     }
 

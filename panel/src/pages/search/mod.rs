@@ -17,7 +17,7 @@ use crate::{
     server::percent_encode,
 };
 use askama::Template;
-use command_log::CommandQuery;
+use command_log::{CommandPage, CommandSearch};
 use hits::{Hit, HitGroup, Limits};
 use indexes::RoidLookup;
 use registry::{
@@ -81,8 +81,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     // The command log is tried last, because that reads the most.
-    if is_empty && let Some(to) = find_by_cltrid(&ctx, text).await {
-        return Ok(PageResponse::Redirect(to));
+    let commands = if is_empty { find_commands(&ctx, text).await } else { CommandPage::default() };
+    let log_url = format!("/epp?only=all&q={}", percent_encode(text));
+    if let Some(record) = commands.records.iter().find(|record| record.cltrid == text) {
+        return Ok(PageResponse::Redirect(format!("{log_url}&id={}", percent_encode(&record.svtrid))));
     }
 
     let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
@@ -117,6 +119,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
                 .section(Section::Paragraphs(group.hits.into_iter().map(line).collect())),
         );
     }
+    if commands.next.is_some() || commands.gaps.iter().any(|gap| gap.until.is_none()) {
+        let line = Line::from(ctx.t("search-epp-partial")).and(Inline::link(log_url, ctx.t("search-epp")));
+        page = page.block(Alert::new(Severity::Info, line));
+    }
     if skips_older {
         let link = Inline::link(hits::list_url(typed) + "&older=1", ctx.t("search-older"));
         page = page.block(Alert::new(Severity::Info, Line::from(ctx.t("search-older-skipped")).and(link)));
@@ -142,20 +148,18 @@ fn registrable_name(ctx: &RequestContext, text: &str) -> Result<Option<DomainNam
     })
 }
 
-/// The EPP command to which a client gave this identifier.
-async fn find_by_cltrid(ctx: &RequestContext, text: &str) -> Option<String> {
+/// The latest EPP command that has this text, which may be its clTRID.
+async fn find_commands(ctx: &RequestContext, text: &str) -> CommandPage {
     if text.contains(char::is_whitespace) || text.is_empty() || !ctx.has_permission(Permission::EppRead) {
-        return None;
+        return CommandPage::default();
     }
-    let query = CommandQuery {
+    let search = CommandSearch {
         registrar: ctx.registrar().map(|id| id.0),
         words: vec![text.to_owned()],
-        most: 1,
-        ..CommandQuery::default()
+        rows: 1,
+        ..CommandSearch::default()
     };
-    let (found, _) = ctx.panel.services.control.command_log(query).await;
-    let record = found.records.into_iter().find(|record| record.cltrid == text)?;
-    Some(format!("/epp?only=all&q={}&id={}", percent_encode(text), percent_encode(&record.svtrid)))
+    ctx.panel.services.control.command_log(search).await
 }
 
 /// The page of the object with exactly this name.

@@ -1,0 +1,149 @@
+//! The handle that sessions append to, and the thread that writes for them.
+
+use crate::{
+    CommandMatches, CommandPage, CommandQuery, CommandRecord, CommandSearch, DailyCount, RetentionLimits,
+    gap::Losses,
+    index,
+    partition::Partition,
+    queue::{Queue, Source},
+    search::{self, READ_MAX},
+    writer::Writer,
+};
+use std::{
+    fmt, fs, io,
+    path::{Path, PathBuf},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        mpsc::{SyncSender, sync_channel},
+    },
+    thread,
+    time::{Duration, SystemTime},
+};
+
+/// The writer lets records gather for this long. Waking it for each one would cost a session a system call.
+const GATHER_INTERVAL: Duration = Duration::from_millis(10);
+
+/// The log of the EPP commands that a node answered. Clones share it.
+#[derive(Clone)]
+pub struct CommandLog {
+    shared: Arc<Shared>,
+    /// Wakes the writing thread, which ends with the last clone.
+    wake: SyncSender<()>,
+}
+
+struct Shared {
+    dir: PathBuf,
+    queue: Mutex<Queue>,
+    writer: Mutex<Writer>,
+    losses: Mutex<Losses>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Shared {
+    fn flush(&self) {
+        let mut writer = lock(&self.writer);
+        let (records, mut lost) = lock(&self.queue).take();
+        if let Some((_, latest)) = records.last() {
+            lock(&self.losses).forget_before(writer.retention_start(latest.at));
+        }
+        writer.write(records, &mut lost);
+        lock(&self.losses).store(lost, &self.dir);
+    }
+}
+
+impl fmt::Debug for CommandLog {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "CommandLog({})", self.shared.dir.display())
+    }
+}
+
+impl CommandLog {
+    /// Opens the files in `dir`, and creates the directory if it is missing. A file expires only if it is too old both by
+    /// the machine's clock and by `confirmed_time`, so that a clock that jumps deletes nothing.
+    ///
+    /// # Errors
+    /// The directory can't be written.
+    pub fn open(
+        dir: &Path,
+        limits: RetentionLimits,
+        confirmed_time: impl Fn() -> SystemTime + Send + 'static,
+    ) -> io::Result<CommandLog> {
+        fs::create_dir_all(dir)?;
+
+        // Listed before the writer starts, which indexes its own files.
+        let mut earlier = Vec::new();
+        for partition in Partition::all(dir)? {
+            earlier.extend(partition.files(dir)?);
+        }
+        thread::Builder::new().name("command-index".into()).spawn(move || index::complete_all(&earlier))?;
+
+        let shared = Arc::new(Shared {
+            dir: dir.to_owned(),
+            queue: Mutex::default(),
+            writer: Mutex::new(Writer::new(dir, limits, Box::new(confirmed_time))),
+            losses: Mutex::new(Losses::load(dir)),
+        });
+        let (wake, woken) = sync_channel(1);
+        let log = CommandLog { shared: Arc::clone(&shared), wake };
+        thread::Builder::new().name("command-log".into()).spawn(move || {
+            while woken.recv().is_ok() {
+                thread::sleep(GATHER_INTERVAL);
+                shared.flush();
+            }
+        })?;
+        Ok(log)
+    }
+
+    /// Stores a refused login soon. Anybody can send one, so it doesn't count as a command of the registrar.
+    pub fn append_refused_login(&self, record: CommandRecord) {
+        self.enqueue(Source::Stranger, record);
+    }
+
+    /// Stores a record soon. Never waits for the disk.
+    pub fn append(&self, record: CommandRecord) {
+        self.enqueue(Source::Registrar(record.registrar), record);
+    }
+
+    fn enqueue(&self, source: Source, record: CommandRecord) {
+        let was_empty = lock(&self.shared.queue).push(source, record);
+        if was_empty {
+            // If the channel is full, the thread wakes anyway.
+            let _ = self.wake.try_send(());
+        }
+    }
+
+    /// Writes the waiting records on this thread.
+    pub fn flush(&self) {
+        self.shared.flush();
+    }
+
+    /// The commands counted since the last call, also those that were not stored.
+    pub fn take_counts(&self) -> Vec<DailyCount> {
+        std::mem::take(&mut lock(&self.shared.queue).counts).into_values().collect()
+    }
+
+    /// The registrars that the next [`CommandLog::take_counts`] will name.
+    pub fn counted_registrars(&self) -> Vec<u64> {
+        lock(&self.shared.queue).counts.values().map(|count| count.registrar).collect()
+    }
+
+    /// One page of matches. `node` is this node's number, for the gaps. This reads files, so don't call it on a thread
+    /// that serves sessions.
+    ///
+    /// # Errors
+    /// The files can't be read.
+    pub fn search(&self, node: u64, search: &CommandSearch) -> io::Result<CommandPage> {
+        let mut page = search::run(&self.shared.dir, search, READ_MAX)?;
+        page.gaps = lock(&self.shared.losses).gaps(node, search);
+        Ok(page)
+    }
+
+    /// Like [`CommandLog::search`], for a node of 0.6.0 or earlier.
+    pub fn search_legacy(&self, query: CommandQuery) -> io::Result<CommandMatches> {
+        let page = search::run(&self.shared.dir, &query.into(), READ_MAX)?;
+        Ok(CommandMatches { records: page.records, is_partial: page.next.is_some() })
+    }
+}
