@@ -27,7 +27,7 @@ const GROUPS: &[(&str, &[&str])] = &[
             "invalid-values",
         ],
     ),
-    ("Audit", &["audit", "history", "journal", "alarm", "undo", "outcome"]),
+    ("Audit", &["audit", "history", "journal", "epp-log", "alarm", "undo", "outcome"]),
 ];
 /// The width of the column with the names, and of a whole line.
 const NAME_WIDTH: usize = 17;

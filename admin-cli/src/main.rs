@@ -222,6 +222,9 @@ enum Command {
     /// The audit log: list the commands in the journal, or show one.
     #[command(subcommand)]
     Audit(commands::audit::AuditCommand),
+    /// The commands that registrars sent over EPP and the API: when each arrived, and its result.
+    #[command(subcommand)]
+    EppLog(commands::audit::epp_log::EppLogCommand),
     /// Find the outcome of a command whose response was lost.
     Outcome(crate::commands::audit::outcome::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
@@ -350,6 +353,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Transaction(command) => command.run(target).await,
         Command::Price(command) => command.run(target).await,
         Command::Audit(command) => command.run(target).await,
+        Command::EppLog(command) => command.run(target).await,
         Command::Report(command) => command.run(target).await,
         Command::Token(command) => command.run(target).await,
         Command::Registrar(command) => command.run(target).await,
