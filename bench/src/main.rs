@@ -12,6 +12,7 @@ mod create_registrars;
 mod dev_cluster;
 mod distant_snapshot;
 mod endpoints;
+mod epp_log;
 mod etcd_cluster;
 mod failover;
 mod failover_logins;
@@ -86,6 +87,9 @@ enum Benchmark {
     /// The rate of real creates as the registry grows, its memory, and the disk space of a name
     #[command(after_help = "Example:\n  bench grow --names 3000000 --nodes 1")]
     Grow(growth::Settings),
+    /// How long it takes to find a command by its time in a full EPP log
+    #[command(after_help = "Example:\n  bench epp-log --mib 2048")]
+    EppLog(epp_log::Settings),
     /// How long writes stop when the leader dies or hands over leadership, and when its sessions are back
     #[command(after_help = "Example:\n  bench failover --rounds 20")]
     Failover(failover::Settings),
@@ -126,6 +130,7 @@ fn main() -> ExitCode {
         Benchmark::Pair(settings) => on_one_thread(settings.run()),
         Benchmark::Chart(settings) => settings.run(),
         Benchmark::Grow(settings) => on_one_thread(settings.run()),
+        Benchmark::EppLog(settings) => settings.run(),
         Benchmark::Failover(settings) => on_one_thread(settings.run()),
         Benchmark::Sick(settings) => settings.run(),
         Benchmark::DistantSnapshot(settings) => settings.run(),
