@@ -24,6 +24,7 @@ mod refusal_messages;
 mod request_context;
 mod review;
 pub mod routes;
+mod row_limit;
 pub mod server;
 mod shared_context;
 mod weekly_expiry_counts;

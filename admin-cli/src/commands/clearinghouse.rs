@@ -253,6 +253,10 @@ fn render_lordn_files(view: &LordnView) -> String {
         for finding in &file.findings {
             let _ = write!(text, "\n{}: {finding}", file.created);
         }
+        if file.more_findings {
+            let _ =
+                write!(text, "\n{}: only the first {} findings are shown", file.created, file.findings.len());
+        }
     }
     text
 }

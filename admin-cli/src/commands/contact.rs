@@ -167,7 +167,7 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
     let row = |one: &FoundContact| [one.handle.clone(), one.sponsor.clone(), one.domains.join(" ")];
     let block = |one: &FoundContact| {
         let fields = KeyValues::default().with("contact", &one.handle).with("registrar", &one.sponsor);
-        fields.with_each("domain", &one.domains).text()
+        fields.with_each("domain", &one.domains).text() + &more_domains(one)
     };
 
     let mut blocks = found.contacts.iter().map(block).collect::<Vec<_>>().join("\n");
@@ -175,13 +175,29 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
         blocks.push('\n');
     }
     let list = if found.partial { list } else { list.if_empty("no contact matches") };
-    list.rows(["CONTACT", "REGISTRAR", "DOMAINS"], &found.contacts, row)
+    let mut output = list
+        .rows(["CONTACT", "REGISTRAR", "DOMAINS"], &found.contacts, row)
         .blocks(blocks)
         .own_hint(|next| {
             format!("there may be more; add a word to narrow the search, or use --cursor {next}\n")
         })
         .partial(found.partial, "there may be more; add a word to narrow the search")
-        .output(&found)
+        .output(&found)?;
+
+    // Rows have no room for this note.
+    let notes: String = found.contacts.iter().map(more_domains).collect();
+    if !notes.is_empty() && (args.options.format.is_some() || !args.options.columns.is_empty()) {
+        output.note = Some(output.note.unwrap_or_default() + &notes);
+    }
+    Ok(output)
+}
+
+/// A line if the contact has more domains than a search returns.
+fn more_domains(contact: &FoundContact) -> String {
+    if !contact.more_domains {
+        return String::new();
+    }
+    format!("{} has more domains; `domain list --contact` lists them all\n", contact.handle)
 }
 
 fn render(contact: &ContactView) -> String {

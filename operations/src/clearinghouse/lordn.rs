@@ -88,6 +88,9 @@ pub struct LordnFileView {
     pub receipt: Option<String>,
     /// The log's first 200 warnings and errors.
     pub findings: Vec<String>,
+    /// Whether the log has further ones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub more_findings: bool,
     /// Why the last try failed.
     pub error: Option<String>,
 }
@@ -151,6 +154,7 @@ fn file_view(kind: LordnKind, file: LordnFile) -> LordnFileView {
         lines: file.lines,
         status: file.state.kind().into(),
         findings: findings.collect(),
+        more_findings: file.codes.len() > LISTED_MAX,
         receipt: file.receipt,
         error: file.error,
     }

@@ -279,6 +279,9 @@ pub struct FoundContact {
     pub sponsor: String,
     /// The first 20 domains that use it.
     pub domains: Vec<String>,
+    /// Whether further domains use it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub more_domains: bool,
 }
 
 impl Workflow for SearchContacts {
@@ -293,10 +296,12 @@ impl Workflow for SearchContacts {
 
         let mut contacts = Vec::new();
         for (id, contact, _) in found.contacts {
-            let domains = view::domains_of_contact(&view, id).take(DOMAINS_MAX);
+            let mut names = view::domains_of_contact(&view, id);
+            let domains = names.by_ref().take(DOMAINS_MAX);
             contacts.push(FoundContact {
                 sponsor: registrar::handle_of(&view, contact.sponsor)?,
                 domains: domains.map(|name| name.map(|name| name.to_string())).collect::<Result<_, _>>()?,
+                more_domains: names.next().is_some(),
                 handle: contact.handle,
             });
         }

@@ -88,6 +88,7 @@ next-title = Wie es weitergeht
 domain-refund = Erstattung
 domain-refund-of = der Belastung vom { $date }
 domain-money = Abrechnung
+domain-money-recent = Dies sind die neuesten Buchungen. Der Kontoauszug enthält alle.
 delete-gives-back = Erstattung bei sofortiger Löschung
 
 ## Actions

@@ -88,6 +88,7 @@ next-title = What happens next
 domain-refund = Refund
 domain-refund-of = of the charge of { $date }
 domain-money = Billing
+domain-money-recent = These are the latest entries. The account statement has all.
 delete-gives-back = Refund if deleted now
 
 ## Actions

@@ -88,6 +88,7 @@ next-title = Prochaines étapes
 domain-refund = Remboursement
 domain-refund-of = du débit du { $date }
 domain-money = Facturation
+domain-money-recent = Voici les dernières écritures. Le relevé de compte les contient toutes.
 delete-gives-back = Remboursement en cas de suppression
 
 ## Actions

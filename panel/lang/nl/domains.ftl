@@ -88,6 +88,7 @@ next-title = Wat er hierna gebeurt
 domain-refund = Terugbetaling
 domain-refund-of = van de afschrijving van { $date }
 domain-money = Facturatie
+domain-money-recent = Dit zijn de laatste boekingen. Het rekeningoverzicht bevat ze allemaal.
 delete-gives-back = Terugbetaling bij verwijderen
 
 ## Actions

@@ -59,6 +59,12 @@ impl Card {
         self.footer.push(line.into());
         self
     }
+
+    #[must_use]
+    pub fn optional_footer(mut self, line: Option<Line>) -> Card {
+        self.footer.extend(line);
+        self
+    }
 }
 
 /// A label with its value.

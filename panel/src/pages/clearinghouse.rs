@@ -7,6 +7,7 @@ use crate::{
     pages::domain,
     request_context::RequestContext,
     routes,
+    row_limit::RowLimit,
 };
 use operations::TmchDutyView;
 use registry::{
@@ -66,7 +67,9 @@ fn problem(ctx: &RequestContext, queued: &QueuedLine) -> String {
 
 /// The lines that wait for a correction; `None`: there are none.
 pub fn held_card(ctx: &RequestContext) -> Result<Option<Card>, PageError> {
-    let held = lordn::held_lines(&ctx.view, HELD_LINES_MAX)?;
+    let limit = RowLimit::new(ctx, "/duties", HELD_LINES_MAX);
+    let mut held = lordn::held_lines(&ctx.view, limit.wanted())?;
+    let more = limit.cut(&mut held);
     if held.is_empty() {
         return Ok(None);
     }
@@ -92,7 +95,7 @@ pub fn held_card(ctx: &RequestContext) -> Result<Option<Card>, PageError> {
 
     let hint = Line::from(ctx.t("lordn-held-hint"))
         .and(Inline::Code("namingo-admin tmch lordn correct --help".into()));
-    Ok(Some(Card::new("lordn", title).footer(hint).section(table)))
+    Ok(Some(Card::new("lordn", title).optional_footer(more).footer(hint).section(table)))
 }
 
 /// The lines that wait for a correction, and the lists and reports that are at risk.

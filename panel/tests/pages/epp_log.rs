@@ -104,5 +104,5 @@ async fn a_search_says_how_far_it_got_and_what_it_lacks() {
         file.contains("rare.test") && file.matches(",incomplete,").count() == GapCause::ALL.len(),
         "{file}"
     );
-    assert_has(&harness.get("support", "/search?q=order-7").await, &["Only part of the EPP activity"]);
+    assert_has(&harness.get("support", "/search?q=order-7").await, &["Only part of “EPP activity”"]);
 }

@@ -224,3 +224,17 @@ async fn hold_filter_matches_client_and_server_hold() {
         assert!(!held.contains("beta-dns.example"), "{user_name}: {held}");
     }
 }
+
+#[tokio::test]
+async fn a_search_with_more_hits_than_it_shows_says_so_and_shows_more() {
+    const CUT: &str = "Only part of this list is shown.";
+    let harness = with_domains(11);
+    let first = harness.get(USER, "/search?q=n000").await;
+    assert_has(&first, &[CUT, "more=1", &name(9)]);
+    assert!(!first.text.contains(&name(10)));
+
+    for (query, last) in [("n000&more=1", 10), ("n000&more=255", 10), ("n0000", 9)] {
+        let page = harness.get(USER, &format!("/search?q={query}")).await;
+        assert!(page.text.contains(&name(last)) && !page.text.contains(CUT), "{query}");
+    }
+}

@@ -26,6 +26,7 @@ use crate::{
         preview::{self, Dialog},
     },
     routes,
+    row_limit::RowLimit,
 };
 use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
@@ -159,13 +160,15 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
 
     let mut all = pending_groups(&ctx, |_| Ok(true))?;
-    let newest = approval::newest(&ctx.view, None, ROWS)?.into_iter();
-    let earlier = newest.filter(|(_, approval)| !approval.is_pending(ctx.state_time()));
+    let limit = RowLimit::new(&ctx, "/approvals", ROWS);
+    let mut newest = approval::newest(&ctx.view, None, limit.wanted())?;
+    let more = limit.cut(&mut newest);
+    let earlier = newest.into_iter().filter(|(_, approval)| !approval.is_pending(ctx.state_time()));
     all.extend(earlier.map(|(number, approval)| Request { number, approval, is_outdated: false }));
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
 
     let text = ctx.t("menu-approvals");
-    let card = Card::untitled();
+    let card = Card::untitled().optional_footer(more);
     let card =
         card.section(Table::new(text.clone(), columns).with_rows(rows).or_text(ctx.t("approvals-none")));
     let settings = routes::can_open(&ctx, approval_settings::PATH)

@@ -51,7 +51,7 @@ pub async fn add(
         } else if matches!(field.name, "admin" | "tech" | "billing") {
             *field = field
                 .clone()
-                .suggestions(found.iter().map(|it| (it.value.clone(), it.text.clone())).collect());
+                .suggestions(found.options.iter().map(|it| (it.value.clone(), it.text.clone())).collect());
         }
     }
     form.fields.extend(SearchForm::fields(ctx, &text));
@@ -62,27 +62,35 @@ pub async fn add(
     })
 }
 
+#[derive(Default)]
+struct Matches {
+    options: Vec<PickerOption>,
+    /// Whether the search stopped before it had seen all contacts.
+    is_partial: bool,
+}
+
 /// The matches by ID come first, so that a whole ID always finds its contact.
 async fn search(
     ctx: &RequestContext,
     text: &str,
     sponsor: Option<RegistrarId>,
     has_index: bool,
-) -> Result<Vec<PickerOption>, PageError> {
+) -> Result<Matches, PageError> {
     if !ctx.has_permission(Permission::ContactRead) {
         // Such a user can still enter an ID.
-        return Ok(Vec::from_iter((!text.is_empty()).then(|| by_id(text))));
+        let options = Vec::from_iter((!text.is_empty()).then(|| by_id(text)));
+        return Ok(Matches { options, is_partial: false });
     }
 
     // The first contacts of any registrar would help nobody.
     if text.is_empty() && sponsor.is_none() {
-        return Ok(Vec::new());
+        return Ok(Matches::default());
     }
 
-    let by_name = if has_index {
-        pages::contact::find_own(ctx, text, None, SUGGESTED_MAX).await?.0
+    let (by_name, next_by_name) = if has_index {
+        pages::contact::find_own(ctx, text, None, SUGGESTED_MAX).await?
     } else {
-        Vec::new()
+        (Vec::new(), None)
     };
     let max = if text.is_empty() {
         let first = paged_lists::contact_matches(&ctx.view, sponsor, "", "").take(EXAMINED_MAX);
@@ -90,29 +98,38 @@ async fn search(
     } else {
         SUGGESTED_MAX
     };
-    let mut all = paged_lists::contacts(&ctx.view, sponsor, text, None, max)?.items;
+    let by_handle = paged_lists::contacts(&ctx.view, sponsor, text, None, max)?;
+    let is_partial = by_handle.next.is_some() || next_by_name.is_some();
+
+    let mut all = by_handle.items;
     for (found, _) in by_name {
         if !all.contains(&found) {
             all.push(found);
         }
     }
-    all.iter().map(|found| option(ctx, found)).collect()
+    let options = all.iter().map(|found| option(ctx, found)).collect::<Result<_, _>>()?;
+    Ok(Matches { options, is_partial })
 }
 
 fn picker(
     ctx: &RequestContext,
     text: &str,
-    found: &[PickerOption],
+    found: &Matches,
     picked: &str,
     none: &str,
 ) -> Result<FieldKind, PageError> {
-    let mut options: Vec<PickerOption> = found.iter().take(OFFERED_MAX).cloned().collect();
+    let mut options: Vec<PickerOption> = found.options.iter().take(OFFERED_MAX).cloned().collect();
     if !picked.is_empty() && options.iter().all(|it| it.value != picked) {
         let known = contact::by_handle(&ctx.view, picked)?.map(|(_, it)| option(ctx, &it)).transpose()?;
         options.insert(0, PickerOption { value: picked.into(), ..known.unwrap_or_else(|| by_id(picked)) });
     }
 
-    let hint = if found.is_empty() && !text.is_empty() { ctx.t("picker-no-match") } else { String::new() };
+    let hint = match found.options.len() {
+        _ if text.is_empty() => String::new(),
+        count if found.is_partial || count > OFFERED_MAX => ctx.t("search-people-more"),
+        0 => ctx.t("picker-no-match"),
+        _ => String::new(),
+    };
     options.push(PickerOption { value: String::new(), text: ctx.t(none), hint });
     let label = ctx.t(if ctx.is_staff() { "picker-find-id" } else { "picker-find-contact" });
     let search = Some(PickerSearch { text: text.into(), label, button: ctx.t("picker-search") });

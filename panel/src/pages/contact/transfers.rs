@@ -8,6 +8,7 @@ use crate::{
     pages,
     request_context::RequestContext,
     review::preview::{self, Dialog},
+    row_limit::RowLimit,
 };
 use operations::DecideContactTransfer;
 use registry::{
@@ -52,12 +53,17 @@ pub fn card(ctx: &RequestContext) -> Result<Option<Card>, PageError> {
     let title = ctx.t("menu-contacts");
     let columns = vec![Column::key(ctx.t("handle")), Column::new(ctx.t("answer-until"))];
     let mut table = Table::new(title.clone(), columns);
-    for (until, id) in waiting(ctx, ROWS)? {
+    let limit = RowLimit::new(ctx, "/transfers", ROWS);
+    let mut all = waiting(ctx, limit.wanted())?;
+    let more = limit.cut(&mut all);
+    for (until, id) in all {
         let handle = contact::handle_of(&ctx.view, id)?;
         let link = Inline::object_link(pages::contact::path(&handle), handle);
         table.push(vec![Cell::from(link), ctx.texts.date_time(until).into()]);
     }
-    Ok((!table.is_empty()).then(|| Card::new("contacts", title).hint(ctx.t("transfers-hint")).section(table)))
+    Ok((!table.is_empty()).then(|| {
+        Card::new("contacts", title).hint(ctx.t("transfers-hint")).section(table).optional_footer(more)
+    }))
 }
 
 pub async fn approve(ctx: RequestContext) -> PageResult {

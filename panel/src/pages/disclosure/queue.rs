@@ -18,6 +18,7 @@ use crate::{
     pages::domain::unicode,
     request_context::RequestContext,
     review::preview::{self, Dialog},
+    row_limit::RowLimit,
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
@@ -114,18 +115,26 @@ fn table(ctx: &RequestContext, caption: String, all: &[(DisclosureId, Disclosure
 }
 
 pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
-    let waiting = disclosure::list_open(&ctx.view, ROWS)?;
-    let answered = disclosure::list_decided(&ctx.view, None, ROWS / 4)?;
+    let limit = RowLimit::new(ctx, "/disclosure", ROWS);
+    let mut waiting = disclosure::list_open(&ctx.view, limit.wanted())?;
+    let more_waiting = limit.cut(&mut waiting);
+
+    let limit = RowLimit::new(ctx, "/disclosure", ROWS / 4);
+    let mut answered = disclosure::list_decided(&ctx.view, None, limit.wanted())?;
+    let more_answered = limit.cut(&mut answered);
+
     let card = |id, title: &str, none: &str, all: &[(DisclosureId, DisclosureRequest)]| {
         let title = ctx.t(title);
         Card::new(id, title.clone()).section(table(ctx, title, all).or_text(ctx.t(none)))
     };
-    let count = ctx.t_args("desk-lede", &[("n", (waiting.len() as u64).into())]);
+    let count = ctx.t_args("desk-lede", &[("n", disclosure::count_open(&ctx.view, usize::MAX)?.into())]);
     Ok(Page::new("disclosure", ctx.t("menu-disclosure"))
         .subtitle(count)
         .button(Button::new("/requesters", ctx.t("requesters")).icon("key"))
-        .block(card("waiting", "desk-waiting", "desk-waiting-none", &waiting))
-        .block(card("answered", "desk-answered", "desk-answered-none", &answered)))
+        .block(card("waiting", "desk-waiting", "desk-waiting-none", &waiting).optional_footer(more_waiting))
+        .block(
+            card("answered", "desk-answered", "desk-answered-none", &answered).optional_footer(more_answered),
+        ))
 }
 
 fn find(ctx: &RequestContext) -> Result<(DisclosureId, DisclosureRequest), PageError> {

@@ -32,6 +32,7 @@ pub fn card(
     }
 
     let rows = rows(ctx, name, changes)?;
+    let is_cut = rows.len() >= ROWS;
     let refund = delete_refund(ctx, domain);
     if rows.is_empty() && refund.is_none() {
         return Ok(None);
@@ -45,7 +46,7 @@ pub fn card(
         let columns = vec![Column::key(ctx.t("entry")), Column::number(ctx.t("amount"))];
         card = card.section(Table::new(ctx.t("domain-money"), columns).headless().with_rows(rows));
     }
-    Ok(Some(card))
+    Ok(Some(card.optional_footer(is_cut.then(|| ctx.t("domain-money-recent").into()))))
 }
 
 /// The newest entries. Above a charge is the sum of its manual refunds, which are no changes of the domain.

@@ -13,7 +13,10 @@ use crate::{
     review::preview::{self, Dialog},
     routes,
 };
-use operations::{ApproveCreate, ListPendingCreates, PendingCreateView, Query, RejectCreate, RevealContact};
+use operations::{
+    ApproveCreate, ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView, Query, RejectCreate,
+    RevealContact,
+};
 use registry::{
     DomainName,
     auth::Permission,
@@ -66,7 +69,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let title = ctx.t("menu-pending-creates");
     let card = Card::new("pending", ctx.t("pending-create-waiting")).hint(ctx.t("pending-create-hint"));
     let table = Table::new(title.clone(), columns).with_rows(pending.iter().map(|it| row(&ctx, it)));
-    let card = card.section(table.or_text(ctx.t("pending-create-none")));
+    let mut card = card.section(table.or_text(ctx.t("pending-create-none")));
+    if pending.len() == PENDING_CREATES_LISTED_MAX {
+        card = card.footer(ctx.t("list-cut"));
+    }
     Ok(Page::new("pending-creates", title).block(card).into())
 }
 

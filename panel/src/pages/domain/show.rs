@@ -27,6 +27,8 @@ use registry::{
 };
 use std::sync::Arc;
 
+const SUBORDINATES_SHOWN: usize = 20;
+
 /// A domain that the user may see.
 pub(super) struct VisibleDomain {
     pub name: DomainName,
@@ -171,8 +173,12 @@ fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Result<
     let mut properties =
         vec![Property::new(ctx.t("status"), published), Property::new(ctx.t("name-servers"), servers)];
     if !info.subordinates.is_empty() {
-        let subordinates = info.subordinates.iter().take(20).map(ToString::to_string).collect();
-        properties.push(Property::new(ctx.t("hosts-below"), Inline::Codes(subordinates)));
+        let subordinates =
+            info.subordinates.iter().take(SUBORDINATES_SHOWN).map(ToString::to_string).collect();
+        let hidden = info.subordinates.len().saturating_sub(SUBORDINATES_SHOWN);
+        let more = (hidden > 0).then(|| ctx.t_args("abuse-and-more", &[("n", hidden.into())]));
+        properties
+            .push(Property::new(ctx.t("hosts-below"), Line::from(Inline::Codes(subordinates)).and(more)));
     }
     let dependents = registry::host::dependents(&ctx.view, &info.name)?;
     if dependents.domains > 0 {

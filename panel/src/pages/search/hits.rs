@@ -71,14 +71,30 @@ struct Search<'c> {
     lowercase: String,
     limits: Limits,
     skips_older: Cell<bool>,
+    /// Whether the last finder stopped before the end of its list.
+    has_stopped: Cell<bool>,
+}
+
+pub struct Results {
+    pub groups: Vec<HitGroup>,
+    /// Whether older cases or approvals were left out.
+    pub skips_older: bool,
+    /// The lists that were too long to search to their end, such as `domains`.
+    pub unfinished: Vec<&'static str>,
 }
 
 type Hits = Result<Vec<Hit>, PageError>;
 type Finder<'c> = fn(&Search<'c>) -> Hits;
 
-/// Also returns whether older cases or approvals were left out.
-pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<(Vec<HitGroup>, bool), PageError> {
-    let search = Search { ctx, text, lowercase: text.to_lowercase(), limits, skips_older: Cell::new(false) };
+pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<Results, PageError> {
+    let search = Search {
+        ctx,
+        text,
+        lowercase: text.to_lowercase(),
+        limits,
+        skips_older: Cell::new(false),
+        has_stopped: Cell::new(false),
+    };
     let kinds: [(&str, &'static str, Finder<'_>); 10] = [
         ("registrars", "users", Search::registrars),
         ("domains", "globe", Search::domains),
@@ -92,9 +108,14 @@ pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<(Vec<Hit
         ("drafts", "edit", Search::drafts),
     ];
     let mut groups = Vec::new();
+    let mut unfinished = Vec::new();
     for (tab, icon, find) in kinds {
         if !text.is_empty() && can_open(ctx, &format!("/{tab}")) {
-            groups.push(HitGroup { title: ctx.t(&format!("menu-{tab}")), icon, hits: find(&search)? });
+            let hits = find(&search)?;
+            if search.has_stopped.take() && hits.len() < limits.hits {
+                unfinished.push(tab);
+            }
+            groups.push(HitGroup { title: ctx.t(&format!("menu-{tab}")), icon, hits });
         }
     }
     let pages =
@@ -102,7 +123,7 @@ pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<(Vec<Hit
     let hits = pages.take(limits.hits).map(|(path, label)| Hit::new(path, label)).collect();
     groups.push(HitGroup { title: ctx.t("search-pages"), icon: "arrow", hits });
     groups.retain(|group| !group.hits.is_empty());
-    Ok((groups, search.skips_older.get()))
+    Ok(Results { groups, skips_older: search.skips_older.get(), unfinished })
 }
 
 /// The page with all hits, which opens none of them at once.
@@ -163,6 +184,7 @@ impl Search<'_> {
 
         let filter = DomainFilter { registrar: sponsor.or(typed.registrar), ..typed };
         let found = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, self.limits.hits);
+        self.has_stopped.set(found.as_ref().is_ok_and(|page| page.next.is_some()));
         let hits = found.iter().flat_map(|page| &page.domains).map(|item| Hit {
             href: domain::path(item.name.as_str()),
             name: domain::unicode(&item.name),
@@ -179,6 +201,7 @@ impl Search<'_> {
     fn hosts(&self) -> Hits {
         let page =
             paged_lists::hosts(&self.ctx.view, self.ctx.registrar(), self.text, None, self.limits.hits)?;
+        self.has_stopped.set(page.next.is_some());
         Ok(page
             .items
             .iter()
@@ -189,6 +212,7 @@ impl Search<'_> {
     fn contacts(&self) -> Hits {
         let page =
             paged_lists::contacts(&self.ctx.view, self.ctx.registrar(), self.text, None, self.limits.hits)?;
+        self.has_stopped.set(page.next.is_some());
         Ok(page.items.into_iter().map(|one| Hit::new(contact::path(&one.handle), one.handle)).collect())
     }
 

@@ -14,11 +14,12 @@ use crate::{
     page_response::{PageResponse, PageResult},
     pages,
     request_context::RequestContext,
+    row_limit::RowLimit,
     server::percent_encode,
 };
 use askama::Template;
 use command_log::{CommandPage, CommandSearch};
-use hits::{Hit, HitGroup, Limits};
+use hits::{Hit, HitGroup, Limits, Results};
 use indexes::RoidLookup;
 use registry::{
     DomainName, SvTrid,
@@ -32,7 +33,8 @@ use registry::{
     },
 };
 
-const LISTED: Limits = Limits { hits: 10, has_all_references: true, has_older: false };
+/// The hits of each kind, until the user asks for more.
+const HITS_LISTED: usize = 10;
 const SUGGESTED: Limits = Limits { hits: 3, has_all_references: false, has_older: false };
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -54,11 +56,17 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::Redirect(to));
     }
 
-    let limits = Limits { has_older: ctx.query.has("older"), ..LISTED };
-    let (groups, skips_older) = ctx.blocking(move |ctx| hits::find(ctx, &owned, limits)).await?;
+    let has_older = ctx.query.has("older");
+    let url = hits::list_url(typed) + if has_older { "&older=1" } else { "" };
+    let limit = RowLimit::new(&ctx, &url, HITS_LISTED);
+    let limits = Limits { hits: limit.wanted(), has_all_references: true, has_older };
+    let Results { groups, skips_older, unfinished } =
+        ctx.blocking(move |ctx| hits::find(ctx, &owned, limits)).await?;
     let only = match groups.as_slice() {
         [] => exact,
-        [group] if group.hits.len() == 1 && !wants_list => Some(group.hits[0].href.clone()),
+        [group] if group.hits.len() == 1 && !wants_list && unfinished.is_empty() => {
+            Some(group.hits[0].href.clone())
+        }
         _ => None,
     };
     let are_people_pending = indexes::are_people_pending(&ctx, text).await;
@@ -110,24 +118,37 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     page.blocks.extend(people.map(Block::Card));
-    for (at, group) in groups.into_iter().enumerate() {
-        let line = |hit: Hit| {
-            Line::from(Inline::object_link(hit.href, hit.name)).and(Inline::Muted(hit.hint)).and(hit.status)
-        };
-        page = page.block(
-            Card::new(format!("hits-{at}"), group.title)
-                .section(Section::Paragraphs(group.hits.into_iter().map(line).collect())),
-        );
+    for (index, group) in groups.into_iter().enumerate() {
+        page = page.block(hits_card(index, group, &limit));
+    }
+
+    for tab in unfinished {
+        page = page.block(unfinished_alert(&ctx, tab, format!("/{tab}?q={}", percent_encode(text))));
     }
     if commands.next.is_some() || commands.gaps.iter().any(|gap| gap.until.is_none()) {
-        let line = Line::from(ctx.t("search-epp-partial")).and(Inline::link(log_url, ctx.t("search-epp")));
-        page = page.block(Alert::new(Severity::Info, line));
+        page = page.block(unfinished_alert(&ctx, "epp", log_url));
     }
     if skips_older {
         let link = Inline::link(hits::list_url(typed) + "&older=1", ctx.t("search-older"));
         page = page.block(Alert::new(Severity::Info, Line::from(ctx.t("search-older-skipped")).and(link)));
     }
     Ok(page.into())
+}
+
+fn hits_card(index: usize, mut group: HitGroup, limit: &RowLimit<'_>) -> Card {
+    let more = limit.cut(&mut group.hits);
+    let line = |hit: Hit| {
+        Line::from(Inline::object_link(hit.href, hit.name)).and(Inline::Muted(hit.hint)).and(hit.status)
+    };
+    Card::new(format!("hits-{index}"), group.title)
+        .section(Section::Paragraphs(group.hits.into_iter().map(line).collect()))
+        .optional_footer(more)
+}
+
+/// Says that only a part of the list `tab` was searched, and links to the search that can go on.
+fn unfinished_alert(ctx: &RequestContext, tab: &str, url: String) -> Alert {
+    let text = ctx.t_args("search-unfinished", &[("list", ctx.t(&format!("menu-{tab}")).into())]);
+    Alert::new(Severity::Info, Line::from(text).and(Inline::link(url, ctx.t("search-continue"))))
 }
 
 /// Says with the text `id` that an index is not ready, and links to the same search.
@@ -249,7 +270,7 @@ struct Suggestions {
 
 /// Suggestions name no people, because each search for them is audited.
 fn suggest(ctx: &RequestContext, text: &str) -> Result<String, PageError> {
-    let (mut groups, _) = hits::find(ctx, text, SUGGESTED)?;
+    let mut groups = hits::find(ctx, text, SUGGESTED)?.groups;
     if let Some(href) = find_exact(ctx, text)?
         && groups.iter().flat_map(|group| &group.hits).all(|hit| hit.href != href)
     {

@@ -15,6 +15,7 @@ use crate::{
     pages,
     request_context::RequestContext,
     review::preview::{self, Dialog},
+    row_limit::RowLimit,
 };
 use operations::{ExtendCase, HoldCase, Mutation, OpenCase, ReviewClaims, WithdrawCase};
 use registry::{
@@ -83,7 +84,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return Err(PageError::NotFound);
     }
 
-    let all = verification::list(&ctx.view, ctx.registrar(), None, ROWS)?;
+    let limit = RowLimit::new(&ctx, "/verification", ROWS);
+    let mut all = verification::list(&ctx.view, ctx.registrar(), None, limit.wanted())?;
+    let more = limit.cut(&mut all);
+
     let tomorrow = ctx.state_time().plus_ms(DAY_MS);
     let leaves =
         |item: &&CaseItem| !item.case.is_suspended() && !item.needs_staff() && item.case.hold < tomorrow;
@@ -115,9 +119,11 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let title = ctx.t("menu-verification");
     let table = Table::new(title.clone(), columns).with_rows(all.iter().map(row));
     let card = Card::untitled().section(table.or_text(ctx.t("cases-none")));
-    let page = Page::new("verification", title)
-        .subtitle(ctx.t_args("cases-lede", &[("leaving", leaving.into()), ("waiting", waiting.into())]));
-    Ok(page.block(card).into())
+    let mut lede = ctx.t_args("cases-lede", &[("leaving", leaving.into()), ("waiting", waiting.into())]);
+    if more.is_some() {
+        lede = format!("{lede} {}", ctx.t("list-figures-cut"));
+    }
+    Ok(Page::new("verification", title).subtitle(lede).block(card.optional_footer(more)).into())
 }
 
 fn claim_status(ctx: &RequestContext, state: ClaimState) -> Inline {
