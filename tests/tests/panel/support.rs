@@ -7,7 +7,7 @@ const WRONG_PASSWORD: &str = "old-Pass-2025";
 
 #[test]
 fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
-    let registry = TestCluster::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     let mut client = Client::new(&registry);
     client.log_in("staff");
     let mut open = registry.session(2, "alpha");
@@ -55,4 +55,29 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
             && access.contains("BEGIN CERTIFICATE"),
         "{access}"
     );
+
+    assert_cli_finds_commands_of_node_2(&mut registry, &svtrid);
+}
+
+fn assert_cli_finds_commands_of_node_2(registry: &mut TestCluster, refused: &str) {
+    let run = |registry: &TestCluster, line: &str| registry.admin(1, &Vec::from_iter(line.split(' '))).1;
+    assert!(run(registry, &format!("epp-log show {refused}")).contains("curExpDate"));
+    assert!(run(registry, "epp-log list --until 2001-01-01").contains("No matching commands"));
+
+    // More than one reply between nodes holds.
+    let mut session = registry.session(2, "alpha");
+    for _ in 0..300 {
+        assert_eq!(session.create("login.example").expect("a response").code, 2302);
+    }
+    registry.wait_until("the export has every match", || {
+        let file = run(registry, "epp-log list 2302 --registrar alpha --since 1h --format csv");
+        file.matches(",login.example,2302,").count() == 300
+    });
+    let table = run(registry, "epp-log list 2302");
+    assert!(table.contains("use --cursor") && table.contains("Searched back to"), "{table}");
+
+    registry.kill(2);
+    registry.wait_until("the export names the missing node", || {
+        run(registry, "epp-log list 2302 --format csv").contains("Node 2 couldn't be searched")
+    });
 }

@@ -286,3 +286,23 @@ fn the_last_release_opens_and_scrubs_todays_state_file_after_a_stop_and_after_a_
         registry.terminate_node(1);
     }
 }
+
+#[test]
+fn the_epp_log_of_an_old_node_is_searched_by_time() {
+    if !is_built(LAST_RELEASE) {
+        return;
+    }
+    let registry = start(&Mix { majority: old_program(), minority: program(THIS_RELEASE) });
+    let mut session = registry.session(1, "alpha");
+    for _ in 0..300 {
+        session.create("contested.example").expect("a response");
+    }
+
+    let export = |period: &str| {
+        let line = format!("epp-log list contested --format csv {period}");
+        registry.admin(3, &Vec::from_iter(line.split(' '))).1
+    };
+    registry
+        .wait_until("all commands are found", || export("--since 1h").matches("contested").count() == 300);
+    assert!(!export("--until 1h").contains("contested"));
+}
