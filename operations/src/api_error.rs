@@ -63,6 +63,15 @@ impl ApiError {
         }
     }
 
+    /// Appends the warnings of a command that waits for approval.
+    pub(crate) fn with_warnings(self, warnings: &[String]) -> ApiError {
+        if warnings.is_empty() {
+            return self;
+        }
+        let message = format!("{}. Warning: {}", self.message, warnings.join(" ").trim_end_matches('.'));
+        ApiError { message, ..self }
+    }
+
     pub fn bad_request(reason: &str, message: impl Into<String>) -> ApiError {
         ApiError::new(ApiErrorKind::BadRequest, reason, message)
     }

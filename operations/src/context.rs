@@ -151,6 +151,9 @@ impl Context {
         if IdentityCheck::is_needed(&self.services.backend.view(Freshness::Local).await?, &command)? {
             IdentityCheck::attach(&self.view().await?, &self.services.keys, &mut command)?;
         }
+        let warnings =
+            crate::tld::inner::warnings(&self.services.backend.view(Freshness::Local).await?, &command)?;
+
         let (svtrid, reply) = match self.execute(actor, command.clone()).await {
             Err(error)
                 if error.refusal.as_deref().is_some_and(|refusal| can_await_approval(&command, refusal)) =>
@@ -159,7 +162,7 @@ impl Context {
             }
             result => result?,
         };
-        Ok(SubmittedCommand { command, svtrid, reply })
+        Ok(SubmittedCommand { command, svtrid, reply, warnings })
     }
 
     /// Executes a command, or refuses it if it needs approval.

@@ -256,11 +256,14 @@ pub struct Announced {
     pub svtrid: String,
     /// The ID of the maintenance or of the notice.
     pub id: u64,
+    /// What it leaves out, such as the TLDs inside the one that it names.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl MutationReply for Announced {
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<Announced, ApiError> {
         let Reply::Announced { id } = submitted.reply else { return Err(submitted.unexpected()) };
-        Ok(Announced { svtrid: submitted.svtrid.to_string(), id })
+        Ok(Announced { svtrid: submitted.svtrid.to_string(), id, warnings: submitted.warnings })
     }
 }

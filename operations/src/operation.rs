@@ -112,6 +112,7 @@ pub struct SubmittedCommand {
     pub command: Command,
     pub svtrid: SvTrid,
     pub reply: Reply,
+    pub warnings: Vec<String>,
 }
 
 impl SubmittedCommand {
@@ -127,11 +128,11 @@ impl SubmittedCommand {
             "this needs a second user: it waits as approval {number}, until {until}. To approve it, they run \
              `namingo-admin approval approve {number}`"
         );
-        Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message))
+        Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message).with_warnings(&self.warnings))
     }
 
     pub(crate) fn receipt(&self) -> Receipt {
-        Receipt { svtrid: self.svtrid.to_string() }
+        Receipt { svtrid: self.svtrid.to_string(), warnings: self.warnings.clone() }
     }
 
     /// The error for a reply that belongs to another kind of command, which is a bug.
@@ -158,6 +159,9 @@ pub(crate) trait MutationReply: Sized {
 pub struct Receipt {
     /// The command's server transaction ID, under which the journal keeps it.
     pub svtrid: String,
+    /// What it leaves out, such as the TLDs inside the one that it names.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl MutationReply for Receipt {

@@ -38,7 +38,15 @@ impl CommandOutput {
 
     /// The output of a write: what was done, and its svTRID.
     pub fn receipt(receipt: &Receipt, what: &str) -> Result<CommandOutput, CliError> {
-        CommandOutput::new(receipt, format!("{what} (svTRID {})", receipt.svtrid))
+        Ok(CommandOutput::new(receipt, format!("{what} (svTRID {})", receipt.svtrid))?
+            .with_warnings(&receipt.warnings))
+    }
+
+    /// Adds a line for each warning to the text.
+    #[must_use]
+    pub fn with_warnings(mut self, warnings: &[String]) -> CommandOutput {
+        self.text.extend(warnings.iter().map(|warning| format!("Warning: {warning}\n")));
+        self
     }
 
     /// Output whose text is meant for a file, such as CSV, XML or TOML. It is not escaped, except at a terminal.

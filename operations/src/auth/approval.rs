@@ -81,13 +81,14 @@ impl Query for ShowApproval {
         }));
 
         let dependents = crate::dependents_warnings(&view, &preview.losses)?;
-        let CommandDetails { effects, policy, warnings } =
+        let CommandDetails { effects, policy, warnings, caveats } =
             CommandDetails::new(context, view, *command, preview.entries).await?;
         for effect in effects {
             reply.effects.extend(effect.to_string().lines().map(str::to_owned));
         }
 
-        Ok(ApprovalDetails { policy, thoughts: [dependents, warnings].concat(), ..reply })
+        let caveats = Vec::from_iter(caveats.iter().map(ToString::to_string));
+        Ok(ApprovalDetails { policy, thoughts: [dependents, warnings, caveats].concat(), ..reply })
     }
 }
 

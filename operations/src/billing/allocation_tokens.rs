@@ -100,7 +100,13 @@ impl Workflow for CreateToken {
         let submitted =
             context.submit_or_store(Prepared::new(Command::TokenCreate(Box::new(create)))).await?;
         let id = if let Reply::TokenCreated { id } = submitted.reply { Some(id) } else { None };
-        Ok(TokenCreated { id, waits: submitted.approval(), token, svtrid: submitted.svtrid.to_string() })
+        Ok(TokenCreated {
+            id,
+            waits: submitted.approval(),
+            token,
+            svtrid: submitted.svtrid.to_string(),
+            warnings: submitted.warnings,
+        })
     }
 }
 
@@ -113,6 +119,9 @@ pub struct TokenCreated {
     /// Shown here only once.
     pub token: String,
     pub svtrid: String,
+    /// What it leaves out, such as the TLDs inside the one that it names.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// Lists the allocation tokens of a TLD, without their secret values.

@@ -4,6 +4,7 @@
 //! [`Effect`] has two renderers: `Display` for the API, and the panel's translated one. Both take each effect apart
 //! without `..`, so the compiler reports a detail that one of them doesn't show.
 
+use super::caveats::{self, Caveat};
 use crate::{
     ApiError, CaseEffect, Context, PolicyChange,
     context::scan,
@@ -30,6 +31,7 @@ pub struct CommandDetails {
     pub policy: Vec<PolicyChange>,
     /// Consequences of the policy change that are easy to miss.
     pub warnings: Vec<String>,
+    pub caveats: Vec<Caveat>,
 }
 
 /// One thing that a command does.
@@ -178,7 +180,13 @@ impl CommandDetails {
                 effects.push(Effect::Post { registrar: registrar::handle_of(view, registrar)?, money, kind });
             }
             let description = plan::describe(&context, view, &command)?;
-            Ok(CommandDetails { effects, policy: description.changes, warnings: description.warnings })
+            let caveats = caveats::find(view, &command)?;
+            Ok(CommandDetails {
+                effects,
+                policy: description.changes,
+                warnings: description.warnings,
+                caveats,
+            })
         })
         .await
     }

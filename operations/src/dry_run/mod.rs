@@ -5,8 +5,10 @@
 //!
 //! This folder also describes the effects that a dry run found. It may not send a command to the log.
 
+mod caveats;
 mod effects;
 
+pub use caveats::Caveat;
 pub use effects::*;
 
 use crate::{
@@ -101,7 +103,12 @@ impl DryRunReport {
         self.needs_approval |= more.needs_approval;
         self.objects.extend(more.objects);
         self.effects.extend(more.effects);
-        self.warnings.extend(more.warnings);
+        for warning in more.warnings {
+            // Each label of a list is a step with the same warnings.
+            if !self.warnings.contains(&warning) {
+                self.warnings.push(warning);
+            }
+        }
     }
 }
 
@@ -208,5 +215,6 @@ async fn describe(context: &Context, view: View, command: Command, preview: Comm
         report.effects.push(title.trim_end().to_owned());
     }
     report.warnings.extend(details.warnings);
+    report.warnings.extend(details.caveats.iter().map(ToString::to_string));
     report
 }

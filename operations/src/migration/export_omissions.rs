@@ -85,6 +85,10 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
         }
     }
 
+    for name in crate::tld::inner::not_among(view, tlds)?.keys() {
+        lines.push(format!("{name}: this inner TLD and its domains"));
+    }
+
     let mut verifications = 0;
     for key in view.row_keys(&CASE, ..) {
         verifications += u64::from(tlds.contains(&key?.1));

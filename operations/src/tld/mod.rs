@@ -4,6 +4,7 @@ mod branding;
 mod contact_model;
 mod create;
 mod delete;
+pub(crate) mod inner;
 pub mod label_list_columns;
 mod pause;
 pub(crate) mod policy;

@@ -1,6 +1,6 @@
 //! The labels of a TLD that are reserved or blocked.
 
-use super::{release_warnings, show::find_tld};
+use super::{inner, release_warnings, show::find_tld};
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
 use futures_util::{StreamExt, stream};
 use registry::{
@@ -119,12 +119,11 @@ impl Workflow for ReleaseLabels {
         let now = context.services().backend.now();
         let warnings = release_warnings::for_tld(&context.view().await?, &self.name, None, now)?;
         match write_batch(context, self.into_batch()).await {
-            Ok(changed) if changed.done > 0 => Ok(LabelsChanged { warnings, ..changed }),
-            Err(error) if error.kind == ApiErrorKind::Waiting && !warnings.is_empty() => {
-                let message =
-                    format!("{}. Warning: {}", error.message, warnings.join(" ").trim_end_matches('.'));
-                Err(ApiError { message, ..error })
+            Ok(mut changed) if changed.done > 0 => {
+                changed.warnings.extend(warnings);
+                Ok(changed)
             }
+            Err(error) if error.kind == ApiErrorKind::Waiting => Err(error.with_warnings(&warnings)),
             other => other,
         }
     }
@@ -147,6 +146,8 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
         return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
     }
 
+    let warnings = inner::warnings(&context.view().await?, &prepare_batch(batch.clone()).command)?;
+
     let work: Vec<_> = std::mem::take(&mut batch.labels)
         .into_iter()
         .map(|label| {
@@ -157,7 +158,7 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
         .collect();
     let mut results = stream::iter(work).buffered(CONCURRENCY);
 
-    let mut changed = LabelsChanged::default();
+    let mut changed = LabelsChanged { warnings, ..LabelsChanged::default() };
     let mut unapproved = BTreeSet::new();
     while let Some((label, result)) = results.next().await {
         match result {
@@ -212,7 +213,7 @@ pub struct LabelsChanged {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub registered: Vec<String>,
     pub rejected: Vec<RejectedLabel>,
-    /// What the trademark claims for released names lack.
+    /// The inner TLDs that are left out, and what the trademark claims for released names lack.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }

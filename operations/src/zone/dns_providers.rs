@@ -96,14 +96,15 @@ impl Workflow for AddProvider {
             own_key,
             zones: Some(parse_zones(&self.zones)?).filter(|zones| !zones.is_empty()),
         };
-        let svtrid = context.write(Command::ProviderSet(set)).await?.svtrid;
+        let submitted = context.write(Command::ProviderSet(set)).await?;
 
         Ok(ProviderAdded {
-            svtrid: svtrid.to_string(),
+            svtrid: submitted.svtrid.to_string(),
             key,
             algorithm: algorithm.as_str().to_owned(),
             secret: Secret::new(BASE64_STANDARD.encode(secret)),
             catalog: services.control.catalog_zone(&services.repository),
+            warnings: submitted.warnings,
         })
     }
 }
@@ -117,6 +118,9 @@ pub struct ProviderAdded {
     pub secret: Secret,
     /// The name of the zone that lists all zones (RFC 9432).
     pub catalog: String,
+    /// The zones that it doesn't get, although they are inside one of its own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// Replaces a provider's servers.

@@ -88,6 +88,7 @@ review-reserved-other-text = Wird belastet, sobald der Antrag freigegeben ist
 review-lock-fee = Die Sperre beginnt, sobald alle Kontakte per E-Mail bestätigt haben. Dann und in jedem weiteren Jahr werden { $amount } belastet.
 review-stops-working = Websites und E-Mail funktionieren nicht mehr für { $names }.
 review-stays-registered = Diese Domains sind registriert und bleiben es: { $names }.
+review-inner-tlds = Dies gilt nicht für diese untergeordneten TLDs: { $names }. Wiederholen Sie es dort, wo es nötig ist.
 review-reservation-replaced = Diese Namen sind bereits reserviert oder gesperrt. Ihre Notiz wird ersetzt: { $names }.
 review-still-restricted = Etwas anderes setzt weiterhin { $statuses } für { $name }. Die Seite der Domain zeigt, was.
 review-dependents = Andere Domains mit Nameservern unter { $name } können ausfallen: { $count }.

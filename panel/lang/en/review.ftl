@@ -88,6 +88,7 @@ review-reserved-other-text = Charged when the request is approved
 review-lock-fee = The lock begins when every contact has confirmed by email. { $amount } is charged then, and every year after.
 review-stops-working = Websites and email stop working for { $names }.
 review-stays-registered = These domains are registered, and stay registered: { $names }.
+review-inner-tlds = This doesn’t apply to these inner TLDs: { $names }. Repeat it for each that needs it.
 review-reservation-replaced = These names are already reserved or blocked. Their note is replaced: { $names }.
 review-still-restricted = Something else still sets { $statuses } for { $name }. Its page shows what.
 review-dependents = Other domains that use name servers below { $name } may stop working: { $count }.

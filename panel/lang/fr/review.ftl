@@ -88,6 +88,7 @@ review-reserved-other-text = Débité lorsque la demande est approuvée
 review-lock-fee = Le verrouillage commence lorsque tous les contacts ont confirmé par e-mail. Un montant de { $amount } est alors débité, puis chaque année.
 review-stops-working = Les sites web et la messagerie cessent de fonctionner pour { $names }.
 review-stays-registered = Ces domaines sont enregistrés et le restent : { $names }.
+review-inner-tlds = Cela ne s’applique pas à ces TLD de niveau inférieur : { $names }. Répétez l’opération là où elle est nécessaire.
 review-reservation-replaced = Ces noms sont déjà réservés ou bloqués. Leur note est remplacée : { $names }.
 review-still-restricted = Une autre cause maintient { $statuses } pour { $name }. Sa page indique laquelle.
 review-dependents = D’autres domaines utilisant des serveurs de noms sous { $name } risquent de ne plus fonctionner : { $count }.

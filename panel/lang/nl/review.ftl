@@ -88,6 +88,7 @@ review-reserved-other-text = Wordt afgeschreven zodra het verzoek is goedgekeurd
 review-lock-fee = De vergrendeling begint zodra alle contacten per e-mail hebben bevestigd. Dan en elk jaar daarna wordt { $amount } afgeschreven.
 review-stops-working = Websites en e-mail werken niet meer voor { $names }.
 review-stays-registered = Deze domeinen zijn geregistreerd en blijven dat: { $names }.
+review-inner-tlds = Dit geldt niet voor deze onderliggende TLD’s: { $names }. Herhaal het waar dat nodig is.
 review-reservation-replaced = Deze namen zijn al gereserveerd of geblokkeerd. Hun notitie wordt vervangen: { $names }.
 review-still-restricted = Iets anders houdt { $statuses } in stand voor { $name }. De pagina van het domein toont wat.
 review-dependents = Andere domeinen met nameservers onder { $name } kunnen uitvallen: { $count }.

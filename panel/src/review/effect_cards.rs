@@ -115,9 +115,10 @@ pub fn detail_blocks(
     command: &Command,
     details: &CommandDetails,
 ) -> Result<Vec<Block>, PageError> {
-    let CommandDetails { effects, policy, warnings } = details;
+    let CommandDetails { effects, policy, warnings, caveats } = details;
     let mut blocks: Vec<Block> =
         warnings.iter().cloned().map(|text| Alert::new(Severity::Warn, text).into()).collect();
+    blocks.extend(caveats.iter().flat_map(|caveat| super::caveats::blocks(ctx, caveat)));
     blocks.extend(effect_blocks(ctx, command, effects));
     blocks.extend(policy::blocks(ctx, command, policy)?);
     Ok(blocks)

@@ -3,6 +3,7 @@
 //! It may not work out a command's result itself. The dry run uses the rule that will execute it.
 
 pub(crate) mod bulk_preview;
+mod caveats;
 pub(crate) mod command_title;
 pub(crate) mod done_notice;
 pub(crate) mod dry_run;

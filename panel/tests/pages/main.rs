@@ -31,6 +31,7 @@ mod freeze;
 mod harness;
 mod inbox;
 mod inbox_figures;
+mod inner_tlds;
 mod launch;
 mod lists;
 mod login;

@@ -46,7 +46,8 @@ async fn add(client: &Client, request: &CreateToken) -> Result<CommandOutput, Cl
         (None, None) => "It is shown now and never again.".to_owned(),
     };
     let output =
-        CommandOutput::new(&created, format!("{}\n{}", created.token, command_hint::complete(&text)))?;
+        CommandOutput::new(&created, format!("{}\n{}", created.token, command_hint::complete(&text)))?
+            .with_warnings(&created.warnings);
     Ok(if created.waits.is_some() { output.awaiting_approval() } else { output })
 }
 

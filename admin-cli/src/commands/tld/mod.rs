@@ -196,10 +196,12 @@ impl TldCommand {
                 &client.call(&request).await?,
                 &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
-            TldCommand::Pause(request) => CommandOutput::receipt(
-                &client.call(&request).await?,
-                &format!("TLD {} is paused until {}", both_forms(&request.name), request.until),
-            ),
+            TldCommand::Pause(request) => {
+                let inner = if request.with_inner_tlds { ", with the TLDs inside it" } else { "" };
+                let what =
+                    format!("TLD {} is paused until {}{inner}", both_forms(&request.name), request.until);
+                CommandOutput::receipt(&client.call(&request).await?, &what)
+            }
             TldCommand::List(options) => list(&client, &options).await,
             TldCommand::Show { request, names, options } => show(&client, request, names, &options).await,
             TldCommand::Export(export) => export.run(&client).await,
@@ -415,10 +417,9 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
                 sum.done += changed.done;
                 sum.registered.extend(changed.registered);
                 sum.rejected.extend(changed.rejected);
-                // each batch has the same ones
-                if sum.warnings.is_empty() {
-                    sum.warnings = changed.warnings;
-                }
+                // most batches have the same ones
+                sum.warnings.retain(|known| !changed.warnings.contains(known));
+                sum.warnings.extend(changed.warnings);
             }
             // each batch is an approval of its own
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => {

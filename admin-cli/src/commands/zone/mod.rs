@@ -242,10 +242,7 @@ impl DecisionArgs {
     ) -> Result<CommandOutput, CliError> {
         let decide = DecideZone { zone: self.zone, decision, reason: self.reason };
         let receipt = client.call(&decide).await?;
-        CommandOutput::new(
-            &receipt,
-            format!("the zone {} {what} (svTRID {})", both_forms(&decide.zone), receipt.svtrid),
-        )
+        CommandOutput::receipt(&receipt, &format!("the zone {} {what}", both_forms(&decide.zone)))
     }
 }
 
@@ -419,10 +416,7 @@ impl ProviderCommand {
                 let zones = (all_zones || !provider.zone.is_empty()).then(|| provider.zone.clone());
                 let change = UpdateProvider { servers: provider.servers(), name: provider.name, zones };
                 let receipt = client.call(&change).await?;
-                CommandOutput::new(
-                    &receipt,
-                    format!("{} has these servers now (svTRID {})", change.name, receipt.svtrid),
-                )
+                CommandOutput::receipt(&receipt, &format!("{} has these servers now", change.name))
             }
             ProviderCommand::Remove(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
@@ -442,12 +436,12 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
     // a key that the registry makes has the provider's name
     let name = &added.key;
     let head = format!("{name} can take the zones with this key:");
-    CommandOutput::new(
+    Ok(CommandOutput::new(
         added,
         format!(
             "{head}\n{text}`namingo-admin zone config --provider {name} --output DIR` writes the configuration for its servers."
         ),
-    )
+    )?.with_warnings(&added.warnings))
 }
 
 async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {

@@ -12,7 +12,10 @@ use super::{
 };
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
-    context::scan, migration::import_dry_run::adoption_hint, read_policy, tld::release_warnings,
+    context::scan,
+    migration::import_dry_run::adoption_hint,
+    read_policy,
+    tld::{inner, release_warnings},
 };
 use data_encoding::HEXLOWER;
 use registry::{
@@ -277,7 +280,8 @@ fn compare(
         describe_policy(view, tld_name, new, labels, &tables.set, at)?;
     let idn_tables = tables.counts(before);
     let failed_tests = icann_test_warnings::warnings(view, tld_name, new, new_roid_suffix(&command), at)?;
-    let warnings = [skipped, notices, tables.notices, warnings, failed_tests].concat();
+    let left_out = if changes.is_empty() { Vec::new() } else { inner::warnings(view, &command)? };
+    let warnings = [skipped, notices, tables.notices, warnings, failed_tests, left_out].concat();
 
     let data = file.policy.data;
     let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());

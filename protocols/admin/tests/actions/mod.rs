@@ -4,4 +4,5 @@ mod billing;
 mod domain_lifecycle;
 mod domain_staff_actions;
 mod domains_hosts_contacts;
+mod inner_tlds;
 mod policy_files;

@@ -32,7 +32,7 @@ async fn export(node: &Node) -> String {
     node.client.call(&ExportPolicy { name: "example".into(), at: None, lists: false }).await.unwrap().file
 }
 
-async fn plan(node: &Node, file: &str) -> PolicyPlan {
+pub async fn plan(node: &Node, file: &str) -> PolicyPlan {
     match node.client.call(&PlanPolicy { file: file.into(), lists: BTreeMap::new() }).await.unwrap() {
         PolicyPlanned::Plan(plan) => plan,
         PolicyPlanned::Mistakes(diagnostics) => panic!("{diagnostics:?}"),
@@ -44,6 +44,12 @@ async fn diagnostics_of(node: &Node, file: &str) -> Vec<String> {
         PolicyPlanned::Mistakes(all) => all.iter().map(|m| format!("{}: {}", m.line, m.message)).collect(),
         PolicyPlanned::Plan(plan) => panic!("{plan:?}"),
     }
+}
+
+/// Creates a TLD, or replaces its policy.
+pub async fn put(node: &Node, file: &str) {
+    let applied = apply(node, file, &plan(node, file).await.number).await.unwrap();
+    assert!(matches!(applied, PolicyApplied::Done { .. }), "{applied:?}");
 }
 
 async fn apply(node: &Node, file: &str, number: &str) -> Result<PolicyApplied, CallError> {

@@ -1,0 +1,67 @@
+//! An action on a TLD names the inner TLDs that it leaves out.
+
+use super::policy_files::{plan, put};
+use crate::support::Node;
+use operations::{DateTime, PauseTld, ReleaseLabels, ReserveLabels};
+use serde_json::json;
+
+async fn with_inner_tlds(node: Node) -> Node {
+    for name in ["xx", "co.xx", "or.xx", "axx"] {
+        put(&node, &format!("zone = '{name}'")).await;
+    }
+    node
+}
+
+/// The list in each warning about inner TLDs.
+fn left_out(warnings: &[String]) -> Vec<&str> {
+    warnings.iter().filter_map(|text| text.split_once("inner TLDs: ")?.1.split(". ").next()).collect()
+}
+
+fn pause(node: &Node, name: &str, with_inner_tlds: bool) -> PauseTld {
+    PauseTld {
+        name: name.into(),
+        until: DateTime(node.now().plus_days(5)),
+        with_inner_tlds,
+        reason: "flood".into(),
+    }
+}
+
+#[tokio::test]
+async fn a_pause_names_those_that_keep_running() {
+    let node = with_inner_tlds(Node::start().await).await;
+    let report = node.client.preview(&pause(&node, "xx", false)).await.unwrap();
+    assert_eq!(left_out(&report.warnings), ["co.xx, or.xx"]);
+
+    for (name, with_inner, expected) in
+        [("or.xx", false, vec![]), ("xx", false, vec!["co.xx"]), ("xx", true, vec![])]
+    {
+        let receipt = node.client.call(&pause(&node, name, with_inner)).await.unwrap();
+        assert_eq!(left_out(&receipt.warnings), expected);
+    }
+}
+
+#[tokio::test]
+async fn only_the_option_waits_for_the_upgrade() {
+    let node = with_inner_tlds(Node::at_level(6).await).await;
+    let error = node.client.call(&pause(&node, "xx", true)).await.unwrap_err();
+    assert!(error.to_string().contains("level 7"), "{error}");
+
+    let plain = pause(&node, "xx", false);
+    assert!(json!(plain).get("with_inner_tlds").is_none(), "older nodes refuse the field");
+    node.client.call(&plain).await.unwrap();
+}
+
+#[tokio::test]
+async fn lists_and_policies_name_those_in_which_they_would_matter() {
+    let node = with_inner_tlds(Node::start().await).await;
+    let labels = |tld: &str| json!({ "name": tld, "kind": "reserved", "labels": ["police", "gov"] });
+    node.request::<ReserveLabels>(labels("or.xx")).await;
+
+    let reserve: ReserveLabels = serde_json::from_value(labels("xx")).unwrap();
+    assert_eq!(left_out(&node.client.preview(&reserve).await.unwrap().warnings), ["co.xx"]);
+    assert_eq!(left_out(&node.client.call(&reserve).await.unwrap().warnings), ["co.xx"]);
+    assert_eq!(left_out(&node.request::<ReleaseLabels>(labels("xx")).await.warnings), ["or.xx"]);
+
+    assert_eq!(left_out(&plan(&node, "zone = 'xx'\nredemption_days = 40").await.thoughts), ["co.xx, or.xx"]);
+    assert!(left_out(&plan(&node, "zone = 'xx'").await.thoughts).is_empty());
+}
