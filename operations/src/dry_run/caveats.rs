@@ -1,20 +1,51 @@
 //! What a command leaves undone, although its author may expect it. The panel translates each caveat.
 
-use crate::{ApiError, tld::inner};
-use registry::{Command, DomainName};
+use crate::{ApiError, DomainsAtRisk, registrar::at_risk, tld::inner};
+use registry::{Command, DomainName, billing::Currency};
 use std::{
     collections::BTreeSet,
     fmt::{self, Display, Formatter},
 };
 use storage::View;
 
+/// How many domains a sentence names.
+const LISTED_MAX: usize = 20;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Caveat {
-    InnerTldsLeftOut { tlds: BTreeSet<DomainName>, is_pause: bool },
+    InnerTldsLeftOut {
+        tlds: BTreeSet<DomainName>,
+        is_pause: bool,
+    },
+    /// A suspension or a freeze leaves nobody but staff to renew them.
+    DomainsAtRisk(DomainsAtRisk),
+    /// This and the next two are about the registrar to which domains move.
+    SponsorSuspended {
+        registrar: String,
+    },
+    NotAdmitted {
+        registrar: String,
+        tld: DomainName,
+        domains: usize,
+    },
+    NoAccount {
+        registrar: String,
+        tld: DomainName,
+        currency: Currency,
+        domains: usize,
+    },
+    /// A move adds no year.
+    StayExpired(Vec<DomainName>),
 }
 
 pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiError> {
-    Ok(Vec::from_iter(inner::left_out(view, command)?))
+    match command {
+        Command::RegistrarSuspend(it) => at_risk::suspension_caveats(view, &it.handle),
+        Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
+        Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
+        Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
+        _ => Ok(Vec::from_iter(inner::left_out(view, command)?)),
+    }
 }
 
 impl Display for Caveat {
@@ -28,6 +59,40 @@ impl Display for Caveat {
                     "This doesn't apply to these inner TLDs: {names}. Repeat it for each that needs it{option}."
                 )
             }
+            Caveat::DomainsAtRisk(found) => write!(
+                f,
+                "These domains have expired or expire within 30 days, and only staff can renew them meanwhile: {}.",
+                list(&found.names(), found.is_partial())
+            ),
+            Caveat::SponsorSuspended { registrar } => {
+                write!(f, "{registrar} is suspended, so it can't renew domains.")
+            }
+            Caveat::NotAdmitted { registrar, tld, domains } => write!(
+                f,
+                "{registrar} is not admitted to .{tld}, so it can't register or transfer in domains there. Add it to the \
+                 policy key `registrars`. Domains that move: {domains}."
+            ),
+            Caveat::NoAccount { registrar, tld, currency, domains } => write!(
+                f,
+                "{registrar} has no account for .{tld}, so its renewals there are refused. Open one with \
+                 `namingo-admin billing account {registrar} {currency} --limit AMOUNT`. Domains that move: {domains}."
+            ),
+            Caveat::StayExpired(names) => write!(
+                f,
+                "These domains have expired, and the move doesn't renew them: {}. Renew or restore them in time.",
+                list(&Vec::from_iter(names.iter().map(DomainName::as_str)), false)
+            ),
         }
+    }
+}
+
+/// `a.example, b.example and 29 more`
+fn list(names: &[&str], is_partial: bool) -> String {
+    let (first, rest) = names.split_at(names.len().min(LISTED_MAX));
+    let listed = first.join(", ");
+    match rest.len() {
+        0 => listed,
+        more if is_partial => format!("{listed} and at least {more} more"),
+        more => format!("{listed} and {more} more"),
     }
 }

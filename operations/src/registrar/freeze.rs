@@ -1,14 +1,13 @@
 //! Freezes a registrar, and lifts the freeze.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Secret, SubmittedCommand, context::scan,
-    operation::MutationReply,
+    ApiError, Context, DomainsAtRisk, ExpiringDomain, Mutation, Prepared, Secret, SubmittedCommand,
+    context::scan, operation::MutationReply,
 };
 use clap::Args;
 use registry::{
     Command,
     registrar::{RegistrarFreeze, RegistrarUnfreeze},
-    view::{DomainItem, freeze_expiries},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -37,30 +36,18 @@ pub struct RegistrarFrozen {
     pub svtrid: String,
     /// The first 1,000 domains that expire within 30 days and are not renewed automatically.
     pub expiring: Vec<ExpiringDomain>,
-}
-
-/// A domain that its frozen registrar can't renew.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ExpiringDomain {
-    pub name: String,
-    pub expiry: DateTime,
+    /// The first 1,000 domains that have expired, and can still be renewed or restored.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expired: Vec<ExpiringDomain>,
 }
 
 impl MutationReply for RegistrarFrozen {
     async fn build(submitted: SubmittedCommand, context: &Context) -> Result<RegistrarFrozen, ApiError> {
-        let expiring = expiring_domains(context, submitted.command.object()).await?;
-        Ok(RegistrarFrozen { svtrid: submitted.svtrid.to_string(), expiring })
+        let handle = submitted.command.object();
+        let found = scan(context.view().await?, move |view| Ok(DomainsAtRisk::find(view, &handle)?)).await?;
+        let (expired, expiring) = found.into_views();
+        Ok(RegistrarFrozen { svtrid: submitted.svtrid.to_string(), expiring, expired })
     }
-}
-
-pub(crate) async fn expiring_domains(
-    context: &Context,
-    handle: String,
-) -> Result<Vec<ExpiringDomain>, ApiError> {
-    let found = scan(context.view().await?, move |view| Ok(freeze_expiries(view, &handle)?)).await?;
-    let describe =
-        |item: DomainItem| ExpiringDomain { name: item.name.to_string(), expiry: DateTime(item.expiry) };
-    Ok(found.into_iter().map(describe).collect())
 }
 
 /// Lifts a freeze. This needs four-eyes approval.

@@ -2,11 +2,13 @@
 //!
 //! These operations may not know which front end calls them. They change the state only through commands of `registry`.
 
+pub(crate) mod at_risk;
 mod credentials;
 mod freeze;
 pub(crate) mod onboarding;
 mod write_budget;
 
+pub use at_risk::{DomainsAtRisk, ExpiringDomain};
 pub use credentials::*;
 pub use freeze::*;
 pub use onboarding::*;
@@ -299,9 +301,10 @@ impl Query for ShowRegistrar {
         let (id, registrar) =
             found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.handle })?;
         let mut shown = to_view(registrar, api_token::is_refused(&view, id)?);
-        drop(view);
-        if let Some(freeze) = shown.suspended.as_mut().filter(|suspension| suspension.frozen) {
-            freeze.expiring = freeze::expiring_domains(context, shown.handle.clone()).await?;
+        if let Some(suspension) = &mut shown.suspended {
+            let handle = shown.handle.clone();
+            let found = scan(view, move |view| Ok(DomainsAtRisk::find(view, &handle)?)).await?;
+            (suspension.expired, suspension.expiring) = found.into_views();
         }
         Ok(shown)
     }
@@ -434,10 +437,13 @@ pub struct SuspensionView {
     /// Whether it is a freeze, which also stops outgoing transfers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub frozen: bool,
-    /// When one frozen registrar is shown: the first 1,000 domains that expire within 30 days and are not renewed
+    /// When one registrar is shown: the first 1,000 domains that expire within 30 days and are not renewed
     /// automatically.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub expiring: Vec<crate::ExpiringDomain>,
+    pub expiring: Vec<ExpiringDomain>,
+    /// When one registrar is shown: the first 1,000 domains that have expired, and can still be renewed or restored.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expired: Vec<ExpiringDomain>,
 }
 
 /// A registrar without its credentials.
@@ -525,6 +531,7 @@ fn to_view(registrar: Registrar, api_refused: bool) -> RegistrarView {
             note: s.note,
             frozen: s.is_freeze,
             expiring: Vec::new(),
+            expired: Vec::new(),
         }),
         sessions_max: registrar.sessions_max,
         maximum_data: registrar.maximum_data,

@@ -27,6 +27,7 @@ const SOURCES: &[Source] = &[
     approvals::tasks,
     approvals::outdated_tasks,
     crate::pages::registrar::freeze::tasks,
+    registrar::at_risk::tasks,
     cases::tasks,
     disclosure::queue::tasks,
     verification::cases::tasks,

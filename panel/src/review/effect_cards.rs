@@ -63,7 +63,7 @@ pub async fn blocks(
         blocks.extend(crate::pages::tld::timeline(ctx, &set.policy).map(Block::Card));
     }
     if let Command::RegistrarFreeze(it) = command {
-        blocks.extend(crate::pages::registrar::freeze::review_blocks(ctx, &it.handle).await?);
+        blocks.splice(0..0, crate::pages::registrar::freeze::review_warning(ctx, &it.handle)?);
     }
     if let Command::BulkStart(it) = command {
         blocks.splice(0..0, crate::pages::bulk::review::selection_card(ctx, it).map(Block::Card));

@@ -1,4 +1,4 @@
-//! `namingo-admin registrar freeze` and `unfreeze`
+//! `namingo-admin registrar suspend`, `freeze` and `unfreeze`
 
 use crate::{
     input::password,
@@ -10,7 +10,9 @@ use crate::{
 };
 use admin::Client;
 use clap::{ArgGroup, Args};
-use operations::{ExpiringDomain, FreezeRegistrar, Secret, UnfreezeRegistrar};
+use operations::{
+    ExpiringDomain, FreezeRegistrar, Secret, ShowRegistrar, SuspendRegistrar, UnfreezeRegistrar,
+};
 
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("credentials").required(true)))]
@@ -28,11 +30,41 @@ pub struct UnfreezeArgs {
 pub async fn run(client: &Client, request: &FreezeRegistrar) -> Result<CommandOutput, CliError> {
     let reply = client.call(request).await?;
     let done = format!("registrar {} is frozen (svTRID {})\n", request.handle, reply.svtrid);
-    CommandOutput::new(&reply, done + &render_expiring(&reply.expiring))
+    CommandOutput::new(&reply, done + &render_at_risk(&reply.expired, &reply.expiring))
 }
 
-/// Empty if no domain expires.
-pub fn render_expiring(all: &[ExpiringDomain]) -> String {
+pub async fn suspend(client: &Client, request: &SuspendRegistrar) -> Result<CommandOutput, CliError> {
+    let receipt = client.call(request).await?;
+    let mut output = CommandOutput::receipt(&receipt, &format!("registrar {} is suspended", request.handle))?;
+
+    // It is suspended, even if this query fails.
+    match client.call(&ShowRegistrar { handle: request.handle.clone() }).await {
+        Ok(shown) => output.text.extend(shown.suspended.map(|it| render_at_risk(&it.expired, &it.expiring))),
+        Err(error) => {
+            output = output.with_warnings(&[format!("Its domains at risk can't be listed: {error}")])
+        }
+    }
+    Ok(output)
+}
+
+/// Empty if no domain is at risk.
+pub fn render_at_risk(expired: &[ExpiringDomain], expiring: &[ExpiringDomain]) -> String {
+    render_expired(expired) + &render_expiring(expiring)
+}
+
+fn render_expired(all: &[ExpiringDomain]) -> String {
+    if all.is_empty() {
+        return String::new();
+    }
+    let row = |domain: &ExpiringDomain| {
+        let command = if domain.deleted { "domain restore" } else { "domain renew" };
+        [domain.name.clone(), domain.expiry.to_string(), command.to_owned()]
+    };
+    let table = columns(["DOMAIN", "EXPIRED", "NEEDS"], &Vec::from_iter(all.iter().map(row)));
+    format!("\nThese domains have expired (at most 1,000 are listed):\n{table}")
+}
+
+fn render_expiring(all: &[ExpiringDomain]) -> String {
     if all.is_empty() {
         return String::new();
     }

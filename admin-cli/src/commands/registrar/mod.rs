@@ -95,7 +95,7 @@ pub enum RegistrarCommand {
     },
     /// Suspend a registrar: its sessions end on every node, and it can't log in.
     ///
-    /// Its domains stay as they are. Suspend it again to change the note.
+    /// Its domains stay as they are, but it can't renew them: those at risk are listed. Suspend it again to change the note.
     #[command(after_long_help = "Example:\n  \
         namingo-admin registrar suspend alpha --note \"invoice 2026-17 is unpaid\"")]
     Suspend(SuspendRegistrar),
@@ -122,6 +122,8 @@ pub enum RegistrarCommand {
     ///
     /// Expiry dates don't change. Suspend the registrar first, so that it creates nothing meanwhile. The move runs in
     /// steps; if it is interrupted, run the same command again. Both registrars get one message.
+    ///
+    /// --dry-run warns of expired domains, and of TLDs in which the new registrar lacks admission or an account.
     #[command(after_long_help = "Example:\n  \
         namingo-admin registrar move-all alpha --to beta --reason \"alpha lost its accreditation\"")]
     MoveAll(MovePortfolio),
@@ -178,7 +180,8 @@ impl RegistrarCommand {
             RegistrarCommand::Balance(args) => super::billing::lists::accounts(&client, &args).await,
             RegistrarCommand::Show(request) => {
                 let reply = client.call(&request).await?;
-                let expiring = reply.suspended.as_ref().map(|it| freeze::render_expiring(&it.expiring));
+                let expiring =
+                    reply.suspended.as_ref().map(|it| freeze::render_at_risk(&it.expired, &it.expiring));
                 CommandOutput::new(&reply, render(&reply) + &expiring.unwrap_or_default())
             }
             RegistrarCommand::SetPassword { mut request, password } => {
@@ -187,10 +190,7 @@ impl RegistrarCommand {
                 let what = format!("registrar {} has a new password", request.handle);
                 Submission::from_result(client.call(&request).await)?.render(&what, chosen.secrets())
             }
-            RegistrarCommand::Suspend(request) => CommandOutput::receipt(
-                &client.call(&request).await?,
-                &format!("registrar {} is suspended", request.handle),
-            ),
+            RegistrarCommand::Suspend(request) => freeze::suspend(&client, &request).await,
             RegistrarCommand::Resume(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("registrar {} can act again", request.handle),

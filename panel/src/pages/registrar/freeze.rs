@@ -1,16 +1,14 @@
-//! Freezes a registrar, lists the domains that expire meanwhile, and lifts the freeze.
+//! Freezes a registrar, and lifts the freeze.
 
 use super::path;
 use crate::{
-    components::{
-        Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Severity, Table,
-    },
+    components::{Alert, Banner, Block, Button, Form, Inline, Line, Page, Severity},
     forms::{Checkbox, Reason, form},
     inbox::{Due, Inbox, Task, TaskKind},
     list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    pages::{self, audit::journal::SELECTION, domain},
+    pages::{self, audit::journal::SELECTION},
     request_context::RequestContext,
     review::preview::{self, Dialog},
     routes::can_open,
@@ -22,7 +20,7 @@ use registry::{
     auth::Permission,
     engine::feature_level,
     registrar::{self, Registrar, RegistrarFreeze, Suspension},
-    view::{self, paged_lists},
+    view::paged_lists,
 };
 
 form! {
@@ -81,25 +79,6 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     Ok(())
 }
 
-/// `None`: no domain is in danger, or the user may not see domains.
-pub async fn expiring_card(ctx: &RequestContext, registrar: &Registrar) -> Result<Option<Card>, PageError> {
-    if !ctx.has_permission(Permission::DomainRead) {
-        return Ok(None);
-    }
-    let handle = registrar.handle.clone();
-    let all = ctx.blocking(move |ctx| Ok(view::freeze_expiries(&ctx.view, &handle)?)).await?;
-
-    let title = ctx.t("freeze-expiring");
-    let mut table =
-        Table::new(title.clone(), vec![Column::key(ctx.t("name")), Column::new(ctx.t("expires"))]);
-    for item in &all {
-        let link = Inline::object_link(domain::path(item.name.as_str()), domain::unicode(&item.name));
-        table.push(vec![Cell::from(link), Cell::from(ctx.texts.date_time(item.expiry))]);
-    }
-    Ok((!all.is_empty())
-        .then(|| Card::new("expiring", title).hint(ctx.t("freeze-expiring-hint")).section(table)))
-}
-
 /// A freeze is urgent, so its review has no form before it.
 pub async fn review(ctx: RequestContext) -> PageResult {
     let (id, registrar) = pages::registrar::find(&ctx)?;
@@ -122,15 +101,11 @@ pub async fn review(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, request, dialog, None).await
 }
 
-/// What the review of a freeze must not hide.
-pub async fn review_blocks(ctx: &RequestContext, handle: &str) -> Result<Vec<Block>, PageError> {
+/// Tells staff if the registrar can't be mailed about its freeze.
+pub fn review_warning(ctx: &RequestContext, handle: &str) -> Result<Option<Block>, PageError> {
     let (_, registrar) = registrar::by_handle(&ctx.view, handle)?.ok_or(PageError::NotFound)?;
-    let mut blocks: Vec<Block> = Vec::new();
-    if ctx.is_staff() && registrar.profile.email.is_none() {
-        blocks.push(Alert::new(Severity::Warn, ctx.t("freeze-no-address")).into());
-    }
-    blocks.extend(expiring_card(ctx, &registrar).await?.map(Block::Card));
-    Ok(blocks)
+    let is_needed = ctx.is_staff() && registrar.profile.email.is_none();
+    Ok(is_needed.then(|| Alert::new(Severity::Warn, ctx.t("freeze-no-address")).into()))
 }
 
 /// How many transfers away from a registrar wait for their deadline.

@@ -3,6 +3,7 @@
 //! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
 pub mod activity;
+pub mod at_risk;
 pub mod credentials;
 pub mod edit_forms;
 pub mod epp_access;
@@ -26,8 +27,8 @@ use crate::{
     review::preview::{self, Dialog, ReasonForm, with_reason},
 };
 use operations::{
-    DateTime, DeleteRegistrar, Mutation, ResumeRegistrar, RevokeRegistrarAttestations, SuspendRegistrar,
-    UpdateRegistrar,
+    DateTime, DeleteRegistrar, DomainsAtRisk, Mutation, ResumeRegistrar, RevokeRegistrarAttestations,
+    SuspendRegistrar, UpdateRegistrar,
 };
 use registry::{
     DAY_MS, RegistrarId,
@@ -169,8 +170,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let (mut overview, sessions) = activity::blocks(&ctx, id, &registrar).await?;
-    if registrar.is_frozen() {
-        overview.splice(..0, freeze::expiring_card(&ctx, &registrar).await?.map(Block::Card));
+    if registrar.suspended.is_some() {
+        let handle = registrar.handle.clone();
+        let found = ctx.blocking(move |ctx| Ok(DomainsAtRisk::find(&ctx.view, &handle)?)).await?;
+        overview.splice(..0, at_risk::cards(&ctx, &found));
     }
     let history = History::load(&ctx, ObjectKind::Registrar, &registrar.handle)?;
     let main = sessions.into_iter().map(Block::Card).chain([history.recent(&ctx, &object)]).collect();
