@@ -47,7 +47,9 @@ pub fn openapi_json() -> &'static str {
 
 /// Generates the schemas of an OpenAPI document, with doc comments as their descriptions.
 pub fn schema_generator() -> SchemaGenerator {
-    let mut settings = SchemaSettings::draft2020_12().with_transform(RecursiveTransform(plain_description));
+    let mut settings = SchemaSettings::draft2020_12()
+        .with_transform(RecursiveTransform(plain_description))
+        .with_transform(RecursiveTransform(merge_words));
     settings.definitions_path = "/components/schemas".into();
     settings.into_generator()
 }
@@ -145,6 +147,42 @@ fn json_content(schema: &Schema) -> Value {
 fn plain_description(schema: &mut Schema) {
     if let Some(Value::String(description)) = schema.get_mut("description") {
         *description = plain(description);
+    }
+}
+
+/// Turns the words of a `oneOf` into one `enum`, and moves their descriptions into that of the type. schemars gives each
+/// documented variant a constant of its own, but a client of openapi-python-client accepts only the first of those.
+fn merge_words(schema: &mut Schema) {
+    let Some(choices) = schema.get("oneOf").and_then(Value::as_array) else { return };
+    let mut words = Vec::new();
+    let mut meanings = Vec::new();
+    let mut others = Vec::new();
+    for choice in choices {
+        if let Some(word) = choice["const"].as_str() {
+            words.push(json!(word));
+            meanings.extend(choice["description"].as_str().map(|text| format!("- `{word}`: {text}")));
+        } else if let Some(undocumented) = choice["enum"].as_array() {
+            words.extend(undocumented.iter().cloned());
+        } else {
+            others.push(choice.clone());
+        }
+    }
+    if words.is_empty() {
+        return;
+    }
+
+    if !meanings.is_empty() {
+        let about = schema.get("description").and_then(Value::as_str).unwrap_or_default();
+        let description = format!("{about}\n\n{}", meanings.join("\n"));
+        schema.insert("description".into(), description.trim_start().into());
+    }
+    if others.is_empty() {
+        schema.remove("oneOf");
+        schema.insert("type".into(), "string".into());
+        schema.insert("enum".into(), words.into());
+    } else {
+        others.insert(0, json!({ "type": "string", "enum": words }));
+        schema.insert("oneOf".into(), others.into());
     }
 }
 

@@ -42,6 +42,21 @@ fn every_operation_and_request_field_has_a_description() {
     assert!(missing.is_empty(), "these need a doc comment: {missing:#?}");
 }
 
+#[test]
+fn the_words_of_a_type_are_one_enum() {
+    let document: Value = serde_json::from_str(operations::openapi_json()).unwrap();
+    let schemas = document["components"]["schemas"].as_object().unwrap();
+    for (name, schema) in schemas {
+        let mut choices = schema["oneOf"].as_array().into_iter().flatten();
+        assert!(choices.all(|choice| choice["const"].is_null()), "{name}");
+    }
+
+    let model = &schemas["ContactModel"];
+    assert_eq!(model["enum"], serde_json::json!(["minimum", "maximum", "registrar"]));
+    assert!(model["description"].as_str().unwrap().ends_with("- `registrar`: Each registrar chooses."));
+    assert_eq!(schemas["ImportStepResult"]["oneOf"][0]["enum"], serde_json::json!(["passed", "failed"]));
+}
+
 fn find_references<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
     match value {
         Value::Object(members) => {
