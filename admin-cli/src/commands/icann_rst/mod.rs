@@ -189,7 +189,7 @@ struct RegistryArgs {
     /// The form of postal data that the registry accepts, int or loc [default: both]
     #[arg(long, value_name = "TYPE", value_parser = ["int", "loc"])]
     postal_info: Option<String>,
-    /// Which glue the zone holds
+    /// Which glue the zone holds. Namingo's is wide; with narrow, epp-26 is skipped
     #[arg(long, value_enum, default_value = "narrow")]
     glue_policy: GluePolicyArg,
     /// A file with an `<extension>` that every login needs

@@ -21,6 +21,8 @@ struct ZoneComparison {
     equal: usize,
     intended: Vec<String>,
     mismatches: Vec<String>,
+    /// How many of the mismatches are new addresses of hosts that serve only other domains than their own.
+    wide_glue: usize,
 }
 
 impl Move<'_> {
@@ -49,13 +51,28 @@ impl Move<'_> {
             self.args.notes.as_deref(),
         )?;
         text += &list("Mismatches", &found.mismatches, self.args.list.as_deref())?;
-        if !found.mismatches.is_empty() {
-            text += "\nRecords that belong to no domain, and the DS records of a second level, go into dns.records of the policy.\n\
-                     To accept the differences: namingo-admin move skip compare-zone --reason TEXT\n";
-        }
+        text += &advice(&found);
         Ok(CommandOutput::new(&found, config::command_hint::complete(&text))?
             .with_success(found.mismatches.is_empty()))
     }
+}
+
+fn advice(found: &ZoneComparison) -> String {
+    let mut text = String::new();
+    if found.wide_glue > 0 {
+        text += &format!(
+            "\nMismatches that are wide glue: {}. This registry also publishes the addresses of hosts that serve only other\n\
+             domains than their own, and the old zone did not. That is harmless if the addresses are current.\n",
+            found.wide_glue
+        );
+    }
+    if found.mismatches.len() > found.wide_glue {
+        text += "\nRecords that belong to no domain, and the DS records of a second level, go into dns.records of the policy.\n";
+    }
+    if !found.mismatches.is_empty() {
+        text += "To accept the differences: namingo-admin move skip compare-zone --reason TEXT\n";
+    }
+    text
 }
 
 /// Returns the first lines, and writes all to the file.
@@ -80,6 +97,7 @@ fn compare(old: &ZoneContent, new: &ZoneContent) -> ZoneComparison {
     let mut own_servers = HashSet::new();
     let mut domains = HashSet::new();
     let mut domain_servers = HashSet::new();
+    let mut in_domain_servers = HashSet::new();
     for record in old.records.iter().chain(&new.records).filter(|record| record.rtype == Rtype::NS) {
         let server = record.data.trim_end_matches('.');
         if is_apex(new, &record.owner) {
@@ -87,6 +105,12 @@ fn compare(old: &ZoneContent, new: &ZoneContent) -> ZoneComparison {
         } else {
             domains.insert(record.owner.as_str());
             domain_servers.insert(server);
+            if server
+                .strip_suffix(record.owner.as_str())
+                .is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+            {
+                in_domain_servers.insert(server);
+            }
         }
     }
 
@@ -105,12 +129,56 @@ fn compare(old: &ZoneContent, new: &ZoneContent) -> ZoneComparison {
         }
     };
 
+    let is_address = |record: &ZoneRecord| matches!(record.rtype, Rtype::A | Rtype::AAAA);
+    let had_glue: HashSet<&str> =
+        old.records.iter().filter(|it| is_address(it)).map(|it| it.owner.as_str()).collect();
+    let is_wide_glue = |record: &ZoneRecord| {
+        let host = record.owner.as_str();
+        is_address(record)
+            && domain_servers.contains(host)
+            && !in_domain_servers.contains(host)
+            && !had_glue.contains(host)
+    };
+
     let mut found =
         ZoneComparison { equal: old.records.intersection(&new.records).count(), ..ZoneComparison::default() };
     for record in old.records.symmetric_difference(&new.records) {
         let sign = if old.records.contains(record) { '-' } else { '+' };
         let lines = if is_intended(record) { &mut found.intended } else { &mut found.mismatches };
         lines.push(format!("{sign} {record}"));
+        found.wide_glue += usize::from(is_wide_glue(record));
     }
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn zone(addresses: &[(&str, &str)]) -> ZoneContent {
+        let record = |(owner, data): &(&str, &str), rtype| ZoneRecord {
+            owner: (*owner).into(),
+            rtype,
+            data: (*data).into(),
+        };
+        let mut zone = ZoneContent::default();
+        zone.records
+            .extend([("a.xx", "own.a.xx."), ("b.xx", "other.a.xx.")].map(|it| record(&it, Rtype::NS)));
+        zone.records.extend(addresses.iter().map(|it| record(it, Rtype::A)));
+        zone
+    }
+
+    #[test]
+    fn only_new_glue_for_other_domains_is_explained_as_wide() {
+        let own = ("own.a.xx", "192.0.2.1");
+        let other = ("other.a.xx", "192.0.2.2");
+        let new = zone(&[own, other]);
+
+        let text = advice(&compare(&zone(&[own]), &new));
+        assert!(text.contains("wide glue: 1.") && !text.contains("dns.records"), "{text}");
+        for old in [zone(&[other]), zone(&[own, ("other.a.xx", "192.0.2.3")])] {
+            let text = advice(&compare(&old, &new));
+            assert!(!text.contains("wide glue") && text.contains("move skip"), "{text}");
+        }
+    }
 }
