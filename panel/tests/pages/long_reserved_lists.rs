@@ -50,3 +50,16 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
         assert_eq!(page.contains(text), is_shown, "{text} in {page}");
     }
 }
+
+#[tokio::test]
+async fn too_many_names_lead_to_the_command_that_takes_them() {
+    let harness = Harness::new();
+    let names = Vec::from_iter((0..1001).map(|n| format!("name{n}"))).join("\n");
+    for (kind, command) in
+        [("reserved", "tld reserve example --file"), ("free-blocked", "tld unblock example --file")]
+    {
+        let fields = [("name", names.as_str()), ("zone", "example"), ("kind", kind)];
+        let refused = harness.post("administrator", "/reserved", &fields).await;
+        assert!(refused.status == 422 && refused.text.contains(command), "{}", refused.text);
+    }
+}

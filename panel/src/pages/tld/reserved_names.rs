@@ -121,11 +121,23 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     Ok(object.finish())
 }
 
+/// The command that does the same as the form, for a list of any length.
+fn cli_command(input: &ReservationForm, tld: &str) -> String {
+    let verb = match input.kind.as_str() {
+        "blocked" => "block",
+        "free-blocked" => "unblock",
+        "free-reserved" => "unreserve",
+        _ => "reserve",
+    };
+    format!("namingo-admin tld {verb} {tld} --file FILE")
+}
+
 fn read_names(ctx: &RequestContext, input: &ReservationForm) -> Result<NameList, Line> {
     let mut list = forms::pasted_names::parse(ctx, &input.name, ListKind::Candidates)?;
     if let Some(bytes) = &input.file {
         if bytes.len() > FILE_BYTES_MAX {
-            return Err(field_errors::at("names-file", ctx.t("reserved-file-hint")));
+            let args = [("command", cli_command(input, &input.zone).into())];
+            return Err(field_errors::at("names-file", ctx.t_args("reserved-file-too-large", &args)));
         }
         let uploaded = NameList::from_file(bytes, ListKind::Labels, None);
         let uploaded = uploaded.map_err(|error| forms::pasted_names::message(ctx, &error))?;
@@ -135,8 +147,13 @@ fn read_names(ctx: &RequestContext, input: &ReservationForm) -> Result<NameList,
     Ok(list)
 }
 
-/// The one TLD of the names, and their labels. A label alone is in the TLD `chosen`.
-fn split(ctx: &RequestContext, names: &[String], chosen: &str) -> Result<(String, Vec<String>), Line> {
+/// The one TLD of the names, and their labels. A label alone is in the TLD that the form has.
+fn split(
+    ctx: &RequestContext,
+    names: &[String],
+    input: &ReservationForm,
+) -> Result<(String, Vec<String>), Line> {
+    let chosen = input.zone.as_str();
     let tld_of = |name: &String| {
         let name = pasted_name(name);
         name.trim_end_matches('.').split_once('.').map_or(chosen, |(_, tld)| tld).to_ascii_lowercase()
@@ -154,8 +171,12 @@ fn split(ctx: &RequestContext, names: &[String], chosen: &str) -> Result<(String
 
     let labels: BTreeSet<String> = names.iter().map(|name| normalize_label(name, &tld)).collect();
     if labels.len() > ReserveLabels::LABELS_MAX {
-        let args = [("n", labels.len().into()), ("most", ReserveLabels::LABELS_MAX.into())];
-        return Err(invalid(ctx.t_args("batch-too-many", &args)));
+        let args = [
+            ("n", labels.len().into()),
+            ("most", ReserveLabels::LABELS_MAX.into()),
+            ("command", cli_command(input, &tld).into()),
+        ];
+        return Err(invalid(ctx.t_args("reserved-too-many", &args)));
     }
     Ok((tld, labels.into_iter().collect()))
 }
@@ -164,7 +185,7 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     let input = ReservationForm::parse(&ctx)?;
     let form = page(&ctx)?;
     let read =
-        read_names(&ctx, &input).and_then(|list| Ok((split(&ctx, &list.names, &input.zone)?, list.notices)));
+        read_names(&ctx, &input).and_then(|list| Ok((split(&ctx, &list.names, &input)?, list.notices)));
     let ((name, labels), notices) = match read {
         Ok(read) => read,
         Err(error) => return Ok(PageResponse::form_error(form, error)),
