@@ -20,6 +20,7 @@ pub mod paths;
 pub mod pki;
 pub mod service_sandbox;
 pub mod service_start;
+pub mod toml_error;
 
 pub use crate::{
     bootstrap::{

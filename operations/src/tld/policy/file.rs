@@ -68,6 +68,8 @@ pub fn read_policy(text: &str) -> PolicyFile {
         file.check();
     }
     file.diagnostics.sort_by_key(|diagnostic| diagnostic.line);
+    // one wrong character can cause several errors
+    file.diagnostics.dedup();
     file
 }
 
@@ -227,7 +229,7 @@ fn syntax_error(text: &str, lines: &LineIndex, error: &toml::de::Error) -> FileD
     let line = lines.at(span.start);
     let message = match error.message() {
         DUPLICATE_KEY => format!("{} is there twice: leave one of them", quoted(text, span)),
-        other => format!("this is not TOML: {other}"),
+        _ => format!("this is not TOML: {}", config::toml_error::message(text, error)),
     };
     FileDiagnostic::at(line, message)
 }

@@ -114,7 +114,7 @@ pub(super) fn read_with<T>(
     let line_at = |offset: usize| text.as_bytes()[..offset].iter().filter(|b| **b == b'\n').count() + 1;
     let root = DeTable::parse(text).map_err(|e| {
         let line = e.span().map(|span| line_at(span.start.min(text.len())));
-        ConfigError::new(path, line, "", e.message())
+        ConfigError::new(path, line, "", crate::toml_error::message(text, &e))
     })?;
     let mut lines = KeyLines { file: path.to_owned(), lines: BTreeMap::new() };
     record_lines(root.get_ref(), "", &line_at, &mut lines.lines);
