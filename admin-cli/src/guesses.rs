@@ -5,13 +5,15 @@ use std::cmp::Reverse;
 
 const EDIT_POLICY: &str =
     "A TLD's policy is a file. To change it, begin with: `namingo-admin tld export TLD`";
+const LIST_LABELS: &str =
+    "To list the reserved, blocked and premium names of a TLD: `namingo-admin tld show TLD --names`";
 /// How many of the nearest commands are named.
 const NEAREST_MAX: usize = 4;
 /// From this Jaro-Winkler similarity on, a word counts as a misspelling or another form of another.
 const SIMILARITY_MIN: f64 = 0.9;
 
 /// Words that mean something else here, each with what was probably meant.
-const OTHER_MEANINGS: [(&[&str], &str); 10] = [
+const OTHER_MEANINGS: [(&[&str], &str); 16] = [
     (
         &["domain", "transfer", "--to"],
         "`domain transfer` answers a pending transfer. To give a domain to another registrar: \
@@ -36,6 +38,15 @@ const OTHER_MEANINGS: [(&[&str], &str); 10] = [
         &["node", "logs"],
         "A node logs to its standard error. For the service: `journalctl -u namingo`. Commands are in `namingo-admin audit list`.",
     ),
+    (&["reserved", "list"], LIST_LABELS),
+    (&["reserved", "show"], LIST_LABELS),
+    (&["blocked", "list"], LIST_LABELS),
+    (&["premium", "list"], LIST_LABELS),
+    (
+        &["registrar", "statement"],
+        "For a registrar's statement: `namingo-admin billing statement CLID CURRENCY`",
+    ),
+    (&["registrar", "invoices"], "A registrar's invoices are in `namingo-admin billing invoices`."),
     (&["tld", "set"], EDIT_POLICY),
     (&["node", "list"], "The nodes are in `namingo-admin cluster status`."),
     (&["tld", "update"], EDIT_POLICY),
@@ -49,6 +60,9 @@ const SYNONYMS: [&[&str]; 5] = [
     &["update", "set", "edit"],
     &["delete", "remove", "revoke", "cancel", "rm"],
 ];
+
+/// After a noun that has a `history`, these mean that. Elsewhere they mean the audit log.
+const HISTORY_WORDS: [&str; 5] = ["log", "logs", "audit", "events", "changes"];
 
 /// Words of other programs, each with the words that this one has for it.
 const OTHER_WORDS: [(&[&str], &[&str]); 9] = [
@@ -84,6 +98,9 @@ pub fn hint(program: &Command, words: &[String]) -> Option<String> {
             command = subcommand;
             path.push(subcommand.get_name());
             continue;
+        }
+        if !path.is_empty() && HISTORY_WORDS.contains(word) && command.find_subcommand("history").is_some() {
+            return Some(format!("The command for this is `{} history`.", path.join(" ")));
         }
         if let Some(verb) =
             synonyms(word).find(|verb| !path.is_empty() && command.find_subcommand(verb).is_some())

@@ -72,6 +72,13 @@ async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
 }
 
 #[tokio::test]
+async fn an_invitation_of_an_unknown_user_asks_for_a_role() {
+    let node = Node::start().await;
+    let operator = Administrator::of(&node).await;
+    assert_has(&operator.run("user invite anna", 1).await, &["does not exist", "add --role"]);
+}
+
+#[tokio::test]
 async fn the_summary_of_a_decision_has_no_personal_data() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;

@@ -14,6 +14,7 @@ use crate::{
     },
     target_node::{CONFIG_HELP, TargetNode},
 };
+use admin::CallError;
 use clap::{Args, Subcommand};
 use config::{PendingUserCertificate, command_hint};
 use operations::{
@@ -21,7 +22,7 @@ use operations::{
     ShowInvitation, ShowUser, UpdateUser, UserView,
 };
 use registry::{
-    Timestamp,
+    Refusal, Timestamp,
     auth::{Role, TOTP_SECRET_LEN, TotpSecret},
 };
 use ring::rand::{SecureRandom, SystemRandom};
@@ -181,10 +182,7 @@ impl UserCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             UserCommand::Add(add) => add.run(target).await,
-            UserCommand::Invite(request) => {
-                target.client()?.call(&request).await?;
-                show_invitation(target, &ShowInvitation { name: request.name }).await
-            }
+            UserCommand::Invite(request) => invite(target, request).await,
             UserCommand::Invitation(request) => show_invitation(target, &request).await,
             UserCommand::Email(request) => {
                 let what = match request.email {
@@ -361,4 +359,17 @@ fn render(user: &UserView) -> String {
         .with_each("Unix user", &user.unix_users)
         .with("language", &user.language)
         .text()
+}
+
+async fn invite(target: &TargetNode, request: InviteUser) -> Result<CommandOutput, CliError> {
+    let unknown = Refusal::UserUnknown { name: request.name.clone() };
+    let mut result = target.client()?.call(&request).await;
+    if let Err(CallError::Failed(error)) = &mut result
+        && request.role.is_none()
+        && error.reason == unknown.reason()
+    {
+        error.message += ". To invite a new user, add --role ROLE";
+    }
+    result?;
+    show_invitation(target, &ShowInvitation { name: request.name }).await
 }
