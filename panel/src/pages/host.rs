@@ -153,7 +153,12 @@ fn linked_domains(ctx: &RequestContext, id: HostId) -> Result<(Vec<Line>, bool),
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let (id, host) = find(&ctx)?;
+    let found = find(&ctx);
+    if crate::pages::audit::history::is_tab_of_missing(&ctx, &found) {
+        return crate::pages::audit::history::of_host(ctx).await;
+    }
+
+    let (id, host) = found?;
     let sponsor = registrar::handle_of(&ctx.view, host.sponsor)?;
 
     let (linked_domains, has_more) = linked_domains(&ctx, id)?;

@@ -171,8 +171,32 @@ async fn the_audit_log_leads_to_the_history_of_a_deleted_host() {
 
     let path = format!("/hosts/{name}/history");
     assert_has(&harness.get("administrator", "/journal?registrar=alpha").await, &[path.as_str()]);
-    for user_name in ["administrator", "alpha-owner"] {
-        assert_has(&harness.get(user_name, &path).await, &["Deleted"]);
+}
+
+#[tokio::test]
+async fn the_history_tab_outlasts_its_object() {
+    let harness = Harness::new();
+    let name = "ns.gone.example.net";
+    let create = HostCreate { name: name.into(), addresses: Vec::new(), sponsor: None };
+    let handle = harness.add_contact("gone", "alpha");
+    harness.operate(Harness::create_domain("gone.example", "alpha"));
+    for command in [
+        Command::HostCreate(Box::new(create)),
+        Command::HostDelete(HostDelete { name: name.into() }),
+        Command::ContactDelete(registry::contact::ContactDelete { handle: handle.clone() }),
+        Command::DomainDelete(registry::domain::DomainDelete { name: "gone.example".into(), cltrid: None }),
+    ] {
+        harness.run_ok(&alpha(&harness), command);
     }
-    assert_eq!(harness.get("beta-owner", &path).await.status, 404);
+
+    for object in
+        [format!("/hosts/{name}"), format!("/contacts/{handle}"), "/domains/gone.example".to_owned()]
+    {
+        for path in [format!("{object}/history"), format!("{object}?tab=history")] {
+            for user_name in ["administrator", "alpha-owner"] {
+                assert_has(&harness.get(user_name, &path).await, &["Deleted"]);
+            }
+            assert_eq!(harness.get("beta-owner", &path).await.status, 404, "{path}");
+        }
+    }
 }

@@ -39,6 +39,11 @@ pub fn as_of_card(ctx: &RequestContext, path: &str) -> Card {
     Card::new("as-of", ctx.t("as-of-title")).section(Form { uses_get: true, ..form })
 }
 
+/// Whether the request is for the History tab of an object that wasn't `found`. Links to that tab outlast the object.
+pub fn is_tab_of_missing<T>(ctx: &RequestContext, found: &Result<T, PageError>) -> bool {
+    ctx.query.get("tab") == "history" && matches!(found, Err(PageError::NotFound))
+}
+
 pub async fn of_domain(ctx: RequestContext) -> PageResult {
     show(ctx, ObjectKind::Domain).await
 }

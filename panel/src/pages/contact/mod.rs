@@ -237,7 +237,12 @@ pub(super) fn public_summary(contact: &Contact) -> Line {
 pub async fn show(ctx: RequestContext) -> PageResult {
     // as in EPP, a registrar also sees the contacts of its domains, which may be another registrar's after a transfer
     let by = ctx.current_user()?.user.actor("");
-    let (id, contact, Visibility::Full) = contact::info::find(&ctx.view, &by, ctx.path.get("handle"))? else {
+    let found = contact::info::find(&ctx.view, &by, ctx.path.get("handle")).map_err(PageError::from);
+    if crate::pages::audit::history::is_tab_of_missing(&ctx, &found) {
+        return crate::pages::audit::history::of_contact(ctx).await;
+    }
+
+    let (id, contact, Visibility::Full) = found? else {
         return Err(PageError::NotFound);
     };
     let data = if sees_personal_data(&ctx) { Some(unseal(&ctx, &contact)?) } else { None };

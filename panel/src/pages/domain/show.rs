@@ -54,7 +54,12 @@ pub(super) fn find(ctx: &RequestContext) -> Result<VisibleDomain, PageError> {
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let found = find(&ctx)?;
+    let found = find(&ctx);
+    if crate::pages::audit::history::is_tab_of_missing(&ctx, &found) {
+        return crate::pages::audit::history::of_domain(ctx).await;
+    }
+
+    let found = found?;
     let VisibleDomain { name, domain, tld, .. } = &found;
     let cache = &ctx.panel.cache;
     let info =
