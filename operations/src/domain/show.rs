@@ -81,6 +81,9 @@ pub struct DomainView {
     pub dependents_partial: bool,
     pub ds: Vec<DsRecord>,
     pub authinfo_set: bool,
+    /// Whether the authInfo is set, but is too old or has ended with the registrant's e-mail address.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub authinfo_expired: bool,
     pub life: LifecycleView,
     /// Absent if the node is of version 0.4 or earlier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -123,6 +126,8 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
 
     let dependents = registry::host::dependents(view, &info.name)?;
     let domain = info.domain;
+    let has_valid_authinfo =
+        domain.unrevoked_authinfo(view)?.is_some_and(|set| set.is_valid_at(registry::view::state_time(view)));
     let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
     let attribute = |host: &HostAttribute| {
         let addresses = host.addresses.iter().map(ToString::to_string);
@@ -157,6 +162,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         dependents_partial: dependents.is_partial,
         ds: domain.ds.iter().map(ds_view).collect(),
         authinfo_set: domain.authinfo.is_some(),
+        authinfo_expired: domain.authinfo.is_some() && !has_valid_authinfo,
         life: lifecycle,
         state: Some(NameStateView::from(&state)),
     })

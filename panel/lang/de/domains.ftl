@@ -43,6 +43,7 @@ not-signed = Nicht signiert
 transfer-code = Auth-Code
 code-set = gesetzt (nicht einsehbar)
 code-unset = nicht gesetzt; der Code eines Kontakts kann einen Transfer dennoch erlauben
+code-expired = abgelaufen; der Code eines Kontakts kann einen Transfer dennoch erlauben
 status = Status
 statuses = Statuswerte
 status-ok = keine Einschränkungen

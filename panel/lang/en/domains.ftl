@@ -43,6 +43,7 @@ not-signed = Not signed
 transfer-code = Authorization code
 code-set = set (it can’t be displayed)
 code-unset = not set; a contact’s code can still authorize a transfer
+code-expired = expired; a contact’s code can still authorize a transfer
 status = Status
 statuses = Statuses
 status-ok = no restrictions

@@ -43,6 +43,7 @@ not-signed = Non signé
 transfer-code = Code d’autorisation
 code-set = défini (non affichable)
 code-unset = non défini ; le code d’un contact peut encore autoriser un transfert
+code-expired = expiré ; le code d’un contact peut encore autoriser un transfert
 status = Statut
 statuses = Statuts
 status-ok = aucune restriction

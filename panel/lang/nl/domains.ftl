@@ -43,6 +43,7 @@ not-signed = Niet ondertekend
 transfer-code = Verhuiscode
 code-set = ingesteld (niet in te zien)
 code-unset = niet ingesteld; verhuizen kan nog met de code van een contact
+code-expired = verlopen; verhuizen kan nog met de code van een contact
 status = Status
 statuses = Statussen
 status-ok = geen beperkingen

@@ -291,12 +291,18 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
     assert_eq!(shown.mark, Some(ReservationKind::Reserved));
     assert_eq!(shown.statuses, ["inactive"]);
     assert_eq!(shown.ds, create("").ds);
-    assert!(shown.authinfo_set);
+    assert!(shown.authinfo_set && !shown.authinfo_expired);
     assert!(!serde_json::to_string(&shown).unwrap().contains("aB3$"));
     assert_eq!(
         api_error(client.call(&operations::ShowDomain { name: "free.example".into() }).await).reason,
         "not_found"
     );
+
+    // A write brings the state to the clock's time.
+    node.advance_ms(15 * registry::DAY_MS);
+    node.register("later.example").await;
+    let shown = client.call(&operations::ShowDomain { name: "kept.example".into() }).await.unwrap();
+    assert!(shown.authinfo_set && shown.authinfo_expired);
 }
 
 #[tokio::test]

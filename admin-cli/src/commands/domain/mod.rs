@@ -304,7 +304,7 @@ fn render(d: &DomainView) -> String {
             d.dependents.map(|domains| Dependents { domains, is_partial: d.dependents_partial }),
         )
         .with_each("DS", &d.ds)
-        .with("authInfo", if d.authinfo_set { "set" } else { "unset" })
+        .with("authInfo", authinfo_state(d))
         .with("created", &render_time_and_actor(d.created, d.creator.as_deref()))
         .with_optional(
             "updated",
@@ -373,5 +373,13 @@ fn render_time_and_actor(instant: impl std::fmt::Display, by: Option<&str>) -> S
     match by {
         Some(by) => format!("{instant} by {by}"),
         None => instant.to_string(),
+    }
+}
+
+fn authinfo_state(domain: &DomainView) -> &'static str {
+    match (domain.authinfo_set, domain.authinfo_expired) {
+        (false, _) => "unset",
+        (true, false) => "set",
+        (true, true) => "expired",
     }
 }

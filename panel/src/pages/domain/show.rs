@@ -88,7 +88,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let verified = verification::cases::domain_card(&ctx, name, domain, &tld.policy)?;
     let dns = dns_card(&ctx, &info, dns_status(&ctx, state.dns.state, state.dns.is_paused))?;
     let mut aside: Vec<Card> = contacts.iter().cloned().collect();
-    aside.extend([dns.clone(), security_card(&ctx, &info)]);
+    aside.extend([dns.clone(), security_card(&ctx, &info)?]);
     aside.push(cases::domain_card::card(&ctx, name, domain, &tld.policy).await?);
     aside.extend(idn_card::card(&ctx, name, tld)?);
 
@@ -201,15 +201,19 @@ fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Result<
     Ok(Card::new("dns", "DNS".into()).section(Section::Properties(properties)))
 }
 
-fn security_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
-    let has_code = info.domain.authinfo.is_some_and(|set| set.is_valid_at(ctx.state_time()));
-    let code = Property::new(ctx.t("transfer-code"), ctx.t(if has_code { "code-set" } else { "code-unset" }));
+fn security_card(ctx: &RequestContext, info: &DomainInfo) -> Result<Card, PageError> {
+    let state = match info.domain.unrevoked_authinfo(&ctx.view)? {
+        Some(set) if set.is_valid_at(ctx.state_time()) => "code-set",
+        _ if info.domain.authinfo.is_some() => "code-expired",
+        _ => "code-unset",
+    };
+    let code = Property::new(ctx.t("transfer-code"), ctx.t(state));
     let statuses = info.statuses.iter().map(|word| {
         let meaning = ctx.texts.find(&format!("status-{}", word.to_lowercase()), &[]);
         Property::new(ctx.t("status"), Line::from(meaning).and(Inline::Code((*word).to_owned())))
     });
-    Card::new("security", ctx.t("object-security"))
-        .section(Section::Properties(statuses.chain([code]).collect()))
+    Ok(Card::new("security", ctx.t("object-security"))
+        .section(Section::Properties(statuses.chain([code]).collect())))
 }
 
 /// What RDAP, WHOIS and DAS answer for the domain.
