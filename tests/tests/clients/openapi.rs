@@ -35,7 +35,6 @@ fn generated_requests_get_documented_responses() {
     schemathesis
         .current_dir(&work)
         .env("SCHEMATHESIS_HOOKS", beside("clients/schemathesis_hooks.py"))
-        .env("PYTHONDONTWRITEBYTECODE", "1")
         .env("NO_PROXY", "*")
         .env("NAMINGO_SECONDARY", secondary.local_addr().unwrap().to_string())
         .env("NAMINGO_CONTACT", cases["cases"][0]["holder"].as_str().unwrap())

@@ -15,12 +15,7 @@ fn script(python: &Path, name: &str, registry: &TestCluster) -> Command {
     command
         .arg(beside("clients").join(name))
         .current_dir(registry.data_dir.parent().unwrap())
-        .envs([
-            ("PATH", path.as_str()),
-            ("NO_PROXY", "*"),
-            ("no_proxy", "*"),
-            ("PYTHONDONTWRITEBYTECODE", "1"),
-        ])
+        .envs([("PATH", path.as_str()), ("NO_PROXY", "*"), ("no_proxy", "*")])
         .env("NAMINGO_TRIAL_DATA", &registry.data_dir)
         .env("NAMINGO_TRIAL_PORT_OFFSET", registry.ports.offset.to_string())
         .env("NAMINGO_TRIAL_ADMIN", program("namingo-admin"));
