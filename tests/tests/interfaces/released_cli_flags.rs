@@ -1,8 +1,8 @@
 //! `commands.txt`: the commands and flags of both programs, as in `namingo-admin epp check --kind VALUE`. A line that
 //! ends in `= host` gives an allowed value, and `ARG` is the first positional argument, `ARG ARG` the second.
 //!
-//! Each probe ends with `--help`. The parser reads from left to right, so it has accepted all that stands before, and
-//! nothing is carried out. This finds hidden aliases, too.
+//! A line that today's help doesn't show, such as a hidden alias, is probed. Each probe ends with `--help`. The parser
+//! reads from left to right, so it has accepted all that stands before, and nothing is carried out.
 
 use super::{Lines, check};
 use std::process::Command;
@@ -68,7 +68,10 @@ fn commands_and_flags_are_still_accepted() {
     {
         assert!(probe(&format!("namingo-admin {invented}")).is_err(), "{invented} is accepted");
     }
-    check(FILE, probe);
+
+    // A probe starts the program once or twice, and one help shows all lines of a command.
+    let shown = record();
+    check(FILE, |line| if shown.contains(line) { Ok(()) } else { probe(line) });
 }
 
 pub fn record() -> Lines {
