@@ -206,6 +206,7 @@ async fn revenue_and_deferred_revenue_of_two_years_are_as_worked_out_by_hand() {
 #[tokio::test]
 async fn a_report_for_one_tld_has_no_name_or_amount_of_another() {
     let node = with_prices().await;
+    admin(&node, "tld create foreign").await;
     node.create_contact("foreign-1");
     admin(&node, "host create ns.used.invalid --registrar alpha --reason test").await;
     admin(&node, "host create ns.foreign.invalid --registrar beta --reason test").await;

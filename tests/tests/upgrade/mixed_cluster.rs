@@ -6,6 +6,7 @@
 use crate::{damaged_state_file::SCRUBBED, self_repair::damage_domains};
 use std::{
     path::{Path, PathBuf},
+    process::Command,
     time::Duration,
 };
 use tests::{
@@ -129,10 +130,29 @@ fn assert_new_drills_are_refused(registry: &TestCluster, mix: &Mix) {
     assert!(!registry.log().contains("a drill begins"), "{}", registry.log());
 }
 
+/// Each node is asked by the `namingo-admin` of the other release. With 0.6.0, one of the two lacks `--tld`.
+fn assert_full_reports_work(registry: &TestCluster, mix: &Mix) {
+    for (node, other_release) in [("1", &mix.minority), ("3", &mix.majority)] {
+        let report = |options: &[&str]| {
+            let mut command = Command::new(other_release.with_file_name("namingo-admin"));
+            command.arg("--data-dir").arg(&registry.data_dir).args(["--node", node, "report", "sqlite"]);
+            command.arg(registry.data_dir.join("report.db")).args(options).output().unwrap()
+        };
+        registry.wait_until("the report is written", || report(&[]).status.success());
+
+        let limited = report(&["--tld", "example"]);
+        assert!(
+            !limited.status.success() && String::from_utf8_lossy(&limited.stderr).contains("--tld"),
+            "{limited:?}"
+        );
+    }
+}
+
 #[test]
 fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back() {
     with_both_mixes(|registry, mix, load| {
         assert_new_drills_are_refused(registry, mix);
+        assert_full_reports_work(registry, mix);
         for leader in [1, 3] {
             make_leader(registry, leader);
             assert_reads_are_fresh(registry, leader);
