@@ -372,17 +372,7 @@ impl Display for Effect {
                     verdicts.map(|(verdict, claims)| format!("mark as {verdict}: {}", join(claims.iter())));
                 f.write_str(&lines.collect::<Vec<_>>().join("\n"))
             }
-            Effect::DecideCase { decision, tld } => {
-                match decision {
-                    CaseDecision::Extend { days } => write!(f, "extend the case by {days} days")?,
-                    CaseDecision::Hold => f.write_str("take the registrant's domains out of the zone now")?,
-                    CaseDecision::Withdraw => f.write_str("withdraw the case")?,
-                }
-                match tld {
-                    Some(tld) => write!(f, ", in .{tld}"),
-                    None => f.write_str(", in all TLDs"),
-                }
-            }
+            Effect::DecideCase { decision, tld } => write_case_decision(f, *decision, tld.as_deref()),
             Effect::Reserve { name, kind, note } if note.is_empty() => write!(f, "list {name} as {kind}"),
             Effect::Reserve { name, kind, note } => write!(f, "list {name} as {kind}: {note}"),
             Effect::Unreserve { name, kind } => write!(f, "no longer list {name} as {kind}"),
@@ -412,6 +402,18 @@ impl Display for Effect {
                 write!(f, "take names out of the zone: {names} by {source}")
             }
         }
+    }
+}
+
+fn write_case_decision(f: &mut Formatter<'_>, decision: CaseDecision, tld: Option<&str>) -> fmt::Result {
+    match decision {
+        CaseDecision::Extend { days } => write!(f, "extend the case by {days} days")?,
+        CaseDecision::Hold => f.write_str("take the registrant's domains out of the zone now")?,
+        CaseDecision::Withdraw => f.write_str("withdraw the case")?,
+    }
+    match tld {
+        Some(tld) => write!(f, ", in .{tld}"),
+        None => f.write_str(", in all TLDs"),
     }
 }
 

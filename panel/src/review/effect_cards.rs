@@ -183,10 +183,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
             let text = ctx.t(if is_exempt { "expiry-exempt-text" } else { "expiry-unexempt-text" });
             vec![("name", registry::view::both_forms(&name).into_owned()), ("expiry-exemption", text)]
         }
-        Effect::DecideCreate { roid, registrar, registrant } => {
-            let applicant = registrant.map(|handle| ("pending-create-applicant", handle));
-            applicant.into_iter().chain([("registrar", registrar), ("pending-create-roid", roid)]).collect()
-        }
+        Effect::DecideCreate { roid, registrar, registrant } => applicant_rows(roid, registrar, registrant),
         Effect::WaiveFee => vec![("plan-charged", ctx.t("free-of-charge"))],
         Effect::SetSeller(seller) => seller_rows(ctx, *seller),
         Effect::CreateToken { tld, terms, registrars, uses } => {
@@ -261,6 +258,11 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         // It has blocks of its own.
         Effect::BulkJob(_) => Vec::new(),
     }
+}
+
+fn applicant_rows(roid: String, registrar: String, registrant: Option<String>) -> Rows {
+    let applicant = registrant.map(|handle| ("pending-create-applicant", handle));
+    applicant.into_iter().chain([("registrar", registrar), ("pending-create-roid", roid)]).collect()
 }
 
 fn api_token_rows(ctx: &RequestContext, scopes: &[String], expires: Option<Timestamp>) -> Rows {
