@@ -232,6 +232,7 @@ fn a_record_that_cannot_be_written_leaves_a_gap_for_90_days() {
         log.flush();
         assert_eq!(find(&log, all()).gaps.len(), gaps, "day {day}");
     }
+    assert_eq!(Partition::Overflow(3).files(dir.path()).unwrap().len(), 2, "each day has its own file");
 }
 
 #[test]

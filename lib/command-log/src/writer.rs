@@ -33,6 +33,8 @@ pub(crate) struct Writer {
 struct Tail {
     path: PathBuf,
     block: Block,
+    /// A file expires as a whole, so each day begins a new one.
+    day: i64,
 }
 
 #[derive(Default)]
@@ -125,11 +127,13 @@ impl Writer {
     /// Writes as many lines as the current block takes, and returns their number.
     fn write_block(&mut self, partition: Partition, lines: &[Line]) -> io::Result<usize> {
         let file_bytes = self.limits.file_bytes_of(partition);
+        let at = lines[0].record.at;
+        let day = at.div_euclid(DAY_MS);
 
         // The tail is put back only after a success, so nothing is appended to half a line.
-        let Tail { path, mut block } = match self.tails.remove(&partition) {
-            Some(tail) if tail.block.end < file_bytes && tail.path.exists() => tail,
-            _ => self.begin_file(partition, lines[0].record.at)?,
+        let Tail { path, mut block, .. } = match self.tails.remove(&partition) {
+            Some(tail) if day <= tail.day && tail.block.end < file_bytes && tail.path.exists() => tail,
+            _ => self.begin_file(partition, at)?,
         };
 
         let is_full = |block: &Block| block.bytes() >= BLOCK_BYTES || block.end >= file_bytes;
@@ -151,7 +155,7 @@ impl Writer {
             let _ = append(&index::path_of(&path), block.to_line()?.as_bytes());
             block = Block::empty_at(block.end);
         }
-        self.tails.insert(partition, Tail { path, block });
+        self.tails.insert(partition, Tail { path, block, day });
         Ok(written)
     }
 
@@ -161,7 +165,7 @@ impl Writer {
         let path = partition.next_file(&self.root, at)?;
         // A deleted file of this name may have left its index.
         let _ = fs::remove_file(index::path_of(&path));
-        Ok(Tail { path, block: Block::empty_at(0) })
+        Ok(Tail { path, block: Block::empty_at(0), day: at.div_euclid(DAY_MS) })
     }
 }
 

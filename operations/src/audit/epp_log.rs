@@ -3,10 +3,10 @@
 use crate::{ApiError, Context, DateTime, Open, Query};
 use clap::Args;
 use command_log::{CommandRecord, CommandSearch, Gap, GapCause, Position};
-use registry::{CommandField, Refusal, RegistrarId, Timestamp, registrar, view};
+use registry::{CommandField, Refusal, RegistrarId, Timestamp, engine::tables::FORMER_NAME, registrar, view};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::View;
+use storage::{Read, StorageError, View};
 
 const LIMIT_DEFAULT: usize = 100;
 /// The size of all words of a search together, which is sent to every node.
@@ -167,13 +167,21 @@ fn instant(ms: i64) -> DateTime {
     DateTime(Timestamp(ms))
 }
 
+/// The clID of a command's registrar, even a deleted one. It is empty if the registrar is unknown, which is no defect:
+/// a login can name any, and the log can be ahead of the view.
+pub fn sender_clid(view: &View, record: &CommandRecord) -> Result<String, StorageError> {
+    match registrar::by_id(view, RegistrarId(record.registrar))? {
+        Some(sender) => Ok(sender.handle),
+        None => Ok(view.get(&FORMER_NAME, &record.registrar)?.unwrap_or_default()),
+    }
+}
+
 fn command_view(view: &View, record: CommandRecord) -> Result<LoggedCommand, ApiError> {
-    let sender = registrar::by_id(view, RegistrarId(record.registrar))?;
     Ok(LoggedCommand {
         arrived: instant(record.arrived()),
         answered: instant(record.at),
         node: record.node,
-        registrar: sender.map(|sender| sender.handle).unwrap_or_default(),
+        registrar: sender_clid(view, &record)?,
         command: record.verb,
         object: record.object,
         code: record.code,

@@ -17,7 +17,7 @@ use crate::{
 };
 use command_log::{CommandPage, CommandRecord, CommandSearch, Gap, GapCause, Position};
 use filter::Filter;
-use registry::{RegistrarId, Timestamp, registrar};
+use registry::Timestamp;
 
 const FILTERS: [&str; 4] = ["q", "registrar", "since", "until"];
 
@@ -134,8 +134,7 @@ fn gap_text(ctx: &RequestContext, gap: &Gap) -> String {
 
 /// The clID of a command's registrar; empty for a login with an unknown one.
 fn handle_of(ctx: &RequestContext, record: &CommandRecord) -> String {
-    let found = registrar::by_id(&ctx.view, RegistrarId(record.registrar)).ok().flatten();
-    found.map(|registrar| registrar.handle).unwrap_or_default()
+    operations::sender_clid(&ctx.view, record).unwrap_or_default()
 }
 
 fn table(
@@ -156,8 +155,9 @@ fn table(
         let name = if record.object.is_empty() { record.verb.clone() } else { record.object.clone() };
         let to = query.page_url(&[("id", &record.svtrid), ("at", &record.arrived().to_string())]);
         let brief = summary(ctx, record);
+        let brief = (brief != name).then_some(Inline::Muted(brief));
         let time = exact_time(ctx, record.arrived());
-        let first = Cell::from(Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)));
+        let first = Cell::from(Line::from(Inline::object_link(to, name)).and(brief));
         let mut cells = vec![first.sub(time.as_str())];
         if has_registrar {
             let handle = handle_of(ctx, record);
