@@ -3,7 +3,7 @@
 
 use crate::Caveat;
 use registry::{
-    Command, DomainName,
+    Command, DomainName, Feature,
     tld::{self, ReservationType, Tld},
     view::state_time,
     zone::{self, ZoneDecision},
@@ -22,8 +22,9 @@ pub(crate) fn left_out(view: &View, command: &Command) -> Result<Option<Caveat>,
             tlds.insert(name);
         }
     }
-    let is_pause = matches!(command, Command::TldPause(_));
-    Ok((!tlds.is_empty()).then_some(Caveat::InnerTldsLeftOut { tlds, is_pause }))
+    let can_include = matches!(command, Command::TldPause(it) if it.inner.is_empty())
+        && Feature::InnerTldPauses.is_on(view)?;
+    Ok((!tlds.is_empty()).then_some(Caveat::InnerTldsLeftOut { tlds, can_include }))
 }
 
 /// [`left_out`] as the warnings of a reply.

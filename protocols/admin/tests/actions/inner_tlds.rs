@@ -48,7 +48,7 @@ async fn only_the_option_waits_for_the_upgrade() {
 
     let plain = pause(&node, "xx", false);
     assert!(json!(plain).get("with_inner_tlds").is_none(), "older nodes refuse the field");
-    node.client.call(&plain).await.unwrap();
+    assert!(!node.client.call(&plain).await.unwrap().warnings[0].contains("--with-inner-tlds"));
 }
 
 #[tokio::test]
