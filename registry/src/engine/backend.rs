@@ -54,9 +54,9 @@ impl fmt::Display for Unavailable {
                 write!(f, "the outcome of {svtrid} is unknown; ask again in a minute")
             }
             Unavailable::Busy => f.write_str("the cluster is busy; try again"),
-Unavailable::OverBudget { retry_after_s } => {
-write!(f, "you have exceeded your write budget; nothing was done, try again in {retry_after_s} s")
-}
+            Unavailable::OverBudget { retry_after_s } => {
+                write!(f, "write budget exceeded; nothing was done, try again in {retry_after_s} s")
+            }
             Unavailable::DiskFull => f.write_str("this node's disk is full; use another node"),
             Unavailable::ClockDiffers { by_ms } => {
                 write!(
