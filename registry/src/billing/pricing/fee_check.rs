@@ -181,9 +181,12 @@ pub fn pending_transfer(
 
     let now = Timestamp(view.header().state_time);
     let completion = if Feature::TransferForecasts.is_on(view)? { transfer.action } else { now };
-    // a grace period is shorter than a year, so only one automatic renewal can be refunded
-    let renewal = domain.open_graces(completion).find(|grace| grace.service == BillableService::AutoRenew);
-    Ok(match renewal.and_then(|grace| grace.refundable).filter(|refundable| refundable.units > 0) {
+    // The grace period of a late renewal can overlap that of the next one.
+    let renewals = domain.open_graces(completion).filter(|grace| grace.service == BillableService::AutoRenew);
+    let credit = renewals.filter_map(|grace| grace.refundable).reduce(|sum, more| {
+        if more.currency == sum.currency { Money { units: sum.units + more.units, ..sum } } else { sum }
+    });
+    Ok(match credit.filter(|refundable| refundable.units > 0) {
         Some(refundable) => Some(bill(
             refundable.currency,
             vec![line(LedgerEntryKind::AutoRenew, Money { units: -refundable.units, ..refundable }, 0)],

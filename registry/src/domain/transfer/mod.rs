@@ -369,7 +369,7 @@ impl Domain {
         (years > 0).then(|| Domain::capped_expiry(expiry, years, policy, at))
     }
 
-    /// The domain with the year of an automatic renewal that is still to come, if a transfer at `at` can't refund it.
+    /// The domain with the year of each automatic renewal that is still to come, if a transfer at `at` can't refund it.
     fn with_final_renewal(
         &self,
         db: &impl Read,
@@ -379,14 +379,16 @@ impl Domain {
     ) -> Result<Domain, StorageError> {
         let mut later = self.clone();
         let renews_itself = policy.at_expiry == AtExpiry::Renew && !self.is_cancelled(policy);
-        let (renewal, grace_days) = match self.stage {
+        let (mut renewal, grace_days) = match self.stage {
             DomainStage::Active if is_exempt(db, name)? => (self.expiry, 0),
             DomainStage::Active if renews_itself => (self.expiry, policy.auto_renew_grace_days),
             DomainStage::Expired { until } if renews_itself => (until, policy.auto_renew_grace_days),
             _ => return Ok(later),
         };
-        if renewal < at && renewal.plus_days(grace_days) <= at {
-            later.expiry = self.expiry.plus_years(1);
+        // After a change to `at_expiry = "renew"`, a late renewal can be followed by the next one within days.
+        while renewal < at && renewal.plus_days(grace_days) <= at {
+            later.expiry = later.expiry.plus_years(1);
+            renewal = renewal.max(later.expiry);
         }
         Ok(later)
     }
