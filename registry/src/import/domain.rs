@@ -190,7 +190,9 @@ impl ImportedDomain {
         let policy = &tld.policy;
         match new.stage {
             DomainStage::Redemption { until, .. } => {
-                let deleted = until.plus_ms(-i64::from(policy.redemption_days) * DAY_MS).min(ctx.at);
+                // The period may have been shorter when it began, but a delete is also an update.
+                let begin = until.plus_ms(-i64::from(policy.redemption_days) * DAY_MS).min(ctx.at);
+                let deleted = begin.max(new.updated.unwrap_or(begin));
                 new.safeguards.earliest_release = new.held_release_time(ctx, policy, deleted)?;
             }
             DomainStage::PendingRestore { .. } => {
