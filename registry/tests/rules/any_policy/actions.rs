@@ -138,6 +138,8 @@ fn of_staff(seen: &Observation) -> Vec<(usize, Action)> {
         (2, Action::OpenCase(Category::Dispute, Measure::Lock)),
         (1, Action::OpenCase(Category::Urs, Measure::Lock)),
         (2, Action::OpenCase(Category::Phishing, Measure::Hold)),
+        // Only an abuse case can lock a deleted name.
+        (if seen.stage.is_renewable() { 0 } else { 3 }, Action::OpenCase(Category::Phishing, Measure::Lock)),
         (if is_restricted { 25 } else { 2 }, Action::CloseCase),
         (if is_restricted { 8 } else { 1 }, Action::RegistryLock),
         (if is_restricted { 5 } else { 0 }, Action::Unlock),

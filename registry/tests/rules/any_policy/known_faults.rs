@@ -94,3 +94,29 @@ fn a_paused_transfer_and_an_undo_cost_more_than_expected() {
     assert_fixed(Violation::WrongTransferDate, GTLD, &[day(20), REQUEST, Pause(30)]);
     assert_fixed(Violation::UndoChangesExpiry, SLOW_TRANSFERS, &[day(12), Delete, day(15), Undo]);
 }
+
+#[test]
+fn a_transfer_was_forecast_without_two_renewals_before_it() {
+    let transfers = "transfer_pending_days = 5\ntransfer_years = 1\ntransfer_years_max = 1";
+    let keys = format!("{transfers}\nat_expiry = 'hold'\nexpired_zone_days = 364");
+    let renews = SetPolicy(Box::new(with_keys(transfers)));
+    assert_fixed(Violation::WrongTransferDate, &keys, &[day(362), REQUEST, renews, day(370)]);
+}
+
+#[test]
+fn a_held_name_was_freed_early_after_an_import_with_other_periods() {
+    let hold = OpenCase(Category::Phishing, Measure::Hold);
+    let longer = SetPolicy(Box::new(with_keys("redemption_days = 30")));
+    assert_fixed(
+        Violation::HeldNameFreedEarly,
+        "redemption_days = 3",
+        &[hold, Delete, longer, ExportAndImport],
+    );
+}
+
+#[test]
+fn a_year_that_ended_right_after_a_long_lock_left_no_time() {
+    let keys = "at_expiry = 'hold'\nexpired_hold_days = 1\ntransfer_years = 1\ntransfer_years_max = 1";
+    let dispute = OpenCase(Category::Dispute, Measure::Lock);
+    assert_fixed(Violation::NoTimeAfterLock, keys, &[dispute, day(364), CloseCase, REQUEST, day(370)]);
+}

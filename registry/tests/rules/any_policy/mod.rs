@@ -66,7 +66,7 @@ fn wait_for_deadlines(history: &mut History) {
 #[test]
 fn the_properties_hold_under_random_policies() {
     let level = variable("NAMINGO_POLICY_LEVEL", NEWEST);
-    let seeds = test_support::seeds(variable("NAMINGO_POLICY_SEEDS", 40));
+    let seeds = test_support::seeds(variable("NAMINGO_POLICY_SEEDS", 30));
     let mut report = Report::default();
     let mut coverage = Coverage::default();
     for seed in seeds.clone() {

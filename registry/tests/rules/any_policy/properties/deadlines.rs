@@ -122,8 +122,8 @@ impl Deadlines {
             let policy = &after.tld.policy;
             *self = Deadlines::default();
             if !before.is_cancelled() && before.stage != Stage::Active {
-                let days = policy.expired_hold_days.max(1);
-                self.promise(Stage::OnHold, Violation::NoTimeAfterImport, after.at.plus_days(days));
+                let until = after.at.plus_days(policy.expired_hold_days).max(after.at.plus_ms(1));
+                self.promise(Stage::OnHold, Violation::NoTimeAfterImport, until);
             }
         }
         if *change.action == Action::Upgrade {

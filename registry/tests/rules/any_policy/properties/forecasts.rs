@@ -4,7 +4,7 @@ use super::{Action, Change, Stage, Violation};
 use registry::{
     Outcome, Refusal,
     billing::LedgerEntryKind,
-    domain::{NextEvent, RestoreOp},
+    domain::{NextEvent, REGISTRY_LOCK, RestoreOp},
     engine::event::Event,
 };
 
@@ -15,9 +15,9 @@ pub fn check(change: &Change<'_>) -> Vec<Violation> {
     }
 
     // Forecasts don't include an open registry lock that closes, a URS lock that yields, or the transfer of a variant.
+    let is_lock_changed = REGISTRY_LOCK.into_iter().any(|status| before.has(status) != after.has(status));
     let follows_variant = before.transfer.is_none() && after.sponsor() != before.sponsor();
-    let is_changed =
-        after.stage != Stage::Free && (before.is_locked() != after.is_locked() || follows_variant);
+    let is_changed = after.stage != Stage::Free && (is_lock_changed || follows_variant);
     if is_changed || before.stage == Stage::PendingCreate && after.at < before.until {
         return Vec::new();
     }
@@ -61,7 +61,7 @@ fn check_transfer(change: &Change<'_>) -> Option<Violation> {
             return Some(Violation::WrongTransferDate);
         }
         // The credit for an automatic renewal is shown once that has been charged.
-        let is_renewed = after.expiry() > before.expiry() && forecast.credit == 0;
+        let is_renewed = after.expiry() > before.expiry() && later.credit < forecast.credit;
         let is_true = later.fee == forecast.fee && (later.credit == forecast.credit || is_renewed);
         return (!is_true).then_some(Violation::WrongTransferFee);
     }
