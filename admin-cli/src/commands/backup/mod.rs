@@ -41,7 +41,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const PROGRESS_FILES: u64 = 50;
 /// How much later than planned the log may reach the archive.
 const ARCHIVE_DELAY_MAX_MS: i64 = 60_000;
-/// How long an idle cluster collects heartbeats before it archives them.
+/// How long an idle cluster collects heartbeats before it archives them: see [`backup::LogArchiver::can_wait`].
 const ARCHIVE_IDLE_MAX_MS: i64 = 10 * MINUTE_MS;
 
 #[derive(Debug, Subcommand)]
