@@ -151,7 +151,7 @@ struct Options<'a> {
     cluster: Option<&'a ClusterStatus>,
     command_log: Option<&'a LogSearcher>,
     has_resolver: bool,
-    load: ClusterLoad,
+    load: Option<&'a ClusterLoad>,
     is_sandbox: bool,
     is_empty: bool,
 }
@@ -174,8 +174,8 @@ impl Harness {
         Harness::build(PanelMemory::default(), Options { cluster: Some(status), ..Options::default() })
     }
 
-    pub fn with_load(load: ClusterLoad) -> Harness {
-        Harness::build(PanelMemory::default(), Options { load, ..Options::default() })
+    pub fn with_load(load: &ClusterLoad) -> Harness {
+        Harness::build(PanelMemory::default(), Options { load: Some(load), ..Options::default() })
     }
 
     pub fn with_command_log(
@@ -199,8 +199,11 @@ impl Harness {
     }
 
     fn build(memory: PanelMemory, options: Options<'_>) -> Harness {
-        let mut node =
-            FakeNode { has_resolver: options.has_resolver, load: options.load.clone(), ..single_node() };
+        let mut node = FakeNode {
+            has_resolver: options.has_resolver,
+            load: options.load.cloned().unwrap_or_default(),
+            ..single_node()
+        };
         node.status = options.cluster.cloned().or(node.status);
         node.command_log = options.command_log.cloned();
         let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));

@@ -12,7 +12,7 @@ fn busy_registry() -> Harness {
         (idle.registrar(handle).0, RegistrarLoad { last_minute, throttled_for_s })
     };
     let registrars = [load("alpha", 987, 120), load("beta", 654, 119)].into();
-    Harness::with_load(ClusterLoad { registrars, missing_nodes: vec![3] })
+    Harness::with_load(&ClusterLoad { registrars, missing_nodes: vec![3] })
 }
 
 #[tokio::test]
