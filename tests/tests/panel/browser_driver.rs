@@ -19,6 +19,16 @@ use tests::test_cluster::{TestCluster, connect};
 /// How long a page may take on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(60);
 const TABS_MAX: usize = 60;
+/// Chromium's own toolbar, and the processes and frames that it prepares for each page, only cost time here.
+const UNUSED_FEATURES: [&str; 7] = [
+    "InitialWebUI",
+    "PreloadTopChromeWebUI",
+    "RenderDocument",
+    "SpareRendererForSitePerProcess",
+    "WebUIOmniboxAimPopup",
+    "WebUIOmniboxPopup",
+    "WebUIReloadButton",
+];
 
 pub struct Browser {
     driver: Chromedriver,
@@ -44,7 +54,8 @@ impl Browser {
 
         let mut chrome = json!({ "args": [
             "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
-            "--window-size=1440,1000",
+            "--window-size=1440,1000", "--disable-software-rasterizer",
+            format!("--disable-features={}", UNUSED_FEATURES.join(",")),
         ] });
         if !has_scripts {
             chrome["prefs"] = json!({ "profile.managed_default_content_settings.javascript": 2 });
