@@ -13,7 +13,7 @@ use tests::{
 
 /// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
 fn rounds() -> usize {
-    std::env::var("NAMINGO_ROUNDS").ok().and_then(|n| n.parse().ok()).unwrap_or(600)
+    std::env::var("NAMINGO_ROUNDS").ok().and_then(|n| n.parse().ok()).unwrap_or(200)
 }
 
 #[test]

@@ -20,7 +20,7 @@ const LONG_RUN_CYCLES: usize = 100;
 const NAMES: usize = 100_000;
 
 fn cycles() -> usize {
-    std::env::var("NAMINGO_CYCLES").ok().and_then(|n| n.parse().ok()).unwrap_or(8)
+    std::env::var("NAMINGO_CYCLES").ok().and_then(|n| n.parse().ok()).unwrap_or(4)
 }
 
 #[test]

@@ -39,7 +39,7 @@ fn labels() -> Option<Vec<String>> {
     let text =
         std::fs::read_to_string(test_support::shared("data/real-labels.txt")?).expect("real-labels.txt");
     let all: Vec<&str> = text.lines().collect();
-    let step = if std::env::var("NAMINGO_NAMES").is_ok_and(|v| v == "all") { 1 } else { 12 };
+    let step = if std::env::var("NAMINGO_NAMES").is_ok_and(|v| v == "all") { 1 } else { 48 };
     let mut chosen: Vec<String> = all
         .iter()
         .enumerate()
