@@ -1,5 +1,5 @@
 //! Limits how many tests run nodes at the same time under `cargo test`, which starts a test on each core. Nextest gives
-//! each test a process of its own, and has the same limit in `.config/nextest.toml`.
+//! each test a process of its own, and has its limit in `.config/nextest.toml`.
 
 use std::{
     cell::RefCell,
