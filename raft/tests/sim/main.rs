@@ -54,8 +54,8 @@ const FAULT_PHASE: Duration = Duration::from_secs(12);
 const RECOVERY: Duration = Duration::from_secs(40);
 /// Clients of each node.
 const CLIENTS: u64 = 4;
-/// The default number of seeds: about half a minute.
-const SEEDS: u64 = 20;
+/// The default number of seeds: about a minute.
+const SEEDS: u64 = 10;
 /// The rarest bug appears in about one run of ten.
 const SEEDS_FOR_A_MUTANT: u64 = 120;
 
@@ -257,7 +257,7 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
         "{runs} runs: {commands} commands acknowledged through {boots} lives and {fast_failovers} fast failovers"
     );
     // A single seed that is repeated need not send a snapshot.
-    let has_rare_events = (runs == 1 || parts > 0) && (runs < 20 || fast_failovers > 0);
+    let has_rare_events = (runs == 1 || parts > 0) && (runs < SEEDS || fast_failovers > 0);
     assert!(
         commands > 100 * runs && boots > 5 * runs && has_rare_events,
         "runs in which little happens prove little"
