@@ -155,7 +155,9 @@ impl Domain {
         let earliest = obstacle_end.plus_days(RENEWAL_DAYS_MIN);
         if let DomainStage::OnHold { until } = &mut self.stage {
             *until = earliest.max(*until);
-        } else if self.expiry < earliest {
+        }
+        // On hold too: after a long lock, the year that a transfer adds can end within these days.
+        if self.expiry < earliest {
             self.safeguards.renewable_until = self.safeguards.renewable_until.max(Some(earliest));
         }
     }
@@ -200,6 +202,11 @@ pub(in crate::domain) fn announce_deadline(
         return Ok(());
     }
 
+    // A stage that has only waited for a transfer ends now, and its task announces what follows.
+    if !is_on_hold && until <= ctx.at {
+        return Ok(());
+    }
+
     let is_unlocked = is_on_hold && old.is_delete_locked();
     let has_changed = is_unlocked || old.stage != new.stage || old.sponsor != new.sponsor;
     let leaves_zone = tld.policy.at_expiry == AtExpiry::Hold;
@@ -208,7 +215,11 @@ pub(in crate::domain) fn announce_deadline(
     }
 
     let domain = new.state(ctx, name, tld, ctx.at)?;
-    let until = tld.defer(until);
+    let mut until = tld.defer(until);
+    if !is_on_hold && !new.is_cancelled(&tld.policy) {
+        // A cancellation has left out the days in the zone, which the domain gets once that has ended.
+        until = until.max(tld.defer(new.expiry.plus_days(tld.policy.expired_zone_days)));
+    }
     let message = if is_on_hold {
         PollMessage::DomainExpired { domain, until }
     } else {
