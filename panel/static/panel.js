@@ -43,6 +43,8 @@
         const fresh = await swap(form.dataset.swap, url);
         if (!fresh) return;
         history.replaceState(null, "", url);
+        // The export is outside the list, and would keep the old filter.
+        document.querySelector(`a[href^="${form.getAttribute("action")}?"][href$="as=csv"]`)?.setAttribute("href", `${url}&as=csv`);
         say(fresh.querySelector("caption")?.textContent ?? "");
       } catch { /* a newer question took its place */ }
     }, 120);
