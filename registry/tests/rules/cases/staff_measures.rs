@@ -62,6 +62,8 @@ fn a_hold_has_its_own_status_until_the_purge() {
     fixture.done(&staff(), preset(NAME, Hold, true));
     assert_held(&fixture, statuses(NAME, &[], &["serverHold"]), "staff hold");
     fixture.done(&ALPHA, Command::DomainDelete(DomainDelete { name: NAME.into(), cltrid: None }));
+    assert_eq!(fixture.view().range(&STAFF_STATUSES, ..).count(), 1);
+    super::pass(&fixture, 30 * DAY);
     assert_eq!(fixture.view().range(&STAFF_STATUSES, ..).count(), 0);
 }
 
