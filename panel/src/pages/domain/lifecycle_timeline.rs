@@ -35,6 +35,15 @@ pub(super) fn card(
     Ok(card.section(Section::Lifecycle(stages(ctx, found, state)?)))
 }
 
+fn new_stage(ctx: &RequestContext, class: &'static str, id: &str, time: String) -> Stage {
+    Stage {
+        class,
+        title: ctx.texts.t(&format!("life-{id}")),
+        time,
+        text: ctx.texts.find(&format!("life-{id}-text"), &[]).unwrap_or_default(),
+    }
+}
+
 fn stages(
     ctx: &RequestContext,
     found: &VisibleDomain,
@@ -43,12 +52,7 @@ fn stages(
     let domain = &found.domain;
     let policy = &found.tld.policy;
     let texts = ctx.texts;
-    let stage = |class: &'static str, id: &str, time: String| Stage {
-        class,
-        title: texts.t(&format!("life-{id}")),
-        time,
-        text: texts.find(&format!("life-{id}-text"), &[]).unwrap_or_default(),
-    };
+    let stage = |class: &'static str, id: &str, time: String| new_stage(ctx, class, id, time);
     let on = |class: &'static str, id: &str, at: Timestamp| stage(class, id, texts.date(at));
     let until = |id: &str, at: Timestamp| {
         stage("here", id, texts.t_args("until", &[("date", texts.date_time(at).into())]))
