@@ -239,7 +239,8 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
             return Some((Deleted, "has expired: it is deleted at once"));
         }
         DomainStage::Expired { until } if until > stored.expiry.plus_days(policy.expired_zone_days) => {
-            return Some((Assumed, "has expired, and the files show no hold: it stays in the zone for now"));
+            let what = "has expired, and the files show no hold: it stays in the zone for up to five days, or until a pause ends";
+            return Some((Assumed, what));
         }
         DomainStage::Expired { .. } => return Some(held),
         DomainStage::Active if stored.expiry > at => return None,
