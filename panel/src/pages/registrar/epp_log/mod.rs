@@ -179,7 +179,8 @@ fn summary(ctx: &RequestContext, record: &CommandRecord) -> String {
     let id = format!("short-{}", record.refusal.replace('_', "-"));
     // "doesn't exist" would seem to be about the command's own object
     let is_about_other = record.refusal == "not_found" && !record.reason.contains(record.object.as_str());
-    match ctx.texts.find(&id, &[]).filter(|_| !is_about_other) {
+    let brief = if is_about_other { None } else { ctx.texts.find(&id, &[]) };
+    match brief {
         _ if !record.is_refused() => command.to_owned(),
         Some(brief) => format!("{command}: {brief}"),
         None if record.reason.is_empty() => format!("{command}: {}", ctx.t("short-syntax")),
