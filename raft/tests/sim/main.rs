@@ -257,7 +257,7 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
         "{runs} runs: {commands} commands acknowledged through {boots} lives and {fast_failovers} fast failovers"
     );
     // A single seed that is repeated need not send a snapshot.
-    let has_rare_events = (runs == 1 || parts > 0) && (runs < SEEDS || fast_failovers > 0);
+    let has_rare_events = (runs == 1 || parts > 0) && (runs < SEEDS as usize || fast_failovers > 0);
     assert!(
         commands > 100 * runs && boots > 5 * runs && has_rare_events,
         "runs in which little happens prove little"
