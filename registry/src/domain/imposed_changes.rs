@@ -36,8 +36,7 @@ pub(crate) fn impose(
     new.updated = Some(ctx.at);
     write(ctx, name, Some(old), Some(&mut *new))?;
 
-    let lock = Status::ServerDeleteProhibited;
-    if old.statuses.has(lock) && !new.statuses.has(lock) {
+    if old.is_delete_locked() && !new.is_delete_locked() {
         verification::on_unlock(ctx, name, new)?;
     }
     safeguards::announce_deadline(ctx, name, &tld, old, new)

@@ -182,7 +182,7 @@ impl Domain {
         Some(tld.defer(end))
     }
 
-    pub(super) fn is_delete_locked(&self) -> bool {
+    pub(in crate::domain) fn is_delete_locked(&self) -> bool {
         self.statuses.has(Status::ServerDeleteProhibited)
     }
 }
