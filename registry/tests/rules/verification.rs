@@ -303,6 +303,26 @@ fn objection_notice_follows_its_registrant_to_a_new_address() {
 }
 
 #[test]
+fn a_lapse_sheds_no_hold() {
+    let fixture = requiring(Claim::Email);
+    let policy = fixture.stored_tld("test").policy;
+    let policy = Policy { redemption_days: 0, restore_report_days: 0, pending_delete_days: 0, ..policy };
+    fixture.operate(set_policy(&fixture, "test", policy));
+    create_registrant(&fixture, "eve", "eve@example.com");
+    register(&fixture, "eve", "held");
+    fixture.done(&staff(), crate::refusals::domain_lifecycle::statuses("held.test", &["serverHold"], &[]));
+
+    let days_until_free = |domain: &str| {
+        (1..400).find(|_| {
+            wait(&fixture, DAY);
+            registry::domain::by_name(&fixture.view(), &name(domain)).unwrap().is_none()
+        })
+    };
+    assert!(days_until_free("eve.test").is_some());
+    assert_eq!(days_until_free("held.test"), Some(30));
+}
+
+#[test]
 fn suspended_domain_returns_with_a_verified_registrant() {
     let fixture = requiring(Claim::Email);
     let [zone, name] = ["test", "a.test"].map(|text| DomainName::parse(text).unwrap());

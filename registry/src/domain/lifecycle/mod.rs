@@ -354,12 +354,14 @@ pub(crate) fn delete_unverified(
     status: VerificationStatus,
 ) -> Result<bool, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
-    let is_new = old.is_new(ctx.at);
-    let stage = if is_new { None } else { stage_after_delete(ctx, &tld.policy, old, DeletedBy::Scheduler) };
+    let mut new = old.clone();
+    // Its registrar chooses the registrant, and so can bring this about.
+    new.preserve_measures(ctx, &tld.policy, ctx.at)?;
+    let stage = stage_after_refunding_delete(ctx, &tld.policy, &new, DeletedBy::Scheduler);
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
         return Ok(false);
     }
-    let mut new = old.clone();
+
     new.end_transfer(ctx, name, &tld, TransferStatus::ServerCancelled, TransferEndCause::Unverified)?;
     new.close_graces(ctx, &tld, |_| true)?;
     new.verification = Some(status);
@@ -388,6 +390,22 @@ fn begin_deletion(
     let domain = new.state(ctx, name, tld, ctx.at)?;
     ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until, gone: false });
     Ok(TaskName::AutoDelete)
+}
+
+/// [`stage_after_delete`] for a delete that refunds open grace periods. A refunded create leaves nothing to redeem.
+pub(super) fn stage_after_refunding_delete(
+    ctx: &RuleContext<'_>,
+    policy: &Policy,
+    domain: &Domain,
+    deleted_by: DeletedBy,
+) -> Option<DomainStage> {
+    if domain.is_new(ctx.at) {
+        return domain
+            .safeguards
+            .earliest_release
+            .map(|until| DomainStage::PendingDelete { until, deleted_by });
+    }
+    stage_after_delete(ctx, policy, domain, deleted_by)
 }
 
 /// The stage that follows a delete; `None`: the name is free at once.
