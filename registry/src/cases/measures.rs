@@ -221,12 +221,13 @@ impl MeasureOrder {
         match &self.measure {
             Measure::Refer { .. } => return Ok(()),
             Measure::Transfer { registrar, registrant } => {
-                let old = clear_way(ctx, number, name, old, Status::ServerTransferProhibited)?;
+                ensure_not_prohibited(ctx, number, name, old, Status::ServerTransferProhibited)?;
+                let old = registry_lock::end(ctx, name, old)?;
                 return transfer(ctx, name, &old, registrar.as_deref(), registrant.as_deref());
             }
             Measure::Delete => {
-                let old = clear_way(ctx, number, name, old, Status::ServerDeleteProhibited)?;
-                return domain::impose_delete(ctx, name, &old);
+                ensure_not_prohibited(ctx, number, name, old, Status::ServerDeleteProhibited)?;
+                return delete(ctx, name, old);
             }
             _ if is_full => {
                 return Err(invalid(format!("{RESTRICTIONS_MAX} cases restrict {name} already: close some")));
@@ -249,17 +250,17 @@ impl MeasureOrder {
     }
 }
 
-/// Ends the registry lock of a domain that a case transfers or deletes, and returns the domain.
+/// Checks that a case may transfer or delete a domain. A registry lock yields to it.
 ///
 /// # Errors
 /// Another case or staff prohibit it with `status`.
-fn clear_way(
-    ctx: &mut RuleContext<'_>,
+fn ensure_not_prohibited(
+    ctx: &RuleContext<'_>,
     number: u64,
     name: &DomainName,
     old: &Domain,
     status: Status,
-) -> Result<Domain, RuleError> {
+) -> Result<(), RuleError> {
     if old.pending_create().is_some() {
         return Err(invalid(format!("{name} waits for the approval of its create: reject that instead")));
     }
@@ -279,7 +280,19 @@ fn clear_way(
         return Err(Refusal::StatusHeld { name, status, causes: causes.join(", ") }.into());
     }
 
-    registry_lock::end(ctx, name, old)
+    Ok(())
+}
+
+fn delete(ctx: &mut RuleContext<'_>, name: &DomainName, old: &Domain) -> Result<(), RuleError> {
+    // The end of its lock would announce a time to renew that the deletion takes away at once.
+    if matches!(old.stage, domain::DomainStage::OnHold { .. }) && Feature::TimeToRenew.is_on(ctx)? {
+        domain::impose_delete(ctx, name, old)?;
+        let (_, deleted) = domain::load_sponsored(ctx, name.as_str())?;
+        return registry_lock::end(ctx, name, &deleted).map(drop);
+    }
+
+    let unlocked = registry_lock::end(ctx, name, old)?;
+    domain::impose_delete(ctx, name, &unlocked)
 }
 
 fn transfer(

@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     bulk_jobs::undo_alpha_since,
-    cases::{close, new_case, open_case},
+    cases::{close, new_case, open_case, people, request_lock, respond},
     pause::pause,
     refusals::domain_lifecycle::restore,
 };
@@ -13,6 +13,7 @@ use registry::{
     domain::RestoreOp,
     engine::event::Event,
     poll::message::PollMessage,
+    registry_lock::NewLockChange,
     tld::AtExpiry,
     types::authinfo::AuthProof,
 };
@@ -95,6 +96,24 @@ fn five_days_remain_after_a_lock() {
         fixture.done(&ALPHA, statuses(NAME, &["clientHold"], &[]));
         assert_changes(&fixture, NAME, expiry_plus(released), ["on_hold", "released"]);
     }
+}
+
+#[test]
+fn a_case_that_deletes_a_locked_name_promises_no_time_to_renew() {
+    let fixture = registered(Policy { pending_delete_days: 10, ..without_redemption() });
+    fixture.operate(crate::users::add("eve", registry::auth::Role::Owner));
+    let owner = Actor::User { registrar: ALPHA.registrar().unwrap(), name: "eve".into() };
+    fixture.done(&owner, request_lock(NAME, NewLockChange::Lock(people(2))));
+    for contact in [0, 1] {
+        fixture.done(&Actor::System, respond(&fixture, NAME, contact, true));
+    }
+    run_until(&fixture, expiry_plus(100));
+    let before = announced(&fixture, &ALPHA);
+
+    fixture.done(&staff(), open_case(new_case(Category::Phishing, &[NAME], Some(Measure::Delete))));
+    assert_eq!(announced(&fixture, &ALPHA), before);
+    assert_changes(&fixture, NAME, expiry_plus(110), ["pending_delete", "released"]);
+    assert_sound(&fixture);
 }
 
 #[test]
