@@ -1,6 +1,8 @@
-//! Linearizable views (read index). Reads share requests to the leader, and only one request is sent at a time. A read
-//! only joins a request that is sent after the read arrived. Then it waits until this node has applied the returned
-//! index.
+//! Linearizable views (read index). Reads share requests to the leader. A read only joins a request that is sent after
+//! the read arrived. Then it waits until this node has applied the returned index.
+//!
+//! While answers are quick, one request is in flight, so more reads don't cause more requests. At a distance, waiting for
+//! it would add up to a round trip, so requests overlap.
 
 use crate::{
     deadlines,
@@ -9,6 +11,7 @@ use crate::{
     shared_node_state::Node,
     type_config::TypeConfig,
 };
+use futures_util::{StreamExt, stream};
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use registry::Unavailable;
 use std::{
@@ -23,13 +26,19 @@ pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(5);
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 /// Pause before the next attempt while there is no leader.
 const RETRY: Duration = Duration::from_millis(20);
-/// The most reads that can wait for a read index on one node.
+/// The most reads that can wait for their request to be sent.
 const QUEUE_MAX: usize = 4096;
 /// With this many reads, requests wait for more to join. Otherwise the requests would cost more than the reads
 /// themselves.
 const BATCH_FROM: usize = 8;
 /// How long a request waits for more reads to join.
 const BATCH_DELAY: Duration = Duration::from_millis(1);
+/// Requests overlap once they take this long.
+const OVERLAP_FROM: Duration = Duration::from_millis(5);
+/// How many overlapping requests are sent in the time that one takes.
+const REQUESTS_PER_ROUND_TRIP: u32 = 20;
+/// The most requests that a node has in flight.
+const IN_FLIGHT_MAX: usize = 32;
 
 /// A read that waits for its index.
 struct Waiter<C: TypeConfig> {
@@ -49,7 +58,7 @@ impl<C: TypeConfig> ReadQueue<C> {
         ReadQueue { queue, waiting: Mutex::new(Some(waiting)) }
     }
 
-    /// An index that covers everything acknowledged before this call. Can take one leader request longer than `until`,
+    /// An index that covers everything acknowledged before this call. Can take two leader requests longer than `until`,
     /// because reads have no timers of their own.
     pub(crate) async fn index(&self, until: InstantOf<C>) -> Result<u64, Unavailable> {
         let (sender, response) = oneshot::channel();
@@ -57,7 +66,7 @@ impl<C: TypeConfig> ReadQueue<C> {
         response.await.unwrap_or(Err(Unavailable::NoLeader))
     }
 
-    /// Serves the queue until `node` is gone. A second call does nothing.
+    /// Serves the queue until it is dropped. A second call does nothing.
     pub(crate) fn serve<N: Network>(
         &self,
         node: &Arc<Node<C, N>>,
@@ -72,39 +81,85 @@ impl<C: TypeConfig> ReadQueue<C> {
     }
 }
 
-/// Serves the queue: all waiting reads share the next request. With many readers, a request waits until half of the
-/// recent ones are back. So more reads don't cause more requests.
-async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, mut queue: mpsc::Receiver<Waiter<C>>) {
-    let mut waiters: Vec<Waiter<C>> = Vec::new();
-    let mut answered = 0;
-    while !waiters.is_empty() || queue.recv_many(&mut waiters, QUEUE_MAX).await > 0 {
-        let Some(node) = node.upgrade() else { return };
-        let half = (answered + waiters.len()) / 2;
-        if half >= BATCH_FROM {
-            fill_batch(&mut queue, &mut waiters, half).await;
+/// The reads that share a request.
+struct Batch<C: TypeConfig> {
+    waiters: Vec<Waiter<C>>,
+    /// Dropped once all have their answer.
+    _in_flight: oneshot::Sender<()>,
+}
+
+/// Decides when the next request is sent, and for which reads.
+struct Batcher<C: TypeConfig> {
+    queue: mpsc::Receiver<Waiter<C>>,
+    previous_end: Option<oneshot::Receiver<()>>,
+    previous_size: usize,
+}
+
+impl<C: TypeConfig> Batcher<C> {
+    /// `latency`: how long the last successful request took. `None` once the queue is closed.
+    async fn next(&mut self, latency: Duration) -> Option<Batch<C>> {
+        let is_far = latency >= OVERLAP_FROM;
+        if let Some(previous_end) = self.previous_end.take() {
+            if is_far {
+                // Without this pause, a burst would fill the limit, and later reads would wait a whole round trip.
+                drop(C::timeout(latency / REQUESTS_PER_ROUND_TRIP, previous_end).await);
+            } else {
+                drop(previous_end.await);
+            }
         }
 
+        let mut waiters = Vec::new();
+        if self.queue.recv_many(&mut waiters, QUEUE_MAX).await == 0 {
+            return None;
+        }
+        // With many readers, a request waits until half of the recent ones are back.
+        let half = (self.previous_size + waiters.len()) / 2;
+        if half >= BATCH_FROM {
+            fill_batch(&mut self.queue, &mut waiters, half).await;
+        }
+
+        let (in_flight, end) = oneshot::channel();
+        self.previous_end = Some(end);
+        self.previous_size = waiters.len();
+        Some(Batch { waiters, _in_flight: in_flight })
+    }
+}
+
+async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, queue: mpsc::Receiver<Waiter<C>>) {
+    // This covers the way to the leader and the leader's to its majority, of which a standby knows only the first.
+    let latency = &Mutex::new(Duration::ZERO);
+    let batcher = Batcher { queue, previous_end: None, previous_size: 0 };
+    let batches = stream::unfold(batcher, |mut batcher| async move {
+        let latency = *latency.lock().unwrap_or_else(PoisonError::into_inner);
+        Some((batcher.next(latency).await?, batcher))
+    });
+    batches.for_each_concurrent(IN_FLIGHT_MAX, |batch| answer(&node, batch, latency)).await;
+}
+
+/// Repeats the request until every read of the batch has its index or is late.
+async fn answer<C: TypeConfig, N: Network>(
+    node: &Weak<Node<C, N>>,
+    mut batch: Batch<C>,
+    latency: &Mutex<Duration>,
+) {
+    while !batch.waiters.is_empty() {
+        let Some(node) = node.upgrade() else { return };
+        let sent = C::now();
         if let Some(index) = request_read_index(&node).await {
-            answered = waiters.len();
-            for waiter in waiters.drain(..) {
+            *latency.lock().unwrap_or_else(PoisonError::into_inner) = C::now() - sent;
+            for waiter in batch.waiters {
                 drop(waiter.sender.send(Ok(index)));
             }
-            continue;
+            return;
         }
 
         // A distant node hears of a new leader later, and must connect to it.
         let handshakes = deadlines::for_distance(Duration::ZERO, node.farthest_voter());
         let now = C::now();
-        for late in waiters.extract_if(.., |waiter| waiter.until + handshakes <= now) {
+        for late in batch.waiters.extract_if(.., |waiter| waiter.until + handshakes <= now) {
             drop(late.sender.send(Err(Unavailable::NoLeader)));
         }
         C::sleep(RETRY).await;
-        // new reads join the next attempt; if there are too many, they stay in the queue
-        while waiters.len() < QUEUE_MAX
-            && let Ok(waiter) = queue.try_recv()
-        {
-            waiters.push(waiter);
-        }
     }
 }
 

@@ -2,11 +2,13 @@
 
 use super::{
     client_workload::large_command,
+    deterministic_runtime::Sim,
     failover_scenarios::{STANDBY, roles, simulate_with_clients, sleep_ms, write},
     shared_run_state::{VOTERS, World},
     simulated_links::SlowLink,
 };
 use futures_util::future::join_all;
+use openraft::type_config::TypeConfigExt;
 use registry::{Actor, Backend, Freshness};
 use std::{sync::Arc, time::Duration};
 
@@ -52,6 +54,43 @@ fn overlapping_writes_take_one_round_trip_each_although_appends_overtake_each_ot
         let longest = join_all(writes).await.into_iter().max().unwrap();
         assert!(longest < Duration::from_millis(160), "{longest:?}");
     });
+}
+
+#[test]
+fn overlapping_reads_take_one_round_trip_each_at_every_voter() {
+    simulate_with_clients(20, 0, async |world: &Arc<World>| {
+        let link = SlowLink { round_trip_ms: 100, ..SlowLink::default() };
+        world.lock().network.links.of_node.extend(VOTERS.map(|id| (id, link)));
+        sleep_ms(1_000).await;
+
+        for id in VOTERS {
+            let voter = &world.node(id).unwrap().0;
+            // The first read measures the distance.
+            voter.view(Freshness::Linearizable).await.unwrap();
+            let reads = (0..300).map(|n| async move {
+                sleep_ms(n).await;
+                let began = Sim::now();
+                voter.view(Freshness::Linearizable).await.unwrap();
+                Sim::now() - began
+            });
+            let longest = join_all(reads).await.into_iter().max().unwrap();
+            assert!(longest <= Duration::from_millis(115), "{longest:?} at node {id}");
+        }
+    });
+}
+
+/// The check of the clients' history finds a stale read.
+#[test]
+fn overlapping_reads_are_never_stale_although_answers_overtake_each_other() {
+    for seed in super::seeds(2) {
+        simulate_with_clients(seed, 8, async |world: &Arc<World>| {
+            let (_, [follower, _]) = roles(world);
+            let link = SlowLink { round_trip_ms: 100, ..SlowLink::default() };
+            world.lock().network.links.of_node.extend([(follower, link), (STANDBY, link)]);
+            world.lock().network.delay_ms = 20;
+            sleep_ms(3_000).await;
+        });
+    }
 }
 
 #[test]
