@@ -91,7 +91,7 @@ pub(crate) fn statuses(text: &str) -> Vec<String> {
         Some(word) => vec![word.to_owned()],
         None => items(piece).map(status).collect(),
     };
-    text.split([',', ';', '|', '\n']).flat_map(of_piece).collect()
+    text.split([',', ';', '|', '\n']).filter(|piece| !piece.is_empty()).flat_map(of_piece).collect()
 }
 
 /// `ok`, `readonly` or `terminated` (RFC 9022 section 5.4.1.1). The last two suspend a registrar, so nothing is guessed.
