@@ -55,7 +55,8 @@ pub fn publish(fixture: &Fixture, zone_follower: &mut ZoneFollower) {
         let step = zone_follower.step(&fixture.view()).unwrap();
         let ends = step.publish.is_empty() && !step.more;
         for publish in step.publish {
-            fixture.done(&Actor::System, Command::ZonePublish(Box::new(publish)));
+            fixture.done(&Actor::System, Command::ZonePublish(Box::new(publish.clone())));
+            zone_follower.confirm(&fixture.view(), &publish).unwrap();
         }
         if ends {
             return;

@@ -52,15 +52,22 @@ impl Jobs {
         let stepped = tokio::task::spawn_blocking(move || (own.step(&store.view()), own));
         let (step, own) = stepped.await?;
         *follower = own;
-        let FollowerStep { publish, more } = step?;
+        let FollowerStep { publish, more, is_building } = step?;
         let is_idle = publish.is_empty() && !more;
         for publish in publish {
-            match self.submit(Command::ZonePublish(Box::new(publish)), Actor::System).await {
+            match self.submit(Command::ZonePublish(Box::new(publish.clone())), Actor::System).await {
+                Ok(Outcome::Done(_)) => follower.confirm(&self.cluster.store().view(), &publish)?,
                 // Somebody froze the zone in the meantime.
-                Ok(Outcome::Done(_) | Outcome::Superseded) => progress.report(),
+                Ok(Outcome::Superseded) => {}
                 Ok(other) => return Err(other.into()),
                 Err(reason) => return Err(reason.into()),
             }
+            progress.report();
+        }
+
+        if is_building {
+            // A move waits for this zone. Registrars' commands have the time of the next step.
+            return Ok(Some(Duration::ZERO));
         }
         Ok((!is_idle).then_some(if more { BATCH_PAUSE } else { SPEC.every }))
     }

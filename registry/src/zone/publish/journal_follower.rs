@@ -91,6 +91,8 @@ pub struct FollowerStep {
     pub publish: Vec<ZonePublish>,
     /// Whether there is more to examine, even if nothing new happens.
     pub more: bool,
+    /// Whether a zone is being built whole, and so is served only when that is done.
+    pub is_building: bool,
 }
 
 impl ZoneFollower {
@@ -116,6 +118,10 @@ impl ZoneFollower {
             let Some(tld) = policies.get(name) else { continue };
             let zone = tlds.get(name);
             if is_paused(view, tld, zone)? {
+                if zone.is_none() && matches!(pending.sweep, Some(Sweep::Domains { after: None })) {
+                    // The check that is ahead finds them.
+                    pending.names.clear();
+                }
                 continue;
             }
 
@@ -134,11 +140,26 @@ impl ZoneFollower {
             let unblocked_upto = if upto.is_none() && needs_end { done } else { None };
             if needs_publish(view, name, tld, zone, &names, upto.or(unblocked_upto))? {
                 pending.sent_upto = upto.filter(|upto| zone.is_some_and(|zone| zone.cursor < *upto));
+                step.is_building |= is_built_whole;
                 step.publish.push(ZonePublish { zone: name.clone(), names, upto, blocked, unblocked_upto });
             }
         }
 
         Ok(step)
+    }
+
+    /// Call this when a command was carried out, with a later view. It spares a new zone's names a second calculation.
+    pub fn confirm(&mut self, view: &View, done: &ZonePublish) -> Result<(), StorageError> {
+        // A zone in service can withhold a name, and a command that ends in a hold has published none.
+        let is_new =
+            |zone: PublishedZone| zone.serial.is_none() && zone.held.is_none() && !zone.is_hold_lifted;
+        if done.blocked.is_empty()
+            && view.get(&ZONE, &done.zone)?.is_some_and(is_new)
+            && let Some(pending) = self.zones.get_mut(&done.zone)
+        {
+            pending.remove(&done.names);
+        }
+        Ok(())
     }
 
     /// The purged names that old delegations lead to. If one is registered again, those are due, even if they are withheld.
@@ -296,8 +317,14 @@ impl PendingWork {
                 break;
             }
         }
-        self.names.retain(|name| settled.binary_search(name).is_err());
+        self.remove(&settled);
         Ok(found)
+    }
+
+    fn remove(&mut self, names: &[DomainName]) {
+        for name in names {
+            self.names.remove(name);
+        }
     }
 
     /// Whether only these names, which are sorted, and blocked ones are left to do.
@@ -333,7 +360,11 @@ impl PendingWork {
                 let mut last = None;
                 for key in view.row_keys(&ZONE_NODE, range).take(ROWS_MAX) {
                     let (_, node_key) = key?;
-                    self.names.insert(name_at(zone, &node_key)?);
+                    let name = name_at(zone, &node_key)?;
+                    // The first half of the check has had the zone's domains, and the journal has the newer ones.
+                    if !(name.is_child_of(zone) && view.has(&DOMAIN, &name)?) {
+                        self.names.insert(name);
+                    }
                     last = Some(node_key);
                 }
                 last.map(|after| Sweep::Nodes { after })
