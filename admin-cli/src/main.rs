@@ -26,6 +26,9 @@ use operations::command_hint;
 use std::process::ExitCode;
 use target_node::TargetNode;
 
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Operate a Namingo registry.
 ///
 /// Without options it talks to a node on this machine. It looks in ./data/dev (from `namingo-node dev`), then in
