@@ -11,18 +11,25 @@ use crate::{
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
 use registry::{
-    Command, DomainName, Outcome, Reply, RuleError,
-    engine::{feature::Feature, tables::TLD},
+    Command, DomainName, Freshness, Outcome, Reply, RuleError,
+    engine::{
+        feature::Feature,
+        tables::{IMPORT, TLD},
+    },
     import,
     types::dnssec::hex,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 use storage::{Read, View};
+use tokio::time::{Instant, sleep};
 
 /// How many imports a list has.
 pub const IMPORTS_LISTED_MAX: usize = 100;
+/// How long a batch waits for the previous one.
+const TURN_TIMEOUT: Duration = Duration::from_secs(10);
+const TURN_POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// Begins an import from another registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -104,6 +111,7 @@ impl Workflow for SendImportBatch {
         let sealed = net::blocking(convert).await;
         let (items, positions, mut refused) = sealed.map_err(|_| internal_error())??;
 
+        wait_for_turn(context, import, part).await?;
         let epoch = items.iter().find_map(import::ImportItem::epoch);
         let command =
             Command::ImportBatch(Box::new(import::ImportBatch { import, batch: part, items, epoch }));
@@ -125,6 +133,21 @@ impl Workflow for SendImportBatch {
             Outcome::Done(_) | Outcome::Internal => Err(internal_error()),
         }
     }
+}
+
+/// A client may send a batch while the previous one is still on its way. If that doesn't come, the rule refuses this one.
+async fn wait_for_turn(context: &Context, number: u64, batch: u32) -> Result<(), ApiError> {
+    let began = Instant::now();
+    while began.elapsed() < TURN_TIMEOUT {
+        let view = context.services().backend.view(Freshness::Local).await?;
+        let is_early =
+            view.get(&IMPORT, &number)?.is_some_and(|it| it.ended.is_none() && it.batches + 1 == batch);
+        if !is_early {
+            break;
+        }
+        sleep(TURN_POLL_INTERVAL).await;
+    }
+    Ok(())
 }
 
 /// Refuses the hosts that the rule still accepts at the cluster's feature level, although they lead to a broken link.

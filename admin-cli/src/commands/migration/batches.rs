@@ -87,7 +87,7 @@ impl Batches {
     }
 }
 
-fn stopped() -> CliError {
+pub fn stopped() -> CliError {
     CliError::Failed("reading the files stopped early".into())
 }
 
@@ -105,13 +105,16 @@ fn split_into_batches(
 
     let mut batch = Vec::new();
     let mut size = 0;
+    let mut json = Vec::new();
     input.read(phase.kinds(), |item| {
         if !phase.contains(input, &item) {
             return Ok(());
         }
 
-        let bytes =
-            serde_json::to_vec(&item.object).map_err(|cause| CliError::Failed(cause.to_string()))?.len();
+        json.clear();
+        serde_json::to_writer(&mut json, &item.object)
+            .map_err(|cause| CliError::Failed(cause.to_string()))?;
+        let bytes = json.len();
         if batch.len() == BATCH_OBJECTS || size + bytes > BATCH_BYTES && !batch.is_empty() {
             send(std::mem::take(&mut batch))?;
             size = 0;

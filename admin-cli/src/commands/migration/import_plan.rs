@@ -5,7 +5,7 @@
 //! here.
 
 use super::{
-    batches::{Batches, ImportPhase},
+    batches::{Batches, ImportPhase, stopped},
     change_notes::{Note, Notes, note},
     check_references::{ObjectKey, check_external_references, dependencies, provenance_of},
     read_source_files::{ImportSource, SourceItem, find, lookup},
@@ -15,12 +15,16 @@ use super::{
 use crate::output::{Progress, result::CliError};
 use admin::Client;
 use escrow::{FileLocation, ObjectRecord, RecordKind, ReservedRecord};
-use operations::ImportEffect::{Assumed, Changed, Ignored, Purged};
+use operations::{
+    ImportDryRun,
+    ImportEffect::{Assumed, Changed, Ignored, Purged},
+};
 use registry::host::SUBORDINATES_MAX;
 use std::{
     collections::{BTreeMap, HashMap, HashSet},
     sync::Arc,
 };
+use tokio::task::JoinHandle;
 
 pub struct ImportPlan {
     pub input: Arc<ImportSource>,
@@ -46,6 +50,16 @@ struct Undecided {
     key: ObjectKey,
     needs: Vec<ObjectKey>,
     notes: Vec<Note>,
+}
+
+/// A batch that the node is checking.
+struct PendingCheck {
+    items: Vec<SourceItem>,
+    /// For each item, why a reference that leads out of the files is refused.
+    outside: Vec<Option<String>>,
+    /// The position of the first item in the request. Premium entries come before it.
+    first: usize,
+    dry_run: JoinHandle<Result<ImportDryRun, CliError>>,
 }
 
 impl ImportPlan {
@@ -80,10 +94,12 @@ impl ImportPlan {
         let total: u64 = input.index.counts.values().sum();
         for phase in ImportPhase::OBJECTS {
             let mut batches = Batches::spawn(&input, phase);
-            while let Some(items) = batches.next().await? {
-                checked += items.len();
-                for SourceItem { location, name, object, notes } in plan.validate_batch(client, items).await?
-                {
+            // A request depends only on earlier phases, so the node has the next one while this one is decided.
+            let mut next = plan.request_check(client, &mut batches).await?;
+            while let Some(check) = next {
+                next = plan.request_check(client, &mut batches).await?;
+                checked += check.items.len();
+                for SourceItem { location, name, object, notes } in plan.decide(check).await? {
                     if matches!(phase, ImportPhase::Parents | ImportPhase::Subordinates) {
                         let mut needs = dependencies(&input.index, &object);
                         needs.retain(|(kind, _)| matches!(kind, RecordKind::Host | RecordKind::Domain));
@@ -107,7 +123,15 @@ impl ImportPlan {
     }
 
     /// Why an object can't be imported, if one of its dependencies can't.
-    pub fn unmet_dependency(&self, needs: &[ObjectKey]) -> Option<String> {
+    pub fn unmet_dependency_of(&self, object: &ObjectRecord) -> Option<String> {
+        // Listing them takes time, and most imports refuse nothing.
+        if self.refused.count == 0 && self.without_glue.is_empty() {
+            return None;
+        }
+        self.unmet_dependency(&dependencies(&self.input.index, object))
+    }
+
+    fn unmet_dependency(&self, needs: &[ObjectKey]) -> Option<String> {
         needs.iter().find_map(|(kind, name)| {
             if self.refused.has(*kind, name) {
                 return Some(format!("needs the {kind} {name}, which is refused"));
@@ -118,16 +142,16 @@ impl ImportPlan {
         })
     }
 
-    /// Refuses some items of a batch, and returns the others with their notes.
-    async fn validate_batch(
-        &mut self,
+    /// Asks the node about the next batch, without waiting for its answer.
+    async fn request_check(
+        &self,
         client: &Client,
-        mut items: Vec<SourceItem>,
-    ) -> Result<Vec<SourceItem>, CliError> {
+        batches: &mut Batches,
+    ) -> Result<Option<PendingCheck>, CliError> {
+        let Some(mut items) = batches.next().await? else { return Ok(None) };
         let input = self.input.clone();
         let outside = check_external_references(client, &input.index, &mut items).await?;
 
-        // The premium entries go first, so the node's positions are offset by `first`.
         let mut objects: Vec<ObjectRecord> =
             items.iter().filter_map(|item| self.premium_entry(item)).collect();
         let first = objects.len();
@@ -137,7 +161,16 @@ impl ImportPlan {
             objects.push(object);
         }
 
-        let dry_run = input.dry_run(client, self.resumed, objects).await?;
+        let client = client.clone();
+        let resumed = self.resumed;
+        let dry_run = tokio::spawn(async move { input.dry_run(&client, resumed, objects).await });
+        Ok(Some(PendingCheck { items, outside, first, dry_run }))
+    }
+
+    /// Refuses some items of a batch, and returns the others with their notes.
+    async fn decide(&mut self, check: PendingCheck) -> Result<Vec<SourceItem>, CliError> {
+        let PendingCheck { mut items, outside, first, dry_run } = check;
+        let dry_run = dry_run.await.map_err(|_| stopped())??;
         for found in dry_run.notes {
             if let Some(item) = found.object.checked_sub(first).and_then(|n| items.get_mut(n)) {
                 item.notes.push((found.effect, found.what.into()));
@@ -158,9 +191,7 @@ impl ImportPlan {
 
             // a host that is here has its domain
             let outside = outside.filter(|_| !exists || kind != RecordKind::Host);
-            let refusal = refusal
-                .or(outside)
-                .or_else(|| self.unmet_dependency(&dependencies(&input.index, &item.object)));
+            let refusal = refusal.or(outside).or_else(|| self.unmet_dependency_of(&item.object));
             if let Some(reason) = refusal.or_else(|| self.track(&mut item, exists)) {
                 self.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
                 continue;

@@ -3,6 +3,7 @@
 //! `read_source_files` serves all three steps. `import_plan` decides what becomes of each object, `dry_run` prints that,
 //! `send_import` executes it, and `compare` checks the result. `move_command` leads through these steps and those for the DNS.
 
+mod batch_sender;
 mod batches;
 mod change_notes;
 mod check_references;

@@ -2,9 +2,9 @@
 
 use super::{
     SourceArgs,
+    batch_sender::{BatchSender, SentObject},
     batches::{Batches, ImportPhase},
     change_notes::{NoteGroup, ReadSummary},
-    check_references::dependencies,
     find_import,
     import_plan::ImportPlan,
     read_source_files::{ImportSource, SourceItem},
@@ -15,24 +15,17 @@ use crate::output::{
     self, Progress,
     result::{CliError, CommandOutput},
 };
-use admin::{CallError, Client};
+use admin::Client;
 use clap::Args;
 use config::command_hint::quote;
-use escrow::{FileLocation, ObjectRecord, RecordKind};
-use operations::{
-    ApiErrorKind as FailureKind, BatchImported, BeginImport, ImportOrigin, ImportStepResult, SendImportBatch,
-};
+use escrow::{ObjectRecord, RecordKind};
+use operations::{BeginImport, ImportOrigin, ImportStepResult, SendImportBatch};
 use registry::import::ImportStep;
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, HashMap},
-    time::{Duration, Instant},
+    time::Instant,
 };
-use tokio::time::sleep;
-
-/// How often a batch is sent again while the cluster has no leader, and the pause before that.
-const MAX_ATTEMPTS: u32 = 60;
-const RETRY_DELAY: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
 pub struct ImportArgs {
@@ -177,7 +170,7 @@ impl ImportArgs {
         let input = plan.input.clone();
         let mut origins = HashMap::new();
         let mut part = 0;
-        let mut imported = 0;
+        let mut sender = BatchSender::new(client);
         let mut progress = Progress::default();
         let mut position = 0;
         let total = input.index.counts.values().sum::<u64>();
@@ -215,18 +208,18 @@ impl ImportArgs {
                 };
                 request.origins = sent.iter().filter_map(|(_, _, name)| origin(name)).collect();
 
-                let reply = send_with_retries(client, &request).await?;
-                imported += request.objects.len().saturating_sub(reply.refused.len()) as u64;
-                // only what has changed here since the plan was made
-                for (n, reason) in reply.refused {
-                    let Some((location, kind, name)) = sent.get(n) else { continue };
-                    plan.refused.add(ImportFinding::new(location, *kind, name, reason))?;
-                }
-                progress.show(&format!("{position} of {total} objects; {imported} imported in this run"));
+                sender.send(request, sent, &mut plan.refused).await?;
+                progress.show(&format!(
+                    "{position} of {total} objects; {} imported in this run",
+                    sender.imported
+                ));
             }
+
+            // The next phase leaves out what depends on an object that this one has refused.
+            sender.flush(&mut plan.refused).await?;
         }
 
-        Ok(imported)
+        Ok(sender.imported)
     }
 
     /// The items of a batch that are to be sent.
@@ -250,8 +243,8 @@ impl ImportArgs {
                 continue;
             }
 
-            // an earlier batch may have met an object that was created after the plan was made
-            if let Some(reason) = plan.unmet_dependency(&dependencies(&input.index, &item.object)) {
+            // an earlier phase may have met an object that was created after the plan was made
+            if let Some(reason) = plan.unmet_dependency_of(&item.object) {
                 plan.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
                 continue;
             }
@@ -269,7 +262,7 @@ fn fill_request(
     request: &mut SendImportBatch,
     items: Vec<SourceItem>,
     phase: ImportPhase,
-) -> Vec<(FileLocation, RecordKind, String)> {
+) -> Vec<SentObject> {
     let mut sent = Vec::new();
     for SourceItem { location, name, object, .. } in items {
         sent.push((location, object.kind(), name));
@@ -285,21 +278,4 @@ fn fill_request(
         }
     }
     sent
-}
-
-/// Sends a batch until its outcome is known. The registry applies none twice.
-async fn send_with_retries(client: &Client, part: &SendImportBatch) -> Result<BatchImported, CliError> {
-    for _ in 1..MAX_ATTEMPTS {
-        match client.call(part).await {
-            Ok(reply) => return Ok(reply),
-            Err(CallError::Failed(failure))
-                if !matches!(failure.kind, FailureKind::Unavailable | FailureKind::Unknown) =>
-            {
-                return Err(CallError::Failed(failure).into());
-            }
-            Err(error @ CallError::InvalidResponse(_)) => return Err(error.into()),
-            Err(_) => sleep(RETRY_DELAY).await,
-        }
-    }
-    Ok(client.call(part).await?)
 }
