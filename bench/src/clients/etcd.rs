@@ -1,4 +1,4 @@
-//! etcd's `Put` over gRPC. Uses `h2` for HTTP/2 and encodes the messages itself, because a full gRPC client would make
+//! etcd's `Put` and `Range` over gRPC. Uses `h2` for HTTP/2 and encodes the messages itself, because a full gRPC client would make
 //! builds much slower.
 
 use crate::{
@@ -17,17 +17,23 @@ use std::{
     },
 };
 
-/// Clients that put values of this size under new keys.
+/// Clients that put values of this size under new keys, or read the first of them.
 pub struct Etcd {
     addresses: Vec<SocketAddr>,
-    value: Bytes,
+    /// `None` for reads.
+    value: Option<Bytes>,
     put: Arc<AtomicU64>,
 }
 
 impl Etcd {
     pub fn new(addresses: Vec<SocketAddr>, value_bytes: usize) -> Etcd {
         let value = (0..value_bytes as u64).map(|n| name_generator::spread(n) as u8).collect();
-        Etcd { addresses, value, put: Arc::default() }
+        Etcd { addresses, value: Some(value), put: Arc::default() }
+    }
+
+    /// A `Range` is linearizable unless it asks otherwise.
+    pub fn reads(addresses: Vec<SocketAddr>) -> Etcd {
+        Etcd { addresses, value: None, put: Arc::default() }
     }
 }
 
@@ -40,7 +46,8 @@ impl Target for Etcd {
         let (client, connection) = h2::client::handshake(stream).await.map_err(io::Error::other)?;
         // ends with the client, which also gets its errors
         tokio::task::spawn_local(async move { drop(connection.await) });
-        let uri = format!("http://{at}/etcdserverpb.KV/Put");
+        let method = if self.value.is_some() { "Put" } else { "Range" };
+        let uri = format!("http://{at}/etcdserverpb.KV/{method}");
         Ok(EtcdConnection { client, uri, value: self.value.clone(), put: self.put.clone() })
     }
 }
@@ -48,13 +55,13 @@ impl Target for Etcd {
 pub struct EtcdConnection {
     client: SendRequest<Bytes>,
     uri: String,
-    value: Bytes,
+    value: Option<Bytes>,
     put: Arc<AtomicU64>,
 }
 
 impl EtcdConnection {
-    /// Sends a put and returns its `grpc-status`; 0 means success.
-    async fn put(&mut self, message: Bytes) -> Result<u16, h2::Error> {
+    /// Sends a request and returns its `grpc-status`; 0 means success.
+    async fn call(&mut self, message: Bytes) -> Result<u16, h2::Error> {
         let request = Request::post(&self.uri)
             .header("content-type", "application/grpc")
             .header("te", "trailers")
@@ -82,10 +89,15 @@ fn status(headers: &HeaderMap) -> Option<u16> {
 
 impl Connection for EtcdConnection {
     async fn run_operation(&mut self, responses: &mut Responses) -> io::Result<()> {
-        let label = name_generator::label(self.put.fetch_add(1, Ordering::Relaxed));
-        let status = self.put(message(&label, &self.value)).await.map_err(io::Error::other)?;
+        let (kind, request) = match &self.value {
+            Some(value) => {
+                ("put", message(&name_generator::label(self.put.fetch_add(1, Ordering::Relaxed)), value))
+            }
+            None => ("range", message(&name_generator::label(0), &[])),
+        };
+        let status = self.call(request).await.map_err(io::Error::other)?;
         if status == 0 {
-            responses.good(ResponseKind::Text("put"), 1);
+            responses.good(ResponseKind::Text(kind), 1);
         } else {
             responses.bad(ResponseKind::Code(status), 1);
         }
@@ -93,7 +105,8 @@ impl Connection for EtcdConnection {
     }
 }
 
-/// A gRPC message with a `PutRequest { bytes key = 1; bytes value = 2; }`.
+/// A gRPC message with a `PutRequest { bytes key = 1; bytes value = 2; }`. With an empty value, it is also a
+/// `RangeRequest` for that key.
 fn message(key: &[u8], value: &[u8]) -> Bytes {
     let mut request = BytesMut::with_capacity(key.len() + value.len() + 16);
     request.put_u8(0); // not compressed

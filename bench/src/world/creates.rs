@@ -18,7 +18,7 @@ pub fn plan(connections: u32, seconds: u32) -> LoadPlan {
 }
 
 /// Also measures the processor time of the node on that machine.
-fn run(
+pub fn run(
     cluster: &WanCluster,
     machine: u64,
     target: impl Target,
@@ -42,16 +42,21 @@ pub fn create(cluster: &WanCluster, node: u64, plan: &LoadPlan) -> Result<Measur
     )
 }
 
-pub fn against_etcd(seconds: u32) -> Rows {
-    let cluster = start(&WORLD)?;
+/// Starts etcd on the voters' machines. Also returns its leader, counted from 0.
+pub fn start_etcd(cluster: &WanCluster) -> Result<(Members, usize), Box<dyn Error>> {
     let wan = &cluster.wan;
     let addresses = |port: u16| Vec::from_iter((1..=3).map(|machine| wan.at(machine, port)));
-    let (etcd, etcd_leader) = block_on(wan, LEADER, async || {
+    block_on(wan, LEADER, async || {
         let command = |n: usize| wan.command(n as u64 + 1, "etcd");
         let etcd = Members::start_at(None, &addresses(2380), addresses(2379), command).await?;
         let leader = etcd.leader().await?;
         Ok((etcd, leader))
-    })?;
+    })
+}
+
+pub fn against_etcd(seconds: u32) -> Rows {
+    let cluster = start(&WORLD)?;
+    let (etcd, etcd_leader) = start_etcd(&cluster)?;
 
     let median = |measured: Measurement| measured.record.quantile_ms(0.5);
     let mut rows = Vec::new();

@@ -6,6 +6,7 @@ mod catch_up;
 mod creates;
 mod edges;
 pub mod network;
+mod reads;
 
 use crate::{child_process::sibling_binary, load_subcommands::BenchResult};
 use serde::Serialize;
@@ -31,7 +32,7 @@ type Rows = Result<Vec<Row>, Box<dyn Error>>;
 #[derive(Debug, clap::Args)]
 pub struct Settings {
     /// What to measure
-    #[arg(value_enum, default_values = ["creates", "lag", "edges", "snapshot", "catch-up"])]
+    #[arg(value_enum, default_values = ["creates", "reads", "lag", "edges", "snapshot", "catch-up"])]
     parts: Vec<Part>,
     /// Seconds of each load
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=600))]
@@ -48,6 +49,8 @@ pub struct Settings {
 enum Part {
     /// The time of a create, against a put of etcd on the same links
     Creates,
+    /// The time of an info, against a linearizable read of etcd
+    Reads,
     /// How long after its acknowledgement an edge has a name
     Lag,
     /// What twenty edges cost the leader
@@ -86,6 +89,7 @@ impl Settings {
             );
             let rows = match part {
                 Part::Creates => creates::against_etcd(self.seconds),
+                Part::Reads => reads::against_etcd(self.seconds),
                 Part::Lag => edges::lag(self.seconds),
                 Part::Edges => edges::cost(self.seconds),
                 Part::Snapshot => creates::during_snapshot(self.seconds),
