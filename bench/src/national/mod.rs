@@ -72,6 +72,9 @@ pub struct Settings {
     /// Add an edge with this `memory_mib` before the renewals, and query it during them
     #[arg(long, value_name = "MIB")]
     edge_memory_mib: Option<u32>,
+    /// Stop after this step
+    #[arg(long, value_name = "STEP", value_parser = STEPS.map(|(name, _)| name))]
+    until: Option<String>,
     /// Print JSON instead of text
     #[arg(long)]
     json: bool,
@@ -97,7 +100,8 @@ impl Settings {
         if let Some(memory_mib) = self.memory_mib {
             site = site.restart(|config| site::with_memory(&config, 1, memory_mib))?;
         }
-        for (name, job) in STEPS {
+        let last = STEPS.iter().position(|(name, _)| self.until.as_deref() == Some(name));
+        for (name, job) in STEPS.into_iter().take(last.map_or(STEPS.len(), |last| last + 1)) {
             if !report["steps"][name].is_null() {
                 continue;
             }
@@ -225,7 +229,7 @@ fn write_until(mut session: Session, is_done: &AtomicBool) -> io::Result<Percent
 fn print_table(steps: &Value) {
     let number = |value: &Value| value.as_f64().unwrap_or_default();
     println!("step                  seconds  node MiB   CLI MiB    p99 ms  worst ms");
-    for (name, _) in STEPS {
+    for (name, _) in STEPS.into_iter().filter(|(name, _)| !steps[name].is_null()) {
         let step = &steps[name];
         let writes = &step["writes"];
         let cells =
