@@ -56,11 +56,21 @@ pub fn set_up(site: &mut Site) -> BenchResult {
     Ok(())
 }
 
-pub fn import(site: &mut Site) -> BenchResult {
-    let population = site.population;
+fn write_import_files(site: &Site) -> BenchResult {
     let folder = site.files.join("import");
     fs::create_dir(&folder)?;
-    population.write(&folder)?;
+    Ok(site.population.write(&folder)?)
+}
+
+pub fn dry_run(site: &mut Site) -> BenchResult {
+    write_import_files(site)?;
+    // It fails because of the registrars that only the import adds.
+    site.try_admin("import dry-run import --list refused.txt")?;
+    ensure_equal("refused objects", fs::read_to_string(site.files.join("refused.txt"))?.as_str(), "")
+}
+
+pub fn import(site: &mut Site) -> BenchResult {
+    write_import_files(site)?;
     let result = site.json("import run import --add-registrars --reason measurement")?;
     ensure_equal("refused objects", result["refused"].as_u64(), Some(0))
 }

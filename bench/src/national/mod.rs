@@ -43,8 +43,9 @@ const PAGE_GOAL_MS: f64 = 100.0;
 type Job = fn(&mut Site) -> BenchResult;
 
 /// In their order. Each can be repeated after an interruption.
-const STEPS: [(&str, Job); 14] = [
+const STEPS: [(&str, Job); 15] = [
     ("set up", jobs::set_up),
+    ("dry run", jobs::dry_run),
     ("import", jobs::import),
     ("zone", jobs::zone),
     ("shared objects", jobs::change_shared_objects),

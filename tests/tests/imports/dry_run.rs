@@ -55,6 +55,7 @@ fn deleted_and_expired_domains_keep_their_periods() {
     let text = fixture.text(0, "import try files --notes notes.txt");
     assert_has(&text, &["Purged at once:", "the domain gone.example", "Signed with DNSSEC: 1 of 4 domains"]);
     assert!(!text.contains("Everything can be imported"), "{text}");
+    assert!(text.contains("The import and its first zone will take "), "{text}");
     assert_has(&fixture.read("notes.txt"), &["domains.csv:5: domain old.example: has expired"]);
     let report = fixture.import("files");
     assert_eq!(noted(&report, "purged", ""), ["ns.gone.example", "gone.example"]);

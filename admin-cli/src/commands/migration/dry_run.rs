@@ -16,7 +16,15 @@ use config::command_hint::quote;
 use escrow::RecordKind;
 use operations::ImportEffect;
 use serde::Serialize;
-use std::{collections::BTreeMap, fmt::Write};
+use std::{
+    collections::BTreeMap,
+    fmt::Write,
+    time::{Duration, Instant},
+};
+
+/// How many times as long as its dry run an import takes, with its first zone. The dry run reads the same files, and
+/// uses the same machines and network. `bench national` measures both.
+const IMPORT_TIME_FACTOR: u32 = 4;
 
 #[derive(Serialize)]
 struct DryRunReport<'r> {
@@ -25,6 +33,8 @@ struct DryRunReport<'r> {
     objects: &'r BTreeMap<RecordKind, u64>,
     signed: u64,
     refused: u64,
+    /// Roughly how long the import and its first zone will take.
+    estimated_minutes: u64,
     missing_registrars: Vec<&'r String>,
     first_refused: &'r [ImportFinding],
     /// The texts and counts of `notes`.
@@ -40,12 +50,14 @@ pub async fn run(
     files: &SourceArgs,
     add_registrars: bool,
 ) -> Result<CommandOutput, CliError> {
+    let started = Instant::now();
     let (input, notes) = ImportSource::open(client, files).await?;
 
     // The import's digest depends on `--add-registrars`, so both values are tried.
     let resumed = input.find_interrupted(client, &[false, true]).await?.map(|import| import.import);
     let mut plan = ImportPlan::build(client, input.clone(), notes, resumed).await?;
     plan.refused.finish()?;
+    let estimated_minutes = estimate_minutes(started.elapsed());
 
     let index = &input.index;
     plan.missing
@@ -65,8 +77,12 @@ pub async fn run(
         " Everything can be imported."
     };
 
+    let duration = match estimated_minutes {
+        1 => "a minute or less".to_owned(),
+        minutes => format!("roughly {minutes} minutes"),
+    };
     let text = format!(
-        "{}{}{}{}\nNothing was changed.{conclusion}\n",
+        "{}{}{}{}\nThe import and its first zone will take {duration}.\nNothing was changed.{conclusion}\n",
         render_contents(&plan),
         render_missing_registrars(&plan),
         plan.refused.text("Refused"),
@@ -79,6 +95,7 @@ pub async fn run(
         objects: &index.counts,
         signed: index.signed,
         refused: plan.refused.count,
+        estimated_minutes,
         missing_registrars: plan.missing.keys().collect(),
         first_refused: &plan.refused.first,
         remarks: plan.notes.groups().into_iter().map(|group| (&group.what, group.count)).collect(),
@@ -87,6 +104,10 @@ pub async fn run(
     };
     CommandOutput::new(&report, operations::command_hint::complete(&text))
         .map(|output| output.with_success(is_clean))
+}
+
+fn estimate_minutes(dry_run: Duration) -> u64 {
+    (dry_run * IMPORT_TIME_FACTOR).as_secs().div_ceil(60).max(1)
 }
 
 impl ImportPlan {
