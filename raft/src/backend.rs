@@ -237,7 +237,13 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
             match response {
                 SubmitResponse::Outcome(outcome) => return Ok(outcome),
                 SubmitResponse::NotLeader => {}
-                SubmitResponse::Unknown => failed.may_be_in_log = true,
+                SubmitResponse::Unknown => {
+                    failed.may_be_in_log = true;
+                    // It may have been charged. Only a budget proves that the leader knows `SubmitCharged`.
+                    if self.inner.budgets.has_budget(&self.inner.node.store.view(), &request.by) {
+                        self.charge = Charge::Paid;
+                    }
+                }
                 // These two undo the mapping in `propose`, which sends `Overload::Memory` as `Busy`.
                 SubmitResponse::Busy => failed.overload = Some(Overload::Memory),
                 SubmitResponse::TooManyProposals => failed.overload = Some(Overload::Leader),

@@ -1,8 +1,13 @@
 //! Limits on writes: which ones wait, which are refused, and that refused ones were never proposed.
 
-use crate::support::{Harness, Node};
+use crate::support::{Harness, LOST_ONCE, Node};
 use raft::{RaftRole, WriteLimits};
-use registry::{Actor, Backend, Freshness, Outcome, RegistrarId, Unavailable};
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, RegistrarId, Unavailable,
+    engine::feature_level::LevelRaise,
+    registrar::WriteBudget,
+    tld::repository_settings::{RepositorySettings, SettingsSet},
+};
 use storage::{Read, WritePressure};
 use test_support::{Deadline, TIMEOUT};
 use tokio::task::JoinHandle;
@@ -111,4 +116,30 @@ async fn a_follower_whose_memory_is_full_takes_no_more_entries_and_can_be_stoppe
     let all = leader.status().last_log;
     assert!(its + 500 < all, "it took {its} of {all} entries");
     tokio::time::timeout(TIMEOUT, full.stop()).await.expect("a stop does not wait for its disk");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_write_that_may_be_in_the_log_is_neither_refused_nor_charged_again() {
+    const SUBMIT_CHARGED: u8 = 0x20;
+    let harness = Harness::new(&VOTERS).await;
+    harness.seed().await;
+    let leader = harness.leader().await;
+    let other = harness.node(leader.id() % 3 + 1);
+    let kind_of_retry = async || {
+        other.view(Freshness::Linearizable).await.unwrap();
+        let by = Actor::Registrar(RegistrarId(9));
+        let outcome = other.submit(Harness::reserve(LOST_ONCE), by, harness.svtrid(other.id())).await;
+        assert!(is_decided(&outcome), "{outcome:?}");
+        harness.take_attempts()[1]
+    };
+    assert_ne!(kind_of_retry().await, SUBMIT_CHARGED, "a leader of 0.6.0 can't read it");
+
+    harness.submit(&leader, Command::LevelRaise(LevelRaise { to: 7 })).await.unwrap();
+    let settings =
+        RepositorySettings { write_budget: WriteBudget::new(1, None), ..RepositorySettings::default() };
+    harness.submit(&leader, Command::SettingsSet(Box::new(SettingsSet { settings }))).await.unwrap();
+    leader.charge_writes(RegistrarId(9), 100_000);
+    let refused = write(&harness, &other, 1).await.unwrap();
+    assert!(matches!(refused, Err(Unavailable::OverBudget { .. })), "{refused:?}");
+    assert_eq!(kind_of_retry().await, SUBMIT_CHARGED);
 }

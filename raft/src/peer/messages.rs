@@ -142,7 +142,7 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     StepAside {
         leader: Vote,
     },
-    /// A `Submit` that has been charged to its registrar's budget. It is sent only after an answer about that budget.
+    /// A `Submit` that has been charged to its registrar's budget. It is sent only if there is such a budget.
     SubmitCharged {
         command: Box<Request>,
         sent: Timestamp,

@@ -43,6 +43,8 @@ pub struct MemNet {
 
 /// The number of the `TransferLeader` variant in [`PeerRequest`].
 const TRANSFER_LEADER: u8 = 3;
+/// The first request that forwards this text is lost, and again after [`Harness::take_attempts`].
+pub const LOST_ONCE: &str = "lost-once";
 
 /// How a node introduces itself, as encoded.
 #[derive(Serialize, Deserialize)]
@@ -65,6 +67,8 @@ type Interceptor = Arc<dyn Fn(u64, Node, Vec<u8>) -> BoxFuture<'static, CallResu
 
 #[derive(Default)]
 struct Shared {
+    /// The kinds of the requests that contained [`LOST_ONCE`].
+    attempts: Vec<u8>,
     snapshot_interceptor: Option<Interceptor>,
     nodes: BTreeMap<u64, Node>,
     cut: BTreeSet<u64>,
@@ -103,6 +107,12 @@ impl Network for MemNet {
             }
             if lane == TrafficClass::Entries && shared.loses_entries.contains(&self.from) {
                 return Err(PeerCallError::Lost("the link is stuck".into()));
+            }
+            if lane == TrafficClass::Forward && String::from_utf8_lossy(&request).contains(LOST_ONCE) {
+                shared.attempts.push(request[1]);
+                if shared.attempts.len() == 1 {
+                    return Err(PeerCallError::Lost("no answer".into()));
+                }
             }
             let is_besieged = shared.reachable_only_by.get(&to).is_some_and(|only| *only != self.from);
             let cut = shared.cut.contains(&to) || shared.cut.contains(&self.from) || is_besieged;
@@ -450,6 +460,10 @@ impl Harness {
 
     pub fn lose_entries_of(&self, id: u64) {
         self.shared.lock().unwrap().loses_entries.insert(id);
+    }
+
+    pub fn take_attempts(&self) -> Vec<u8> {
+        std::mem::take(&mut self.shared.lock().unwrap().attempts)
     }
 
     pub fn heal(&self) {
