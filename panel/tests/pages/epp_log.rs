@@ -56,6 +56,9 @@ async fn commands_are_listed_and_found_by_their_arrival() {
     }
     assert_has(&harness.get("support", "/epp?q=1-0000000000000007-2").await, &["2025-12-31T14:02:00.013Z"]);
 
+    let file = harness.get("support", "/epp?q=first.test&as=csv").await;
+    assert_has(&file, &["\n2025-12-31T14:12:00.013Z,", ",arrived,node", ",2025-12-31T14:02:00.013Z,1"]);
+
     for filter in ["since=noon", "since=2026-01-02&until=2026-01-01", "from=x", "until=25:00&as=csv"] {
         assert_eq!(harness.get("support", &format!("/epp?{filter}")).await.status, 422, "{filter}");
     }

@@ -11,6 +11,7 @@ use registry::Timestamp;
 use std::collections::BTreeMap;
 use tokio::runtime::Handle;
 
+/// `time` is that of the answer, as in earlier releases.
 const HEADER: &[&str] = &[
     "time",
     "svTRID",
@@ -21,7 +22,7 @@ const HEADER: &[&str] = &[
     "reason",
     "registrar",
     "address",
-    "answered",
+    "arrived",
     "node",
 ];
 
@@ -51,7 +52,7 @@ pub fn stream(ctx: RequestContext, mut search: CommandSearch) -> PageResult {
 
 fn command_row(ctx: &RequestContext, record: &CommandRecord) -> CsvRow {
     let cells = [
-        Timestamp(record.arrived()).to_string(),
+        Timestamp(record.at).to_string(),
         record.svtrid.clone(),
         record.cltrid.clone(),
         record.verb.clone(),
@@ -60,7 +61,7 @@ fn command_row(ctx: &RequestContext, record: &CommandRecord) -> CsvRow {
         record.reason.clone(),
         handle_of(ctx, record),
         record.address.clone(),
-        Timestamp(record.at).to_string(),
+        Timestamp(record.arrived()).to_string(),
         record.node.to_string(),
     ];
     cells.map(Into::into).to_vec()
