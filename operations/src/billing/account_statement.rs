@@ -97,8 +97,11 @@ pub struct EntryView {
     pub entry: String,
     pub at: DateTime,
     pub kind: Open<LedgerEntryKind>,
-    /// The domain, or the command's other object. A refund has that of its charge.
+    /// The domain, or the command's other object.
     pub object: String,
+    /// For a manual refund or its reversal, the `object` of the charge.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refunded_object: Option<String>,
     pub years: u8,
     /// The period that was bought.
     pub from: Option<DateTime>,
@@ -138,7 +141,8 @@ fn entry_view(
         entry: key.to_string(),
         at,
         kind: entry.kind.into(),
-        object: charge.map_or(row.object, |charge| charge.row.object).into(),
+        object: row.object.into(),
+        refunded_object: charge.map(|charge| charge.row.object.into()),
         years: entry.years,
         from: entry.period.map(|(from, _)| DateTime(from)),
         until: entry.period.map(|(_, until)| DateTime(until)),

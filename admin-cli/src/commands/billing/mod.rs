@@ -302,7 +302,7 @@ impl PayArgs {
 
 /// How many entries of a statement are held in memory without `--limit`.
 const STATEMENT_LIMIT_DEFAULT: usize = 100_000;
-const STATEMENT_HEADING: [&str; 18] = [
+const STATEMENT_HEADING: [&str; 19] = [
     "entry",
     "at",
     "account",
@@ -321,6 +321,7 @@ const STATEMENT_HEADING: [&str; 18] = [
     "invoice",
     "reason",
     "svTRID",
+    "refunded object",
 ];
 
 async fn part_of_statement(
@@ -356,10 +357,10 @@ async fn statement(client: &Client, mut request: ShowStatement) -> Result<Comman
     }
 }
 
-fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 18] {
+fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 19] {
     let instant = |at: Option<DateTime>| at.map(|at| at.to_string()).unwrap_or_default();
     let years = if e.years > 0 { e.years.to_string() } else { String::new() };
-    let cells: [&str; 18] = [
+    let cells: [&str; 19] = [
         &e.entry,
         &e.at.to_string(),
         &account.registrar,
@@ -378,6 +379,7 @@ fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 18] {
         e.invoice.as_deref().unwrap_or_default(),
         &e.reason,
         &e.svtrid,
+        &registry::view::unicode_name(e.refunded_object.as_deref().unwrap_or_default()),
     ];
     cells.map(str::to_owned)
 }
