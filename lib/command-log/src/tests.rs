@@ -232,7 +232,9 @@ fn a_record_that_cannot_be_written_leaves_a_gap_for_90_days() {
         log.flush();
         assert_eq!(find(&log, all()).gaps.len(), gaps, "day {day}");
     }
-    assert_eq!(Partition::Overflow(3).files(dir.path()).unwrap().len(), 2, "each day has its own file");
+    let files = Partition::Overflow(3).files(dir.path()).unwrap();
+    assert_eq!(files.len(), 2, "each day has its own file");
+    assert_eq!(index::load(&files[0]).unwrap().scanned_bytes, 0, "a past day is indexed to its end");
 }
 
 #[test]

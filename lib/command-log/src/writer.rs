@@ -133,7 +133,14 @@ impl Writer {
         // The tail is put back only after a success, so nothing is appended to half a line.
         let Tail { path, mut block, .. } = match self.tails.remove(&partition) {
             Some(tail) if day <= tail.day && tail.block.end < file_bytes && tail.path.exists() => tail,
-            _ => self.begin_file(partition, at)?,
+            Some(ended) => {
+                // Otherwise each search would read the end of each day's file, until the next start.
+                if ended.block.bytes() > 0 && ended.path.exists() {
+                    add_to_index(&ended.path, ended.block);
+                }
+                self.begin_file(partition, at)?
+            }
+            None => self.begin_file(partition, at)?,
         };
 
         let is_full = |block: &Block| block.bytes() >= BLOCK_BYTES || block.end >= file_bytes;
@@ -151,8 +158,7 @@ impl Writer {
         append(&path, &text)?;
 
         if is_full(&block) {
-            // Without this line, a search is only slower.
-            let _ = append(&index::path_of(&path), block.to_line()?.as_bytes());
+            add_to_index(&path, block);
             block = Block::empty_at(block.end);
         }
         self.tails.insert(partition, Tail { path, block, day });
@@ -167,6 +173,11 @@ impl Writer {
         let _ = fs::remove_file(index::path_of(&path));
         Ok(Tail { path, block: Block::empty_at(0), day: at.div_euclid(DAY_MS) })
     }
+}
+
+/// If this fails, a search is only slower.
+fn add_to_index(file: &Path, block: Block) {
+    let _ = block.to_line().and_then(|line| append(&index::path_of(file), line.as_bytes()));
 }
 
 /// No file stays open, because each registrar can have one.
