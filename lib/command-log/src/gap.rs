@@ -24,6 +24,8 @@ words::words! {
         Deleted = "deleted",
         /// Refused logins were dropped or deleted. Any stranger can cause that, so it casts no doubt on commands.
         RefusedLogins = "refused_logins",
+        /// A file has changed on the disk.
+        Damaged = "damaged",
     }
 }
 

@@ -26,6 +26,10 @@ pub(crate) struct Block {
     /// A bit for each registrar's number modulo 64.
     registrars: u64,
     pub has_refusal: bool,
+    /// The CRC-32 of its bytes.
+    checksum: u32,
+    /// Whether a line was unreadable before it was indexed. Its time and its registrar are unknown.
+    pub has_damaged_line: bool,
 }
 
 impl Block {
@@ -37,6 +41,8 @@ impl Block {
             last_answer: i64::MIN,
             registrars: 0,
             has_refusal: false,
+            checksum: 0,
+            has_damaged_line: false,
         }
     }
 
@@ -44,7 +50,19 @@ impl Block {
         self.end - self.start
     }
 
-    /// Notes a record. The caller moves `end`.
+    pub fn add_line(&mut self, line: &[u8]) {
+        let mut hasher = crc32fast::Hasher::new_with_initial(self.checksum);
+        hasher.update(line);
+        self.checksum = hasher.finalize();
+        self.end += line.len() as u64;
+    }
+
+    /// Whether these are the bytes that were indexed.
+    pub fn is_intact(&self, bytes: &[u8]) -> bool {
+        crc32fast::hash(bytes) == self.checksum
+    }
+
+    /// Notes the record of a line.
     pub fn include(&mut self, record: &CommandRecord) {
         self.first_arrival = self.first_arrival.min(record.arrived());
         self.last_answer = self.last_answer.max(record.at);
@@ -106,11 +124,16 @@ fn scan(file: &Path, start: u64) -> io::Result<Vec<Block>> {
             blocks.push(block);
             block = Block::empty_at(block.end);
         }
-        // The last line may be incomplete.
-        if let Ok(record) = serde_json::from_slice::<CommandRecord>(&line) {
-            block.include(&record);
+        match serde_json::from_slice::<CommandRecord>(&line) {
+            Ok(record) => block.include(&record),
+            Err(_) => block.has_damaged_line |= line.ends_with(b"\n"),
         }
-        block.end += line.len() as u64;
+        block.add_line(&line);
+
+        // The writer may be in the middle of this line, and its rest would look damaged.
+        if !line.ends_with(b"\n") {
+            break;
+        }
         line.clear();
     }
     blocks.push(block);

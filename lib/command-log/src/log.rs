@@ -136,14 +136,15 @@ impl CommandLog {
     /// # Errors
     /// The files can't be read.
     pub fn search(&self, node: u64, search: &CommandSearch) -> io::Result<CommandPage> {
-        let mut page = search::run(&self.shared.dir, search, READ_MAX)?;
-        page.gaps = lock(&self.shared.losses).gaps(node, search);
+        let mut page = search::run(&self.shared.dir, node, search, READ_MAX)?;
+        page.gaps.extend(lock(&self.shared.losses).gaps(node, search));
         Ok(page)
     }
 
     /// Like [`CommandLog::search`], for a node of 0.6.0 or earlier.
     pub fn search_legacy(&self, query: CommandQuery) -> io::Result<CommandMatches> {
-        let page = search::run(&self.shared.dir, &query.into(), READ_MAX)?;
+        // Its reply has no gaps, so this node's number doesn't matter.
+        let page = search::run(&self.shared.dir, 0, &query.into(), READ_MAX)?;
         Ok(CommandMatches { records: page.records, is_partial: page.next.is_some() })
     }
 }

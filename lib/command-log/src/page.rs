@@ -69,10 +69,19 @@ impl CommandPage {
     /// Adds the page of another node. The result goes back only as far as both do.
     pub fn merge(&mut self, other: CommandPage, search: &CommandSearch) {
         self.records.extend(other.records);
-        self.gaps.extend(other.gaps);
+        for gap in other.gaps {
+            self.add_gap(gap);
+        }
         self.bytes_read += other.bytes_read;
         self.next = self.next.take().max(other.next);
         self.cut(search, search.page_rows());
+    }
+
+    /// Keeps one gap for each node and cause.
+    pub fn add_gap(&mut self, gap: Gap) {
+        if !self.gaps.iter().any(|known| known.node == gap.node && known.cause == gap.cause) {
+            self.gaps.push(gap);
+        }
     }
 
     /// Sorts the records, and leaves to the next page those beyond `next` or beyond the first `rows`, at least one.

@@ -1,7 +1,7 @@
 //! Searches a node's commands, from the latest arrival backwards.
 
 use crate::{
-    CommandPage, CommandRecord, Position,
+    CommandPage, CommandRecord, Gap, GapCause, Position,
     index::{self, Block},
     partition::{Partition, if_exists},
 };
@@ -115,10 +115,10 @@ impl CommandSearch {
 }
 
 /// Reads blocks, the one with the latest answer first, until the page is full or `read_max` bytes are read.
-pub(crate) fn run(root: &Path, search: &CommandSearch, read_max: u64) -> io::Result<CommandPage> {
+pub(crate) fn run(root: &Path, node: u64, search: &CommandSearch, read_max: u64) -> io::Result<CommandPage> {
     let started = Instant::now();
     let mut page = CommandPage::default();
-    let mut blocks = candidates(root, search, &mut page.bytes_read)?;
+    let mut blocks = candidates(root, node, search, &mut page)?;
     blocks.sort_by_key(|(_, block)| Reverse(block.last_answer));
 
     for (done, (file, block)) in blocks.iter().enumerate() {
@@ -137,23 +137,31 @@ pub(crate) fn run(root: &Path, search: &CommandSearch, read_max: u64) -> io::Res
             break;
         }
 
-        let records = if_exists(read_matches(file, block, search))?.unwrap_or_default();
+        let Some(bytes) = if_exists(read_block(file, block))? else { continue };
+        if !block.is_intact(&bytes) {
+            page.add_gap(Gap::unbounded(node, GapCause::Damaged));
+        }
+        let records = matches_in(&bytes, search);
         page.merge(CommandPage { records, bytes_read: block.bytes(), ..CommandPage::default() }, search);
     }
     Ok(page)
 }
 
-/// The blocks that can have a match, each with its file.
+/// The blocks that can have a match, each with its file. Notes in `page` what was read, and any damage.
 fn candidates(
     root: &Path,
+    node: u64,
     search: &CommandSearch,
-    bytes_read: &mut u64,
+    page: &mut CommandPage,
 ) -> io::Result<Vec<(Rc<Path>, Block)>> {
     let mut found = Vec::new();
     for partition in Partition::all(root)?.into_iter().filter(|it| search.needs_partition(*it)) {
         for file in partition.files(root)? {
             let Some(index) = if_exists(index::load(&file))? else { continue };
-            *bytes_read += index.stored_bytes + index.scanned_bytes;
+            page.bytes_read += index.stored_bytes + index.scanned_bytes;
+            if index.blocks.iter().any(|block| block.has_damaged_line) {
+                page.add_gap(Gap::unbounded(node, GapCause::Damaged));
+            }
 
             let file = Rc::<Path>::from(file);
             let needed = index.blocks.into_iter().filter(|block| search.needs_block(block));
@@ -163,13 +171,16 @@ fn candidates(
     Ok(found)
 }
 
-fn read_matches(file: &Path, block: &Block, search: &CommandSearch) -> io::Result<Vec<CommandRecord>> {
+fn read_block(file: &Path, block: &Block) -> io::Result<Vec<u8>> {
     let mut bytes = vec![0; block.bytes() as usize];
     File::open(file)?.read_exact_at(&mut bytes, block.start)?;
+    Ok(bytes)
+}
 
+fn matches_in(bytes: &[u8], search: &CommandSearch) -> Vec<CommandRecord> {
     let required = search.required_texts();
     let mut records = Vec::new();
-    for line in String::from_utf8_lossy(&bytes).lines() {
+    for line in String::from_utf8_lossy(bytes).lines() {
         // Parsing costs far more than this test.
         if !required.iter().all(|word| line.to_ascii_lowercase().contains(word.as_str())) {
             continue;
@@ -187,5 +198,5 @@ fn read_matches(file: &Path, block: &Block, search: &CommandSearch) -> io::Resul
         }
         records.push(record);
     }
-    Ok(records)
+    records
 }

@@ -124,8 +124,8 @@ fn the_merged_pages_of_two_nodes_have_each_match_once_by_arrival() {
     let expected = by_arrival([busy, quiet].concat(), 950, 1060);
     for (rows, read_max) in [(7, u64::MAX), (7, 1), (ROWS_MAX, 1)] {
         let found = follow(CommandSearch { rows, ..period(950, 1060) }, |wanted| {
-            let mut page = search::run(busy_dir.path(), wanted, read_max).unwrap();
-            page.merge(search::run(quiet_dir.path(), wanted, u64::MAX).unwrap(), wanted);
+            let mut page = search::run(busy_dir.path(), 1, wanted, read_max).unwrap();
+            page.merge(search::run(quiet_dir.path(), 2, wanted, u64::MAX).unwrap(), wanted);
             page
         });
         assert_eq!(found.records, expected, "{rows} rows, {read_max} bytes");
@@ -137,7 +137,7 @@ fn a_search_that_stops_early_says_where_and_goes_on() {
     let others = (2..100).map(|at| record(at, 3, "other.test", 1000));
     let (dir, _log) = log_with(small_files(), [record(1, 3, "rare.test", 1000)].into_iter().chain(others));
     let wanted = CommandSearch { words: vec!["rare.test".into()], ..all() };
-    let page_of = |wanted: &CommandSearch| search::run(dir.path(), wanted, 5000).unwrap();
+    let page_of = |wanted: &CommandSearch| search::run(dir.path(), 1, wanted, 5000).unwrap();
 
     let first = page_of(&wanted);
     assert!(first.records.is_empty() && (50..99).contains(&first.next.unwrap().at));
@@ -235,6 +235,25 @@ fn a_record_that_cannot_be_written_leaves_a_gap_for_90_days() {
     let files = Partition::Overflow(3).files(dir.path()).unwrap();
     assert_eq!(files.len(), 2, "each day has its own file");
     assert_eq!(index::load(&files[0]).unwrap().scanned_bytes, 0, "a past day is indexed to its end");
+}
+
+#[test]
+fn a_damaged_line_is_a_gap_and_an_unfinished_one_is_not() {
+    let (dir, log) = log_with(small_files(), (0..30).map(|at| record(at, 3, "a.test", 1000)));
+    let file = Partition::Commands.files(dir.path()).unwrap().remove(0);
+    let text = fs::read_to_string(&file).unwrap();
+    let gaps_with = |changed: &str| {
+        fs::write(&file, changed).unwrap();
+        find(&log, CommandSearch { words: vec!["a.test".into()], ..period(0, 1) }).gaps
+    };
+    let damaged = [Gap::unbounded(1, GapCause::Damaged)];
+
+    assert!(gaps_with(&text).is_empty());
+    assert_eq!(gaps_with(&text.replacen("a.test", "b.test", 1)), damaged);
+
+    fs::remove_file(index::path_of(&file)).unwrap();
+    assert_eq!(gaps_with(&text.replacen('{', "?", 1)), damaged);
+    assert!(gaps_with(&text[..text.len() - 9]).is_empty());
 }
 
 #[test]

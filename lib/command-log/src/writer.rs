@@ -149,7 +149,7 @@ impl Writer {
         for line in lines {
             text.extend_from_slice(&line.json);
             block.include(&line.record);
-            block.end += line.json.len() as u64;
+            block.add_line(&line.json);
             written += 1;
             if is_full(&block) {
                 break;

@@ -20,6 +20,7 @@ epp-time-unreadable = „{ $text }“ ist nicht lesbar. Geben Sie eine Zeit in U
 epp-gap-unavailable = Knoten { $node } konnte nicht durchsucht werden, daher fehlen seine Befehle.
 epp-gap-old-version = Knoten { $node } kann bis zu seinem Upgrade nur einen Teil seines Logs durchsuchen.
 epp-gap-dropped = Knoten { $node } konnte { $count } der Befehle von { $since } bis { $until } UTC nicht aufzeichnen.
+epp-gap-damaged = Das Log von Knoten { $node } ist beschädigt, daher können Befehle fehlen oder falsch sein.
 epp-gap-deleted = Knoten { $node } hat aus Platzgründen einige Befehle bis { $until } UTC gelöscht.
 epp-gap-refused-logins = Knoten { $node } hatte bis { $until } UTC zu viele abgelehnte Anmeldungen, um alle aufzubewahren.
 epp-why-title = Warum { $name } abgelehnt wurde

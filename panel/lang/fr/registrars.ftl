@@ -20,6 +20,7 @@ epp-time-unreadable = Impossible de lire « { $text } ». Saisissez une date e
 epp-gap-unavailable = Le nœud { $node } n’a pas pu être interrogé. Ses commandes sont donc absentes.
 epp-gap-old-version = Le nœud { $node } ne peut parcourir qu’une partie de son journal avant sa mise à niveau.
 epp-gap-dropped = Le nœud { $node } n’a pas pu enregistrer { $count } des commandes du { $since } au { $until } UTC.
+epp-gap-damaged = Le journal du nœud { $node } est endommagé. Des commandes peuvent donc être absentes ou erronées.
 epp-gap-deleted = Faute de place, le nœud { $node } a supprimé des commandes reçues jusqu’au { $until } UTC.
 epp-gap-refused-logins = Jusqu’au { $until } UTC, le nœud { $node } a refusé trop de connexions pour toutes les conserver.
 epp-why-title = Motif du refus de { $name }

@@ -20,6 +20,7 @@ epp-time-unreadable = ‘{ $text }’ is niet leesbaar. Voer een tijdstip in UTC
 epp-gap-unavailable = Node { $node } kon niet worden doorzocht, dus de commando’s daarvan ontbreken.
 epp-gap-old-version = Node { $node } kan tot de upgrade maar een deel van zijn log doorzoeken.
 epp-gap-dropped = Node { $node } kon { $count } van de commando’s van { $since } tot { $until } UTC niet vastleggen.
+epp-gap-damaged = Het log van node { $node } is beschadigd, dus commando’s kunnen ontbreken of onjuist zijn.
 epp-gap-deleted = Node { $node } heeft wegens ruimtegebrek een deel van de commando’s tot { $until } UTC verwijderd.
 epp-gap-refused-logins = Node { $node } had tot { $until } UTC te veel geweigerde aanmeldingen om ze allemaal te bewaren.
 epp-why-title = Waarom { $name } is geweigerd
