@@ -4,7 +4,8 @@ use crate::consensus::RaftNode;
 use command_log::{CommandLog, CommandPage, CommandRecord, CommandSearch, Gap, GapCause, LegacySearch};
 use futures_util::future::join_all;
 use raft::{AppRequestError, RaftRole};
-use std::time::Duration;
+use registry::Backend;
+use std::{collections::BTreeSet, time::Duration};
 use storage::codec;
 
 /// The first byte of a command log query from version 0.2. Other requests begin with a version.
@@ -19,6 +20,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 const LEGACY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Largest response between nodes, in bytes. Older commands come with the next page.
 const RESPONSE_BYTES_MAX: usize = 60 << 10;
+const REMOVAL_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Debug, thiserror::Error)]
 pub enum SearchError {
@@ -38,12 +40,11 @@ pub async fn search_cluster(
     command_log: Option<CommandLog>,
     search: &CommandSearch,
 ) -> CommandPage {
-    let status = cluster.status();
-    let others = status.members.iter().filter(|(id, node)| **id != status.id && node.role != RaftRole::Edge);
-    let requests = others.map(|(id, _)| async move { (*id, search_peer(cluster, *id, search).await) });
+    let others = other_nodes_with_log(cluster);
+    let requests = others.into_iter().map(|id| async move { (id, search_peer(cluster, id, search).await) });
     let (own, mut pages) =
-        tokio::join!(search_own(command_log, status.id, search.clone()), join_all(requests));
-    pages.push((status.id, own.ok()));
+        tokio::join!(search_own(command_log, cluster.id(), search.clone()), join_all(requests));
+    pages.push((cluster.id(), own.ok()));
 
     let mut all = CommandPage::default();
     for (id, page) in pages {
@@ -54,6 +55,29 @@ pub async fn search_cluster(
     }
     all.gaps.sort_by_key(|gap| (gap.cause, gap.node));
     all
+}
+
+fn other_nodes_with_log(cluster: &RaftNode) -> BTreeSet<u64> {
+    let mut members = cluster.status().members;
+    members.retain(|id, node| *id != cluster.id() && node.role != RaftRole::Edge);
+    members.into_keys().collect()
+}
+
+/// Notes when a node leaves with its log, because the table of nodes has no times. Runs until the task is dropped.
+pub async fn watch_removals(cluster: RaftNode, command_log: CommandLog) {
+    let mut known = other_nodes_with_log(&cluster);
+    loop {
+        tokio::time::sleep(REMOVAL_POLL_INTERVAL).await;
+        let present = other_nodes_with_log(&cluster);
+        for &node in known.difference(&present) {
+            let log = command_log.clone();
+            let at = cluster.now().0;
+            if let Err(reason) = net::blocking(move || log.record_removal(node, at)).await {
+                tracing::warn!(%reason, node, "the command log could not note a node's removal");
+            }
+        }
+        known = present;
+    }
 }
 
 async fn search_own(

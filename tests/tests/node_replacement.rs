@@ -58,6 +58,9 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     assert!(done && said.contains("nodes that vote now: 1, 3"), "{said}");
     let said = refusal(&registry, lost);
     assert!(said.contains("was removed from the cluster permanently"), "{said}");
+    registry.wait_until("the EPP log names the removed node", || {
+        registry.admin(1, &["epp-log", "list"]).1.contains("Node 2 was removed")
+    });
 
     let config = registry.data_dir.join("cluster.toml");
     let [raft, admin, metrics, epp, answers] =

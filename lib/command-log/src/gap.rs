@@ -26,6 +26,8 @@ words::words! {
         RefusedLogins = "refused_logins",
         /// A file has changed on the disk.
         Damaged = "damaged",
+        /// The node has left the cluster, and its log with it.
+        Removed = "removed",
     }
 }
 
@@ -48,9 +50,11 @@ impl Gap {
     }
 }
 
-/// A period in which this node lost records.
+/// A period in which records were lost.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Loss {
+    /// `None`: this one.
+    node: Option<u64>,
     cause: GapCause,
     /// `None`: any.
     registrar: Option<u64>,
@@ -90,6 +94,7 @@ impl Losses {
             Source::Stranger => (GapCause::RefusedLogins, None),
         };
         self.add(Loss {
+            node: None,
             cause,
             registrar,
             since: Some(record.arrived()),
@@ -104,12 +109,20 @@ impl Losses {
             Partition::Overflow(registrar) => (GapCause::Deleted, Some(registrar)),
             Partition::RefusedLogins => (GapCause::RefusedLogins, None),
         };
-        self.add(Loss { cause, registrar, since: None, until, dropped: 0 });
+        self.add(Loss { node: None, cause, registrar, since: None, until, dropped: 0 });
+    }
+
+    pub fn add_removed(&mut self, node: u64, until: i64) {
+        let cause = GapCause::Removed;
+        self.add(Loss { node: Some(node), cause, registrar: None, since: None, until, dropped: 0 });
     }
 
     fn add(&mut self, loss: Loss) {
         let is_full = self.all.len() >= LOSSES_MAX;
-        let last = self.all.iter_mut().rfind(|it| it.cause == loss.cause && it.registrar == loss.registrar);
+        let last = self
+            .all
+            .iter_mut()
+            .rfind(|it| it.node == loss.node && it.cause == loss.cause && it.registrar == loss.registrar);
         match last {
             Some(last) if is_full || loss.since <= Some(last.until.saturating_add(PAUSE_MAX_MS)) => {
                 last.absorb(&loss);
@@ -143,14 +156,14 @@ impl Losses {
         fs::rename(temporary, path)
     }
 
-    /// At most one for each cause, so that they fit into a reply.
+    /// At most one for each node and cause, so that they fit into a reply.
     pub fn gaps(&self, node: u64, search: &CommandSearch) -> Vec<Gap> {
-        let mut sums = BTreeMap::<GapCause, Loss>::new();
+        let mut sums = BTreeMap::<(GapCause, Option<u64>), Loss>::new();
         for loss in self.all.iter().filter(|loss| loss.affects(search)) {
-            sums.entry(loss.cause).and_modify(|sum| sum.absorb(loss)).or_insert(*loss);
+            sums.entry((loss.cause, loss.node)).and_modify(|sum| sum.absorb(loss)).or_insert(*loss);
         }
-        let to_gap = |Loss { cause, since, until, dropped, .. }: Loss| Gap {
-            node,
+        let to_gap = |Loss { node: other, cause, since, until, dropped, .. }: Loss| Gap {
+            node: other.unwrap_or(node),
             cause,
             since,
             until: Some(until),

@@ -115,6 +115,13 @@ impl CommandLog {
         }
     }
 
+    /// Notes that another node has left the cluster, so that searches before `at` report its log as missing. This can wait
+    /// for the disk.
+    pub fn record_removal(&self, node: u64, at: i64) {
+        lock(&self.shared.losses).add_removed(node, at);
+        self.flush();
+    }
+
     /// Writes the waiting records on this thread.
     pub fn flush(&self) {
         self.shared.flush();

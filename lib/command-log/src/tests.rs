@@ -257,6 +257,19 @@ fn a_damaged_line_is_a_gap_and_an_unfinished_one_is_not() {
 }
 
 #[test]
+fn each_removed_node_is_one_gap_up_to_its_removal() {
+    let (dir, log) = log_with(small_files(), []);
+    log.record_removal(2, 10);
+    log.record_removal(3, 20);
+    let gap = |node, until| Gap { until: Some(until), ..Gap::unbounded(node, GapCause::Removed) };
+
+    let mut page = log.search(1, &all()).unwrap();
+    page.merge(log.search(4, &all()).unwrap(), &all());
+    assert_eq!(page.gaps, [gap(2, 10), gap(3, 20)]);
+    assert_eq!(Losses::load(dir.path()).gaps(1, &period(11, 30)), [gap(3, 20)]);
+}
+
+#[test]
 fn refused_logins_have_their_own_limit() {
     let limits = RetentionLimits { file_bytes: 6400, total_bytes: 32_000, ..RetentionLimits::default() };
     let (_dir, log) = log_with(limits, [record(0, 3, "a.test", 2302)]);

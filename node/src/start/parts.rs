@@ -5,7 +5,7 @@ use super::{context::StartContext, metrics::RegisteredMetrics};
 use crate::{
     backups::BackupService,
     certificates::ChallengeExchange,
-    confirmed_time,
+    command_log_search, confirmed_time,
     consensus::RaftNode,
     demo,
     dev_mode::DevMode,
@@ -79,6 +79,9 @@ pub fn start(
     let jobs = build_jobs(context, cluster, key_ring, &metrics.node)?;
     jobs.start(tasks, file, bundle, dev_mode, command_log.clone(), mail.clone());
     tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
+    if let Some(log) = &command_log {
+        tasks.spawn(command_log_search::watch_removals(cluster.clone(), log.clone()));
+    }
     if dev_mode != DevMode::Off {
         tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir(), dev_mode.has_incident()));
     }

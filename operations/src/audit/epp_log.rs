@@ -155,7 +155,7 @@ pub struct LoggedCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EppLogGap {
     pub node: u64,
-    /// `unavailable`, `old_version`, `dropped`, `deleted`, `refused_logins` or `damaged`.
+    /// `unavailable`, `old_version`, `dropped`, `deleted`, `refused_logins`, `damaged` or `removed`.
     pub cause: Open<GapCause>,
     /// The first and the last arrival that may be missing, if known.
     pub since: Option<DateTime>,
@@ -207,6 +207,7 @@ fn gap_view(gap: Gap) -> EppLogGap {
         }
         GapCause::Deleted => format!("Node {node} deleted some commands up to {until} to make room."),
         GapCause::Damaged => format!("Node {node} has a damaged log, so commands may be missing or wrong."),
+        GapCause::Removed => format!("Node {node} was removed, so its commands up to {until} are missing."),
         GapCause::RefusedLogins => {
             format!("Node {node} had too many refused logins to keep them all, up to {until}.")
         }

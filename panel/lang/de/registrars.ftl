@@ -21,6 +21,7 @@ epp-gap-unavailable = Knoten { $node } konnte nicht durchsucht werden, daher feh
 epp-gap-old-version = Knoten { $node } kann bis zu seinem Upgrade nur einen Teil seines Logs durchsuchen.
 epp-gap-dropped = Knoten { $node } konnte { $count } der Befehle von { $since } bis { $until } UTC nicht aufzeichnen.
 epp-gap-damaged = Das Log von Knoten { $node } ist beschädigt, daher können Befehle fehlen oder falsch sein.
+epp-gap-removed = Knoten { $node } wurde entfernt, daher fehlen seine Befehle bis { $until } UTC.
 epp-gap-deleted = Knoten { $node } hat aus Platzgründen einige Befehle bis { $until } UTC gelöscht.
 epp-gap-refused-logins = Knoten { $node } hatte bis { $until } UTC zu viele abgelehnte Anmeldungen, um alle aufzubewahren.
 epp-why-title = Warum { $name } abgelehnt wurde

@@ -21,6 +21,7 @@ epp-gap-unavailable = Node { $node } couldn’t be searched, so its commands are
 epp-gap-old-version = Node { $node } can search only part of its log until it is upgraded.
 epp-gap-dropped = Node { $node } couldn’t record { $count } of the commands from { $since } to { $until } UTC.
 epp-gap-damaged = Node { $node } has a damaged log, so commands may be missing or wrong.
+epp-gap-removed = Node { $node } was removed, so its commands up to { $until } UTC are missing.
 epp-gap-deleted = Node { $node } deleted some commands up to { $until } UTC to make room.
 epp-gap-refused-logins = Node { $node } had too many refused logins to keep them all, up to { $until } UTC.
 epp-why-title = Why { $name } was refused

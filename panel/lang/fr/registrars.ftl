@@ -21,6 +21,7 @@ epp-gap-unavailable = Le nœud { $node } n’a pas pu être interrogé. Ses comm
 epp-gap-old-version = Le nœud { $node } ne peut parcourir qu’une partie de son journal avant sa mise à niveau.
 epp-gap-dropped = Le nœud { $node } n’a pas pu enregistrer { $count } des commandes du { $since } au { $until } UTC.
 epp-gap-damaged = Le journal du nœud { $node } est endommagé. Des commandes peuvent donc être absentes ou erronées.
+epp-gap-removed = Le nœud { $node } a été retiré. Ses commandes jusqu’au { $until } UTC sont donc absentes.
 epp-gap-deleted = Faute de place, le nœud { $node } a supprimé des commandes reçues jusqu’au { $until } UTC.
 epp-gap-refused-logins = Jusqu’au { $until } UTC, le nœud { $node } a refusé trop de connexions pour toutes les conserver.
 epp-why-title = Motif du refus de { $name }

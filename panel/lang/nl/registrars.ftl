@@ -21,6 +21,7 @@ epp-gap-unavailable = Node { $node } kon niet worden doorzocht, dus de commando�
 epp-gap-old-version = Node { $node } kan tot de upgrade maar een deel van zijn log doorzoeken.
 epp-gap-dropped = Node { $node } kon { $count } van de commando’s van { $since } tot { $until } UTC niet vastleggen.
 epp-gap-damaged = Het log van node { $node } is beschadigd, dus commando’s kunnen ontbreken of onjuist zijn.
+epp-gap-removed = Node { $node } is verwijderd, dus de commando’s daarvan tot { $until } UTC ontbreken.
 epp-gap-deleted = Node { $node } heeft wegens ruimtegebrek een deel van de commando’s tot { $until } UTC verwijderd.
 epp-gap-refused-logins = Node { $node } had tot { $until } UTC te veel geweigerde aanmeldingen om ze allemaal te bewaren.
 epp-why-title = Waarom { $name } is geweigerd
