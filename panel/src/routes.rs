@@ -396,6 +396,8 @@ fn routes() -> Vec<Route> {
         get("/cluster/drill", ClusterDrill, drills::show_preview),
         post("/cluster/drill", ClusterDrill, drills::start),
         get("/usage", Staff(ClusterRead), crate::pages::reports::usage::show),
+        page("/write-budget", Staff(RulesDraft), registrar::default_budget::page),
+        post("/write-budget", Staff(RulesDraft), registrar::default_budget::update),
         get("/readiness", Staff(ClusterRead), crate::pages::doctor::show),
         get("/readiness/finding", ClusterOperate, crate::pages::doctor::show_finding),
         post("/readiness/finding", ClusterOperate, crate::pages::doctor::decide),

@@ -45,6 +45,22 @@ async fn staff_set_and_remove_an_exception() {
 }
 
 #[tokio::test]
+async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
+    let harness = Harness::new();
+    assert_has(&harness.get("administrator", "/usage").await, &["href=\"/write-budget\""]);
+    for (edit, per_second, burst) in [
+        (("max_writes_per_second", "20"), 20, 500),
+        (("max_writes_per_second", "8"), 8, 200),
+        (("write_burst", "30"), 8, 30),
+        (("max_writes_per_second", "9"), 9, 30),
+    ] {
+        let review = harness.post("administrator", "/write-budget", &[edit, ("reason", "agreed")]).await;
+        confirm(&harness, "administrator", &review).await;
+        assert_eq!(WriteBudget::of_repository(&harness.view()).unwrap(), WriteBudget { per_second, burst });
+    }
+}
+
+#[tokio::test]
 async fn doctor_advises_a_budget_and_names_who_stays_at_its_limit() {
     let harness = busy_registry();
     let report = operations::run_doctor(&harness.services, false).await.unwrap();

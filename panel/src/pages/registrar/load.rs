@@ -1,11 +1,12 @@
 //! What registrars have sent in the last minute, beside their write budgets.
 
-use super::path;
+use super::{default_budget, path};
 use crate::{
     components::{Card, Cell, Column, Inline, Line, Property, Section, Table},
     i18n::format_count,
     page_error::PageError,
     request_context::RequestContext,
+    routes::can_open,
 };
 use operations::ClusterLoad;
 use registry::{
@@ -33,7 +34,11 @@ pub async fn card_of_all(ctx: &RequestContext) -> Result<Card, PageError> {
     }
 
     let section = table.or_text(Inline::Muted(ctx.t("load-none")));
-    Ok(empty_card(ctx, ctx.t("load-of-registrars"), &load).section(section))
+    let mut card = empty_card(ctx, ctx.t("load-of-registrars"), &load).section(section);
+    if can_open(ctx, default_budget::PATH) {
+        card = card.header_end(Inline::link(default_budget::PATH, ctx.t("default-budget")));
+    }
+    Ok(card)
 }
 
 pub async fn card_of_one(ctx: &RequestContext, id: RegistrarId) -> Result<Card, PageError> {

@@ -5,6 +5,7 @@
 pub mod activity;
 pub mod at_risk;
 pub mod credentials;
+pub mod default_budget;
 pub mod edit_forms;
 pub mod epp_access;
 pub mod epp_log;
