@@ -4,6 +4,8 @@
 #[allow(dead_code, reason = "the target needs only the parser")]
 #[path = "../../../node/src/health/serving_query.rs"]
 mod serving_query;
+#[path = "../../../panel/src/pages/registrar/epp_log/typed_period.rs"]
+mod typed_period;
 
 use registry::{
     AddressLine, EmailAddress, PhoneNumber, TimeSpan, Timestamp,
@@ -32,6 +34,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         let now = Timestamp(1_800_000_000_000);
         assert!(now.before(span).is_none_or(|at| at <= now));
     }
+    read_as_log_search(text);
     let name = view::pasted_name(text);
     assert_eq!(view::pasted_name(&name), name);
     let config = config::WebhooksConfig::default();
@@ -63,3 +66,16 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         assert!(PhoneNumber::parse(&number).is_ok());
     }
 });
+
+fn read_as_log_search(text: &str) {
+    if let Ok(cursor) = text.parse::<command_log::Position>() {
+        assert_eq!(cursor.to_string().parse::<command_log::Position>(), Ok(cursor));
+    }
+    let _ = operations::parse_time(text);
+
+    let mut words = Vec::from_iter(text.split_whitespace());
+    let count = words.len();
+    let period = typed_period::take_period(&mut words, Timestamp(1_800_000_000_000));
+    assert_eq!(period.is_some(), words.len() < count);
+    assert!(period.is_none_or(|period| period.start < period.end));
+}

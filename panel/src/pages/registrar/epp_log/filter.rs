@@ -1,9 +1,10 @@
 //! Turns the list's search field and chips into a search.
 
+use super::typed_period::take_period;
 use crate::{list_query::ListQuery, page_error::PageError, request_context::RequestContext};
 use command_log::CommandSearch;
 use operations::{DateTime, SearchEppLog, parse_time};
-use registry::{DAY_MS, MINUTE_MS, Timestamp, registrar};
+use registry::{Timestamp, registrar};
 use std::ops::Range;
 
 pub struct Filter {
@@ -52,26 +53,4 @@ fn chip_time(ctx: &RequestContext, query: &ListQuery, name: &str) -> Result<Opti
         Some(at) => Ok(Some(DateTime(at))),
         None => Err(PageError::Invalid(ctx.t_args("epp-time-unreadable", &[("text", text.into())]))),
     }
-}
-
-/// Removes a time such as `14:02` or `2027-03-01 14:02:07` from the words, and returns that minute or second. Without a
-/// date, it is the latest one that has begun.
-fn take_period(words: &mut Vec<&str>, now: Timestamp) -> Option<Range<Timestamp>> {
-    let is_time =
-        |word: &&str| word.contains(':') && word.chars().all(|c| c.is_ascii_digit() || ":.".contains(c));
-    let index = words.iter().position(is_time)?;
-    let time = words[index];
-    let on = |date: &str| parse_time(&format!("{date} {time}"));
-
-    let start = if let Some(dated) = words[..index].last().copied().and_then(on) {
-        words.drain(index - 1..=index);
-        dated
-    } else {
-        let today = on(&now.date())?;
-        words.remove(index);
-        if today <= now { today } else { today.plus_ms(-DAY_MS) }
-    };
-
-    let has_seconds = time.matches(':').count() > 1;
-    Some(start..start.plus_ms(if has_seconds { 1000 } else { MINUTE_MS }))
 }

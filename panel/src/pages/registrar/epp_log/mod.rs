@@ -3,6 +3,7 @@
 mod detail;
 mod export;
 mod filter;
+mod typed_period;
 
 pub use detail::reason;
 
