@@ -3,6 +3,7 @@
 use super::{LEADER, Row, Rows, edges, start};
 use crate::{latency_percentiles::Samples, load_subcommands::BenchResult};
 use std::{
+    error::Error,
     io,
     net::SocketAddr,
     sync::mpsc,
@@ -33,7 +34,7 @@ pub struct Settings {
     /// What to measure
     #[arg(value_enum, default_values = ["loop", "renewals"])]
     parts: Vec<Part>,
-    /// How long the loop runs; the leader is killed halfway
+    /// How long the loop runs, and the reference without it; the leader is killed halfway
     #[arg(long, default_value_t = 300, value_parser = clap::value_parser!(u32).range(10..=900))]
     seconds: u32,
     /// EPP sessions of the loop, spread over three voters
@@ -80,35 +81,9 @@ impl Settings {
 }
 
 fn measure_loop(sessions: u32, seconds: u32) -> Rows {
-    let length = Duration::from_secs(seconds.into());
-    let mut cluster = start(&[VOTER, VOTER, VOTER, THIN_EDGE])?;
-    cluster.admin(LEADER, "registrar create beta --name Beta --password-stdin");
-    cluster.session(LEADER).expect(&command("create", "host", HOST, ""), 1000);
-    let mut clients = Vec::new();
-    for number in 0..sessions {
-        let name = format!("loop-{number}.{TLD}");
-        let mut session = cluster.session(voter_of(number));
-        session.register(&name);
-        clients.push((session, name));
-    }
-    set_budget(&cluster);
-    let quiet = join(observe(&cluster, "quiet", Instant::now() + length / 3))?;
-
-    let until = Instant::now() + length;
-    let observer = observe(&cluster, "busy", until);
-    let fallback = cluster.wan.at(FOLLOWER, EPP);
-    let spawn = |(session, name): (Session, String)| {
-        thread::spawn(move || update_until(session, &name, fallback, until))
-    };
-    let loops = cluster.wan.inside(LEADER, || Vec::from_iter(clients.into_iter().map(spawn)));
-
-    sleep(length / 2);
-    if cluster.raft_metric(LEADER, "is_leader") != 1 {
-        return Err("the leader has changed by itself; try again on an idle machine".into());
-    }
-    cluster.kill(LEADER);
-    let writes = loops.into_iter().map(join).sum::<io::Result<u32>>()?;
-    let busy = join(observer)?;
+    // The reference has the same length and the same failover, so that only the loop differs.
+    let (_, quiet) = run_loop(0, seconds)?;
+    let (writes, busy) = run_loop(sessions, seconds)?;
 
     let compare = |what: &str, figure: fn(&Observation) -> f64| Row {
         what: what.to_owned(),
@@ -127,6 +102,38 @@ fn measure_loop(sessions: u32, seconds: u32) -> Rows {
         compare("another registrar's create, p99 (ms)", |seen| seen.creates.percentiles().p99_ms),
         compare("longest lag of an edge on 2 Mbit/s (ms)", |seen| seen.lags.percentiles().worst_ms),
     ])
+}
+
+/// Returns the writes of the loop, and what another registrar has noticed.
+fn run_loop(sessions: u32, seconds: u32) -> Result<(u32, Observation), Box<dyn Error>> {
+    let length = Duration::from_secs(seconds.into());
+    let mut cluster = start(&[VOTER, VOTER, VOTER, THIN_EDGE])?;
+    cluster.admin(LEADER, "registrar create beta --name Beta --password-stdin");
+    cluster.session(LEADER).expect(&command("create", "host", HOST, ""), 1000);
+    let mut clients = Vec::new();
+    for number in 0..sessions {
+        let name = format!("loop-{number}.{TLD}");
+        let mut session = cluster.session(voter_of(number));
+        session.register(&name);
+        clients.push((session, name));
+    }
+    set_budget(&cluster);
+
+    let until = Instant::now() + length;
+    let observer = observe(&cluster, until);
+    let fallback = cluster.wan.at(FOLLOWER, EPP);
+    let spawn = |(session, name): (Session, String)| {
+        thread::spawn(move || update_until(session, &name, fallback, until))
+    };
+    let loops = cluster.wan.inside(LEADER, || Vec::from_iter(clients.into_iter().map(spawn)));
+
+    sleep(length / 2);
+    if cluster.raft_metric(LEADER, "is_leader") != 1 {
+        return Err("the leader has changed by itself; try again on an idle machine".into());
+    }
+    cluster.kill(LEADER);
+    let writes = loops.into_iter().map(join).sum::<io::Result<u32>>()?;
+    Ok((writes, join(observer)?))
 }
 
 /// Adds and removes a name server in turns. Returns how many updates succeeded in time.
@@ -155,11 +162,7 @@ struct Observation {
     lags: Samples,
 }
 
-fn observe(
-    cluster: &WanCluster,
-    prefix: &'static str,
-    until: Instant,
-) -> JoinHandle<io::Result<Observation>> {
+fn observe(cluster: &WanCluster, until: Instant) -> JoinHandle<io::Result<Observation>> {
     let das = cluster.wan.at(EDGE, DAS);
     let epp = cluster.wan.at(FOLLOWER, EPP);
     let (sender, names) = mpsc::channel();
@@ -169,7 +172,7 @@ fn observe(
         let mut session = log_in(epp, "beta")?;
         let mut creates = Samples::default();
         for number in (0_u32..).take_while(|_| Instant::now() < until) {
-            let name = format!("{prefix}-{number}.{TLD}");
+            let name = format!("other-{number}.{TLD}");
             let began = Instant::now();
             session.register(&name);
             creates.push(began.elapsed());
