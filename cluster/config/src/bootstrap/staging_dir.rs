@@ -36,14 +36,21 @@ impl StagingDir {
 
     /// Moves the directories `names` into the data directory, all of them or none.
     pub fn commit(self, names: &[String]) -> Result<Vec<PathBuf>, InitError> {
+        // the user of the nodes needs theirs, and must not have the authority
+        for name in names.iter().filter(|name| name.starts_with("node-")) {
+            chown_like(&self.dir.join(name), &self.data_dir)?;
+        }
+
         let mut committed: Vec<PathBuf> = Vec::new();
         for name in names {
             let path = self.data_dir.join(name);
-            // the user of the nodes needs theirs, and must not have the authority
-            if name.starts_with("node-") {
-                chown_like(&self.dir.join(name), &self.data_dir)?;
-            }
-            if let Err(e) = durable::rename(self.dir.join(name), &path) {
+            let is_free = path.try_exists().is_ok_and(|exists| !exists);
+            let staged = self.dir.join(name);
+            if let Err(e) = durable::rename(&staged, &path) {
+                // If only the sync has failed, this one has moved too.
+                if is_free && !staged.exists() {
+                    committed.push(path.clone());
+                }
                 for taken_back in &committed {
                     // Report only the first error. If a directory can't be removed here, the next run reports it.
                     let _ = fs::remove_dir_all(taken_back);
@@ -119,4 +126,25 @@ pub(crate) fn chown_like(path: &Path, like: &Path) -> Result<(), InitError> {
 
 pub(crate) fn sync(path: &Path) -> Result<(), InitError> {
     durable::sync(path).map_err(|e| InitError::io(path, e))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_commit_takes_back_only_its_own_directories() {
+        let data = tempfile::tempdir().unwrap();
+        let earlier = create_private_dir(&data.path().join("node-1/keys")).unwrap();
+        for staged in [["ca", "node-1"], ["ca", "admin"]] {
+            let staging = StagingDir::open(data.path(), "test").unwrap();
+            for name in staged {
+                create_private_dir(&staging.dir().join(name)).unwrap();
+            }
+
+            staging.commit(&["ca".into(), "node-1".into()]).unwrap_err();
+            assert!(earlier.exists());
+            assert_eq!(fs::read_dir(data.path()).unwrap().count(), 1);
+        }
+    }
 }
