@@ -3,6 +3,7 @@
 use crate::InitError;
 use std::{
     fs::{self, File},
+    io::ErrorKind,
     os::unix::fs::{MetadataExt, fchown, lchown},
     path::{Path, PathBuf},
 };
@@ -87,8 +88,7 @@ pub(crate) fn write_new(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Init
 /// Makes sure that a file has these bytes. The change is atomic and durable.
 pub(crate) fn replace_file(path: &Path, bytes: &[u8], mode: u32) -> Result<(), InitError> {
     if crate::bounded_read::read_bytes(path).is_ok_and(|found| found == bytes) {
-        // A process that was killed may have written it without a sync.
-        return sync(path);
+        return sync_unchanged(path);
     }
 
     let give_to_owner_of_dir = |file: &File| {
@@ -126,6 +126,15 @@ pub(crate) fn chown_like(path: &Path, like: &Path) -> Result<(), InitError> {
 
 pub(crate) fn sync(path: &Path) -> Result<(), InitError> {
     durable::sync(path).map_err(|e| InitError::io(path, e))
+}
+
+/// For a file that has the wanted bytes already. A process that was killed may have written it without a sync.
+pub(crate) fn sync_unchanged(path: &Path) -> Result<(), InitError> {
+    match durable::sync(path) {
+        // A bundle may be mounted read-only. After a write, the same error would mean that the disk has failed.
+        Err(error) if error.kind() == ErrorKind::ReadOnlyFilesystem => Ok(()),
+        result => result.map_err(|e| InitError::io(path, e)),
+    }
 }
 
 #[cfg(test)]

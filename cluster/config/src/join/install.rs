@@ -9,7 +9,9 @@ use super::{
 };
 use crate::{
     ClusterFile, ConfiguredRole, InitError, NodeBundle, SealingKeys,
-    bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync, write_new},
+    bootstrap::staging_dir::{
+        PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync, sync_unchanged, write_new,
+    },
     bounded_read::read_text,
     machine_memory_mib, paths, spare_copies,
 };
@@ -184,7 +186,7 @@ fn write_bundle(dir: &Path, keys: &NodeKeys, grant: &JoinGrant) -> Result<(), Jo
 /// Keeps a file with another text as `NAME.old`.
 fn replace(path: &Path, text: &str, mode: u32) -> Result<(), InitError> {
     if read_text(path).is_ok_and(|old| old == text) {
-        return sync(path);
+        return sync_unchanged(path);
     }
     if path.is_file() {
         durable::rename(path, path.with_added_extension("old")).map_err(|e| InitError::io(path, e))?;
