@@ -64,8 +64,11 @@ impl NodeControl for NodeController {
         self.observer.observe(cluster, is_requested).await
     }
 
-    fn record_primaries(&self, provider: &str, generated: operations::GeneratedPrimaries) {
-        self.observer.record_primaries(provider, generated);
+    async fn record_primaries(&self, provider: &str, generated: operations::GeneratedPrimaries) {
+        let observer = self.observer.clone();
+        let provider = provider.to_owned();
+        // It waits for the disk, and logs its own failure.
+        net::blocking(move || observer.record_primaries(&provider, generated)).await.ok();
     }
 
     fn identity_of(&self, certificate: &config::ClientCertificate) -> Option<config::PeerIdentity> {

@@ -88,7 +88,7 @@ pub trait NodeControl: Send + Sync {
     }
 
     /// Keeps for `doctor` which nodes the generated files of a provider list.
-    fn record_primaries(&self, _provider: &str, _generated: crate::GeneratedPrimaries) {}
+    async fn record_primaries(&self, _provider: &str, _generated: crate::GeneratedPrimaries) {}
 
     /// Whom the admin API would take this certificate for. `None`: it would refuse the connection.
     fn identity_of(&self, _certificate: &config::ClientCertificate) -> Option<config::PeerIdentity> {

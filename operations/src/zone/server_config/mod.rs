@@ -177,7 +177,7 @@ impl Workflow for GenerateServerConfig {
 
         let nodes = self.primaries.is_empty().then(|| GeneratedPrimaries::nodes_of(&cluster));
         let at = context.services().backend.now();
-        control.record_primaries(name, GeneratedPrimaries { at, nodes, chosen, chosen_check: None });
+        control.record_primaries(name, GeneratedPrimaries { at, nodes, chosen, chosen_check: None }).await;
 
         let servers = chain.servers(self.directory.as_deref(), self.short_timings);
         let files: Vec<_> = servers.iter().map(|server| self.file(server, signer)).collect();
