@@ -260,6 +260,7 @@ impl GenerateServerConfig {
                 .iter()
                 .map(|text| super::parse_address(text))
                 .collect::<Result<Vec<_>, _>>()?;
+            warnings.extend(primaries::loopback_warnings(&named, &servers));
             chain.primaries = servers.into_iter().map(|at| (at, named.clone())).collect();
             return Ok(None);
         }

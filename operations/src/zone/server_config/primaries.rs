@@ -128,6 +128,19 @@ impl Node {
     }
 }
 
+/// For the primaries that the user names. Loopback is not refused, because a tunnel or another node may be there.
+pub(super) fn loopback_warnings(named: &[SocketAddr], servers: &[SocketAddr]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for primary in named.iter().filter(|at| at.ip().is_loopback()) {
+        for server in servers.iter().filter(|at| !at.ip().is_loopback() && !is_own(at.ip())) {
+            warnings.push(format!(
+                "the primary {primary} is a loopback address, so {server} will ask its own machine, not this node's"
+            ));
+        }
+    }
+    warnings
+}
+
 /// All look-ups begin at once, so that a dead resolver costs its time only once.
 async fn look_up(nodes: &[Node]) -> Vec<Result<Vec<IpAddr>, dial::LookupError>> {
     let lookups: Vec<_> = nodes.iter().map(Node::machine).collect();
@@ -152,6 +165,14 @@ fn list(addresses: &[SocketAddr]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_distant_server_with_a_loopback_primary_gets_a_warning() {
+        let addresses: [SocketAddr; 2] = ["127.0.0.1:53", "192.0.2.53:53"].map(|at| at.parse().unwrap());
+        let warnings = loopback_warnings(&addresses, &addresses);
+        assert_eq!(warnings.len(), 1, "{warnings:?}");
+        assert!(warnings[0].contains("127.0.0.1:53 is a loopback address, so 192.0.2.53:53"));
+    }
 
     #[test]
     fn a_primary_suits_the_server_that_reads_it() {
