@@ -6,6 +6,7 @@ use crate::{
 };
 use config::DnsChecksConfig;
 use dns::checks::{CheckError, CheckResult, CheckSettings, Scanner, ZoneWatch, now_s};
+use futures_util::FutureExt;
 use job::{JobProgress, JobSpec};
 use operations::DelegationCheckError;
 use registry::{
@@ -14,6 +15,7 @@ use registry::{
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
+    panic::AssertUnwindSafe,
     sync::{
         Arc, Mutex, PoisonError,
         atomic::{AtomicI64, Ordering},
@@ -30,6 +32,8 @@ const DATA_AGE_MAX: Duration = Duration::from_secs(5);
 /// How soon an unknown server that has the newest version is compared, and how often between two rounds.
 const UNKNOWN_POLL_EVERY: Duration = Duration::from_millis(500);
 const EXTRA_SAMPLES_MAX: u32 = 2;
+/// How long a round may be without progress, and how long an extra sample may take.
+const WATCH_DEADLINE: Duration = Duration::from_mins(5);
 /// Silent servers can fill all places for a while.
 const SCAN: JobSpec = JobSpec { deadline: Duration::from_mins(10), ..JobSpec::DEFAULT };
 
@@ -118,7 +122,7 @@ impl DnsChecks {
         done: &(dyn Fn() + Sync),
     ) -> Result<(), CheckError> {
         // A node that is behind would blame the servers for its own old data. It keeps its reports, and vouches for none.
-        let is_behind = self.cluster.data_age().age > DATA_AGE_MAX;
+        let is_behind = self.is_behind();
         let is_compared = |zone: &DomainName| !is_behind && is_due(zone);
         let mut samples = self.zones.compare_samples(self.cluster.store(), &is_compared, done).await?;
         if is_behind {
@@ -128,11 +132,20 @@ impl DnsChecks {
         Ok(())
     }
 
+    fn is_behind(&self) -> bool {
+        self.cluster.data_age().age > DATA_AGE_MAX
+    }
+
     /// Runs between two rounds, so that a server that is new or back isn't unknown until the next one.
     async fn compare_unknown_servers(&self) {
         let mut attempts = BTreeMap::new();
         loop {
             tokio::time::sleep(UNKNOWN_POLL_EVERY).await;
+            // It would compare nothing, and use up the attempts.
+            if self.is_behind() {
+                continue;
+            }
+
             let mut due = BTreeSet::new();
             for server in self.secondaries.statuses() {
                 let count = attempts.entry((server.zone.clone(), server.at)).or_insert(0);
@@ -147,8 +160,9 @@ impl DnsChecks {
             }
 
             if !due.is_empty() {
-                // The next round reports an error that lasts.
-                self.compare_samples(&|zone| due.contains(zone), &|| ()).await.ok();
+                // The next round reports an error, a panic or a timeout that lasts.
+                let compare = async { self.compare_samples(&|zone| due.contains(zone), &|| ()).await.ok() };
+                let _ = tokio::time::timeout(WATCH_DEADLINE, AssertUnwindSafe(compare).catch_unwind()).await;
             }
         }
     }
@@ -185,10 +199,9 @@ impl Jobs {
     /// Runs until the task is dropped. A zone with a problem doesn't fail the job, because it has its own alerts.
     pub async fn watch_signed_zones(self) {
         let every = Duration::from_secs(self.dns_checks.config.watch_every_s.into());
-        let mut job = self.job_registry.register(
-            "dnssec-watch",
-            JobSpec { every, deadline: Duration::from_mins(5), ..JobSpec::DEFAULT },
-        );
+        let mut job = self
+            .job_registry
+            .register("dnssec-watch", JobSpec { every, deadline: WATCH_DEADLINE, ..JobSpec::DEFAULT });
         let progress = job.progress();
         // by then the node has applied its log
         job.next_in(every.min(Duration::from_secs(5)));
