@@ -182,6 +182,8 @@ impl ZoneWatch {
                 let resolved = self.client.addresses_of(&wire_name(&server.name)).await;
                 is_complete &= resolved.is_ok();
                 let resolved = resolved.unwrap_or_default();
+                // SERVFAIL, or silence about this one name, gives an empty list.
+                is_complete &= !resolved.is_empty() || !server.addresses.is_empty();
                 for address in server.addresses.iter().chain(&resolved) {
                     servers.extend(self.client.permitted(*address).map(|at| (Role::Public, at)));
                 }
