@@ -14,10 +14,11 @@ pub const COMMAND_LOG_REQUEST: u8 = 0xAC;
 pub const COMMAND_LOG_JSON_REQUEST: u8 = 0xB8;
 /// A search by arrival, from version 0.7. Both it and its answer are JSON.
 pub const COMMAND_SEARCH_REQUEST: u8 = 0xC4;
-/// How long a node may take to search its files.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
-/// How long a node of 0.6.0 may take for all the queries of one page.
-const LEGACY_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a node may take to search its files and respond. A call's deadline grows only with its request, so this
+/// allows 1.5 s for reading, 4 s for the response at the lowest rate, and four round trips of 600 ms.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
+/// How long a node of 0.6.0 may take for all the queries of one page. It can need about ten, one after the other.
+const LEGACY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Largest response between nodes, in bytes. Older commands come with the next page.
 const RESPONSE_BYTES_MAX: usize = 60 << 10;
 const REMOVAL_POLL_INTERVAL: Duration = Duration::from_secs(1);

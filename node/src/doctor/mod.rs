@@ -25,7 +25,8 @@ use std::{collections::BTreeMap, net::IpAddr, sync::Arc, time::Duration};
 /// The first byte of a request for a node's observation. The second is 1 if a user waits for it.
 pub const OBSERVATION_REQUEST: u8 = 0xBD;
 /// How long a node may take for its observation. The mail server can need a look-up, a probe, and 5 s for its QUIT.
-const OBSERVE_TIMEOUT: Duration = Duration::from_secs(30);
+/// That makes 28 s. The rest is for a far and thin link.
+const OBSERVE_TIMEOUT: Duration = Duration::from_secs(35);
 /// How long the DNS may take for all zones.
 const ZONES_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long one server may take, after the look-up of its name.
