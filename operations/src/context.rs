@@ -151,8 +151,10 @@ impl Context {
         if IdentityCheck::is_needed(&self.services.backend.view(Freshness::Local).await?, &command)? {
             IdentityCheck::attach(&self.view().await?, &self.services.keys, &mut command)?;
         }
-        let warnings =
-            crate::tld::inner::warnings(&self.services.backend.view(Freshness::Local).await?, &command)?;
+        let view = self.services.backend.view(Freshness::Local).await?;
+        let mut warnings = crate::tld::inner::warnings(&view, &command)?;
+        warnings.extend(crate::auth::step_after_approval(&view, &command));
+        drop(view);
 
         let (svtrid, reply) = match self.execute(actor, command.clone()).await {
             Err(error)

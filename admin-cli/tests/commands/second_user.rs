@@ -72,6 +72,18 @@ async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
 }
 
 #[tokio::test]
+async fn the_approval_of_a_move_names_the_command_that_carries_it_out() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha", "beta"]).await;
+    let operator = Administrator::of(&node).await;
+    let line = "registrar move-all alpha --to beta --reason TEXT";
+
+    operator.run(line, 4).await;
+    assert_has(&as_root(&node, "approval approve 1").await, &["Nothing has moved yet", line]);
+    assert_has(&operator.run(line, 0).await, &["beta has all that alpha had"]);
+}
+
+#[tokio::test]
 async fn an_invitation_of_an_unknown_user_asks_for_a_role() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;

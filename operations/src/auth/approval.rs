@@ -9,6 +9,7 @@ use registry::{
     Actor, Command, Feature, Outcome, Refusal, Timestamp,
     audit::history::{PreviewDraft, field_text, preview_command},
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
+    registrar::RegistrarMoveAll,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -105,6 +106,20 @@ impl Mutation for GrantApproval {
         let summary = summarize(context, self.number).await?;
         Ok(Prepared::new(Command::ApprovalGrant(ApprovalGrant { number: self.number, summary })))
     }
+}
+
+/// What is left to do if `command` approves a move of all objects, which that only begins.
+pub(crate) fn step_after_approval(view: &View, command: &Command) -> Option<String> {
+    let Command::ApprovalGrant(grant) = command else { return None };
+    // The rule reports an approval that can't be read.
+    let planned = approval::by_number(view, grant.number).ok()?.planned?;
+    let Command::RegistrarMoveAll(all) = &*planned else { return None };
+    Some(format!("Nothing has moved yet. To move the objects, run `{}`.", move_all_command(all)))
+}
+
+/// The command line that carries out an approved move of all objects.
+pub fn move_all_command(all: &RegistrarMoveAll) -> String {
+    format!("namingo-admin registrar move-all {} --to {} --reason TEXT", all.from, all.to)
 }
 
 /// Rejects a command. Nothing is done.

@@ -109,3 +109,4 @@ batch-pending = { $n } von { $all } Domains angefordert und noch ausstehend.
 outcome-registered = registriert
 outcome-applied-for = beantragt
 approval-grant-job-hint = Die Aktion startet sofort und läuft im Hintergrund. Ihr Ergebnis nennt, was sie nicht ändern konnte.
+approval-grant-move-hint = Es wird noch nichts übertragen. Nach Ihrer Freigabe muss dieser Befehl erneut ausgeführt werden: { $command }

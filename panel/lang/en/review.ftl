@@ -109,3 +109,4 @@ batch-pending = { $n } of { $all } domains requested, and still waiting.
 outcome-registered = registered
 outcome-applied-for = applied for
 approval-grant-job-hint = The action starts immediately and runs in the background. Its result lists what it couldn’t change.
+approval-grant-move-hint = Nothing is transferred yet. After your approval, the author must run this command again: { $command }

@@ -109,3 +109,4 @@ batch-pending = Domaines encore en attente : { $n } sur { $all }.
 outcome-registered = enregistré
 outcome-applied-for = demandé
 approval-grant-job-hint = L’action démarre immédiatement et s’exécute en arrière-plan. Son résultat indique ce qu’elle n’a pas pu modifier.
+approval-grant-move-hint = Rien n’est encore transféré. Après votre approbation, l’auteur doit relancer cette commande : { $command }

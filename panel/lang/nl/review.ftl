@@ -109,3 +109,4 @@ batch-pending = { $n } van { $all } domeinen ingediend en nog in afwachting.
 outcome-registered = geregistreerd
 outcome-applied-for = aangevraagd
 approval-grant-job-hint = De actie start direct en loopt op de achtergrond. Het resultaat toont wat niet kon worden gewijzigd.
+approval-grant-move-hint = Er wordt nog niets overgedragen. Na uw goedkeuring moet de aanvrager deze opdracht opnieuw uitvoeren: { $command }

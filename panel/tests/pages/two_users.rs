@@ -76,6 +76,9 @@ async fn approve(harness: &Harness, earlier: &[u64]) -> Result<(), String> {
     if !has_values && !VALUES_IN_TITLE.contains(&name) {
         return Err(format!("{name} shows no values"));
     }
+    if name == "registrar_move_all" && !pending.contains("registrar move-all beta --to alpha") {
+        return Err(format!("{name} doesn't say that it must be repeated"));
+    }
     found.decision.filter(|decision| decision.is_approved).map(drop).ok_or("it is not approved".into())
 }
 

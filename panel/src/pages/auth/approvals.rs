@@ -262,8 +262,13 @@ async fn grant_forms(
     let dialog = Dialog::new(title(ctx, approval), ctx.t("approval-grant"), path(number));
     let grant = preview::inline_form(ctx, prepare_decision(ctx, "grant", number).await?, dialog)?;
 
-    let starts_job = matches!(approval.planned.as_deref(), Some(Command::BulkStart(_)));
-    let hint = ctx.t(if starts_job { "approval-grant-job-hint" } else { "approval-grant-hint" });
+    let hint = match approval.planned.as_deref() {
+        Some(Command::BulkStart(_)) => ctx.t("approval-grant-job-hint"),
+        Some(Command::RegistrarMoveAll(it)) => {
+            ctx.t_args("approval-grant-move-hint", &[("command", operations::move_all_command(it).into())])
+        }
+        _ => ctx.t("approval-grant-hint"),
+    };
     let mut forms = Vec::from_iter(grant.map(|form| form.hint(hint)));
     if together > 1 {
         let fields = vec![Field::hidden("say", "grant"), Field::hidden("all", "yes")];
