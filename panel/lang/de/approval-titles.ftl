@@ -2,6 +2,7 @@ will-add-with-role = Benutzer { $name } als { $value } hinzufügen
 will-give-role = Rolle von { $name } auf { $value } ändern
 will-move-to-class = { $name } in die Preisklasse { $value } verschieben
 will-move-all-to = Alle Domains von { $name } an { $value } übertragen
+will-pause-with-inner = Fristen von .{ $name }, { $value } aussetzen
 will-attachment-erase = Datei eines Falls endgültig löschen
 will-bid = Auftrag für { $name } erteilen
 will-book = Saldo von { $name } anpassen

@@ -2,6 +2,7 @@ will-add-with-role = Add the user { $name } as { $value }
 will-give-role = Change the role of { $name } to { $value }
 will-move-to-class = Move { $name } to the price class { $value }
 will-move-all-to = Transfer all domains of { $name } to { $value }
+will-pause-with-inner = Pause the deadlines of .{ $name }, { $value }
 will-attachment-erase = Erase a case’s file permanently
 will-bid = Place an order for { $name }
 will-book = Adjust the balance of { $name }

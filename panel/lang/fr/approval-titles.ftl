@@ -2,6 +2,7 @@ will-add-with-role = Ajouter l’utilisateur { $name } avec le rôle { $value }
 will-give-role = Attribuer à { $name } le rôle { $value }
 will-move-to-class = Placer { $name } dans la classe de prix { $value }
 will-move-all-to = Transférer tous les domaines de { $name } à { $value }
+will-pause-with-inner = Suspendre les échéances de .{ $name }, { $value }
 will-attachment-erase = Effacer définitivement un fichier d’un dossier
 will-bid = Passer une commande pour { $name }
 will-book = Ajuster le solde de { $name }

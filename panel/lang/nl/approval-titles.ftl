@@ -2,6 +2,7 @@ will-add-with-role = Gebruiker { $name } toevoegen als { $value }
 will-give-role = Rol van { $name } wijzigen in { $value }
 will-move-to-class = { $name } naar prijsklasse { $value } verplaatsen
 will-move-all-to = Alle domeinen van { $name } overdragen aan { $value }
+will-pause-with-inner = Termijnen van .{ $name }, { $value } pauzeren
 will-attachment-erase = Bestand van een zaak definitief wissen
 will-bid = Bestelling voor { $name } plaatsen
 will-book = Saldo van { $name } aanpassen

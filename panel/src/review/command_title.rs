@@ -121,6 +121,10 @@ fn with_value(ctx: &RequestContext, command: &Command, name: &str) -> Option<Str
             ("will-move-to-class", it.class.clone().unwrap_or_else(|| ctx.t("price-standard")))
         }
         Command::RegistrarMoveAll(it) => ("will-move-all-to", registrar::name_of(ctx, &it.to)),
+        Command::TldPause(it) if !it.inner.is_empty() => {
+            let inner = Vec::from_iter(it.inner.iter().map(|tld| format!(".{}", unicode_name(tld.as_str()))));
+            ("will-pause-with-inner", inner.join(", "))
+        }
         Command::PolicyApply(it) if !matches!(it.policy, NewPolicy::Set(_)) => {
             return by_kind(ctx, CommandKind::TldCreate, name);
         }

@@ -34,7 +34,10 @@ async fn one_approval_pauses_the_inner_tlds_that_its_author_saw() {
     let request = confirm(&harness, STAFF, &review).await;
 
     create_inner(&harness, "or.example");
-    assert_has(&harness.get(STAFF, &request.location).await, &["inner TLDs: .or.example."]);
+    assert_has(
+        &harness.get(STAFF, &request.location).await,
+        &["Pause the deadlines of .example, .co.example", "inner TLDs: .or.example."],
+    );
     let number =
         approval::pending(&harness.view(), harness.now()).unwrap().into_iter().map(|it| it.0).max().unwrap();
     harness.operate(Command::ApprovalGrant(ApprovalGrant::new(number)));
