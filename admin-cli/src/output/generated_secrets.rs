@@ -51,7 +51,7 @@ impl Submission {
     /// `what` is printed if the command is done.
     pub fn render(&self, what: &str, secrets: GeneratedSecrets<'_>) -> Result<CommandOutput, CliError> {
         let mut text = match self {
-            Submission::Done(receipt) => format!("{what} (svTRID {})\n", receipt.svtrid),
+            Submission::Done(receipt) => CommandOutput::receipt(receipt, what)?.text,
             Submission::AwaitingApproval { waits } => command_hint::complete(&format!("{waits}\n")),
         };
 

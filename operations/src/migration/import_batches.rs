@@ -72,12 +72,15 @@ impl Mutation for BeginImport {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportBegun {
     pub import: u64,
+    /// What it leaves out, such as the TLDs inside the imported ones.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl MutationReply for ImportBegun {
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<ImportBegun, ApiError> {
         let Reply::ImportBegun { number } = submitted.reply else { return Err(submitted.unexpected()) };
-        Ok(ImportBegun { import: number })
+        Ok(ImportBegun { import: number, warnings: submitted.warnings })
     }
 }
 

@@ -3,7 +3,7 @@
 
 use crate::Caveat;
 use registry::{
-    Command, DomainName, Feature,
+    Command, DomainName, Feature, duties,
     tld::{self, ReservationType, Tld},
     view::state_time,
     zone::{self, ZoneDecision},
@@ -41,7 +41,7 @@ pub(crate) fn not_among(view: &View, tlds: &[DomainName]) -> Result<BTreeMap<Dom
     Ok(found)
 }
 
-/// The TLDs on which a command acts as a whole. Escrow has a check of its own, and ICANN's reports are per contract.
+/// The TLDs on which a command acts as a whole. A delete is not here, because an inner TLD prevents it.
 fn targets(command: &Command) -> Vec<DomainName> {
     // The rule refuses an invalid name.
     let parse = |name: &str| Vec::from_iter(DomainName::parse(name).ok());
@@ -59,6 +59,9 @@ fn targets(command: &Command) -> Vec<DomainName> {
         Command::MaintenanceSet(it) => it.plan.tlds.iter().cloned().collect(),
         Command::BulkStart(it) => Vec::from_iter(it.work.portfolio().and_then(|domains| domains.tld.clone())),
         Command::ExportBegin(it) => it.tlds.iter().flat_map(|name| parse(name)).collect(),
+        Command::ImportBegin(it) => it.tlds.iter().flat_map(|name| parse(name)).collect(),
+        Command::DestinationSet(it) => vec![it.tld.clone()],
+        Command::DestinationRemove(it) => vec![it.tld.clone()],
         _ => Vec::new(),
     }
 }
@@ -87,6 +90,9 @@ fn would_change(view: &View, command: &Command, name: &DomainName, tld: &Tld) ->
             }
             _ => false,
         },
+        // Missing escrow has a check of its own, and the other duties are per contract.
+        Command::DestinationSet(it) => duties::destination(view, name, it.channel)?.is_some(),
+        Command::DestinationRemove(it) => duties::destination(view, name, it.channel)?.is_some(),
         _ => true,
     })
 }

@@ -28,6 +28,7 @@ pub use move_command::MoveCommand;
 use crate::{
     input::{argument_parsers, openpgp_keys::RydeKeyArgs},
     output::{
+        self,
         columns::or_dash,
         list::ListOptions,
         result::{CliError, CommandOutput},
@@ -39,8 +40,8 @@ use clap::{Args, Subcommand};
 use config::command_hint;
 use escrow::SourceError;
 use operations::{
-    FinishImport, IMPORTS_LISTED_MAX, ImportStepResult, ImportView, ListAccounts, ListImportTlds,
-    ListImports, ListRegistrars, RecordImportStep,
+    BeginImport, FinishImport, IMPORTS_LISTED_MAX, ImportStepResult, ImportView, ListAccounts,
+    ListImportTlds, ListImports, ListRegistrars, RecordImportStep,
 };
 use registry::import::ImportStep;
 use serde::{Deserialize, Serialize};
@@ -231,4 +232,13 @@ impl SourceArgs {
         all.extend(self.repair.then(|| "--repair".to_owned()));
         all
     }
+}
+
+/// Returns the number of the import, and prints what it leaves out.
+async fn begin_import(client: &Client, request: &BeginImport) -> Result<u64, CliError> {
+    let begun = client.call(request).await?;
+    for warning in &begun.warnings {
+        output::note(&format!("Warning: {warning}"));
+    }
+    Ok(begun.import)
 }

@@ -78,7 +78,7 @@ impl ImportArgs {
                     reports_steps: true,
                     move_settings: None,
                 };
-                find_import(client, client.call(&begin).await?.import).await?
+                find_import(client, super::begin_import(client, &begin).await?).await?
             }
         };
         let import = open.import;

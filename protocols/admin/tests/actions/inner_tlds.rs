@@ -2,7 +2,9 @@
 
 use super::policy_files::{plan, put};
 use crate::support::Node;
-use operations::{DateTime, PauseTld, ReleaseLabels, ReserveLabels};
+use operations::{
+    BeginImport, DateTime, PauseTld, ReleaseLabels, RemoveDestination, ReserveLabels, SetIcannAccount,
+};
 use serde_json::json;
 
 async fn with_inner_tlds(node: Node) -> Node {
@@ -64,4 +66,22 @@ async fn lists_and_policies_name_those_in_which_they_would_matter() {
 
     assert_eq!(left_out(&plan(&node, "zone = 'xx'\nredemption_days = 40").await.thoughts), ["co.xx, or.xx"]);
     assert!(left_out(&plan(&node, "zone = 'xx'").await.thoughts).is_empty());
+}
+
+#[tokio::test]
+async fn an_import_names_those_that_it_lacks() {
+    let node = with_inner_tlds(Node::start().await).await;
+    let begin = json!({ "zones": ["xx", "or.xx"], "source": "ab".repeat(32), "reason": "takeover" });
+    assert_eq!(left_out(&node.request::<BeginImport>(begin).await.warnings), ["co.xx"]);
+}
+
+#[tokio::test]
+async fn a_destination_names_those_that_keep_their_own() {
+    let node = with_inner_tlds(Node::start().await).await;
+    let account = |tld: &str| json!({ "tld": tld, "url": "https://reports.invalid", "password": "secret" });
+    node.request::<SetIcannAccount>(account("co.xx")).await;
+    assert_eq!(left_out(&node.request::<SetIcannAccount>(account("xx")).await.warnings), ["co.xx"]);
+
+    let remove = json!({ "tld": "xx", "kind": "icann-api", "reason": "ended" });
+    assert_eq!(left_out(&node.request::<RemoveDestination>(remove).await.warnings), ["co.xx"]);
 }

@@ -3,7 +3,7 @@
 use super::{steps, zone_file::ZoneContent};
 use crate::{
     commands::{
-        migration::{SourceArgs, read_source_files::ImportSource},
+        migration::{SourceArgs, begin_import, read_source_files::ImportSource},
         tld::policy,
     },
     input,
@@ -172,7 +172,7 @@ impl StartArgs {
         });
         match same {
             Some(open) => Ok(open.import),
-            None => Ok(client.call(&begin).await?.import),
+            None => begin_import(client, &begin).await,
         }
     }
 }
