@@ -71,6 +71,8 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
         }));
     }
 
+    // Clients expect the list in the first line, so this can't share the export's own pass. Nor does the index by expiry
+    // help: a transfer can extend the time to renew up to a year before the expiry.
     for row in view.range(&DOMAIN, ..) {
         let (name, stored) = row?;
         let is_ordinary = stored.stage == DomainStage::Active

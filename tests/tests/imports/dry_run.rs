@@ -70,6 +70,23 @@ fn deleted_and_expired_domains_keep_their_periods() {
     assert_eq!(noted(&fixture.import("held"), "assumed", "its hold begins again"), ["a.held"]);
     assert_has(&fixture.exported("domains", "a.held"), &["serverHold", "rgp=\n"]);
     assert_stages_are_kept(&fixture);
+    assert_a_delayed_release_is_named(&fixture);
+}
+
+/// Both names were deleted today. The policy frees a name after 15 days, but a held one stays taken for 30.
+fn assert_a_delayed_release_is_named(fixture: &Fixture) {
+    fixture.create_tld("short", "redemption_days = 10");
+    fixture.write(
+        "short/domains.csv",
+        "name,created,expiry,registrar,statuses,rgp\n\
+         held.short,2020-01-01,2028-01-01,beta,serverHold,redemptionPeriod until 2027-03-11T12:00:00Z\n\
+         usual.short,2020-01-01,2028-01-01,beta,,redemptionPeriod until 2027-03-11T12:00:00Z\n",
+    );
+    fixture.import("short");
+
+    let text = fixture.text(0, "export delayed --tld short --reason test");
+    assert_has(&text, &["held.short: its release, not before 2027-03-31T12:00"]);
+    assert!(!text.contains("usual.short"), "{text}");
 }
 
 fn assert_stages_are_kept(fixture: &Fixture) {
