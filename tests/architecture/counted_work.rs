@@ -25,7 +25,7 @@ const EXCEPTIONS: [(&str, &str, &str); 14] = [
     ("operations/src/zone/export.rs", "spawn_blocking", "for staff"),
     ("panel/src/auth/user_link.rs", "spawn", "it submits one command, after a throttle"),
     ("panel/src/pages/cases/attachments.rs", "spawn", "for staff"),
-    ("panel/src/pages/doctor.rs", "spawn", "one run at a time, for staff"),
+    ("panel/src/pages/doctor/mod.rs", "spawn", "one run at a time, for staff"),
     ("panel/src/pages/privacy/mod.rs", "spawn", "for staff"),
     ("panel/src/pages/search/indexes.rs", "spawn", "one update at a time, for everybody"),
     ("panel/src/pages/search/indexes.rs", "uncounted", "one update at a time, for everybody"),

@@ -105,11 +105,13 @@ impl Column {
 pub struct Cell {
     line: Line,
     sub: Line,
+    summary: String,
+    folded_lines: Vec<Line>,
 }
 
 impl<T: Into<Line>> From<T> for Cell {
     fn from(line: T) -> Cell {
-        Cell { line: line.into(), sub: Line::default() }
+        Cell { line: line.into(), ..Cell::default() }
     }
 }
 
@@ -117,6 +119,12 @@ impl Cell {
     #[must_use]
     pub fn sub(self, sub: impl Into<Line>) -> Cell {
         Cell { sub: sub.into(), ..self }
+    }
+
+    /// Adds lines behind a summary that opens, if there are any. Not for the column that names the rows.
+    #[must_use]
+    pub fn folded(self, summary: String, lines: Vec<Line>) -> Cell {
+        Cell { summary, folded_lines: lines, ..self }
     }
 }
 

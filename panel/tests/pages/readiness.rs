@@ -2,7 +2,8 @@
 
 use crate::harness::{Harness, assert_has, confirm};
 use operations::FindingStatus;
-use panel::PanelMemory;
+use panel::{PanelMemory, server::percent_encode};
+use registry::tld::Policy;
 
 const PATH: &str = "/readiness/finding";
 const MESSAGE: &str = "No backups are configured.";
@@ -47,5 +48,32 @@ async fn a_finding_is_expected_only_with_its_status_and_its_message() {
         let inbox = harness.get("operator", "/").await.text;
         assert_eq!(inbox.contains("Backups"), !is_listed, "{inbox}");
         assert_eq!(inbox.contains("Checklist for production"), is_demo, "{inbox}");
+    }
+}
+
+async fn escrow_rows(harness: &Harness) -> Vec<String> {
+    let page = harness.get("operator", "/readiness").await;
+    page.text.split("<tr>").filter(|row| row.contains("No deposit has")).map(str::to_owned).collect()
+}
+
+#[tokio::test]
+async fn findings_of_one_cause_share_a_row_but_not_an_acceptance() {
+    let harness = Harness::new();
+    let rows = escrow_rows(&harness).await;
+    assert_eq!(rows.len(), 1, "{rows:#?}");
+    assert!(rows[0].contains("<summary>2 more with the same cause"), "{rows:#?}");
+    assert_has(&harness.get("operator", "/readiness").await, &["<summary>Passed checks"]);
+
+    for id in ["escrow:example", "escrow:secure", "escrow:test"] {
+        assert!(rows[0].contains(&format!("{PATH}?id={}", percent_encode(id))), "{rows:#?}");
+        let fields = [("id", id), ("reason", "no contract")];
+        confirm(&harness, "operator", &harness.post("operator", PATH, &fields).await).await;
+    }
+
+    harness.create_tld("later", Policy::default());
+    let rows = escrow_rows(&harness).await;
+    assert_eq!(rows.len(), 2, "{rows:#?}");
+    for row in rows {
+        assert_ne!(row.contains("Accepted"), row.contains("the domains of later."), "{row}");
     }
 }

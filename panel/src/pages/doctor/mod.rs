@@ -1,6 +1,8 @@
-//! Whether the registry is ready: the findings of `doctor`, each with its remedy.
+//! Whether the registry is ready: the findings of `doctor`, in one row for each cause, with its remedy.
 //!
 //! In the demonstration, the findings that it is known to have are a checklist. They are no task, and raise no alarm.
+
+mod causes;
 
 use crate::{
     components::{
@@ -114,8 +116,7 @@ fn page(ctx: &RequestContext, report: &DoctorReport) -> Page {
 
     let (expected, others): (Vec<_>, Vec<_>) = report.findings.iter().partition(|it| is_expected(ctx, it));
     for group in others.chunk_by(|one, next| one.group == next.group) {
-        let id = format!("doctor-group-{}", group[0].group);
-        page = page.block(Card::new(id.clone(), ctx.t(&id)).section(table(ctx, ctx.t(&id), group)));
+        page = page.block(group_card(ctx, group));
     }
 
     if !expected.is_empty() {
@@ -124,6 +125,23 @@ fn page(ctx: &RequestContext, report: &DoctorReport) -> Page {
         page.blocks.insert(position, checklist(ctx, &expected).into());
     }
     page
+}
+
+/// The problems of one group of checks. The checks that have passed are folded away.
+fn group_card(ctx: &RequestContext, findings: &[&DoctorFinding]) -> Card {
+    let id = format!("doctor-group-{}", findings[0].group);
+    let (passed, problems): (Vec<&DoctorFinding>, Vec<&DoctorFinding>) =
+        findings.iter().copied().partition(|it| it.status == FindingStatus::Ok);
+
+    let mut card = Card::new(id.clone(), ctx.t(&id));
+    if !problems.is_empty() {
+        card = card.section(table(ctx, ctx.t(&id), &problems));
+    }
+    if !passed.is_empty() {
+        let label = ctx.t_args("doctor-passed", &[("n", causes::group(&passed).len().into())]);
+        card = card.section(Section::Folded(label.clone(), table(ctx, label, &passed)));
+    }
+    card
 }
 
 /// One item for each check. The findings and their remedies are folded away.
@@ -151,7 +169,7 @@ fn table(ctx: &RequestContext, caption: String, findings: &[&DoctorFinding]) -> 
         Column::new(ctx.t("state")),
         Column::new(ctx.t("doctor-finding")),
     ];
-    Table::new(caption, columns).with_rows(findings.iter().map(|finding| row(ctx, finding)))
+    Table::new(caption, columns).with_rows(causes::group(findings).iter().map(|cause| row(ctx, cause)))
 }
 
 /// A text whose commands stand between backticks.
@@ -163,28 +181,57 @@ fn with_code(text: &str) -> Line {
     text.split('`').enumerate().map(part).collect::<Vec<_>>().into()
 }
 
-fn row(ctx: &RequestContext, finding: &DoctorFinding) -> Vec<Cell> {
-    let is_quiet = finding.accepted.is_some() || is_expected(ctx, finding);
-    let status = if is_quiet { FindingStatus::Unknown } else { finding.status };
-    let state = badge(status, ctx.t(&format!("doctor-state-{}", finding.state())));
+/// Shows the first finding of a cause, and folds the others away.
+fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
+    let first = cause[0];
+    let others = &cause[1..];
+    let mut checks: Vec<String> = cause.iter().map(|it| title(ctx, it)).collect();
+    checks.dedup();
 
-    let remedy = match &finding.accepted {
+    let is_quiet = first.accepted.is_some() || is_expected(ctx, first);
+    let status = if is_quiet { FindingStatus::Unknown } else { first.status };
+    let state = badge(status, ctx.t(&format!("doctor-state-{}", first.state())));
+
+    let message = first.message.clone();
+    let message = if needs_attention(ctx, first) { Inline::Strong(message) } else { Inline::Text(message) };
+    let text = Line::from(message).and(remedy(ctx, first)).and(decision_button(ctx, first));
+    let label = ctx.t_args("doctor-same-cause", &[("n", others.len().into())]);
+    let folded: Vec<Line> = others.iter().map(|other| difference(ctx, first, other)).collect();
+
+    vec![Cell::from(checks.join(" · ")), state.into(), Cell::from(text).folded(label, folded)]
+}
+
+/// A further finding of a cause, without what the first one has said.
+fn difference(ctx: &RequestContext, first: &DoctorFinding, other: &DoctorFinding) -> Line {
+    let mut line = Line::from(Inline::Code(other.id.clone()));
+    if other.message != first.message {
+        line = line.and(other.message.as_str());
+    }
+    if other.step != first.step || other.command != first.command || other.accepted != first.accepted {
+        line = line.and(remedy(ctx, other));
+    }
+    line.and(decision_button(ctx, other))
+}
+
+/// What to do, or who has accepted the finding and why.
+fn remedy(ctx: &RequestContext, finding: &DoctorFinding) -> Line {
+    match &finding.accepted {
         Some(accepted) => {
             Line::from(format!("{}, {}: {}", accepted.by, ctx.texts.date(accepted.at.0), accepted.reason))
         }
         None => {
             Line::from(finding.step.as_deref().map(with_code)).and(finding.command.clone().map(Inline::Code))
         }
-    };
+    }
+}
+
+/// A decision is about one finding, so that it never covers a zone that is added later.
+fn decision_button(ctx: &RequestContext, finding: &DoctorFinding) -> Option<Inline> {
     let can_decide = finding.status != FindingStatus::Ok && ctx.has_permission(Permission::ClusterOperate);
-    let button = can_decide.then(|| {
+    can_decide.then(|| {
         let id = crate::server::percent_encode(&finding.id);
         Inline::button(format!("{PATH}/finding?id={id}"), action(ctx, finding.accepted.is_some()))
-    });
-
-    let message = finding.message.clone();
-    let message = if needs_attention(ctx, finding) { Inline::Strong(message) } else { Inline::Text(message) };
-    vec![Cell::from(title(ctx, finding)), state.into(), Line::from(message).and(remedy).and(button).into()]
+    })
 }
 
 fn action(ctx: &RequestContext, is_accepted: bool) -> String {
@@ -227,7 +274,8 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, AcceptFinding { id, reason }, dialog, form).await
 }
 
-/// All open findings are one task, which names the checks with the worst ones. A failure makes it urgent.
+/// All open findings are one task, which counts their causes and names the checks with the worst ones. A failure makes
+/// it urgent.
 pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
     if !routes::can_open(ctx, PATH) || !ctx.has_permission(Permission::ClusterOperate) {
         return Ok(());
@@ -241,7 +289,8 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     checks.dedup();
     let kind = TaskKind { key: "finding", icon: "pulse", tab: "readiness", list: PATH };
     let due = if worst == FindingStatus::Failure { Due::Now } else { Due::Anytime };
-    let count = ctx.t_args("inbox-findings", &[("n", open.len().into())]);
+    let rows = causes::group(&Vec::from_iter(&open)).len();
+    let count = ctx.t_args("inbox-findings", &[("n", rows.into())]);
     inbox.add_one(kind, due, Task::new(count, PATH, checks.join(" · ")));
     Ok(())
 }
