@@ -42,6 +42,8 @@ async fn cluster_page_shows_age_of_last_backup() {
 async fn an_overdue_job_is_shown_with_its_last_success_and_error() {
     let page = Harness::new().get("operator", "/cluster").await;
     let (_, jobs) = page.text.split_once("Background jobs").unwrap();
+    let (jobs, folded) = jobs.split_once("<summary>Healthy jobs (1)").unwrap();
+    assert!(folded.contains("scrub") && !jobs.contains("scrub"), "{}", page.text);
     for text in ["overdue", "31 Dec 2025, 23:00", "is silent", "1 Jan 2026, 00:00", "Node 2 did not report"] {
         assert!(jobs.contains(text), "no {text} in {jobs}");
     }
@@ -51,7 +53,7 @@ async fn an_overdue_job_is_shown_with_its_last_success_and_error() {
 #[tokio::test]
 async fn cluster_page_shows_elections() {
     let page = Harness::new().get("operator", "/cluster").await;
-    for text in ["Recent elections", "current leader", "5 hours"] {
+    for text in ["Recent elections", "<summary>Show elections (2)", "current leader", "5 hours"] {
         assert!(page.text.contains(text), "{text} is missing in {}", page.text);
     }
 }
@@ -60,7 +62,7 @@ async fn cluster_page_shows_elections() {
 async fn cluster_page_shows_stopped_jobs() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/cluster").await;
-    assert_has(&page, &["add name servers"]);
+    assert_has(&page, &["add name servers", "Pause auto-refresh"]);
     assert_lacks(&page, &["restore-hold resume"]);
     harness.run_ok(
         &registry::Actor::System,

@@ -136,7 +136,7 @@ fn single_node() -> FakeNode {
             ElectionRecord { at: START.plus_ms(-5 * 3_600_000), leader: 3, term: 1 },
         ],
         backup: Some(BackupStatus { last: Some(last), ..BackupStatus::default() }),
-        jobs: vec![job],
+        jobs: vec![JobView { node: 1, name: "scrub".into(), ..Default::default() }, job],
         silent_nodes: vec![2],
         allows_drills: true,
         drill_time: Some(START),

@@ -119,6 +119,6 @@ pub fn warnings_card(ctx: &RequestContext, cluster: &ClusterStatus) -> Option<Ca
             warning.text.as_str().into(),
         ]
     });
-    let table = Table::new(ctx.t("node-warnings"), columns).compact().with_rows(rows);
+    let table = Table::new(ctx.t("node-warnings"), columns).with_rows(rows);
     Some(Card::new("warnings", ctx.t("node-warnings")).hint(ctx.t("node-warnings-hint")).section(table))
 }

@@ -1,16 +1,35 @@
 //! The background jobs of all nodes, on the cluster's page.
 
 use crate::{
-    components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
+    components::{Card, Cell, Column, Inline, Line, Section, Severity, Shape, Table},
     request_context::RequestContext,
 };
 use operations::{ClusterStatus, DateTime, JobView};
 
-/// Jobs that need attention come first.
+/// Shows the jobs that need attention, the overdue ones first. The others are folded away.
 pub async fn card(ctx: &RequestContext, cluster: &ClusterStatus) -> Card {
     let silent: Vec<u64> = cluster.members.iter().filter(|it| !it.reachable).map(|it| it.id).collect();
     let (mut jobs, unreachable) = ctx.panel.services.control.jobs(&silent).await;
     jobs.sort_by_key(|job| (!job.overdue, job.consecutive_failures == 0));
+    let (unhealthy, healthy): (Vec<JobView>, Vec<JobView>) =
+        jobs.into_iter().partition(|job| job.overdue || job.consecutive_failures > 0);
+
+    let mut card = Card::new("background-jobs", ctx.t("background-jobs"));
+    if !unhealthy.is_empty() {
+        card = card.section(table(ctx, ctx.t("background-jobs"), &unhealthy));
+    }
+    for node in unreachable {
+        card = card
+            .section(Line::from(Inline::warning(ctx.t_args("jobs-unreported", &[("node", node.into())]))));
+    }
+    if !healthy.is_empty() {
+        let summary = ctx.t_args("jobs-healthy", &[("n", healthy.len().into())]);
+        card = card.section(Section::Folded(summary.clone(), table(ctx, summary, &healthy)));
+    }
+    card
+}
+
+fn table(ctx: &RequestContext, caption: String, jobs: &[JobView]) -> Table {
     let columns = vec![
         Column::key(ctx.t("job")),
         Column::new(ctx.t("node")),
@@ -18,13 +37,7 @@ pub async fn card(ctx: &RequestContext, cluster: &ClusterStatus) -> Card {
         Column::new(ctx.t("job-last-success")).secondary(),
         Column::new(ctx.t("job-last-error")),
     ];
-    let table = Table::new(ctx.t("background-jobs"), columns).with_rows(jobs.iter().map(|job| row(ctx, job)));
-    let mut card = Card::new("background-jobs", ctx.t("background-jobs")).section(table);
-    for node in unreachable {
-        card = card
-            .section(Line::from(Inline::warning(ctx.t_args("jobs-unreported", &[("node", node.into())]))));
-    }
-    card
+    Table::new(caption, columns).with_rows(jobs.iter().map(|job| row(ctx, job)))
 }
 
 fn row(ctx: &RequestContext, job: &JobView) -> Vec<Cell> {

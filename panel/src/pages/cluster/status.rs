@@ -108,7 +108,11 @@ fn elections_card(ctx: &RequestContext, health: &ClusterStatus, elections: &[Ele
             format_count(election.term).into(),
         ]);
     }
-    Card::new("elections", ctx.t("elections")).hint(ctx.t("elections-hint")).section(table)
+
+    let label = ctx.t_args("elections-show", &[("n", elections.len().into())]);
+    Card::new("elections", ctx.t("elections"))
+        .hint(ctx.t("elections-hint"))
+        .section(Section::Folded(label, table))
 }
 
 /// The publication of the zones, the leader's other jobs, and the backups.
@@ -210,10 +214,6 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let card = Card::new("nodes", ctx.t("nodes")).hint(ctx.t("nodes-hint")).header_end(pause);
     live.push(card.section(fleet::nodes_table(&ctx, &health)).into());
     live.extend(fleet::warnings_card(&ctx, &health).map(Block::Card));
-    let elections = ctx.panel.services.control.elections();
-    if !elections.is_empty() {
-        live.push(elections_card(&ctx, &health, &elections).into());
-    }
     live.extend(drills::result_cards(&ctx)?.into_iter().map(Block::Card));
 
     let mut page = Page::new("cluster", ctx.t("menu-cluster"))
@@ -223,6 +223,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .block(Block::Live(live))
         .block(services_card(&ctx).await?)
         .block(super::jobs::card(&ctx, &health).await);
+
+    // This is outside the live part, which isn't refreshed while a section in it is unfolded.
+    let elections = ctx.panel.services.control.elections();
+    if !elections.is_empty() {
+        page = page.block(elections_card(&ctx, &health, &elections));
+    }
+
     if let Some(card) = drills::start_form(&ctx, voters) {
         page = page.block(card);
     }
