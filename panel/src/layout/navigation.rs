@@ -3,7 +3,7 @@
 use crate::{
     components::Page,
     inbox::counts::{self, Count},
-    pages::{domain::pending_creates, launch, verification, zone::delegations},
+    pages::{domain::pending_creates, duties, launch, verification, zone::delegations},
     request_context::RequestContext,
     routes,
 };
@@ -107,6 +107,7 @@ fn is_visible(ctx: &RequestContext, tab: &str) -> bool {
             "promotions" => crate::pages::billing::promotions::is_enabled(ctx),
             "sandbox" => crate::pages::sandbox::is_enabled(ctx),
             "exemptions" => registry::domain::exempt_names(&ctx.view).is_ok_and(|names| !names.is_empty()),
+            "duties" => duties::is_enabled(ctx),
             "delegations" => delegations::is_enabled(ctx),
             "developers" | "api-tokens" | "webhooks" => crate::pages::developers::is_enabled(ctx),
             _ => true,

@@ -18,6 +18,7 @@ use operations::{DestinationView, DutyView, ListDuties, Query, ResendDelivery};
 use registry::{
     auth::Permission,
     duties::{self, DutyStatus},
+    tld,
 };
 
 const PATH: &str = "/duties";
@@ -27,6 +28,13 @@ form! {
     struct ResendForm {
         reason: Reason,
     }
+}
+
+/// Whether the menu has this page. A TLD without ICANN's contract can still have an escrow agent, or a launch that needs
+/// the Clearinghouse.
+pub fn is_enabled(ctx: &RequestContext) -> bool {
+    tld::any_policy(&ctx.view, |policy| policy.icann || !policy.phases.is_empty()).unwrap_or(false)
+        || duties::destinations(&ctx.view).is_ok_and(|all| !all.is_empty())
 }
 
 fn path(duty: &DutyView) -> String {

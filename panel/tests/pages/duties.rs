@@ -12,6 +12,9 @@ use registry::{
     tld::{Policy, TldCreate},
 };
 
+/// The link to the page in the menu.
+pub const TAB: &str = "href=\"/duties\"";
+
 #[tokio::test]
 async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
     let harness = Harness::new();
@@ -36,6 +39,7 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
         credentials,
     };
     harness.run_ok(&Actor::System, Command::DestinationSet(Box::new(set)));
+    assert_has(&harness.get("administrator", "/cases").await, &[TAB]);
     let id = DeliveryId { tld, kind: DeliveryKind::Deposit, period: duties::midnight(harness.now()) };
     let record = |attempt, step| {
         harness.run_ok(
@@ -89,6 +93,7 @@ async fn monthly_reports_wait_for_finance_once_the_month_is_over() {
     assert!(!harness.get("finance", "/").await.text.contains(path));
     crate::payments::advance_days(&harness, 33);
     assert_has(&harness.get("finance", "/").await, &[path]);
+    assert_has(&harness.get("finance", "/reports?month=2026-01").await, &[path]);
     assert_eq!(harness.get("finance", path).await.status, 200);
 }
 
@@ -109,6 +114,7 @@ async fn a_launch_without_its_list_is_in_the_inbox_and_among_the_duties() {
     let create = TldCreate { name: "brand".into(), roid_suffix: "BRAND".into(), policy };
     harness.run_ok(&Actor::System, Command::TldCreate(Box::new(create)));
 
+    assert_has(&harness.get("administrator", "/cases").await, &[TAB]);
     for path in ["/", "/duties"] {
         assert_has(&harness.get("operator", path).await, &["Trademark labels (DNL)", ".brand", "Not set up"]);
     }

@@ -1,10 +1,10 @@
 //! The page of monthly figures, and the preview of ICANN's reports.
 
 use crate::{
-    harness::{Harness, assert_has, confirm},
+    harness::{Harness, assert_has, assert_lacks, confirm},
     payments::advance_days,
 };
-use registry::{Actor, Command, reports};
+use registry::{Actor, Command, reports, tld::Policy};
 
 #[tokio::test]
 async fn staff_see_a_months_figures_and_enter_those_of_dns() {
@@ -15,7 +15,7 @@ async fn staff_see_a_months_figures_and_enter_those_of_dns() {
         harness.run_ok(&Actor::System, Command::FiguresCount(Box::new(count)));
     }
     let path = "/reports/example/2026-01";
-    assert_has(&harness.get("finance", "/reports").await, &["Jan 2026", "Names of alpha", path]);
+    assert_has(&harness.get("finance", "/reports").await, &["Jan 2026", "Names of alpha"]);
     assert_has(&harness.get("finance", "/reports?as=csv").await, &["example,alpha,1,0,1,0,"]);
     assert_has(&harness.get("finance", path).await, &["?form=dns"]);
     assert_has(&harness.get("finance", &format!("{path}?form=dns")).await, &["name=\"provider\""]);
@@ -36,4 +36,19 @@ async fn staff_see_a_months_figures_and_enter_those_of_dns() {
     assert!(file.headers["content-disposition"].contains("example-activity-202601.csv"));
     assert!(file.text.starts_with("operational-registrars,"), "{}", file.text);
     assert_has(&file, &["\r\n2,CZDS,,,,1200000,7,9,8,"]);
+}
+
+#[tokio::test]
+async fn icann_is_linked_only_for_a_tld_that_needs_it() {
+    let harness = Harness::new();
+    let figures = "/reports?month=2026-01";
+    assert_lacks(&harness.get("finance", figures).await, &["ICANN reports"]);
+    assert_lacks(&harness.get("administrator", "/cases").await, &[crate::duties::TAB]);
+    assert_eq!(harness.get("administrator", "/duties").await.status, 200);
+
+    harness.create_tld("brand", Policy { icann: true, ..Policy::default() });
+    let page = harness.get("finance", figures).await;
+    assert_has(&page, &["/reports/brand/2026-01"]);
+    assert_lacks(&page, &["/reports/example/2026-01"]);
+    assert_has(&harness.get("administrator", "/cases").await, &[crate::duties::TAB]);
 }

@@ -23,7 +23,7 @@ use registry::{
     duties::{self, Channel},
     registrar,
     reports::{self, IcannReport, MissingReportData},
-    tld::Tld,
+    tld::{self, Tld},
     types::time::Month,
 };
 
@@ -74,6 +74,12 @@ impl FieldType for Count {
 
 pub fn path(tld: &DomainName, month: Month) -> String {
     format!("/reports/{tld}/{month}")
+}
+
+/// Whether a TLD owes these reports, or has an account to send them. The page opens for the others too.
+pub fn is_needed(ctx: &RequestContext, name: &DomainName) -> Result<bool, PageError> {
+    let has_contract = tld::by_name(&ctx.view, name)?.is_some_and(|tld| tld.policy.icann);
+    Ok(has_contract || duties::destination(&ctx.view, name, Channel::IcannApi)?.is_some())
 }
 
 struct Subject {

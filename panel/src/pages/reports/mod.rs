@@ -57,8 +57,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     for (name, rows) in all {
         let title = format!(".{}", unicode(&name));
-        let card = Card::new(format!("figures-{name}"), title.clone())
-            .header_end(Inline::link(icann::path(&name, month), ctx.t("reports-icann")));
+        let mut card = Card::new(format!("figures-{name}"), title.clone());
+        if icann::is_needed(&ctx, &name)? {
+            card = card.header_end(Inline::link(icann::path(&name, month), ctx.t("reports-icann")));
+        }
         page = page.block(match rows.is_empty() {
             true => card.section(Line::from(ctx.t("reports-empty"))),
             false => card.section(table(&ctx, title, rows, is_closed)?),
