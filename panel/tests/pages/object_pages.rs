@@ -7,7 +7,7 @@ async fn a_domain_says_what_will_happen_and_what_has_happened() {
     let harness = Harness::with_old_domains(&["old.example"]);
     let page = async |name: &str| harness.get("alpha-owner", &format!("/domains/{name}")).await.text;
     let unverified = page("alpha-asked.secure").await;
-    assert!(unverified.contains("id=\"banner\">Suspended in "), "{unverified}");
+    assert!(unverified.contains("id=\"banner\">Will be suspended in "), "{unverified}");
     assert!(!page("old.example").await.contains("id=\"banner\""));
 
     for (action, banner, sentence) in [

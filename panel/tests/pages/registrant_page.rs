@@ -61,7 +61,11 @@ async fn a_link_shows_one_contact_for_an_hour() {
     for text in [NAME, "1 alpha Street", "alpha-name.test", "alpha-asked.secure", "Names of alpha"] {
         assert!(page.text.contains(text), "{text}: {}", page.text);
     }
-    assert!(page.text.contains("Not verified") && page.text.contains("Suspended in "), "{}", page.text);
+    assert!(
+        page.text.contains("Not verified") && page.text.contains("Will be suspended in "),
+        "{}",
+        page.text
+    );
     assert!(!page.text.contains("beta") && !page.text.contains("alpha-dns"), "{}", page.text);
     assert_eq!((&*page.headers["cache-control"], harness.index()), ("no-store", index));
 

@@ -86,7 +86,7 @@ fn mail_for_a_contact_needs_a_server_and_goes_to_its_sponsor() {
     let mut registry = TestCluster::sandbox(1);
     for (zone, key) in [("loss", "loss_warnings"), ("page", "registrant_page"), ("form", "contact_form")] {
         let policy = format!("zone = \"{zone}\"\ndata = \"maximum\"\n{key} = true\n");
-        assert_has(&apply(&registry, &policy), "This node sends no mail");
+        assert_has(&apply(&registry, &policy), "This node sends no mail. Without mail, ");
     }
 
     let Some(server) = MailServer::serve(&mut registry) else { return };

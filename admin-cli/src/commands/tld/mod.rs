@@ -38,7 +38,7 @@ pub enum TldCommand {
     /// Add a TLD to the repository, with the default policy of a gTLD.
     ///
     /// Its domains need a registrant, unless you give --minimum-data. To start with a different policy, write a policy
-    /// file and use `tld plan`. A file has the opposite default: without `data = "maximum"`, domains have no contacts.
+    /// file and use `tld plan`. In that file, set `data = "maximum"`, or domains will have no contacts.
     ///
     /// Without --closed, the TLD is open at once, and its names are free until it has prices.
     #[command(after_long_help = "Examples:\n  \

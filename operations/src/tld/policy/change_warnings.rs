@@ -267,13 +267,18 @@ pub(super) fn missing_mail(context: &Context, policy: &Policy) -> Option<String>
     }
 
     let consequences = [
-        (!policy.verify.is_empty(), "no registrant is asked, and domains leave the zone"),
-        (policy.loss_warnings, "registrants are not warned of a loss"),
-        (policy.registrant_page, "registrants get no link to their page"),
-        (policy.contact_form, "messages from the contact form reach nobody"),
+        (
+            !policy.verify.is_empty(),
+            "registrants will not be asked to verify, and their domains will leave the zone",
+        ),
+        (policy.loss_warnings, "registrants will not be warned of a loss"),
+        (policy.registrant_page, "registrants will get no link to their page"),
+        (policy.contact_form, "messages from the contact form will reach nobody"),
     ];
     let (_, worst) = consequences.into_iter().find(|(applies, _)| *applies)?;
-    Some(format!("This node sends no mail. Unless the leader does, {worst}: see [mail] in cluster.toml."))
+    Some(format!(
+        "This node sends no mail. Without mail, {worst}. Set [mail] in cluster.toml on every voter."
+    ))
 }
 
 /// Recommends `authinfo_reset` to a TLD with registrants. `defaults` are those of a new TLD at this feature level.
