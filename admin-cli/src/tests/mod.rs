@@ -5,5 +5,6 @@ mod dry_runs;
 mod grammar;
 mod help_is_complete;
 mod printed_commands;
+mod small_tld_guide;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;

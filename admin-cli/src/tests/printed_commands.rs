@@ -47,7 +47,7 @@ fn commands(source: &str) -> Vec<String> {
     rests.map(|rest| rest.split(['`', '"', '\n']).next().unwrap().trim().to_owned()).collect()
 }
 
-fn parse(command: &str) -> Result<(), String> {
+pub(super) fn parse(command: &str) -> Result<(), String> {
     let mut parts = command.split('{');
     let mut line = parts.next().unwrap().to_owned();
     for part in parts {

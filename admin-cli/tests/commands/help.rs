@@ -6,7 +6,7 @@ use std::path::Path;
 #[test]
 fn the_help_groups_the_commands_and_a_short_one_has_no_connection_options() {
     let help = |line| output(Path::new("/"), &[], line);
-    let top = help("-h");
+    let top = help("--help");
     let others = top.split("\nOther commands:\n").nth(1).unwrap().lines().take_while(|line| !line.is_empty());
     let others: Vec<_> =
         others.filter_map(|line| line.split(' ').nth(2)).filter(|name| !name.is_empty()).collect();

@@ -71,6 +71,7 @@ fn commands_and_flags_are_still_accepted() {
 
     // A probe starts the program once or twice, and one help shows all lines of a command.
     let shown = record();
+    assert!(shown.contains("namingo-admin account list"), "the record lacks commands that only --help lists");
     check(FILE, |line| if shown.contains(line) { Ok(()) } else { probe(line) });
 }
 
@@ -87,6 +88,13 @@ fn describe(command: &[&str], global: &Lines, lines: &mut Lines) {
     let name = command.join(" ");
     let help = parse(&[command, &["-h"]].concat()).unwrap();
     lines.insert(name.clone());
+
+    // A program's own `-h` may list only the common commands.
+    let listing = if command.len() == 1 { parse(command).unwrap() } else { help.clone() };
+    for subcommand in subcommands(&listing) {
+        describe(&[command, &[subcommand]].concat(), global, lines);
+    }
+
     // A description that begins in the next line, or goes on there, is joined to its row.
     let help = help.replace("\n          ", "  ");
     let mut heading = "";
@@ -99,11 +107,7 @@ fn describe(command: &[&str], global: &Lines, lines: &mut Lines) {
         let (head, text) = row.trim().split_once("  ").unwrap_or((row.trim(), ""));
         let values = text.split_once("[possible values: ").and_then(|(_, rest)| rest.split_once(']'));
         let values = values.into_iter().flat_map(|(list, _)| list.split(',')).map(str::trim);
-        if heading.to_lowercase().ends_with("commands:") {
-            if head != "help" {
-                describe(&[command, &[head]].concat(), global, lines);
-            }
-        } else if heading == "Arguments:" {
+        if heading == "Arguments:" {
             positionals += 1;
             for value in values {
                 assert!(positionals <= 2, "{name}: only the values of two arguments can be probed");
@@ -123,6 +127,22 @@ fn describe(command: &[&str], global: &Lines, lines: &mut Lines) {
             }
         }
     }
+}
+
+fn subcommands(help: &str) -> Vec<&str> {
+    let mut names = Vec::new();
+    let mut is_in_list = false;
+    for row in help.lines().skip_while(|row| !row.starts_with("Usage:")) {
+        let Some(row) = row.strip_prefix("  ") else {
+            is_in_list = row.to_lowercase().ends_with("commands:");
+            continue;
+        };
+        // A row that is indented further continues a description.
+        if is_in_list && !row.starts_with(' ') {
+            names.extend(row.split_whitespace().next().filter(|name| *name != "help"));
+        }
+    }
+    names
 }
 
 /// The flags in a program's own help.
