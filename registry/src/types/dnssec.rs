@@ -2,7 +2,7 @@
 //! them (keyData). This module decides which ones a zone can publish.
 //!
 //! Accepted algorithms may sign a zone and are not deprecated. The same goes for digest types: SHA-1 must not be used
-//! for delegation (RFC 8624 section 3.3, RFC 9905).
+//! for delegation (RFC 9904 section 4, RFC 9905).
 
 use crate::{Feature, engine::refusal::OffendingElement, types::domain_name::DomainName};
 use data_encoding::{HEXUPPER, HEXUPPER_PERMISSIVE};

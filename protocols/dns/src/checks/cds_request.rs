@@ -15,7 +15,7 @@ use registry::{
     zone::{CdsRequest, Finding, FindingKind},
 };
 
-/// The digest type SHA-1. Signers publish it beside SHA-256, and parents must not (RFC 8624 section 3.3).
+/// The digest type SHA-1. Signers publish it beside SHA-256, and parents must not (RFC 9904 section 4).
 const SHA_1: u8 = 1;
 /// The only digest type that is mandatory, and so the only one that must be consistent (RFC 9975 section 3.1).
 const SHA_256: u8 = 2;
