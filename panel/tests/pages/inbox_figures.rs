@@ -44,8 +44,10 @@ async fn half_of_the_names_are_deleted_early_and_one_charge_is_partly_refunded()
     harness.add_registrar("alpha");
     let create = |n: u8| harness.operate(Harness::create_domain(&format!("name{n}.aa"), "alpha"));
     let delete = |n: u8| {
-        harness
-            .run_ok(&staff, Command::DomainDelete(DomainDelete { name: format!("name{n}.aa"), cltrid: None }))
+        harness.run_ok(
+            &staff,
+            Command::DomainDelete(DomainDelete { name: format!("name{n}.aa"), cltrid: None }),
+        );
     };
 
     // The eleventh name is a typo, and counts nowhere.

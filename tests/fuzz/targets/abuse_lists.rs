@@ -1,6 +1,7 @@
 //! Reads a feed, and a list of names that a user has pasted.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use operations::{FeedScanner, ListKind, NameList, defang, defang_text, parse_transfer_list};
 

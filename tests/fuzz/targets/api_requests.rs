@@ -1,6 +1,7 @@
 //! Sends a request to the registrar API of a registry in memory: its path, query, headers and body.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 #![allow(dead_code, reason = "the API's tests use the rest of these modules")]
 
 #[path = "../../tests/http_api/any_request.rs"]

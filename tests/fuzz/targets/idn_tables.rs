@@ -1,6 +1,7 @@
 //! Compiles an IDN table in both formats, and judges labels with it.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use registry::idn::VariantIndex;
 

@@ -1,6 +1,7 @@
 //! Parses a `partitions.toml`. What is accepted must read the same after it is written.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use config::PartitionsFile;
 

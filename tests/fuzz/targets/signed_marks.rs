@@ -1,6 +1,7 @@
 //! Verifies the XML of a signed mark. The CA has signed one mark only, so whatever passes must have its facts.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 

@@ -1,6 +1,7 @@
 //! Reads the input as the header and as a page of a state file.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 #[allow(dead_code, reason = "the target needs only the parsers")]
 #[path = "../../../storage/src/state_file/redb_format.rs"]

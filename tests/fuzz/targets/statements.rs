@@ -1,6 +1,7 @@
 //! Reads a bank statement. Every line that comes out must be one that the registry can identify.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use registry::billing::{BANK_REFERENCE_MAX, Currency};
 use std::collections::BTreeSet;

@@ -2,6 +2,7 @@
 //! a workbook: changes to a packed one would only break its checksums.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use spreadsheet::{ColumnSpec, CsvCell, CsvRecords, CsvWriter, TableLayout, TableReader, TableSource};
 use std::io::{Cursor, Write};

@@ -1,6 +1,7 @@
 //! Reads the Trademark Clearinghouse's lists and a LORDN log.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 use registry::{
     Timestamp,

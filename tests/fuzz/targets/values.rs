@@ -1,5 +1,6 @@
 //! Reads a text as each kind of value that users type. What a parser returns must read the same again.
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
 #[allow(dead_code, reason = "the target needs only the parser")]
 #[path = "../../../node/src/health/serving_query.rs"]

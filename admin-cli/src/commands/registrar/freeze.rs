@@ -41,7 +41,7 @@ pub async fn suspend(client: &Client, request: &SuspendRegistrar) -> Result<Comm
     match client.call(&ShowRegistrar { handle: request.handle.clone() }).await {
         Ok(shown) => output.text.extend(shown.suspended.map(|it| render_at_risk(&it.expired, &it.expiring))),
         Err(error) => {
-            output = output.with_warnings(&[format!("Its domains at risk can't be listed: {error}")])
+            output = output.with_warnings(&[format!("Its domains at risk can't be listed: {error}")]);
         }
     }
     Ok(output)
