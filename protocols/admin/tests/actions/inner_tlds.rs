@@ -45,7 +45,8 @@ async fn a_pause_names_those_that_keep_running() {
 #[tokio::test]
 async fn only_the_option_waits_for_the_upgrade() {
     let node = with_inner_tlds(Node::at_level(6).await).await;
-    let error = node.client.call(&pause(&node, "xx", true)).await.unwrap_err();
+    // This node has no leader to check the level, but a dry run checks it too.
+    let error = node.client.preview(&pause(&node, "xx", true)).await.unwrap_err();
     assert!(error.to_string().contains("level 7"), "{error}");
 
     let plain = pause(&node, "xx", false);

@@ -6,9 +6,11 @@ use crate::{
     cases::{close, new_case, open_case, people, request_lock, respond},
     pause::pause,
     refusals::domain_lifecycle::restore,
+    users,
 };
 use registry::{
     Outcome, Reply,
+    auth::Role,
     cases::{Category, Measure},
     domain::RestoreOp,
     engine::event::Event,
@@ -101,7 +103,7 @@ fn five_days_remain_after_a_lock() {
 #[test]
 fn a_case_that_deletes_a_locked_name_promises_no_time_to_renew() {
     let fixture = registered(Policy { pending_delete_days: 10, ..without_redemption() });
-    fixture.operate(crate::users::add("eve", registry::auth::Role::Owner));
+    fixture.operate(users::add("eve", Role::Owner));
     let owner = Actor::User { registrar: ALPHA.registrar().unwrap(), name: "eve".into() };
     fixture.done(&owner, request_lock(NAME, NewLockChange::Lock(people(2))));
     for contact in [0, 1] {
@@ -110,7 +112,11 @@ fn a_case_that_deletes_a_locked_name_promises_no_time_to_renew() {
     run_until(&fixture, expiry_plus(100));
     let before = announced(&fixture, &ALPHA);
 
-    fixture.done(&staff(), open_case(new_case(Category::Phishing, &[NAME], Some(Measure::Delete))));
+    for name in ["ada", "bob"] {
+        fixture.operate(users::add(name, Role::Administrator));
+    }
+    let delete = open_case(new_case(Category::Phishing, &[NAME], Some(Measure::Delete)));
+    fixture.done(&users::staff("bob"), users::grant(users::request_as_ada(&fixture, delete)));
     assert_eq!(announced(&fixture, &ALPHA), before);
     assert_changes(&fixture, NAME, expiry_plus(110), ["pending_delete", "released"]);
     assert_sound(&fixture);
