@@ -123,13 +123,12 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 
 /// The command that does the same as the form, for a list of any length.
 fn cli_command(input: &ReservationForm, tld: &str) -> String {
-    let verb = match input.kind.as_str() {
-        "blocked" => "block",
-        "free-blocked" => "unblock",
-        "free-reserved" => "unreserve",
-        _ => "reserve",
-    };
-    format!("namingo-admin tld {verb} {tld} --file FILE")
+    match input.kind.as_str() {
+        "blocked" => format!("namingo-admin tld block {tld} --file FILE"),
+        "free-blocked" => format!("namingo-admin tld unblock {tld} --file FILE"),
+        "free-reserved" => format!("namingo-admin tld unreserve {tld} --file FILE"),
+        _ => format!("namingo-admin tld reserve {tld} --file FILE"),
+    }
 }
 
 fn read_names(ctx: &RequestContext, input: &ReservationForm) -> Result<NameList, Line> {
