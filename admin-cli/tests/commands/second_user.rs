@@ -84,6 +84,17 @@ async fn the_approval_of_a_move_names_the_command_that_carries_it_out() {
 }
 
 #[tokio::test]
+async fn an_approver_sees_the_warnings_of_the_dry_run() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha", "beta"]).await;
+    as_root(&node, "registrar suspend beta --note insolvent").await;
+    let operator = Administrator::of(&node).await;
+
+    operator.run("registrar move-all alpha --to beta --reason TEXT", 4).await;
+    assert_has(&as_root(&node, "approval show 1").await, &["Warning: ", "beta is suspended"]);
+}
+
+#[tokio::test]
 async fn an_invitation_of_an_unknown_user_asks_for_a_role() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;

@@ -119,13 +119,10 @@ fn render(pending: &ApprovalDetails) -> String {
         .with_optional("but", pending.obstacle.as_ref())
         .text();
 
-    if pending.policy.is_empty() {
-        return fields;
+    let mut below = String::new();
+    if !pending.policy.is_empty() {
+        below += &policy::render_pending_changes(&pending.policy);
     }
-
-    format!(
-        "{fields}\n{}{}",
-        policy::render_pending_changes(&pending.policy),
-        policy::render_warnings(&pending.thoughts)
-    )
+    below += &policy::render_warnings(&pending.thoughts);
+    if below.is_empty() { fields } else { format!("{fields}\n{below}") }
 }
