@@ -166,6 +166,11 @@ fn for_domain(
             Changed,
             "has clientRenewProhibited, which cancels it in this TLD: it is deleted at its expiry",
         ),
+        (
+            domain.expiry < at && stored.statuses.has(Status::ServerHold),
+            Kept,
+            "has expired, and has serverHold, which no renewal lifts: if the expiry is its only cause, lift it after the import",
+        ),
         (!has_name_servers && !stored.stage.is_deleted(), Kept, "has no name servers"),
         (
             domain.class.is_none() && stored.class.is_some(),

@@ -56,6 +56,12 @@ fn deleted_and_expired_domains_keep_their_periods() {
     assert_has(&text, &["Purged at once:", "the domain gone.example", "Signed with DNSSEC: 1 of 4 domains"]);
     assert!(!text.contains("Everything can be imported"), "{text}");
     assert!(text.contains("The import and its first zone will take "), "{text}");
+
+    fixture.write(
+        "held/domains.csv",
+        "name,expiry,registrar,statuses\nheld.example,2027-02-20,beta,serverHold\n",
+    );
+    assert_has(&fixture.text(0, "import try held"), &["which no renewal lifts"]);
     assert_has(&fixture.read("notes.txt"), &["domains.csv:5: domain old.example: has expired"]);
     let report = fixture.import("files");
     assert_eq!(noted(&report, "purged", ""), ["ns.gone.example", "gone.example"]);
