@@ -61,6 +61,9 @@ pub struct DeletePreview {
     pub refused: Option<String>,
     /// Whether the name would be free at once, without redemption.
     pub frees: bool,
+    /// Whether a server status would keep the name taken for 30 days if its registrar deleted it instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub delays_registrars_delete: bool,
     /// Whether the TLD has no redemption period, so that its registrar could not restore it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub skips_redemption: bool,
@@ -113,7 +116,7 @@ pub(crate) fn lifecycle_view(
             format!("{start}: {}", wanted.join(", "))
         }),
         expiry_exempt: registry::domain::is_exempt(view, name)?,
-        delete_now: preview_delete(view, by, name, at)?,
+        delete_now: preview_delete(view, by, name, domain, policy, at)?,
     })
 }
 
@@ -153,6 +156,8 @@ fn preview_delete(
     view: &View,
     by: &Actor,
     name: &DomainName,
+    domain: &Domain,
+    policy: &Policy,
     at: Timestamp,
 ) -> Result<DeletePreview, ApiError> {
     let delete = Command::DomainDelete(DomainDelete { name: name.to_string(), cltrid: None });
@@ -163,9 +168,9 @@ fn preview_delete(
         }
         _ => None,
     };
-    let location = registry::tld::locate(view, name)?;
     Ok(DeletePreview {
-        skips_redemption: matches!(location, registry::tld::NameLocation::Registrable { tld, .. } if tld.policy.redemption_days == 0),
+        skips_redemption: policy.redemption_days == 0,
+        delays_registrars_delete: domain.held_release_time(view, policy, at)?.is_some(),
         refused: if let Outcome::Refused(refusal) = &outcome { Some(refusal.to_string()) } else { None },
         frees: outcome == Outcome::Done(Reply::DomainDeleted { pending: false }),
         refunds: events.iter().filter_map(refund).collect(),

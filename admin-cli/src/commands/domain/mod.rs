@@ -352,7 +352,9 @@ fn render_delete_preview(delete: &DeletePreview) -> String {
     if let Some(reason) = &delete.refused {
         return format!("refused: {reason}");
     }
-    let then = if delete.frees {
+    let then = if delete.frees && delete.delays_registrars_delete {
+        "the name is free at once, or after 30 days if its registrar deletes it"
+    } else if delete.frees {
         "the name is free at once"
     } else if delete.skips_redemption {
         "its registrar can't restore it"

@@ -73,7 +73,13 @@ async fn delete_matches_its_preview() {
     let refunds = vec![RefundView { what: "create".into(), years: 1 }];
     assert_eq!(
         show(&node).await.life.delete_now,
-        DeletePreview { skips_redemption: false, refused: None, frees: true, refunds }
+        DeletePreview {
+            skips_redemption: false,
+            delays_registrars_delete: false,
+            refused: None,
+            frees: true,
+            refunds
+        }
     );
     let delete = json!({"name": "shop.example", "reason": "a test"});
     assert_eq!(node.request::<DeleteDomain>(delete.clone()).await.domain, None);
@@ -84,7 +90,13 @@ async fn delete_matches_its_preview() {
     let now = show(&node).await;
     assert_eq!(
         now.life.delete_now,
-        DeletePreview { skips_redemption: false, refused: None, frees: false, refunds: vec![] }
+        DeletePreview {
+            skips_redemption: false,
+            delays_registrars_delete: false,
+            refused: None,
+            frees: false,
+            refunds: vec![]
+        }
     );
     assert_eq!(now.life.next.unwrap().what, "it is renewed for a year");
     let deleted = node.request::<DeleteDomain>(delete).await.domain.unwrap();
