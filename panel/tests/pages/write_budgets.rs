@@ -48,14 +48,17 @@ async fn staff_set_and_remove_an_exception() {
 async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
     let harness = Harness::new();
     assert_has(&harness.get("administrator", "/usage").await, &["href=\"/write-budget\""]);
-    for (edit, per_second, burst) in [
+    let edits = [
         (("max_writes_per_second", "20"), 20, 500),
         (("max_writes_per_second", "8"), 8, 200),
         (("write_burst", "30"), 8, 30),
         (("max_writes_per_second", "9"), 9, 30),
-    ] {
+    ];
+    for (approval, (edit, per_second, burst)) in (1..).zip(edits) {
         let review = harness.post("administrator", "/write-budget", &[edit, ("reason", "agreed")]).await;
         confirm(&harness, "administrator", &review).await;
+        crate::cases::confirm(&harness, "finance", &format!("/approvals/{approval}"), &[("say", "grant")])
+            .await;
         assert_eq!(WriteBudget::of_repository(&harness.view()).unwrap(), WriteBudget { per_second, burst });
     }
 }
