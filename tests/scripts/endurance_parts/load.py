@@ -20,6 +20,9 @@ from .report import check, count
 
 # A writer deletes as many names as it creates once it has these, so that the zone stops growing.
 NAMES_MAX = 1000
+# One registrar writes as fast as its budget lets it.
+LOOP_BUDGET = 10
+LOOP_SESSIONS = 10
 AUTH_INFO = "Kq7.tR2_xW5+zD8-aB3xY9%kL7"
 
 
@@ -49,6 +52,10 @@ class Load:
                        for registrar in self.domains}
         with contextlib.closing(cluster.http("panel", 1)) as connection:
             self.api(connection, "gamma", "POST", "/webhooks", {"url": f"{cluster.web}/events"})
+
+        cluster.admin("registrar create looper --name Looper --password looper-secret")
+        cluster.admin(f"registrar update looper --max-writes-per-second {LOOP_BUDGET}")
+        self.domains["looper"] = []
 
     def keep_running(self, client: Callable[[int], Iterator[None]], nodes: tuple[int, ...], per_s: float) -> None:
         while not self.stop.is_set():
@@ -251,6 +258,7 @@ class Load:
             # A session waits for each answer, so at a distance the rate needs several.
             sessions = max(1, math.ceil(per_s * self.cluster.delay_s))
             clients += [(client, full_nodes, per_s / sessions)] * sessions
+        clients += [(lambda node: self.epp_writer("looper", node), full_nodes, math.inf)] * LOOP_SESSIONS
         threads = [threading.Thread(target=self.keep_running, args=client, daemon=True) for client in clients]
         for thread in threads:
             thread.start()
