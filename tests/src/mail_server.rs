@@ -88,10 +88,12 @@ impl MailServer {
         };
         let dir = self.dir.path().display();
         let port = self.port;
+        // By default, Exim leaves a connection's eleventh mail and later ones to a queue runner, and there is none.
         let mut out = format!(
             "exim_path = {dir}/exim4\nexim_user = {own}\ndeliver_drop_privilege = {}\nspool_directory = {dir}/spool\n\
              log_file_path = {dir}/spool/%slog\npid_file_path = {dir}/spool/pid\nprimary_hostname = mx.example\n\
              local_interfaces = 127.0.0.1\ndaemon_smtp_ports = {port}\ntls_advertise_hosts =\nhost_lookup =\n\
+             smtp_accept_queue_per_connection = 0\n\
              rfc1413_hosts =\nkeep_environment =\nmessage_logs = false\nacl_smtp_rcpt = rcpt\nbegin acl\nrcpt:\n",
             transport.is_empty()
         );
