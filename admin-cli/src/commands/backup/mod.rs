@@ -8,7 +8,7 @@ pub(crate) mod restore_loss;
 use super::cluster::rejoin_steps;
 use crate::{
     commands::cluster::recover,
-    input::time_spans,
+    input::{self, time_spans},
     output::{
         self, Progress,
         columns::columns,
@@ -434,6 +434,10 @@ fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> 
     match ClusterFile::load(config) {
         Ok(file) => file.install_http_proxy(),
         Err(error) if name.starts_with("s3://") && config.exists() => {
+            let bytes = input::read_bytes(config, input::SMALL_FILE_MAX).unwrap_or_default();
+            if has_http_proxy(&String::from_utf8_lossy(&bytes)) {
+                return Err(CliError::Usage(error.to_string()));
+            }
             output::note(&format!("{error}; any [http_proxy] in it is ignored"));
         }
         // With `--from`, there need not be a file.
@@ -448,6 +452,11 @@ fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> 
             progress.show(&format!("{count} files listed, read or deleted"));
         }
     }))
+}
+
+/// Goes by lines, because the text may not be valid TOML.
+fn has_http_proxy(text: &str) -> bool {
+    text.lines().any(|line| line.trim_start_matches([' ', '\t', '[', '"', '\'']).starts_with("http_proxy"))
 }
 
 const HEADING: [&str; 5] = ["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"];
@@ -491,6 +500,17 @@ fn to_view(backup: &BackupManifest) -> BackupView {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_broken_file_with_a_proxy_opens_no_bucket() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        durable::write(file.path(), "[http_proxy]\nno_proxy = ['*'").unwrap();
+        let expected = ClusterFile::load(file.path()).unwrap_err().to_string();
+        let error = open_location("s3://b/p", file.path()).err();
+        assert_eq!(error.map(|error| error.to_string()), Some(expected));
+
+        assert!(!has_http_proxy("broken\n# [http_proxy]\n"));
+    }
 
     #[test]
     fn the_archive_of_an_idle_cluster_is_not_stale() {
