@@ -130,7 +130,8 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
     let stale: BTreeSet<&String> = stale.map(|server| &server.address).collect();
     if !stale.is_empty() {
         let message = format!("The current version of {zone} is not served by {}.", comma_separated(stale));
-        return Some(Serials.failure(zone, message).with_step(INSTALL_CONFIGS));
+        let step = format!("{INSTALL_CONFIGS} Without a signer, add `--provider NAME`.");
+        return Some(Serials.failure(zone, message).with_step(step));
     }
 
     if all.is_empty() || servers().any(|server| server.serial.is_none()) {

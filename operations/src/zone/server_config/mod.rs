@@ -239,8 +239,8 @@ impl GenerateServerConfig {
                 "there is no provider {name:?} with a --server; see `namingo-admin zone provider list`"
             ))),
             ([], None) => Err(invalid(
-                "no provider has a signer; add one with `namingo-admin zone provider add NAME --server SIGNER:53 \
-                 --secondary PUBLIC:53`",
+                "no provider has a signer; for unsigned zones, choose a provider with --provider NAME, or add a signer \
+                 with `namingo-admin zone provider add NAME --server SIGNER:53 --secondary PUBLIC:53`",
             )),
             _ => Err(invalid("several providers have a signer; choose one with --provider")),
         }
@@ -409,4 +409,15 @@ fn party(context: &Context, name: &str, provider: &DnsProvider) -> Result<Party,
             .map(|server| server.at)
             .collect(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn without_a_signer_the_error_names_the_flag() {
+        let error = GenerateServerConfig::default().choose(&[]).unwrap_err();
+        assert!(error.message.contains("--provider NAME"), "{error:?}");
+    }
 }
