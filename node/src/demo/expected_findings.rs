@@ -44,7 +44,7 @@ fn of_zones(repository: &str) -> Vec<(FindingStatus, String)> {
             (Unknown, format!("Not all name servers of {zone} have reported a serial.")),
             (Unknown, format!("{zone} was not checked: cluster.toml has no resolver")),
             // Until the job `dnssec-watch` has looked at the zone; afterwards; and with `--signed`.
-            (Unknown, format!("{zone} was not checked: the check timed out.")),
+            (Unknown, format!("The signatures of {zone} have not been checked yet.")),
             (Warning, format!("{zone} is not signed.")),
             (Warning, format!("{zone}: the parent has no DS record, so resolvers don't validate the zone.")),
         ]);

@@ -53,7 +53,14 @@ pub(super) fn check(
         );
         found.extend(match seen.signing.iter().find(|status| status.zone == name) {
             Some(status) => signing(status, has_open_import),
-            None => Some(unchecked(Dnssec, zone, "the check timed out")),
+            None => {
+                let message = format!("The signatures of {zone} have not been checked yet.");
+                Some(
+                    Dnssec
+                        .unknown(zone, message)
+                        .with_step("Check again after the job `dnssec-watch` has run."),
+                )
+            }
         });
 
         if let Some(observed) = seen.zones.get(&name) {
