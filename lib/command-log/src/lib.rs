@@ -60,7 +60,7 @@ pub struct CommandRecord {
     /// The sentence in the reply.
     #[serde(default)]
     pub reason: String,
-    /// From its arrival to its answer, with all waits.
+    /// From its arrival to its answer, with all waits. It is by the same clock as `at`, which may be frozen.
     pub ms: u64,
     /// The command's frame, if it was refused, without secrets and personal data.
     #[serde(default)]

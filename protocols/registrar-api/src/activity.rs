@@ -10,7 +10,7 @@ use crate::{
 use axum::http::HeaderMap;
 use command_log::CommandRecord;
 use registry::{
-    Freshness, RegistrarId, SvTrid,
+    Freshness, RegistrarId, SvTrid, Timestamp,
     auth::api_token::{self, ApiCaller},
     reports::Counter,
 };
@@ -82,7 +82,13 @@ impl Activity {
     }
 
     /// Requests of strangers are left out, so that they can't fill the logs.
-    pub async fn record(&self, connection: &Connection, answer: &Answer<Vec<u8>>, started: Instant) {
+    pub async fn record(
+        &self,
+        connection: &Connection,
+        answer: &Answer<Vec<u8>>,
+        started: Instant,
+        arrived: Timestamp,
+    ) {
         let Some(route) = self.route else { return };
         let backend = &connection.api.services.backend;
         if let Some(counter) = self.counter.filter(|_| !self.is_dry_run)
@@ -105,8 +111,9 @@ impl Activity {
         }
 
         let Some(log) = &connection.api.epp.command_log else { return };
+        let now = backend.now();
         let mut record = CommandRecord {
-            at: backend.now().0,
+            at: now.0,
             node: svtrid.node,
             svtrid: svtrid.to_string(),
             cltrid: self.cltrid.clone(),
@@ -114,7 +121,7 @@ impl Activity {
             verb: verb.to_owned(),
             object: self.object.clone(),
             code,
-            ms,
+            ms: u64::try_from(now.0 - arrived.0).unwrap_or(0),
             ..CommandRecord::default()
         };
         if let Err(problem) = answer {

@@ -125,6 +125,7 @@ impl Connection {
 
     async fn serve(self: Arc<Self>, request: Request<Body>, svtrid: SvTrid) -> Response<Body> {
         let started = Instant::now();
+        let arrived = self.api.services.backend.now();
         let span = TraceSpan::root(svtrid);
         let (mut head, body) = request.into_parts();
 
@@ -133,7 +134,7 @@ impl Connection {
         if let Some(route) = activity.route {
             span.record_result(route.verb, activity.epp_code(&answer));
         }
-        activity.record(&self, &answer, started).await;
+        activity.record(&self, &answer, started, arrived).await;
 
         let response = respond(answer, &activity, head.uri.path());
         let word = match response.status().as_u16() {

@@ -2,8 +2,7 @@
 
 use crate::{request_kind::RequestKind, response::Response, session::Session};
 use command_log::{CommandRecord, FRAME_MAX, login_client, mask_frame, mask_response};
-use registry::{Backend, Freshness, registrar, types::dnssec::hex};
-use std::time::Instant;
+use registry::{Backend, Freshness, Timestamp, registrar, types::dnssec::hex};
 
 /// Stands in a record whose clID belongs to no registrar.
 const NO_REGISTRAR: u64 = 0;
@@ -16,7 +15,7 @@ pub(crate) struct Exchange<'e> {
     pub sent: &'e [u8],
     pub response: &'e Response,
     pub xml: &'e [u8],
-    pub started: Instant,
+    pub arrived: Timestamp,
 }
 
 impl<B: Backend> Session<B> {
@@ -63,16 +62,17 @@ impl<B: Backend> Session<B> {
     }
 
     fn to_record(&self, exchange: Exchange<'_>) -> CommandRecord {
-        let Exchange { kind, object, sent, response, xml, started } = exchange;
+        let Exchange { kind, object, sent, response, xml, arrived } = exchange;
+        let now = (self.service.clock)();
         let mut record = CommandRecord {
-            at: (self.service.clock)().0,
+            at: now.0,
             node: response.svtrid.node,
             svtrid: response.svtrid.to_string(),
             cltrid: response.cltrid.clone().unwrap_or_default(),
             verb: kind.as_str().to_owned(),
             object,
             code: response.code().number(),
-            ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
+            ms: u64::try_from(now.0 - arrived.0).unwrap_or(0),
             ..CommandRecord::default()
         };
 

@@ -17,8 +17,8 @@ use std::{
 
 use net::{CloseReason, CommandMetrics, ConnectionDeadline, Interrupted, Peer, Service, Shutdown};
 use registry::{
-    Actor, Backend, Freshness, Refusal, RegistrarId, SvTrid, Unavailable, engine::trace_spans::TraceSpan,
-    registrar::ClientInfo,
+    Actor, Backend, Freshness, Refusal, RegistrarId, SvTrid, Timestamp, Unavailable,
+    engine::trace_spans::TraceSpan, registrar::ClientInfo,
 };
 use tokio::io::{AsyncRead, AsyncWrite};
 use tracing::{debug, info, warn};
@@ -98,6 +98,8 @@ struct Transaction {
     svtrid: SvTrid,
     span: TraceSpan,
     started: Instant,
+    /// By the registry's clock, which may be frozen.
+    arrived: Timestamp,
     /// A copy of the frame for the command log. Empty if there is no such log, or the frame is too long for it.
     sent: Vec<u8>,
 }
@@ -231,11 +233,12 @@ impl<B: Backend> Session<B> {
 
     fn begin_transaction(&self, frame: &[u8]) -> Transaction {
         let started = Instant::now();
+        let arrived = (self.service.clock)();
         let svtrid = self.service.svtrids.next();
         let span = TraceSpan::root(svtrid);
         let is_logged = self.service.command_log.is_some() && frame.len() <= command_log::FRAME_MAX;
         let sent = if is_logged { frame.to_vec() } else { Vec::new() };
-        Transaction { svtrid, span, started, sent }
+        Transaction { svtrid, span, started, arrived, sent }
     }
 
     /// Carries out what a frame asks for, and records it in the logs and metrics.
@@ -268,7 +271,8 @@ impl<B: Backend> Session<B> {
         let xml = response.to_xml();
 
         let sent = transaction.sent.as_slice();
-        self.log_exchange(Exchange { kind, object, sent, response: &response, xml: &xml, started }).await;
+        let arrived = transaction.arrived;
+        self.log_exchange(Exchange { kind, object, sent, response: &response, xml: &xml, arrived }).await;
         self.record(kind, &response, started);
 
         // Both logs have read the flag, which is about this frame's login only.
