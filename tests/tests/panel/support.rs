@@ -63,6 +63,7 @@ fn assert_cli_finds_commands_of_node_2(registry: &mut TestCluster, refused: &str
     let run = |registry: &TestCluster, line: &str| registry.admin(1, &Vec::from_iter(line.split(' '))).1;
     assert!(run(registry, &format!("epp-log show {refused}")).contains("curExpDate"));
     assert!(run(registry, "epp-log list --until 2001-01-01").contains("No matching commands"));
+    assert!(run(registry, "epp-log list example.test 15:49").contains("--since and --until"));
 
     // More than one reply between nodes holds.
     let mut session = registry.session(2, "alpha");

@@ -75,10 +75,15 @@ async fn search<'o>(
 async fn list(client: &Client, args: ListArgs<SearchEppLog>) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let default_limit = if options.is_table() { LIMIT_DEFAULT } else { usize::MAX };
+    let has_time = request.words.iter().flat_map(|words| words.split(' ')).any(is_time);
     let (found, list) = search(client, request, &options, default_limit).await?;
 
     let mut notes: String = found.searched_to.iter().map(|at| format!("Searched back to {at}.\n")).collect();
     notes.extend(found.gaps.iter().map(|gap| format!("{}\n", gap.message)));
+    if has_time && found.commands.is_empty() {
+        notes.push_str("To search by time, use --since and --until, such as --since 2027-03-01T14:02:00Z.\n");
+    }
+
     let mut output = list
         .rows(HEADING, &found.commands, |command| row(command, &options))
         .if_empty("No matching commands were found.")
@@ -90,6 +95,12 @@ async fn list(client: &Client, args: ListArgs<SearchEppLog>) -> Result<CommandOu
         output.note = Some(output.note.unwrap_or_default() + &notes);
     }
     Ok(output)
+}
+
+/// Whether a word begins like `14:02` or `2027-03-01`, which the control panel's search takes as a time.
+fn is_time(word: &str) -> bool {
+    let shape = word.replace(|c: char| c.is_ascii_digit(), "0");
+    ["0:00", "00:00", "0000-00-00"].into_iter().any(|start| shape.starts_with(start))
 }
 
 async fn show(client: &Client, svtrid: String) -> Result<CommandOutput, CliError> {
