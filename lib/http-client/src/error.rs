@@ -29,7 +29,7 @@ impl HttpError {
 
     /// The message with all its causes. By itself, it often names only the URL.
     pub fn with_causes(&self) -> String {
-        self.chain().map(ToString::to_string).collect::<Vec<_>>().join(": ")
+        self.chain().map(|cause| describe_cause(cause, "[http_proxy]")).collect::<Vec<_>>().join(": ")
     }
 
     /// Only what the socket, TLS or HTTP reported, for a message that already names the URL.
@@ -40,5 +40,18 @@ impl HttpError {
 
     fn chain(&self) -> impl Iterator<Item = &(dyn Error + 'static)> {
         std::iter::successors(Some(self as &(dyn Error + 'static)), |error| (*error).source())
+    }
+}
+
+/// The text of an error, in plain words if it is a proxy's refusal. `proxy_source` says where the proxy is set.
+pub fn describe_cause(cause: &dyn Error, proxy_source: &str) -> String {
+    // hyper-util doesn't export the type of these errors.
+    let text = cause.to_string();
+    match text.strip_prefix("tunnel error: ") {
+        Some("unsuccessful") => format!("the proxy of {proxy_source} refused to connect to this host"),
+        Some("proxy authorization required") => {
+            format!("the proxy of {proxy_source} needs a valid user and password")
+        }
+        _ => text,
     }
 }

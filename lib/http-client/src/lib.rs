@@ -8,7 +8,7 @@ mod response;
 pub mod trust;
 
 pub use client::{Addresses, Client, ClientOptions, Request};
-pub use error::HttpError;
+pub use error::{HttpError, describe_cause};
 pub use proxy::Proxy;
 pub use reqwest::{Method, StatusCode, Url, header};
 pub use response::Response;

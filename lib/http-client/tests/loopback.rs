@@ -165,6 +165,6 @@ async fn a_proxy_gets_all_but_loopback_and_checked_addresses() {
     }
 
     let refused = any.request(Method::GET, "https://service.invalid/").send(10).await.unwrap_err();
-    assert!(refused.reason().contains("tunnel"), "{refused:?}");
+    assert!(refused.reason().contains("the proxy of [http_proxy] refused"), "{refused:?}");
     assert_eq!(proxy.connections(), 2);
 }

@@ -242,5 +242,6 @@ fn root_cause(e: &Error) -> String {
     while let Some(deeper) = cause.source() {
         cause = deeper;
     }
-    cause.to_string().split_whitespace().collect::<Vec<_>>().join(" ")
+    let text = http_client::describe_cause(cause, "[http_proxy] or of the environment");
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
