@@ -3,7 +3,7 @@
 use crate::{
     components::Page,
     inbox::counts::{self, Count},
-    pages::{domain::pending_creates, duties, launch, verification, zone::delegations},
+    pages::{doctor, domain::pending_creates, duties, launch, verification, zone::delegations},
     request_context::RequestContext,
     routes,
 };
@@ -137,7 +137,11 @@ impl Navigation {
                 icon,
                 text: ctx.t(&format!("menu-{key}")),
                 is_current: tabs.contains(&page.menu_key),
-                count: if key == "messages" { unread(ctx).unwrap_or_default() } else { count.label() },
+                count: match key {
+                    "messages" => unread(ctx).unwrap_or_default(),
+                    "readiness" => doctor::tab_count(ctx).unwrap_or_else(|| count.label()),
+                    _ => count.label(),
+                },
             }
         };
 

@@ -62,7 +62,9 @@ async fn findings_of_one_cause_share_a_row_but_not_an_acceptance() {
     let rows = escrow_rows(&harness).await;
     assert_eq!(rows.len(), 1, "{rows:#?}");
     assert!(rows[0].contains("<summary>2 more with the same cause"), "{rows:#?}");
-    assert_has(&harness.get("operator", "/readiness").await, &["<summary>Passed checks"]);
+    let page = harness.get("operator", "/readiness").await;
+    assert_has(&page, &["<summary>Passed checks", "Readiness <span class=\"n\">"]);
+    assert!(!page.text.contains("Readiness <span class=\"n\">1<"), "backups and escrow both count");
 
     for id in ["escrow:example", "escrow:secure", "escrow:test"] {
         assert!(rows[0].contains(&format!("{PATH}?id={}", percent_encode(id))), "{rows:#?}");

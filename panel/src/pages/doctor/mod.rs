@@ -274,15 +274,28 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, AcceptFinding { id, reason }, dialog, form).await
 }
 
-/// All open findings are one task, which counts their causes and names the checks with the worst ones. A failure makes
-/// it urgent.
-pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+/// The findings of the last report that this user should act on.
+fn open_findings(ctx: &RequestContext) -> Result<Vec<DoctorFinding>, PageError> {
     if !routes::can_open(ctx, PATH) || !ctx.has_permission(Permission::ClusterOperate) {
-        return Ok(());
+        return Ok(Vec::new());
     }
     let mut open =
         last_doctor_report(&ctx.panel.services, &ctx.view)?.map(|report| report.findings).unwrap_or_default();
     open.retain(|finding| needs_attention(ctx, finding));
+    Ok(open)
+}
+
+/// The inbox has one task for all open findings, but their tab counts each row.
+pub fn tab_count(ctx: &RequestContext) -> Option<String> {
+    let open = open_findings(ctx).ok()?;
+    let rows = causes::group(&Vec::from_iter(&open)).len();
+    (rows > 0).then(|| rows.to_string())
+}
+
+/// All open findings are one task, which counts their causes and names the checks with the worst ones. A failure makes
+/// it urgent.
+pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    let open = open_findings(ctx)?;
     let Some(worst) = open.iter().map(|finding| finding.status).max() else { return Ok(()) };
 
     let mut checks: Vec<_> = open.iter().filter(|it| it.status == worst).map(|it| title(ctx, it)).collect();
