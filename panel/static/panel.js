@@ -25,7 +25,7 @@
     old.replaceWith(fresh);
     if (twin) {
       twin.replaceWith(focused);
-      focused.focus();
+      focused.focus({ preventScroll: true });
     }
     return fresh;
   }
@@ -100,7 +100,7 @@
   // Live parts are asked for again every few seconds, while somebody looks and has not paused them.
   setInterval(() => {
     const live = document.querySelector("[data-live]");
-    const isOpen = document.querySelector("[data-live] details[open], [data-live] :focus");
+    const isOpen = document.querySelector("[data-live] details[open], [data-live] :focus:not([data-pause])");
     if (!live || isOpen || document.hidden || document.documentElement.dataset.paused) return;
     swap(live.id, location.href).catch(() => {});
   }, 5000);
