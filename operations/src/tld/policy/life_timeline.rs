@@ -48,10 +48,17 @@ fn rules(policy: &Policy, stage: LifeStage) -> String {
         }
         LifeStage::Redemption => "deleted; its registrar can restore it",
         LifeStage::PendingDelete => "pending delete; only staff can restore it",
-        LifeStage::Released => match policy.drop_hour.0 {
-            Some(hour) => return format!("free for anybody, at the next {hour:02}:00 UTC"),
-            None => "free for anybody",
-        },
+        LifeStage::Released => {
+            let state = if policy.drop_fee.is_some() {
+                "available to anybody with a drop fee"
+            } else {
+                "free for anybody"
+            };
+            match policy.drop_hour.0 {
+                Some(hour) => return format!("{state}, at the next {hour:02}:00 UTC"),
+                None => state,
+            }
+        }
     }
     .to_owned()
 }
@@ -107,4 +114,16 @@ pub(super) fn warnings(old: Option<&Policy>, new: &Policy, level: u8) -> Vec<Str
         ),
     ];
     all.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registry::billing::DropFee;
+
+    #[test]
+    fn a_name_with_a_drop_fee_is_not_called_free() {
+        let policy = Policy { drop_fee: Some(DropFee { hours: 24, steps: Vec::new() }), ..Policy::default() };
+        assert_eq!(rules(&policy, LifeStage::Released), "available to anybody with a drop fee");
+    }
 }
