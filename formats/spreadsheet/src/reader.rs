@@ -36,11 +36,15 @@ impl Recurring {
     }
 }
 
+/// The index in the layout and the name of each column that the file has. A layout can have many more.
+type PresentColumns = Arc<[(usize, &'static str)]>;
+
 /// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
 pub struct TableReader<'a> {
     records: CsvRecords<'a>,
     layout: TableLayout,
-    names: Arc<[&'static str]>,
+    names: Vec<&'static str>,
+    present: PresentColumns,
     format: RowFormat,
     /// The position of the column `escaped`.
     escaped_at: Option<usize>,
@@ -57,7 +61,7 @@ pub struct TableReader<'a> {
 pub struct TableRow {
     /// The line on which it begins.
     pub line: u64,
-    names: Arc<[&'static str]>,
+    present: PresentColumns,
     /// In the layout's order.
     values: Vec<Value>,
     ignored: Vec<(usize, String)>,
@@ -79,7 +83,7 @@ impl Value {
 
 impl TableRow {
     fn find(&self, column: &str) -> Option<&Value> {
-        self.names.iter().position(|name| *name == column).map(|index| &self.values[index])
+        self.present.iter().find(|(_, name)| *name == column).map(|(index, _)| &self.values[*index])
     }
 
     /// The cell without the spaces around it. It is empty if the file has no such column.
@@ -113,7 +117,9 @@ impl<'a> TableReader<'a> {
         // in another column, "#1042" can be a value
         records.skips_comments = layout.has_comments
             && matches!(format.slots.first(), Some(ColumnSlot::Column(0) | ColumnSlot::Unnamed));
-        let names = layout.columns.iter().map(|column| column.name).collect();
+        let names: Vec<_> = layout.columns.iter().map(|column| column.name).collect();
+        let is_present = |(index, _): &(usize, &str)| format.slots.contains(&ColumnSlot::Column(*index));
+        let present = names.iter().copied().enumerate().filter(is_present).collect();
         let layout = layout.clone();
         let repeated = BTreeMap::new();
         let escaped_at = format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
@@ -121,6 +127,7 @@ impl<'a> TableReader<'a> {
             records,
             layout,
             names,
+            present,
             format,
             escaped_at,
             is_sheet,
@@ -223,7 +230,7 @@ impl<'a> TableReader<'a> {
             }
         }
 
-        Ok(Some(TableRow { line, names: self.names.clone(), values, ignored }))
+        Ok(Some(TableRow { line, present: self.present.clone(), values, ignored }))
     }
 
     fn is_skipped(&mut self, record: &CsvRecord, escaped: &str) -> bool {
