@@ -142,8 +142,9 @@ impl Importer {
     }
 
     fn authinfo(&self, text: Option<&String>) -> Result<NewAuthInfo, ConvertError> {
-        let salt = random::<SALT_LEN>()?;
         let text = text.map_or("", String::as_str);
+        // Most objects have none. Nothing is hashed then, and a salt would cost a system call.
+        let salt = if text.is_empty() { [0; SALT_LEN] } else { random()? };
         Ok(NewAuthInfo::for_import(&self.keys, salt, text)?)
     }
 
