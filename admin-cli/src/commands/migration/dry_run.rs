@@ -24,7 +24,7 @@ use std::{
 
 /// How many times as long as its dry run an import takes, with its first zone. The dry run reads the same files, and
 /// uses the same machines and network. `bench national` measures both.
-const IMPORT_TIME_FACTOR: u32 = 4;
+const IMPORT_TIME_FACTOR: u32 = 3;
 
 #[derive(Serialize)]
 struct DryRunReport<'r> {
