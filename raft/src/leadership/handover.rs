@@ -175,7 +175,8 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             reached.insert(*id, ids);
         }
 
-        let mut stuck = node.measured.voters.stuck_links();
+        // On a link that flaps, lost large probes prove nothing, so it may never be found stuck.
+        let mut stuck = &node.measured.voters.stuck_links() | &node.measured.voters.flapping_links();
         stuck.retain(|id| self.is_overdue(*id) && !node.snapshot_sender.is_moving(*id, SNAPSHOT_PAUSE_MAX));
         reached.insert(node.id, &node.measured.voters.answering() - &stuck);
         Connectivity::new(&node.voters(), reached)
