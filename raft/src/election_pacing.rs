@@ -56,7 +56,7 @@ struct State<C: TypeConfig> {
     last_activity: InstantOf<C>,
     /// This node's disk, apply or links are bad, and another voter is fit.
     defers: bool,
-    /// When this node last stepped aside, or handed over because of its links.
+    /// When this node last stepped aside, handed over because of its links, or had to be elected again.
     failed_at: Option<InstantOf<C>>,
     /// The other voters may be able to elect a leader without this one.
     is_replaceable: bool,

@@ -209,6 +209,14 @@ fn a_healthy_majority_keeps_writing_with_few_elections() {
 }
 
 /// Fixed syncs use threads, which must not bring chance in.
+/// In the first, a link of the leader also loses large messages. In the second, the leader has the longer log each time.
+#[test]
+fn a_leader_whose_links_flap_is_replaced() {
+    for run in [700_388, 700_428].map(Run::play) {
+        assert!(run.kinds.contains("flapping links") && run.failure.is_none(), "{}", run.headline());
+    }
+}
+
 #[test]
 fn the_same_seed_gives_the_same_run_with_fixed_syncs() {
     let first = (0..).map(Run::play).find(|run| run.kinds.contains("core syncs in 200 ms")).unwrap();
