@@ -56,8 +56,12 @@ struct State<C: TypeConfig> {
     last_activity: InstantOf<C>,
     /// This node's disk, apply or links are bad, and another voter is fit.
     defers: bool,
-    /// When this node last stepped aside, handed over because of its links, or had to be elected again.
+    /// When this node last stepped aside, handed over because of its links, or was deposed again.
     failed_at: Option<InstantOf<C>>,
+    /// When this node last lost its leadership without handing it over.
+    deposed_at: Option<InstantOf<C>>,
+    /// The last term in which this node has handed over.
+    handed_over: Option<u64>,
     /// The other voters may be able to elect a leader without this one.
     is_replaceable: bool,
     /// The leader that has stepped aside, and has sent no heartbeat since.
@@ -83,6 +87,8 @@ impl<C: TypeConfig> ElectionPacing<C> {
             last_activity: C::now(),
             defers: false,
             failed_at: None,
+            deposed_at: None,
+            handed_over: None,
             is_replaceable: true,
             stepped_aside: None,
         };
@@ -121,6 +127,9 @@ impl<C: TypeConfig> ElectionPacing<C> {
         // Nobody waits long for a successor whose disk has begun to hang.
         let sync = self.measured.voters.sync_of(to).min(HEALTHY_SYNC);
         let mut state = self.lock();
+        if leader.leader_id.node_id == self.id {
+            state.handed_over = Some(leader.leader_id.term);
+        }
 
         // A leader may repeat the announcement, which must not put off an ordinary election for ever.
         if state.election.as_ref().is_none_or(|election| election.term < term) {
@@ -152,6 +161,20 @@ impl<C: TypeConfig> ElectionPacing<C> {
 
     pub(crate) fn failed_as_leader(&self) {
         self.lock().failed_at = Some(C::now());
+    }
+
+    /// A leader that is deposed twice in a short time has failed. If its links flap, it would otherwise win again and
+    /// again with its longer log, or get leadership back from each drained successor.
+    pub(crate) fn own_term_ended(&self, vote: &Vote) {
+        let mut state = self.lock();
+        if state.handed_over == Some(vote.leader_id.term) {
+            return;
+        }
+
+        let now = C::now();
+        if state.deposed_at.replace(now).is_some_and(|before| now - before < UNFIT_PERIOD) {
+            state.failed_at = Some(now);
+        }
     }
 
     pub(crate) fn has_failed_lately(&self) -> bool {

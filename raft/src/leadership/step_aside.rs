@@ -148,8 +148,6 @@ struct Watcher<C: TypeConfig> {
     profile: TimingProfile,
     apply: ApplyTimer<C>,
     term: Option<Term<C>>,
-    /// No other leader has been seen since this node led.
-    has_led_last: bool,
     checked_at: InstantOf<C>,
     findings: Findings,
 }
@@ -173,7 +171,6 @@ impl<C: TypeConfig> Watcher<C> {
             profile,
             apply: ApplyTimer::new(),
             term: None,
-            has_led_last: false,
             checked_at: C::now(),
             findings: Findings::default(),
         }
@@ -187,17 +184,12 @@ impl<C: TypeConfig> Watcher<C> {
         node.pacing.set_replaceable(others != Others::CouldNot);
 
         let vote = node.leader_vote();
-        if self.term.take_if(|term| Some(term.vote) != vote).is_some() {
+        if let Some(ended) = self.term.take_if(|term| Some(term.vote) != vote) {
+            node.pacing.own_term_ended(&ended.vote);
             node.leader_state.set_aside(None);
         }
 
         if let Some(vote) = vote {
-            // A leader whose links flap loses its term again and again, and wins the next with its longer log.
-            if self.term.is_none() && self.has_led_last {
-                node.pacing.failed_as_leader();
-            }
-            self.has_led_last = true;
-
             let mut term = self.term.take().unwrap_or_else(|| Term {
                 vote,
                 stalls: StallDetector::new(node, self.profile),
@@ -209,7 +201,6 @@ impl<C: TypeConfig> Watcher<C> {
             self.check_as_leader(node, &mut term, &reports, others);
             self.term = Some(term);
         } else {
-            self.has_led_last &= node.leader().is_none_or(|(id, _)| id == node.id);
             self.findings.overdue.clear();
             self.findings.stall = None;
         }
