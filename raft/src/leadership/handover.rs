@@ -175,8 +175,12 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             reached.insert(*id, ids);
         }
 
-        // On a link that flaps, lost large probes prove nothing, so it may never be found stuck.
-        let mut stuck = &node.measured.voters.stuck_links() | &node.measured.voters.flapping_links();
+        let mut stuck = node.measured.voters.stuck_links();
+        // A link that flaps may never be found stuck. Reports don't show such links, so after one handover has made a
+        // voter unfit, the next could only pass the same trouble on.
+        if reports.values().all(|report| report.is_fit) {
+            stuck.extend(node.measured.voters.flapping_links());
+        }
         stuck.retain(|id| self.is_overdue(*id) && !node.snapshot_sender.is_moving(*id, SNAPSHOT_PAUSE_MAX));
         reached.insert(node.id, &node.measured.voters.answering() - &stuck);
         Connectivity::new(&node.voters(), reached)

@@ -210,10 +210,10 @@ fn a_healthy_majority_keeps_writing_with_few_elections() {
 
 /// Fixed syncs use threads, which must not bring chance in.
 /// In the first, a link of the leader also loses large messages. In the second, the leader has the longer log each time.
-/// In the third, its successors are drained.
+/// In the third, its successors are drained. In the fourth, they have the same bad link to it.
 #[test]
 fn a_leader_whose_links_flap_is_replaced() {
-    for run in [700_388, 700_428, 800_864].map(Run::play) {
+    for run in [700_388, 700_428, 800_864, 900_531].map(Run::play) {
         assert!(run.kinds.contains("flapping links") && run.failure.is_none(), "{}", run.headline());
     }
 }
