@@ -1,8 +1,8 @@
 //! Plans a policy file with its lists, on a registry in memory. A plan changes nothing, so all inputs share one node.
 
 #![no_main]
+#![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 
-#[allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
 
