@@ -56,16 +56,29 @@ struct State<C: TypeConfig> {
     last_activity: InstantOf<C>,
     /// This node's disk, apply or links are bad, and another voter is fit.
     defers: bool,
-    /// When this node last stepped aside, handed over because of its links, or was deposed again.
+    /// When this node last stepped aside, handed over because of its links, or had a second setback.
     failed_at: Option<InstantOf<C>>,
-    /// When this node last lost its leadership without handing it over.
-    deposed_at: Option<InstantOf<C>>,
+    /// When this node last lost its leadership without handing it over, or lost the election of a handover.
+    setback_at: Option<InstantOf<C>>,
+    /// Its last vote is for itself, and has not won.
+    is_candidate: bool,
+    /// A leader has handed over to this node, and the election is open.
+    is_successor: bool,
     /// The last term in which this node has handed over.
     handed_over: Option<u64>,
     /// The other voters may be able to elect a leader without this one.
     is_replaceable: bool,
     /// The leader that has stepped aside, and has sent no heartbeat since.
     stepped_aside: Option<Vote>,
+}
+
+impl<C: TypeConfig> State<C> {
+    fn record_setback(&mut self) {
+        let now = C::now();
+        if self.setback_at.replace(now).is_some_and(|before| now - before < UNFIT_PERIOD) {
+            self.failed_at = Some(now);
+        }
+    }
 }
 
 /// An election that ends when a leader of `term` or a later one is heard.
@@ -87,7 +100,9 @@ impl<C: TypeConfig> ElectionPacing<C> {
             last_activity: C::now(),
             defers: false,
             failed_at: None,
-            deposed_at: None,
+            setback_at: None,
+            is_candidate: false,
+            is_successor: false,
             handed_over: None,
             is_replaceable: true,
             stepped_aside: None,
@@ -115,6 +130,14 @@ impl<C: TypeConfig> ElectionPacing<C> {
         state.last_activity = C::now();
         state.election = Some(Election { term, last_step: C::now(), sync: sync.min(SYNC_MAX) });
 
+        // Drained voters would otherwise take turns handing over to a node that can't collect its votes.
+        let is_own = vote.leader_id.node_id == self.id;
+        if state.is_candidate && state.is_successor && !(is_own && vote.committed) {
+            state.record_setback();
+        }
+        state.is_candidate = is_own && !vote.committed;
+        state.is_successor &= state.is_candidate;
+
         if !vote.committed {
             state.rounds = state.rounds.saturating_add(1);
             state.backoff = backoff(state.rounds, term ^ self.id.rotate_left(32));
@@ -127,6 +150,7 @@ impl<C: TypeConfig> ElectionPacing<C> {
         // Nobody waits long for a successor whose disk has begun to hang.
         let sync = self.measured.voters.sync_of(to).min(HEALTHY_SYNC);
         let mut state = self.lock();
+        state.is_successor = to == self.id;
         if leader.leader_id.node_id == self.id {
             state.handed_over = Some(leader.leader_id.term);
         }
@@ -167,13 +191,8 @@ impl<C: TypeConfig> ElectionPacing<C> {
     /// again with its longer log, or get leadership back from each drained successor.
     pub(crate) fn own_term_ended(&self, vote: &Vote) {
         let mut state = self.lock();
-        if state.handed_over == Some(vote.leader_id.term) {
-            return;
-        }
-
-        let now = C::now();
-        if state.deposed_at.replace(now).is_some_and(|before| now - before < UNFIT_PERIOD) {
-            state.failed_at = Some(now);
+        if state.handed_over != Some(vote.leader_id.term) {
+            state.record_setback();
         }
     }
 
@@ -234,15 +253,19 @@ impl<C: TypeConfig> ElectionPacing<C> {
         }
 
         let sync = self.measured.quorum_sync();
+        let election_timeout = Duration::from_millis(self.profile.election_max_ms);
         let has_failed = self.has_failed_lately();
         let state = self.lock();
         let mut earliest = state.last_activity + SYNCS_OF_SILENCE * sync;
         if let Some(deadline) = self.election_deadline(&state) {
             earliest = earliest.max(deadline + state.backoff);
         }
+        // The voters of an election store their votes after its candidate, which would thus always be the next one too.
+        if state.is_candidate && state.is_replaceable {
+            earliest += 2 * (election_timeout + sync) + state.backoff;
+        }
         if state.defers || (has_failed && state.is_replaceable) {
-            earliest +=
-                UNFIT_DELAY + 3 * Duration::from_millis(self.profile.election_max_ms) + SYNCS_PER_STEP * sync;
+            earliest += UNFIT_DELAY + 3 * election_timeout + SYNCS_PER_STEP * sync;
         }
         C::now() >= earliest
     }
@@ -339,10 +362,31 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_candidate_that_has_not_won_lets_the_others_try_unless_they_need_it() {
+        let pacing = pacing();
+        pacing.vote_stored(&Vote::new(5, 1), Duration::ZERO);
+        assert!(!pacing.may_campaign());
+        pacing.set_replaceable(false);
+        assert!(pacing.may_campaign());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_successor_that_loses_twice_is_unfit() {
+        let pacing = pacing();
+        for (term, winner) in [(2, 1), (4, 3), (6, 1), (8, 3)] {
+            assert!(!pacing.has_failed_lately());
+            pacing.handover_announced(&Vote::new_committed(term - 1, 2), 1);
+            pacing.vote_stored(&Vote::new(term, 1), Duration::ZERO);
+            pacing.vote_stored(&Vote::new_committed(term, winner), Duration::ZERO);
+        }
+        assert!(pacing.has_failed_lately());
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn failed_elections_back_off_until_a_commit() {
         let pacing = pacing();
         for term in 1..=40 {
-            pacing.vote_stored(&Vote::new(term, 1), Duration::ZERO);
+            pacing.vote_stored(&Vote::new(term, 2), Duration::ZERO);
             assert_eq!(pacing.may_campaign(), term <= 2);
         }
         assert!((BACKOFF_MAX / 2..=BACKOFF_MAX).contains(&pacing.disk_allowance(2)));
