@@ -16,6 +16,10 @@ use std::{
 const MISSES_MAX: u32 = 2;
 /// A link that went down twice within this time is flapping.
 const FLAPPING_WINDOW: Duration = Duration::from_secs(60);
+/// A link that flaps quickly seldom misses two probes in a row. It is lossy with this many gaps in its history.
+const LOSSY_GAPS: u32 = 3;
+/// A lossy link is sound again after this many answers in a row.
+const RECOVERY_PROBES: u32 = 12;
 
 /// A voter's response to a probe.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +38,8 @@ pub(crate) struct VoterReport {
     pub(crate) working: BTreeSet<u64>,
     /// The other voters that its large messages don't reach.
     pub(crate) stuck_links: BTreeSet<u64>,
+    /// The other voters that answer it only some of the time.
+    pub(crate) lossy_links: BTreeSet<u64>,
     /// How often it has stepped aside since a leader was last settled.
     pub(crate) step_asides: u32,
     /// It leads, and its writes have been completing for a while.
@@ -73,20 +79,41 @@ struct Link<C: TypeConfig> {
     is_working: bool,
     misses: u32,
     large_misses: u32,
+    /// A bit for each of the last small probes, set if it was unanswered. The lowest is the newest.
+    history: u32,
     /// When it went down the last time, and the time before.
     outages: [Option<InstantOf<C>>; 2],
 }
 
 impl<C: TypeConfig> Link<C> {
     fn new() -> Link<C> {
-        Link { report: None, is_working: false, misses: MISSES_MAX, large_misses: 0, outages: [None; 2] }
+        Link {
+            report: None,
+            is_working: false,
+            misses: MISSES_MAX,
+            large_misses: 0,
+            history: u32::MAX,
+            outages: [None; 2],
+        }
     }
 
     fn is_up(&self) -> bool {
         self.misses < MISSES_MAX
     }
 
+    fn is_flapping(&self) -> bool {
+        self.outages[1].is_some_and(|at| C::now() - at < FLAPPING_WINDOW)
+    }
+
+    fn is_lossy(&self) -> bool {
+        // A gap begins with a miss that follows an answer.
+        let gaps = (self.history & (!self.history >> 1)).count_ones();
+        let has_recovered = self.history.trailing_zeros() >= RECOVERY_PROBES;
+        (gaps >= LOSSY_GAPS || self.is_flapping()) && !has_recovered
+    }
+
     fn record(&mut self, result: ProbeResult) {
+        self.history = self.history << 1 | u32::from(matches!(result, ProbeResult::Silent));
         match result {
             ProbeResult::Report(report) => {
                 self.misses = 0;
@@ -102,7 +129,8 @@ impl<C: TypeConfig> Link<C> {
             ProbeResult::Silent if self.is_up() => {
                 self.misses += 1;
                 if !self.is_up() {
-                    *self = Link { outages: [Some(C::now()), self.outages[0]], ..Link::new() };
+                    let outages = [Some(C::now()), self.outages[0]];
+                    *self = Link { outages, history: self.history, ..Link::new() };
                 }
             }
             ProbeResult::Silent => {}
@@ -161,7 +189,12 @@ impl<C: TypeConfig> VoterReports<C> {
     }
 
     pub(crate) fn flapping_links(&self) -> BTreeSet<u64> {
-        self.select(|link| link.outages[1].is_some_and(|at| C::now() - at < FLAPPING_WINDOW))
+        self.select(|link| link.is_flapping() || link.is_lossy())
+    }
+
+    /// Those of the flapping links that have lost a probe lately.
+    pub(crate) fn lossy_links(&self) -> BTreeSet<u64> {
+        self.select(Link::is_lossy)
     }
 
     /// The newest report of each voter that answers.
@@ -235,6 +268,20 @@ mod tests {
 
         reports.record_large_probe(2, true);
         assert!(reports.stuck_links().is_empty());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_link_that_loses_single_probes_is_lossy_until_it_recovers() {
+        let reports = VoterReports::new();
+        for answer in [None, Some(1), None, Some(1), None, Some(1), None] {
+            assert!(reports.lossy_links().is_empty());
+            probe(&reports, &[answer]);
+        }
+        for _ in 0..RECOVERY_PROBES {
+            assert_eq!(reports.lossy_links(), [2].into());
+            probe(&reports, &[Some(1)]);
+        }
+        assert!(reports.flapping_links().is_empty());
     }
 
     #[tokio::test(start_paused = true)]

@@ -124,6 +124,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             answering: measured.voters.answering(),
             working: measured.voters.working(),
             stuck_links: measured.voters.stuck_links(),
+            lossy_links: measured.voters.lossy_links(),
             step_asides: findings.in_vain,
             is_settled: findings.is_settled,
         }

@@ -170,17 +170,13 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
         let node = &self.node;
         let mut reached = BTreeMap::new();
         for (id, report) in reports {
-            let mut ids = report.reached();
+            let mut ids = &report.reached() - &report.lossy_links;
             ids.extend(report.answering.get(&node.id));
             reached.insert(*id, ids);
         }
 
-        let mut stuck = node.measured.voters.stuck_links();
-        // A link that flaps may never be found stuck. Reports don't show such links, so after one handover has made a
-        // voter unfit, the next could only pass the same trouble on.
-        if reports.values().all(|report| report.is_fit) {
-            stuck.extend(node.measured.voters.flapping_links());
-        }
+        // A link that flaps may never be found stuck.
+        let mut stuck = &node.measured.voters.stuck_links() | &node.measured.voters.lossy_links();
         stuck.retain(|id| self.is_overdue(*id) && !node.snapshot_sender.is_moving(*id, SNAPSHOT_PAUSE_MAX));
         reached.insert(node.id, &node.measured.voters.answering() - &stuck);
         Connectivity::new(&node.voters(), reached)
@@ -276,6 +272,7 @@ impl<C: TypeConfig> AutomaticHandover<C> {
         let connectivity = own.connectivity(&reports);
         let own_served = connectivity.served_by(own.node.id);
 
+        let mut out_of_reach = None;
         for candidate in self.candidates(own, &reports, &connectivity) {
             let to = candidate.id;
             let Some(reason) = self.reason(own, &candidate, own_served) else { continue };
@@ -286,6 +283,9 @@ impl<C: TypeConfig> AutomaticHandover<C> {
             // A drained voter is better than a sick one.
             if let Err(error) = own.transfer(to, reason != Reason::Drained).await {
                 tracing::debug!(to, ?reason, %error, "leadership could not be handed over");
+                if reason == Reason::Links && candidate.is_flapping {
+                    out_of_reach.get_or_insert(to);
+                }
                 continue;
             }
             // A link that flaps quickly looks sound half of the time, and a drained successor would hand leadership back.
@@ -293,6 +293,13 @@ impl<C: TypeConfig> AutomaticHandover<C> {
                 own.node.pacing.failed_as_leader();
             }
             self.record(to, reason);
+            return;
+        }
+
+        // A handover needs a link that works for several messages in a row. Stepping aside needs none.
+        if let Some(to) = out_of_reach {
+            own.step_aside.request();
+            self.record(to, Reason::Links);
             return;
         }
 

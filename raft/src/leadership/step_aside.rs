@@ -25,7 +25,10 @@ use crate::{
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 
@@ -63,7 +66,10 @@ pub(crate) struct Findings {
 
 /// The findings of a task that watches this node's writes.
 #[derive(Default)]
-pub(crate) struct StepAside(Mutex<Findings>);
+pub(crate) struct StepAside {
+    findings: Mutex<Findings>,
+    is_requested: AtomicBool,
+}
 
 impl StepAside {
     /// Starts watching, until the result or the node is dropped.
@@ -80,6 +86,7 @@ impl StepAside {
             loop {
                 C::sleep(CHECK_INTERVAL).await;
                 let (Some(shared), Some(node)) = (shared.upgrade(), node.upgrade()) else { return };
+                watcher.is_requested = shared.is_requested.swap(false, Ordering::Relaxed);
                 watcher.check(&node);
                 *shared.lock() = watcher.findings.clone();
             }
@@ -88,7 +95,12 @@ impl StepAside {
     }
 
     fn lock(&self) -> MutexGuard<'_, Findings> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.findings.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// On the leader: steps aside at the next check although some writes complete, if the others could take over.
+    pub(super) fn request(&self) {
+        self.is_requested.store(true, Ordering::Relaxed);
     }
 
     pub(crate) fn findings(&self) -> Findings {
@@ -149,6 +161,7 @@ struct Watcher<C: TypeConfig> {
     apply: ApplyTimer<C>,
     term: Option<Term<C>>,
     checked_at: InstantOf<C>,
+    is_requested: bool,
     findings: Findings,
 }
 
@@ -172,6 +185,7 @@ impl<C: TypeConfig> Watcher<C> {
             apply: ApplyTimer::new(),
             term: None,
             checked_at: C::now(),
+            is_requested: false,
             findings: Findings::default(),
         }
     }
@@ -257,6 +271,9 @@ impl<C: TypeConfig> Watcher<C> {
         };
         if let Some(stall) = by_cause.into_iter().find(is_too_long) {
             self.step_aside(node, term, stall, others);
+        } else if self.is_requested && others != Others::CouldNot {
+            let duration = self.findings.overdue.values().copied().max().unwrap_or_default();
+            self.step_aside(node, term, WriteStall { cause: StallCause::Replication, duration }, others);
         }
     }
 

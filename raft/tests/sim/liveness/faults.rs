@@ -107,6 +107,13 @@ impl Fault {
         }
     }
 
+    /// A random fault of the kind that `NAMINGO_FAULT` names, if that is set.
+    pub fn requested(rng: &mut Rng, shape: Shape, id: u64) -> Option<Fault> {
+        let kind = std::env::var("NAMINGO_FAULT").ok()?;
+        assert!(Fault::KINDS.contains(&kind.as_str()), "NAMINGO_FAULT must be one of {:?}", Fault::KINDS);
+        std::iter::repeat_with(|| Fault::random(rng, shape, id)).find(|fault| fault.kind() == kind)
+    }
+
     /// Begins the fault on the machine `id`. If it needs a task, returns that.
     pub fn begin(self, world: &Arc<World>, id: u64) -> Option<JoinHandle<()>> {
         let mut inner = world.lock();

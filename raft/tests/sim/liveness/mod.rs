@@ -3,6 +3,7 @@
 //! of faults. Writes at each core voter must go on, with few elections.
 //!
 //! `NAMINGO_SEED=s` prints the timeline of one run. `NAMINGO_SEEDS=n` goes on after failures, and lists them.
+//! `NAMINGO_FAULT='thin links'` adds a fault of that kind to each sick voter, which narrows the search.
 
 pub mod faults;
 pub mod phase;
@@ -208,16 +209,21 @@ fn a_healthy_majority_keeps_writing_with_few_elections() {
     }
 }
 
-/// Fixed syncs use threads, which must not bring chance in.
-/// In the first, a link of the leader also loses large messages. In the second, the leader has the longer log each time.
-/// In the third, its successors are drained. In the fourth, they have the same bad link to it.
+/// Each seed has its own complication, in this order:
+/// - a link of the leader also loses large messages;
+/// - the leader has the longer log each time;
+/// - its successors are drained;
+/// - they have the same bad link to it;
+/// - no handover gets through;
+/// - its links never last for a whole election.
 #[test]
 fn a_leader_whose_links_flap_is_replaced() {
-    for run in [700_388, 700_428, 800_864, 900_531].map(Run::play) {
+    for run in [700_388, 700_428, 800_864, 900_531, 900_316, 900_859].map(Run::play) {
         assert!(run.kinds.contains("flapping links") && run.failure.is_none(), "{}", run.headline());
     }
 }
 
+/// Fixed syncs use threads, which must not bring chance in.
 #[test]
 fn the_same_seed_gives_the_same_run_with_fixed_syncs() {
     let first = (0..).map(Run::play).find(|run| run.kinds.contains("core syncs in 200 ms")).unwrap();

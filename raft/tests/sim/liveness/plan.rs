@@ -74,6 +74,8 @@ impl Plan {
             let count = rng.pick(&[1, 1, 1, 2, 2, 3]).unwrap();
             plan.events
                 .extend((0..count).map(|_| (onset_ms, Event::Fault(id, Fault::random(rng, shape, id)))));
+            plan.events
+                .extend(Fault::requested(rng, shape, id).map(|fault| (onset_ms, Event::Fault(id, fault))));
         }
         plan.add_operator(rng, shape, onset_ms);
         let first_large_ms = onset_ms + rng.below(5_000);
