@@ -1,7 +1,7 @@
 //! Instants as the files write them.
 
 use crate::{RecordError, source_report::ObjectDiagnostics};
-use jiff::Timestamp;
+use jiff::{Timestamp, civil::Date, tz::Offset};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -18,6 +18,13 @@ impl RecordTime {
     }
 
     pub(crate) fn try_parse(text: &str) -> Result<RecordTime, RecordError> {
+        // Exports have millions of plain dates, for which the general parser is slow.
+        if matches!(text.as_bytes(), [_, _, _, _, b'-', _, _, b'-', _, _])
+            && let Ok(instant) = text.parse::<Date>().and_then(|date| Offset::UTC.to_timestamp(date.into()))
+        {
+            return Ok(RecordTime(instant.as_millisecond()));
+        }
+
         let instant = text.trim().parse::<Timestamp>().or_else(|_| spreadsheet::parse_time(text))?;
         Ok(RecordTime(instant.as_millisecond()))
     }

@@ -4,7 +4,7 @@ use crate::{
     CsvRecord, CsvRecords, Error, NoticeEffect, TableLayout, TableNotice, TableSource,
     detect_header::{self, ColumnSlot, RowFormat},
     expected_columns::{FORMULA_ERRORS, is_comment, is_null},
-    split_csv_cells::trim,
+    split_csv_cells::{has_line_break, trim},
 };
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -36,7 +36,7 @@ impl Recurring {
     }
 }
 
-/// The index in the layout and the name of each column that the file has. A layout can have many more.
+/// The position in the file and the name of each column that the file has. A layout can have many more.
 type PresentColumns = Arc<[(usize, &'static str)]>;
 
 /// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
@@ -62,7 +62,7 @@ pub struct TableRow {
     /// The line on which it begins.
     pub line: u64,
     present: PresentColumns,
-    /// In the layout's order.
+    /// In the file's order.
     values: Vec<Value>,
     ignored: Vec<(usize, String)>,
 }
@@ -83,7 +83,7 @@ impl Value {
 
 impl TableRow {
     fn find(&self, column: &str) -> Option<&Value> {
-        self.present.iter().find(|(_, name)| *name == column).map(|(index, _)| &self.values[*index])
+        self.present.iter().find(|(_, name)| *name == column).map(|(at, _)| &self.values[*at])
     }
 
     /// The cell without the spaces around it. It is empty if the file has no such column.
@@ -118,8 +118,10 @@ impl<'a> TableReader<'a> {
         records.skips_comments = layout.has_comments
             && matches!(format.slots.first(), Some(ColumnSlot::Column(0) | ColumnSlot::Unnamed));
         let names: Vec<_> = layout.columns.iter().map(|column| column.name).collect();
-        let is_present = |(index, _): &(usize, &str)| format.slots.contains(&ColumnSlot::Column(*index));
-        let present = names.iter().copied().enumerate().filter(is_present).collect();
+        let locate = |(index, name): (usize, &'static str)| {
+            Some((format.slots.iter().rposition(|slot| *slot == ColumnSlot::Column(index))?, name))
+        };
+        let present = names.iter().copied().enumerate().filter_map(locate).collect();
         let layout = layout.clone();
         let repeated = BTreeMap::new();
         let escaped_at = format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
@@ -191,10 +193,10 @@ impl<'a> TableReader<'a> {
         }
 
         let is_literal = |at: usize, header: &[String]| {
-            header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
+            !escaped.is_empty()
+                && header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
         };
-        let has_break =
-            |(at, cell): (usize, &String)| cell.contains(['\n', '\r']) && !is_literal(at, self.header());
+        let has_break = |(at, cell): (usize, &String)| has_line_break(cell) && !is_literal(at, self.header());
 
         // A line break in a value may come from a stray quote that swallowed the following rows.
         if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
@@ -204,15 +206,15 @@ impl<'a> TableReader<'a> {
         }
         self.check_width(&mut record)?;
 
-        let mut values = vec![Value::default(); self.names.len()];
+        let mut values = vec![Value::default(); width];
         let mut ignored = Vec::new();
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
             match self.format.slots[at] {
-                ColumnSlot::Column(index) if is_literal(at, self.header()) => {
+                ColumnSlot::Column(_) if is_literal(at, self.header()) => {
                     let text = cell.strip_prefix('\'').unwrap_or(&cell).to_owned();
-                    values[index] = Value { text, is_literal: true, is_null: false };
+                    values[at] = Value { text, is_literal: true, is_null: false };
                 }
-                ColumnSlot::Column(index) => values[index] = self.value(line, index, cell, is_quoted)?,
+                ColumnSlot::Column(index) => values[at] = self.value(line, index, cell, is_quoted)?,
                 ColumnSlot::Unnamed | ColumnSlot::Ignored if trim(&cell).is_empty() => {}
                 ColumnSlot::Ignored => ignored.push((at, cell)),
                 ColumnSlot::Unnamed if self.layout.ignores_unknown && self.format.header.is_some() => {
@@ -239,10 +241,10 @@ impl<'a> TableReader<'a> {
         let is_alone = filled.next().is_none();
         let is_key = self.format.slots.get(at) == Some(&ColumnSlot::Column(0))
             && self.format.slots[..at].iter().all(|slot| *slot == ColumnSlot::Unnamed);
-        let is_one_line = self.is_sheet || !record.cells.iter().any(|cell| cell.contains(['\n', '\r']));
+        let is_one_line = || self.is_sheet || !record.cells.iter().any(|cell| has_line_break(cell));
         if self.layout.has_comments
             && is_comment(first)
-            && is_one_line
+            && is_one_line()
             && escaped.is_empty()
             && (is_key || is_alone)
         {

@@ -8,6 +8,8 @@ use crate::{
 };
 
 const QUOTING: &str = "put quotes around the whole value, and double those inside it";
+/// A row with more cells has to grow its lists.
+const USUAL_CELLS: usize = 16;
 
 /// The cells of a row, as they are written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -98,7 +100,11 @@ fn split(
     is_lenient: bool,
     more: &mut dyn FnMut() -> Result<Option<Line>, Error>,
 ) -> Result<CsvRecord, Error> {
-    let mut record = CsvRecord { line: line.number, ..CsvRecord::default() };
+    let mut record = CsvRecord {
+        line: line.number,
+        cells: Vec::with_capacity(USUAL_CELLS),
+        quoted: Vec::with_capacity(USUAL_CELLS),
+    };
     let padding = |text: &str| {
         text.len() - text.trim_start_matches(|c| is_lenient && c != separator && is_padding(c)).len()
     };
@@ -136,7 +142,7 @@ fn split(
             }
         } else {
             let end = line.text[at..].find(separator).map_or(line.text.len(), |length| at + length);
-            cell += &line.text[at..end];
+            cell = String::from(&line.text[at..end]);
             at = end;
         }
 
@@ -173,11 +179,15 @@ pub(crate) fn trim(text: &str) -> &str {
     text.trim_matches(is_padding)
 }
 
+pub(crate) fn has_line_break(cell: &str) -> bool {
+    cell.bytes().any(|byte| matches!(byte, b'\n' | b'\r'))
+}
+
 impl CsvRecord {
     /// Refuses a value with line breaks whose lines, read without its quotes, would be rows of `columns` cells or more.
     pub(crate) fn check_quotes(&self, separator: char, columns: usize) -> Result<(), Error> {
         let mut line = self.line;
-        for (before, cell) in self.cells.iter().enumerate().filter(|(_, cell)| cell.contains(['\n', '\r'])) {
+        for (before, cell) in self.cells.iter().enumerate().filter(|(_, cell)| has_line_break(cell)) {
             let cell = cell.replace("\r\n", "\n");
             let separators: Vec<_> =
                 cell.split(['\n', '\r']).map(|part| part.matches(separator).count()).collect();

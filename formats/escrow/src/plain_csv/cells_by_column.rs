@@ -41,9 +41,9 @@ impl Cells<'_> {
     }
 
     pub fn time(&self, column: &str) -> Result<Option<RecordTime>, RecordError> {
-        let Some(text) = self.get(column) else { return Ok(None) };
-        let time = RecordTime::from_cell(&text, self.at).or_else(|error| {
-            let Some((text, order)) = with_year_first(&text, self.date_order) else { return Err(error) };
+        let Some(text) = self.row.value(column) else { return Ok(None) };
+        let time = RecordTime::from_cell(text, self.at).or_else(|error| {
+            let Some((text, order)) = with_year_first(text, self.date_order) else { return Err(error) };
             self.at.assumed(order.notice());
             RecordTime::try_parse(&text).map_err(|_| error)
         });
@@ -82,7 +82,7 @@ impl Cells<'_> {
 
     /// `prefix` is `int_`, `loc_` or nothing.
     pub fn address(&self, prefix: &str) -> Option<AddressRecord> {
-        let get = |column: &str| self.get(&format!("{prefix}{column}"));
+        let get = |column: &str| self.get(&[prefix, column].concat());
         let street: Vec<String> = ["street1", "street2", "street3"].into_iter().filter_map(get).collect();
         let state = get("state");
         let postal_code = get("postal_code");
@@ -92,7 +92,7 @@ impl Cells<'_> {
         {
             return None;
         }
-        let city = self.text(&format!("{prefix}city")).unwrap_or_default();
+        let city = self.text(&[prefix, "city"].concat()).unwrap_or_default();
         Some(AddressRecord { street, city, state, postal_code, country: country.unwrap_or_default() })
     }
 

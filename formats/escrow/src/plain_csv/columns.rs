@@ -186,13 +186,13 @@ fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
 
 fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
     let postal = |prefix: &str, is_local| {
-        let name = row.get(&format!("{prefix}name"));
-        let org = row.get(&format!("{prefix}org"));
+        let name = row.get(&[prefix, "name"].concat());
+        let org = row.get(&[prefix, "org"].concat());
         let address = row.address(prefix);
         if name.is_none() && org.is_none() && address.is_none() {
             return None;
         }
-        let name = row.text(&format!("{prefix}name")).unwrap_or_default();
+        let name = row.text(&[prefix, "name"].concat()).unwrap_or_default();
         Some(PostalRecord { is_local, name, org, address: address.unwrap_or_default() })
     };
 
