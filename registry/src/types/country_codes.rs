@@ -1,5 +1,7 @@
 //! Country codes: ISO 3166-1 alpha-2, the only values of a contact's `cc` (RFC 5733 section 2.4.3).
 
+use std::{collections::BTreeMap, sync::LazyLock};
+
 /// Officially assigned codes, sorted.
 #[rustfmt::skip]
 pub const CODES: [&str; 249] = [
@@ -42,8 +44,9 @@ const CALLING_CODES: &str = "\
 
 /// The telephone code of a country.
 pub fn calling_code(country: &str) -> Option<&'static str> {
-    let codes = CALLING_CODES.split(' ').filter_map(|known| known.split_at_checked(2));
-    codes.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(country)).map(|(_, code)| code)
+    static BY_COUNTRY: LazyLock<BTreeMap<&str, &str>> =
+        LazyLock::new(|| CALLING_CODES.split(' ').filter_map(|known| known.split_at_checked(2)).collect());
+    BY_COUNTRY.get(country.to_ascii_uppercase().as_str()).copied()
 }
 
 #[cfg(test)]
