@@ -57,6 +57,8 @@ struct PendingWork {
     has_noted_withheld: bool,
     /// Some of the names belong to a new registration that can't be published yet.
     waiting_names: Vec<DomainName>,
+    /// The last command for this new zone was confirmed. Nearly all its names are due, so the next go unexamined.
+    is_confirmed: bool,
 }
 
 /// What may keep a new registration out of its zone.
@@ -148,7 +150,7 @@ impl ZoneFollower {
         Ok(step)
     }
 
-    /// Call this when a command was carried out, with a later view. It spares a new zone's names a second calculation.
+    /// Call this when a command was carried out, with a later view. Then only the rule calculates a new zone's records.
     pub fn confirm(&mut self, view: &View, done: &ZonePublish) -> Result<(), StorageError> {
         // A zone in service can withhold a name, and a command that ends in a hold has published none.
         let is_new =
@@ -158,6 +160,7 @@ impl ZoneFollower {
             && let Some(pending) = self.zones.get_mut(&done.zone)
         {
             pending.remove(&done.names);
+            pending.is_confirmed = true;
         }
         Ok(())
     }
@@ -298,6 +301,7 @@ impl PendingWork {
         if self.names.len() < BATCH_MAX {
             self.advance_sweep(view, zone, tld.id)?;
         }
+        let takes_all = std::mem::take(&mut self.is_confirmed) && obstacles.blocked.is_empty();
         let mut found = Vec::new();
         let mut settled = Vec::new();
         self.waiting_names.clear();
@@ -308,7 +312,7 @@ impl PendingWork {
             let draft = ZoneDraft::new(view, zone, tld.id)?.blocking(obstacles.blocked);
             let must_wait = draft.must_wait(name)?;
             self.waiting_names.extend(must_wait.then(|| name.clone()));
-            if is_due(draft, published, name)? {
+            if takes_all || is_due(draft, published, name)? {
                 found.push(name.clone());
             } else if !must_wait {
                 settled.push(name.clone());
