@@ -23,13 +23,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
 use storage::{Read, View};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, timeout};
 
 /// How many imports a list has.
 pub const IMPORTS_LISTED_MAX: usize = 100;
 /// How long a batch waits for the previous one.
 const TURN_TIMEOUT: Duration = Duration::from_secs(10);
-const TURN_POLL_INTERVAL: Duration = Duration::from_millis(1);
+/// The previous one may come through another node, which wakes nobody here.
+const TURN_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Begins an import from another registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -120,7 +121,9 @@ impl Workflow for SendImportBatch {
             Command::ImportBatch(Box::new(import::ImportBatch { import, batch: part, items, epoch }));
         let svtrid = services.svtrids.next();
 
-        match services.backend.submit(command, context.actor().clone(), svtrid).await? {
+        let outcome = services.backend.submit(command, context.actor().clone(), svtrid).await?;
+        services.batch_imported.notify_waiters();
+        match outcome {
             Outcome::Done(Reply::ImportBatch { refused: list, next }) => {
                 let position = |n: u16| positions.get(usize::from(n)).copied().unwrap_or_default();
                 refused.extend(list.into_iter().map(|(n, reason)| (position(n), reason.to_string())));
@@ -142,13 +145,14 @@ impl Workflow for SendImportBatch {
 async fn wait_for_turn(context: &Context, number: u64, batch: u32) -> Result<(), ApiError> {
     let began = Instant::now();
     while began.elapsed() < TURN_TIMEOUT {
+        let imported = context.services().batch_imported.notified();
         let view = context.services().backend.view(Freshness::Local).await?;
         let is_early =
             view.get(&IMPORT, &number)?.is_some_and(|it| it.ended.is_none() && it.batches + 1 == batch);
         if !is_early {
             break;
         }
-        sleep(TURN_POLL_INTERVAL).await;
+        let _ = timeout(TURN_POLL_INTERVAL, imported).await;
     }
     Ok(())
 }
