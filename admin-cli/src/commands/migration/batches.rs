@@ -11,11 +11,13 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 /// How many objects a batch has.
-const BATCH_OBJECTS: usize = 500;
+pub const BATCH_OBJECTS: usize = 500;
 /// The size of a batch's objects as JSON. A request has room for what is added to them later.
 pub const BATCH_BYTES: usize = 600 << 10;
+/// Objects up to this size never fill a batch before it has its number.
+pub const SMALL_OBJECT_BYTES: usize = BATCH_BYTES / BATCH_OBJECTS;
 /// How many batches are ready before they are sent.
-const READ_AHEAD: usize = 4;
+pub const READ_AHEAD: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ImportPhase {
@@ -103,27 +105,84 @@ fn split_into_batches(
         return Ok(());
     }
 
-    let mut batch = Vec::new();
-    let mut size = 0;
-    let mut json = Vec::new();
+    let mut batch = OpenBatch::default();
     input.read(phase.kinds(), |item| {
         if !phase.contains(input, &item) {
             return Ok(());
         }
-
-        json.clear();
-        serde_json::to_writer(&mut json, &item.object)
-            .map_err(|cause| CliError::Failed(cause.to_string()))?;
-        let bytes = json.len();
-        if batch.len() == BATCH_OBJECTS || size + bytes > BATCH_BYTES && !batch.is_empty() {
-            send(std::mem::take(&mut batch))?;
-            size = 0;
-        }
-
-        size += bytes;
-        batch.push(item);
-        Ok(())
+        let may_be_large = input.index.may_be_large(&item);
+        batch.push(item, may_be_large)?.map_or(Ok(()), &send)
     })?;
 
-    if batch.is_empty() { Ok(()) } else { send(batch) }
+    if batch.items.is_empty() { Ok(()) } else { send(batch.items) }
+}
+
+#[derive(Default)]
+struct OpenBatch {
+    items: Vec<SourceItem>,
+    /// `None` while all items are small. They fit in any case, and measuring them takes time.
+    bytes: Option<usize>,
+}
+
+impl OpenBatch {
+    /// Returns the earlier items if `item` begins the next batch.
+    fn push(&mut self, item: SourceItem, may_be_large: bool) -> Result<Option<Vec<SourceItem>>, CliError> {
+        if may_be_large && self.bytes.is_none() {
+            self.bytes = Some(self.items.iter().map(json_bytes).sum::<Result<_, _>>()?);
+        }
+        let own_bytes = if self.bytes.is_some() { json_bytes(&item)? } else { 0 };
+        self.bytes = self.bytes.map(|bytes| bytes + own_bytes);
+
+        let is_full = self.items.len() == BATCH_OBJECTS || self.bytes > Some(BATCH_BYTES);
+        if !is_full || self.items.is_empty() {
+            self.items.push(item);
+            return Ok(None);
+        }
+        self.bytes = may_be_large.then_some(own_bytes);
+        Ok(Some(std::mem::replace(&mut self.items, vec![item])))
+    }
+}
+
+fn json_bytes(item: &SourceItem) -> Result<usize, CliError> {
+    let json = serde_json::to_vec(&item.object).map_err(|cause| CliError::Failed(cause.to_string()))?;
+    Ok(json.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use escrow::{FileLocation, ReservedRecord};
+
+    fn item_of(bytes: usize) -> SourceItem {
+        let named = |name: String| SourceItem {
+            location: FileLocation { file: "reserved.csv".into(), line: 1 },
+            name: String::new(),
+            object: ObjectRecord::Reserved(ReservedRecord { name, ..ReservedRecord::default() }),
+            notes: Vec::new(),
+        };
+        named("a".repeat(bytes - json_bytes(&named(String::new())).unwrap()))
+    }
+
+    /// An interrupted import resumes by the number of its batch, also with another release.
+    #[test]
+    fn a_batch_ends_exactly_at_its_limit_of_objects_or_bytes() {
+        let counts_and_bytes = [
+            (500, SMALL_OBJECT_BYTES),
+            // These fill a batch to its last byte,
+            (100, 1_000),
+            (1, BATCH_BYTES - 150_000),
+            (50, 1_000),
+            // and these have one byte too many.
+            (100, 1_000),
+            (1, BATCH_BYTES - 99_999),
+            (600, 1_000),
+        ];
+        let mut batch = OpenBatch::default();
+        let mut lengths = Vec::new();
+        for bytes in counts_and_bytes.into_iter().flat_map(|(count, bytes)| vec![bytes; count]) {
+            let full = batch.push(item_of(bytes), bytes > SMALL_OBJECT_BYTES).unwrap();
+            lengths.extend(full.map(|items| items.len()));
+        }
+        assert_eq!(lengths, [500, 151, 100, 100, 500]);
+    }
 }

@@ -2,17 +2,20 @@
 
 use super::{
     SourceArgs,
-    batches::BATCH_BYTES,
+    batches::{BATCH_BYTES, BATCH_OBJECTS, READ_AHEAD, SMALL_OBJECT_BYTES, stopped},
     change_notes::{Notes, ReadSummary, note},
     normalize_records::loses_hold,
+    read_source_files::SourceItem,
     refusal_lists::ImportFinding,
 };
 use crate::output::result::CliError;
-use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource};
+use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource, SourceReport};
 use operations::{ImportEffect::Ignored, ImportTld};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     hash::{DefaultHasher, Hash, Hasher},
+    sync::mpsc,
+    thread,
 };
 
 /// Everything that is needed to know before the objects are sent. It holds little more than names.
@@ -20,6 +23,8 @@ use std::{
 pub struct SourceIndex {
     /// A hash of each object, by kind and name. This is most of an import's memory, and a `String` would be larger.
     objects: BTreeMap<RecordKind, HashMap<Box<str>, u64>>,
+    /// The lines, in any of the files, on which a large object begins.
+    large_lines: HashSet<u64>,
     /// Objects that are there several times, always the same.
     pub repeated: HashSet<(RecordKind, String)>,
     /// Objects that were read, but are among the `lost`.
@@ -65,7 +70,7 @@ impl SourceIndex {
         let mut index = SourceIndex { served_tlds: served, ..SourceIndex::default() };
 
         let mut present = BTreeMap::<RecordKind, u64>::new();
-        let audit = source.audit::<CliError>(|ParsedRecord { location, kind, object }| {
+        let audit = audit_ahead(source, |ParsedRecord { location, kind, object }| {
             *present.entry(kind).or_default() += 1;
             match object {
                 Ok(object) => index.add(files, &location, object, notes)?,
@@ -116,7 +121,11 @@ impl SourceIndex {
         }
 
         *self.counts.entry(kind).or_default() += 1;
-        let json = serde_json::to_vec(&object).map_err(|cause| CliError::Failed(cause.to_string()))?;
+        let mut json = Vec::with_capacity(SMALL_OBJECT_BYTES);
+        serde_json::to_writer(&mut json, &object).map_err(|cause| CliError::Failed(cause.to_string()))?;
+        if json.len() > SMALL_OBJECT_BYTES {
+            self.large_lines.insert(location.line);
+        }
 
         // A hash tells a harmless repeat from a conflict without keeping every object in memory.
         let mut hasher = DefaultHasher::new();
@@ -178,6 +187,13 @@ impl SourceIndex {
     /// Whether the files have an object. `name` is in lower case.
     pub fn has(&self, kind: RecordKind, name: &str) -> bool {
         self.objects.get(&kind).is_some_and(|names| names.contains_key(name))
+    }
+
+    /// Whether an object may have more than [`SMALL_OBJECT_BYTES`]. Host attributes are completed after it is measured.
+    pub fn may_be_large(&self, item: &SourceItem) -> bool {
+        let has_attributes =
+            matches!(&item.object, ObjectRecord::Domain(domain) if !domain.attributes.is_empty());
+        has_attributes || self.large_lines.contains(&item.location.line)
     }
 
     /// Whether some rows of this kind can't be read, or are missing.
@@ -258,6 +274,32 @@ impl SourceIndex {
             |zone: &&String| self.domains_by_tld.contains_key(*zone) || self.reserved_tlds.contains(*zone);
         self.served_tlds.keys().filter(is_filled).cloned().collect()
     }
+}
+
+/// [`RecordSource::audit`], with a thread that parses ahead of `visit`.
+fn audit_ahead(
+    source: &RecordSource,
+    visit: impl FnMut(ParsedRecord) -> Result<(), CliError>,
+) -> Result<SourceReport, CliError> {
+    let (sender, receiver) = mpsc::sync_channel(READ_AHEAD);
+    let parse = move || {
+        let mut records = Vec::new();
+        let report = source.audit(|record| {
+            records.push(record);
+            if records.len() == BATCH_OBJECTS {
+                sender.send(std::mem::take(&mut records)).map_err(|_| stopped())?;
+            }
+            Ok(())
+        });
+        sender.send(records).map_err(|_| stopped())?;
+        report
+    };
+
+    thread::scope(|scope| {
+        let parser = scope.spawn(parse);
+        receiver.into_iter().flatten().try_for_each(visit)?;
+        parser.join().map_err(|_| stopped())?
+    })
 }
 
 /// Every registrar that an object names.
