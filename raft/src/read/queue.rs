@@ -33,8 +33,10 @@ const QUEUE_MAX: usize = 4096;
 const BATCH_FROM: usize = 8;
 /// How long a request waits for more reads to join.
 const BATCH_DELAY: Duration = Duration::from_millis(1);
-/// Requests overlap once they take this long.
+/// Requests overlap once they take this long, if a voter is distant.
 const OVERLAP_FROM: Duration = Duration::from_millis(5);
+/// The round trip from which a voter is distant.
+const DISTANT_FROM: Duration = Duration::from_millis(2);
 /// How many overlapping requests are sent in the time that one takes.
 const REQUESTS_PER_ROUND_TRIP: u32 = 20;
 /// The most requests that a node has in flight.
@@ -96,11 +98,10 @@ struct Batcher<C: TypeConfig> {
 }
 
 impl<C: TypeConfig> Batcher<C> {
-    /// `latency`: how long the last successful request took. `None` once the queue is closed.
-    async fn next(&mut self, latency: Duration) -> Option<Batch<C>> {
-        let is_far = latency >= OVERLAP_FROM;
+    /// `latency`: how long the last successful request took, if it went far. Returns `None` once the queue is closed.
+    async fn next(&mut self, latency: Option<Duration>) -> Option<Batch<C>> {
         if let Some(previous_end) = self.previous_end.take() {
-            if is_far {
+            if let Some(latency) = latency {
                 // Without this pause, a burst would fill the limit, and later reads would wait a whole round trip.
                 drop(C::timeout(latency / REQUESTS_PER_ROUND_TRIP, previous_end).await);
             } else {
@@ -127,7 +128,7 @@ impl<C: TypeConfig> Batcher<C> {
 
 async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, queue: mpsc::Receiver<Waiter<C>>) {
     // This covers the way to the leader and the leader's to its majority, of which a standby knows only the first.
-    let latency = &Mutex::new(Duration::ZERO);
+    let latency = &Mutex::new(None);
     let batcher = Batcher { queue, previous_end: None, previous_size: 0 };
     let batches = stream::unfold(batcher, |mut batcher| async move {
         let latency = *latency.lock().unwrap_or_else(PoisonError::into_inner);
@@ -140,13 +141,16 @@ async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, queue: mps
 async fn answer<C: TypeConfig, N: Network>(
     node: &Weak<Node<C, N>>,
     mut batch: Batch<C>,
-    latency: &Mutex<Duration>,
+    latency: &Mutex<Option<Duration>>,
 ) {
     while !batch.waiters.is_empty() {
         let Some(node) = node.upgrade() else { return };
         let sent = C::now();
         if let Some(index) = request_read_index(&node).await {
-            *latency.lock().unwrap_or_else(PoisonError::into_inner) = C::now() - sent;
+            // A slow answer from nearby means busy cores, and more requests would only add to their work.
+            let took = C::now() - sent;
+            let is_far = took >= OVERLAP_FROM && node.farthest_voter().is_none_or(|it| it >= DISTANT_FROM);
+            *latency.lock().unwrap_or_else(PoisonError::into_inner) = is_far.then_some(took);
             for waiter in batch.waiters {
                 drop(waiter.sender.send(Ok(index)));
             }
