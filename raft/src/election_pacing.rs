@@ -262,7 +262,7 @@ impl<C: TypeConfig> ElectionPacing<C> {
         }
         // The voters of an election store their votes after its candidate, which would thus always be the next one too.
         if state.is_candidate && state.is_replaceable {
-            earliest += 2 * (election_timeout + sync) + state.backoff;
+            earliest += SYNCS_PER_STEP * sync + state.backoff;
         }
         if state.defers || (has_failed && state.is_replaceable) {
             earliest += UNFIT_DELAY + 3 * election_timeout + SYNCS_PER_STEP * sync;
@@ -364,7 +364,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_candidate_that_has_not_won_lets_the_others_try_unless_they_need_it() {
         let pacing = pacing();
-        pacing.vote_stored(&Vote::new(5, 1), Duration::ZERO);
+        for term in 1..=3 {
+            assert!(pacing.may_campaign(), "with quick disks, the first attempts are not delayed");
+            pacing.vote_stored(&Vote::new(term, 1), Duration::ZERO);
+        }
+        let backoff = pacing.lock().backoff;
+        advance(backoff).await;
         assert!(!pacing.may_campaign());
         pacing.set_replaceable(false);
         assert!(pacing.may_campaign());

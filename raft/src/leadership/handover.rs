@@ -168,9 +168,11 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
     /// leader is stuck only if entries are overdue too, and no snapshot moves instead.
     fn connectivity(&self, reports: &BTreeMap<u64, VoterReport>) -> Connectivity {
         let node = &self.node;
+        // For a voter that never answers this leader, a lossy link to another is still the better one.
+        let heard = &node.measured.voters.answering() | &node.measured.voters.lossy_links();
         let mut reached = BTreeMap::new();
         for (id, report) in reports {
-            let mut ids = &report.reached() - &report.lossy_links;
+            let mut ids = &report.reached() - &(&report.lossy_links & &heard);
             ids.extend(report.answering.get(&node.id));
             reached.insert(*id, ids);
         }
@@ -272,7 +274,7 @@ impl<C: TypeConfig> AutomaticHandover<C> {
         let connectivity = own.connectivity(&reports);
         let own_served = connectivity.served_by(own.node.id);
 
-        let mut out_of_reach = None;
+        let mut is_out_of_reach = false;
         for candidate in self.candidates(own, &reports, &connectivity) {
             let to = candidate.id;
             let Some(reason) = self.reason(own, &candidate, own_served) else { continue };
@@ -283,9 +285,9 @@ impl<C: TypeConfig> AutomaticHandover<C> {
             // A drained voter is better than a sick one.
             if let Err(error) = own.transfer(to, reason != Reason::Drained).await {
                 tracing::debug!(to, ?reason, %error, "leadership could not be handed over");
-                if reason == Reason::Links && candidate.is_flapping {
-                    out_of_reach.get_or_insert(to);
-                }
+                is_out_of_reach |= reason == Reason::Links
+                    && own.node.measured.voters.lossy_links().contains(&to)
+                    && !matches!(error, LeaderTransferError::Ineligible(_) | LeaderTransferError::Raft(_));
                 continue;
             }
             // A link that flaps quickly looks sound half of the time, and a drained successor would hand leadership back.
@@ -297,10 +299,8 @@ impl<C: TypeConfig> AutomaticHandover<C> {
         }
 
         // A handover needs a link that works for several messages in a row. Stepping aside needs none.
-        if let Some(to) = out_of_reach {
+        if is_out_of_reach {
             own.step_aside.request();
-            self.record(to, Reason::Links);
-            return;
         }
 
         let term = vote.leader_id.term;

@@ -98,7 +98,8 @@ impl StepAside {
         self.findings.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// On the leader: steps aside at the next check although some writes complete, if the others could take over.
+    /// On the leader: steps aside at the next check although some writes complete, if the others have long been
+    /// able to take over.
     pub(super) fn request(&self) {
         self.is_requested.store(true, Ordering::Relaxed);
     }
@@ -271,7 +272,9 @@ impl<C: TypeConfig> Watcher<C> {
         };
         if let Some(stall) = by_cause.into_iter().find(is_too_long) {
             self.step_aside(node, term, stall, others);
-        } else if self.is_requested && others != Others::CouldNot {
+        } else if self.is_requested
+            && now - term.replaceable_since >= wait(StallCause::Replication, others.sync(), in_vain)
+        {
             let duration = self.findings.overdue.values().copied().max().unwrap_or_default();
             self.step_aside(node, term, WriteStall { cause: StallCause::Replication, duration }, others);
         }
