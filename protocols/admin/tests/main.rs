@@ -9,6 +9,7 @@ mod basic_operations;
 mod broken_links;
 mod catalog_permissions;
 mod export_import_round_trip;
+mod import_batch_order;
 mod membership;
 mod openapi;
 mod support;

@@ -443,6 +443,56 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
 }
 
 #[test]
+fn a_first_zone_of_several_batches_ends_complete_and_the_follower_goes_idle() {
+    let fixture = Fixture::new();
+    fixture.done(&BETA, create_host("ns.x.invalid", &[]));
+    for n in 0..2 * zone::BATCH_MAX {
+        fixture.done(&ALPHA, create_delegated(&format!("n{n}.example"), &["ns.x.invalid"]));
+    }
+    for n in 0..zone::BATCH_MAX / 10 {
+        fixture.done(&ALPHA, create(domain(&format!("n{n}-bare.example"))));
+    }
+    fixture.operate(set_policy(&fixture, "example", Policy { dns: dns("example"), ..Policy::default() }));
+
+    // The steps are limited, so that a follower that loops fails.
+    let mut zone_follower = ZoneFollower::default();
+    for _ in 0..20 {
+        let step = zone_follower.step(&fixture.view()).unwrap();
+        for command in step.publish {
+            fixture.done(&Actor::System, Command::ZonePublish(Box::new(command.clone())));
+            zone_follower.confirm(&fixture.view(), &command).unwrap();
+        }
+    }
+    let step = zone_follower.step(&fixture.view()).unwrap();
+    assert!(step.publish.is_empty() && !step.more, "{step:?}");
+    assert_eq!(i64::from(serial(&fixture)), START.0 / 1000, "the first version has all names");
+    assert_eq!(published(&fixture.view(), &name("example")), expected(&fixture.view(), &name("example")));
+}
+
+#[test]
+fn a_hold_of_a_first_zone_loses_no_names() {
+    let fixture = Fixture::new();
+    let server = name("ns1.a.example");
+    fixture.done(&ALPHA, create(domain("a.example")));
+    fixture.done(&ALPHA, create_host(server.as_str(), &["208.77.190.196"]));
+    let add = DomainAddRem { hosts: name_servers(&[server.as_str()]), ..DomainAddRem::default() };
+    fixture.done(&ALPHA, edit_domain("a.example", |it| it.add = add));
+    let (id, host) = host::by_name(&fixture.view(), &server).unwrap().unwrap();
+    let mut bare = host.clone();
+    bare.addresses.clear();
+    tamper(&fixture, &HOST, &id, &host, &bare);
+
+    let (fixture, mut zone_follower) = start_with(fixture, 2);
+    assert_eq!(check_failure(&fixture), Some(ZoneCheckFailure::NoGlue { name: name("a.example"), server }));
+
+    tamper(&fixture, &HOST, &id, &bare, &host);
+    fixture.operate(decide("example", ZoneDecision::Discard));
+    publish(&fixture, &mut zone_follower);
+    assert_eq!(i64::from(serial(&fixture)), START.0 / 1000);
+    assert_eq!(published(&fixture.view(), &name("example")), expected(&fixture.view(), &name("example")));
+}
+
+#[test]
 fn a_frozen_zone_waits_and_misses_nothing() {
     let (fixture, mut zone_follower) = start(2);
     let before = serial(&fixture);
