@@ -39,7 +39,7 @@ pub struct ConsensusReport {
     pub disk_wait_ms: u64,
     /// The voters that answer its small messages, but not its large ones.
     pub stuck_links: BTreeSet<u64>,
-    /// The voters that don't answer it at all, or whose requests don't get through to it. They may be down.
+    /// The voters that answer it unreliably or not at all, or whose requests don't get through to it. They may be down.
     pub silent_links: BTreeSet<u64>,
     /// On the leader, by voter: for how long the oldest entry that the voter lacks on disk has been overdue.
     pub overdue_ms: BTreeMap<u64, u64>,

@@ -27,7 +27,7 @@ pub struct ConsensusHealth {
     pub disk: DiskHealth,
     /// Other voters that answer this voter's small messages, but not its large ones.
     pub stuck_links: BTreeSet<u64>,
-    /// Other voters that don't answer this voter at all, or whose own requests don't get through to it.
+    /// Other voters that answer this voter unreliably or not at all, or whose own requests don't get through to it.
     pub silent_links: BTreeSet<u64>,
     /// On the leader, for each other voter: for how long the oldest entry that it lacks on disk has been overdue.
     /// Transfer time is allowed for. Zero if it has all.

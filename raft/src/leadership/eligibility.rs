@@ -68,6 +68,7 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
     pub(crate) fn health(&self) -> ConsensusHealth {
         let findings = self.step_aside.findings();
         let mut silent_links = self.node.measured.voters.silent_links();
+        silent_links.extend(self.node.measured.voters.lossy_links());
         // Only voters are probed.
         if self.node.voters().contains(&self.node.id) {
             silent_links.extend(self.inbound.blocked());
