@@ -193,8 +193,7 @@ impl<'a> TableReader<'a> {
         }
 
         let is_literal = |at: usize, header: &[String]| {
-            !escaped.is_empty()
-                && header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
+            header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
         };
         let has_break = |(at, cell): (usize, &String)| has_line_break(cell) && !is_literal(at, self.header());
 
