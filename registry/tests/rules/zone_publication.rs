@@ -485,8 +485,14 @@ fn a_hold_of_a_first_zone_loses_no_names() {
     let (fixture, mut zone_follower) = start_with(fixture, 2);
     assert_eq!(check_failure(&fixture), Some(ZoneCheckFailure::NoGlue { name: name("a.example"), server }));
 
+    // The second hold ends before the follower hears of its command.
+    fixture.operate(decide("example", ZoneDecision::Discard));
+    let command = zone_follower.step(&fixture.view()).unwrap().publish.remove(0);
+    fixture.done(&Actor::System, Command::ZonePublish(Box::new(command.clone())));
     tamper(&fixture, &HOST, &id, &bare, &host);
     fixture.operate(decide("example", ZoneDecision::Discard));
+    zone_follower.confirm(&fixture.view(), &command).unwrap();
+
     publish(&fixture, &mut zone_follower);
     assert_eq!(i64::from(serial(&fixture)), START.0 / 1000);
     assert_eq!(published(&fixture.view(), &name("example")), expected(&fixture.view(), &name("example")));

@@ -152,13 +152,14 @@ impl ZoneFollower {
 
     /// Call this when a command was carried out, with a later view. Then only the rule calculates a new zone's records.
     pub fn confirm(&mut self, view: &View, done: &ZonePublish) -> Result<(), StorageError> {
+        let Some(pending) = self.zones.get_mut(&done.zone) else { return Ok(()) };
+        let Some(zone) = view.get(&ZONE, &done.zone)? else { return Ok(()) };
+
         // A zone in service can withhold a name, and a command that ends in a hold has published none.
-        let is_new =
-            |zone: PublishedZone| zone.serial.is_none() && zone.held.is_none() && !zone.is_hold_lifted;
-        if done.blocked.is_empty()
-            && view.get(&ZONE, &done.zone)?.is_some_and(is_new)
-            && let Some(pending) = self.zones.get_mut(&done.zone)
-        {
+        // Staff may have ended that hold already.
+        let was_held =
+            zone.held.is_some() || zone.is_hold_lifted || zone.guard.last_decision() != pending.rechecked;
+        if done.blocked.is_empty() && zone.serial.is_none() && !was_held {
             pending.remove(&done.names);
             pending.is_confirmed = true;
         }
