@@ -24,6 +24,8 @@ pub struct BatchSender<'c> {
     pending: Option<PendingBatch>,
     /// Ends with the first refusal: a node of 0.6.0 refuses a batch that comes early.
     sends_ahead: bool,
+    /// The last batch was sent again, so the next may have waited for its turn in vain.
+    has_retried: bool,
     pub imported: u64,
 }
 
@@ -35,7 +37,7 @@ struct PendingBatch {
 
 impl BatchSender<'_> {
     pub fn new(client: &Client) -> BatchSender<'_> {
-        BatchSender { client, pending: None, sends_ahead: true, imported: 0 }
+        BatchSender { client, pending: None, sends_ahead: true, has_retried: false, imported: 0 }
     }
 
     /// Returns once the previous batch is imported.
@@ -63,10 +65,13 @@ impl BatchSender<'_> {
         let Some(PendingBatch { request, objects, first_attempt }) = self.pending.take() else {
             return Ok(());
         };
-        let reply = match first_attempt.await.map_err(|_| stopped())? {
+        let result = first_attempt.await.map_err(|_| stopped())?;
+        let follows_retry =
+            std::mem::replace(&mut self.has_retried, result.as_ref().is_err_and(is_transient));
+        let reply = match result {
             Ok(reply) => reply,
             Err(error) => {
-                self.sends_ahead &= is_transient(&error);
+                self.sends_ahead &= is_transient(&error) || follows_retry;
                 send_with_retries(self.client, &request).await?
             }
         };
