@@ -57,7 +57,7 @@ struct PendingWork {
     has_noted_withheld: bool,
     /// Some of the names belong to a new registration that can't be published yet.
     waiting_names: Vec<DomainName>,
-    /// The last command for this new zone was confirmed. Nearly all its names are due, so the next go unexamined.
+    /// The zone is built whole, and its last command was confirmed. Most names are due, so the next go unexamined.
     is_confirmed: bool,
 }
 
@@ -150,7 +150,8 @@ impl ZoneFollower {
         Ok(step)
     }
 
-    /// Call this when a command was carried out, with a later view. Then only the rule calculates a new zone's records.
+    /// Call this when a command was carried out, with a later view. Then only the rule calculates the records of a zone
+    /// that is built whole.
     pub fn confirm(&mut self, view: &View, done: &ZonePublish) -> Result<(), StorageError> {
         let Some(pending) = self.zones.get_mut(&done.zone) else { return Ok(()) };
         let Some(zone) = view.get(&ZONE, &done.zone)? else { return Ok(()) };
@@ -159,7 +160,8 @@ impl ZoneFollower {
         // Staff may have ended that hold already.
         let was_held =
             zone.held.is_some() || zone.is_hold_lifted || zone.guard.last_decision() != pending.rechecked;
-        if done.blocked.is_empty() && zone.serial.is_none() && !was_held {
+        let is_built_whole = zone.serial.is_none() || zone.is_next_at_once;
+        if done.blocked.is_empty() && is_built_whole && !zone.is_withholding() && !was_held {
             pending.remove(&done.names);
             pending.is_confirmed = true;
         }
@@ -397,7 +399,11 @@ fn is_due(
 }
 
 /// Whether a zone waits for a user or for an import.
-pub(crate) fn is_paused(view: &View, tld: &Tld, zone: Option<&PublishedZone>) -> Result<bool, StorageError> {
+pub(crate) fn is_paused(
+    view: &impl Read,
+    tld: &Tld,
+    zone: Option<&PublishedZone>,
+) -> Result<bool, StorageError> {
     let import = tld.import.map(|number| view.get(&IMPORT, &number)).transpose()?.flatten();
     Ok(zone.is_some_and(PublishedZone::is_stopped) || import.is_some_and(|import| !import.releases_zones()))
 }
