@@ -1,7 +1,10 @@
 //! Compares the published delegations with the domains, for `data check`. A zone follows the journal with a delay, so a
 //! difference counts only if no change that waits for publication can explain it.
 
-use super::{PublishedZone, WithheldRemoval, ZoneNode, read_published::name_at, records_of_name, sort_key};
+use super::{
+    PublishedZone, WithheldRemoval, ZoneNode, publish::journal_follower::is_paused, read_published::name_at,
+    records_of_name, sort_key,
+};
 use crate::{
     DomainName, ObjectId, TldId,
     engine::{
@@ -22,8 +25,12 @@ pub(crate) fn is_misdelegated(db: &Tx, name: &DomainName) -> Result<bool, Storag
     let tlds = db.cached(TLD.meta(), TldCache::load)?;
     // A TLD inside another one has no domain.
     let Some(origin) = name.parent().filter(|_| tlds.get(name).is_none()) else { return Ok(false) };
-    let zone = db.get(&ZONE, &origin)?.filter(|zone| zone.serial.is_some() && !zone.is_stopped());
-    let Some(zone) = zone else { return Ok(false) };
+    let zone = db.get(&ZONE, &origin)?.filter(|zone| zone.serial.is_some());
+    let (Some(zone), Some(tld)) = (zone, tlds.get(&origin)) else { return Ok(false) };
+    // After an import every name differs, and the journal would be searched for each.
+    if is_paused(db, tld, Some(&zone))? || zone.is_next_at_once {
+        return Ok(false);
+    }
     if WithheldRemoval::find(db, &zone, name)?.is_some() {
         return Ok(false);
     }
