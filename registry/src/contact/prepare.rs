@@ -151,12 +151,13 @@ pub(super) fn hash_claim(
     claim: Claim,
     data: &ContactData,
 ) -> Result<ValueHash, SealError> {
-    let mut text = format!("claim\0{claim}\0").into_bytes();
+    let mut text = String::with_capacity(128);
+    text.extend(["claim\0", claim.as_str(), "\0"]);
     for part in claim_parts(claim, data) {
-        text.extend_from_slice(normalize(&part).as_bytes());
-        text.push(0);
+        text += &normalize(&part);
+        text.push('\0');
     }
-    hash_text(keys, epoch, &text)
+    hash_text(keys, epoch, text.as_bytes())
 }
 
 /// The key of mail quotas. All variants of an address (`ada+1@`, `ada+2@`, at Gmail `a.da@`) share one quota. The plain
@@ -206,5 +207,12 @@ fn claim_parts(claim: Claim, data: &ContactData) -> Vec<String> {
 
 /// Case and spaces make no difference.
 fn normalize(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()
+    let mut joined = String::with_capacity(text.len());
+    for word in text.split_whitespace() {
+        if !joined.is_empty() {
+            joined.push(' ');
+        }
+        joined.push_str(word);
+    }
+    joined.to_lowercase()
 }
