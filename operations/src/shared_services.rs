@@ -113,8 +113,8 @@ pub struct Services {
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
     pub(crate) contact_index: ContactIndex,
-    /// Wakes the batch of an import that waits for the previous one.
-    pub(crate) batch_imported: tokio::sync::Notify,
+    /// The numbers of the import and of its batch that this node has submitted last, until that is answered.
+    pub(crate) submitted_batch: tokio::sync::watch::Sender<Option<(u64, u32)>>,
     pub(crate) used_tokens: std::sync::Mutex<std::collections::BTreeSet<(RegistrarId, u64)>>,
     /// Held while the checks of `doctor` run, so that many requests don't flood the servers that they ask.
     pub(crate) doctor_run: tokio::sync::Mutex<()>,
@@ -140,7 +140,7 @@ impl Services {
             svtrids,
             scheduler: FairScheduler::new(available_parallelism().map_or(1, usize::from)),
             hasher,
-            batch_imported: tokio::sync::Notify::new(),
+            submitted_batch: tokio::sync::watch::Sender::default(),
             contact_index: ContactIndex::default(),
             used_tokens: std::sync::Mutex::default(),
             doctor_run: tokio::sync::Mutex::default(),

@@ -121,9 +121,13 @@ impl Workflow for SendImportBatch {
             Command::ImportBatch(Box::new(import::ImportBatch { import, batch: part, items, epoch }));
         let svtrid = services.svtrids.next();
 
-        let outcome = services.backend.submit(command, context.actor().clone(), svtrid).await?;
-        services.batch_imported.notify_waiters();
-        match outcome {
+        // Once this batch is on its way, the next may follow it into the log.
+        let submit = services.backend.submit(command, context.actor().clone(), svtrid);
+        let announce = async { services.submitted_batch.send_replace(Some((import, part))) };
+        let (outcome, _) = tokio::join!(biased; submit, announce);
+        services.submitted_batch.send_if_modified(|last| last.take_if(|it| *it == (import, part)).is_some());
+
+        match outcome? {
             Outcome::Done(Reply::ImportBatch { refused: list, next }) => {
                 let position = |n: u16| positions.get(usize::from(n)).copied().unwrap_or_default();
                 refused.extend(list.into_iter().map(|(n, reason)| (position(n), reason.to_string())));
@@ -141,18 +145,19 @@ impl Workflow for SendImportBatch {
     }
 }
 
-/// A client may send a batch while the previous one is still on its way. If that doesn't come, the rule refuses this one.
+/// A client may send a batch while the previous one is still on its way. If that doesn't come first after all, the rule
+/// refuses this one, and the client sends it again.
 async fn wait_for_turn(context: &Context, number: u64, batch: u32) -> Result<(), ApiError> {
     let began = Instant::now();
+    let mut submitted = context.services().submitted_batch.subscribe();
     while began.elapsed() < TURN_TIMEOUT {
-        let imported = context.services().batch_imported.notified();
         let view = context.services().backend.view(Freshness::Local).await?;
         let is_early =
             view.get(&IMPORT, &number)?.is_some_and(|it| it.ended.is_none() && it.batches + 1 == batch);
-        if !is_early {
+        if !is_early || *submitted.borrow() == Some((number, batch - 1)) {
             break;
         }
-        let _ = timeout(TURN_POLL_INTERVAL, imported).await;
+        let _ = timeout(TURN_POLL_INTERVAL, submitted.changed()).await;
     }
     Ok(())
 }

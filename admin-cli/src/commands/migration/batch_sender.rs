@@ -15,6 +15,8 @@ use tokio::{task::JoinHandle, time::sleep};
 /// How often a batch is sent again while the cluster has no leader, and the pause before that.
 const MAX_ATTEMPTS: u32 = 60;
 const RETRY_DELAY: Duration = Duration::from_secs(2);
+/// After this many refusals in a row, no batch is sent early. A node of 0.6.0 doesn't let one wait for its turn.
+const REFUSALS_MAX: u32 = 3;
 
 /// The location, kind and name of an object in a request.
 pub type SentObject = (FileLocation, RecordKind, String);
@@ -22,10 +24,9 @@ pub type SentObject = (FileLocation, RecordKind, String);
 pub struct BatchSender<'c> {
     client: &'c Client,
     pending: Option<PendingBatch>,
-    /// Ends with the first refusal: a node of 0.6.0 refuses a batch that comes early.
+    /// How many batches in a row were refused at their first attempt.
+    refusals: u32,
     sends_ahead: bool,
-    /// The last batch was sent again, so the next may have waited for its turn in vain.
-    has_retried: bool,
     pub imported: u64,
 }
 
@@ -37,7 +38,7 @@ struct PendingBatch {
 
 impl BatchSender<'_> {
     pub fn new(client: &Client) -> BatchSender<'_> {
-        BatchSender { client, pending: None, sends_ahead: true, has_retried: false, imported: 0 }
+        BatchSender { client, pending: None, sends_ahead: true, refusals: 0, imported: 0 }
     }
 
     /// Returns once the previous batch is imported.
@@ -65,13 +66,14 @@ impl BatchSender<'_> {
         let Some(PendingBatch { request, objects, first_attempt }) = self.pending.take() else {
             return Ok(());
         };
-        let result = first_attempt.await.map_err(|_| stopped())?;
-        let follows_retry =
-            std::mem::replace(&mut self.has_retried, result.as_ref().is_err_and(is_transient));
-        let reply = match result {
-            Ok(reply) => reply,
+        let reply = match first_attempt.await.map_err(|_| stopped())? {
+            Ok(reply) => {
+                self.refusals = 0;
+                reply
+            }
             Err(error) => {
-                self.sends_ahead &= is_transient(&error) || follows_retry;
+                self.refusals += u32::from(!is_transient(&error));
+                self.sends_ahead &= self.refusals < REFUSALS_MAX;
                 send_with_retries(self.client, &request).await?
             }
         };
