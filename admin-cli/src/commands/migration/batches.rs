@@ -69,7 +69,10 @@ impl ImportPhase {
 }
 
 /// The batches of one phase. A thread reads ahead while the node responds.
-pub struct Batches(mpsc::Receiver<Result<Option<Vec<SourceItem>>, CliError>>);
+pub struct Batches {
+    receiver: mpsc::Receiver<Result<Option<Vec<SourceItem>>, CliError>>,
+    has_ended: bool,
+}
 
 impl Batches {
     pub fn spawn(input: &Arc<ImportSource>, phase: ImportPhase) -> Batches {
@@ -81,11 +84,16 @@ impl Batches {
             });
             let _ = sender.blocking_send(result.map(|()| None));
         });
-        Batches(receiver)
+        Batches { receiver, has_ended: false }
     }
 
     pub async fn next(&mut self) -> Result<Option<Vec<SourceItem>>, CliError> {
-        self.0.recv().await.ok_or_else(stopped)?
+        if self.has_ended {
+            return Ok(None);
+        }
+        let batch = self.receiver.recv().await.ok_or_else(stopped)??;
+        self.has_ended = batch.is_none();
+        Ok(batch)
     }
 }
 

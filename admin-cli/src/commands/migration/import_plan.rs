@@ -21,10 +21,13 @@ use operations::{
 };
 use registry::host::SUBORDINATES_MAX;
 use std::{
-    collections::{BTreeMap, HashMap, HashSet},
+    collections::{BTreeMap, HashMap, HashSet, VecDeque},
     sync::Arc,
 };
 use tokio::task::JoinHandle;
+
+/// How many batches the node checks at once.
+const CHECKS_IN_FLIGHT: usize = 3;
 
 pub struct ImportPlan {
     pub input: Arc<ImportSource>,
@@ -94,10 +97,16 @@ impl ImportPlan {
         let total: u64 = input.index.counts.values().sum();
         for phase in ImportPhase::OBJECTS {
             let mut batches = Batches::spawn(&input, phase);
-            // A request depends only on earlier phases, so the node has the next one while this one is decided.
-            let mut next = plan.request_check(client, &mut batches).await?;
-            while let Some(check) = next {
-                next = plan.request_check(client, &mut batches).await?;
+            // A request depends only on earlier phases, so the node has the next ones while this one is decided.
+            let mut pending = VecDeque::new();
+            loop {
+                while pending.len() < CHECKS_IN_FLIGHT
+                    && let Some(items) = batches.next().await?
+                {
+                    pending.push_back(plan.request_check(client, items).await?);
+                }
+                let Some(check) = pending.pop_front() else { break };
+
                 checked += check.items.len();
                 for SourceItem { location, name, object, notes } in plan.decide(check).await? {
                     if matches!(phase, ImportPhase::Parents | ImportPhase::Subordinates) {
@@ -142,13 +151,12 @@ impl ImportPlan {
         })
     }
 
-    /// Asks the node about the next batch, without waiting for its answer.
+    /// Asks the node about a batch, without waiting for its answer.
     async fn request_check(
         &self,
         client: &Client,
-        batches: &mut Batches,
-    ) -> Result<Option<PendingCheck>, CliError> {
-        let Some(mut items) = batches.next().await? else { return Ok(None) };
+        mut items: Vec<SourceItem>,
+    ) -> Result<PendingCheck, CliError> {
         let input = self.input.clone();
         let outside = check_external_references(client, &input.index, &mut items).await?;
 
@@ -164,7 +172,7 @@ impl ImportPlan {
         let client = client.clone();
         let resumed = self.resumed;
         let dry_run = tokio::spawn(async move { input.dry_run(&client, resumed, objects).await });
-        Ok(Some(PendingCheck { items, outside, first, dry_run }))
+        Ok(PendingCheck { items, outside, first, dry_run })
     }
 
     /// Refuses some items of a batch, and returns the others with their notes.
