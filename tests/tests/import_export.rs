@@ -10,7 +10,10 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use tests::test_cluster::{TestCluster, das, program};
+use tests::{
+    example_cluster::{LAST_RELEASE, earlier_release, is_built},
+    test_cluster::{THIS_RELEASE, TestCluster, das, program},
+};
 
 const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/how-to/migrate.md");
 
@@ -233,6 +236,46 @@ fn import_resumes_after_client_and_leader_are_killed() {
     let node = if leader == 1 { 2 } else { 1 };
     let output = workspace
         .run(&format!("namingo-admin --node {node} import compare {} --reason test", files.display()));
+    assert!(output.contains("Both sides are equal"), "{output}");
+}
+
+#[test]
+fn an_import_that_the_last_release_began_resumes() {
+    if !is_built(LAST_RELEASE) {
+        return;
+    }
+    let old = earlier_release(LAST_RELEASE);
+    let mut registry = TestCluster::start_released(old.join(THIS_RELEASE), 3);
+    assert!(registry.admin(1, &["tld", "create", "moved", "--roid-suffix", "MOVED"]).0);
+
+    // Most domains are so large that the size ends a batch, before it has its number of objects.
+    let servers = Vec::from_iter((0..10).map(|n| format!("ns{n}.{0}.{0}.{0}.invalid", "a".repeat(60))));
+    let hosts = format!("name,registrar\n{},alpha\n", servers.join(",alpha\n"));
+    let mut domains = "name,expiry,registrar,name_servers\n".to_owned();
+    for n in 0..10_000 {
+        let _ = writeln!(domains, "n{n}.moved,2121-01-01,alpha,{}", servers[..=n % 10].join(" "));
+    }
+    let files = TempDir::new().unwrap();
+    fs::write(files.path().join("hosts.csv"), hosts).unwrap();
+    fs::write(files.path().join("domains.csv"), domains).unwrap();
+    let arguments = |verb| ["import", verb, files.path().to_str().unwrap(), "--reason", "test"];
+
+    let mut importer = Command::new(old.join("namingo-admin"));
+    importer.arg("--data-dir").arg(&registry.data_dir).args(arguments("run"));
+    let mut importer = importer.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+    registry.wait_until("some domains are imported", || {
+        let (_, list) = registry.admin(1, &["--json", "import", "list"]);
+        serde_json::from_str::<serde_json::Value>(&list).unwrap()[0]["domains"].as_u64() > Some(0)
+    });
+    importer.kill().unwrap();
+    importer.wait().unwrap();
+
+    assert!(registry.stop());
+    (1..=3).for_each(|node| registry.set_program(node, program(THIS_RELEASE)));
+    registry.start_nodes(&[1, 2, 3].into());
+    let (is_done, output) = registry.admin(1, &arguments("run"));
+    assert!(is_done && output.contains("resumes with batch"), "{output}");
+    let (_, output) = registry.admin(1, &arguments("compare"));
     assert!(output.contains("Both sides are equal"), "{output}");
 }
 

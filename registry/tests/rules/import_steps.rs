@@ -72,7 +72,8 @@ fn versions(fixture: &Fixture, name: &str) -> Vec<PublishedZone> {
             return seen;
         }
         for command in step.publish {
-            fixture.done(&Actor::System, Command::ZonePublish(Box::new(command)));
+            fixture.done(&Actor::System, Command::ZonePublish(Box::new(command.clone())));
+            follower.confirm(&fixture.view(), &command).unwrap();
             seen.extend(zone_of(fixture, name));
         }
     }
