@@ -13,7 +13,7 @@ use registry::{
     domain::{DomainAddRem, DomainCreate, DomainUpdate, NameServers},
     engine::{
         apply::apply_batch,
-        tables::{DOMAIN, HOST, ZONE_NODE},
+        tables::{DOMAIN, HOST, ZONE, ZONE_NODE},
     },
     host,
     host::{HostAddRem, HostUpdate},
@@ -213,7 +213,7 @@ fn serial(fixture: &Fixture) -> u32 {
 }
 
 fn check_failure(fixture: &Fixture) -> Option<ZoneCheckFailure> {
-    zone::by_name(&fixture.view(), &name("example")).unwrap().unwrap().held.map(|held| held.failure)
+    fixture.view().get(&ZONE, &name("example")).unwrap().unwrap().held.map(|held| held.failure)
 }
 
 #[test]
