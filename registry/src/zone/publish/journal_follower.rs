@@ -59,6 +59,8 @@ struct PendingWork {
     waiting_names: Vec<DomainName>,
     /// The zone is built whole, and its last command was confirmed. Most names are due, so the next go unexamined.
     is_confirmed: bool,
+    /// The zone's delegations before the last command.
+    delegations: u64,
 }
 
 /// What may keep a new registration out of its zone.
@@ -142,6 +144,7 @@ impl ZoneFollower {
             let unblocked_upto = if upto.is_none() && needs_end { done } else { None };
             if needs_publish(view, name, tld, zone, &names, upto.or(unblocked_upto))? {
                 pending.sent_upto = upto.filter(|upto| zone.is_some_and(|zone| zone.cursor < *upto));
+                pending.delegations = zone.map_or(0, |zone| zone.delegations);
                 step.is_building |= is_built_whole;
                 step.publish.push(ZonePublish { zone: name.clone(), names, upto, blocked, unblocked_upto });
             }
@@ -157,11 +160,10 @@ impl ZoneFollower {
         let Some(zone) = view.get(&ZONE, &done.zone)? else { return Ok(()) };
 
         // A zone in service can withhold a name, and a command that ends in a hold has published none.
-        // Staff may have ended that hold already.
-        let was_held =
-            zone.held.is_some() || zone.is_hold_lifted || zone.guard.last_decision() != pending.rechecked;
+        // Staff may have ended that hold already, so only a zone that has grown proves success.
+        let has_grown = zone.delegations > pending.delegations && zone.held.is_none();
         let is_built_whole = zone.serial.is_none() || zone.is_next_at_once;
-        if done.blocked.is_empty() && is_built_whole && !zone.is_withholding() && !was_held {
+        if done.blocked.is_empty() && is_built_whole && !zone.is_withholding() && has_grown {
             pending.remove(&done.names);
             pending.is_confirmed = true;
         }
