@@ -265,6 +265,8 @@ features! {
         "An imported domain that has expired keeps its stage, gets a full hold from the import, and needs no creation date.";
     EarlyDeletionsLost = 7,
         "The renewal rate counts a domain that is purged before its expiry as lost, in the month of that expiry.";
+    DataCheckAwaitsImports = 7,
+        "The data check and its repair leave a zone's delegations alone until an import has published them.";
 }
 
 impl Feature {

@@ -1,12 +1,14 @@
 //! Compares the published delegations with the domains, for `data check`. A zone follows the journal with a delay, so a
 //! difference counts only if no change that waits for publication can explain it.
+//!
+//! The rule of `data repair` asks the same question, so a changed answer needs a feature level.
 
 use super::{
     PublishedZone, WithheldRemoval, ZoneNode, publish::journal_follower::is_paused, read_published::name_at,
     records_of_name, sort_key,
 };
 use crate::{
-    DomainName, ObjectId, TldId,
+    DomainName, Feature, ObjectId, TldId,
     engine::{
         event::Event,
         record_with_history::RecordChange,
@@ -25,10 +27,11 @@ pub(crate) fn is_misdelegated(db: &Tx, name: &DomainName) -> Result<bool, Storag
     let tlds = db.cached(TLD.meta(), TldCache::load)?;
     // A TLD inside another one has no domain.
     let Some(origin) = name.parent().filter(|_| tlds.get(name).is_none()) else { return Ok(false) };
-    let zone = db.get(&ZONE, &origin)?.filter(|zone| zone.serial.is_some());
+    let zone = db.get(&ZONE, &origin)?.filter(|zone| zone.serial.is_some() && !zone.is_stopped());
     let (Some(zone), Some(tld)) = (zone, tlds.get(&origin)) else { return Ok(false) };
     // After an import every name differs, and the journal would be searched for each.
-    if is_paused(db, tld, Some(&zone))? || zone.is_next_at_once {
+    let awaits_import = is_paused(db, tld, Some(&zone))? || zone.is_next_at_once;
+    if awaits_import && Feature::DataCheckAwaitsImports.is_on(db)? {
         return Ok(false);
     }
     if WithheldRemoval::find(db, &zone, name)?.is_some() {

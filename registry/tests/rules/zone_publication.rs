@@ -195,7 +195,7 @@ pub fn start(names: usize) -> (Fixture, ZoneFollower) {
     start_with(Fixture::new(), names)
 }
 
-fn start_with(fixture: Fixture, names: usize) -> (Fixture, ZoneFollower) {
+pub fn start_with(fixture: Fixture, names: usize) -> (Fixture, ZoneFollower) {
     fixture.done(&BETA, create_host("ns.x.invalid", &[]));
     for n in 0..names {
         let name_servers = name_servers(&["ns.x.invalid"]);

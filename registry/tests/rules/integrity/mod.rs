@@ -6,19 +6,24 @@ use crate::{
     charges::open,
     defects::tamper,
     fixture::*,
+    import,
     month_end_invoices::euro,
     refusals::domain_lifecycle::delete,
     users::{add, grant, request, staff},
-    zone_publication::{publish, published, start},
+    zone_publication::{publish, published, start, start_with},
 };
 use registry::{
     Command, DomainName, Outcome, Refusal, RegistrarId,
     auth::Role,
     billing::{AccountOwner, LedgerAccount},
     engine::{
-        defect, feature_level,
+        defect,
+        event::Event,
+        feature_level,
         scheduler::TICK_MAX,
-        tables::{ACCOUNT, ALL, CONTACT, CONTACT_HANDLE, DOMAIN_SPONSOR, DUE, HOST, HOST_NAME, ZONE_NODE},
+        tables::{
+            ACCOUNT, ALL, CONTACT, CONTACT_HANDLE, DOMAIN_SPONSOR, DUE, HOST, HOST_NAME, JOURNAL, ZONE_NODE,
+        },
     },
     integrity::{self, DataRepair, LISTED_MAX, RepairSpan, RepairState, Report, STEP_ROWS},
     poll::queue,
@@ -221,6 +226,30 @@ fn a_lost_delegation_is_published_again_and_a_waiting_one_is_no_finding() {
     publish(&fixture, &mut follower);
     assert_eq!(published(&fixture.view(), &origin), whole);
     assert_eq!(check(&fixture).findings, []);
+}
+
+/// The repair is a rule, so at level 6 it must do what 0.6.0 does.
+#[test]
+fn an_open_import_keeps_delegations_out_of_check_and_repair_from_level_7() {
+    for (level, is_compared) in [(6, true), (7, false)] {
+        let (fixture, _) = start_with(Fixture::at_level(level), 3);
+        let view = fixture.view();
+        let mut nodes = view.range(&ZONE_NODE, ..).map(Result::unwrap);
+        let (key, _) = nodes.find(|(_, node)| !node.records.ns.is_empty()).unwrap();
+        lose(&fixture, ZONE_NODE.meta(), &key);
+        let repair = plan(&fixture);
+        let finding = format!("domain.delegation {}.example", key.1);
+
+        fixture.operate(import::begin(&["example"]));
+        assert_eq!(found(&fixture).contains(&finding), is_compared, "level {level}");
+
+        let first_row = (fixture.view().header().index + 1, 0);
+        fixture.operate(repair);
+        let view = fixture.view();
+        let mut events = view.range(&JOURNAL, first_row..).flat_map(|row| row.unwrap().1.events);
+        let is_republished = events.any(|event| matches!(event, Event::Delegation { .. }));
+        assert_eq!(is_republished, is_compared, "level {level}");
+    }
 }
 
 #[test]
