@@ -170,6 +170,11 @@ impl PublishedZone {
         self.frozen || self.held.is_some()
     }
 
+    /// Whether the next version appears only when it is complete.
+    fn is_built_whole(&self) -> bool {
+        self.serial.is_none() || self.is_next_at_once
+    }
+
     /// Whether removals wait for a user's decision. That stops no other change.
     pub fn is_withholding(&self) -> bool {
         !self.guard.withheld.is_empty() && self.approved.is_none()

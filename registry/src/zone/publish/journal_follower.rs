@@ -135,7 +135,7 @@ impl ZoneFollower {
             let blocked = Vec::from_iter(blocked.iter().filter(|it| it.is_subdomain_of(name)).cloned());
             let names = pending.next(view, name, tld, zone, Obstacles { blocked: &blocked, unread_after })?;
             step.more |= pending.sweep.is_some();
-            let is_built_whole = zone.is_none_or(|zone| zone.serial.is_none() || zone.is_next_at_once);
+            let is_built_whole = zone.is_none_or(PublishedZone::is_built_whole);
             let awaits_inner = is_built_whole && has_inner_zone_to_open(view, name, &policies)?;
             let done = if pending.is_done(&names) && !reads_on && !awaits_inner { self.read } else { None };
             let upto = if pending.waiting_names.is_empty() { done } else { None };
@@ -162,8 +162,7 @@ impl ZoneFollower {
         // A zone in service can withhold a name, and a command that ends in a hold has published none.
         // Staff may have ended that hold already, so only a zone that has grown proves success.
         let has_grown = zone.delegations > pending.delegations && zone.held.is_none();
-        let is_built_whole = zone.serial.is_none() || zone.is_next_at_once;
-        if done.blocked.is_empty() && is_built_whole && !zone.is_withholding() && has_grown {
+        if done.blocked.is_empty() && zone.is_built_whole() && !zone.is_withholding() && has_grown {
             pending.remove(&done.names);
             pending.is_confirmed = true;
         }
