@@ -264,6 +264,23 @@ fn a_network_that_flaps_everywhere_causes_no_election() {
     });
 }
 
+/// `doctor` and `can-stop` read this report.
+#[test]
+fn a_flapping_link_is_reported_between_its_outages_until_it_recovers() {
+    simulate_with_clients(11, 0, async |world: &Arc<World>| {
+        let (_, [one, other]) = roles(world);
+        let (node, _) = world.node(one).unwrap();
+        for _ in 0..3 {
+            flap(world, &[(one, other), (other, one)], &[2_500]).await;
+            sleep_ms(4_000).await;
+        }
+        assert_eq!(node.health().silent_links, [other].into());
+
+        sleep_ms(15_000).await;
+        assert_eq!(node.health().silent_links, [].into());
+    });
+}
+
 /// A firewall that rejects all of the leader's links can't be told from a kill. The leader lives on within its lease.
 #[test]
 fn a_leader_that_is_wrongly_taken_for_gone_serves_no_stale_read() {
