@@ -108,3 +108,77 @@ fn is_transient(error: &CallError) -> bool {
         CallError::Unreachable { .. } | CallError::Broken { .. } => true,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use operations::ApiError;
+    use serde_json::json;
+    use std::collections::{BTreeMap, BTreeSet};
+    use tokio::{
+        io::{AsyncReadExt, AsyncWriteExt},
+        net::{UnixListener, UnixStream},
+        sync::mpsc,
+    };
+
+    const BATCHES: u32 = 8;
+
+    async fn read_batch(stream: &mut UnixStream) -> SendImportBatch {
+        let mut request = Vec::new();
+        loop {
+            assert!(stream.read_buf(&mut request).await.unwrap() > 0);
+            if let Some((_, body)) = str::from_utf8(&request).unwrap().split_once("\r\n\r\n")
+                && let Ok(batch) = serde_json::from_str(body)
+            {
+                return batch;
+            }
+        }
+    }
+
+    /// A node that refuses each of `early` once, as if it had overtaken the previous batch.
+    async fn serve(listener: UnixListener, mut early: BTreeSet<u32>, accepted: mpsc::Sender<u32>) {
+        loop {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let part = read_batch(&mut stream).await.part;
+            let (status, body) = if early.remove(&part) {
+                ("409 Conflict", json!(ApiError::new(ApiErrorKind::Refused, "import_state", "too early")))
+            } else {
+                accepted.try_send(part).unwrap();
+                ("200 OK", json!(BatchImported { refused: Vec::new(), next: part + 1 }))
+            };
+            stream.write_all(format!("HTTP/1.1 {status}\r\n\r\n{body}").as_bytes()).await.unwrap();
+        }
+    }
+
+    #[tokio::test]
+    async fn a_refused_batch_is_sent_again_and_three_in_a_row_end_sending_ahead() {
+        for (early, sends_ahead) in [([1, 2, 4], true), ([1, 2, 3], false)] {
+            let dir = tempfile::tempdir().unwrap();
+            let socket = dir.path().join("admin.sock");
+            let (accept, mut accepted) = mpsc::channel(100);
+            tokio::spawn(serve(UnixListener::bind(&socket).unwrap(), early.into(), accept));
+
+            let client = Client::socket(&socket);
+            let mut sender = BatchSender::new(&client);
+            let mut refused = ImportFindings::default();
+            for part in 0..BATCHES {
+                let batch = SendImportBatch {
+                    import: 1,
+                    part,
+                    objects: Vec::new(),
+                    name_servers: Vec::new(),
+                    origins: BTreeMap::new(),
+                    watermark: None,
+                };
+                assert!(sender.send(batch, Vec::new(), &mut refused).await.is_ok(), "batch {part}");
+            }
+            assert!(sender.flush(&mut refused).await.is_ok());
+
+            let mut parts = Vec::new();
+            accepted.recv_many(&mut parts, 100).await;
+            parts.sort_unstable();
+            assert_eq!(parts, Vec::from_iter(0..BATCHES));
+            assert_eq!(sender.sends_ahead, sends_ahead, "{early:?}");
+        }
+    }
+}
