@@ -20,9 +20,11 @@ pub fn group<'f>(findings: &[&'f DoctorFinding]) -> Vec<Vec<&'f DoctorFinding>> 
 }
 
 fn general_words(finding: &DoctorFinding) -> Vec<&str> {
-    // The message for the subject `node-1/epp` has the words `1` and `epp`.
+    // The message for the subject `node-1/epp` has the words `1` and `epp`, and that for `link-1-2` both numbers.
     let names_subject = |word: &str| {
-        finding.subject.split('/').any(|part| part == word || part.strip_prefix("node-") == Some(word))
+        let is_number = word.parse::<u64>().is_ok();
+        let separators: &[char] = if is_number { &['/', '-'] } else { &['/'] };
+        finding.subject.split(separators).any(|part| part == word)
     };
     let words = finding.message.split_whitespace().map(|word| word.trim_end_matches(['.', ',', ':', ';']));
     words.filter(|word| !names_subject(word) && !is_date(word)).collect()
@@ -67,6 +69,8 @@ mod tests {
             finding("certificates:node-2/rdap", Failure, "The rdap certificate of node 2 does not work."),
             finding("poll:alpha", Warning, "alpha has unread poll messages, the oldest from 2026-01-05."),
             finding("poll:beta", Warning, "beta has unread poll messages, the oldest from 2026-02-17."),
+            finding("nodes:cut-1-2", Warning, "Node 1 gets no answers from node 2."),
+            finding("nodes:cut-3-2", Warning, "Node 3 gets no answers from node 2."),
         ];
 
         let mut rows = Vec::new();
@@ -84,6 +88,7 @@ mod tests {
                 "delegation:one validation:two",
                 "certificates:node-1/epp certificates:node-2/rdap",
                 "poll:alpha poll:beta",
+                "nodes:cut-1-2 nodes:cut-3-2",
             ]
         );
     }
