@@ -29,7 +29,7 @@ pub enum DataCommand {
     /// Rebuild what is derived, remove links to nothing, correct the digest, and run postponed tasks.
     ///
     /// Without --plan, the command checks the data and only shows what it would do. It never guesses a registrant or an
-    /// amount. It needs feature level 5, and a second user's approval where there is one.
+    /// amount. It needs a second user's approval where there is one.
     #[command(after_long_help = "Examples:\n  namingo-admin data repair\n  \
         namingo-admin data repair --plan 5d41402abc4b --reason \"ticket 4711\"")]
     Repair(RepairArgs),

@@ -87,8 +87,7 @@ pub enum TldCommand {
     /// Change the policy of a TLD in three steps: write it to a file with `tld export`, edit the file, and read the
     /// plan. It ends with the command that applies it. A file for a TLD that does not exist yet creates the TLD.
     ///
-    /// A policy file can have 1 MiB, and each of its lists 2,000,000 lines and 128 MiB. Below feature level 3, one plan
-    /// can change 20,000 names.
+    /// A policy file can have 1 MiB, and each of its lists 2,000,000 lines and 128 MiB.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld export example > example.toml\n  \
         namingo-admin tld plan example.toml")]
