@@ -54,6 +54,7 @@ class Load:
             self.api(connection, "gamma", "POST", "/webhooks", {"url": f"{cluster.web}/events"})
 
         cluster.admin("registrar create looper --name Looper --password looper-secret")
+        cluster.admin("billing account looper EUR --limit 90000000.00")
         cluster.admin(f"registrar update looper --max-writes-per-second {LOOP_BUDGET}")
         self.domains["looper"] = []
 
