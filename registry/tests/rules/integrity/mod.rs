@@ -6,7 +6,7 @@ use crate::{
     charges::open,
     defects::tamper,
     fixture::*,
-    import,
+    import_steps::{begin_tracked, pass},
     month_end_invoices::euro,
     refusals::domain_lifecycle::delete,
     users::{add, grant, request, staff},
@@ -25,6 +25,7 @@ use registry::{
             ACCOUNT, ALL, CONTACT, CONTACT_HANDLE, DOMAIN_SPONSOR, DUE, HOST, HOST_NAME, JOURNAL, ZONE_NODE,
         },
     },
+    import::{ImportMark, ImportStep, StepResult},
     integrity::{self, DataRepair, LISTED_MAX, RepairSpan, RepairState, Report, STEP_ROWS},
     poll::queue,
 };
@@ -232,7 +233,13 @@ fn a_lost_delegation_is_published_again_and_a_waiting_one_is_no_finding() {
 #[test]
 fn an_open_import_keeps_delegations_out_of_check_and_repair_from_level_7() {
     for (level, is_compared) in [(6, true), (7, false)] {
-        let (fixture, _) = start_with(Fixture::at_level(level), 3);
+        let (fixture, mut follower) = start_with(Fixture::at_level(level), 3);
+        fixture.operate(begin_tracked(&["example"], true));
+        for step in ImportStep::ALL.into_iter().filter(|step| *step <= ImportStep::Compare) {
+            fixture.operate(pass(1, step));
+        }
+        publish(&fixture, &mut follower);
+
         let view = fixture.view();
         let mut nodes = view.range(&ZONE_NODE, ..).map(Result::unwrap);
         let (key, _) = nodes.find(|(_, node)| !node.records.ns.is_empty()).unwrap();
@@ -240,7 +247,9 @@ fn an_open_import_keeps_delegations_out_of_check_and_repair_from_level_7() {
         let repair = plan(&fixture);
         let finding = format!("domain.delegation {}.example", key.1);
 
-        fixture.operate(import::begin(&["example"]));
+        // A failed comparison holds the zone back again, without a change that could explain the difference.
+        let failure = ImportMark { import: 1, step: ImportStep::Compare, result: StepResult::Failed };
+        fixture.operate(Command::ImportMark(failure));
         assert_eq!(found(&fixture).contains(&finding), is_compared, "level {level}");
 
         let first_row = (fixture.view().header().index + 1, 0);
