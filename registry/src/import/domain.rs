@@ -105,6 +105,14 @@ impl ImportedDomain {
         let (name, tld) = parse_registrable(ctx, resolver, &self.name)?;
         let mut resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
         if self.provenance.created.is_none() && Feature::ImportKeepsExpiredStages.is_on(ctx)? {
+            // A placeholder such as 1970-01-01 would be renewed, and charged, for each year since.
+            if self.expiry < ctx.at.minus_years(YEARS_MAX) {
+                let reason = format!(
+                    "{} is over {YEARS_MAX} years ago: correct it, or add the creation date",
+                    self.expiry
+                );
+                return Err(invalid("expiry", reason));
+            }
             resolved.created = ctx.at.min(self.expiry);
         }
 

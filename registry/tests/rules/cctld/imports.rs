@@ -25,6 +25,16 @@ fn import(fixture: &Fixture, domain: ImportedDomain) {
     }
 }
 
+#[test]
+fn without_a_creation_date_an_expiry_over_ten_years_ago_is_refused() {
+    for (days_ago, is_imported) in [(3_650, true), (3_655, false), (700_000, false)] {
+        let fixture = registry_with(policy_of(IN_ZONE));
+        import(&fixture, expired(days_ago));
+        let found = registry::domain::by_name(&fixture.view(), &name(NAME)).unwrap();
+        assert_eq!(found.is_some(), is_imported, "{days_ago}");
+    }
+}
+
 /// The policy has 10 days in the zone, and 20 on hold.
 #[test]
 fn an_expired_name_keeps_its_stage_and_gets_a_full_hold() {
