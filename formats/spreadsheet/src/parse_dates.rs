@@ -42,6 +42,8 @@ enum Cause {
     UnknownZone,
     #[error("is not a day or time that exists")]
     Impossible,
+    #[error("is too far in the future")]
+    OutOfRange,
 }
 
 /// An instant. Without an offset it is in UTC, and without a time it is the start of the day.
@@ -96,7 +98,7 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
 
     let civil =
         DateTime::new(year, month, day, hour, minute, second, nanosecond).map_err(|_| Cause::Impossible)?;
-    offset(zone).ok_or(Cause::UnknownZone)?.to_timestamp(civil).map_err(|_| Cause::Impossible)
+    offset(zone).ok_or(Cause::UnknownZone)?.to_timestamp(civil).map_err(|_| Cause::OutOfRange)
 }
 
 fn is_digits(text: &str) -> bool {

@@ -94,6 +94,7 @@ pub async fn check_external_references(
             };
 
             let refusal = match (here.contains(&name), sponsored.contains(&name)) {
+                (false, _) if index.has_unreadable(kind) => "is neither in a readable row nor here",
                 (false, _) => "is neither in the files nor here",
                 (true, false) => "is not in the files, and belongs to another registrar here",
                 (true, true) if is_uncertain => "may be among the rows that can't be read",

@@ -36,6 +36,15 @@ impl ImportFinding {
     }
 }
 
+impl fmt::Display for ImportFinding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let ImportFinding { place, kind, name, what } = self;
+        // A row that can't be read has no name.
+        let separator = if name.is_empty() { "" } else { " " };
+        write!(f, "{place}: {kind}{separator}{name}: {what}")
+    }
+}
+
 /// A file that an option asked for, if it did.
 #[derive(Default)]
 pub struct ListFile(Option<BufWriter<FileWriter>>);
@@ -83,7 +92,7 @@ impl ImportFindings {
     }
 
     pub fn add(&mut self, line: ImportFinding) -> Result<(), CliError> {
-        self.file.line(format_args!("{}: {} {}: {}", line.place, line.kind, line.name, line.what))?;
+        self.file.line(format_args!("{line}"))?;
         // what has no name can't be read, and each line is about another one
         if line.name.is_empty() || self.objects.insert((line.kind, line.name.clone())) {
             self.count += 1;
@@ -111,7 +120,7 @@ impl ImportFindings {
         }
         let _ = writeln!(out, "\n{title}: {}", self.count);
         for line in self.first.iter().take(PRINTED_MAX) {
-            let _ = writeln!(out, "  {}: {} {}: {}", line.place, line.kind, line.name, line.what);
+            let _ = writeln!(out, "  {line}");
         }
         if self.first.len() > PRINTED_MAX {
             out += "  … and more; --list FILE writes them all\n";
