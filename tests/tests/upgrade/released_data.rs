@@ -132,6 +132,10 @@ const QUERIES: &str = "
     user show bounces
     transfer list
     alarm list
+    registrar write-budget
+    tld export drop
+    domain check free.drop
+    tld show co.ke
 ";
 
 fn lines(text: &str) -> impl Iterator<Item = &str> {
@@ -268,12 +272,28 @@ const COMMANDS: &str = r#"
     tld pause isle --until 2027-01-20T12:00:00Z --reason flood
     role set monitoring --permission cluster.read --reason status
     user add bounces --role bounces --program
+    tld create co.ke --minimum-data
+    tld pause ke --with-inner-tlds --until 2027-01-20T12:00:00Z --reason flood
+    registrar write-budget --max-writes-per-second 1000
+    registrar update iota --max-writes-per-second 5
+    tld apply DIR/drop.toml --plan PLAN --reason opening
+    domain create free.drop --registrar alpha
+    epp --as alpha delete free.drop
+    domain create taken.drop --registrar alpha
+    epp --as alpha delete taken.drop
+    domain create taken.drop --registrar alpha
     restore-hold raise-number 2027-000124
     approval settings --registrar-access true --payments true
     keys rotate
 "#;
 
-const FILES: [(&str, &str); 7] = [
+const FILES: [(&str, &str); 8] = [
+    (
+        "drop.toml",
+        "zone = 'drop'\nadd_grace_days = 0\nredemption_days = 0\nrestore_report_days = 0\npending_delete_days = 0\n\
+         currencies = ['EUR']\ndrop_list = true\ndrop_fee = { hours = 24, EUR = ['20.00', '5.00'] }\n\
+         price = [{ currency = 'EUR', create = '1.00', renew = '1.00', transfer = '1.00', restore = '1.00' }]",
+    ),
     (
         "isle.toml",
         "zone = 'isle'\nhosts = 'attributes'\ndelete_at_expiry = true\ntransfer_in_redemption = true\n\
