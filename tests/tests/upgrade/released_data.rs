@@ -47,7 +47,9 @@ pub fn tar(arguments: &[&str], file: &Path, dir: &Path) {
 /// Hold this while a kept registry runs. Two copies have the same certificates and remember the same addresses, so their
 /// nodes would take each other for members.
 pub fn lock() -> fs::File {
-    let file = fs::File::create(std::env::temp_dir().join("namingo-test-kept.lock")).unwrap();
+    let path = std::env::temp_dir().join("namingo-test-kept.lock");
+    // It may belong to another user, and reading is enough for a lock.
+    let file = fs::File::open(&path).or_else(|_| fs::File::create(&path)).unwrap();
     file.lock().unwrap();
     file
 }
