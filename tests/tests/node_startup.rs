@@ -349,3 +349,14 @@ fn dev_serves_again_after_its_example_domain_is_purged() {
     let (exists, output) = registry.admin(1, &["domain", "show", "example.test"]);
     assert!(!exists, "{output}");
 }
+
+#[test]
+fn the_last_command_before_a_stop_is_in_the_epp_log() {
+    let mut registry = TestCluster::start(1, 0);
+    registry.session(1, "alpha").register("last.example");
+    assert!(registry.stop());
+
+    registry.restart(1, 0);
+    let (_, found) = registry.admin(1, &["epp-log", "list", "last.example"]);
+    assert!(found.contains("domain:create"), "{found}");
+}

@@ -143,6 +143,7 @@ impl CommandLog {
     /// # Errors
     /// The files can't be read.
     pub fn search(&self, node: u64, search: &CommandSearch) -> io::Result<CommandPage> {
+        self.flush();
         let mut page = search::run(&self.shared.dir, node, search, READ_MAX)?;
         page.gaps.extend(lock(&self.shared.losses).gaps(node, search));
         Ok(page)
@@ -150,6 +151,7 @@ impl CommandLog {
 
     /// Like [`CommandLog::search`], for a node of 0.6.0 or earlier.
     pub fn search_legacy(&self, query: CommandQuery) -> io::Result<CommandMatches> {
+        self.flush();
         // Its reply has no gaps, so this node's number doesn't matter.
         let page = search::run(&self.shared.dir, 0, &query.into(), READ_MAX)?;
         Ok(CommandMatches { records: page.records, is_partial: page.next.is_some() })

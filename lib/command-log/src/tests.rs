@@ -356,3 +356,10 @@ fn an_old_node_is_searched_by_arrival_and_what_it_cannot_reach_is_a_gap() {
     let in_a_flood = find_in(3000, 1000, 1100);
     assert!(in_a_flood.records.len() > 200 && in_a_flood.gaps.contains(&gap));
 }
+
+#[test]
+fn a_search_finds_a_record_that_still_waits_for_the_writer() {
+    let (_dir, log) = log_with(RetentionLimits::default(), []);
+    log.append(record(1, 3, "a.example", 1000));
+    assert_eq!(times(&find(&log, all()).records), [1]);
+}

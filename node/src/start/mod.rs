@@ -164,7 +164,7 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
         hangups,
         challenges,
         cursor_secret: public::cursor_secret(bundle),
-        command_log,
+        command_log: command_log.clone(),
         verification_provider: accounts.mail.and_then(|mail| mail.provider),
         stripe: accounts.stripe,
         login_key: dev_mode.login_key(),
@@ -196,7 +196,8 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
     }
 
     let cause = if run_result.is_ok() { StopCause::Request } else { StopCause::Failure };
-    let node = RunningNode { jobs: &jobs, backups: &backups, trigger: &trigger, servers, tasks, data };
+    let node =
+        RunningNode { jobs: &jobs, backups: &backups, trigger: &trigger, servers, tasks, command_log, data };
     let stop_result = node.stop(cause).await;
 
     // If both have failed, the reason for the stop tells the operator more.

@@ -9,6 +9,7 @@ use crate::{
     process::{logging, restart, stop_signal},
     servers::public::Servers,
 };
+use command_log::CommandLog;
 use net::ShutdownTrigger;
 use std::time::Duration;
 use tokio::{
@@ -36,6 +37,7 @@ pub struct RunningNode<'a> {
     /// `None` if the node never got ready.
     pub servers: Option<Servers>,
     pub tasks: JoinSet<()>,
+    pub command_log: Option<CommandLog>,
     pub data: NodeData,
 }
 
@@ -43,7 +45,7 @@ impl RunningNode<'_> {
     /// # Errors
     /// The files could not be written and closed.
     pub async fn stop(self, cause: StopCause) -> NodeResult {
-        let RunningNode { jobs, backups, trigger, servers, mut tasks, data } = self;
+        let RunningNode { jobs, backups, trigger, servers, mut tasks, command_log, data } = self;
         let cluster = &jobs.cluster;
 
         // A node that has failed may have a damaged log, which must not reach the archive.
@@ -66,7 +68,7 @@ impl RunningNode<'_> {
             backups.archive_before_exit().await;
         }
 
-        close_files(data).await
+        close_files(data, command_log).await
     }
 }
 
@@ -105,9 +107,14 @@ async fn stop_consensus(cluster: &RaftNode) {
     cluster.stop().await;
 }
 
-async fn close_files(data: NodeData) -> NodeResult {
+async fn close_files(data: NodeData, command_log: Option<CommandLog>) -> NodeResult {
     // The last flush blocks its thread.
-    let closing = spawn_blocking(move || data.close());
+    let closing = spawn_blocking(move || {
+        if let Some(command_log) = command_log {
+            command_log.flush();
+        }
+        data.close()
+    });
     match closing.await {
         Ok(closed) => closed,
         Err(error) => Err(FatalError::with_context("closing the files", error)),

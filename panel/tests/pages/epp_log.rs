@@ -13,10 +13,8 @@ const RACE: i64 = START.0 - DAY_MS + 14 * HOUR_MS + 2 * MINUTE_MS;
 fn with_log(dir: &Path) -> (Harness, CommandLog) {
     let log = CommandLog::open(dir, RetentionLimits::default(), SystemTime::now).unwrap();
     let searched = log.clone();
-    let harness = Harness::with_command_log(move |search: &CommandSearch| {
-        searched.flush();
-        searched.search(1, search).unwrap()
-    });
+    let harness =
+        Harness::with_command_log(move |search: &CommandSearch| searched.search(1, search).unwrap());
     (harness, log)
 }
 
