@@ -20,8 +20,9 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-/// The writer lets records gather for this long. Waking it for each one would cost a session a system call.
-const GATHER_INTERVAL: Duration = Duration::from_millis(10);
+/// The writer lets records gather for this long. Waking it for each one would cost a session a system call, and each
+/// write opens its files.
+const GATHER_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The log of the EPP commands that a node answered. Clones share it.
 #[derive(Clone)]

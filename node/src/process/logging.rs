@@ -26,7 +26,7 @@ use tracing_subscriber::{
 const LINES_MAX: usize = 32_768;
 /// How long to collect lines after a write. With a thousand lines a second, a separate write for each would cost more
 /// than the lines themselves.
-const BATCH_DELAY: Duration = Duration::from_millis(5);
+const BATCH_DELAY: Duration = Duration::from_millis(25);
 /// Lines are written when there are this many bytes, or when the queue is empty.
 const BUFFER_BYTES: usize = 64 << 10;
 
