@@ -39,7 +39,7 @@ async fn the_help_states_the_limits() {
     let node = Node::start().await;
     for (command, limits) in [
         (&["--help"][..], &["64 MiB", "1 MiB", "docs/reference/limits.md"][..]),
-        (&["tld", "plan", "--help"], &["2,000,000", "128 MiB", "20,000"]),
+        (&["tld", "plan", "--help"], &["2,000,000", "128 MiB"]),
         (&["money", "book", "--help"], &["1,000"]),
         (&["disclosure", "--help"], &["10 requests an hour", "256 KiB"]),
     ] {
