@@ -14,7 +14,7 @@ use std::{
     path::{Path, PathBuf},
     sync::{
         Arc, Mutex, MutexGuard, PoisonError,
-        mpsc::{SyncSender, sync_channel},
+        mpsc::{Receiver, Sender, channel},
     },
     thread,
     time::{Duration, SystemTime},
@@ -23,13 +23,22 @@ use std::{
 /// The writer lets records gather for this long. Waking it for each one would cost a session a system call, and each
 /// write opens its files.
 const GATHER_INTERVAL: Duration = Duration::from_millis(50);
+/// How long a search waits for the records that are not written yet.
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The log of the EPP commands that a node answered. Clones share it.
 #[derive(Clone)]
 pub struct CommandLog {
     shared: Arc<Shared>,
     /// Wakes the writing thread, which ends with the last clone.
-    wake: SyncSender<()>,
+    wake: Sender<Wakeup>,
+}
+
+enum Wakeup {
+    /// The queue is no longer empty.
+    Record,
+    /// A search waits until the queue is written.
+    Search(Sender<()>),
 }
 
 struct Shared {
@@ -44,6 +53,21 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Shared {
+    fn run_writer(&self, wakeups: &Receiver<Wakeup>) {
+        while let Ok(mut wakeup) = wakeups.recv() {
+            if matches!(wakeup, Wakeup::Record) {
+                // A search ends the interval early.
+                wakeup = wakeups.recv_timeout(GATHER_INTERVAL).unwrap_or(wakeup);
+            }
+
+            self.flush();
+            if let Wakeup::Search(written) = wakeup {
+                // The search may have given up.
+                let _ = written.send(());
+            }
+        }
+    }
+
     fn flush(&self) {
         let mut writer = lock(&self.writer);
         let (records, mut lost) = lock(&self.queue).take();
@@ -87,14 +111,9 @@ impl CommandLog {
             writer: Mutex::new(Writer::new(dir, limits, Box::new(confirmed_time))),
             losses: Mutex::new(Losses::load(dir)),
         });
-        let (wake, woken) = sync_channel(1);
+        let (wake, wakeups) = channel();
         let log = CommandLog { shared: Arc::clone(&shared), wake };
-        thread::Builder::new().name("command-log".into()).spawn(move || {
-            while woken.recv().is_ok() {
-                thread::sleep(GATHER_INTERVAL);
-                shared.flush();
-            }
-        })?;
+        thread::Builder::new().name("command-log".into()).spawn(move || shared.run_writer(&wakeups))?;
         Ok(log)
     }
 
@@ -111,8 +130,7 @@ impl CommandLog {
     fn enqueue(&self, source: Source, record: CommandRecord) {
         let was_empty = lock(&self.shared.queue).push(source, record);
         if was_empty {
-            // If the channel is full, the thread wakes anyway.
-            let _ = self.wake.try_send(());
+            let _ = self.wake.send(Wakeup::Record);
         }
     }
 
@@ -126,6 +144,15 @@ impl CommandLog {
     /// Writes the waiting records on this thread.
     pub fn flush(&self) {
         self.shared.flush();
+    }
+
+    /// Unlike [`CommandLog::flush`], this returns although the disk has stalled.
+    fn wait_for_writer(&self) -> io::Result<()> {
+        let (written, wait) = channel();
+        let _ = self.wake.send(Wakeup::Search(written));
+        wait.recv_timeout(FLUSH_TIMEOUT).map_err(|_| {
+            io::Error::new(io::ErrorKind::TimedOut, "the newest records still wait for the disk")
+        })
     }
 
     /// The commands counted since the last call, also those that were not stored.
@@ -142,9 +169,9 @@ impl CommandLog {
     /// that serves sessions.
     ///
     /// # Errors
-    /// The files can't be read.
+    /// The files can't be read, or the disk has stalled.
     pub fn search(&self, node: u64, search: &CommandSearch) -> io::Result<CommandPage> {
-        self.flush();
+        self.wait_for_writer()?;
         let mut page = search::run(&self.shared.dir, node, search, READ_MAX)?;
         page.gaps.extend(lock(&self.shared.losses).gaps(node, search));
         Ok(page)
@@ -152,7 +179,7 @@ impl CommandLog {
 
     /// Like [`CommandLog::search`], for a node of 0.6.0 or earlier.
     pub fn search_legacy(&self, query: CommandQuery) -> io::Result<CommandMatches> {
-        self.flush();
+        self.wait_for_writer()?;
         // Its reply has no gaps, so this node's number doesn't matter.
         let page = search::run(&self.shared.dir, 0, &query.into(), READ_MAX)?;
         Ok(CommandMatches { records: page.records, is_partial: page.next.is_some() })

@@ -9,7 +9,8 @@ use crate::{
 };
 use std::{
     cmp::Reverse,
-    fs,
+    fs, io,
+    sync::mpsc,
     thread::sleep,
     time::{Duration, SystemTime},
 };
@@ -361,5 +362,22 @@ fn an_old_node_is_searched_by_arrival_and_what_it_cannot_reach_is_a_gap() {
 fn a_search_finds_a_record_that_still_waits_for_the_writer() {
     let (_dir, log) = log_with(RetentionLimits::default(), []);
     log.append(record(1, 3, "a.example", 1000));
+    assert_eq!(times(&find(&log, all()).records), [1]);
+}
+
+#[test]
+fn a_search_fails_while_the_writer_hangs_and_works_afterwards() {
+    // The writer asks for the time with each batch, so a clock that blocks stands in for a stalled disk.
+    let (stall, stalled) = mpsc::channel::<()>();
+    let clock = move || {
+        let _ = stalled.recv();
+        SystemTime::now()
+    };
+    let dir = tempfile::tempdir().unwrap();
+    let log = CommandLog::open(dir.path(), RetentionLimits::default(), clock).unwrap();
+    log.append(record(1, 3, "a.example", 1000));
+    assert_eq!(log.search(1, &all()).unwrap_err().kind(), io::ErrorKind::TimedOut);
+
+    drop(stall);
     assert_eq!(times(&find(&log, all()).records), [1]);
 }
