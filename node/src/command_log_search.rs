@@ -15,7 +15,7 @@ pub const COMMAND_LOG_JSON_REQUEST: u8 = 0xB8;
 /// A search by arrival, from version 0.7. Both it and its answer are JSON.
 pub const COMMAND_SEARCH_REQUEST: u8 = 0xC4;
 /// How long a node may take to search its files and respond. A call's deadline grows only with its request, so this
-/// allows 1.5 s for reading, 4 s for the response at the lowest rate, and four round trips of 600 ms.
+/// allows 1.5 s for the disk, 4 s for the response at the lowest rate, and four round trips of 600 ms.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// How long a node of 0.6.0 may take for all the queries of one page. It can need about ten, one after the other.
 const LEGACY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -43,19 +43,20 @@ pub async fn search_cluster(
 ) -> CommandPage {
     let others = other_nodes_with_log(cluster);
     let requests = others.into_iter().map(|id| async move { (id, search_peer(cluster, id, search).await) });
-    let (own, mut pages) =
-        tokio::join!(search_own(command_log, cluster.id(), search.clone()), join_all(requests));
-    pages.push((cluster.id(), own.ok()));
+    let own = tokio::time::timeout(RESPONSE_TIMEOUT, search_own(command_log, cluster.id(), search.clone()));
+    let (own, mut pages) = tokio::join!(own, join_all(requests));
+    pages.push((cluster.id(), own.ok().and_then(Result::ok)));
 
     let mut all = CommandPage::default();
     for (id, page) in pages {
-        match page {
-            Some(page) => all.merge(page, search),
-            None => all.gaps.push(Gap::unbounded(id, GapCause::Unavailable)),
-        }
+        all.merge(page.unwrap_or_else(|| unavailable(id)), search);
     }
     all.gaps.sort_by_key(|gap| (gap.cause, gap.node));
     all
+}
+
+fn unavailable(node: u64) -> CommandPage {
+    CommandPage { gaps: vec![Gap::unbounded(node, GapCause::Unavailable)], ..CommandPage::default() }
 }
 
 fn other_nodes_with_log(cluster: &RaftNode) -> BTreeSet<u64> {
@@ -121,7 +122,8 @@ pub async fn handle_request(
 ) -> Result<Vec<u8>, SearchError> {
     let json = request.get(1..).unwrap_or_default();
     let search: CommandSearch = serde_json::from_slice(json).map_err(|_| SearchError::MalformedQuery)?;
-    let mut page = search_own(command_log, node, search.clone()).await?;
+    // The caller would take an error for the refusal of an older node, and search again.
+    let mut page = search_own(command_log, node, search.clone()).await.unwrap_or_else(|_| unavailable(node));
     loop {
         let reply = serde_json::to_vec(&page).map_err(std::io::Error::from)?;
         if reply.len() <= RESPONSE_BYTES_MAX || page.records.len() <= 1 {
@@ -157,5 +159,20 @@ pub async fn handle_legacy_request(
         }
         found.records.truncate(found.records.len() / 2);
         found.is_partial = true;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_node_that_cannot_search_answers_with_a_gap() {
+        let mut request = vec![COMMAND_SEARCH_REQUEST];
+        serde_json::to_writer(&mut request, &CommandSearch::default()).unwrap();
+
+        let reply = handle_request(None, 2, &request).await.unwrap();
+        let page: CommandPage = serde_json::from_slice(&reply).unwrap();
+        assert_eq!(page.gaps, [Gap::unbounded(2, GapCause::Unavailable)]);
     }
 }
