@@ -14,7 +14,7 @@ use tests::{
 
 pub const FILE: &str = "metrics.txt";
 /// The labels whose values depend on the installation.
-const OPEN_LABELS: [&str; 6] = ["le", "node", "provider", "server", "version", "zone"];
+const OPEN_LABELS: [&str; 7] = ["le", "node", "provider", "registrar", "server", "version", "zone"];
 /// How long background jobs may take to report for the first time.
 const LIMIT: Duration = Duration::from_secs(60);
 const POLICY: &str = "zone = \"golden\"\ndns = { servers = [\"ns.example.net\"] }\n";
