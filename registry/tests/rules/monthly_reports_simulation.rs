@@ -71,6 +71,7 @@ struct Name {
     graces: Vec<Grace>,
     purge: Option<Timestamp>,
     report_due: Option<Timestamp>,
+    has_missed_report: bool,
     /// The deadline and the gaining registrar.
     transfer: Option<(Timestamp, usize)>,
 }
@@ -91,6 +92,12 @@ impl Name {
         tally.add(until, self.sponsor, &column, 1);
         self.expiry = self.expiry.plus_years(years);
         self.graces.push(Grace { column, until, years, is_automatic: grace_days == AUTO_RENEW_GRACE_DAYS });
+    }
+
+    fn buy_missing_years(&mut self, tally: &mut Tally, at: Timestamp) {
+        if let Some(years @ 1..) = (0..9).find(|years| self.expiry.plus_years(*years) > at) {
+            self.extend(tally, at, format!("net-renews-{years}-yr"), years, 0);
+        }
     }
 
     fn end_graces(&mut self, tally: &mut Tally, at: Timestamp, is_undone: fn(&Grace) -> bool) {
@@ -125,6 +132,7 @@ impl Name {
                 self.end_transfer(tally, at, TransferOp::Approve);
             } else if self.report_due.take().is_some() {
                 tally.add(at, self.sponsor, "restored-noreport", 1);
+                self.has_missed_report = true;
                 self.purge = Some(at.plus_days(35));
             } else if self.purge.is_some() {
                 tally.add(at, self.sponsor, "deleted-domains-nograce", 1);
@@ -150,13 +158,17 @@ impl Name {
                 tally.add(at, self.sponsor, "deleted-domains-grace", is_new.into());
                 return !is_new;
             }
-            Action::Restore(RestoreOp::Request) => self.report_due = Some(at.plus_days(7)),
+            Action::Restore(RestoreOp::Request) => {
+                self.report_due = Some(at.plus_days(7));
+                if self.has_missed_report {
+                    self.buy_missing_years(tally, at);
+                }
+            }
             Action::Restore(RestoreOp::Report) => {
                 (self.purge, self.report_due) = (None, None);
+                self.has_missed_report = false;
                 tally.add(at, self.sponsor, "restored-domains", 1);
-                if let Some(years @ 1..) = (0..9).find(|years| self.expiry.plus_years(*years) > at) {
-                    self.extend(tally, at, format!("net-renews-{years}-yr"), years, 0);
-                }
+                self.buy_missing_years(tally, at);
             }
             Action::Transfer(TransferOp::Request) => self.transfer = Some((at.plus_days(5), other)),
             Action::Transfer(op) => self.end_transfer(tally, at, op),
