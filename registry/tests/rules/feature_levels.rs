@@ -9,19 +9,20 @@ use registry::{
 struct Released {
     level: u8,
     commands: usize,
-    last_command: &'static str,
+    last_command: Option<&'static str>,
     features: usize,
     policy_keys: usize,
 }
 
 /// Add a line with each release, and never change one.
 const RELEASED: &[Released] = &[
-    Released { level: 1, commands: 97, last_command: "list_export", features: 0, policy_keys: 53 },
-    Released { level: 2, commands: 1, last_command: "domain_class", features: 18, policy_keys: 0 },
-    Released { level: 3, commands: 39, last_command: "registry_lock", features: 31, policy_keys: 17 },
-    Released { level: 4, commands: 42, last_command: "sandbox_balance", features: 20, policy_keys: 5 },
-    Released { level: 5, commands: 11, last_command: "bulk_step", features: 29, policy_keys: 0 },
-    Released { level: 6, commands: 5, last_command: "card_payment", features: 14, policy_keys: 7 },
+    Released { level: 1, commands: 97, last_command: Some("list_export"), features: 0, policy_keys: 53 },
+    Released { level: 2, commands: 1, last_command: Some("domain_class"), features: 18, policy_keys: 0 },
+    Released { level: 3, commands: 39, last_command: Some("registry_lock"), features: 31, policy_keys: 17 },
+    Released { level: 4, commands: 42, last_command: Some("sandbox_balance"), features: 20, policy_keys: 5 },
+    Released { level: 5, commands: 11, last_command: Some("bulk_step"), features: 29, policy_keys: 0 },
+    Released { level: 6, commands: 5, last_command: Some("card_payment"), features: 14, policy_keys: 7 },
+    Released { level: 7, commands: 0, last_command: None, features: 16, policy_keys: 1 },
 ];
 
 #[test]
@@ -36,7 +37,7 @@ fn nothing_new_claims_a_released_level() {
         let features = Feature::ALL.iter().filter(|feature| feature.level() == level);
         let keys = KEYS.iter().filter(|key| key.since == level);
 
-        assert_eq!(commands.last(), Some(&released.last_command), "level {level} is released");
+        assert_eq!(commands.last().copied(), released.last_command, "level {level} is released");
         assert_eq!(commands.len(), released.commands, "the commands of the released level {level}");
         assert_eq!(features.count(), released.features, "the features of the released level {level}");
         assert_eq!(keys.count(), released.policy_keys, "the policy keys of the released level {level}");
