@@ -1,6 +1,6 @@
 //! ICANN's monthly reports from end to end: what voters and edges have answered reaches our mock of ICANN's API.
 
-use crate::{escrow::set_account, mail_faults::START};
+use crate::{escrow::set_account, mail::faults::START};
 use std::collections::BTreeMap;
 use tests::{
     admin_cli::admin,

@@ -161,8 +161,8 @@ async fn request_goes_from_form_to_disclosure() {
     assert!(log.text.contains("Rita Rights") && !log.text.contains(JUSTIFICATION), "{}", log.text);
     let forged = SignedLink::sign(&keys(), LinkPurpose::Log, registrant.0, "eve@alpha.test").unwrap();
     assert_eq!(harness.get("", &format!("/holder/{forged}")).await.status, 404);
-    crate::registrant_page::turn_on(&harness);
-    let own = harness.get("", &crate::registrant_page::link(&harness)).await;
+    crate::privacy::registrant_page::turn_on(&harness);
+    let own = harness.get("", &crate::privacy::registrant_page::link(&harness)).await;
     assert!(own.text.contains("Rita Rights") && !own.text.contains(JUSTIFICATION), "{}", own.text);
 }
 

@@ -91,7 +91,7 @@ async fn monthly_reports_wait_for_finance_once_the_month_is_over() {
 
     let path = "/reports/example/2026-01";
     assert!(!harness.get("finance", "/").await.text.contains(path));
-    crate::payments::advance_days(&harness, 33);
+    crate::billing::payments::advance_days(&harness, 33);
     assert_has(&harness.get("finance", "/").await, &[path]);
     assert_has(&harness.get("finance", "/reports?month=2026-01").await, &[path]);
     assert_eq!(harness.get("finance", path).await.status, 200);

@@ -1,8 +1,8 @@
 //! The page of monthly figures, and the preview of ICANN's reports.
 
 use crate::{
+    billing::payments::advance_days,
     harness::{Harness, assert_has, assert_lacks, confirm},
-    payments::advance_days,
 };
 use registry::{Actor, Command, reports, tld::Policy};
 

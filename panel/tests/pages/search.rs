@@ -1,9 +1,9 @@
 //! What the search finds and suggests, and for whom.
 
 use crate::{
-    cases::confirm,
+    billing::payments,
+    cases::handling::confirm,
     harness::{Harness, assert_has},
-    payments,
 };
 use registry::{
     DomainName, contact, domain, host,

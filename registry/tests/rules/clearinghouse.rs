@@ -83,7 +83,7 @@ fn setup(view: &View) -> Vec<Command> {
     let mut accredited = registrar("accredited");
     accredited.profile.iana_id = Some(7777);
     [
-        vec![create_tld(crate::zone_publication::served(tld)), create_registrar(accredited), account()],
+        vec![create_tld(crate::zone::publication::served(tld)), create_registrar(accredited), account()],
         loading(view, TmchList::Dnl, START, 0..8),
     ]
     .concat()

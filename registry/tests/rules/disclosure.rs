@@ -2,9 +2,9 @@
 
 pub use crate::scenario_runner::disclosure::{account, submit};
 use crate::{
+    auth::users::{add, new_user},
     fixture::*,
     scenario_runner::disclosure::{decision, decision_on, newest, propose, staff_user, submit_as},
-    users::{add, new_user},
 };
 use registry::{
     Actor, Command, ContactId, DisclosureId, Outcome, Refusal,
@@ -82,9 +82,9 @@ fn advance(object: usize, view: &View) -> (Actor, Command) {
             (Actor::System, Command::DisclosureConfirm(DisclosureConfirm { number }))
         }
         DisclosureState::Proposed => {
-            (crate::users::staff("bob"), decision_on(view, (number, &request), NAME, true))
+            (crate::auth::users::staff("bob"), decision_on(view, (number, &request), NAME, true))
         }
-        _ => (crate::users::staff("ada"), decision_on(view, (number, &request), NAME, false)),
+        _ => (crate::auth::users::staff("ada"), decision_on(view, (number, &request), NAME, false)),
     }
 }
 
@@ -106,7 +106,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     }
     .map_or((DisclosureId::NONE, None), |(number, request)| (number, Some(request)));
     let fields = [NAME, Claims::ALL][object % 2];
-    let staff = crate::users::staff(["ada", "bob"][object % 2]);
+    let staff = crate::auth::users::staff(["ada", "bob"][object % 2]);
     let command = match (number, request) {
         (0, _) => submit(["rita", "omar"][object % 2], domain, ["security", "rights"][object / 4], fields),
         (1, _) | (_, None) => {
@@ -180,7 +180,7 @@ fn proposal_that_nobody_could_approve_is_refused() {
     fixture.done(&Actor::System, submit("rita", "shop.test", "rights", Claims::ALL));
     let (number, _) = newest(&fixture, "shop.test");
     fixture.done(&Actor::System, Command::DisclosureConfirm(DisclosureConfirm { number }));
-    fixture.operate(crate::users::remove_user("jonas"));
+    fixture.operate(crate::auth::users::remove_user("jonas"));
     let propose = || decision(&fixture, "shop.test", NAME, false);
     assert_eq!(fixture.refused(&staff_user("maria"), propose()), Refusal::TwoUsersRequired);
     fixture.operate(add("ada", Role::Administrator));

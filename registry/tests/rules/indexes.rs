@@ -1,14 +1,16 @@
 //! No answer depends on the size of a registrar, and the indexes for that are built while the registry serves.
 
 use crate::{
-    charges::{PRICES, open, sell},
-    defects::tamper,
-    deletion_when_unused::delete_registrar,
+    billing::{
+        charges::{PRICES, open, sell},
+        month_end_invoices::euro,
+    },
+    engine::defects::tamper,
     fixture::*,
-    import::{self, domain_of, imported_domain},
+    import::objects::{self, domain_of, imported_domain},
     integrity::seeded::random_log,
-    month_end_invoices::euro,
     refusals::domain_lifecycle::delete,
+    tld::deletion_when_unused::delete_registrar,
 };
 use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, Reply,
@@ -271,9 +273,9 @@ fn the_build_counts_the_links_of_a_registrant_with_many_names() {
         let bare = imported_domain(&format!("n{number}.test"));
         domain_of(ImportedDomain { registrant: Some("reg-1".into()), ..bare })
     };
-    fixture.operate(import::begin(&["test"]));
-    fixture.operate(import::batch(0, (0..501).map(item).collect()));
-    fixture.operate(import::end(1));
+    fixture.operate(objects::begin(&["test"]));
+    fixture.operate(objects::batch(0, (0..501).map(item).collect()));
+    fixture.operate(objects::end(1));
 
     fixture.operate(raise_level(NEWEST));
     finish_build(&fixture);

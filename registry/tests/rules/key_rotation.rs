@@ -1,6 +1,6 @@
 //! Tests the life of a key epoch: what is resealed, what is unset, and what is no longer accepted.
 
-use crate::{fixture::*, zone_publication};
+use crate::{fixture::*, zone::publication};
 use registry::{
     Actor, Command, ContactId, DomainName, Outcome, Timestamp, contact,
     contact::ContactCreate,
@@ -97,7 +97,7 @@ fn first_epoch_is_accepted_while_it_is_registered() {
 #[test]
 fn resealed_records_open_with_the_new_key_alone_and_changed_ones_are_left() {
     let fixture = Fixture::new().with_contacts();
-    fixture.operate(zone_publication::provider("quay", Some(zone_publication::secret("quay"))));
+    fixture.operate(publication::provider("quay", Some(publication::secret("quay"))));
     make_current(&fixture, 1);
     make_current(&fixture, 2);
     let (id, old) = contact::by_handle(&fixture.view(), "reg-1").unwrap().unwrap();

@@ -1,10 +1,10 @@
 //! Maintenance (RFC 9167) and notices: who gets which message, and when.
 
 use crate::{
-    expiry::{exempt, request_link},
+    cluster::skipped_numbers::skip,
+    domain::expiry::{exempt, request_link},
     fixture::*,
     refusals::Case,
-    skipped_numbers::skip,
 };
 use registry::{
     Actor, Command, HOUR_MS, Refusal, Reply, Timestamp,

@@ -1,11 +1,12 @@
 //! Verification beyond the scenarios: abuse of mails, links and evidence; mail to registrars; the yearly statistics.
 
 use crate::{
+    auth::users,
     fixture::*,
     key_rotation::{both, make_current, reseal},
     refusals::registrant_verification::{attest, decide, proof, review},
     scenario_runner::disclosure,
-    users, zone_publication,
+    zone::publication,
 };
 use registry::{
     Actor, Command, DisclosureId, DomainName, Refusal,
@@ -327,7 +328,7 @@ fn suspended_domain_returns_with_a_verified_registrant() {
     let fixture = requiring(Claim::Email);
     let [zone, name] = ["test", "a.test"].map(|text| DomainName::parse(text).unwrap());
     let policy = tld::by_name(&fixture.view(), &zone).unwrap().unwrap().policy;
-    let policy = Policy { dns: zone_publication::dns("test"), dns_shrink_max: tld::Percent(100), ..policy };
+    let policy = Policy { dns: publication::dns("test"), dns_shrink_max: tld::Percent(100), ..policy };
     fixture.operate(set_policy(&fixture, "test", policy));
     fixture.done(&ALPHA, create_host("ns.x.invalid", &[]));
     create_registrant(&fixture, "eve", "eve@example.com");
@@ -340,8 +341,8 @@ fn suspended_domain_returns_with_a_verified_registrant() {
     );
     let mut zone_follower = registry::zone::ZoneFollower::default();
     let mut is_published = || {
-        zone_publication::publish(&fixture, &mut zone_follower);
-        zone_publication::published(&fixture.view(), &zone).contains_key(&name)
+        publication::publish(&fixture, &mut zone_follower);
+        publication::published(&fixture.view(), &zone).contains_key(&name)
     };
     assert!(is_published());
     wait(&fixture, 27 * DAY);

@@ -1,7 +1,7 @@
 //! Tests the events of registrars, and the state of their webhook endpoints.
 
 use crate::{
-    api_tokens::{self, ALPHA_ID},
+    auth::api_tokens::{self, ALPHA_ID},
     fixture::*,
     refusals::{Case, domain_lifecycle},
 };
@@ -162,7 +162,7 @@ pub fn refusals() -> Vec<Case> {
         (fixture.refused(&ALPHA, send_test(id)), Refusal::WebhookFailing),
         (fixture.refused(&ALPHA, report(id, 101, 200)), Refusal::NotOperator),
         (
-            fixture.refused(&blind, crate::conditional::keyed("k", add(6))),
+            fixture.refused(&blind, crate::engine::conditional::keyed("k", add(6))),
             Refusal::ScopeMissing { scope: "domain.read".into() },
         ),
     ]

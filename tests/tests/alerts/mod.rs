@@ -33,7 +33,7 @@ const TESTS: &[&str] = &[
     include_str!("pending_creates.rs"),
     include_str!("consensus.rs"),
     include_str!("external_services.rs"),
-    include_str!("../self_repair/mod.rs"),
+    include_str!("../disk/self_repair/mod.rs"),
 ];
 
 /// The values of a key in the rules.

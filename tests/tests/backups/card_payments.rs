@@ -1,7 +1,7 @@
 //! A restore takes back a top-up, and the job finds it again.
 
 use super::{Shell, admin, change, configure, two_restores::restore};
-use crate::card_top_up::{card_entries, stripe_mock::StripeMock};
+use crate::billing::card_top_up::{card_entries, stripe_mock::StripeMock};
 use crate::panel::http_client::Client;
 use tests::test_cluster::TestCluster;
 

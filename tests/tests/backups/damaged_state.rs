@@ -21,7 +21,7 @@ fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
     assert!(registry.stop());
     let backups = shell.json("namingo-admin backup list");
 
-    crate::damaged_state_file::misspell_quartz(&registry, 1);
+    crate::disk::damaged_state_file::misspell_quartz(&registry, 1);
     registry.spawn_node(1);
     registry.wait_logged("state.redb is damaged");
     registry.wait_logged("the state is repaired");

@@ -3,8 +3,10 @@
 use super::{Shell, admin, change, configure};
 use crate::{
     alerts::corruption::alter,
-    damaged_state_file::{DIGEST_DEFECT, SCRUBBED},
-    self_repair::damage_domains,
+    disk::{
+        damaged_state_file::{DIGEST_DEFECT, SCRUBBED},
+        self_repair::damage_domains,
+    },
 };
 use registry::{
     DomainName,

@@ -2,7 +2,11 @@
 
 mod comparison;
 mod dry_run;
+mod files;
+mod foreign_registries;
+mod move_with_approval;
 mod references;
+mod round_trip;
 
 use serde_json::Value;
 use std::{fs, process::Command};

@@ -1,6 +1,9 @@
 //! The mail to approvers and the daily mail, as Exim receives them.
 
-use crate::{mail::link, mail_faults::START, panel::http_client::Client};
+use crate::{
+    mail::{delivery::link, faults::START},
+    panel::http_client::Client,
+};
 use panel::server::percent_encode;
 use tests::{
     admin_cli::admin_args,

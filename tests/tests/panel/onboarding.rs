@@ -2,7 +2,7 @@
 //! Exim, the QR code is read by zbar, and the passkey is Chromium's virtual authenticator.
 
 use crate::{
-    mail::link,
+    mail::delivery::link,
     panel::{accessibility::check_page, browser_driver::Browser},
 };
 use registry::{Timestamp, auth::TotpSecret};

@@ -1,7 +1,7 @@
 //! A deleted name: the public finds it on an edge's drop list, and its registrant gets mail about it.
 
 use super::{admin_args, base_url, curl};
-use crate::mail::{create, link, page};
+use crate::mail::delivery::{create, link, page};
 use tests::{
     mail_server::{MailServer, header},
     test_cluster::TestCluster,

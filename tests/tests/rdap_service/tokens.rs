@@ -89,7 +89,7 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     assert_eq!(to_registrant().len(), 1);
 
     let form = "domain=example.test&sender=Rita&email=rita@rights.example&text=For+sale%3F%0D%0AThe+registry";
-    let send = || crate::mail::page(&registry, 1, "message", Some(form));
+    let send = || crate::mail::delivery::page(&registry, 1, "message", Some(form));
     assert_eq!(send().0, "422");
     registry.set_policy("test", &[("contact_form", "true")]);
     let (status, page) = send();

@@ -90,8 +90,8 @@ fn mail_for_a_contact_needs_a_server_and_goes_to_its_sponsor() {
     }
 
     let Some(server) = MailServer::serve(&mut registry) else { return };
-    registry.set_policy("test", &crate::mail::POLICY);
-    crate::mail::create(&registry, 1, "mailed", "stranger@holder.example");
+    registry.set_policy("test", &crate::mail::delivery::POLICY);
+    crate::mail::delivery::create(&registry, 1, "mailed", "stranger@holder.example");
 
     let has_link = |mail: &String| mail.contains("/verify/");
     registry.wait_until("the link arrives", || server.mails().iter().any(has_link));

@@ -58,7 +58,7 @@ fn net_epp_and_pyepp_reach_a_purge_and_complete_the_checklist() {
 fn samples_are_valid_and_bad_triggers_are_explained() {
     let registry = TestCluster::sandbox(1);
     // So the greeting offers the extension, and its sample is validated too.
-    registry.set_policy("test", &crate::mail::POLICY);
+    registry.set_policy("test", &crate::mail::delivery::POLICY);
     let mut session = registry.session(1, "beta");
     assert_eq!(trigger(&mut session, "any.test", "poll").code, 1000);
 

@@ -145,7 +145,7 @@ fn assert_as_before(registry: &TestCluster) {
     assert_same_journal(registry, &answers);
     assert_same_messages(registry, &answers);
     assert_same_logins(registry);
-    crate::data_repair::assert_sound(registry);
+    crate::disk::data_repair::assert_sound(registry);
 }
 
 /// Uses what came after 19076b0 on the migrated objects.

@@ -1,7 +1,7 @@
 //! A registry of 0.4.0 gets its indexes while it serves.
 
 use super::released_data::{self, AUTH_INFO, DOMAIN};
-use crate::data_repair::assert_sound;
+use crate::disk::data_repair::assert_sound;
 use registry::engine::feature_level::NEWEST;
 use serde_json::Value;
 use tests::{

@@ -3,7 +3,7 @@
 //!
 //! Nodes 1 and 2 run one release, and node 3 the other. So node 3 needs a peer of the other release for everything.
 
-use crate::{damaged_state_file::SCRUBBED, self_repair::damage_domains};
+use crate::disk::{damaged_state_file::SCRUBBED, self_repair::damage_domains};
 use std::{
     path::{Path, PathBuf},
     process::Command,

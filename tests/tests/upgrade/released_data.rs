@@ -191,9 +191,9 @@ fn data_of_each_release_still_opens() {
         let kept: Value = serde_json::from_str(&kept).unwrap();
         let questions = kept.as_object().unwrap().keys().map(String::as_str);
         assert_contains(&run_queries(&registry, questions), &kept, &archive.display().to_string());
-        crate::data_repair::assert_sound(&registry);
+        crate::disk::data_repair::assert_sound(&registry);
         admin_args(&registry, &["cluster", "upgrade", "--yes"]);
-        crate::data_repair::assert_sound(&registry);
+        crate::disk::data_repair::assert_sound(&registry);
         let (equal, output) = registry.equal_members(1);
         assert_eq!(equal, 4, "{output}");
         let mut session = registry.session(2, "alpha");

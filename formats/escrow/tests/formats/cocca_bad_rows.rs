@@ -1,4 +1,4 @@
-//! Rows of CoCCA's exports that can't be taken as they are. `tests/tests/foreign_registries` imports a whole export.
+//! Rows of CoCCA's exports that can't be taken as they are. `tests/tests/imports/foreign_registries` imports a whole export.
 
 use escrow::{DataFormat, ObjectRecord, RecordSource, SourceError, SourceReport};
 use std::fs;

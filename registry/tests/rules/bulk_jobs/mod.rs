@@ -6,9 +6,9 @@ mod second_undo;
 mod undo;
 
 use crate::{
-    charges::{PRICES, open, sell},
+    audit::journal::assert_no_command_is_skipped,
+    billing::charges::{PRICES, open, sell},
     fixture::*,
-    journal::assert_no_command_is_skipped,
     refusals::{
         Case,
         domain_lifecycle::{delete, statuses, update},

@@ -2,10 +2,10 @@
 
 use super::{undo::*, *};
 use crate::{
-    delegations::cds,
-    determinism::assert_consistent,
+    engine::determinism::assert_consistent,
     refusals::domain_lifecycle::{transfer, valid_proof},
     retention::named,
+    zone::delegations::cds,
 };
 use registry::{
     Timestamp,

@@ -1,7 +1,7 @@
 //! A wider undo after a narrower one that has brought back a host or a contact, or their former values.
 
 use super::{second_undo::undo_twice, undo::*, *};
-use crate::delegations::cds;
+use crate::zone::delegations::cds;
 use registry::contact::ContactDelete;
 
 const STOLEN: &str = "ns.thief.invalid";

@@ -3,10 +3,10 @@
 use super::{undo::*, *};
 use crate::{
     cases::{close, new_case, open_case, redirect},
-    delegations::cds,
-    determinism::assert_consistent,
+    engine::determinism::assert_consistent,
     refusals::domain_lifecycle::{transfer, valid_proof},
     retention::named,
+    zone::delegations::cds,
 };
 use registry::{
     billing::Reconciliation, cases::Category, contact::ContactDelete, domain::TransferOp,

@@ -2,17 +2,19 @@
 
 use super::*;
 use crate::{
+    auth::{
+        four_eyes_approval::{approve, with_staff},
+        users,
+    },
     cases::{new_case, open_case},
-    delegations::cds,
-    determinism::assert_consistent,
-    four_eyes_approval::{approve, with_staff},
-    freeze::{freeze, unfreeze},
+    engine::determinism::assert_consistent,
     refusals::{
         domain_lifecycle::{renew, transfer, valid_proof},
         registrant_verification::{attest, proof},
     },
+    registrar::freeze::{freeze, unfreeze},
     retention::named,
-    users,
+    zone::delegations::cds,
 };
 use registry::{
     bulk::BulkAction,

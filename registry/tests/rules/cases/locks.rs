@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::{
-    charges::{self, PRICES, sell},
-    users::{add, grant, request_as_ada, staff},
+    auth::users::{add, grant, request_as_ada, staff},
+    billing::charges::{self, PRICES, sell},
 };
 use registry::{
     auth::Role,
@@ -190,7 +190,7 @@ fn a_registrant_gets_no_code_even_while_the_lock_is_open() {
     policy.registrant_page = true;
     policy.registrant_authinfo = true;
     fixture.operate(set_policy(&fixture, "test", policy));
-    let refusal = || fixture.refused(&Actor::System, crate::cctld::issue(&fixture, "a.test")).reason();
+    let refusal = || fixture.refused(&Actor::System, crate::tld::cctld::issue(&fixture, "a.test")).reason();
     assert_eq!(refusal(), "status_prohibits");
 
     fixture.done(&user(), request_lock("a.test", NewLockChange::Unlock { minutes: 60 }));

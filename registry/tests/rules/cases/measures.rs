@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::{
+    auth::users::{add, grant, request_as_ada, staff},
     refusals::domain_lifecycle::{delete, restore},
-    users::{add, grant, request_as_ada, staff},
-    zone_publication::{publish, start},
+    zone::publication::{publish, start},
 };
 use registry::{
     RegistrarId,

@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     refusals::registrant_verification::{decide, verifying},
-    zone_publication::{dns, publish, published},
+    zone::publication::{dns, publish, published},
 };
 use proptest::{collection::vec, prelude::*};
 use registry::{

@@ -1,7 +1,7 @@
 //! Commands of cases and registry locks for the random histories.
 
 use super::*;
-use crate::users::staff;
+use crate::auth::users::staff;
 use registry::{
     Timestamp,
     cases::{CaseState, MeasureKind},
@@ -48,9 +48,11 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         (6, Some(case)) if object < 2 => closing::close_all(&[case], closing::BOTH),
         (6, Some(case)) => close(case),
         (8, Some(case)) if object < 4 && case > 1 => closing::merge(&[case], case - 1),
-        (8, _) if object == 7 => {
-            crate::payments::remind(registry::billing::InvoiceNumber { is_credit: false, year: 2026, nth: 1 })
-        }
+        (8, _) if object == 7 => crate::billing::payments::remind(registry::billing::InvoiceNumber {
+            is_credit: false,
+            year: 2026,
+            nth: 1,
+        }),
         (8 | 9, None) => open_case(new_case(Category::Spam, &[domain], None)),
         (8 | 9, Some(case)) => match view.get(&DOMAIN_CASE, &case).unwrap().unwrap().attachments.pop() {
             None => attachments::begin(case, 9),

@@ -94,7 +94,7 @@ pinned! { bank_states BankState {
     PossibleDuplicate = BankState::PossibleDuplicate(None),
     Posted = BankState::Posted(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
     Ignored,
-    Unbalanced = BankState::Unbalanced(crate::payments::imbalance(1), None),
+    Unbalanced = BankState::Unbalanced(crate::billing::payments::imbalance(1), None),
 } }
 
 pinned! { staff_figures StaffFiguresChange {

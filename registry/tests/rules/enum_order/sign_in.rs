@@ -1,7 +1,7 @@
 //! The enums about sign-in.
 
 use super::T;
-use crate::{fixture::password, sign_in::passkey};
+use crate::{auth::sign_in::passkey, fixture::password};
 use registry::auth::sign_in::{CredentialEdit, LinkAction, RecoveryCode, SecondFactor, UserLinkKind};
 
 pinned! { link_kinds UserLinkKind { Invitation, PasswordReset, EmailConfirmation } }

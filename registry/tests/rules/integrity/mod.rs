@@ -3,14 +3,13 @@
 pub mod seeded;
 
 use crate::{
-    charges::open,
-    defects::tamper,
+    auth::users::{add, grant, request, staff},
+    billing::{charges::open, month_end_invoices::euro},
+    engine::defects::tamper,
     fixture::*,
-    import_steps::{begin_tracked, pass},
-    month_end_invoices::euro,
+    import::steps::{begin_tracked, pass},
     refusals::domain_lifecycle::delete,
-    users::{add, grant, request, staff},
-    zone_publication::{publish, published, start, start_with},
+    zone::publication::{publish, published, start, start_with},
 };
 use registry::{
     Command, DomainName, Outcome, Refusal, RegistrarId,

@@ -9,10 +9,10 @@ use crate::{
     compatibility,
     fixture::*,
     idn_variants::{ascii, upload_table},
-    random_command_generator::{event, log_of},
+    random_commands::generator::{event, log_of},
     refusals::domain_lifecycle::renew,
     webhooks,
-    zone_publication::{published, served},
+    zone::publication::{published, served},
 };
 use proptest::{
     collection::vec,
@@ -220,7 +220,7 @@ fn log_with_rare_rows() -> Vec<CommittedEntry> {
     let dependent = create(domain::DomainCreate { name_servers, ..domain("a.rare") });
     for (by, command) in [webhook, (operator(), rare_tld), (ALPHA, dependent)]
         .into_iter()
-        .chain(crate::drop_fee::release_commands())
+        .chain(crate::billing::drop_fee::release_commands())
         .chain(of_staff.map(|command| (operator(), command)))
     {
         let step = committed(log.len() as u64 + 1, START, &by, command);

@@ -299,7 +299,7 @@ fn a_registrar_cannot_replace_an_applicant_if_approval_covers_the_registrant() {
         if is_covered {
             assert_eq!(fixture.refused(&ALPHA, sale).reason(), "registrant_approved");
             let rename =
-                crate::cctld::edit_registrant(&fixture, |it| it.postal[0].name = "Somebody Else".into());
+                crate::tld::cctld::edit_registrant(&fixture, |it| it.postal[0].name = "Somebody Else".into());
             assert_eq!(fixture.refused(&ALPHA, rename).reason(), "registrant_approved");
         } else {
             fixture.done(&ALPHA, sale);

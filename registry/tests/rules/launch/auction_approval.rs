@@ -2,10 +2,12 @@
 
 use super::*;
 use crate::{
-    billing_scenarios::seller,
-    four_eyes_approval::{approve, assert_waits, with_staff},
-    monthly_reports,
-    users::{set_approval, staff},
+    auth::{
+        four_eyes_approval::{approve, assert_waits, with_staff},
+        users::{set_approval, staff},
+    },
+    billing::scenarios::seller,
+    reports::monthly,
 };
 use registry::{
     launch::ApplicationStatus::{Allocated, PendingAllocation, Rejected},
@@ -63,7 +65,7 @@ fn one_approval_allocates_all_winners() {
     );
     assert_eq!([funds(&fixture, &ALPHA), funds(&fixture, &BETA)], [(6000, 1200); 2]);
 
-    monthly_reports::count(&fixture);
-    let cells = monthly_reports::cells(&fixture, "2026-01");
+    monthly::count(&fixture);
+    let cells = monthly::cells(&fixture, "2026-01");
     assert_eq!(cells.iter().filter(|cell| cell.ends_with(" net-adds-1-yr 1")).count(), 2, "{cells:?}");
 }

@@ -11,7 +11,7 @@ mod tld_state;
 mod trademarks;
 
 use crate::{
-    charges::{PRICES, open, sell},
+    billing::charges::{PRICES, open, sell},
     fixture::*,
     idn_variants::ascii,
     refusals::Case,

@@ -1,7 +1,7 @@
 //! Which phase is running, and what a policy may say about phases.
 
 use super::*;
-use crate::{charges::token, idn_variants::set_tables};
+use crate::{billing::charges::token, idn_variants::set_tables};
 use registry::{
     Outcome, Refusal,
     billing::{

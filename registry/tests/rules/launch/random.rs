@@ -24,7 +24,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         let today = (view.header().state_time - START.0) / DAY;
         let mut new = new_tld("rush", DataModel::Minimum, &[], "RUSH");
         new.policy = with_phases(new.policy, &[row("landrush", "landrush", 0, today + 30)], "");
-        return (operator(), create_tld(crate::zone_publication::served(new)));
+        return (operator(), create_tld(crate::zone::publication::served(new)));
     }
 
     // An auction needs contenders, so its three kinds apply until there are some.
@@ -89,7 +89,7 @@ fn history(steps: &[(usize, usize)], ticks_daily: bool) -> Vec<String> {
             Outcome::Refused(refusal) => refusal.reason().to_owned(),
             other => panic!("day {today}: {other:?}"),
         });
-        crate::determinism::assert_consistent(&fixture.view());
+        crate::engine::determinism::assert_consistent(&fixture.view());
         assert!(stored(&fixture, "maße.example").is_none() || stored(&fixture, "masse.example").is_none());
     }
 

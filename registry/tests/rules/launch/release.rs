@@ -1,7 +1,7 @@
 //! Claims for names that were withheld during the claims period.
 
 use super::*;
-use crate::{four_eyes_approval::label_batch, idn_variants::set_tables};
+use crate::{auth::four_eyes_approval::label_batch, idn_variants::set_tables};
 use registry::{
     Refusal,
     tld::{
@@ -146,7 +146,7 @@ fn a_name_that_the_dns_key_of_another_tld_releases_gets_its_90_days() {
         let fixture = with_list("");
         let set_records = |records: &[&str]| {
             let records = records.iter().map(ToString::to_string).collect();
-            let dns = tld::DnsPolicy { records, ..crate::zone_publication::dns("test") };
+            let dns = tld::DnsPolicy { records, ..crate::zone::publication::dns("test") };
             fixture.operate(set_policy(
                 &fixture,
                 "test",

@@ -26,7 +26,7 @@ phases = [{ phase = "sunrise", from = 2026-06-01T00:00:00Z, until = 2026-07-01T0
 "#;
 
 fn policy(text: &str) -> Policy {
-    crate::billing_scenarios::policy(&text.parse::<Table>().unwrap(), START)
+    crate::billing::scenarios::policy(&text.parse::<Table>().unwrap(), START)
 }
 
 pub fn euro(text: &str) -> Money {
@@ -130,7 +130,7 @@ fn manual_entries(fixture: &Fixture) -> Vec<Case> {
     let of = registry::domain::by_name(&fixture.view(), &name).unwrap().unwrap().graces[0].charge;
     let book =
         |money| Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: Some(of) });
-    fixture.operate(set_seller(crate::billing_scenarios::seller()));
+    fixture.operate(set_seller(crate::billing::scenarios::seller()));
     let because = operator().with_reason("case 311");
     fixture.done(&because, book(euro("2.00")));
     let month = "2026-01".to_owned();

@@ -1,7 +1,7 @@
 //! Tests refusals about node numbers.
 
 use super::{Case, assert_cases};
-use crate::{fixture::*, node_ids::*};
+use crate::{cluster::node_ids::*, fixture::*};
 use registry::{
     Refusal,
     cluster::node::{ID_MAX, NodeRole},

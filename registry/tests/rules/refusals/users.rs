@@ -1,7 +1,7 @@
 //! Tests refusals about users, and about commands that need approval.
 
 use super::{Case, assert_cases};
-use crate::{fixture::*, users::*};
+use crate::{auth::users::*, fixture::*};
 use registry::{
     Command, Refusal,
     auth::{Role, RoleChange, SessionEnd, UserAdd, UserUpdate, approval::ApprovalReject},
@@ -44,7 +44,7 @@ pub fn cases() -> Vec<Case> {
     let reason = "nobody changes from a registrar to the registry, or back";
     cases.push((fixture.refused(&operator(), update("ada", to_registrar)), invalid("role", reason)));
 
-    fixture.operate(crate::users::add("max", Role::Abuse));
+    fixture.operate(crate::auth::users::add("max", Role::Abuse));
     let [name, role, permission] = ["max", "abuse", "rules.draft"].map(str::to_owned);
     cases.push((fixture.refused(&staff("max"), mark_a()), Refusal::NotPermitted { name, role, permission }));
 

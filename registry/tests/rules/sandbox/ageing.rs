@@ -1,7 +1,7 @@
 //! Ages domains through their lifecycle.
 
 use super::{age, balance, find, kinds, sandbox, set_balance};
-use crate::{fixture::*, journal::assert_no_command_is_skipped, refusals::domain_lifecycle::delete};
+use crate::{audit::journal::assert_no_command_is_skipped, fixture::*, refusals::domain_lifecycle::delete};
 use registry::{
     domain::{DomainCreate, DomainStage},
     engine::tables::JOURNAL,

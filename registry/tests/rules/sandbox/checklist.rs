@@ -23,7 +23,7 @@ fn passed(fixture: &Fixture, of: &Actor) -> Vec<&'static str> {
 }
 
 fn panel_user(fixture: &Fixture) -> Actor {
-    let add = UserAdd { password: None, ..crate::users::new_user("owner", Role::Owner) };
+    let add = UserAdd { password: None, ..crate::auth::users::new_user("owner", Role::Owner) };
     fixture.operate(Command::UserAdd(Box::new(add)));
     Actor::User { registrar: ALPHA_ID, name: "owner".into() }
 }

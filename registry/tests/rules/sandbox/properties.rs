@@ -4,9 +4,9 @@ use super::{
     age, balance, counterparty::request_in, find, messages, offer, request, samples, sandbox, set_balance,
 };
 use crate::{
-    determinism,
+    audit::journal::assert_no_command_is_skipped,
+    engine::determinism,
     fixture::*,
-    journal::assert_no_command_is_skipped,
     refusals::domain_lifecycle::{delete, renew, restore, statuses, transfer},
 };
 use proptest::{collection::vec, prelude::*, sample::select, strategy::ValueTree, test_runner::TestRunner};

@@ -1,0 +1,8 @@
+//! Signing in, permissions and four-eyes approval.
+
+mod approvals;
+mod authorization;
+pub mod login;
+mod outdated_requests;
+mod own_account;
+pub mod two_users;

@@ -1,0 +1,5 @@
+//! Changes to many domains at once.
+
+mod actions;
+mod jobs;
+mod transfers;

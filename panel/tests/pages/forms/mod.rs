@@ -1,0 +1,5 @@
+//! Forms keep what was typed, and what was stored.
+
+mod stored_values;
+mod typed_input;
+mod untouched_fields;

@@ -1,0 +1,5 @@
+//! The inbox of staff and registrars.
+
+mod figures;
+mod readiness;
+mod tasks;

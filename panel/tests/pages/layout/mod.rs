@@ -1,0 +1,6 @@
+//! What pages have in common.
+
+mod branding;
+mod frame;
+mod lists;
+mod object_pages;

@@ -1,0 +1,4 @@
+//! What data subjects can see and have erased.
+
+mod personal_data;
+pub mod registrant_page;

@@ -1,0 +1,4 @@
+//! The review that precedes a change.
+
+mod amounts;
+mod confirmation;

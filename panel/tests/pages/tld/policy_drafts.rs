@@ -1,0 +1,80 @@
+//! A change of prices or rules goes from its form into a draft, and from there to its approval.
+
+use crate::{
+    billing::charges::with_shop,
+    harness::{Harness, assert_has, confirm},
+};
+
+const STAFF: &str = "administrator";
+
+#[tokio::test]
+async fn price_is_drafted_previewed_and_approved() {
+    let harness = Harness::new();
+    let user_name = "administrator";
+    let first =
+        [("currency", "EUR"), ("class", "standard"), ("from", "2026-01-01"), ("title", "First prices")];
+    let prices = [("create", "12.00"), ("renew", "9.50"), ("transfer", "9.50"), ("restore", "60.00")];
+    let fields = [&first[..], &prices].concat();
+    let saved = harness.post(user_name, "/zones/example/prices", &fields).await;
+    assert!(saved.status == 303 && saved.location.starts_with("/drafts/"), "{} {}", saved.status, saved.text);
+    let draft = harness.get(user_name, &saved.location).await;
+    for text in ["Renewal", "9.50", "First prices"] {
+        assert!(draft.text.contains(text), "{text} is missing in {}", draft.text);
+    }
+    // finance may draft and approve, so a second user decides
+    let sent = confirm(&harness, user_name, &draft).await;
+    assert!(sent.status == 303 && sent.location.starts_with("/approvals/"), "{} {}", sent.status, sent.text);
+    assert!(harness.get(user_name, &saved.location).await.text.contains("waiting for a second user"));
+    let to = sent.location.split('?').next().unwrap().to_owned();
+    let preview = harness.post("finance", &to, &[("say", "grant")]).await;
+    assert_eq!(confirm(&harness, "finance", &preview).await.status, 303);
+    let zone = harness.tld("example");
+    assert_eq!(zone.policy.price.len(), 1);
+    assert!(harness.get(user_name, &saved.location).await.text.contains("have been applied"));
+    // the same prices once more are no change
+    let again = harness.post(user_name, "/zones/example/prices", &fields).await;
+    assert!(again.status == 422 && again.text.contains("First prices"), "{}", again.status);
+}
+
+#[tokio::test]
+async fn a_draft_keeps_the_work_of_two_users() {
+    let harness = Harness::new();
+    let begun = harness
+        .post("administrator", "/zones/test/rules", &[("redemption_days", "20"), ("title", "Shorter")])
+        .await;
+    assert_eq!(begun.status, 303, "{}", begun.text);
+    let number = begun.location.trim_start_matches("/drafts/").to_owned();
+    let more = [("from", "2026-03-01"), ("until", "2026-04-01"), ("phase", "landrush"), ("title", "Shorter")];
+    let add = async |version: &str| {
+        let fields = [&more[..], &[("draft", &*number), ("version", version)]].concat();
+        harness.post("finance", "/zones/test/phase", &fields).await
+    };
+    assert_eq!(add("1").await.status, 303);
+    let late = add("1").await;
+    assert!(late.status == 422 && late.text.contains("2026-04-01"), "the form keeps its text: {}", late.text);
+    let draft = harness.get("administrator", &begun.location).await;
+    for text in ["Redemption period", "landrush"] {
+        assert!(draft.text.contains(text), "{text} is missing in {}", draft.text);
+    }
+}
+
+#[tokio::test]
+async fn author_and_approver_see_the_warnings_about_a_policy() {
+    const WARNING: &str = "Announce its end a year before";
+    let harness = Harness::new();
+    let fields =
+        [("at_expiry", "\"hold\""), ("auto_renew_grace_days", "0"), ("title", "No automatic renewal")];
+    let saved = harness.post("administrator", "/zones/example/rules", &fields).await;
+    assert_eq!(saved.status, 303, "{}", saved.text);
+    let draft = harness.get("administrator", &saved.location).await;
+    assert!(draft.text.contains(WARNING) && draft.text.contains("Domains affected: 2"), "{}", draft.text);
+    let sent = confirm(&harness, "administrator", &draft).await;
+    let approval = harness.get("finance", &sent.location).await;
+    assert!(sent.location.starts_with("/approvals/") && approval.text.contains(WARNING), "{}", approval.text);
+}
+
+#[tokio::test]
+async fn the_price_form_asks_for_the_price_of_one_restore() {
+    let harness = with_shop();
+    assert_has(&harness.get(STAFF, "/zones/shop/prices").await, &["Per year.", "Per restore."]);
+}

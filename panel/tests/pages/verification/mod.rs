@@ -1,0 +1,4 @@
+//! The verification of registrants.
+
+mod decisions;
+mod email_confirmation_links;

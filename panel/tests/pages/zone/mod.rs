@@ -1,0 +1,4 @@
+//! Zones and their delegations.
+
+mod delegations;
+mod withheld_removals;

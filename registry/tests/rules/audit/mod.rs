@@ -1,0 +1,8 @@
+//! The journal as an audit log, and what is derived from it.
+
+pub mod journal;
+pub mod mass_changes;
+mod object_history;
+mod queries;
+mod records;
+mod usage_counts;

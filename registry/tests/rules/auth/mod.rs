@@ -1,0 +1,9 @@
+//! Users, their credentials, and four-eyes approval.
+
+pub mod api_tokens;
+pub mod declared_guards;
+pub mod four_eyes_approval;
+pub mod programs;
+pub mod sign_in;
+mod staff_access;
+pub mod users;

@@ -1,0 +1,13 @@
+//! Prices, the ledger, invoices and payments.
+
+pub mod card_payments;
+pub mod charges;
+pub mod drop_fee;
+mod ledger_balance;
+pub mod month_end_invoices;
+pub mod payments;
+mod price_classes;
+mod price_guarantees;
+mod price_safeguards;
+pub mod scenarios;
+mod transfer_cost;

@@ -1,0 +1,23 @@
+//! Tests how many results of failover drills are kept.
+
+use crate::auth::users::locked;
+use registry::{
+    Command,
+    cluster::drill_results::{self, Drill, DrillRecord},
+};
+
+#[test]
+fn the_last_hundred_drills_are_kept() {
+    let fixture = locked();
+    for began in 0..105 {
+        let keep = |is_running| {
+            let drill = Drill { is_running, ..Drill::default() };
+            Command::DrillRecord(Box::new(DrillRecord { began: registry::Timestamp(began), drill }))
+        };
+        fixture.operate(keep(true));
+        fixture.operate(keep(false));
+    }
+    let all = drill_results::newest(&fixture.view(), 1000).unwrap();
+    assert_eq!((all.len(), all[0].0.0, all[99].0.0), (100, 104, 5));
+    assert!(all.iter().all(|(_, drill)| !drill.is_running));
+}

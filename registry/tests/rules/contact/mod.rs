@@ -1,0 +1,4 @@
+//! Contacts in transfers.
+
+pub mod copies;
+pub mod transfer;

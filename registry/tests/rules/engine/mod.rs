@@ -1,0 +1,14 @@
+//! What holds for every command and scheduled task.
+
+mod catch_up_after_downtime;
+mod command_kinds;
+pub mod conditional;
+pub mod defects;
+pub mod determinism;
+mod feature_levels;
+mod five_year_simulation;
+mod idempotency;
+mod library_results;
+mod rows_written_per_command;
+mod scheduled_tasks;
+mod stored_texts;

@@ -1,0 +1,4 @@
+//! Imports from another registry.
+
+pub mod objects;
+pub mod steps;

@@ -1,0 +1,4 @@
+//! Mail that the registry sends.
+
+mod outbox;
+pub mod registrant_message;

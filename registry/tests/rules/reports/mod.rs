@@ -1,0 +1,4 @@
+//! ICANN's monthly reports.
+
+pub mod monthly;
+mod monthly_simulation;

@@ -1,0 +1,70 @@
+//! The domains on which a zone depends are not for sale.
+
+use crate::{
+    domain::expiry::{drop_list, run_until},
+    fixture::*,
+    refusals::domain_lifecycle::delete,
+    zone::publication::{dns, publish, published},
+};
+use registry::{
+    Refusal,
+    domain::DomainCreate,
+    tld::{DnsPolicy, Policy},
+    view::{self, DasStatus},
+    zone::{self, ZoneFollower},
+};
+
+fn set_dns(fixture: &Fixture, zone: &str, dns: DnsPolicy) {
+    fixture.operate(set_policy(fixture, zone, Policy { dns, ..fixture.stored_tld(zone).policy }));
+}
+
+#[test]
+fn every_name_in_any_dns_key_reserves_its_domain() {
+    let fixture = Fixture::new();
+    let records = ["_whois._tcp SRV 0 0 43 whois.lookup.example.", "@ MX 10 mx.post.example."];
+    set_dns(&fixture, "test", DnsPolicy { records: records.map(String::from).into(), ..dns("example") });
+
+    for own in ["nic.example", "lookup.example", "post.example"] {
+        assert!(matches!(fixture.refused(&BETA, create(domain(own))), Refusal::Reserved { .. }), "{own}");
+        assert_eq!(view::das(&fixture.view(), own).unwrap(), DasStatus::Reserved);
+    }
+    fixture.done(&BETA, create(domain("whois.example")));
+
+    let by_staff = DomainCreate { sponsor: Some("alpha".into()), ..domain("nic.example") };
+    fixture.done(&operator().with_reason("ours"), create(by_staff));
+    set_dns(&fixture, "test", dns("example"));
+    fixture.done(&BETA, create(domain("post.example")));
+}
+
+#[test]
+fn a_registered_name_stays_but_is_never_sold_again() {
+    let fixture = Fixture::new().with_domain("nic.example");
+    set_dns(&fixture, "example", dns("example"));
+    run_until(&fixture, START.plus_days(500));
+    let found = fixture.stored_domain("nic.example");
+    assert_eq!((Some(found.sponsor), found.expiry), (ALPHA.registrar(), START.plus_years(2)));
+
+    fixture.done(&ALPHA, delete("nic.example"));
+    assert_eq!(drop_list(&fixture), []);
+    run_until(&fixture, START.plus_days(600));
+    assert!(matches!(fixture.refused(&BETA, create(domain("nic.example"))), Refusal::Reserved { .. }));
+}
+
+#[test]
+fn the_address_in_the_policy_wins_over_that_of_a_host() {
+    let fixture = Fixture::new().with_domain("nic.example");
+    let mut follower = ZoneFollower::default();
+    fixture.done(&ALPHA, create_host("a.nic.example", &["208.77.188.99"]));
+    fixture.done(&ALPHA, create_delegated("shop.example", &["a.nic.example"]));
+
+    let mut changed = dns("example");
+    changed.servers.pop();
+    for dns in [dns("example"), changed] {
+        set_dns(&fixture, "example", dns.clone());
+        publish(&fixture, &mut follower);
+        let zone = zone::by_name(&fixture.view(), &name("example")).unwrap().unwrap();
+        assert_eq!((zone.is_held(), &zone.dns), (false, &dns));
+        let content = published(&fixture.view(), &name("example"));
+        assert_eq!(content[&name("a.nic.example")].addresses, dns.servers[0].addresses);
+    }
+}

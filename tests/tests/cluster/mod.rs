@@ -1,0 +1,14 @@
+//! Membership, replication and the links between nodes.
+
+mod bootstrap;
+mod clock_skew;
+#[cfg(target_os = "linux")]
+mod distance;
+mod local_checks;
+mod node_identity;
+mod node_replacement;
+mod partitions;
+mod peer_connections;
+mod replication;
+mod vm_snapshot;
+mod write_budgets;

@@ -1,0 +1,6 @@
+//! `namingo-node dev`.
+
+mod command_hints;
+mod frozen_clock;
+mod history;
+mod pipe;

@@ -1,0 +1,7 @@
+//! The manual agrees with the programs.
+
+mod guarantees;
+mod match_code;
+mod production_tutorial;
+mod readme_commands;
+mod sql_how_to;

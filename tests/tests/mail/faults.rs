@@ -1,0 +1,261 @@
+//! The mail server and the verification service refuse, fall silent, stall halfway and come back. Each time the alert's
+//! condition holds meanwhile, the job recovers by itself, and no mail is lost.
+
+use crate::{
+    fixture::{self, Fixture},
+    mail::delivery::{POLICY, create},
+    node::background_jobs::jobs_at,
+};
+use ::mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls};
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    domain::DomainCreate,
+    mail::{
+        outbox,
+        outbox::{DeliveryResult, MailDone},
+    },
+    tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
+    verification::Claim,
+};
+use std::{
+    fs,
+    io::{BufRead, BufReader, Read, Write},
+    net::{SocketAddr, TcpListener},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    thread::{self, sleep},
+    time::{Duration, Instant},
+};
+use tests::{
+    admin_cli::admin_args,
+    fault_proxy::{FaultProxy, ProxyMode},
+    mail_server::{LINK_BASE, MailServer, header},
+    test_cluster::{PortRange, TestCluster},
+};
+
+const TIMEOUT: Duration = Duration::from_secs(90);
+pub const START: &str = "2027-03-01T12:00:00Z";
+const SERVICE_LINK: &str = "https://verify.example/start/4711";
+
+/// Waits for the first mail to an address. `meanwhile` runs about once a second.
+pub fn mail_to(server: &MailServer, address: &str, meanwhile: impl Fn()) -> String {
+    let until = Instant::now() + TIMEOUT;
+    for round in 1.. {
+        let is_wanted = |mail: &String| mail.contains(&format!("Envelope-to: {address}\n"));
+        if let Some(mail) = server.mails().into_iter().find(is_wanted) {
+            return mail;
+        }
+        assert!(Instant::now() < until, "no mail to {address} in {:#?}", server.mails());
+        if round % 20 == 0 {
+            meanwhile();
+        }
+        sleep(Duration::from_millis(50));
+    }
+    unreachable!()
+}
+
+fn last_error(registry: &TestCluster, job: &str) -> String {
+    let found = jobs_at(registry, 1).into_iter().find(|own| own["name"] == job).unwrap();
+    found["last_error"].as_str().unwrap_or_else(|| panic!("{found}")).to_owned()
+}
+
+#[test]
+fn mail_recovers_from_each_fault_of_the_mail_server() {
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
+    let Some(server) = MailServer::start(&registry.ports) else { return };
+    let proxy = FaultProxy::start(([127, 0, 0, 1], server.port).into());
+    registry.speedup = "mail=100";
+    MailServer::configure(&mut registry, proxy.at.port(), "");
+    registry.set_policy("test", &POLICY);
+    // `250 OK` is Exim's answer to MAIL FROM, so the last fault hits the answer to RCPT TO.
+    for (name, mode, error) in [
+        ("refused", ProxyMode::Refuse, "connecting"),
+        ("silent", ProxyMode::Silent, "did not answer"),
+        ("stalled", ProxyMode::StallAfter("250 OK\r\n"), "RCPT TO failed: no answer in time"),
+    ] {
+        let address = format!("{name}@holder.example");
+        proxy.set(mode);
+        create(&registry, 1, name, &address);
+        proxy.wait_hit();
+        registry.wait_overdue(1, "mail");
+        registry.wait_logged(error);
+        assert!(!last_error(&registry, "mail").is_empty());
+        assert!(server.mails().iter().all(|mail| !mail.contains(&address)), "{name}");
+
+        proxy.set(ProxyMode::Pass);
+        // A mail that was set aside is due again after some minutes.
+        mail_to(&server, &address, || drop(admin_args(&registry, &["clock", "advance", "1h"])));
+        registry.wait_not_overdue(1, "mail");
+    }
+    assert_eq!(server.mails().len(), 3);
+}
+
+/// A verification service that offers the same link to everybody.
+fn verification_service() -> SocketAddr {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let at = listener.local_addr().unwrap();
+    thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let mut request = BufReader::new(&stream);
+            let head = request.by_ref().lines().map_while(Result::ok).take_while(|line| !line.is_empty());
+            let lengths =
+                head.filter_map(|line| line.strip_prefix("content-length: ")?.parse::<usize>().ok());
+            let mut body = vec![0; lengths.sum()];
+            drop(request.read_exact(&mut body));
+            let offer = format!("{{\"ref\": \"4711\", \"link\": \"{SERVICE_LINK}\"}}");
+            let response = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n{offer}", offer.len());
+            drop(stream.write_all(response.as_bytes()));
+        }
+    });
+    at
+}
+
+#[test]
+fn verification_recovers_from_each_fault_of_the_service() {
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
+    let Some(server) = MailServer::start(&registry.ports) else { return };
+    let proxy = FaultProxy::start(verification_service());
+    fs::write(registry.data_dir.join("service.secret"), "secret\n").unwrap();
+    let service = format!("[service]\nurl = \"http://{}/\"\nsecret_file = \"service.secret\"\n", proxy.at);
+    registry.speedup = "verification=100";
+    MailServer::configure(&mut registry, server.port, &service);
+    let verify = "[{ level = \"low\", from = 0, want = [\"email\", \"name\"], names = \"in\" }]";
+    registry.set_policy("test", &[POLICY[0], ("verify", verify), POLICY[2]]);
+    for (name, mode) in [
+        ("refused", ProxyMode::Refuse),
+        ("silent", ProxyMode::Silent),
+        ("stalled", ProxyMode::StallAfter("\r\n\r\n")),
+    ] {
+        let address = format!("{name}@holder.example");
+        proxy.set(mode);
+        create(&registry, 1, name, &address);
+        proxy.wait_hit();
+        registry.wait_overdue(1, "verification");
+        assert_eq!(registry.overdue_jobs(1), ["verification"], "other mail goes on");
+        let error = last_error(&registry, "verification");
+        assert!(error.contains(&proxy.at.to_string()), "{error}");
+        assert!(mode == ProxyMode::Refuse || error.ends_with("no answer in time"), "{error}");
+
+        proxy.set(ProxyMode::Pass);
+        registry.wait_not_overdue(1, "verification");
+        let mail = mail_to(&server, &address, || {
+            if registry.metric(1, "namingo_mail_refused") > 0.0 {
+                admin_args(&registry, &["clock", "advance", "5m"]);
+            }
+        });
+        assert!(mail.contains(SERVICE_LINK), "{mail}");
+    }
+    assert_eq!(server.mails().len(), 3);
+}
+
+/// Registers a domain whose registrant has to confirm this address.
+fn register(fixture: &Fixture, name: &str) {
+    let data =
+        registry::contact::ContactData { email: format!("{name}@example.com"), ..fixture::contact_data() };
+    fixture.done(&fixture::ALPHA, fixture::create_contact(fixture::contact_of(name, &data)));
+    let domain = DomainCreate { registrant: Some(name.into()), ..fixture::domain(&format!("{name}.test")) };
+    fixture.done(&fixture::ALPHA, fixture::create(domain));
+}
+
+fn verifying_registry() -> Fixture {
+    let fixture = Fixture::new();
+    let level = VerificationLevel {
+        level: "low".into(),
+        from: 0,
+        want: [Claim::Email].into(),
+        names: PendingState::In,
+    };
+    let verify = vec![level];
+    let verify_on = [VerifyOn::Create].into();
+    let policy = Policy { data: DataModel::Maximum, verify, verify_on, ..Policy::default() };
+    fixture.done(&fixture::operator(), fixture::set_policy(&fixture, "test", policy));
+    fixture
+}
+
+/// Runs the mail queue until the runtime is dropped.
+fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::JobRegistry) {
+    let host = "127.0.0.1".into();
+    let own_name = String::new();
+    let server = SmtpServer {
+        host,
+        port: exim.port,
+        tls: SmtpTls::None,
+        login: None,
+        helo_name: own_name,
+        speedup: 1,
+    };
+    let settings =
+        MailSettings::new(server, "noreply@registry.example", None, None, LINK_BASE.into()).unwrap();
+    let keys = Arc::new(fixture::keys());
+    let svtrids = Arc::new(SvTridGenerator::new(2, 7));
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let frame = job::JobRegistry::default();
+    runtime.spawn(MailDispatcher { backend, keys, svtrids, settings }.run(frame.clone(), || true));
+    (runtime, frame)
+}
+
+/// Interrupts the run that submits the first command, as its deadline would if the leader could not commit.
+#[derive(Clone)]
+struct InterruptsOnce(Standalone, Arc<AtomicBool>);
+
+impl Backend for InterruptsOnce {
+    fn now(&self) -> Timestamp {
+        Backend::now(&self.0)
+    }
+
+    async fn view(&self, freshness: Freshness) -> Result<storage::View, Unavailable> {
+        Backend::view(&self.0, freshness).await
+    }
+
+    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        assert!(self.1.swap(true, Ordering::AcqRel), "this run is interrupted on purpose");
+        Backend::submit(&self.0, command, by, svtrid).await
+    }
+}
+
+#[test]
+fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let fixture = verifying_registry();
+    register(&fixture, "first");
+    register(&fixture, "second");
+    let (_runtime, frame) = run_queue(InterruptsOnce(fixture.backend.clone(), Arc::default()), &exim);
+    mail_to(&exim, "second@example.com", || ());
+    assert_eq!((exim.mails().len(), frame.status()[0].total_failures), (2, 1));
+}
+
+#[test]
+fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let fixture = verifying_registry();
+    let refuse = |mail| {
+        let fate = DeliveryResult::Refused { error: "450".into() };
+        fixture.done(
+            &Actor::System,
+            Command::MailDone(MailDone { mail, result: fate, tries: None, provider_responded: None }),
+        );
+    };
+    (0..10_000).for_each(|event| refuse((0, 0, event)));
+    register(&fixture, "refused-once");
+    refuse(outbox::next_in_journal(&fixture.view(), (1, 0, 0)).unwrap().unwrap().key);
+    fixture.advance(6 * 60_000);
+    for name in ["closing", "busy", "welcome"] {
+        register(&fixture, name);
+    }
+
+    let (_runtime, frame) = run_queue(fixture.backend.clone(), &exim);
+
+    assert!(header(&mail_to(&exim, "welcome@example.com", || ()), "Subject").contains("welcome.test"));
+    mail_to(&exim, "refused-once@example.com", || ());
+    let (waiting, _) = outbox::due(&fixture.view(), fixture.now().plus_ms(3_600_000), (1, 0, 0)).unwrap();
+    let errors = waiting.iter().filter_map(|mail| {
+        storage::Read::get(&fixture.view(), &registry::engine::tables::OUTBOX, &mail.key).unwrap()
+    });
+    let errors: Vec<String> = errors.map(|mail| mail.error.into()).filter(|error| error != "450").collect();
+    assert_eq!(errors, ["RCPT TO was refused: 421 4.7.0", "RCPT TO was refused: 451 4.2.1"]);
+    assert_eq!(frame.status()[0].total_failures, 0);
+}

@@ -1,0 +1,5 @@
+//! Mail through real and failing servers.
+
+mod bounces;
+pub mod delivery;
+pub mod faults;

@@ -1,0 +1,4 @@
+//! Zones at real name servers.
+
+mod lost_names;
+mod secondaries;
