@@ -26,6 +26,7 @@ use plan::Plan;
 use raft::TimingProfile;
 use std::{
     collections::BTreeSet,
+    hash::{DefaultHasher, Hash, Hasher},
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -168,6 +169,11 @@ fn print_statistics(runs: &[Run]) {
     if let Some(run) = runs.iter().max_by_key(|run| run.findings.candidacies) {
         println!("most candidacies: {} (seed {})", run.findings.candidacies, run.seed);
     }
+
+    // A change that keeps the behaviour keeps this, with the same simulator and compiler.
+    let mut histories = DefaultHasher::new();
+    runs.iter().for_each(|run| run.hash.hash(&mut histories));
+    println!("hash of all histories: {:016x}", histories.finish());
 
     println!("  runs  failed");
     for kind in all_kinds() {
