@@ -13,9 +13,7 @@ pub fn admin(registry: &TestCluster, line: &str) -> String {
 /// Like [`admin()`], for arguments that can contain spaces.
 #[track_caller]
 pub fn admin_args(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (is_done, output) = registry.admin(1, arguments);
-    assert!(is_done, "{arguments:?}: {output}\n{}", registry.log());
-    output
+    registry.admin(1, arguments)
 }
 
 /// Like [`admin()`], with `--json`.

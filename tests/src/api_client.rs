@@ -48,9 +48,7 @@ impl ApiClient {
     /// # Panics
     /// The registry refuses that.
     pub fn new(registry: &TestCluster, node: u64, registrar: &str) -> ApiClient {
-        let (done, output) =
-            registry.admin(node, &["registrar", "api-token", "create", registrar, "--name", "test"]);
-        assert!(done, "{output}");
+        let output = registry.admin(node, &["registrar", "api-token", "create", registrar, "--name", "test"]);
         let token = output.split_whitespace().find(|word| word.starts_with("nmg_")).expect("a token");
         ApiClient { at: registry.at(node, 7070), token: token.to_owned() }
     }

@@ -311,8 +311,7 @@ impl TestCluster {
             ["zone", "provider", "add", name, "--json"].map(str::to_owned).into();
         arguments.extend(servers.iter().flat_map(|at| ["--server".to_owned(), at.to_string()]));
         arguments.extend(behind_signer.iter().flat_map(|at| ["--behind-signer".to_owned(), at.to_string()]));
-        let (done, output) = self.admin(1, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
-        assert!(done, "{output}");
+        let output = self.admin(1, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
         let added: serde_json::Value = serde_json::from_str(&output).expect("JSON");
         added["secret"].as_str().expect("a secret").to_owned()
     }

@@ -90,7 +90,7 @@ fn expired_cancelled_and_rescued_names_are_right_everywhere() {
     assert_public_view(&registry);
     registry.set_policy("cz", &[("dns", "{ servers = [\"a.x.invalid\", \"b.x.invalid\"] }")]);
     registry.wait_until("the expired name is in the zone", || {
-        registry.admin(1, &["zone", "export", "cz"]).1.contains("late.cz.")
+        registry.try_admin(1, &["zone", "export", "cz"]).1.contains("late.cz.")
     });
 
     let request = format!(
@@ -103,7 +103,7 @@ fn expired_cancelled_and_rescued_names_are_right_everywhere() {
     assert_rescued(&registry);
     registry.set_policy("nl", &[("dns", "{ servers = [\"a.x.invalid\", \"b.x.invalid\"] }")]);
     registry.wait_until("only the deleted name is out of the zone", || {
-        let zone = registry.admin(1, &["zone", "export", "nl"]).1;
+        let zone = registry.try_admin(1, &["zone", "export", "nl"]).1;
         ["saved.nl.", "later.nl.", "gone.nl."].map(|name| zone.contains(name)) == [true, true, false]
     });
     for (name, expected) in [

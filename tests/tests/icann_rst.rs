@@ -175,12 +175,12 @@ fn a_plan_names_the_cases_that_its_settings_fail() {
             format!("zone = '{tld}'\n{suffix}\nicann = true\n{PRICES}\n{dns}\n{setting}\n"),
         )
         .unwrap();
-        let (_, plan) = registry.admin(1, &["tld", "plan", &file]);
+        let plan = registry.admin(1, &["tld", "plan", &file]);
         let named: String =
             plan.split("ICANN's test ").skip(1).filter_map(|rest| rest.split(' ').next()).collect();
         let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
         let (is_applied, applied) =
-            registry.admin(1, &["tld", "apply", &file, "--plan", number.unwrap_or("none")]);
+            registry.try_admin(1, &["tld", "apply", &file, "--plan", number.unwrap_or("none")]);
         // IANA doesn't list the suffix of this cluster's hosts.
         if named.replace("rde-08", "") != case || !named.contains("rde-08") || !is_applied {
             wrong.push(format!("{setting}: {plan}\n{applied}"));
@@ -197,7 +197,7 @@ fn a_plan_names_the_cases_that_its_settings_fail() {
         if cases.starts_with("epp") && !is_slow {
             let command =
                 format!("rst run --clid01 alpha --clid02 beta --seed {n} --tld {tld} --case {cases}");
-            let (is_passed, report) = registry.admin(1, &command.split(' ').collect::<Vec<_>>());
+            let (is_passed, report) = registry.try_admin(1, &command.split(' ').collect::<Vec<_>>());
             if is_passed != case.is_empty() {
                 wrong.push(format!("{setting}: {report}"));
             }

@@ -59,8 +59,8 @@ fn what_all_nodes_have_answered_is_reported() {
     admin(&registry, "clock advance 32d");
     registry
         .wait_until("March is closed", || admin(&registry, "report show example 2027-03").contains("ready"));
-    let (is_done, output) = registry.admin(1, &["report", "send", "example", "2027-03"]);
-    assert!(!is_done && output.contains("DNS providers' figures are missing"), "{output}");
+    let output = registry.admin_refused(1, &["report", "send", "example", "2027-03"]);
+    assert!(output.contains("DNS providers' figures are missing"), "{output}");
     let counts = "--udp-received 90 --udp-responded 89 --tcp-received 4 --tcp-responded 3";
     admin(&registry, &format!("report dns example 2027-03 quay {counts}"));
     admin(&registry, "report send example 2027-03");

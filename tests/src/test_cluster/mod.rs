@@ -3,6 +3,7 @@
 //!
 //! Each registry has its own range of ports, reserved by a lock file, so that tests can run in parallel.
 
+mod admin;
 mod restored;
 
 pub use restored::on_new_and_restored;
@@ -10,7 +11,7 @@ pub use restored::on_new_and_restored;
 use crate::{
     epp_session,
     permit::Permit,
-    process::{Process, append_to, printed},
+    process::{Process, append_to},
     wait::TIMEOUT,
     wait_until,
 };
@@ -216,7 +217,7 @@ impl TestCluster {
     /// A job registers the first key epoch, and readiness doesn't wait for that.
     fn wait_first_key(&self) {
         self.wait_until("the first key is registered", || {
-            self.admin(1, &["keys", "list", "--json"]).1.contains("\"active\"")
+            self.try_admin(1, &["keys", "list", "--json"]).1.contains("\"active\"")
         });
     }
 
@@ -533,35 +534,12 @@ impl TestCluster {
         session
     }
 
-    /// Runs `namingo-admin` on this registry. Returns whether it succeeded, and its output.
-    pub fn admin(&self, node: u64, arguments: &[&str]) -> (bool, String) {
-        self.run_admin(node, &["--node", &self.id(node).to_string()], arguments)
-    }
-
-    /// Runs `namingo-admin` as if from another machine, with the certificate in `own`.
-    pub fn admin_remote(&self, node: u64, own: &Path, arguments: &[&str]) -> (bool, String) {
-        let url = format!("https://{}", self.at(node, 7091));
-        let own = own.display().to_string();
-        self.run_admin(node, &["--endpoint", &url, "--admin-cert-dir", &own], arguments)
-    }
-
-    fn run_admin(&self, node: u64, target: &[&str], arguments: &[&str]) -> (bool, String) {
-        let beside = self.program_of(node).with_file_name("namingo-admin");
-        let output = Command::new(if beside.is_file() { beside } else { program("namingo-admin") })
-            .arg("--data-dir")
-            .arg(&self.data_dir)
-            .args(target)
-            .args(arguments)
-            .output()
-            .expect("namingo-admin starts");
-        (output.status.success(), printed(&output))
-    }
-
     /// Lets all members compute their digests again. Returns how many agree with the majority, and the command's
     /// output. The number is 0 if the command failed.
+    #[must_use]
     pub fn equal_members(&self, node: u64) -> (usize, String) {
         let arguments = ["cluster", "status", "--digest", "--recompute", "--json"];
-        let (done, output) = self.admin(node, &arguments);
+        let (done, output) = self.try_admin(node, &arguments);
         let report: serde_json::Value = serde_json::from_str(&output).unwrap_or_default();
         let majority = &report["majority"];
         let is_equal = |member: &&serde_json::Value| {

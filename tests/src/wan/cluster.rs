@@ -167,6 +167,7 @@ impl WanCluster {
     }
 
     /// Runs `namingo-admin` beside a node. Returns whether it succeeded, and its output.
+    #[must_use]
     pub fn try_admin(&self, node: u64, line: &str) -> (bool, String) {
         let mut command = self.wan.command(node, self.programs.join("namingo-admin"));
         command.args(["--data-dir", "data", "--node", &node.to_string()]).args(line.split(' '));

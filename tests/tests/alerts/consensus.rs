@@ -26,8 +26,7 @@ fn voter_faults_fire_alerts() {
     thread::scope(|scope| {
         let drill = scope.spawn(|| registry.admin(watcher, &["drill", "partition"]));
         prometheus.wait_firing("NodeBehind");
-        let (done, output) = drill.join().unwrap();
-        assert!(done, "{output}");
+        drill.join().unwrap();
     });
 
     let odd = registry.leader() % 3 + 1;
@@ -36,7 +35,7 @@ fn voter_faults_fire_alerts() {
     alter(&registry, odd, |state| state.insert(&REGISTRAR_IANA, &7, &registry::RegistrarId(7)).unwrap());
     registry.start_node(odd);
     prometheus.wait_resolved("NodeDown");
-    let (_, output) = registry.admin(registry.leader(), &["cluster", "status", "--digest"]);
+    let output = registry.admin_refused(registry.leader(), &["cluster", "status", "--digest"]);
     assert!(output.contains("DIFFERS"), "{output}");
     prometheus.wait_firing("StatesDiffer");
 }

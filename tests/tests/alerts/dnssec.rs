@@ -3,9 +3,9 @@
 use super::prometheus_harness::Prometheus;
 use crate::dnssec::{
     servers::{Authority, PROGRAMS, dig, wait_for},
-    signed_registry::{self as signed, PUBLIC, SIGNER, STANDBY, VALIDATOR, admin, at, is_sound, wait_status},
+    signed_registry::{self as signed, PUBLIC, SIGNER, STANDBY, VALIDATOR, at, is_sound, wait_status},
 };
-use tests::name_servers::are_installed;
+use tests::{admin_cli::admin, name_servers::are_installed};
 
 #[test]
 fn dnssec_alerts_fire_before_resolvers_fail() {
@@ -53,7 +53,6 @@ fn dnssec_alerts_fire_before_resolvers_fail() {
     let _standby = signed::start_server(&files[&standby]);
     admin(
         &registry,
-        1,
         &format!(
             "zone provider update quay --server {standby} --behind-signer {validator} --behind-signer {public}"
         ),

@@ -11,7 +11,7 @@ use tests::{
 fn an_alarm_fires_an_alert_and_a_finding_until_staff_close_it() {
     let registry = TestCluster::demo_with_incident();
     assert_has(&admin(&registry, "alarm list"), &["northwind", "open", "servers "]);
-    let doctor = || registry.admin(1, &["doctor"]).1;
+    let doctor = || registry.try_admin(1, &["doctor"]).1;
     assert_has(&doctor(), &["Unusually many domains of northwind"]);
     let prometheus = Prometheus::watch(&registry);
     if let Some(prometheus) = &prometheus {

@@ -145,7 +145,7 @@ fn disclose(registry: &TestCluster, name: &str) {
         admin_args(registry, &["person", "certificate", "issue", name, "--config", config.to_str().unwrap()]);
     }
     let call = |name: &str, arguments: &[&str]| {
-        registry.admin_remote(1, &registry.data_dir.join(format!("admin-{name}")), arguments)
+        registry.try_admin_remote(1, &registry.data_dir.join(format!("admin-{name}")), arguments)
     };
     let number = json(&["list"])[0]["number"].to_string();
     let proposals = ["name", "name,address,email"].map(|fields| {
@@ -241,7 +241,7 @@ fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
 
 /// Returns the number of contacts, passwords and authInfos with an epoch's key, and its stage.
 fn epoch(registry: &TestCluster, number: usize) -> (u64, u64, u64, String) {
-    let (_, text) = registry.admin(1, &["keys", "list", "--json"]);
+    let (_, text) = registry.try_admin(1, &["keys", "list", "--json"]);
     let view: serde_json::Value = serde_json::from_str(&text).unwrap_or_else(|e| panic!("{e}: {text}"));
     let epoch = &view["epochs"][number - 1];
     let figure = |name: &str| epoch[name].as_u64().unwrap_or(u64::MAX);
@@ -300,8 +300,7 @@ fn rotation_reencrypts_all_and_frees_old_key() {
     assert_eq!(refused.lines().count(), 1, "one line: {refused}");
     assert!(refused.contains("epoch 2") && refused.contains("keys import"), "{refused}");
     fs::remove_file(registry.data_dir.join("node-3/keys/epoch-1.key")).unwrap();
-    let (imported, output) = registry.admin(3, &["keys", "import", backup.to_str().unwrap()]);
-    assert!(imported, "{output}");
+    registry.admin(3, &["keys", "import", backup.to_str().unwrap()]);
     registry.start_node(3);
     assert_eq!(contact_name(&mut registry.session(3, "alpha"), "new-1").as_deref(), Some(PERSONAL[0]));
 }
@@ -311,8 +310,8 @@ fn a_rotation_waits_for_every_node_that_seals() {
     let mut registry = TestCluster::start(3, 0);
     registry.wait_until("the first epoch", || epoch(&registry, 1).3 == "active");
     registry.kill(3);
-    let (rotated, output) = registry.admin(1, &["keys", "rotate"]);
-    assert!(!rotated && output.contains("node 3") && output.contains("rotate again"), "{output}");
+    let output = registry.admin_refused(1, &["keys", "rotate"]);
+    assert!(output.contains("node 3") && output.contains("rotate again"), "{output}");
     assert_eq!(epoch(&registry, 2).3, "proposed");
     let mut session = registry.session(2, "alpha");
     contact(&mut session, "still-1");
@@ -324,8 +323,8 @@ fn a_rotation_waits_for_every_node_that_seals() {
     for node in 1..=3 {
         assert_eq!(contact_name(&mut registry.session(node, "alpha"), "new-1").as_deref(), Some(PERSONAL[0]));
     }
-    let (sound, output) = registry.admin(3, &["keys", "list"]);
-    assert!(sound && output.contains("1,2,3") && !output.contains("did not report"), "{output}");
+    let output = registry.admin(3, &["keys", "list"]);
+    assert!(output.contains("1,2,3") && !output.contains("did not report"), "{output}");
 }
 
 /// Waits until the server has closed the connection.

@@ -32,7 +32,7 @@ fn user_is_added_and_revoked_at_every_node() {
     refuses_certificates_that_cannot_log_in(&registry);
 
     let call = |name: &str, node: u64, arguments: &[&str]| {
-        registry.admin_remote(node, &registry.data_dir.join(format!("admin-{name}")), arguments)
+        registry.try_admin_remote(node, &registry.data_dir.join(format!("admin-{name}")), arguments)
     };
     for node in 1..=3 {
         let (done, printed) = call("ada", node, &["tld", "list"]);
@@ -50,7 +50,7 @@ fn user_is_added_and_revoked_at_every_node() {
         "{output}"
     );
 
-    let (_, shown) = call("ada", 1, &["person", "show", "ada"]);
+    let shown = registry.admin_remote(1, &registry.data_dir.join("admin-ada"), &["person", "show", "ada"]);
     let fingerprint = shown.lines().find_map(|line| line.strip_prefix("certificate")).unwrap();
     let fingerprint = fingerprint.split_whitespace().next().unwrap();
     admin_args(&registry, &["person", "certificate", "withdraw", "ada", fingerprint]);

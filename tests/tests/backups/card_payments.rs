@@ -1,14 +1,14 @@
 //! A restore takes back a top-up, and the job finds it again.
 
-use super::{Shell, admin, change, configure, two_restores::restore};
+use super::{Shell, change, configure, two_restores::restore};
 use crate::billing::card_top_up::{card_entries, stripe_mock::StripeMock};
 use crate::panel::http_client::Client;
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 #[test]
 fn a_top_up_that_a_restore_took_back_is_posted_again() {
     let mut registry = TestCluster::start(1, 0);
-    admin(&registry, 1, "billing account alpha EUR");
+    admin(&registry, "billing account alpha EUR");
     let location = registry.data_dir.join("backup");
     configure(&mut registry, location.to_str().unwrap());
     let mock = StripeMock::configure(&mut registry);

@@ -1,12 +1,15 @@
 //! Backups of a leader whose clock jumps. libfaketime reads the offset from a file.
 
-use super::{admin, configure};
+use super::configure;
 use std::{
     collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
 };
-use tests::test_cluster::{TestCluster, faketime};
+use tests::{
+    admin_cli::admin,
+    test_cluster::{TestCluster, faketime},
+};
 
 /// The manifests of the complete backups below `path`.
 fn manifests(path: &Path) -> BTreeSet<PathBuf> {
@@ -54,7 +57,7 @@ fn clock_jump_on_the_leader_deletes_no_backup() {
     let mut session = registry.session(1, "alpha");
     for name in ["second", "third", "fourth"] {
         session.register(&format!("{name}.example"));
-        admin(&registry, 1, "backup create");
+        admin(&registry, "backup create");
     }
     let before = manifests(&location);
     assert!(before.len() >= 4, "{before:?}");

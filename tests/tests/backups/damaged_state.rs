@@ -1,7 +1,7 @@
 //! A node with a wrong bit in its state file, and a backup that can't be restored.
 
-use super::{admin, change, start_archiving};
-use tests::test_cluster::TestCluster;
+use super::{change, start_archiving};
+use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 #[test]
 fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
@@ -16,7 +16,7 @@ fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
 
     // The backup also flushes the domain to the state file.
     archived_change("quartz", "second");
-    admin(&registry, 1, "backup create");
+    admin(&registry, "backup create");
     let (instant, digest) = archived_change("third", "fourth");
     assert!(registry.stop());
     let backups = shell.json("namingo-admin backup list");

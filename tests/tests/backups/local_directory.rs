@@ -1,22 +1,22 @@
 //! Backups in a directory, across leaders, versions and restores.
 
-use super::{Shell, admin, change, configure, start_archiving};
+use super::{Shell, change, configure, start_archiving};
 use serde_json::Value;
 use std::{fs, path::Path};
-use tests::{process::Process, test_cluster::TestCluster};
+use tests::{admin_cli::admin, process::Process, test_cluster::TestCluster};
 
 #[test]
 fn restores_every_change_across_leader_changes() {
     let mut registry = TestCluster::start(3, 0);
     let shell = start_archiving(&mut registry, 3, "backup");
     let mut changes = vec![change(&registry, 1, "first")];
-    admin(&registry, 1, "cluster transfer-leader");
+    admin(&registry, "cluster transfer-leader");
     changes.push(change(&registry, 1, "second"));
     let leader = registry.leader();
     registry.kill(leader);
     let survivor = leader % 3 + 1;
     registry.wait_until("a write succeeds", || {
-        registry.admin(survivor, &["tld", "create", "later", "--minimum-data"]).0
+        registry.try_admin(survivor, &["tld", "create", "later", "--minimum-data"]).0
     });
     shell.wait_archived(&registry, &changes[1].0);
     for (instant, digest) in changes {
@@ -28,7 +28,7 @@ fn restores_every_change_across_leader_changes() {
 fn a_backup_whose_key_is_missing_is_not_verified_rather_than_damaged() {
     let mut registry = TestCluster::start(1, 0);
     let shell = start_archiving(&mut registry, 1, "backup");
-    admin(&registry, 1, "keys rotate");
+    admin(&registry, "keys rotate");
     let verify = "namingo-admin backup verify --keys exported.keys";
     registry.wait_until("the archive needs the new key", || shell.try_run(verify).is_err());
 
@@ -62,9 +62,9 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
     // as 0.2.0 restored it
     assert_eq!(shell.restore("old", "")["digest"], "3e7e0720c7b85e97696025cfcef4d560");
 
-    admin(&registry, 1, "clock advance 1h");
-    admin(&registry, 1, "tld create third --minimum-data");
-    admin(&registry, 1, "clock advance 1h");
+    admin(&registry, "clock advance 1h");
+    admin(&registry, "tld create third --minimum-data");
+    admin(&registry, "clock advance 1h");
     shell.wait_archived(&registry, "2027-01-10T15:30");
     // The command that moved the clock to 15:00 was given at 14:00.
     let early = shell.restore("backup", "--at 2027-01-10T14:30:00Z");
@@ -87,7 +87,7 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
         ("11d", vec!["2027-01-30", "2027-02-19", "2027-03-02"]),
     ] {
         assert_eq!(shell.restore("backup", "--at 2027-01-10T14:30:00Z")["digest"], early["digest"]);
-        admin(&registry, 1, &format!("clock advance {days}"));
+        admin(&registry, &format!("clock advance {days}"));
         registry.wait_until(&format!("the backups are {expected:?}"), || backups() == expected);
     }
     shell.wait_archived(&registry, "2027-03-02");

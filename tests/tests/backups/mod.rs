@@ -13,18 +13,18 @@ mod s3;
 mod start_in_the_future;
 mod two_restores;
 
-use crate::dnssec::signed_registry::admin;
 use serde_json::Value;
 use std::{fs, process::Command};
 use test_support::Deadline;
 use tests::{
+    admin_cli::admin,
     process::printed,
     test_cluster::{TestCluster, program},
 };
 
 /// Stops a new registry, gives it a backup location, and exports its keys.
 fn configure(registry: &mut TestCluster, location: &str) {
-    admin(registry, 1, &format!("keys export {}", registry.data_dir.join("exported.keys").display()));
+    admin(registry, &format!("keys export {}", registry.data_dir.join("exported.keys").display()));
     assert!(registry.stop());
     let config = registry.data_dir.join("cluster.toml");
     let text = fs::read_to_string(&config).unwrap();
@@ -94,7 +94,7 @@ impl Shell {
 fn change(registry: &TestCluster, node: u64, name: &str) -> (String, Value) {
     registry.session(node, "alpha").register(&format!("{name}.example"));
     let digest = || {
-        let (_, output) = registry.admin(node, &["cluster", "status", "--digest", "--json"]);
+        let (_, output) = registry.try_admin(node, &["cluster", "status", "--digest", "--json"]);
         serde_json::from_str::<Value>(&output).unwrap_or_else(|e| panic!("{e}: {output}"))["majority"].clone()
     };
     let deadline = Deadline::start();

@@ -1,6 +1,6 @@
 //! A single voter rebuilds its state from its log and its backups.
 
-use super::{Shell, admin, change, configure};
+use super::{Shell, change, configure};
 use crate::{
     alerts::corruption::alter,
     disk::{
@@ -14,7 +14,10 @@ use registry::{
 };
 use std::fs;
 use storage::{Read, STATE_FILE};
-use tests::test_cluster::{TestCluster, das, http};
+use tests::{
+    admin_cli::admin,
+    test_cluster::{TestCluster, das, http},
+};
 
 /// Waits until the log is purged up to the newest backup, and no further. Returns the last entry of that backup.
 fn wait_purged(registry: &TestCluster, shell: &Shell) -> u64 {
@@ -59,7 +62,7 @@ fn a_single_voter_gets_every_name_back_before_and_after_a_purge() {
     assert_rebuilds(&mut registry, &format!("the backup of entry {older}"), &["first", "second"]);
 
     // The archived log leads from an older backup to the node's own log, across an election.
-    admin(&registry, 1, "backup create");
+    admin(&registry, "backup create");
     let (instant, _) = change(&registry, 1, "third");
     change(&registry, 1, "fourth");
     shell.wait_archived(&registry, &instant);
@@ -104,7 +107,7 @@ fn a_single_voter_serves_on_if_its_digest_misses_the_rows_again_after_a_rebuild(
     registry.session(1, "alpha").expect(delete, 1000);
     registry.wait_until("backups work again, and the defect is reported", || {
         let (_, metrics) = http(registry.at(1, 7090), "GET", "/metrics").unwrap_or_default();
-        registry.admin(1, &["backup", "create"]).0 && metrics.contains(DIGEST_DEFECT)
+        registry.try_admin(1, &["backup", "create"]).0 && metrics.contains(DIGEST_DEFECT)
     });
     registry.wait_logged("the state is repaired");
     assert!(!registry.data_dir.join("node-1/main/last-repair").exists(), "the disk is not at fault");

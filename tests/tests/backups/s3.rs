@@ -1,9 +1,10 @@
 //! A node backs up to moto, through a proxy that causes faults.
 
-use super::{Shell, admin, change, configure};
+use super::{Shell, change, configure};
 use crate::runbooks::s3_mock::{LOCATION, S3Mock};
 use std::{collections::BTreeSet, fs, os::unix::fs::PermissionsExt};
 use tests::{
+    admin_cli::admin,
     fault_proxy::{FaultProxy, ProxyMode},
     test_cluster::TestCluster,
 };
@@ -107,10 +108,10 @@ fn a_refused_delete_alerts(registry: &TestCluster, bucket: &S3Mock, cluster: &st
     let leftover = format!("main/{cluster}/state/000000000001/part-00001");
     send(bucket, "PUT", &format!("/{leftover}"), "of a backup that was never completed");
     send(bucket, "PUT", "?policy", NO_DELETE);
-    registry.wait_until("a backup is made", || registry.admin(1, &["backup", "create"]).0);
+    registry.wait_until("a backup is made", || registry.try_admin(1, &["backup", "create"]).0);
     registry.wait_overdue(1, "backup-prune");
     assert_eq!(registry.metric(1, "namingo_backup_failing{what=\"prune\"}"), 1.0);
-    let status = admin(registry, 1, "jobs status");
+    let status = admin(registry, "jobs status");
     assert!(status.contains("cannot delete old files") && status.contains("AccessDenied"), "{status}");
     send(bucket, "DELETE", "?policy", "");
     registry.wait_not_overdue(1, "backup-prune");

@@ -1,6 +1,6 @@
 //! Restores in a row, as a registrar sees them: by EPP, by the list of events, and by a webhook.
 
-use super::{Shell, admin, change, start_archiving};
+use super::{Shell, change, start_archiving};
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
@@ -10,6 +10,7 @@ use std::{
     thread,
 };
 use tests::{
+    admin_cli::admin,
     api_client::ApiClient,
     http_mock::Request,
     process::Process,
@@ -112,12 +113,12 @@ fn no_identifier_has_two_meanings_after_restores_in_a_row() {
     let shell = start_archiving(&mut registry, 1, location.to_str().unwrap());
 
     let mut witness = Witness::new(&registry);
-    let created = admin(&registry, 1, "registrar api-token create alpha --name leaked");
+    let created = admin(&registry, "registrar api-token create alpha --name leaked");
     let token = created.split_whitespace().find(|word| word.starts_with("nmg_")).unwrap().to_owned();
     let leaked = ApiClient { token, ..witness.api.clone() };
     witness.register(&registry, "kept");
     let (instant, _) = change(&registry, 1, "last-kept");
-    admin(&registry, 1, "registrar api-token revoke alpha --name leaked");
+    admin(&registry, "registrar api-token revoke alpha --name leaked");
     witness.register(&registry, "lost");
     let (end, _) = change(&registry, 1, "last-lost");
     change(&registry, 1, "later");

@@ -31,9 +31,9 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     fs::write(path("long.toml"), policy).unwrap();
 
     let by = |name: &str, arguments: &[&str]| {
-        registry.admin_remote(1, &dir.join(format!("admin-{name}")), arguments)
+        registry.try_admin_remote(1, &dir.join(format!("admin-{name}")), arguments)
     };
-    let (_, plan) = by("ada", &["tld", "plan", &path("long.toml")]);
+    let plan = registry.admin_remote(1, &dir.join("admin-ada"), &["tld", "plan", &path("long.toml")]);
     for part in ["+20500 names", "and 20450 more; --json shows the first 20000", "Needed: a second user"] {
         assert!(plan.replace(',', "").contains(part) && plan.lines().count() < 80, "{part}: {plan}");
     }
@@ -41,10 +41,9 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     let (alone, output) = by("ada", &["tld", "apply", &path("long.toml"), "--plan", number]);
     assert!(!alone && output.contains("waits as approval 1"), "{output}");
     assert!(!by("ada", &["approval", "approve", "1"]).0 && !by("ada", &["tld", "show", "shop"]).0);
-    let (_, shown) = by("bob", &["approval", "show", "1"]);
+    let shown = registry.admin_remote(1, &dir.join("admin-bob"), &["approval", "show", "1"]);
     assert!(shown.replace(',', "").contains("+20500 names") && shown.contains("and 20450 more"), "{shown}");
-    let (approved, output) = by("bob", &["approval", "approve", "1"]);
-    assert!(approved, "{output}");
+    registry.admin_remote(1, &dir.join("admin-bob"), &["approval", "approve", "1"]);
 
     registry.kill_dev();
     registry.start_node(1);

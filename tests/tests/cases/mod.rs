@@ -8,7 +8,7 @@ use tests::{admin_cli::admin, test_cluster::TestCluster};
 /// Publishes the zone of a TLD.
 pub fn serve_zone(registry: &TestCluster, tld: &str) {
     registry.set_policy(tld, &[("dns", "{ servers = [\"ns1.nic.invalid\", \"ns2.nic.invalid\"] }")]);
-    registry.wait_until("the zone", || registry.admin(1, &["zone", "export", tld]).0);
+    registry.wait_until("the zone", || registry.try_admin(1, &["zone", "export", tld]).0);
 }
 
 /// Waits until the published zone has a text, or no longer has it.

@@ -125,8 +125,8 @@ fn urs_and_registry_lock_over_epp() {
     confirm(&registry, &server, 1);
     let locked = state(&mut alpha);
     admin(&registry, "case open example.test --category urs --reference FA2703003 --measure lock");
-    let (done, output) = registry.admin(1, &["domain", "unlock", "example.test", "--reason", "a test"]);
-    assert!(!done && output.contains("case 3, registry lock"), "{output}");
+    let output = registry.admin_refused(1, &["domain", "unlock", "example.test", "--reason", "a test"]);
+    assert!(output.contains("case 3, registry lock"), "{output}");
     admin(&registry, "case close 3 --outcome resolved");
     assert_eq!((state(&mut alpha), attempts(&mut alpha, &mut beta)), (locked, [2304; 3]));
 

@@ -60,8 +60,8 @@ fn fetch_lists(registry: &TestCluster, mock: &ClearinghouseMock, gnupg: &EscrowA
 
     let trust = format!("tmch trust --crl-url http://{}/tmch.crl --ca", mock.address);
     run(registry, 1, &trust, &[&sample("ca.crt"), "--list-key", &gnupg.path("lists.gpg")]);
-    let (_, output) =
-        registry.admin(1, &["duty", "set", "tmdb", "brand", "--url", "https://127.0.0.1:65536"]);
+    let output =
+        registry.admin_refused(1, &["duty", "set", "tmdb", "brand", "--url", "https://127.0.0.1:65536"]);
     assert!(output.contains("a valid host and port"), "{output}");
     set_account(registry, mock, "not the password");
     wait_for(registry, 1, "tmch status", |it| has(&it["lists"][0]["error"], "refused the login"));
@@ -73,8 +73,8 @@ fn fetch_lists(registry: &TestCluster, mock: &ClearinghouseMock, gnupg: &EscrowA
 
     let file = gnupg.path("dnl-latest.csv");
     run(registry, 1, "tmch load dnl", &[&file, "--signature", &gnupg.path("dnl-latest.sig")]);
-    let (done, output) = registry.admin(1, &["tmch", "load", "dnl", &file, "--unsigned"]);
-    assert!(!done && output.contains("needs its signature"), "{output}");
+    let output = registry.admin_refused(1, &["tmch", "load", "dnl", &file, "--unsigned"]);
+    assert!(output.contains("needs its signature"), "{output}");
 }
 
 fn keep_the_list_after_a_bad_signature(registry: &TestCluster, mock: &ClearinghouseMock) {
@@ -83,7 +83,7 @@ fn keep_the_list_after_a_bad_signature(registry: &TestCluster, mock: &Clearingho
     let status = wait_for(registry, 1, "tmch status", |it| has(&it["lists"][0]["error"], "does not match"));
     assert_eq!(status["lists"][0]["entries"], 1);
     assert!(is_at_risk(registry, "dnl"));
-    let (_, findings) = registry.admin(1, &["doctor", "--json"]);
+    let (_, findings) = registry.try_admin(1, &["doctor", "--json"]);
     assert!(findings.contains("tmch:dnl.brand") && !findings.contains("tmch:claims"), "{findings}");
 }
 

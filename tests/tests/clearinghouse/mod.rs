@@ -54,7 +54,7 @@ fn wait_for(registry: &TestCluster, node: u64, query: &str, condition: impl Fn(&
     let arguments: Vec<&str> = query.split(' ').chain(["--json"]).collect();
     let mut shown = Value::Null;
     registry.wait_until(query, || {
-        let new: Value = serde_json::from_str(&registry.admin(node, &arguments).1).unwrap_or_default();
+        let new: Value = serde_json::from_str(&registry.try_admin(node, &arguments).1).unwrap_or_default();
         if new != shown {
             println!("{query}: {:.1200}", new.to_string());
         }

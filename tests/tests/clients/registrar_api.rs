@@ -105,16 +105,16 @@ fn standardwebhooks_verifies_deliveries_also_after_the_leader_is_killed() {
 fn a_token_of_staff_waits_for_approval_and_can_be_revoked_with_its_maker() {
     let registry = TestCluster::start(1, 0);
     let create = ["registrar", "api-token", "create", "alpha", "--name", "storefront"];
-    let (is_done, text) = registry.admin_remote(1, &registry.data_dir.join("admin"), &create);
+    let (is_done, text) = registry.try_admin_remote(1, &registry.data_dir.join("admin"), &create);
     assert!(!is_done && text.starts_with("nmg_"), "{text}");
     let number = text.split_once("approval approve ").unwrap().1.split_whitespace().next().unwrap();
-    assert!(registry.admin(1, &["approval", "approve", number]).0);
+    registry.admin(1, &["approval", "approve", number]);
 
-    let (is_done, text) = registry.admin(1, &["user", "remove", config::OPERATOR]);
-    assert!(is_done && text.contains("storefront") && !text.contains("nmg_"), "{text}");
-    let (is_done, text) = registry.admin(1, &["user", "remove", config::OPERATOR, "--revoke-tokens"]);
-    assert!(is_done && text.contains("are revoked"), "{text}");
-    assert!(!registry.admin(1, &["registrar", "api-token", "list", "alpha"]).1.contains("storefront"));
+    let text = registry.admin(1, &["user", "remove", config::OPERATOR]);
+    assert!(text.contains("storefront") && !text.contains("nmg_"), "{text}");
+    let text = registry.admin(1, &["user", "remove", config::OPERATOR, "--revoke-tokens"]);
+    assert!(text.contains("are revoked"), "{text}");
+    assert!(!registry.admin(1, &["registrar", "api-token", "list", "alpha"]).contains("storefront"));
 }
 
 #[test]

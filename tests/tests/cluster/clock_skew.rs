@@ -41,10 +41,10 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     let response = api.send("GET /domains", &serde_json::Value::Null);
     assert_eq!(response.status, 503, "{response:?}");
     registry.wait_until("that its status still works", || {
-        registry.admin(wrong, &["cluster", "status"]).1.contains("more than 2 s from a majority")
+        registry.try_admin(wrong, &["cluster", "status"]).1.contains("more than 2 s from a majority")
     });
-    let (handed, output) = registry.admin(right, &["cluster", "transfer-leader", &wrong.to_string()]);
-    assert!(!handed && output.contains("can't lead"), "{output}");
+    let output = registry.admin_refused(right, &["cluster", "transfer-leader", &wrong.to_string()]);
+    assert!(output.contains("can't lead"), "{output}");
     // Only the node with the wrong clock remains as a follower. It votes, but does not lead.
     registry.kill(leader);
     registry.wait_until("another leader", || registry.metric(right, "namingo_raft_is_leader") > 0.0);
@@ -88,8 +88,8 @@ fn clock_accept_fails_while_the_clock_is_behind_the_state() {
 
     registry.spawn_node(1);
     registry.wait_until("the node says that its clock is behind", || {
-        registry.admin(1, &["cluster", "status"]).1.contains("behind the registry's last command")
+        registry.try_admin(1, &["cluster", "status"]).1.contains("behind the registry's last command")
     });
-    let (accepted, output) = registry.admin(1, &["clock", "accept", "--json"]);
-    assert!(!accepted && output.contains("clock_unusable"), "{output}");
+    let output = registry.admin_refused(1, &["clock", "accept", "--json"]);
+    assert!(output.contains("clock_unusable"), "{output}");
 }

@@ -46,7 +46,7 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
 
     let until = Instant::now() + Duration::from_secs(30);
     let (done, reason) = loop {
-        let answer = registry.admin(1, &["cluster", "remove-node", "2"]);
+        let answer = registry.try_admin(1, &["cluster", "remove-node", "2"]);
         // It may have been the leader, and node 1 may not know the new one yet.
         if !["no_leader", "node_leads"].iter().any(|word| answer.1.contains(word)) || Instant::now() > until {
             break answer;
@@ -54,12 +54,12 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
         sleep(Duration::from_millis(100));
     };
     assert!(!done && reason.contains("2 voters") && reason.contains("--yes"), "{reason}");
-    let (done, said) = registry.admin(1, &["cluster", "remove-node", "2", "--yes"]);
-    assert!(done && said.contains("nodes that vote now: 1, 3"), "{said}");
+    let said = registry.admin(1, &["cluster", "remove-node", "2", "--yes"]);
+    assert!(said.contains("nodes that vote now: 1, 3"), "{said}");
     let said = refusal(&registry, lost);
     assert!(said.contains("was removed from the cluster permanently"), "{said}");
     registry.wait_until("the EPP log names the removed node", || {
-        registry.admin(1, &["epp-log", "list"]).1.contains("Node 2 was removed")
+        registry.try_admin(1, &["epp-log", "list"]).1.contains("Node 2 was removed")
     });
 
     let config = registry.data_dir.join("cluster.toml");
@@ -68,14 +68,14 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     let add = ["cluster", "add-node", "--role", "voter", "--config", config.to_str().unwrap()];
     let services =
         ["--raft", &raft, "--admin", &admin, "--metrics", &metrics, "--epp", &epp, "--das", &answers];
-    let (done, said) = registry.admin(1, &[&add[..], &services[..]].concat());
-    assert!(done && said.contains("--id 4"), "{said}");
+    let said = registry.admin(1, &[&add[..], &services[..]].concat());
+    assert!(said.contains("--id 4"), "{said}");
     registry.note_added_node();
     registry.start_node(4);
 
     let told = das(registry.at(4, 7044), &names).unwrap();
     assert!(told.iter().all(|status| status == "registered"), "{told:?}");
-    let (_, status) = registry.admin(4, &["cluster", "status", "--json"]);
+    let status = registry.admin(4, &["cluster", "status", "--json"]);
     assert!(status.contains("\"id\": 4") && !status.contains("\"id\": 2"), "{status}");
     // The new node votes: with it, the cluster can lose another one.
     let third = if registry.leader() == 3 { 3 } else { 1 };
@@ -138,8 +138,8 @@ fn stolen_key_is_refused_after_rekey_or_removal() {
 
     let config = registry.data_dir.join("cluster.toml");
     let renew = ["cluster", "renew-certificate", "4", "--config", config.to_str().unwrap()];
-    let (done, output) = registry.admin(1, &renew);
-    assert!(done && output.contains("node-4-renewed"), "{output}");
+    let output = registry.admin(1, &renew);
+    assert!(output.contains("node-4-renewed"), "{output}");
     thief.wait_locked_out(&registry);
 
     // Do what the command's output says.

@@ -117,7 +117,7 @@ fn a_node_opens_its_listeners_only_when_it_has_caught_up() {
     registry.spawn_node(1);
     wait_within!(
         Duration::from_secs(30),
-        registry.admin(1, &["cluster", "status"]).0,
+        registry.try_admin(1, &["cluster", "status"]).0,
         "the node does not run; log:\n{}",
         registry.log()
     );

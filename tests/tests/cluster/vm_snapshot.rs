@@ -18,7 +18,7 @@ fn voter_restored_from_a_snapshot_stops_and_stays_stopped() {
     // Only the leader and the node that will forget it have this write.
     registry.kill(other);
     registry.wait_until("it leads", || {
-        registry.admin(leader, &["cluster", "transfer-leader", &leader.to_string()]).0
+        registry.try_admin(leader, &["cluster", "transfer-leader", &leader.to_string()]).0
     });
     registry.session(leader, "alpha").register("acknowledged.example");
     registry.kill(restored);

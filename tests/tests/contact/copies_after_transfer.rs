@@ -52,8 +52,7 @@ fn the_registrant_can_be_edited_however_the_transfer_completes() {
     edit_registrant(&mut beta, "immediate.test");
 
     // The leader dies while it approves and copies, or just after.
-    let (done, output) = registry.admin(leader, &["clock", "advance", "5d"]);
-    assert!(done, "{output}");
+    registry.admin(leader, &["clock", "advance", "5d"]);
     registry.kill(leader);
     assert_ne!(registry.leader(), leader);
     let mut beta = registry.session(followers[1], "beta");

@@ -124,7 +124,8 @@ fn after_erasure_no_key_opens_the_former_data() {
 
     admin(&registry, "clock advance 31d");
     registry.wait_until("the unused host is deleted", || {
-        !registry.admin(1, &["host", "show", "idle.example.net"]).0
+        let (exists, output) = registry.try_admin(1, &["host", "show", "idle.example.net", "--json"]);
+        !exists && output.contains(operations::ApiError::NOT_FOUND)
     });
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "eve"]);
     assert!(!registry.log().contains("person.example"));

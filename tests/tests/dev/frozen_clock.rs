@@ -11,16 +11,15 @@ const START: &str = "2027-03-01T12:00:00Z";
 
 /// Asks a node for the registry's time.
 fn time(registry: &TestCluster, node: u64) -> String {
-    let (done, output) = registry.admin(node, &["clock", "show", "--json"]);
-    assert!(done, "{output}");
+    let output = registry.admin(node, &["clock", "show", "--json"]);
     let shown: serde_json::Value = serde_json::from_str(&output).unwrap();
     assert_eq!(shown["stands_still"], true, "{output}");
     shown["now"].as_str().unwrap().to_owned()
 }
 
 fn advance(registry: &TestCluster, node: u64, by: &str) {
-    let (done, output) = registry.admin(node, &["clock", "advance", by]);
-    assert!(done && output.contains("stands still"), "{output}");
+    let output = registry.admin(node, &["clock", "advance", by]);
+    assert!(output.contains("stands still"), "{output}");
 }
 
 /// Registers a name and returns its creation date.
@@ -37,8 +36,8 @@ fn domain_expires_on_clock_advance_and_restart_keeps_time() {
     advance(&registry, 1, "1y");
     let renewed = session.info("shop.example").unwrap();
     assert_eq!(renewed.text("exDate"), Some("2029-03-01T12:00:00.000Z"), "{}", renewed.xml);
-    let (done, output) = registry.admin(1, &["clock", "advance", "yesterday"]);
-    assert!(!done && output.contains("write it as 45d, 1h30m or 1y"), "{output}");
+    let output = registry.admin_refused(1, &["clock", "advance", "yesterday"]);
+    assert!(output.contains("write it as 45d, 1h30m or 1y"), "{output}");
 
     assert!(registry.stop());
     let again = Command::new(program("namingo-node"))
@@ -86,10 +85,10 @@ fn clock_advances_on_all_nodes_under_any_leader() {
 fn real_clock_cannot_be_advanced() {
     let mut registry = TestCluster::start(1, 0);
     let refused = |registry: &TestCluster| {
-        let (done, output) = registry.admin(1, &["clock", "advance", "45d"]);
-        assert!(!done && output.contains("can only be moved"), "{output}");
-        let (done, output) = registry.admin(1, &["clock", "show"]);
-        assert!(done && output.contains("the clock runs"), "{output}");
+        let output = registry.admin_refused(1, &["clock", "advance", "45d"]);
+        assert!(output.contains("can only be moved"), "{output}");
+        let output = registry.admin(1, &["clock", "show"]);
+        assert!(output.contains("the clock runs"), "{output}");
     };
     refused(&registry);
     // The environment variable of `dev` can't stop the clock later either.
@@ -102,7 +101,7 @@ fn real_clock_cannot_be_advanced() {
 #[test]
 fn the_epp_client_accepts_an_early_access_fee() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
-    assert!(registry.admin(1, &["money", "account", "alpha", "EUR", "--limit", "1000.00"]).0);
+    registry.admin(1, &["money", "account", "alpha", "EUR", "--limit", "1000.00"]);
     let price =
         r#"[{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
     let early = r#"{ from = 2027-03-01T12:00:00Z, hours = 24, EUR = ["500.00"] }"#;
@@ -110,7 +109,7 @@ fn the_epp_client_accepts_an_early_access_fee() {
         .set_policy("example", &[("currencies", r#"["EUR"]"#), ("price", price), ("early_access", early)]);
     for (fee, expected) in [("9.00 EUR", false), ("509.00 EUR", true)] {
         let (is_done, output) =
-            registry.admin(1, &["epp", "--as", "alpha", "create", "first.example", "--fee", fee]);
+            registry.try_admin(1, &["epp", "--as", "alpha", "create", "first.example", "--fee", fee]);
         assert_eq!(is_done, expected, "{output}");
     }
 }

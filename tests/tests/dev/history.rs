@@ -60,7 +60,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
         let rows = &admin_json(&cluster, &format!("journal --verb {command} --rows 20"))["rows"];
         assert_eq!(rows.as_array().unwrap().len(), 20, "{command}");
     }
-    let (_, policy) = cluster.admin(1, &["tld", "export", "town"]);
+    let policy = cluster.admin(1, &["tld", "export", "town"]);
     assert!(policy.contains("transfer_contacts = \"copy\""), "the defaults of a new TLD:\n{policy}");
     cluster.wait_until("published zone", || {
         let zones = admin_json(&cluster, "zone status");
@@ -68,7 +68,8 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     });
     let list = format!("backup list --config {}", cluster.data_dir.join("cluster.toml").display());
     cluster.wait_until("backup", || {
-        let (succeeded, output) = cluster.admin(1, &list.split(' ').chain(["--json"]).collect::<Vec<_>>());
+        let (succeeded, output) =
+            cluster.try_admin(1, &list.split(' ').chain(["--json"]).collect::<Vec<_>>());
         succeeded && output.contains("digest")
     });
     let screen = cluster.log();
@@ -79,7 +80,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     // as docs/how-to/escrow.md says
     let deposit = cluster.data_dir.join("deposit").display().to_string();
     admin_json(&cluster, &format!("export {deposit} --format deposit --tld test --reason test"));
-    let (_, report) = cluster.admin(1, &["rst", "run", "--deposit", &deposit, "--tld", "test"]);
+    let report = cluster.admin_refused(1, &["rst", "run", "--deposit", &deposit, "--tld", "test"]);
     let failed: Vec<_> = report.lines().filter_map(|line| Some(line.split_once(" FAILED: ")?.0)).collect();
     assert_eq!(failed, ["rde-07", "rde-08", "rde-09", "rde-10", "rde-13"], "{report}");
 }

@@ -208,7 +208,7 @@ fn unknown_outcome_is_resolved_after_a_minute() {
     let (name, svtrid, asked) = uncertain.expect("no outcome was uncertain: nothing is proved");
     thread::sleep(Duration::from_secs(61).saturating_sub(asked.elapsed()));
     let leader = registry.leader();
-    let (found, output) = registry.admin(leader % 3 + 1, &["outcome", &svtrid]);
+    let (found, output) = registry.try_admin(leader % 3 + 1, &["outcome", &svtrid]);
     let exists = registry.session(leader, "alpha").info(&name).unwrap().code == 1000;
     assert_eq!(found, exists, "what `outcome` says is what is: {output}");
     assert!(output.contains(&svtrid), "{output}");

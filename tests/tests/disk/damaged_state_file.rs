@@ -75,7 +75,7 @@ fn a_wrong_bit_neither_frees_a_name_nor_sells_it_twice() {
 
     // The leader hands over only after it has heard from the node again.
     registry.wait_until("node 2 leads", || {
-        registry.admin(1, &["cluster", "transfer-leader", "2"]);
+        let _ = registry.try_admin(1, &["cluster", "transfer-leader", "2"]);
         registry.leader() == 2
     });
     for node in [2, 1, 3] {
@@ -137,7 +137,7 @@ fn a_digest_that_misses_its_rows_stops_only_a_node_that_differs() {
 fn a_wrong_bit_in_a_key_or_a_lost_end_of_the_log_stops_the_node_with_a_remedy() {
     let mut registry = TestCluster::start(1, 0);
     registry.wait_until("the key is registered", || {
-        registry.admin(1, &["keys", "list", "--json"]).1.contains("\"active\"")
+        registry.try_admin(1, &["keys", "list", "--json"]).1.contains("\"active\"")
     });
     assert!(registry.stop());
     let key = registry.data_dir.join("node-1/keys/epoch-1.key");
@@ -149,8 +149,8 @@ fn a_wrong_bit_in_a_key_or_a_lost_end_of_the_log_stops_the_node_with_a_remedy() 
     assert_stops(&mut registry, "namingo-node: node 1 holds another sealing key");
     registry.wait_logged("keys import");
     let file = registry.data_dir.join("namingo.keys");
-    let (exported, output) = registry.admin(1, &["keys", "export", file.to_str().unwrap()]);
-    assert!(!exported && output.contains("epoch-1.key: doesn't match"), "{output}");
+    let output = registry.admin_refused(1, &["keys", "export", file.to_str().unwrap()]);
+    assert!(output.contains("epoch-1.key: doesn't match"), "{output}");
 
     let log = data(&registry, 1).join("log-000");
     let mut bytes = fs::read(&log).unwrap();

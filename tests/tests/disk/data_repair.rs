@@ -14,9 +14,10 @@ const FINDINGS: &str = "namingo_data_check_findings";
 const LOST: &str = "ns.lost.invalid";
 
 /// Whether the command succeeded, and its result.
+#[must_use]
 fn data(registry: &TestCluster, node: u64, line: &str) -> (bool, DataStatus) {
     let arguments: Vec<_> = ["data"].into_iter().chain(line.split(' ')).chain(["--json"]).collect();
-    let (succeeded, output) = registry.admin(node, &arguments);
+    let (succeeded, output) = registry.try_admin(node, &arguments);
     (succeeded, serde_json::from_str(&output).unwrap_or_else(|error| panic!("{line}: {error}: {output}")))
 }
 
@@ -61,10 +62,11 @@ fn a_link_to_nothing_is_found_and_repaired_on_all_nodes() {
     assert!(registry.metric(2, FINDINGS) > 0.0);
     expect(&registry, &["failure integrity: contradict"]);
 
-    let (_, planned) = data(&registry, 2, "repair");
+    let (succeeded, planned) = data(&registry, 2, "repair");
+    assert!(succeeded, "a plan succeeds despite its findings");
     assert_eq!(planned.findings, found.findings, "a plan changes nothing");
-    let (succeeded, output) = registry.admin(2, &["data", "repair", "--plan", "0000", "--reason", "test"]);
-    assert!(!succeeded && output.contains("no such plan"), "{output}");
+    let output = registry.admin_refused(2, &["data", "repair", "--plan", "0000", "--reason", "test"]);
+    assert!(output.contains("no such plan"), "{output}");
     let (succeeded, after) =
         data(&registry, 2, &format!("repair --plan {} --reason test", planned.plan.unwrap()));
     assert!(succeeded, "{after:?}");

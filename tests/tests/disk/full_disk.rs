@@ -74,16 +74,16 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     let Some(disk) = SmallDisk::mount(&registry, full) else { return };
     registry.start_node(full);
     registry.wait_until("leadership", || {
-        registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]).0 && registry.leader() == full
+        registry.try_admin(1, &["cluster", "transfer-leader", "--to", "2"]).0 && registry.leader() == full
     });
     disk.fill();
     // The leader with the full disk can commit with the disks of the others until it notices.
     let mut created = until_another_leads(&registry, full);
     registry.wait_until("a full disk", || readiness(&registry, full).contains("the disk is full"));
-    let (_, output) = registry.admin(1, &["cluster", "status"]);
+    let output = registry.admin(1, &["cluster", "status"]);
     assert!(output.contains("node 2: its disk is full"), "{output}");
-    let (done, output) = registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]);
-    assert!(!done && output.contains("there is a problem with its clock or disk"), "{output}");
+    let output = registry.admin_refused(1, &["cluster", "transfer-leader", "--to", "2"]);
+    assert!(output.contains("there is a problem with its clock or disk"), "{output}");
     // Writes continue without this node, and it answers the public from its old data.
     let mut session = registry.session(1, "beta");
     for n in 0..50 {

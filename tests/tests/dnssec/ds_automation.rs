@@ -2,11 +2,13 @@
 
 use super::{
     servers::{Authority, FRESH, Key, PROGRAMS, TestRoot, ZoneSigner, wait_for},
-    signed_registry::{self as signed, RESOLVER, ROOT, admin, at},
+    signed_registry::{self as signed, RESOLVER, ROOT, at},
 };
 use serde_json::Value;
 use std::{collections::BTreeMap, env, net::UdpSocket, process::Command};
-use tests::{mail_server::MailServer, name_servers::are_installed, test_cluster::TestCluster};
+use tests::{
+    admin_cli::admin, mail_server::MailServer, name_servers::are_installed, test_cluster::TestCluster,
+};
 
 const BOTH: &[&str] = &["ns1.host", "ns2.host"];
 
@@ -117,7 +119,7 @@ fn children(signer: &ZoneSigner) -> (Vec<Child>, String, String) {
 
 /// The kinds of the findings, by domain.
 fn findings(registry: &TestCluster) -> BTreeMap<String, Vec<String>> {
-    let page: Value = serde_json::from_str(&admin(registry, 1, "zone delegation list --json")).unwrap();
+    let page: Value = serde_json::from_str(&admin(registry, "zone delegation list --json")).unwrap();
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let kinds = |domain: &Value| {
         domain["findings"].as_array().unwrap().iter().map(|finding| text(&finding["kind"])).collect()
@@ -127,7 +129,7 @@ fn findings(registry: &TestCluster) -> BTreeMap<String, Vec<String>> {
 
 /// The DS records that the zone has for a domain.
 fn published_ds(registry: &TestCluster, name: &str) -> Vec<String> {
-    let zone = admin(registry, 1, &format!("zone export {}", name.split_once('.').unwrap().1));
+    let zone = admin(registry, &format!("zone export {}", name.split_once('.').unwrap().1));
     let own = zone.lines().filter(|line| line.starts_with(&format!("{name}. ")));
     own.filter_map(|line| Some(line.split_once(" DS ")?.1.trim().to_uppercase())).collect()
 }
@@ -156,10 +158,10 @@ fn register(registry: &TestCluster, children: &[Child]) {
             &Vec::from_iter(child.ds_before.as_deref()),
         );
     }
-    admin(registry, 1, "host create ns.inside.xx --registrar alpha --address 192.0.2.1 --reason test");
-    admin(registry, 1, "domain update inside.xx --add-ns ns.inside.xx --reason test");
-    admin(registry, 1, "domain lock locked.xx --reason test");
-    admin(registry, 1, "zone delegation cds-opt-out alpha true");
+    admin(registry, "host create ns.inside.xx --registrar alpha --address 192.0.2.1 --reason test");
+    admin(registry, "domain update inside.xx --add-ns ns.inside.xx --reason test");
+    admin(registry, "domain lock locked.xx --reason test");
+    admin(registry, "zone delegation cds-opt-out alpha true");
     registry.set_policy("xx", &[("cds", "\"bootstrap\"")]);
     registry.set_policy("yy", &[("cds", "\"update\"")]);
 }
@@ -204,9 +206,9 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
     register(&registry, &children);
     signed::create_domain(&registry, 1, "replay.xx", BOTH, &[&keys[0].ds]);
 
-    assert_eq!(admin(&registry, 1, "zone delegation check update.xx").trim(), "update.xx: no problems found");
+    assert_eq!(admin(&registry, "zone delegation check update.xx").trim(), "update.xx: no problems found");
     wait_published(&registry, "update.xx", children[0].ds_before.as_ref());
-    admin(&registry, 1, "zone delegation cds-opt-out alpha false");
+    admin(&registry, "zone delegation cds-opt-out alpha false");
     let faulty = children.iter().filter(|child| !child.findings.is_empty());
     let expected: BTreeMap<String, Vec<String>> = faulty
         .map(|child| (child.name.to_owned(), child.findings.iter().map(|kind| (*kind).to_owned()).collect()))
@@ -254,8 +256,8 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
     serve(replay(2, 1));
     wait_published(&registry, "replay.xx", Some(&keys[2].ds));
     serve(replay(1, 3));
-    let (is_sound, output) = registry.admin(1, &["zone", "delegation", "check", "replay.xx"]);
-    assert!(!is_sound && output.contains("older than those applied"), "{output}");
+    let output = registry.admin_refused(1, &["zone", "delegation", "check", "replay.xx"]);
+    assert!(output.contains("older than those applied"), "{output}");
     assert_eq!(published_ds(&registry, "replay.xx"), [keys[2].ds.clone()]);
 }
 
@@ -280,17 +282,16 @@ fn retries_get_past_a_dead_address_and_the_contacts_get_mail() {
         &[],
         "server:\n  domain-insecure: host\n",
     );
-    admin(&registry, 1, "host create ns.host --registrar alpha --reason test");
+    admin(&registry, "host create ns.host --registrar alpha --reason test");
     let contacts = "--registrant demo-holder --admin demo-admin --tech demo-tech";
     admin(
         &registry,
-        1,
         &format!("domain create half.test --registrar alpha --ns ns.host {contacts} --reason test"),
     );
-    assert!(registry.admin(1, &["domain", "update", "half.test", "--add-ds", &old.ds, "--reason", "test"]).0);
-    assert!(registry.admin(1, &["zone", "delegation", "scan"]).1.contains("no TLD is scanned"));
+    registry.admin(1, &["domain", "update", "half.test", "--add-ds", &old.ds, "--reason", "test"]);
+    assert!(registry.admin_refused(1, &["zone", "delegation", "scan"]).contains("no TLD is scanned"));
     registry.set_policy("test", &[("cds", "\"update\""), ("authinfo_reset", "false")]);
-    let plan = admin(&registry, 1, &format!("tld plan {}", registry.data_dir.join("test.toml").display()));
+    let plan = admin(&registry, &format!("tld plan {}", registry.data_dir.join("test.toml").display()));
     assert!(plan.contains("Set dns.ttl_s.ds") && plan.contains("Set authinfo_reset"), "{plan}");
 
     // the contacts live in the Netherlands
@@ -299,12 +300,12 @@ fn retries_get_past_a_dead_address_and_the_contacts_get_mail() {
         mails.iter().find(|mail| mail.contains(text)).cloned().ok_or_else(|| format!("{text}: {mails:?}"))
     };
     assert!(wait_for(|| find_mail("half.test: DNSSEC vraagt om aandacht")).contains("cds_inconsistent"));
-    let has_new_key = || admin(&registry, 1, "domain show half.test").contains(&new.ds);
+    let has_new_key = || admin(&registry, "domain show half.test").contains(&new.ds);
     assert!(!has_new_key());
     // scans follow real time, so only retries check the domain again
-    admin(&registry, 1, "clock advance 24h");
+    admin(&registry, "clock advance 24h");
     wait_for(|| {
-        admin(&registry, 1, "clock advance 10m");
+        admin(&registry, "clock advance 10m");
         has_new_key().then_some(()).ok_or_else(|| format!("{:?}", findings(&registry)))
     });
     wait_for(|| find_mail("half.test: DNSSEC wordt nu automatisch"));
@@ -366,7 +367,7 @@ fn a_node_without_ipv6_blames_no_domain() {
     let _root = TestRoot::start(addresses, &zones, &[], "server:\n  domain-insecure: host\n");
 
     registry.set_policy("xx", &[("cds", "\"update\"")]);
-    registry.wait_until("the scan ends", || admin(&registry, 1, "zone delegation list").contains("ended at"));
+    registry.wait_until("the scan ends", || admin(&registry, "zone delegation list").contains("ended at"));
     assert_eq!(
         findings(&registry),
         BTreeMap::from([("rolls.xx".to_owned(), vec!["cds_no_ipv6".to_owned()])])

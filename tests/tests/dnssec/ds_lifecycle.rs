@@ -3,7 +3,7 @@
 use super::{
     child_signers::{ChildSigner, records},
     servers::{Authority, FRESH, PROGRAMS, TestRoot, ZoneSigner, dig, is_validated, run, wait_for},
-    signed_registry::{self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, admin, at},
+    signed_registry::{self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, at},
 };
 use std::{
     fs,
@@ -13,7 +13,7 @@ use std::{
     time::Duration,
 };
 use tempfile::TempDir;
-use tests::{name_servers::are_installed, test_cluster::TestCluster};
+use tests::{admin_cli::admin, name_servers::are_installed, test_cluster::TestCluster};
 
 /// The server of the name servers' own zone. It is also the operator without DNSSEC.
 const PLAIN: u8 = 53;
@@ -61,7 +61,7 @@ struct Scenario {
 
 impl Scenario {
     fn check(&self, child: &ChildSigner, expected: &str) {
-        let (_, output) = self.registry.admin(1, &["zone", "delegation", "check", &child.name]);
+        let (_, output) = self.registry.try_admin(1, &["zone", "delegation", "check", &child.name]);
         assert!(output.contains(expected), "{expected}: {output}");
     }
 
@@ -142,7 +142,7 @@ impl Scenario {
         self.check_all("removed manually");
 
         let plain = at(&self.registry, PLAIN);
-        admin(&self.registry, 1, "host create plain.host --registrar alpha --reason test");
+        admin(&self.registry, "host create plain.host --registrar alpha --reason test");
         for child in &self.children {
             let [new, old] =
                 ["plain", child.software].map(|label| format!("<ns><hostObj>{label}.host</hostObj></ns>"));
@@ -199,8 +199,7 @@ fn domains_signed_by_knot_and_powerdns_never_go_bogus() {
 
     // the day's scan ends before there are domains
     signed::create_tld(&registry, "xx", &[("cds", "\"bootstrap\"")]);
-    registry
-        .wait_until("the first scan", || admin(&registry, 1, "zone delegation list").contains("ended at"));
+    registry.wait_until("the first scan", || admin(&registry, "zone delegation list").contains("ended at"));
     for child in &children {
         signed::create_domain(&registry, 1, &child.name, &[&format!("{}.host", child.software)], &[]);
     }
@@ -217,7 +216,7 @@ fn domains_signed_by_knot_and_powerdns_never_go_bogus() {
     let probing = thread::spawn(move || probe(resolver, &stopped));
 
     scenario.update_all("<add><status s=\"clientUpdateProhibited\"/></add>", None);
-    admin(&scenario.registry, 1, "zone delegation scan");
+    admin(&scenario.registry, "zone delegation scan");
     scenario.wait_secure(true);
     scenario.roll_keys();
     plain.replace("host", &host_zone(&scenario.children));

@@ -3,12 +3,12 @@
 use super::{
     servers::{PROGRAMS, TestRoot, dig, run, wait_for},
     signed_registry::{
-        self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, admin, at, is_sound, wait_status,
-        wanted_ds,
+        self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, at, is_sound, wait_status, wanted_ds,
     },
 };
 use std::{fs, net::SocketAddr, path::Path, process::Command};
 use tests::{
+    admin_cli::admin,
     name_servers::{are_installed, server_program},
     test_cluster::TestCluster,
 };
@@ -46,9 +46,9 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
     fs::write(&file, format!("{SECRET}\n")).unwrap();
     let key =
         format!("--key-name Xfr.Pier.Example. --algorithm hmac-sha512 --secret-file {}", file.display());
-    admin(&registry, 1, &format!("zone provider add pier {key} --zone com.xx --behind-signer {bind}"));
+    admin(&registry, &format!("zone provider add pier {key} --zone com.xx --behind-signer {bind}"));
     let files = signed::write_configs(&registry, 1, "--signer bind --public knot");
-    let journal = admin(&registry, 1, "journal --command list_export");
+    let journal = admin(&registry, "journal --command list_export");
     assert!(journal.contains("tsig-secrets quay pier"), "{journal}");
     let mut servers = Vec::from([signer, validator, knot].map(|at| signed::start_server(&files[&at])));
     wait_status(&registry, 1, "xx", |status| status["stage"] == "stable");
@@ -87,13 +87,13 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
     }
     ["xx", "com.xx"].iter().for_each(|zone| drop(wait_status(&registry, 1, zone, is_sound)));
     let exported = registry.data_dir.join("xx.zone");
-    fs::write(&exported, admin(&registry, 1, "zone export xx")).unwrap();
+    fs::write(&exported, admin(&registry, "zone export xx")).unwrap();
     let checked =
         run(Path::new("/"), "named-checkzone", &["-i", "none", "-D", "xx", exported.to_str().unwrap()]);
     assert!(checked.contains("0 issue \"ca.example\""), "{checked}");
     let plan = registry.data_dir.join("again.toml");
-    fs::write(&plan, admin(&registry, 1, "tld export xx")).unwrap();
-    assert!(!admin(&registry, 1, &format!("tld plan {}", plan.display())).contains("records"));
+    fs::write(&plan, admin(&registry, "tld export xx")).unwrap();
+    assert!(!admin(&registry, &format!("tld plan {}", plan.display())).contains("records"));
 
     // the limited provider gets its zone and no other, from the registry and from the validator
     let transfer = |at, zone: &str| dig(at, &format!("-y hmac-sha512:xfr.pier.example:{SECRET} {zone} AXFR"));
@@ -115,7 +115,7 @@ fn one_knot_signs_and_feeds_an_outside_secondary() {
     let registry = TestCluster::start(1, 0);
     signed::create_tld(&registry, "xx", &[]);
     let chain = [SIGNER, PUBLIC].map(|host| at(&registry, host));
-    admin(&registry, 1, &format!("zone provider add own --server {} --secondary {}", chain[0], chain[1]));
+    admin(&registry, &format!("zone provider add own --server {} --secondary {}", chain[0], chain[1]));
     let files = signed::write_configs(&registry, 1, "");
     assert_eq!(files.len(), 2, "{files:?}");
     let _servers = chain.map(|server| {
@@ -126,7 +126,7 @@ fn one_knot_signs_and_feeds_an_outside_secondary() {
 
     // `zone config` has found both servers silent, and the next regular check is a minute away.
     registry.wait_until("both servers are current", || {
-        let status = admin(&registry, 1, "zone status");
+        let status = admin(&registry, "zone status");
         let is_current = status.matches("current").count() == 2;
         assert!(!(is_current && status.contains("does not answer")), "{status}");
         is_current
@@ -141,7 +141,7 @@ fn raise_serial(registry: &TestCluster, config: &str, [signer, public]: [SocketA
     let serial =
         |at| dig(at, "+short +tcp xx SOA").split_whitespace().nth(2).unwrap().parse::<u32>().unwrap();
     let above = serial(signer) + 400_000_000;
-    let printed = admin(registry, 1, &format!("zone raise-serial xx --above {above}"));
+    let printed = admin(registry, &format!("zone raise-serial xx --above {above}"));
     let step = printed.lines().find(|line| line.contains("knotc ")).unwrap();
     let step = step.replace("knotc ", &format!("{} -c {config} ", server_program("knotc").display()));
 
@@ -162,7 +162,6 @@ fn check_system_files(registry: &TestCluster) {
     for (signer, public) in [("knot", "nsd"), ("bind", "bind")] {
         admin(
             registry,
-            1,
             &format!("zone config --output {} --signer {signer} --public {public}", dir.display()),
         );
         for path in fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()) {

@@ -92,9 +92,9 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
         wait_status(&registry, 1, zone, |status| status["stage"] == stage);
     }
     let (killed, node) = kill_leader(&mut registry, "second");
-    let (refused, output) =
-        registry.admin(node, &["zone", "config", "--output", registry.data_dir.to_str().unwrap()]);
-    assert!(!refused && output.contains("--algorithm yy=NAME"), "{output}");
+    let output =
+        registry.admin_refused(node, &["zone", "config", "--output", registry.data_dir.to_str().unwrap()]);
+    assert!(output.contains("--algorithm yy=NAME"), "{output}");
     registry.start_node(killed);
 
     // the registry changes the DS record of com.xx by itself
@@ -103,7 +103,7 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
     });
     signer.knotc("zone-key-rollover com.xx ksk");
     let [xx, yy] = ["xx", "yy"].map(|zone| wanted_ds(&registry, node, zone));
-    assert!(signed::admin(&registry, node, "zone status").contains(&format!("xx. DS {xx}")));
+    assert!(registry.admin(node, &["zone", "status"]).contains(&format!("xx. DS {xx}")));
     root.delegate(&[("xx", &[&xx]), ("yy", &[&yy])]);
     wait_status(&registry, node, "xx", |status| status["next_step"] == "retire_after");
     let (_, node) = kill_leader(&mut registry, "third");

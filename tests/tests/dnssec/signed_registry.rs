@@ -3,7 +3,7 @@
 use super::servers::{Daemon, TestRoot, wait_for};
 use serde_json::Value;
 use std::{collections::BTreeMap, net::SocketAddr, path::Path};
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 /// The last bytes of the servers' addresses. All have the same port.
 pub const ROOT: u8 = 2;
@@ -35,13 +35,6 @@ pub fn with_checks(mut registry: TestCluster, voters: u64, more: &str) -> TestCl
     registry
 }
 
-/// Runs a command that must succeed. `command` is such as `zone status`.
-pub fn admin(registry: &TestCluster, node: u64, command: &str) -> String {
-    let (done, output) = registry.admin(node, &command.split(' ').collect::<Vec<_>>());
-    assert!(done, "{command}: {output}");
-    output
-}
-
 /// The policy key `dns` with TTLs of two seconds.
 pub fn dns(zone: &str, records: &[&str]) -> String {
     let ttl = "ttl_s = { ns = 2, ds = 2, glue = 2, negative = 2 }";
@@ -50,11 +43,11 @@ pub fn dns(zone: &str, records: &[&str]) -> String {
 
 /// Creates a TLD, and waits until its zone is published.
 pub fn create_tld(registry: &TestCluster, zone: &str, keys: &[(&str, &str)]) {
-    admin(registry, 1, &format!("tld create {zone} --minimum-data"));
+    admin(registry, &format!("tld create {zone} --minimum-data"));
     let dns = dns(zone, &[]);
     registry.set_policy(zone, &[keys, &[("dns", dns.as_str())]].concat());
     wait_for(|| {
-        if registry.admin(1, &["zone", "export", zone]).0 {
+        if registry.try_admin(1, &["zone", "export", zone]).0 {
             Ok(())
         } else {
             Err(format!("{zone} is not published"))
@@ -80,9 +73,7 @@ pub fn create_domain(registry: &TestCluster, node: u64, name: &str, servers: &[&
     );
     session.expect(&command, 1000);
     for ds in ds {
-        let (done, output) =
-            registry.admin(node, &["domain", "update", name, "--add-ds", ds, "--reason", "test"]);
-        assert!(done, "{output}");
+        registry.admin(node, &["domain", "update", name, "--add-ds", ds, "--reason", "test"]);
     }
 }
 
@@ -94,7 +85,8 @@ pub fn write_configs(
 ) -> BTreeMap<SocketAddr, (String, String)> {
     let dir = registry.data_dir.with_file_name("dns");
     let command = format!("zone config --json --local --output {} {flags}", dir.display());
-    let written: Value = serde_json::from_str(&admin(registry, node, command.trim())).unwrap();
+    let written: Value =
+        serde_json::from_str(&registry.admin(node, &Vec::from_iter(command.trim().split(' ')))).unwrap();
     let text = |file: &Value, field: &str| file[field].as_str().unwrap().to_owned();
     let files = written["files"].as_array().unwrap().iter();
     files
@@ -109,7 +101,7 @@ pub fn start_server((software, path): &(String, String)) -> Daemon {
 /// Waits until the DNSSEC status of a zone passes a test, and returns it.
 pub fn wait_status(registry: &TestCluster, node: u64, zone: &str, test: impl Fn(&Value) -> bool) -> Value {
     wait_for(|| {
-        let (_, output) = registry.admin(node, &["zone", "status", "--json"]);
+        let (_, output) = registry.try_admin(node, &["zone", "status", "--json"]);
         let zones: Vec<Value> = serde_json::from_str(&output).map_err(|_| output.clone())?;
         let status = zones.iter().find(|found| found["zone"] == zone).map(|found| found["dnssec"].clone());
         status.filter(|status| status.is_object() && test(status)).ok_or_else(|| format!("{zone}: {output}"))

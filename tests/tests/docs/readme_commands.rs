@@ -30,8 +30,7 @@ fn the_failover_of_the_readme_prints_what_it_shows() {
 
     let drill = commands[1].strip_prefix("namingo-admin --data-dir data/three ").unwrap();
     let arguments: Vec<&str> = drill.split(' ').collect();
-    let (is_done, output) = registry.admin(1, &arguments);
-    assert!(is_done, "{output}");
+    let output = registry.admin(1, &arguments);
 
     let (_, section) = readme.split_once("## Try a failover").unwrap();
     let (_, sample) = section.split_once("```text\n").unwrap();

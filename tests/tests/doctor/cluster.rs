@@ -1,7 +1,6 @@
 //! Three voters whose files, clocks and surroundings differ.
 
 use super::{apply_remedy, expect};
-use crate::dnssec::signed_registry::admin;
 use rcgen::{CertificateParams, DnType, KeyPair};
 use rustls::{
     ServerConfig, ServerConnection, StreamOwned,
@@ -17,6 +16,7 @@ use std::{
     time::UNIX_EPOCH,
 };
 use tests::{
+    admin_cli::admin,
     mail_server::MailServer,
     test_cluster::{TestCluster, faketime, http},
 };
@@ -128,7 +128,7 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
     fs::write(newest.join("part-00001"), "damaged").unwrap();
     apply_remedy(&registry, "failure backup:node-2: part-00001", &[]);
     expect(&registry, &["ok backup"]);
-    assert!(admin(&registry, 1, "backup list").contains("MiB"));
+    assert!(admin(&registry, "backup list").contains("MiB"));
 
     let passed = "namingo_doctor_findings{check=\"settings\",status=\"ok\"}";
     registry.wait_until("node 3 runs the checks by itself", || registry.count(3, passed) > 0.0);
@@ -198,7 +198,7 @@ fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
 
     // An edge needs neither the voters' settings nor their backups.
     registry.start_node(2);
-    assert!(registry.admin(2, &["doctor"]).1.contains("ask a voter"));
+    assert!(registry.admin_refused(2, &["doctor"]).contains("ask a voter"));
     registry.terminate_node(1);
     registry.configure("[repository]", "[backup]\nto = \"backups\"\n[repository]");
     registry.start_node(1);
@@ -211,9 +211,9 @@ fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
         fs::write(&path, params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem()).unwrap();
         path.display().to_string()
     });
-    admin(&registry, 1, &format!("registrar update alpha --certificate {expiring}"));
+    admin(&registry, &format!("registrar update alpha --certificate {expiring}"));
     expect(&registry, &["ok credentials", "warning client-certificates:alpha: expires at 2026-03-02"]);
-    admin(&registry, 1, "clock advance 2d");
+    admin(&registry, "clock advance 2d");
     apply_remedy(&registry, "failure credentials:alpha: has expired", &[("FILE", &lasting)]);
     expect(&registry, &["ok credentials", "ok client-certificates", "ok backup"]);
 

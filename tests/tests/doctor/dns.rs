@@ -4,12 +4,12 @@ use super::{apply_remedy, expect};
 use crate::{
     dnssec::{
         servers::{PROGRAMS, TestRoot, dig},
-        signed_registry::{self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR, admin},
+        signed_registry::{self as signed, PUBLIC, RESOLVER, ROOT, SIGNER, VALIDATOR},
     },
     runbooks::guides::shown,
 };
 use std::{fs, path::Path};
-use tests::{name_servers::are_installed, test_cluster::TestCluster};
+use tests::{admin_cli::admin, name_servers::are_installed, test_cluster::TestCluster};
 
 /// Waits for a finding that asks the parent for records, and returns them as lines of a zone file.
 fn wanted_records(registry: &TestCluster, expected: &str) -> String {
@@ -23,7 +23,7 @@ fn findings_about_a_zone_go_with_their_remedies() {
         return;
     }
     let registry = signed::start(1, "");
-    admin(&registry, 1, "tld create xx --minimum-data");
+    admin(&registry, "tld create xx --minimum-data");
     expect(&registry, &["failure serials:xx: not published", "unknown dnssec:unpublished: xx"]);
     registry.set_policy("xx", &[("dns", signed::dns("xx", &[]).as_str())]);
     expect(&registry, &["failure serials:xx: zone provider add", "unknown validation:xx: does not respond"]);
@@ -51,7 +51,7 @@ fn findings_about_a_zone_go_with_their_remedies() {
     expect(&registry, &["no delegation:xx", "warning dnssec:xx: no DS record"]);
     let [status] = shown("dnssec.md", "Send the DS record to the parent");
     status.repeat(|| {
-        let (is_done, output) = registry.admin(1, &["zone", "status"]);
+        let (is_done, output) = registry.try_admin(1, &["zone", "status"]);
         (is_done, output.replace("xx", "example"))
     });
 
@@ -60,7 +60,7 @@ fn findings_about_a_zone_go_with_their_remedies() {
     root.publish(&(delegation + &wanted_records(&registry, "failure dnssec:xx: xx. DS")));
     root.flush_cache();
 
-    admin(&registry, 1, "zone freeze xx");
+    admin(&registry, "zone freeze xx");
     apply_remedy(&registry, "warning serials:xx: frozen", &[]);
     expect(&registry, &["no serials:xx", "no delegation:xx", "no dnssec:xx", "no validation:xx"]);
 }

@@ -9,7 +9,7 @@ use operations::{DoctorFinding, DoctorReport, FindingStatus};
 use tests::test_cluster::TestCluster;
 
 fn doctor(registry: &TestCluster) -> Result<DoctorReport, String> {
-    let (passed, output) = registry.admin(1, &["doctor", "--json"]);
+    let (passed, output) = registry.try_admin(1, &["doctor", "--json"]);
     let report: DoctorReport = serde_json::from_str(&output).map_err(|_| output.clone())?;
     assert_eq!(passed, report.findings.iter().all(|finding| finding.state() != "failure"), "{output}");
     for finding in &report.findings {
@@ -61,7 +61,5 @@ pub fn apply_remedy(registry: &TestCluster, expected: &str, values: &[(&str, &st
     for (placeholder, value) in values {
         *words.iter_mut().find(|word| **word == *placeholder).unwrap() = *value;
     }
-    let (done, output) = registry.admin(1, &words);
-    assert!(done, "{command}: {output}");
-    output
+    registry.admin(1, &words)
 }

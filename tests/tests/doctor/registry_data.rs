@@ -1,15 +1,11 @@
 //! One voter: its imports, backups, escrow and registrars, accepted findings, the alert and the bundle.
 
 use super::{apply_remedy, doctor, expect};
-use crate::{
-    alerts::prometheus_harness::Prometheus,
-    dnssec::{servers::run, signed_registry::admin},
-    escrow,
-};
+use crate::{alerts::prometheus_harness::Prometheus, dnssec::servers::run, escrow};
 use serde_json::Value;
 use std::fs;
 use tests::{
-    admin_cli::apply_policy,
+    admin_cli::{admin, apply_policy},
     epp_session::Session,
     escrow_agent::EscrowAgent,
     test_cluster::TestCluster,
@@ -20,8 +16,8 @@ const PRICES: &str = "[{ currency = \"DKK\", create = \"75.00\", renew = \"75.00
 
 #[track_caller]
 fn assert_refused(registry: &TestCluster, command: &str, words: &str) {
-    let (done, output) = registry.admin(1, &command.split(' ').collect::<Vec<_>>());
-    assert!(!done && output.contains(words), "{command}: {output}");
+    let output = registry.admin_refused(1, &command.split(' ').collect::<Vec<_>>());
+    assert!(output.contains(words), "{command}: {output}");
 }
 
 fn log_in(registry: &TestCluster, registrar: &str, password: &str) -> Session {
@@ -46,7 +42,7 @@ fn import(registry: &TestCluster) {
         .unwrap();
     fs::write(dir.join("registrars.csv"), "id,name\nomega,Omega\n").unwrap();
     let import = format!("import run {} --add-registrars --reason test", dir.display());
-    admin(registry, 1, &import);
+    admin(registry, &import);
 
     // This leaves the state of a program that was killed before it reported its last batch.
     let failed = r#"{"import": 1, "step": "import", "result": "failed"}"#;
@@ -63,7 +59,7 @@ fn import(registry: &TestCluster) {
     run(&registry.data_dir, "curl", &request);
     expect(registry, &["failure imports:1: repeat `import run`"]);
     assert_refused(registry, "import finish 1 --reason early", "is interrupted");
-    admin(registry, 1, &import);
+    admin(registry, &import);
 
     apply_remedy(registry, "failure imports:1: comparison", &[("FILES", dir.to_str().unwrap())]);
     apply_remedy(registry, "failure imports:1: is open", &[]);
@@ -76,7 +72,7 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
     import(&registry);
 
     // Neither a change of the registrar nor an account in another currency is a remedy.
-    admin(&registry, 1, "registrar update omega --max-sessions 5");
+    admin(&registry, "registrar update omega --max-sessions 5");
     registry.admin(1, &["billing", "account", "alpha", "EUR"]);
     apply_remedy(&registry, "failure account:alpha/DKK", &[]);
     apply_remedy(&registry, "warning account:alpha/DKK", &[("AMOUNT", "100.00")]);
@@ -98,27 +94,27 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
     assert_refused(&registry, "registrar onboard delta --name Delta --user omega-owner", "somebody has it");
     let onboard =
         "registrar onboard delta --name Delta --email ops@delta.example --currency dkk --limit 75.00 --json";
-    let delta: Value = serde_json::from_str(&admin(&registry, 1, onboard)).unwrap();
+    let delta: Value = serde_json::from_str(&admin(&registry, onboard)).unwrap();
     assert!(delta["invitation"]["path"].is_string(), "{delta}");
     let mut session = log_in(&registry, "delta", delta["password"].as_str().unwrap());
     assert_eq!(["one.xx", "two.xx"].map(|name| session.create(name).unwrap().code), [1000, 2104]);
 
     let contact = "contact create role-1 --registrar delta --name Hostmaster --street Quay --city Tórshavn --email role@delta.example --reason test --country";
     assert_refused(&registry, &format!("{contact} Faroes"), "country");
-    admin(&registry, 1, &format!("{contact} fo"));
-    assert!(admin(&registry, 1, "contact show role-1 --reason test").contains("Tórshavn, FO"));
-    admin(&registry, 1, "tld create yy");
-    admin(&registry, 1, "domain create first.yy --registrar delta --registrant role-1 --reason test");
+    admin(&registry, &format!("{contact} fo"));
+    assert!(admin(&registry, "contact show role-1 --reason test").contains("Tórshavn, FO"));
+    admin(&registry, "tld create yy");
+    admin(&registry, "domain create first.yy --registrar delta --registrant role-1 --reason test");
 
-    let users: Vec<Value> = serde_json::from_str(&admin(&registry, 1, "user list --json")).unwrap();
+    let users: Vec<Value> = serde_json::from_str(&admin(&registry, "user list --json")).unwrap();
     for user in users.iter().filter(|user| user["role"] == "administrator" && user["name"] != "operator") {
-        admin(&registry, 1, &format!("user remove {}", user["name"].as_str().unwrap()));
+        admin(&registry, &format!("user remove {}", user["name"].as_str().unwrap()));
     }
-    admin(&registry, 1, "user invite absent --role administrator");
+    admin(&registry, "user invite absent --role administrator");
     apply_remedy(&registry, "warning administrators", &[("NAME", "second")]);
     expect(&registry, &["ok administrators", "ok approval"]);
 
-    admin(&registry, 1, "approval settings --registrar-access false");
+    admin(&registry, "approval settings --registrar-access false");
     apply_remedy(&registry, "warning approval", &[]);
     expect(&registry, &["ok approval"]);
 }
@@ -128,11 +124,11 @@ fn findings_about_growth_go_with_their_remedies() {
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
     let contact =
         "contact create role-1 --registrar alpha --name Hostmaster --street Quay --city Riga --country LV";
-    admin(&registry, 1, &format!("{contact} --email role@alpha.example --reason test"));
-    admin(&registry, 1, "clock advance 29d");
+    admin(&registry, &format!("{contact} --email role@alpha.example --reason test"));
+    admin(&registry, "clock advance 29d");
     expect(&registry, &["ok retention", "ok poll"]);
 
-    admin(&registry, 1, "clock advance 2d");
+    admin(&registry, "clock advance 2d");
     expect(&registry, &["warning poll:alpha: the oldest from 2026-03-01"]);
     apply_remedy(&registry, "warning retention:contacts", &[]);
     let mut session = registry.session(1, "alpha");
@@ -149,13 +145,13 @@ fn findings_about_growth_go_with_their_remedies() {
 fn a_zone_inside_another_needs_its_own_escrow() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);
-    admin(&registry, 1, "tld create com.example --minimum-data");
+    admin(&registry, "tld create com.example --minimum-data");
     expect(&registry, &["warning escrow:example: duty set escrow example"]);
 
     let options = agent.options();
     let options: Vec<&str> = options.iter().map(String::as_str).collect();
     let set = escrow::run(&registry, 1, "duty set escrow example", &options);
-    for output in [set, admin(&registry, 1, "duty list --tld example")] {
+    for output in [set, admin(&registry, "duty list --tld example")] {
         assert!(output.contains("No deposit has the domains of com.example."), "{output}");
     }
     expect(&registry, &["no escrow:example", "warning escrow:com.example"]);
@@ -164,14 +160,14 @@ fn a_zone_inside_another_needs_its_own_escrow() {
     expect(&registry, &["no escrow:example", "no escrow:com.example"]);
 
     agent.change_host_key();
-    admin(&registry, 1, "duty resend deposit example --reason test");
+    admin(&registry, "duty resend deposit example --reason test");
     expect(&registry, &["failure escrow:example"]);
 }
 
 #[test]
 fn accepted_findings_stay_listed_and_quiet_until_they_change() {
     let registry = TestCluster::start(1, 0);
-    admin(&registry, 1, "registrar onboard delta --name Delta");
+    admin(&registry, "registrar onboard delta --name Delta");
     expect(&registry, &["ok clocks", "warning login:delta"]);
     assert_refused(&registry, "doctor", "FAILURE   backup\n");
     assert_refused(&registry, "doctor accept clocks --reason test", "no finding clocks");
@@ -181,19 +177,19 @@ fn accepted_findings_stay_listed_and_quiet_until_they_change() {
     prometheus.iter().for_each(|prometheus| prometheus.wait_firing("DoctorFindings"));
 
     for finding in doctor(&registry).unwrap().findings.iter().filter(|finding| finding.is_open()) {
-        admin(&registry, 1, &format!("doctor accept {} --reason only-a-trial", finding.id));
+        admin(&registry, &format!("doctor accept {} --reason only-a-trial", finding.id));
     }
-    let text = admin(&registry, 1, "doctor");
+    let text = admin(&registry, "doctor");
     assert_has(&text, &["accepted  backup\n", "only-a-trial"]);
     assert_lacks(&text, &["All checks"]);
     prometheus.iter().for_each(|prometheus| prometheus.wait_resolved("DoctorFindings"));
 
     // One finding goes and comes back, one changes, and one is reopened.
-    admin(&registry, 1, "registrar suspend delta");
+    admin(&registry, "registrar suspend delta");
     expect(&registry, &["no login:delta"]);
-    admin(&registry, 1, "registrar resume delta");
+    admin(&registry, "registrar resume delta");
     registry.set_policy("example", &[("dns", "{ servers = [\"a.nic.example 192.0.2.1\"] }")]);
-    admin(&registry, 1, "doctor reopen backup");
+    admin(&registry, "doctor reopen backup");
     expect(&registry, &["warning login:delta", "failure serials:example", "failure backup", "accepted mail"]);
 }
 
@@ -211,19 +207,18 @@ fn the_bundle_has_no_secrets_and_an_archive_that_ended_is_reported() {
     registry.restart(1, 0);
     admin(
         &registry,
-        1,
         "registrar onboard delta --name Delta --user canary --email canary@delta.example --password canary-secret",
     );
-    admin(&registry, 1, "doctor accept login:delta --reason canary");
+    admin(&registry, "doctor accept login:delta --reason canary");
     expect(&registry, &["ok backup"]);
 
     // The registry's clock stands in the past, so its archive seems to have ended long ago.
-    assert!(admin(&registry, 1, "backup verify").contains("not shared with its leader"));
+    assert!(admin(&registry, "backup verify").contains("not shared with its leader"));
     let copy = registry.data_dir.join("backups");
-    assert!(!admin(&registry, 1, &format!("backup verify --from {}", copy.display())).contains("WARNING"));
+    assert!(!admin(&registry, &format!("backup verify --from {}", copy.display())).contains("WARNING"));
 
     let bundle = format!("doctor --bundle {}/bundle", registry.data_dir.display());
-    assert!(!admin(&registry, 1, &bundle).contains("left out"));
+    assert!(!admin(&registry, &bundle).contains("left out"));
     assert_refused(&registry, &bundle, "exists");
     let content = run(&registry.data_dir, "tar", &["-xOf", "bundle"]);
     assert!(
@@ -233,15 +228,15 @@ fn the_bundle_has_no_secrets_and_an_archive_that_ended_is_reported() {
     assert!(!content.contains("canary") && !content.contains("PRIVATE"), "{content}");
 
     assert!(registry.stop());
-    assert!(admin(&registry, 1, &format!("{bundle}-2")).contains("doctor.json is left out"));
+    assert!(admin(&registry, &format!("{bundle}-2")).contains("doctor.json is left out"));
 }
 
 #[test]
 fn the_finding_about_a_shared_unix_user_goes_with_its_remedies() {
     let registry = TestCluster::start(1, 0);
-    admin(&registry, 1, "role set bounces --permission cluster.operate --reason test");
-    admin(&registry, 1, "user add mailer --role operator --no-panel");
-    admin(&registry, 1, "user unix-user add mailer nobody");
+    admin(&registry, "role set bounces --permission cluster.operate --reason test");
+    admin(&registry, "user add mailer --role operator --no-panel");
+    admin(&registry, "user unix-user add mailer nobody");
 
     apply_remedy(&registry, "warning programs:mailer: can do more than report", &[("TEXT", "test")]);
     apply_remedy(&registry, "warning programs:mailer: give it the role", &[]);

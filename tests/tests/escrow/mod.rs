@@ -12,9 +12,7 @@ use tests::{escrow_agent::EscrowAgent, icann_api_mock::IcannApiMock, test_cluste
 
 /// Runs a command whose words have no spaces, with further arguments.
 pub fn run(registry: &TestCluster, node: u64, command: &str, more: &[&str]) -> String {
-    let (done, output) = registry.admin(node, &[&command.split(' ').collect::<Vec<_>>(), more].concat());
-    assert!(done, "{command}: {output}");
-    output
+    registry.admin(node, &[&command.split(' ').collect::<Vec<_>>(), more].concat())
 }
 
 /// `target` is such as `escrow test --part-kib 1`.
@@ -36,7 +34,7 @@ pub fn wait_for(registry: &TestCluster, node: u64, duty: &str, status: &str) -> 
     let mut shown = Value::Null;
     registry.wait_until(&format!("the {duty} is {status}"), || {
         std::thread::sleep(std::time::Duration::from_millis(200));
-        let (_, output) = registry.admin(node, &command.split(' ').collect::<Vec<_>>());
+        let (_, output) = registry.try_admin(node, &command.split(' ').collect::<Vec<_>>());
         shown = serde_json::from_str(&output).unwrap_or_default();
         shown["status"] == status
     });

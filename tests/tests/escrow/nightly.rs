@@ -37,7 +37,7 @@ fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
     );
     wait_for(&registry, 1, "deposit-report example", "delivered");
     let [due] = shown("escrow.md", "See what is due");
-    due.repeat(|| registry.admin(1, &["duty", "list"]));
+    due.repeat(|| registry.try_admin(1, &["duty", "list"]));
 
     // the upload waits, so that later commands could get into the deposit
     let mut session = registry.session(1, "alpha");

@@ -5,8 +5,8 @@ use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
 
 /// The output of a command that must fail.
 fn refused(registry: &TestCluster, command: &str, more: &[&str]) -> String {
-    let (done, output) = registry.admin(1, &[&command.split(' ').collect::<Vec<_>>(), more].concat());
-    assert!(!done && !output.contains("panicked"), "{command}: {output}");
+    let output = registry.admin_refused(1, &[&command.split(' ').collect::<Vec<_>>(), more].concat());
+    assert!(!output.contains("panicked"), "{command}: {output}");
     output
 }
 

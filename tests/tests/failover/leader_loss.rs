@@ -16,8 +16,8 @@ fn status_reports_leader_and_lost_nodes() {
     let last = registry.nodes().find(|node| ![first, second].contains(node)).unwrap();
 
     // Consensus still names the last leader.
-    let (done, output) = registry.admin(last, &["cluster", "remove-node", &second.to_string(), "--yes"]);
-    assert!(!done && output.contains("nobody leads") && output.contains("until 2 of 3 run"), "{output}");
+    let output = registry.admin_refused(last, &["cluster", "remove-node", &second.to_string(), "--yes"]);
+    assert!(output.contains("nobody leads") && output.contains("until 2 of 3 run"), "{output}");
 
     // The first node returns, and serves WHOIS on another port.
     let old = registry.at(first, 7043).to_string();
@@ -25,9 +25,9 @@ fn status_reports_leader_and_lost_nodes() {
     registry.configure(&old, &new);
     registry.start_node(first);
     registry.wait_logged(&format!("node {first} answers again"));
-    let (done, output) = registry.admin(last, &["cluster", "status"]);
+    let output = registry.admin(last, &["cluster", "status"]);
     assert!(
-        done && output.contains(&format!("whois {new}")) && !output.contains(&format!("whois {old}")),
+        output.contains(&format!("whois {new}")) && !output.contains(&format!("whois {old}")),
         "{output}"
     );
     // For a dead node, only the address for its peers is known.

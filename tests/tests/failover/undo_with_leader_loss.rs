@@ -30,7 +30,7 @@ fn send_all(sessions: &mut [Session], count: usize, verb: &str, content: &str) {
 
 /// `null` while there is no leader.
 fn ask(registry: &TestCluster, node: u64, line: &str) -> Value {
-    let (is_done, output) = registry.admin(node, &Vec::from_iter(line.split(' ').chain(["--json"])));
+    let (is_done, output) = registry.try_admin(node, &Vec::from_iter(line.split(' ').chain(["--json"])));
     // A note can follow the reply.
     let reply = serde_json::Deserializer::from_str(&output).into_iter::<Value>().next();
     reply.and_then(Result::ok).filter(|_| is_done).unwrap_or_default()

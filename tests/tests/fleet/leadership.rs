@@ -21,9 +21,10 @@ fn a_drained_voter_hands_over_but_leads_when_nobody_else_can() {
         assert!(!output.contains("no node is available for epp"), "{output}");
     }
     registry.wait_until("the last voter leads", || registry.leader() == third);
-    let (is_done, output) = registry.admin(1, &["cluster", "transfer-leader", &first.to_string()]);
-    assert!(!is_done && output.contains("is drained"), "{output}");
-    assert!(!registry.admin(1, &["cluster", "drain", "9"]).0);
+    let output = registry.admin_refused(1, &["cluster", "transfer-leader", &first.to_string()]);
+    assert!(output.contains("is drained"), "{output}");
+    let output = registry.admin_refused(1, &["cluster", "drain", "9"]);
+    assert!(output.contains("node 9 is not a member"), "{output}");
 
     let last = admin(&registry, &format!("cluster drain {third}"));
     assert!(last.contains("Warning: no node is available for epp"), "{last}");
@@ -56,7 +57,7 @@ fn leadership_returns_to_a_preferred_voter_unless_somebody_objects() {
         registry.log().matches("because of prefer_leader").count()
     };
     let transfer = |registry: &TestCluster, to: &str| {
-        registry.wait_until("a transfer", || registry.admin(1, &["cluster", "transfer-leader", to]).0);
+        registry.wait_until("a transfer", || registry.try_admin(1, &["cluster", "transfer-leader", to]).0);
     };
 
     prefer(&mut registry, 2);
@@ -86,9 +87,9 @@ fn a_dead_edge_blocks_no_drill_and_the_upgrade_says_how_to_go_on() {
     }
 
     (1..=3).for_each(|node| registry.change_release(node, NEXT_RELEASE));
-    let (is_done, steps) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
+    let steps = registry.admin_refused(1, &["cluster", "upgrade", "--yes"]);
     assert!(
-        !is_done && steps.contains("cluster remove-node 4") && steps.contains("invite 127.0.0.1 --role edge"),
+        steps.contains("cluster remove-node 4") && steps.contains("invite 127.0.0.1 --role edge"),
         "{steps}"
     );
     admin(&registry, "cluster remove-node 4");
@@ -113,5 +114,6 @@ fn a_stuck_voter_fails_the_checks_before_a_stop() {
     });
     cluster.admin(1, "cluster can-stop 3");
     // It lacks few entries, but large ones.
-    assert!(cluster.try_admin(1, "cluster transfer-leader 3").1.contains("node 3 lacks"));
+    let (is_done, output) = cluster.try_admin(1, "cluster transfer-leader 3");
+    assert!(!is_done && output.contains("node 3 lacks"), "{output}");
 }

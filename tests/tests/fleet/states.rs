@@ -75,7 +75,7 @@ impl Site<'_> {
     fn expect_doctor_and_panel(&mut self, in_doctor: &str, in_panel: &str) {
         let row = self.row("/cluster");
         assert!(row.contains(in_panel), "{row}");
-        let (_, findings) = self.registry.admin(1, &["doctor"]);
+        let (_, findings) = self.registry.try_admin(1, &["doctor"]);
         assert!(findings.contains(in_doctor), "{findings}");
     }
 
@@ -127,7 +127,10 @@ fn joining_and_lagging(site: &mut Site<'_>, alerts: &Prometheus) {
         "{}",
         site.member()
     );
-    wait_until!(site.registry.admin(1, &["doctor"]).1.contains(" s behind the leader"), "doctor is silent");
+    wait_until!(
+        site.registry.try_admin(1, &["doctor"]).1.contains(" s behind the leader"),
+        "doctor is silent"
+    );
     alerts.wait_firing("NodeBehind");
     site.wan.set_link(EDGE, Link::NEAR);
     site.expect_checks([200; 4], "serving");
@@ -180,7 +183,7 @@ fn all_views_of_an_edge_agree() {
         site.expect_checks([200; 4], "serving");
         site.registry.kill(1);
         site.expect_checks([503, 503, 200, 200], "too old");
-        let (_, status) = site.registry.admin(EDGE, &["cluster", "status"]);
+        let status = site.registry.admin(EDGE, &["cluster", "status"]);
         assert!(
             status.contains("no leader") && status.contains("serving") && status.contains("node 1 is silent"),
             "{status}"

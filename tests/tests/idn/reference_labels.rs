@@ -76,7 +76,7 @@ fn the_idn_cases_of_icann_pass_and_notice_a_wrong_server() {
         ("--tld thin", Some("IDN_VARIANT_LABEL_NOT_BLOCKED")),
     ] {
         let arguments: Vec<_> = common.iter().map(String::as_str).chain(options.split(' ')).collect();
-        let (has_passed, output) = registry.admin(1, &arguments);
+        let (has_passed, output) = registry.try_admin(1, &arguments);
         assert!(
             has_passed == error.is_none() && output.contains(error.unwrap_or("idn-01")),
             "{options}\n{output}"

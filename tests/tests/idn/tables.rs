@@ -16,7 +16,9 @@ fn of_two_variants_at_two_nodes_exactly_one_is_registered() {
     let registry = TestCluster::start(3, 0);
     let Some(_) = copy_tables(&registry) else { return };
     apply(&registry, "shop", "idn = [\"fr.xml\"]");
-    (2..=3).for_each(|node| drop(registry.admin(node, &["tld", "show", "shop"])));
+    for node in 2..=3 {
+        registry.wait_until("the node has the TLD", || registry.try_admin(node, &["tld", "show", "shop"]).0);
+    }
     let barrier = Barrier::new(2);
     let race = |node, registrar, label: &str| {
         let mut session = registry.session(node, registrar);
@@ -125,9 +127,9 @@ fn bad_tables_are_refused_with_their_line() {
         ("../sv.txt", "policy.toml:2: idn: must name files beside this one"),
     ] {
         write("policy.toml", format!("zone = \"shop\"\nidn = [\"{file}\"]\n").as_bytes());
-        let (has_succeeded, output) =
-            registry.admin(1, &["tld", "plan", registry.data_dir.join("policy.toml").to_str().unwrap()]);
-        assert!(!has_succeeded && output.contains(expected), "{file}: {output}");
+        let output = registry
+            .admin_refused(1, &["tld", "plan", registry.data_dir.join("policy.toml").to_str().unwrap()]);
+        assert!(output.contains(expected), "{file}: {output}");
     }
     write("sv.txt", "a-z 0-9 -\nå ä ö\n".as_bytes());
     apply(&registry, "shop", "idn = [\"sv.txt\"]");

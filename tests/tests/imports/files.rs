@@ -4,22 +4,15 @@ use std::{fs, path::Path};
 use tempfile::TempDir;
 use tests::test_cluster::TestCluster;
 
-/// The output of a command, which must end as expected.
-#[track_caller]
-fn admin(registry: &TestCluster, succeeds: bool, arguments: &[&str]) -> String {
-    let (has_succeeded, output) = registry.admin(1, arguments);
-    assert_eq!(has_succeeded, succeeds, "{arguments:?}\n{output}");
-    output
-}
-
 /// Does the dry run, the import and the comparison. Returns the output of the dry run.
 fn import(registry: &TestCluster, files: &Path, number: usize) -> String {
     let files = files.to_str().unwrap();
     // it fails if registrars are missing
-    let (_, dry_run) = registry.admin(1, &["import", "try", files]);
-    admin(registry, true, &["import", "run", files, "--add-registrars", "--reason", "test"]);
-    admin(registry, true, &["import", "compare", files, "--reason", "test"]);
-    admin(registry, true, &["import", "end", &number.to_string(), "--reason", "test"]);
+    let (_, dry_run) = registry.try_admin(1, &["import", "try", files]);
+    assert!(dry_run.contains("Nothing was changed."), "{files}: {dry_run}");
+    registry.admin(1, &["import", "run", files, "--add-registrars", "--reason", "test"]);
+    registry.admin(1, &["import", "compare", files, "--reason", "test"]);
+    registry.admin(1, &["import", "end", &number.to_string(), "--reason", "test"]);
     dry_run
 }
 
@@ -93,14 +86,14 @@ fn files_are_imported_or_refused_with_the_cause() {
     for (files, expected) in REFUSED {
         let files = inputs.join(files);
         for step in [&["try"][..], &["run", "--reason", "test"], &["compare", "--reason", "test"]] {
-            let output = admin(&registry, false, &[&["import"], step, &[files.to_str().unwrap()]].concat());
+            let output = registry.admin_refused(1, &[&["import"], step, &[files.to_str().unwrap()]].concat());
             assert!(output.contains(expected), "{step:?}: {output}");
         }
     }
     let policy = inputs.join("attr.toml");
-    let plan = admin(&registry, true, &["tld", "plan", policy.to_str().unwrap()]);
+    let plan = registry.admin(1, &["tld", "plan", policy.to_str().unwrap()]);
     let plan = plan.split("--plan ").last().unwrap().split_whitespace().next().unwrap();
-    admin(&registry, true, &["tld", "apply", policy.to_str().unwrap(), "--plan", plan]);
+    registry.admin(1, &["tld", "apply", policy.to_str().unwrap(), "--plan", plan]);
     let dry_runs: String = ACCEPTED
         .iter()
         .zip(1..)
@@ -114,10 +107,10 @@ fn files_are_imported_or_refused_with_the_cause() {
 
     let folder = TempDir::new().unwrap();
     let copy = folder.path().join("copy");
-    admin(&registry, true, &["export", copy.to_str().unwrap(), "--reason", "test"]);
+    registry.admin(1, &["export", copy.to_str().unwrap(), "--reason", "test"]);
     for (file, key, expected) in IMPORTED {
         assert_row(&copy, file, key, expected);
     }
     // the escaped cells of the export mean what the registry has
-    admin(&registry, true, &["import", "compare", copy.to_str().unwrap(), "--reason", "test"]);
+    registry.admin(1, &["import", "compare", copy.to_str().unwrap(), "--reason", "test"]);
 }

@@ -1,11 +1,11 @@
 //! An administrator who needs four-eyes approval moves an unsigned TLD, and onboards its registrar.
 
 use crate::{
-    dnssec::{servers::run, signed_registry::admin},
+    dnssec::servers::run,
     doctor::{apply_remedy, expect},
 };
 use std::{fs, path::Path};
-use tests::{epp_session::Session, name_servers::are_installed, test_cluster::TestCluster};
+use tests::{admin_cli::admin, epp_session::Session, name_servers::are_installed, test_cluster::TestCluster};
 
 const POLICY: &str =
     "zone = 'xx'\nroid_suffix = 'XX'\ndata = 'minimum'\ndns = { servers = ['a.host.invalid'] }\n";
@@ -15,7 +15,7 @@ const DELEGATION: &str = "old1 NS a.host.invalid.\n";
 #[track_caller]
 fn as_operator(registry: &TestCluster, command: &str, expected: &str) -> String {
     let arguments = Vec::from_iter(command.split(' '));
-    let output = registry.admin_remote(1, &registry.data_dir.join("admin"), &arguments).1;
+    let output = registry.try_admin_remote(1, &registry.data_dir.join("admin"), &arguments).1;
     assert!(output.contains(expected), "{command}: {output}");
     output
 }
@@ -24,14 +24,14 @@ fn as_operator(registry: &TestCluster, command: &str, expected: &str) -> String 
 fn request_and_approve(registry: &TestCluster, command: &str) -> String {
     let output = as_operator(registry, command, "waits as approval ");
     let number = output.split("waits as approval ").nth(1).unwrap().split(',').next().unwrap();
-    admin(registry, 1, &format!("approval approve {number}"));
+    admin(registry, &format!("approval approve {number}"));
     output
 }
 
 #[test]
 fn a_move_and_an_onboarding_go_on_after_their_approvals() {
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
-    admin(&registry, 1, "user add second --role administrator");
+    admin(&registry, "user add second --role administrator");
     let dir = registry.data_dir.with_file_name("old");
     fs::create_dir_all(dir.join("export")).unwrap();
     for (file, text) in [
@@ -84,6 +84,6 @@ fn zone_files_of_bind_are_converted(registry: &TestCluster, dir: &Path) {
         let refusal = as_operator(registry, "move compare-zone", "named-compilezone");
         run(dir, "sh", &["-c", refusal.lines().last().unwrap()]);
         fs::rename(dir.join("xx.zone.flat"), dir.join("xx.zone")).unwrap();
-        assert!(admin(registry, 1, "move compare-zone").contains("1 records are equal"), "{line}");
+        assert!(admin(registry, "move compare-zone").contains("1 records are equal"), "{line}");
     }
 }

@@ -52,6 +52,7 @@ impl Workspace<'_> {
         command
     }
 
+    #[must_use]
     fn try_run(&self, line: &str) -> (bool, String) {
         let Output { status, stdout, stderr } = self.command(line).output().unwrap();
         let output = String::from_utf8_lossy(&stdout).into_owned() + &String::from_utf8_lossy(&stderr);
@@ -246,7 +247,7 @@ fn an_import_that_the_last_release_began_resumes() {
     }
     let old = earlier_release(LAST_RELEASE);
     let mut registry = TestCluster::start_released(old.join(THIS_RELEASE), 3);
-    assert!(registry.admin(1, &["tld", "create", "moved", "--roid-suffix", "MOVED"]).0);
+    registry.admin(1, &["tld", "create", "moved", "--roid-suffix", "MOVED"]);
 
     // Most domains are so large that the size ends a batch, before it has its number of objects.
     let servers = Vec::from_iter((0..10).map(|n| format!("ns{n}.{0}.{0}.{0}.invalid", "a".repeat(60))));
@@ -264,7 +265,7 @@ fn an_import_that_the_last_release_began_resumes() {
     importer.arg("--data-dir").arg(&registry.data_dir).args(arguments("run"));
     let mut importer = importer.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
     registry.wait_until("some domains are imported", || {
-        let (_, list) = registry.admin(1, &["--json", "import", "list"]);
+        let (_, list) = registry.try_admin(1, &["--json", "import", "list"]);
         serde_json::from_str::<serde_json::Value>(&list).unwrap()[0]["domains"].as_u64() > Some(0)
     });
     importer.kill().unwrap();
@@ -273,9 +274,9 @@ fn an_import_that_the_last_release_began_resumes() {
     assert!(registry.stop());
     (1..=3).for_each(|node| registry.set_program(node, program(THIS_RELEASE)));
     registry.start_nodes(&[1, 2, 3].into());
-    let (is_done, output) = registry.admin(1, &arguments("run"));
-    assert!(is_done && output.contains("resumes with batch"), "{output}");
-    let (_, output) = registry.admin(1, &arguments("compare"));
+    let output = registry.admin(1, &arguments("run"));
+    assert!(output.contains("resumes with batch"), "{output}");
+    let output = registry.admin(1, &arguments("compare"));
     assert!(output.contains("Both sides are equal"), "{output}");
 }
 
@@ -288,8 +289,7 @@ fn an_unreadable_row_and_what_needs_it_are_refused_with_true_reasons() {
     fs::write(files.path().join("domains.csv"), domains).unwrap();
     fs::write(files.path().join("hosts.csv"), hosts).unwrap();
 
-    let (is_clean, output) = registry.admin(1, &["import", "dry-run", files.path().to_str().unwrap()]);
-    assert!(!is_clean, "{output}");
+    let output = registry.admin_refused(1, &["import", "dry-run", files.path().to_str().unwrap()]);
     for reason in [
         "domains.csv:2: domain: far.example: expiry: \"9999-12-31\" is too far in the future",
         "far.example is neither in a readable row nor here",

@@ -54,7 +54,7 @@ impl Session {
         }
         if line.contains("admin clock advance") {
             // on a slow machine, the leader's job would close the month before the session does
-            self.shell("admin billing seller --invoice-day 0");
+            self.registry.admin(1, &["billing", "seller", "--invoice-day", "0"]);
         }
         // The sessions expect an open month here, but a job closes the figures of March within a minute.
         if line == "0 admin report show shop 2027-03" {
@@ -84,6 +84,7 @@ impl Session {
     }
 
     /// Returns the exit status with the standard output, or with the standard error if there is none.
+    #[must_use]
     fn shell(&self, command: &str) -> (i32, String) {
         let script = format!("admin() {{ namingo-admin --json \"$@\"; }}\n{command}");
         let mut shell = Command::new("sh");

@@ -51,7 +51,7 @@ fn keys_of_policies_are_still_accepted() {
     fs::write(dir.path().join("fr.txt"), "a-z 0-9 - é\n").unwrap();
     let probe = |line: &str| {
         fs::write(&file, toml(POLICY_BASE, line)).unwrap();
-        let (is_accepted, output) = registry.admin(1, &["tld", "plan", file.to_str().unwrap()]);
+        let (is_accepted, output) = registry.try_admin(1, &["tld", "plan", file.to_str().unwrap()]);
         if is_accepted { Ok(()) } else { Err(output) }
     };
     for invented in ["nothing = 1", "dns = { nothing = 1 }", r#"data = "nothing""#] {
@@ -63,7 +63,7 @@ fn keys_of_policies_are_still_accepted() {
 /// The keys that the programs know and the release's files don't have.
 pub fn missing_keys(release: &str) -> Vec<String> {
     let registry = TestCluster::start(1, 0);
-    let (_, exported) = registry.admin(1, &["tld", "export", "example"]);
+    let exported = registry.admin(1, &["tld", "export", "example"]);
     let policy = exported.parse::<toml::Table>().unwrap().into_iter().map(|(key, _)| (POLICY, key));
     let cluster = cluster_keys("").into_iter().map(|key| (CLUSTER, key));
     let is_recorded = |(file, key): &(&str, String)| {

@@ -31,18 +31,13 @@ fn start() -> TestCluster {
     );
     registry.configure("[repository]", &sections);
     registry.restart(3, 0);
-    let admin = |words: &[&str]| {
-        let (is_done, output) = registry.admin(1, words);
-        assert!(is_done, "{words:?}: {output}");
-        output
-    };
     let file = registry.data_dir.join("golden.toml");
     std::fs::write(&file, POLICY).unwrap();
     let file = file.to_str().unwrap();
-    let plan = admin(&["tld", "plan", file]);
+    let plan = registry.admin(1, &["tld", "plan", file]);
     let number = plan_number(&plan);
-    admin(&["tld", "apply", file, "--plan", number, "--reason", "test"]);
-    admin(&["zone", "provider", "add", "quay", "--server", &format!("127.0.0.1:{port}")]);
+    registry.admin(1, &["tld", "apply", file, "--plan", number, "--reason", "test"]);
+    registry.admin(1, &["zone", "provider", "add", "quay", "--server", &format!("127.0.0.1:{port}")]);
     let mut session = registry.session(1, "alpha");
     session.register("golden.example");
     session.expect("<logout/>", 1500);

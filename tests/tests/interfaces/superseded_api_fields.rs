@@ -13,9 +13,10 @@ fn post(registry: &TestCluster, name: &str, body: &Value) -> (u16, Value) {
 fn certificate_is_the_only_one_that_a_registrar_may_use() {
     let registry = TestCluster::start(1, 0);
     let [a, b, c] = ["11", "22", "33"].map(|digits| digits.repeat(32));
-    let update = |flags: &[&str]| registry.admin(1, &[&["registrar", "update", "alpha"], flags].concat()).0;
+    let update =
+        |flags: &[&str]| registry.try_admin(1, &[&["registrar", "update", "alpha"], flags].concat()).0;
     let assert_accepted = |expected: &[&String]| {
-        let shown = registry.admin(1, &["registrar", "show", "alpha", "--json"]).1;
+        let shown = registry.admin(1, &["registrar", "show", "alpha", "--json"]);
         let shown: Value = serde_json::from_str(&shown).unwrap();
         let all = shown["certificates"].as_array().unwrap().iter().map(|one| &one["fingerprint"]);
         assert_eq!(json!(all.collect::<Vec<_>>()), json!(expected));

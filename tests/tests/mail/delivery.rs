@@ -84,7 +84,7 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
         arrived().len() >= names.len(),
         "{:?} {}",
         arrived(),
-        registry.admin(1, &["mail", "status"]).1
+        registry.try_admin(1, &["mail", "status"]).1
     );
     let mails = server.mails();
     let ids: BTreeSet<&str> = mails.iter().map(|mail| header(mail, "Message-ID")).collect();
@@ -99,13 +99,13 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     let path = link(mail);
     let node = registry.leader();
     let wanted = |expected: bool| {
-        let (_, output) = registry.admin(node, &["verification", "show", "h-name-0", "--json"]);
+        let output = registry.admin(node, &["verification", "show", "h-name-0", "--json"]);
         assert_eq!(output.contains("\"wanted\""), expected, "{output}");
     };
     let (status, shown) = page(&registry, node, &path, None);
     assert!(status == "200" && shown.contains("name-0.test") && !shown.contains("set-cookie"), "{shown}");
     wanted(true);
-    let (_, domain) = registry.admin(node, &["domain", "show", "name-0.test"]);
+    let domain = registry.admin(node, &["domain", "show", "name-0.test"]);
     assert!(domain.contains("it leaves the zone, unless its registrant is verified"), "{domain}");
     let (status, shown) = page(&registry, node, &path, Some("answer=confirm"));
     assert_eq!(status, "200", "{shown}");
@@ -117,9 +117,9 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     // a returned mail is reported as a mail server would do it
     let mail = mails.iter().find(|mail| header(mail, "To").contains("secret-1@")).unwrap();
     let returned = ["mail", "returned", "--message-id", header(mail, "Message-ID")];
-    let (done, output) = registry.admin(node, &returned);
-    assert!(done && output.contains("h-name-1"), "{output}");
-    let (_, forged) = registry.admin(
+    let output = registry.admin(node, &returned);
+    assert!(output.contains("h-name-1"), "{output}");
+    let forged = registry.admin(
         node,
         &["mail", "returned", "--message-id", "1.0.0.00000000000000000000000000000000@a.example"],
     );
@@ -128,9 +128,9 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     // the server says at once that there is no such mailbox
     create(&registry, node, "name-gone", "gone@hidden.example");
     wait_until!(
-        registry.admin(node, &["verification", "show", "h-name-gone", "--json"]).1.contains("\"false\""),
+        registry.try_admin(node, &["verification", "show", "h-name-gone", "--json"]).1.contains("\"false\""),
         "{}",
-        registry.admin(node, &["mail", "status"]).1
+        registry.try_admin(node, &["mail", "status"]).1
     );
 
     let log = registry.log();

@@ -136,8 +136,7 @@ fn a_speedup_applies_only_to_the_jobs_that_it_names() {
 
 /// The active jobs of all nodes, as `node` shows them.
 pub fn jobs_at(registry: &TestCluster, node: u64) -> Vec<Value> {
-    let (done, output) = registry.admin(node, &["jobs", "status", "--json"]);
-    assert!(done, "{output}");
+    let output = registry.admin(node, &["jobs", "status", "--json"]);
     serde_json::from_str::<Value>(&output).unwrap()["jobs"].as_array().unwrap().clone()
 }
 
@@ -174,7 +173,7 @@ fn every_voter_shows_the_jobs_of_the_leader_and_only_the_leader_is_overdue() {
     }
 
     registry.kill(4);
-    let (_, text) = registry.admin(leader % 3 + 1, &["jobs", "status"]);
+    let text = registry.admin(leader % 3 + 1, &["jobs", "status"]);
     let lines: Vec<&str> = text.lines().collect();
     assert_eq!(lines[0], "nothing is held");
     assert_eq!(

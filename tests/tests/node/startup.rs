@@ -346,8 +346,8 @@ fn dev_serves_again_after_its_example_domain_is_purged() {
     assert!(registry.stop());
 
     registry.restart(1, 0);
-    let (exists, output) = registry.admin(1, &["domain", "show", "example.test"]);
-    assert!(!exists, "{output}");
+    let output = registry.admin_refused(1, &["domain", "show", "example.test", "--json"]);
+    assert!(output.contains(operations::ApiError::NOT_FOUND), "{output}");
 }
 
 #[test]
@@ -357,6 +357,6 @@ fn the_last_command_before_a_stop_is_in_the_epp_log() {
     assert!(registry.stop());
 
     registry.restart(1, 0);
-    let (_, found) = registry.admin(1, &["epp-log", "list", "last.example"]);
+    let found = registry.admin(1, &["epp-log", "list", "last.example"]);
     assert!(found.contains("domain:create"), "{found}");
 }

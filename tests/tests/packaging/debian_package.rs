@@ -69,6 +69,7 @@ fn start(root: &Path, unit: &str) -> Process {
 
 /// Runs a shell command as `nobody` without supplementary groups, as Postfix does. It sees the package's directories in
 /// their real places. Returns its exit status and output.
+#[must_use]
 fn as_nobody(root: &Path, script: &str) -> (i32, String) {
     let enter = "mount --bind run /run && mount --bind var/lib /var/lib && \
                  exec setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c \"$0\"";

@@ -19,7 +19,7 @@ fn only_findings_that_the_demo_does_not_expect_are_a_task() {
     assert_lacks(&client.get("/").text, &["Readiness checks incomplete"]);
 
     // The first backup and the zones come a little after the start.
-    wait_until!(client.get("/readiness").text.contains(CALM), "{}", registry.admin(1, &["doctor"]).1);
+    wait_until!(client.get("/readiness").text.contains(CALM), "{}", registry.try_admin(1, &["doctor"]).1);
     let inbox = client.get("/").text;
     assert!(inbox.contains(CALM) && inbox.contains("/readiness#demo-checklist"), "{inbox}");
     assert_has(&inbox, &["Send a reminder"]);

@@ -16,7 +16,7 @@ async fn form_survives_leader_failure() {
     browser.log_in("alpha").await;
     // The browser uses node 1, so another node must lead.
     let has_moved =
-        async || registry.admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;
+        async || registry.try_admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;
     browser.wait_until("node 2 as the leader", has_moved).await;
     let before = year_of_expiry(&registry);
     browser.open("/domains/example.test/renew").await;

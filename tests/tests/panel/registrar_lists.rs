@@ -16,9 +16,6 @@ fn name(number: usize) -> String {
 }
 
 fn fill(registry: &TestCluster, domains: usize) {
-    let admin = |words: &[&str]| {
-        admin_args(registry, words);
-    };
     thread::scope(|scope| {
         for first in 0..SESSIONS {
             let mut session = registry.session(1, "alpha");
@@ -29,11 +26,11 @@ fn fill(registry: &TestCluster, domains: usize) {
             });
         }
     });
-    admin(&["money", "account", "alpha", "EUR"]);
-    admin(&["money", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
+    admin_args(registry, &["money", "account", "alpha", "EUR"]);
+    admin_args(registry, &["money", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
     registry.set_policy("example", &PRICES);
     for number in 1..=domains / DOMAINS_PER_MESSAGE {
-        admin(&["domain", "hold", &name(number), "--reason", &format!("complaint {number}")]);
+        admin_args(registry, &["domain", "hold", &name(number), "--reason", &format!("complaint {number}")]);
     }
 }
 
@@ -51,7 +48,7 @@ async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
 
     // The browser uses node 1, so another node must lead.
     let has_moved =
-        async || registry.admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;
+        async || registry.try_admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;
     browser.wait_until("node 2 as the leader", has_moved).await;
 
     browser.log_in("alpha").await;

@@ -1,7 +1,7 @@
 //! What support sees of a registrar's EPP connections, on a node that did not serve them.
 
 use crate::panel::http_client::Client;
-use tests::{epp_session::Session, test_cluster::TestCluster};
+use tests::{admin_cli::admin, epp_session::Session, test_cluster::TestCluster};
 
 const WRONG_PASSWORD: &str = "old-Pass-2025";
 
@@ -60,10 +60,9 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
 }
 
 fn assert_cli_finds_commands_of_node_2(registry: &mut TestCluster, refused: &str) {
-    let run = |registry: &TestCluster, line: &str| registry.admin(1, &Vec::from_iter(line.split(' '))).1;
-    assert!(run(registry, &format!("epp-log show {refused}")).contains("curExpDate"));
-    assert!(run(registry, "epp-log list --until 2001-01-01").contains("No matching commands"));
-    assert!(run(registry, "epp-log list example.test 15:49").contains("--since and --until"));
+    assert!(admin(registry, &format!("epp-log show {refused}")).contains("curExpDate"));
+    assert!(admin(registry, "epp-log list --until 2001-01-01").contains("No matching commands"));
+    assert!(admin(registry, "epp-log list example.test 15:49").contains("--since and --until"));
 
     // More than one reply between nodes holds.
     let mut session = registry.session(2, "alpha");
@@ -71,14 +70,15 @@ fn assert_cli_finds_commands_of_node_2(registry: &mut TestCluster, refused: &str
         assert_eq!(session.create("login.example").expect("a response").code, 2302);
     }
     registry.wait_until("the export has every match", || {
-        let file = run(registry, "epp-log list 2302 --registrar alpha --since 1h --format csv");
+        let file = admin(registry, "epp-log list 2302 --registrar alpha --since 1h --format csv");
         file.matches(",login.example,2302,").count() == 300
     });
-    let table = run(registry, "epp-log list 2302");
+    let table = admin(registry, "epp-log list 2302");
     assert!(table.contains("use --cursor") && table.contains("Searched back to"), "{table}");
 
     registry.kill(2);
     registry.wait_until("the export names the missing node", || {
-        run(registry, "epp-log list 2302 --format csv").contains("Node 2 couldn't be searched")
+        let (_, file) = registry.try_admin(1, &["epp-log", "list", "2302", "--format", "csv"]);
+        file.contains("Node 2 couldn't be searched")
     });
 }

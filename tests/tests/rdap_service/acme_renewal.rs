@@ -174,7 +174,7 @@ fn renewal_follows_the_servers_window_and_its_retry_after() {
     };
     let wait_postponed = |registry: &TestCluster| {
         registry.wait_until("the job waits", || {
-            registry.admin(1, &["jobs", "status", "--json"]).1.contains("asks to wait until")
+            registry.try_admin(1, &["jobs", "status", "--json"]).1.contains("asks to wait until")
         });
     };
 

@@ -48,8 +48,9 @@ fn the_drop_list_the_look_up_page_and_epp_agree_on_the_drop_fee() {
     let fee = r#"{ hours = 24, EUR = ["500.00", "100.00", "20.00"] }"#;
     let keys = [("currencies", r#"["EUR"]"#), ("price", price), ("drop_fee", fee), ("drop_list", "true")];
     registry.set_policy("example", &keys);
-    let buy =
-        |fee: &str| registry.admin(1, &["epp", "--as", "alpha", "create", "gone.example", "--fee", fee]).0;
+    let buy = |fee: &str| {
+        registry.try_admin(1, &["epp", "--as", "alpha", "create", "gone.example", "--fee", fee]).0
+    };
     assert!(buy("9.00 EUR"));
     admin_args(&registry, &["clock", "advance", "10d"]);
     admin_args(&registry, &["domain", "delete", "gone.example", "--reason", "unused"]);

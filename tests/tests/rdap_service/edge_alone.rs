@@ -68,7 +68,7 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     let run = |more: &[&str]| {
         let service =
             ["rst", "run", "--json", "--rdap", &base, "--ca", ca.to_str().unwrap(), "--rdap-address", &v4];
-        let (is_passed, output) = registry.admin(2, &[&service[..], more].concat());
+        let (is_passed, output) = registry.try_admin(2, &[&service[..], more].concat());
         let report: Value = serde_json::from_str(&output).unwrap_or_else(|_| panic!("{output}"));
         let cases = |is_wanted: fn(&Value) -> bool| -> BTreeSet<String> {
             let findings = report["findings"]

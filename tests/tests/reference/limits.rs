@@ -67,10 +67,7 @@ fn the_epp_client_refuses_huge_files() {
     for (arguments, mib) in
         [(&["send", big][..], 64), (&["--certificate", big, "--key", big, "check", "a.test"], 1)]
     {
-        let (done, output) = registry.admin(1, &[&["epp", "--as", "alpha"], arguments].concat());
-        assert!(
-            !done && output.contains(&format!("big: the file is larger than the limit of {mib} MiB")),
-            "{output}"
-        );
+        let output = registry.admin_refused(1, &[&["epp", "--as", "alpha"], arguments].concat());
+        assert!(output.contains(&format!("big: the file is larger than the limit of {mib} MiB")), "{output}");
     }
 }

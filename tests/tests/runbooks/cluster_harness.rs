@@ -154,6 +154,7 @@ impl Deployment {
         output
     }
 
+    #[must_use]
     pub fn shell(&self, command: &str) -> (bool, String) {
         let programs = self.example.programs.display();
         let path = format!("{programs}:{}", std::env::var("PATH").unwrap_or_default());

@@ -21,8 +21,8 @@ fn the_upgrade_guide_raises_the_feature_level() {
             registry.change_release(3, NEXT_RELEASE);
         }
         let arguments: Vec<&str> = command.split(' ').skip(1).collect();
-        step.repeat(|| registry.admin(1, &arguments));
+        step.repeat(|| registry.try_admin(1, &arguments));
     }
-    let plan = registry.admin(1, &["cluster", "upgrade"]).1;
+    let plan = registry.admin(1, &["cluster", "upgrade"]);
     assert!(plan.contains("There is nothing to do"), "{plan}");
 }

@@ -17,6 +17,7 @@ fn home(registry: &TestCluster) -> &Path {
 }
 
 /// Runs a command as it is typed. The guides use the default data directory, so it is removed from the output.
+#[must_use]
 fn type_in(registry: &TestCluster, command: &str) -> (bool, String) {
     let arguments = command.strip_prefix("namingo-admin ").unwrap();
     let ran = Command::new("sh")
@@ -30,13 +31,15 @@ fn type_in(registry: &TestCluster, command: &str) -> (bool, String) {
     (ran.status.success(), printed(&ran).replace(&option, ""))
 }
 
-fn run(registry: &TestCluster, command: &str) {
+#[track_caller]
+fn run(registry: &TestCluster, command: &str) -> String {
     let (is_done, output) = type_in(registry, command);
     assert!(is_done, "$ {command}\n{output}");
+    output
 }
 
 fn check(registry: &TestCluster, step: &Step) {
-    step.check(&type_in(registry, &step.command).1);
+    step.check(&run(registry, &step.command));
 }
 
 fn wait_for(registry: &TestCluster, step: &Step) {
@@ -106,7 +109,9 @@ fn an_import_and_its_zone_look_as_in_the_guides() {
     let [dry_run, comparison] = shown("migrate.md", "Import");
     let files = home(&registry).join("files");
     write_export(&files, "cafe.example,omega,2028-01-01,ns.lost.example.net\n");
-    check(&registry, &dry_run);
+    let (is_clean, output) = type_in(&registry, &dry_run.command);
+    assert!(!is_clean, "{output}");
+    dry_run.check(&output);
     write_export(&files, "");
     run(&registry, "namingo-admin import run files --add-registrars --reason test");
     check(&registry, &comparison);

@@ -54,9 +54,9 @@ fn a_sandbox_takes_the_policy_of_production_and_neither_becomes_the_other() {
         for text in [rdap, greeting, whois(registry.at(1, 7043), "example.test").unwrap()] {
             assert_eq!(text.to_lowercase().contains("sandbox"), is_sandbox, "{text}");
         }
-        assert_eq!(registry.admin(1, &["registrar", "checklist"]).0, is_sandbox);
+        assert_eq!(registry.try_admin(1, &["registrar", "checklist"]).0, is_sandbox);
     }
-    let (_, findings) = sandbox.admin(1, &["doctor"]);
+    let (_, findings) = sandbox.try_admin(1, &["doctor"]);
     assert_has(&findings, "No backups are configured");
     assert!(!findings.contains("escrow agent") && !findings.contains("serials"), "{findings}");
 

@@ -62,10 +62,10 @@ impl Launch {
         let cluster = TestCluster::start_with_fixed_clock(1, "2023-01-01T00:00:00Z");
         let mut launch =
             Launch { cluster, data, sessions: Vec::new(), responses: Vec::new(), failures: Vec::new() };
-        launch.admin("tmch trust --ca @icann-tmch-pilot.crt");
-        launch.admin("tmch load crl @icann-tmch-pilot.crl");
-        launch.admin("tmch load smdrl @smdrl.csv --unsigned");
-        launch.admin("tmch load dnl @dnl.csv --unsigned");
+        launch.run("tmch trust --ca @icann-tmch-pilot.crt");
+        launch.run("tmch load crl @icann-tmch-pilot.crl");
+        launch.run("tmch load smdrl @smdrl.csv --unsigned");
+        launch.run("tmch load dnl @dnl.csv --unsigned");
 
         fs::write(
             launch.cluster.data_dir.join("und.txt"),
@@ -79,23 +79,21 @@ impl Launch {
         launch.add_tld("end", "sunrise", "end-date-sunrise", prices);
 
         for registrar in ["alpha", "beta"] {
-            launch.admin(&format!("money account {registrar} EUR --limit 1000.00"));
+            launch.run(&format!("money account {registrar} EUR --limit 1000.00"));
             launch.sessions.push(launch.cluster.session(1, registrar));
         }
         launch
     }
 
-    /// Runs the CLI. `@` stands for the folder with ICANN's files.
-    fn try_admin(&self, line: &str) -> (bool, String) {
+    /// `@` stands for the folder with ICANN's files.
+    fn arguments(&self, line: &str) -> Vec<String> {
         let folder = format!("{}/", self.data.display());
-        let words: Vec<String> = line.split(' ').map(|word| word.replace('@', &folder)).collect();
-        self.cluster.admin(1, &words.iter().map(String::as_str).collect::<Vec<_>>())
+        line.split(' ').map(|word| word.replace('@', &folder)).collect()
     }
 
-    fn admin(&self, line: &str) -> String {
-        let (is_done, output) = self.try_admin(line);
-        assert!(is_done, "{line}: {output}");
-        output
+    #[track_caller]
+    fn run(&self, line: &str) {
+        self.cluster.admin(1, &Vec::from_iter(self.arguments(line).iter().map(String::as_str)));
     }
 
     fn add_tld(&self, tld: &str, phase: &str, kind: &str, more: &str) {
@@ -210,7 +208,8 @@ impl Launch {
         for (line, errors) in
             [(run, &errors[..0]), (end_date.as_str(), &errors[..0]), (faulty.as_str(), &errors[..])]
         {
-            let (is_passed, report) = self.try_admin(line);
+            let (is_passed, report) =
+                self.cluster.try_admin(1, &Vec::from_iter(self.arguments(line).iter().map(String::as_str)));
             let values: BTreeSet<&str> = report.split('"').collect();
             let mut wanted = errors.iter().chain(&["a valid mark is accepted", "a valid notice is accepted"]);
             if is_passed != errors.is_empty() || !wanted.all(|value| values.contains(value)) {
@@ -234,8 +233,8 @@ impl Launch {
         self.expect(BETA, &info, 1000, "<mark:markName>Test &amp; Validate<");
         self.expect(ALPHA, &info, 2201, "");
 
-        self.admin("clock advance 3d");
-        self.admin(&format!("application allocate {name} {id} --reason auction"));
+        self.run("clock advance 3d");
+        self.run(&format!("application allocate {name} {id} --reason auction"));
         assert_eq!(rdap_status(), 200);
         for (registrar, result, balance) in
             [(ALPHA, "paResult=\"0\"", "balance>0.00<"), (BETA, "paResult=\"1\"", "balance>-70.00<")]

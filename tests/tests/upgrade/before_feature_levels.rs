@@ -135,8 +135,7 @@ fn assert_same_logins(registry: &TestCluster) {
         let response = Session::open(at).try_login(registrar, password).unwrap();
         assert!(matches!(response.code, 2200 | 2501), "{registrar}: {}", response.xml);
     }
-    let (done, output) = registry.admin_remote(1, &registry.data_dir.join("admin"), &["tld", "list"]);
-    assert!(done, "{output}");
+    registry.admin_remote(1, &registry.data_dir.join("admin"), &["tld", "list"]);
 }
 
 fn assert_as_before(registry: &TestCluster) {

@@ -25,7 +25,7 @@ fn transfer(operation: &str, name: &str, auth_info: &str) -> String {
 
 /// Whether a node has reached the newest level, and shows no build.
 fn has_indexes(registry: &TestCluster, node: u64) -> bool {
-    let (_, output) = registry.admin(node, &["cluster", "status", "--json"]);
+    let (_, output) = registry.try_admin(node, &["cluster", "status", "--json"]);
     let status: Value = serde_json::from_str(&output).unwrap_or_default();
     status["level"] == NEWEST && status["index_build"].is_null()
 }

@@ -79,7 +79,7 @@ fn is_leader(registry: &TestCluster, node: u64) -> bool {
 fn make_leader(registry: &TestCluster, node: u64) {
     registry.wait_until(&format!("node {node} leads"), || {
         is_leader(registry, node) || {
-            registry.admin(node, &["cluster", "transfer-leader", &node.to_string()]);
+            let _ = registry.try_admin(node, &["cluster", "transfer-leader", &node.to_string()]);
             is_leader(registry, node)
         }
     });
@@ -124,7 +124,7 @@ fn assert_new_drills_are_refused(registry: &TestCluster, mix: &Mix) {
     let node = if mix.minority == old_program() { 1 } else { 3 };
     for kind in ["slow-disk", "stuck-link"] {
         registry.wait_until("the drill is refused", || {
-            registry.admin(node, &["drill", kind]).1.contains("upgrade all voters first")
+            registry.try_admin(node, &["drill", kind]).1.contains("upgrade all voters first")
         });
     }
     assert!(!registry.log().contains("a drill begins"), "{}", registry.log());
@@ -171,7 +171,7 @@ fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back()
 fn hands_over_in_the_next_term(registry: &TestCluster) -> bool {
     make_leader(registry, 1);
     let term = raft_metric(registry, 1, "term");
-    registry.admin(1, &["cluster", "transfer-leader", "3"]);
+    let _ = registry.try_admin(1, &["cluster", "transfer-leader", "3"]);
     is_leader(registry, 3) && raft_metric(registry, 3, "term") == term + 1
 }
 
@@ -209,8 +209,8 @@ fn add_voter(registry: &mut TestCluster, node: u64, like: u64, path: &Path) {
     let [raft, admin, metrics] = [7001, 7091, 7090].map(|port| registry.at(node, port).to_string());
     let command = ["cluster", "add-node", "--role", "voter", "--config", config.to_str().unwrap()];
     let services = ["--raft", &raft, "--admin", &admin, "--metrics", &metrics];
-    let (done, output) = registry.admin(like, &[&command[..], &services[..]].concat());
-    assert!(done && output.contains(&format!("[node.{node}]")), "{output}");
+    let output = registry.admin(like, &[&command[..], &services[..]].concat());
+    assert!(output.contains(&format!("[node.{node}]")), "{output}");
 
     registry.set_program(node, path.to_owned());
     registry.spawn_node(node);
@@ -235,7 +235,7 @@ fn voters_are_added_and_removed_while_the_leader_changes() {
         for (node, leader, members) in [("4", 1, 4), ("5", 3, 3)] {
             make_leader(registry, leader);
             registry.wait_until("the voter is removed", || {
-                registry.admin(4 - leader, &["cluster", "remove-node", node, "--yes"]);
+                let _ = registry.try_admin(4 - leader, &["cluster", "remove-node", node, "--yes"]);
                 (1..=3).all(|voter| raft_metric(registry, voter, "members") == members)
             });
             load.wait_for(3, registry);
@@ -318,11 +318,9 @@ fn the_epp_log_of_an_old_node_is_searched_by_time() {
         session.create("contested.example").expect("a response");
     }
 
-    let export = |period: &str| {
-        let line = format!("epp-log list contested --format csv {period}");
-        registry.admin(3, &Vec::from_iter(line.split(' '))).1
-    };
-    registry
-        .wait_until("all commands are found", || export("--since 1h").matches("contested").count() == 300);
-    assert!(!export("--until 1h").contains("contested"));
+    let export = |bound: &'static str| ["epp-log", "list", "contested", "--format", "csv", bound, "1h"];
+    registry.wait_until("all commands are found", || {
+        registry.try_admin(3, &export("--since")).1.matches("contested").count() == 300
+    });
+    assert!(!registry.admin(3, &export("--until")).contains("contested"));
 }

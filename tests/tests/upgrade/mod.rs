@@ -22,8 +22,9 @@ use tests::{
 const NEXT: u8 = NEWEST + 1;
 
 /// Asks a node of the next release for something that came with it.
+#[must_use]
 fn use_new_feature(registry: &TestCluster, node: u64) -> (bool, String) {
-    registry.admin(node, &["token", "add", "example", "--label", "bank"])
+    registry.try_admin(node, &["token", "add", "example", "--label", "bank"])
 }
 
 /// All members have the same state.
@@ -46,7 +47,7 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
             !done && output.contains(&format!("needs feature level {NEXT}, but the cluster is at level")),
             "{output}"
         );
-        let (raised, output) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
+        let (raised, output) = registry.try_admin(1, &["cluster", "upgrade", "--yes"]);
         if node < 4 {
             assert!(!raised && output.contains(&format!("Level {NEXT} waits for these nodes")), "{output}");
         } else {
@@ -85,7 +86,8 @@ fn a_restored_cluster_upgrades_under_writes_like_a_new_one() {
             registry.change_release(node, NEXT_RELEASE);
             load.wait_for(5, &registry);
         }
-        registry.wait_until("the level is raised", || registry.admin(1, &["cluster", "upgrade", "--yes"]).0);
+        registry
+            .wait_until("the level is raised", || registry.try_admin(1, &["cluster", "upgrade", "--yes"]).0);
         let (done, output) = use_new_feature(&registry, 2);
         assert!(done, "{output}");
         verify(&registry, &load.stop());
@@ -94,8 +96,8 @@ fn a_restored_cluster_upgrades_under_writes_like_a_new_one() {
 
 #[test]
 fn a_new_cluster_needs_no_upgrade() {
-    let (done, output) = TestCluster::start(1, 0).admin(1, &["cluster", "upgrade"]);
-    assert!(done && output.contains(&format!("uses feature level {NEWEST}.")), "{output}");
+    let output = TestCluster::start(1, 0).admin(1, &["cluster", "upgrade"]);
+    assert!(output.contains(&format!("uses feature level {NEWEST}.")), "{output}");
 }
 
 #[test]
@@ -111,7 +113,7 @@ fn nodes_move_to_other_addresses_and_names() {
         registry.start_node(node);
         wait_within!(
             Duration::from_secs(30),
-            registry.admin(1, &["cluster", "status"]).1.contains(&format!("raft {new}")),
+            registry.try_admin(1, &["cluster", "status"]).1.contains(&format!("raft {new}")),
             "the cluster looks for node {node} elsewhere: {}",
             registry.log()
         );

@@ -147,8 +147,7 @@ fn lines(text: &str) -> impl Iterator<Item = &str> {
 fn run_queries<'q>(registry: &TestCluster, questions: impl Iterator<Item = &'q str>) -> Value {
     let response = |query: &str| {
         let words: Vec<&str> = query.split(' ').chain(["--json"]).collect();
-        let (done, output) = registry.admin(1, &words);
-        assert!(done, "{query}: {output}");
+        let output = registry.admin(1, &words);
         // some answers are texts
         (query.to_owned(), serde_json::from_str(&output).unwrap_or(Value::String(output)))
     };
@@ -389,7 +388,7 @@ fn keep() {
     let dir = tempfile::tempdir().unwrap();
     FILES.iter().for_each(|(name, text)| fs::write(dir.path().join(name), text).unwrap());
     let dir = dir.path().to_str().unwrap();
-    let plan = |file: &str| plan_number(&registry.admin(1, &["tld", "plan", file]).1).to_owned();
+    let plan = |file: &str| plan_number(&registry.admin(1, &["tld", "plan", file])).to_owned();
     let expand = |word: &str| word.replace('|', " ").replace("DIR", dir);
     for command in lines(COMMANDS) {
         let mut words: Vec<String> = command.split(' ').map(expand).collect();
@@ -397,8 +396,7 @@ fn keep() {
             words[at] = plan(&words[2]);
         }
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let (done, output) = registry.admin(1, &words);
-        assert!(done, "{command}: {output}");
+        registry.admin(1, &words);
     }
     register(&registry);
     raise_alarm(&registry, "alpha");

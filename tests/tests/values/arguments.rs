@@ -16,7 +16,7 @@ fn every_command_reads_the_same_forms() {
     let mut expect = |command: &str, value: &str, expected: &str| {
         let arguments: Vec<_> =
             command.split(' ').map(|word| if word == "_" { value } else { word }).collect();
-        let (is_done, output) = registry.admin(1, &arguments);
+        let (is_done, output) = registry.try_admin(1, &arguments);
         if !is_done || !output.contains(expected) {
             findings.push(format!("{arguments:?}: {output}"));
         }
@@ -48,9 +48,8 @@ fn every_command_reads_the_same_forms() {
     assert!(findings.is_empty(), "{}", findings.join("\n"));
 
     for amount in ["1.250 EUR", "250", "$250 EUR", "250 EUR USD"] {
-        let (is_done, output) =
-            registry.admin(1, &["billing", "pay", "alpha", amount, "--reference", "three"]);
-        assert!(!is_done && output.contains("amount"), "{amount}: {output}");
+        let output = registry.admin_refused(1, &["billing", "pay", "alpha", amount, "--reference", "three"]);
+        assert!(output.contains("amount"), "{amount}: {output}");
     }
     assert_eq!(staff.client.get("/search?q=exam+registrar:alpha").location, "/domains/example.test");
     assert_eq!(staff.client.get("/search?q=exam+registrar:beta").location, "");
@@ -81,7 +80,7 @@ fn imports_whole_ds_records(registry: &TestCluster) {
     let import = |name: &str| {
         fs::write(folder.path().join("domains.csv"), format!("name,registrar,expiry,ds\n{name},{rest}\n"))
             .unwrap();
-        registry.admin(1, &["import", "run", "--reason", "test", folder.path().to_str().unwrap()])
+        registry.try_admin(1, &["import", "run", "--reason", "test", folder.path().to_str().unwrap()])
     };
 
     let (is_done, output) = import("other.example");
@@ -108,8 +107,9 @@ fn a_certificate_is_accepted_only_if_it_can_log_in() {
             .stdout
     };
     let file = folder.path().join("crt");
-    let refusal =
-        || registry.admin(1, &["registrar", "update", "beta", "--certificate", file.to_str().unwrap()]).1;
+    let refusal = || {
+        registry.admin_refused(1, &["registrar", "update", "beta", "--certificate", file.to_str().unwrap()])
+    };
     let create =
         |key: &str| openssl(&format!("req -x509 -subj /CN=beta -nodes -keyout key -out crt -newkey {key}"));
 
@@ -155,4 +155,10 @@ fn a_certificate_is_accepted_only_if_it_can_log_in() {
             .unwrap();
         assert!(String::from_utf8_lossy(&output.stdout).contains("code=\"1000\""), "{key}: {output:?}");
     }
+}
+
+#[test]
+#[should_panic(expected = r#"["billing", "acount", "alpha", "EUR"] failed at node 1"#)]
+fn a_misspelt_command_fails_the_test() {
+    TestCluster::start(1, 0).admin(1, &["billing", "acount", "alpha", "EUR"]);
 }

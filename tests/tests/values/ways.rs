@@ -275,7 +275,7 @@ fn by_import(registry: &TestCluster, objects: &[Object]) -> Vec<Verdict> {
 
     let options = "--tld test --skip-refused --add-registrars --reason test".split(' ');
     let words = Vec::from_iter(["import", "run", folder.to_str().unwrap()].into_iter().chain(options));
-    let (_, report) = registry.admin(1, &words);
+    let (_, report) = registry.try_admin(1, &words);
     println!("{report}");
     assert!(report.contains("they become A-labels"));
     crate::escrow::run(registry, 1, "import finish 1 --reason test", &[]);

@@ -89,9 +89,9 @@ fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
         _ = admin(&registry, "tld pause isle --until 2027-03-21T12:00Z --reason flood");
     });
     assert!(admin(&registry, "tld show isle").contains("2027-03-21T12:00"));
-    let (is_done, output) =
-        registry.admin(1, &["tld", "pause", "isle", "--until", "2027-03-20", "--reason", "x"]);
-    assert!(!is_done && output.contains("not shortened"), "{output}");
+    let output =
+        registry.admin_refused(1, &["tld", "pause", "isle", "--until", "2027-03-20", "--reason", "x"]);
+    assert!(output.contains("not shortened"), "{output}");
 
     with_writes(&registry, "expiry", "2027-03-11", || advance("10d", "defer"));
     assert!(show().contains("it leaves the zone, if nobody renews it"), "{}", show());
@@ -118,7 +118,7 @@ fn the_plan_and_doctor_report_own_names() {
     tests::admin_cli::apply_policy(&registry, &file);
 
     let findings = || {
-        let (_, output) = registry.admin(1, &["doctor", "--json"]);
+        let (_, output) = registry.try_admin(1, &["doctor", "--json"]);
         let report: Value = serde_json::Deserializer::from_str(&output).into_iter().next().unwrap().unwrap();
         let own = report["findings"].as_array().unwrap().iter().filter(|it| it["check"] == "own-names");
         own.map(|it| format!("{} {}", it["subject"].as_str().unwrap(), it["status"].as_str().unwrap()))
@@ -173,7 +173,7 @@ fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
     assert!(error_of(bad).unwrap().starts_with("it lacks the delegation of n"));
     assert!(admin(&registry, "zone status").contains("lacks the delegation"));
     // The other server is named too while it still loads the zone.
-    let (_, doctor) = registry.admin(1, &["doctor"]);
+    let (_, doctor) = registry.try_admin(1, &["doctor"]);
     let names_it = |line: &str| line.contains("is not served by") && line.contains(&bad.to_string());
     assert!(doctor.lines().any(names_it), "{doctor}");
 

@@ -76,7 +76,7 @@ fn resolves_at_knot_nsd_and_bind_across_leader_crash() {
     // once all have it, the new leader says so
     let until = Instant::now() + Duration::from_secs(60);
     loop {
-        let (_, output) = registry.admin(registry.leader(), &["zone", "status"]);
+        let (_, output) = registry.try_admin(registry.leader(), &["zone", "status"]);
         if output.matches("current").count() == 3 {
             break;
         }
@@ -210,7 +210,7 @@ fn badly_signed_zone_is_not_distributed() {
 fn wait_status(registry: &TestCluster, is_wanted: impl Fn(&serde_json::Value) -> bool) {
     let until = Instant::now() + Duration::from_secs(60);
     loop {
-        let (_, output) = registry.admin(1, &["zone", "status", "--json"]);
+        let (_, output) = registry.try_admin(1, &["zone", "status", "--json"]);
         let zones: Vec<serde_json::Value> = serde_json::from_str(&output).unwrap();
         if is_wanted(&zones.iter().find(|zone| zone["zone"] == "example").unwrap()["secondaries"][0]) {
             return;
@@ -263,7 +263,7 @@ fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
         create(&mut session, &format!("steady-{n}.example"));
     }
     arrives(&signer, "steady-2.example");
-    let (_, output) = registry.admin(1, &["zone", "status"]);
+    let output = registry.admin(1, &["zone", "status"]);
     assert!(output.contains("current") && !output.contains("raise-serial"), "{output}");
 
     let prometheus = Prometheus::watch(&registry);
@@ -297,16 +297,16 @@ fn a_server_with_the_serial_of_the_former_registry_gets_a_hint_that_works() {
     let knot = NameServer::start(&former, location, &ports, ("quay", &secret));
     knot.wait_for(&["example", "SOA"], "SOA");
     let high = knot.serial().unwrap() + 1_000_000;
-    assert!(former.admin(1, &["zone", "raise-serial", "example", "--above", &high.to_string()]).0);
+    former.admin(1, &["zone", "raise-serial", "example", "--above", &high.to_string()]);
     knot.wait_for(&["example", "SOA"], &(high + 1).to_string());
 
     registry.set_policy("example", &[("dns", DNS)]);
     registry.provider("quay", &[knot.at], &[]);
     create(&mut registry.session(1, "alpha"), "new.example");
     wait_status(&registry, |server| server["serial"] == high + 1 && server["behind_s"].as_u64() > Some(0));
-    let (_, output) = registry.admin(1, &["zone", "status"]);
+    let output = registry.admin(1, &["zone", "status"]);
     let above = (high + 1).to_string();
     assert!(output.contains(&format!("zone raise-serial example --above {above}")), "{output}");
-    assert!(registry.admin(1, &["zone", "raise-serial", "example", "--above", &above]).0);
-    assert!(!registry.admin(1, &["zone", "status"]).1.contains("ahead of the registry"));
+    registry.admin(1, &["zone", "raise-serial", "example", "--above", &above]);
+    assert!(!registry.admin(1, &["zone", "status"]).contains("ahead of the registry"));
 }

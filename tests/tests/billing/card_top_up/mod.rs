@@ -32,7 +32,7 @@ struct TopUps {
 
 impl TopUps {
     fn entries(&self) -> Vec<String> {
-        let (is_done, output) = self.registry.admin(1, &["billing", "statement", "alpha", "EUR"]);
+        let (is_done, output) = self.registry.try_admin(1, &["billing", "statement", "alpha", "EUR"]);
         if is_done { card_entries(&output) } else { vec![output] }
     }
 
@@ -118,7 +118,7 @@ impl TopUps {
     }
 
     fn a_lasting_refusal_is_reported_until_it_ends(&mut self) {
-        let doctor = |run: &TopUps| run.registry.admin(1, &["doctor"]).1;
+        let doctor = |run: &TopUps| run.registry.try_admin(1, &["doctor"]).1;
         self.mock.state().is_read_only = true;
         let (status, page) = self.post_form("amount=40&currency=EUR");
         assert!(status == 422 && page.contains("Stripe key lacks a permission"), "{page}");
@@ -138,7 +138,7 @@ impl TopUps {
             "balance_transactions": [moved("txn_3", -11_000), moved("txn_4", 1100)],
         }));
         self.expect(&["dp_2 txn_3 -100.00"]);
-        let waiting = || self.registry.admin(1, &["billing", "transactions", "--unassigned"]).1;
+        let waiting = || self.registry.try_admin(1, &["billing", "transactions", "--unassigned"]).1;
         self.registry.wait_until("the returned part waits", || waiting().contains("10.00 EUR"));
         self.expect(&[]);
     }
@@ -194,7 +194,7 @@ fn each_amount_of_a_top_up_is_posted_once() {
 
     let registry = &run.registry;
     registry.wait_until("node 2 leads", || {
-        registry.admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2
+        registry.try_admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2
     });
     run.pay(30);
     // The leader dies while it fetches or posts the payment.

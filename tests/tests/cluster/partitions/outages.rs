@@ -75,6 +75,7 @@ impl Setup {
         self.process = Some(Process::spawn(command.stderr(log)));
     }
 
+    #[must_use]
     fn run_edge(&self) -> Output {
         self.command().arg("--partitions").arg(self.north.data_dir.join("partitions.toml")).output().unwrap()
     }

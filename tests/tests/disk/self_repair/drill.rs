@@ -6,12 +6,13 @@ use storage::STATE_FILE;
 use tests::{full_disk_tmpfs::SmallDisk, test_cluster::TestCluster};
 
 /// Node 1 leads and observes, so the drill is for node 2.
+#[must_use]
 fn drill(registry: &TestCluster) -> (bool, String) {
     registry.wait_until("node 1 leads sound nodes", || {
         registry.nodes().all(|node| is_sound(registry, node))
-            && registry.admin(1, &["cluster", "transfer-leader", "1"]).0
+            && registry.try_admin(1, &["cluster", "transfer-leader", "1"]).0
     });
-    registry.admin(1, &["drill", "damaged-disk"])
+    registry.try_admin(1, &["drill", "damaged-disk"])
 }
 
 #[test]

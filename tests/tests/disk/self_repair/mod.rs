@@ -59,7 +59,7 @@ fn a_damaged_node_repairs_itself_once_a_day() {
     registry.start_node(1);
     registry.speedup = "";
     registry.wait_until("node 1 leads", || {
-        is_sound(&registry, 1) && registry.admin(1, &["cluster", "transfer-leader", "1"]).0
+        is_sound(&registry, 1) && registry.try_admin(1, &["cluster", "transfer-leader", "1"]).0
     });
     let file = fs::File::options().write(true).open(data_file(&registry, 1, STATE_FILE)).unwrap();
     file.set_len(4096).unwrap();

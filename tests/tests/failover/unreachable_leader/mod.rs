@@ -38,7 +38,7 @@ fn follower_that_cannot_forward_is_not_ready_and_the_leader_hands_over() {
 
     // While node 3 hangs, nobody can take over.
     registry.pause(3);
-    registry.wait_until("node 1 leads", || registry.admin(1, &["cluster", "transfer-leader", "1"]).0);
+    registry.wait_until("node 1 leads", || registry.try_admin(1, &["cluster", "transfer-leader", "1"]).0);
     firewall.set(ProxyMode::Refuse);
     let reason = format!("can't reach the leader, node 1, at {}", firewall.at);
     registry.wait_until("node 2 says whom it can't reach", || {

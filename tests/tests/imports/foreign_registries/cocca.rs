@@ -14,7 +14,7 @@ fn imports_a_cocca_export() {
     let folder = TempDir::new().unwrap();
     assert_data_loss_fails(&registry, folder.path());
 
-    let (_, dry_run) = registry.admin(1, &["import", "try", FILES, "--mend"]);
+    let (_, dry_run) = registry.try_admin(1, &["import", "try", FILES, "--mend"]);
     let expected =
         ["CoCCA export", "the column Billing E-mail", "domain_status_excluded is serverHold", "new ROIDs"];
     assert_has(&dry_run, &expected);
@@ -52,7 +52,7 @@ fn imports_a_cocca_export() {
 fn assert_data_loss_fails(registry: &TestCluster, folder: &Path) {
     let domains = "name,registrar_id,expiry_date,NameServer_1,key_tag\nsigned.moved,alpha,2028-01-01,,4711\n";
     fs::write(folder.join("Domains.csv"), domains).unwrap();
-    let (_, output) = registry.admin(1, &["import", "try", folder.to_str().unwrap()]);
+    let output = registry.admin_refused(1, &["import", "try", folder.to_str().unwrap()]);
     assert_has(&output, &["values in the column \"key_tag\"", "Domains.csv:2"]);
     assert!(!output.contains("Everything can"), "{output}");
 }

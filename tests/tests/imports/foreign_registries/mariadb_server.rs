@@ -68,6 +68,7 @@ impl MariaDb {
         String::from_utf8(output.stdout).unwrap().trim().to_owned()
     }
 
+    #[must_use]
     fn try_sql(&self, statements: &str) -> Output {
         let mut client = Command::new("mariadb");
         client.args(self.options()).args(["--default-character-set=utf8mb4", "--skip-column-names"]);

@@ -13,6 +13,7 @@ const DOMAIN: &str = "xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"";
 const CONTACT: &str = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
 
 /// Returns whether the script succeeded, and its output.
+#[must_use]
 fn export(database: &MariaDb, folder: &Path, options: &[&str]) -> (bool, String) {
     let mut script = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/from-php-namingo"));
     let (options, suffix): (Vec<&str>, Vec<&str>) =
