@@ -11,6 +11,7 @@ mod golden;
 mod rng;
 mod schemas;
 mod seed;
+mod size;
 mod test_files;
 
 #[cfg(feature = "tls")]
@@ -22,4 +23,5 @@ pub use golden::{assert_golden, update_golden};
 pub use rng::Rng;
 pub use schemas::{csv_escrow_schema, epp_schema, escrow_schema, schema_path};
 pub use seed::{assert_reached, seed, seeds};
+pub use size::{by_size, is_full_size};
 pub use test_files::{data, not_installed, shared, unpacked};
