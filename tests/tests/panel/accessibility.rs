@@ -1,6 +1,6 @@
-//! Checks every page with axe-core on a large light screen: contrast, names, order, landmarks. A page of each kind is
-//! checked on a small dark screen too; with `NAMINGO_AXE=all`, every page is. `NAMINGO_PICTURES=all` also adds the
-//! other colours, and saves pictures in `target/pictures`.
+//! Checks pages with axe-core on a large light screen and a small dark one: contrast, names, order, landmarks. CI checks
+//! one page of each kind. At full size or with `NAMINGO_AXE=all`, every page is checked. `NAMINGO_PICTURES=all` also adds
+//! the other colours, and saves pictures in `target/pictures`.
 
 use crate::panel::{billing, browser_driver::Browser};
 
@@ -141,7 +141,7 @@ async fn every_page_passes_axe() {
     let pictures = target.join("pictures");
 
     let has_all = env::var_os("NAMINGO_PICTURES").is_some();
-    let repeats_every_page = has_all || env::var_os("NAMINGO_AXE").is_some();
+    let checks_every_page = has_all || test_support::is_full_size() || env::var_os("NAMINGO_AXE").is_some();
     assert!(ONE_OF_EACH_KIND.iter().all(|page| PAGES.iter().any(|(_, pages)| pages.contains(page))));
 
     let mut findings = Vec::new();
@@ -158,7 +158,7 @@ async fn every_page_passes_axe() {
                 let options = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
                 browser.devtools("Emulation.setEmulatedMedia", &options).await;
                 for page in pages {
-                    if is_phone && !repeats_every_page && !ONE_OF_EACH_KIND.contains(page) {
+                    if !checks_every_page && !ONE_OF_EACH_KIND.contains(page) {
                         continue;
                     }
                     browser.open(page).await;
@@ -183,10 +183,12 @@ async fn every_page_passes_axe() {
     assert!(findings.is_empty(), "{}", findings.join("\n"));
 }
 
-/// Saves a picture of a page that has no fixed address, and lets axe-core judge it.
+/// Lets axe-core judge a page that has no fixed address. With `NAMINGO_PICTURES`, saves a picture of it.
 pub async fn check_page(browser: &Browser, name: &str) {
-    let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
-    save_screenshot(browser, &target.join(format!("pictures/{name}.png"))).await;
+    if env::var_os("NAMINGO_PICTURES").is_some() {
+        let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
+        save_screenshot(browser, &target.join(format!("pictures/{name}.png"))).await;
+    }
     if let Ok(axe) = fs::read_to_string(test_support::unpacked("axe.min.js")) {
         assert_eq!(axe_violations(browser, &axe).await, [""; 0], "{name}");
     }

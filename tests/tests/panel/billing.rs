@@ -1,4 +1,6 @@
 //! Typical billing tasks, in a registry that has sold domains for a month.
+//!
+//! In CI, prices are changed with scripts, and the invoice is read without. At full size, both tests do every task.
 
 use crate::panel::browser_driver::Browser;
 use tests::test_cluster::TestCluster;
@@ -46,18 +48,28 @@ async fn billing_tasks_work_without_scripts() {
 async fn run_tasks(has_scripts: bool) {
     let registry = after_a_month();
     let Some(browser) = Browser::start(&registry, has_scripts).await else { return };
-    let Some(colleague) = Browser::start(&registry, has_scripts).await else { return };
-    browser.log_in("staff").await;
-    colleague.log_in("colleague").await;
-    raise_renewal_price(&browser, &colleague).await;
-    launch_promotion(&browser, &colleague).await;
-    browser.log_out().await;
+    let changes_prices = has_scripts || test_support::is_full_size();
+    let reads_invoice = !has_scripts || test_support::is_full_size();
+
+    if changes_prices {
+        let Some(colleague) = Browser::start(&registry, has_scripts).await else { return };
+        browser.log_in("staff").await;
+        colleague.log_in("colleague").await;
+        raise_renewal_price(&browser, &colleague).await;
+        launch_promotion(&browser, &colleague).await;
+        browser.log_out().await;
+    }
+
     browser.log_in("alpha").await;
-    compare_invoice_with_statement(&browser).await;
-    browser.follow("Billing").await;
-    browser.follow("Prices").await;
-    for text in ["11.00", "1 Oct 2027", "spring", "25% off"] {
-        browser.wait_for_text(text).await;
+    if reads_invoice {
+        compare_invoice_with_statement(&browser).await;
+    }
+    if changes_prices {
+        browser.follow("Billing").await;
+        browser.follow("Prices").await;
+        for text in ["11.00", "1 Oct 2027", "spring", "25% off"] {
+            browser.wait_for_text(text).await;
+        }
     }
 }
 

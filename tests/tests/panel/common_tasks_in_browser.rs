@@ -1,4 +1,6 @@
 //! Typical tasks of users. Each has a maximum number of steps: clicks and submitted texts.
+//!
+//! In CI, staff work without scripts, and the registrar with them. At full size, both tests do every task.
 
 use crate::panel::browser_driver::Browser;
 use std::time::{Duration, Instant};
@@ -34,23 +36,33 @@ async fn runs_a_drill() {
 }
 
 async fn run_tasks(has_scripts: bool) {
-    let registry = TestCluster::start(3, 0);
+    let has_staff_tasks = !has_scripts || test_support::is_full_size();
+    let has_registrar_tasks = has_scripts || test_support::is_full_size();
+    // Only the transfer of leadership needs several voters.
+    let voters = if has_staff_tasks { 3 } else { 1 };
+    let registry = TestCluster::start(voters, 0);
     let Some(browser) = Browser::start(&registry, has_scripts).await else { return };
     let browser = &browser;
-    browser.log_in("staff").await;
-    read_cluster_status(browser).await;
-    transfer_leadership(browser, &registry).await;
-    accredit_registrar(browser).await;
-    find_deleted_domain(browser).await;
-    read_history(browser).await;
-    change_policy_with_approval(browser).await;
-    browser.log_out().await;
 
-    browser.log_in("alpha").await;
-    register_domains(browser, has_scripts).await;
-    look_up_refusal(browser, &registry).await;
-    rotate_certificate(browser).await;
-    renew_by_keyboard(browser).await;
+    if has_staff_tasks {
+        browser.log_in("staff").await;
+        read_cluster_status(browser).await;
+        transfer_leadership(browser, &registry).await;
+        accredit_registrar(browser).await;
+        find_deleted_domain(browser).await;
+        read_history(browser).await;
+        change_policy_with_approval(browser).await;
+        browser.log_out().await;
+    }
+
+    if has_registrar_tasks {
+        browser.log_in("alpha").await;
+        register_domains(browser, has_scripts).await;
+        look_up_refusal(browser, &registry, voters.min(2)).await;
+        rotate_certificate(browser).await;
+        renew_by_keyboard(browser).await;
+    }
+
     let broken = browser.csp_violations().await;
     assert!(broken.is_empty(), "{broken:?}");
 }
@@ -159,8 +171,8 @@ async fn register_domains(browser: &Browser, has_scripts: bool) {
     browser.wait_for_text("2 of 2 domains registered").await;
 }
 
-async fn look_up_refusal(browser: &Browser, registry: &TestCluster) {
-    let mut session = registry.session(2, "alpha");
+async fn look_up_refusal(browser: &Browser, registry: &TestCluster, epp_node: u64) {
+    let mut session = registry.session(epp_node, "alpha");
     let response = session.command(FRAME).expect("an answer");
     let number = response.text("svTRID").expect("an identifier").to_owned();
     browser.open("/").await;

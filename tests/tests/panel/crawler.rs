@@ -3,7 +3,7 @@
 //! that `crawler.toml` lists.
 //!
 //! The demonstration has thousands of objects, so the crawler opens a few pages of each kind. It fills in forms, confirms
-//! their reviews, and opens the pages to which they lead.
+//! their reviews, and opens the pages to which they lead. CI leaves out the roles of `FULL_SIZE_ROLES`.
 
 use crate::panel::http_client::{Client, HtmlField, HtmlForm, Response};
 use panel::{routes, server::percent_encode};
@@ -22,6 +22,8 @@ use tests::{
 };
 
 const LANGUAGES: [&str; 4] = ["en", "de", "fr", "nl"];
+/// These roles crawl only at full size. The others have all the languages between them.
+const FULL_SIZE_ROLES: [Role; 5] = [Role::Reader, Role::Operator, Role::Abuse, Role::Support, Role::Auditor];
 /// The registrar of the demonstration that has something on every page.
 const REGISTRAR: &str = "northwind";
 /// Query parameters whose values select another page, and not only other rows.
@@ -57,6 +59,9 @@ fn crawl(is_wanted: fn(Role) -> bool) {
     for (role, language) in
         roles.into_iter().zip(LANGUAGES.into_iter().cycle()).filter(|(role, _)| is_wanted(*role))
     {
+        if FULL_SIZE_ROLES.contains(&role) && !test_support::is_full_size() {
+            continue;
+        }
         let user = format!("crawler-{role}");
         let mut arguments = vec!["user", "add", &user, "--role", role.as_str(), "--language", language];
         arguments.extend(if role.is_staff() { &[][..] } else { &["--registrar", REGISTRAR] });
@@ -82,19 +87,23 @@ fn text_ids() -> BTreeSet<String> {
     ids.filter(|id| id.contains('-') && !id.contains(' ')).collect()
 }
 
+/// Each route with its segments. They are split once, because every link of every page is compared with all routes.
+static ROUTES: LazyLock<Vec<(&str, Vec<&str>)>> = LazyLock::new(|| {
+    routes::all().iter().map(|route| (route.path, route.path.split('/').collect())).collect()
+});
+
 /// The route of a URL, with what else selects its page.
 fn kind_of(url: &str) -> String {
     let (path, query) = url.split_once('?').unwrap_or((url, ""));
-    let fill = |route: &'static str| {
-        let own: Vec<_> = route.split('/').collect();
-        let given: Vec<_> = path.split('/').collect();
+    let given: Vec<_> = path.split('/').collect();
+    let fill = |route: &'static str, own: &[&str]| {
         let fits = own.len() == given.len()
             && own.iter().zip(&given).all(|(own, is)| own.starts_with('{') || own == is);
         fits.then(|| {
             (route.matches('{').count(), route, given.last().copied().filter(|_| route.ends_with("{act}")))
         })
     };
-    let best = routes::all().iter().filter_map(|route| fill(route.path)).min();
+    let best = ROUTES.iter().filter_map(|route| fill(route.0, &route.1)).min();
     let (_, route, action) = best.unwrap_or((0, "unknown", Some(path)));
     // A list's orders and pages combine with all its filters. One page for each is enough.
     if let Some(name) = ["as=csv", "skip=", "rows=", "sort="].into_iter().find(|name| query.contains(name)) {

@@ -4,7 +4,7 @@
 
 use crate::panel::browser_driver::Browser;
 use serde_json::json;
-use std::{env, path::Path};
+use std::{collections::BTreeMap, env, path::Path};
 use tests::test_cluster::TestCluster;
 
 /// The ids of the texts that a page shows in place of its content.
@@ -68,17 +68,23 @@ async fn login_links_lead_to_a_panel_without_empty_pages() {
         let menu = browser.hrefs("nav.rail a").await;
         assert_eq!(menu.len(), entries, "{role}: {menu:?}");
         let mut pages = Vec::new();
+        let mut shown = BTreeMap::new();
         for path in menu {
             browser.open(&path).await;
             pages.extend(browser.hrefs("#tabs a").await);
+            // A menu entry leads to one of its tabs, which need not be opened again.
+            shown.insert(path, empty_states(&browser).await);
         }
         assert!(pages.len() > 2 * entries, "{role}: {pages:?}");
         pages.extend((role == "as staff").then(|| "/requesters".to_owned()));
         for path in pages {
-            browser.open(&path).await;
-            let text = browser.text().await;
-            let shown = EMPTY_STATES.into_iter().filter(|id| text.contains(&english(id)));
-            empty.extend(shown.map(|id| format!("{role}, {path}: {id}")));
+            let ids = if let Some(ids) = shown.remove(&path) {
+                ids
+            } else {
+                browser.open(&path).await;
+                empty_states(&browser).await
+            };
+            empty.extend(ids.iter().map(|id| format!("{role}, {path}: {id}")));
         }
         if env::var_os("UPDATE_SCREENSHOTS").is_some() {
             take_pictures(&browser, pictures).await;
@@ -95,6 +101,21 @@ async fn login_links_lead_to_a_panel_without_empty_pages() {
     browser.wait_for_text("View all results").await;
     super::accessibility::check_page(&browser, "suggestions").await;
     browser.click("#suggest a[href='/invoices']").await;
+}
+
+/// The ids of the empty states that the open page shows.
+async fn empty_states(browser: &Browser) -> Vec<&'static str> {
+    let ids_in = |text: &str| -> Vec<&'static str> {
+        EMPTY_STATES.into_iter().filter(|id| text.contains(&english(id))).collect()
+    };
+
+    // WebDriver is slow to tell which text is visible, so it is asked only if the page has such a text at all.
+    let expression = r"document.body.textContent.replace(/\s+/g, ' ')";
+    let response = browser.devtools("Runtime.evaluate", &json!({ "expression": expression })).await;
+    if ids_in(response["result"]["value"].as_str().expect("the page's text")).is_empty() {
+        return Vec::new();
+    }
+    ids_in(&browser.text().await)
 }
 
 fn english(id: &str) -> String {

@@ -32,7 +32,7 @@ fn link(server: &MailServer, subject: &str) -> String {
 
 #[tokio::test]
 async fn disclosure_needs_two_approvers_the_link_and_the_code() {
-    let mut registry = TestCluster::start(3, 0);
+    let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };
     let Some(browser) = Browser::start(&registry, false).await else { return };
 

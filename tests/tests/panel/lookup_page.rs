@@ -1,11 +1,12 @@
-//! The look-up page of an edge in a browser. Saves pictures in `target/pictures`, and checks them with axe-core.
+//! The look-up page of an edge in a browser, checked with axe-core. `NAMINGO_PICTURES=all` saves pictures in
+//! `target/pictures`.
 
 use crate::panel::{
     accessibility::{axe_violations, save_screenshot},
     browser_driver::Browser,
 };
 use serde_json::json;
-use std::{fs, path::Path};
+use std::{env, fs, path::Path};
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const LOGO: &str = r##"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="#0b6b4f"/></svg>"##;
@@ -43,6 +44,9 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     if axe.is_err() {
         test_support::not_installed("axe-core");
     }
+    let has_pictures = env::var_os("NAMINGO_PICTURES").is_some();
+    let repeats_every_page =
+        has_pictures || test_support::is_full_size() || env::var_os("NAMINGO_AXE").is_some();
     let mut findings = Vec::new();
     for (size, width, scheme) in [("desktop", 1280, "light"), ("phone", 360, "dark")] {
         let metrics =
@@ -51,9 +55,15 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         browser.devtools("Emulation.setEmulatedMedia", &media).await;
         for (name, path, text) in PAGES {
+            // The small screen is the harder case, so it gets every page in CI too.
+            if size == "desktop" && name != "registered" && !repeats_every_page {
+                continue;
+            }
             browser.open(path).await;
             assert!(browser.contains(text).await, "{path}: {}", browser.text().await);
-            save_screenshot(&browser, &target.join(format!("pictures/lookup-{name}-{size}.png"))).await;
+            if has_pictures {
+                save_screenshot(&browser, &target.join(format!("pictures/lookup-{name}-{size}.png"))).await;
+            }
             let fits = format!("document.documentElement.scrollWidth <= {width} && !document.scripts.length");
             assert_eq!(
                 browser.devtools("Runtime.evaluate", &json!({ "expression": fits })).await["result"]["value"],

@@ -1,5 +1,5 @@
-//! Tests the control panel in a real browser (Chromium) with a registry of three voters. The tests do typical tasks,
-//! with and without scripts. They also check every page in light and dark colours and on large and small screens.
+//! Tests the control panel in a real browser (Chromium). The tests do typical tasks, with and without scripts. They also
+//! check pages in light and dark colours and on large and small screens.
 //!
 //! `tests/install` installs the browser and axe-core. If one is missing, the test prints SKIPPED.
 
