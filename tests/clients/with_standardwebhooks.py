@@ -90,11 +90,11 @@ class Endpoint(ThreadingHTTPServer):
         return wait(self.deliveries, lambda found: found and expected.items() <= found[0].items())[0]
 
 
-def wait(read: Callable[[], Any], is_done: Callable[[Any], Any]) -> Any:
+def wait(read: Callable[[], Any], is_done: Callable[[Any], Any], pause_s: float = 0.05) -> Any:
     deadline = time.monotonic() + TIMEOUT_S
     while not is_done(found := read()):
         assert time.monotonic() < deadline, found
-        time.sleep(0.05)
+        time.sleep(pause_s)
     return found
 
 
@@ -186,10 +186,11 @@ def events_flow_again_after_an_outage(alpha: Registrar) -> None:
         names = {f"name-{number}.example" for number in range(120)}
         for name in names:
             alpha.register(name)
-        wait(endpoint.deliveries, lambda found: sum(delivery["attempts"] == 2 for delivery in found) >= 100)
+        # Reading this many deliveries is expensive, so the pauses are longer.
+        wait(endpoint.deliveries, lambda found: sum(delivery["attempts"] == 2 for delivery in found) >= 100, pause_s=0.25)
 
         endpoint.answers.clear()
-        found = wait(endpoint.deliveries, lambda found: sum(it["status"] == "delivered" for it in found) == 120)
+        found = wait(endpoint.deliveries, lambda found: sum(it["status"] == "delivered" for it in found) == 120, pause_s=1)
         assert {delivery["event"]["data"]["name"] for delivery in found} == names
         assert max(delivery["attempts"] for delivery in found) == 3
 
