@@ -1,5 +1,5 @@
-//! Runs every scenario in `tests/scenarios/verification/scenarios.toml` over EPP. Each has its own registry, whose clock
-//! is frozen until the operator advances it.
+//! Runs the scenarios in `tests/scenarios/verification/scenarios.toml` over EPP. Each has its own registry, whose clock
+//! is frozen until the operator advances it. CI runs every third one here, and all of them against the rules.
 //!
 //! Registrars send frames, and all that they can see is compared with the frames that they get. Staff, registrants and
 //! requesters give their commands to the backend. The server runs in this process, so that [`crate::scenario_runner`] can also
@@ -47,7 +47,8 @@ fn play(scenario: &Scenario) -> Vec<Document> {
 
 #[test]
 fn verification_scenarios_pass_over_epp() {
-    let scenarios = verification::scenarios();
+    let stride = test_support::by_size(3, 1);
+    let scenarios: Vec<_> = verification::scenarios().into_iter().step_by(stride).collect();
     let mut documents = Vec::new();
     scenario_parser::run_each(&scenarios, |scenario| documents.extend(play(scenario)));
     schema_validation::assert_as_expected(&documents);
