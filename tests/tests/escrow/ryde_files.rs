@@ -1,6 +1,7 @@
 //! `.ryde` files as input: ours, and those that `tar` and `gpg` made.
 
 use super::{run, set_destination, wait_for};
+use test_support::{Rng, by_size};
 use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
 
 /// The output of a command that must fail.
@@ -12,7 +13,8 @@ fn refused(registry: &TestCluster, command: &str, more: &[&str]) -> String {
 
 #[test]
 fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
-    let Some(agent) = EscrowAgent::start("default") else { return };
+    // RSA is slow without optimization, so a small run uses it only in the last step.
+    let Some(agent) = EscrowAgent::start(by_size("future-default", "default")) else { return };
     let old = TestCluster::start(1, 0);
     let new = TestCluster::start(1, 0);
     for registry in [&old, &new] {
@@ -21,6 +23,11 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     let mut session = old.session(1, "alpha");
     for name in ["one.moved", "two.moved"] {
         session.register(name);
+    }
+    // Random names compress badly, so the deposit has several parts with either kind of key.
+    let mut rng = Rng::new(0);
+    for _ in 0..16 {
+        session.register(&format!("{:x}{:x}{:x}.moved", rng.next_u64(), rng.next_u64(), rng.next_u64()));
     }
     set_destination(&old, &agent, "escrow moved --part-kib 1");
     let deposit = wait_for(&old, 1, "deposit moved", "delivered");
@@ -81,6 +88,31 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     }
     long_paths_and_the_files_of_macos_are_read(&new, &agent);
     unsupported_keys_are_named(&old, &agent);
+    rsa_works_with_gnupg_in_both_directions(&agent);
+}
+
+fn rsa_works_with_gnupg_in_both_directions(agent: &EscrowAgent) {
+    let content = "a deposit";
+    agent.shell(&format!(
+        "gpg --batch --passphrase '' --quick-generate-key rsa@other.example rsa2048 sign never
+        key=$(gpg --with-colons -k rsa@ | awk -F: '/^fpr/ {{ print $10 }}')
+        gpg --batch --passphrase '' --quick-add-key $key rsa2048 encr never
+        gpg --export $key >rsa.gpg; gpg --export-secret-keys $key >rsa-secret.gpg
+        printf '{content}' >plain
+        gpg --encrypt -r $key <plain >theirs.gpg; gpg --batch -u $key -b <plain >theirs.sig"
+    ));
+    let read = |name: &str| std::fs::read(agent.path(name)).unwrap();
+    let public = openpgp::PublicKey::parse(&read("rsa.gpg")).unwrap();
+    let secret = openpgp::SecretKey::parse(&read("rsa-secret.gpg"), "").unwrap();
+
+    public.verify(&read("theirs.sig"), &mut content.as_bytes()).unwrap();
+    let decrypted = secret.decrypt(Box::new(std::io::Cursor::new(read("theirs.gpg")))).unwrap();
+    assert_eq!(std::io::read_to_string(decrypted).unwrap(), content);
+
+    let mut message = std::fs::File::create(agent.path("ours.gpg")).unwrap();
+    public.encrypt("plain", &mut content.as_bytes(), &mut message).unwrap();
+    std::fs::write(agent.path("ours.sig"), secret.sign(&mut content.as_bytes(), false).unwrap()).unwrap();
+    agent.shell("gpg --batch --decrypt ours.gpg >decrypted && gpg --batch --verify ours.sig decrypted");
 }
 
 fn long_paths_and_the_files_of_macos_are_read(registry: &TestCluster, agent: &EscrowAgent) {
