@@ -2,6 +2,7 @@
 //! lead. When there is space again, everything recovers by itself.
 
 use tests::{
+    admin_cli::{admin, admin_args},
     epp_session::Session,
     full_disk_tmpfs::SmallDisk,
     test_cluster::{TestCluster, das, http, on_new_and_restored, whois},
@@ -76,6 +77,7 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     registry.wait_until("leadership", || {
         registry.try_admin(1, &["cluster", "transfer-leader", "--to", "2"]).0 && registry.leader() == full
     });
+    use_most_of_the_log_file(&registry);
     disk.fill();
     // The leader with the full disk can commit with the disks of the others until it notices.
     let mut created = until_another_leads(&registry, full);
@@ -98,6 +100,15 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     assert_eq!(equal, 3, "{output}");
     let lost = das(registry.at(full, 7044), &created).unwrap().iter().filter(|s| *s != "registered").count();
     assert_eq!(lost, 0);
+}
+
+/// The log's file grows by 1 MiB at a time, and only then does it meet a full disk. One attachment gets near that point
+/// for much less processor time than thousands of creates.
+fn use_most_of_the_log_file(registry: &TestCluster) {
+    let file = registry.data_dir.with_extension("bin");
+    std::fs::write(&file, vec![1_u8; 850 << 10]).unwrap();
+    admin(registry, "case open example.test --category other");
+    admin_args(registry, &["case", "attach", "1", file.to_str().unwrap()]);
 }
 
 /// Creates names at node 1 while another node takes over from `full`. Returns them.

@@ -96,7 +96,9 @@ fn expect(cluster: &mut WanCluster, what: &str, routes: [Route; 3]) {
     let best = EDGES.into_iter().zip(routes).min_by_key(|(_, route)| *route as u8).unwrap().0;
     cluster.wait_until(what, |cluster| {
         thread::sleep(Duration::from_millis(200));
-        EDGES.map(|edge| route(cluster, edge)) == routes && cluster.wan.inside(ROUTER, next_hop) == Some(best)
+        // Each look at a route starts a program, so the cheap check comes first.
+        cluster.wan.inside(ROUTER, next_hop) == Some(best)
+            && EDGES.into_iter().zip(routes).all(|(edge, wanted)| route(cluster, edge) == wanted)
     });
     println!("{what}: {routes:?} after {:.1?}", began.elapsed());
 }

@@ -6,7 +6,7 @@ use super::{
     guides::{Step, steps},
     write_load::WriteLoad,
 };
-use std::thread;
+use std::{thread, time::Duration};
 use tests::{
     test_cluster::{das, http},
     wait_until,
@@ -17,7 +17,8 @@ const CONFIG: &str = "cluster.toml";
 pub fn follow_runbooks_during_drills(deployment: &Deployment) {
     // The samples show node 1, and a drill spares the node that watches it.
     wait_until!(deployment.shell(&format!("{ADMIN} cluster transfer-leader 1")).0, "node 1 doesn't lead");
-    let load = WriteLoad::start(deployment, CONFIG, &[2], "sick");
+    // A drill writes continuously by itself. These names only show that none is lost.
+    let load = WriteLoad::with_pause(deployment, CONFIG, &[2], "sick", Duration::from_millis(50));
     load.wait_for(1);
 
     follow_during_drill(deployment, &steps("A link is stuck"), "stuck-link");

@@ -28,6 +28,17 @@ pub fn now_ms() -> i64 {
 impl WriteLoad {
     /// Starts with one session at each of these nodes.
     pub fn start(deployment: &Deployment, config: &str, nodes: &[u64], prefix: &str) -> WriteLoad {
+        WriteLoad::with_pause(deployment, config, nodes, prefix, Duration::from_millis(5))
+    }
+
+    /// Each session waits for `pause` after a create.
+    pub fn with_pause(
+        deployment: &Deployment,
+        config: &str,
+        nodes: &[u64],
+        prefix: &str,
+        pause: Duration,
+    ) -> WriteLoad {
         let stop = Arc::<AtomicBool>::default();
         let names = Arc::<Mutex<Acknowledged>>::default();
         let writers = nodes
@@ -37,7 +48,7 @@ impl WriteLoad {
                 let prefix = format!("{prefix}-{node}");
                 let stop = stop.clone();
                 let names = names.clone();
-                thread::spawn(move || write(at, &prefix, &stop, &names))
+                thread::spawn(move || write(at, &prefix, pause, &stop, &names))
             })
             .collect();
         WriteLoad { stop, names, writers }
@@ -56,7 +67,7 @@ impl WriteLoad {
     }
 }
 
-fn write(at: SocketAddr, prefix: &str, stop: &AtomicBool, names: &Mutex<Acknowledged>) {
+fn write(at: SocketAddr, prefix: &str, pause: Duration, stop: &AtomicBool, names: &Mutex<Acknowledged>) {
     let mut session = Session::open(at);
     session.login("alpha", "alpha-secret");
     for n in 0.. {
@@ -70,6 +81,6 @@ fn write(at: SocketAddr, prefix: &str, stop: &AtomicBool, names: &Mutex<Acknowle
         if stop.load(Ordering::Relaxed) {
             return;
         }
-        sleep(Duration::from_millis(5));
+        sleep(pause);
     }
 }

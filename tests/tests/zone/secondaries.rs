@@ -154,6 +154,7 @@ fn interrupted_zone_transfer_keeps_old_zone() {
             assert!(now >= serial, "the serial fell from {serial} to {now}");
             assert!(Instant::now() < until, "{file}: the new zone does not come:\n{}", server.log());
             serial = now;
+            sleep(Duration::from_millis(100));
         }
         assert!(server.serial().unwrap() > before && names.iter().all(has));
     }
