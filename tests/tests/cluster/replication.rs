@@ -5,6 +5,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
+use test_support::by_size;
 use tests::{
     admin_cli::admin_args,
     test_cluster::{TestCluster, das, http, whois},
@@ -13,7 +14,7 @@ use tests::{
 
 /// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
 fn rounds() -> usize {
-    std::env::var("NAMINGO_ROUNDS").ok().and_then(|n| n.parse().ok()).unwrap_or(200)
+    std::env::var("NAMINGO_ROUNDS").ok().and_then(|n| n.parse().ok()).unwrap_or_else(|| by_size(60, 200))
 }
 
 #[test]

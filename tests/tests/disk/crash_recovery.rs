@@ -10,6 +10,7 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
+use test_support::by_size;
 use tests::{
     test_cluster::TestCluster,
     write_load::{WriteLoad, verify},
@@ -75,6 +76,11 @@ fn a_node_killed_again_and_again_never_repeats_an_identifier() {
     }
 }
 
+/// Writes that go on while a node catches up. They are as fast as possible only at full size.
+fn background_load(registry: &TestCluster, writers: usize, prefix: &str) -> WriteLoad {
+    WriteLoad::with_pause(registry, writers, prefix, Duration::from_millis(by_size(100, 0)))
+}
+
 #[test]
 fn lagging_node_recovers_by_snapshot_under_load() {
     let mut registry = TestCluster::start(3, 0);
@@ -83,9 +89,9 @@ fn lagging_node_recovers_by_snapshot_under_load() {
     registry.restart(3, 0);
     let away = registry.leader() % 3 + 1;
     registry.kill(away);
-    let mut created = outrun_log(&registry, away, 2_000);
+    let mut created = outrun_log(&registry, away, by_size(1_000, 2_000));
 
-    let load = WriteLoad::start(&registry, 4, "purge");
+    let load = background_load(&registry, 4, "purge");
     registry.start_node(away);
     load.wait_for(200, &registry);
     // It came back with a snapshot, not with the log.
@@ -99,9 +105,6 @@ fn lagging_node_recovers_by_snapshot_under_load() {
     verify(&registry, &created);
 }
 
-/// With this many names, the transfer takes long enough to interrupt it.
-const SNAPSHOT_DOMAINS: usize = 10_000;
-
 #[test]
 fn interrupted_snapshot_transfer_restarts() {
     let mut registry = TestCluster::start(3, 0);
@@ -110,9 +113,10 @@ fn interrupted_snapshot_transfer_restarts() {
     registry.restart(3, 0);
     let away = registry.leader() % 3 + 1;
     registry.kill(away);
-    let mut created = outrun_log(&registry, away, SNAPSHOT_DOMAINS);
+    // With this many names, the transfer takes long enough to interrupt it.
+    let mut created = outrun_log(&registry, away, by_size(5_000, 10_000));
 
-    let load = WriteLoad::start(&registry, 6, "cut");
+    let load = background_load(&registry, 6, "cut");
     // Kill the receiver, then the sender.
     for victim_sends in [false, false, true] {
         let cut = (0..ATTEMPTS).any(|attempt| {
@@ -164,7 +168,7 @@ fn wait_for_purge(registry: &TestCluster, away: u64, index: f64) {
         .any(|node| node != away && registry.metric(node, "namingo_raft_purged_index") < index)
     {
         assert!(Instant::now() < until, "nothing was purged; log:\n{}", registry.log());
-        thread::sleep(Duration::from_millis(200));
+        thread::sleep(Duration::from_secs(1));
     }
 }
 

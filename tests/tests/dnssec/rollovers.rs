@@ -11,6 +11,7 @@ use std::{
     thread,
     time::Duration,
 };
+use test_support::by_size;
 use tests::{name_servers::are_installed, test_cluster::TestCluster};
 
 const ZONES: [&str; 3] = ["xx", "com.xx", "yy"];
@@ -21,7 +22,7 @@ fn probe(resolver: SocketAddr, stop: &mpsc::Receiver<()>) -> (usize, Vec<String>
     let mut validated = 0;
     let mut failures = Vec::new();
     let mut round = 0;
-    while stop.recv_timeout(Duration::from_millis(150)) == Err(RecvTimeoutError::Timeout) {
+    while stop.recv_timeout(Duration::from_millis(by_size(400, 150))) == Err(RecvTimeoutError::Timeout) {
         round += 1;
         let queries = ZONES.map(|zone| format!("{zone} SOA first.{zone} DS new-{round}.{zone} A"));
         for response in dig(resolver, &queries.join(" ")).split(";; ->>HEADER<<-").skip(1) {

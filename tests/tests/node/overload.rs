@@ -19,7 +19,7 @@ use std::{
     thread,
     time::Duration,
 };
-use test_support::Deadline;
+use test_support::{Deadline, by_size};
 use tests::{
     admin_cli::admin_args,
     epp_session::Session,
@@ -240,7 +240,7 @@ fn hostile_input_on_every_port_loses_nothing() {
     let mut beta = registry.session(1, "beta");
     assert_served(&registry, &mut beta, "before");
     let resident = registry.resident();
-    let rounds = number("NAMINGO_ROUNDS_OF_GARBAGE", 3);
+    let rounds = number("NAMINGO_ROUNDS_OF_GARBAGE", by_size(1, 3));
     thread::scope(|scope| {
         let attacks: Vec<_> = (0..4)
             .map(|_| {
@@ -388,11 +388,10 @@ fn login(registry: &TestCluster, node: u64, registrar: &str) -> Session {
 
 #[test]
 fn many_sessions_create_in_parallel_without_failure() {
-    const REGISTRARS: usize = 32;
     const SESSIONS: usize = 4;
     const NAMES: usize = 6;
     let registry = TestCluster::start(3, 0);
-    let handles: Vec<String> = (0..REGISTRARS).map(|n| format!("many-{n}")).collect();
+    let handles: Vec<String> = (0..by_size(8, 32)).map(|n| format!("many-{n}")).collect();
     for handle in &handles {
         let password = format!("{handle}-secret");
         let create = ["registrar", "create", handle, "--name", handle, "--password", &password];

@@ -12,6 +12,7 @@ mod webhook_urls;
 
 use registry::engine::feature_level::NEWEST;
 use std::time::Duration;
+use test_support::by_size;
 use tests::{
     test_cluster::{NEXT_RELEASE, THIS_RELEASE, TestCluster, on_new_and_restored},
     wait_within,
@@ -37,7 +38,7 @@ fn assert_equal(registry: &TestCluster, members: usize) {
 fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
     let _lock = released_data::lock();
     let mut registry = released_data::last_release();
-    let load = WriteLoad::start(&registry, 3, "upgraded");
+    let load = WriteLoad::with_pause(&registry, 3, "upgraded", Duration::from_millis(by_size(50, 0)));
     for node in 1..=4 {
         registry.change_release(node, NEXT_RELEASE);
         load.wait_for(20, &registry);
