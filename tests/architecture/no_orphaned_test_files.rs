@@ -28,6 +28,32 @@ fn every_test_file_is_part_of_a_program() {
     assert_none(&undeclared, "test files that no module declares");
 }
 
+/// Cargo compiles a library again for its unit tests even if it has none, and `test = false` would hide new ones.
+#[test]
+fn a_library_is_built_for_unit_tests_exactly_if_it_has_some() {
+    let mut checked = 0;
+    let mut found = Vec::new();
+    for manifest in files("Cargo.toml") {
+        let folder = manifest.path.replace("Cargo.toml", "src");
+        let own: Vec<_> = rust().iter().filter(|source| source.in_crate(&folder)).collect();
+        if !own.iter().any(|source| source.path.ends_with("/src/lib.rs")) {
+            continue;
+        }
+
+        let has_tests =
+            own.iter().any(|source| source.text.contains("#[test]") || source.text.contains("#[tokio::test"));
+        if has_tests == manifest.text.contains("[lib]\ntest = false") {
+            found.push(manifest.path);
+        }
+        checked += 1;
+    }
+    assert!(checked > 30, "only {checked} libraries were checked");
+    assert_none(
+        &found,
+        "`[lib]` must begin with `test = false` if the library has no unit test, and only then",
+    );
+}
+
 /// Looking for doc tests in every crate takes a minute, so `tests/run` looks in one.
 #[test]
 fn only_words_has_doc_tests() {
