@@ -8,17 +8,27 @@ use std::collections::BTreeMap;
 
 /// A source folder with more files probably has several subjects.
 const FOLDER_FILES: usize = 25;
+const TEST_FOLDER_FILES: usize = 30;
+
+fn assert_not_crowded(is_counted: fn(&str) -> bool, files_max: usize) {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for source in files(".rs").iter().filter(|source| is_counted(&source.path)) {
+        let (folder, _) = source.path.rsplit_once('/').unwrap();
+        *counts.entry(folder.to_owned()).or_default() += 1;
+    }
+    let crowded = counts.iter().filter(|(_, count)| **count > files_max);
+    let found: Vec<_> = crowded.map(|(folder, count)| format!("{folder}: {count} files")).collect();
+    assert_none(&found, &format!("a folder has at most {files_max} files; group them by subject"));
+}
 
 #[test]
 fn source_folders_are_not_crowded() {
-    let mut counts = BTreeMap::<&str, usize>::new();
-    for source in rust().iter().filter(|source| source.path.contains("/src/")) {
-        let (folder, _) = source.path.rsplit_once('/').unwrap();
-        *counts.entry(folder).or_default() += 1;
-    }
-    let crowded = counts.iter().filter(|(_, count)| **count > FOLDER_FILES);
-    let found: Vec<_> = crowded.map(|(folder, count)| format!("{folder}: {count} files")).collect();
-    assert_none(&found, &format!("a folder has at most {FOLDER_FILES} files; group them by subject"));
+    assert_not_crowded(|path| path.contains("/src/"), FOLDER_FILES);
+}
+
+#[test]
+fn test_folders_are_not_crowded() {
+    assert_not_crowded(|path| !path.contains("/src/"), TEST_FOLDER_FILES);
 }
 
 #[test]
