@@ -17,6 +17,8 @@ use test_support::Deadline;
 const ELECTIONS: u64 = 2;
 /// How far a false term is ahead: by one, by as much as is still accepted, by more than that, and almost the maximum.
 const TERMS: [u64; 4] = [1, 1_000, 1 << 40, u64::MAX - 1];
+/// The leader backs off after a forged response, so more writes would not bring the next one sooner.
+const ROUND_PAUSE: Duration = Duration::from_millis(100);
 
 /// The terms used in lies.
 fn terms(now: u64) -> impl Iterator<Item = u64> {
@@ -86,6 +88,7 @@ async fn the_answers_of_a_learner_depose_nobody() {
                 deadline.check(format_args!("forged response {nth} is sent"));
                 round += 1;
                 stage.assert_available(&format!("{role}{round}")).await;
+                tokio::time::sleep(ROUND_PAUSE).await;
             }
         }
     }
@@ -118,6 +121,7 @@ async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
         while sent.load(Ordering::Relaxed) < nth {
             deadline.check(format_args!("forged response {nth} is sent"));
             stage.assert_available(&format!("told{}", sent.load(Ordering::Relaxed))).await;
+            tokio::time::sleep(ROUND_PAUSE).await;
         }
     }
 }

@@ -191,6 +191,7 @@ async fn ixfr_never_waits_for_axfr() {
     let deadline = Deadline::start();
     while timeout(Duration::from_secs(1), client.axfr("example")).await.is_ok() {
         deadline.check("no further AXFR can begin");
+        tokio::time::sleep(Duration::from_millis(500)).await;
     }
     (0..50).for_each(|_| registrar.send_random_command());
     registrar.publish();
