@@ -1,4 +1,4 @@
-//! `bench national`, just large enough for one contact and two hosts to pass 10,000 links.
+//! `bench national`. Its full size is just large enough for one contact and two hosts to pass 10,000 links.
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
@@ -12,7 +12,8 @@ fn a_lopsided_registry_answers_rightly_and_a_second_run_repeats_no_step() {
     let folder = tempfile::tempdir().unwrap();
     let run = || {
         let output = Command::new(env!("CARGO_BIN_EXE_bench"))
-            .args("national --names 10500 --registrars 4 --large-percent 97 --json --port-offset".split(' '))
+            .args(["national", "--names", test_support::by_size("1200", "10500")])
+            .args("--registrars 4 --large-percent 97 --json --port-offset".split(' '))
             .arg(ports.offset.to_string())
             .args("--memory-mib 256 --edge-memory-mib 256 --data-dir".split(' '))
             .arg(folder.path().join("dev"))

@@ -47,6 +47,7 @@ use std::{
     time::Duration,
 };
 use storage::Read;
+use test_support::by_size;
 
 /// How long faults occur after the bootstrap.
 const FAULT_PHASE: Duration = Duration::from_secs(12);
@@ -54,8 +55,9 @@ const FAULT_PHASE: Duration = Duration::from_secs(12);
 const RECOVERY: Duration = Duration::from_secs(40);
 /// Clients of each node.
 const CLIENTS: u64 = 4;
-/// The default number of seeds: about a minute.
-const SEEDS: u64 = 10;
+/// The number of seeds in CI, and before a release.
+const SEEDS: u64 = 5;
+const FULL_SEEDS: u64 = 10;
 /// The rarest bug appears in about one run of ten.
 const SEEDS_FOR_A_MUTANT: u64 = 120;
 
@@ -244,7 +246,7 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
     let mut boots = 0;
     let mut parts = 0;
     let mut fast_failovers = 0;
-    for seed in seeds(SEEDS) {
+    for seed in seeds(by_size(SEEDS, FULL_SEEDS)) {
         let report = run(seed, Mutant::None).unwrap_or_else(|failure| panic!("{failure}"));
         println!("seed {seed}: {report}");
         runs += 1;
@@ -288,7 +290,7 @@ fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
 
 #[test]
 fn the_same_seed_gives_the_same_run() {
-    for seed in [3, 1_000_003] {
+    for seed in by_size(vec![3], vec![3, 1_000_003]) {
         let runs: Vec<_> =
             (0..2).map(|_| run(seed, Mutant::None).unwrap_or_else(|f| panic!("{f}")).hash).collect();
         assert_eq!(runs[0], runs[1], "seed {seed}");

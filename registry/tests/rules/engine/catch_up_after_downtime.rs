@@ -47,7 +47,7 @@ fn state_without_positions(view: &View) -> Vec<String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(100))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(25, 100)))]
 
     #[test]
     fn three_years_of_downtime_end_as_if_there_had_been_none(

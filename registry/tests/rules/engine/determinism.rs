@@ -160,7 +160,7 @@ pub fn assert_consistent(view: &View) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(200))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(50, 200)))]
 
     #[test]
     fn batches_flushes_and_crashes_change_nothing(
@@ -189,7 +189,7 @@ fn row_of(view: &View, index: u64) -> journal::JournalRow {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(200))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(50, 200)))]
 
     /// A dry run must give the same outcome and events as the command itself, whatever is overdue.
     #[test]

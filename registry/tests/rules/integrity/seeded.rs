@@ -76,8 +76,8 @@ type Sites = BTreeMap<String, Site>;
 #[test]
 #[allow(clippy::disallowed_methods, reason = "the number of seeds does not change the rules")]
 fn each_broken_declaration_is_found_and_harms_nothing_else() {
-    let count =
-        std::env::var("NAMINGO_FAULT_SEEDS").map_or(10, |text| text.parse().expect("a number of seeds"));
+    let count = std::env::var("NAMINGO_FAULT_SEEDS")
+        .map_or(test_support::by_size(2, 10), |text| text.parse().expect("a number of seeds"));
     let checks = checks_and_built_tables();
     let sites = sites_of_all(&checks);
     let mut failed = Vec::new();

@@ -161,7 +161,7 @@ fn follow_differences(view: &View, version: &Version) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(200))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(50, 200)))]
 
     #[test]
     fn zones_match_the_registry(events in vec(event(), 1..90), split in 20..60usize) {
