@@ -146,7 +146,7 @@ async fn every_page_passes_axe() {
 
     let mut findings = Vec::new();
     for (user_name, pages) in PAGES {
-        browser.log_in(user_name).await;
+        browser.log_in_by_link(&registry, user_name).await;
         for (size, width, is_phone) in SIZES {
             let metrics =
                 json!({ "width": width, "height": 900, "deviceScaleFactor": 1, "mobile": is_phone });
@@ -177,7 +177,6 @@ async fn every_page_passes_axe() {
                 }
             }
         }
-        browser.log_out().await;
     }
     findings.extend(browser.csp_violations().await);
     assert!(findings.is_empty(), "{}", findings.join("\n"));

@@ -53,14 +53,13 @@ async fn run_tasks(has_scripts: bool) {
 
     if changes_prices {
         let Some(colleague) = Browser::start(&registry, has_scripts).await else { return };
-        browser.log_in("staff").await;
-        colleague.log_in("colleague").await;
+        browser.log_in_by_link(&registry, "staff").await;
+        colleague.log_in_by_link(&registry, "colleague").await;
         raise_renewal_price(&browser, &colleague).await;
         launch_promotion(&browser, &colleague).await;
-        browser.log_out().await;
     }
 
-    browser.log_in("alpha").await;
+    browser.log_in_by_link(&registry, "alpha").await;
     if reads_invoice {
         compare_invoice_with_statement(&browser).await;
     }

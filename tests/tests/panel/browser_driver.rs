@@ -1,6 +1,6 @@
 //! Controls a browser. After each click it waits for the next page, never for a fixed time.
 
-use super::chromedriver::Chromedriver;
+use super::{chromedriver::Chromedriver, http_client};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use fantoccini::{Client, ClientBuilder, Locator, elements::Element};
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -341,6 +341,13 @@ impl Browser {
         self.press("Continue").await;
         self.fill("code", &self.next_code(name).await).await;
         self.press("Sign in").await;
+        self.wait_for_text(name).await;
+        self.steps.set(0);
+    }
+
+    /// Replaces the session with one page load. Signing out and in with the forms takes five.
+    pub async fn log_in_by_link(&self, registry: &TestCluster, name: &str) {
+        self.open(&http_client::Client::new(registry).login_link(name)).await;
         self.wait_for_text(name).await;
         self.steps.set(0);
     }

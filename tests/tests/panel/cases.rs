@@ -39,7 +39,7 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     browser.click(REVIEW).await;
     browser.wait_for_text("Case 1").await;
 
-    browser.log_in("staff").await;
+    browser.log_in_by_link(&registry, "staff").await;
     browser.open("/cases/1").await;
     for text in ["hxxps://www[.]example[.]test/login", "<b>password</b>", "rita@reporter.example"] {
         browser.wait_for_text(text).await;
@@ -48,9 +48,8 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     act(&browser, "refer").await;
     act(&browser, "hold").await;
     wait_in_zone(&registry, "test", "example.test", false);
-    browser.log_out().await;
 
-    browser.log_in("alpha").await;
+    browser.log_in_by_link(&registry, "alpha").await;
     browser.open("/domains/example.test").await;
     browser.click("main a[href='/cases/1']").await;
     browser.wait_for_text("hxxps://www[.]example[.]test/login").await;
@@ -59,9 +58,8 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     browser.fill("text", "Our customer has removed the page").await;
     browser.click("#comment-form button").await;
     browser.wait_for_done().await;
-    browser.log_out().await;
 
-    browser.log_in("colleague").await;
+    browser.log_in_by_link(&registry, "colleague").await;
     browser.open("/cases").await;
     browser.click("main a[href='/cases/1']").await;
     browser.wait_for_text("Our customer has removed the page").await;
@@ -94,7 +92,7 @@ async fn forty_domains_go_on_hold_in_four_steps() {
     let file = registry.data_dir.join("list.csv");
     fs::write(&file, list).unwrap();
 
-    browser.log_in("staff").await;
+    browser.log_in_by_link(&registry, "staff").await;
     browser.click("nav a[href='/cases']").await;
     browser.click("main a[href='/cases/new']").await;
     browser.fill("names-file", file.to_str().unwrap()).await;

@@ -23,7 +23,7 @@ async fn tasks_work_without_scripts() {
 async fn runs_a_drill() {
     let registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    browser.log_in("staff").await;
+    browser.log_in_by_link(&registry, "staff").await;
     let has_begun = async || {
         browser.open("/cluster").await;
         browser.press("Continue").await;

@@ -57,7 +57,7 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.press("Confirm request").await;
     browser.wait_for_text("example.test").await;
 
-    browser.log_in("staff").await;
+    browser.log_in_by_link(&registry, "staff").await;
     browser.open("/disclosure").await;
     browser.follow("example.test").await;
     assert!(!browser.contains(GRANTED).await, "data is shown without a reason");
@@ -72,9 +72,8 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.press("Continue").await;
     browser.press("Confirm decision").await;
     browser.wait_for_text("Proposed").await;
-    browser.log_out().await;
 
-    browser.log_in("colleague").await;
+    browser.log_in_by_link(&registry, "colleague").await;
     browser.open("/disclosure").await;
     browser.follow("example.test").await;
     browser.click("main a[href$='form=approve']").await;

@@ -13,7 +13,7 @@ fn year_of_expiry(registry: &TestCluster) -> u32 {
 async fn form_survives_leader_failure() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    browser.log_in("alpha").await;
+    browser.log_in_by_link(&registry, "alpha").await;
     // The browser uses node 1, so another node must lead.
     let has_moved =
         async || registry.try_admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;

@@ -75,7 +75,7 @@ async fn a_new_registrar_gets_in_and_back_in() {
     let Some(mut browser) = Browser::start(&registry, true).await else { return };
     browser.use_localhost();
     let browser = &browser;
-    let (staff, colleague) = accredit(browser).await;
+    let (staff, colleague) = accredit(browser, &registry).await;
 
     let invitation = mailed_link(browser, &server, "invited").await;
     browser.open(&invitation).await;
@@ -135,8 +135,8 @@ async fn a_new_registrar_gets_in_and_back_in() {
 }
 
 /// Returns the clicks of the two users of the registry.
-async fn accredit(browser: &Browser) -> (u32, u32) {
-    browser.log_in("staff").await;
+async fn accredit(browser: &Browser, registry: &TestCluster) -> (u32, u32) {
+    browser.log_in_by_link(registry, "staff").await;
     browser.click("nav a[href='/registrars']").await;
     browser.click("a[href='/registrars/new']").await;
     for (name, text) in [
@@ -151,9 +151,8 @@ async fn accredit(browser: &Browser) -> (u32, u32) {
     browser.click("form[action='/registrars/new'] button").await;
     browser.click("form[action='/apply'] button").await;
     let staff = browser.steps();
-    browser.log_out().await;
 
-    browser.log_in("colleague").await;
+    browser.log_in_by_link(registry, "colleague").await;
     browser.click("nav a[href='/approvals']").await;
     browser.click("a[href='/approvals/1']").await;
     assert!(browser.contains("olga@names.example").await, "the approver sees where the link goes");

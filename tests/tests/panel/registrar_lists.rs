@@ -5,14 +5,20 @@
 use crate::panel::{billing::PRICES, browser_driver::Browser};
 use panel::i18n::format_count;
 use std::{env, thread, time::Duration};
-use test_support::Deadline;
+use test_support::{Deadline, by_size};
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const DOMAINS_PER_MESSAGE: usize = 15;
+/// More than fit on a page.
+const MESSAGES_MIN: usize = 28;
 const SESSIONS: usize = 4;
 
 fn name(number: usize) -> String {
     format!("shop-{number:04}.example")
+}
+
+fn messages(domains: usize) -> usize {
+    (domains / DOMAINS_PER_MESSAGE).max(MESSAGES_MIN)
 }
 
 fn fill(registry: &TestCluster, domains: usize) {
@@ -29,7 +35,7 @@ fn fill(registry: &TestCluster, domains: usize) {
     admin_args(registry, &["money", "account", "alpha", "EUR"]);
     admin_args(registry, &["money", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
     registry.set_policy("example", &PRICES);
-    for number in 1..=domains / DOMAINS_PER_MESSAGE {
+    for number in 1..=messages(domains) {
         admin_args(registry, &["domain", "hold", &name(number), "--reason", &format!("complaint {number}")]);
     }
 }
@@ -38,9 +44,10 @@ fn fill(registry: &TestCluster, domains: usize) {
 async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    let domains: usize = env::var("NAMINGO_RENEWALS").map_or(420, |text| text.parse().expect("a number"));
+    let domains: usize =
+        env::var("NAMINGO_RENEWALS").map_or(by_size(210, 420), |text| text.parse().expect("a number"));
     let count = format_count(domains as u64);
-    let newest = format!("complaint {}", domains / DOMAINS_PER_MESSAGE);
+    let newest = format!("complaint {}", messages(domains));
     let completed = format!("{count} of {count} domains completed");
     let price = domains as u64 * 950;
     let euros = |cents: u64| format!("{}.{:02}", format_count(cents / 100), cents % 100);
@@ -51,7 +58,7 @@ async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
         async || registry.try_admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;
     browser.wait_until("node 2 as the leader", has_moved).await;
 
-    browser.log_in("alpha").await;
+    browser.log_in_by_link(&registry, "alpha").await;
     browser.open("/messages").await;
     browser.wait_for_text(&newest).await;
     browser.click("main tbody a").await;

@@ -28,8 +28,8 @@ async fn staff_move_a_domain_chase_an_invoice_and_carry_out_a_court_order() {
     ] {
         admin(&registry, line);
     }
-    staff.log_in("staff").await;
-    colleague.log_in("colleague").await;
+    staff.log_in_by_link(&registry, "staff").await;
+    colleague.log_in_by_link(&registry, "colleague").await;
 
     remind_and_credit(&registry, &staff, &colleague).await;
     carry_out_court_order(&registry, &staff, &colleague).await;
@@ -53,8 +53,8 @@ async fn two_administrators_open_a_priced_tld_with_one_approval() {
     let Some(staff) = Browser::start(&registry, true).await else { return };
     let Some(colleague) = Browser::start(&registry, false).await else { return };
     admin(&registry, "billing account alpha EUR --limit 500.00");
-    staff.log_in("staff").await;
-    colleague.log_in("colleague").await;
+    staff.log_in_by_link(&registry, "staff").await;
+    colleague.log_in_by_link(&registry, "colleague").await;
 
     staff.open("/new-tld").await;
     staff.fill("name", "kelp").await;
