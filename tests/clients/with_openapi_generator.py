@@ -20,6 +20,8 @@ GENERATOR = str(files("openapi_generator_cli") / "openapi-generator.jar")
 LIBRARIES = f"{GENERATOR}:/usr/share/java/geronimo-annotation-1.3-spec.jar"
 # These halve the processor time of short runs.
 JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+# Nothing here uses the pages and the empty tests that come with a client.
+ONLY_CODE = ["-DapiDocs=false", "-DmodelDocs=false", "-DapiTests=false", "-DmodelTests=false"]
 STEP_TIMEOUT_S = 500
 
 
@@ -28,7 +30,7 @@ def run(*command: str) -> None:
 
 
 def generate(options: str) -> None:
-    run("java", *JVM, "-jar", GENERATOR, "generate", "-i", "openapi.json", "-o", "client", *options.split())
+    run("java", *JVM, *ONLY_CODE, "-jar", GENERATOR, "generate", "-i", "openapi.json", "-o", "client", *options.split())
 
 
 def java() -> None:

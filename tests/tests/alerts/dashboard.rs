@@ -67,12 +67,14 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
             let values = prometheus.query(query);
             !values.iter().any(|value| value["value"][1].as_str().is_some_and(|number| number != "NaN"))
         };
-        let empty: Vec<_> = queries().into_iter().filter(is_empty).collect();
-        // some more rounds, so that an alert would have the time to come
-        if empty.is_empty() && round > 10 {
-            return;
+        // The first rounds give an alert the time to come.
+        if round > 10 {
+            let empty: Vec<_> = queries().into_iter().filter(is_empty).collect();
+            if empty.is_empty() {
+                return;
+            }
+            assert!(round < 150, "these panels show nothing: {empty:#?}");
         }
-        assert!(round < 150, "these panels show nothing: {empty:#?}");
         sleep(Duration::from_millis(500));
     }
 }

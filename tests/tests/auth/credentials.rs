@@ -230,8 +230,11 @@ fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
             "the search finds what must be there: in the log and in the state of node {node}"
         );
         for (path, bytes) in all {
+            // Much of a file is padding, and no secret has a zero byte.
+            let mut unpadded = bytes.clone();
+            unpadded.dedup_by(|next, last| *next == 0 && *last == 0);
             for secret in &secrets {
-                assert!(!contains(&bytes, secret), "{} holds {secret:?}", path.display());
+                assert!(!contains(&unpadded, secret), "{} holds {secret:?}", path.display());
             }
             let is_edge = node == edge;
             assert!(!(is_edge && bytes.windows(32).any(|w| w == &keys[0][..32])), "{}", path.display());

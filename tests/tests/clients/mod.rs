@@ -45,7 +45,10 @@ fn tool(name: &str) -> Option<PathBuf> {
 pub fn python(module: &str) -> Option<PathBuf> {
     tool("python3")?;
     let python = beside(".venv/bin/python");
-    let has = Command::new(&python).args(["-c", &format!("import {module}")]).stderr(Stdio::null()).status();
+    // Importing a large library would take seconds.
+    let find = "import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))";
+    let has =
+        Command::new(&python).args(["-c", find]).args(module.split(", ")).stderr(Stdio::null()).status();
     if has.is_ok_and(|status| status.success()) {
         return Some(python);
     }

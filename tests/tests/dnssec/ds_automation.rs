@@ -214,9 +214,8 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
         .map(|child| (child.name.to_owned(), child.findings.iter().map(|kind| (*kind).to_owned()).collect()))
         .collect();
     wait_for(|| {
-        Some(findings(&registry))
-            .filter(|found| *found == expected)
-            .ok_or_else(|| format!("{:#?}", findings(&registry)))
+        let found = findings(&registry);
+        if found == expected { Ok(()) } else { Err(format!("{found:#?}")) }
     });
     for child in &children {
         wait_published(&registry, child.name, child.ds_after.as_ref());
