@@ -109,7 +109,9 @@ fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
         registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
     }
     admin_args(&registry, &["registrar", "update", "beta", "--maximum-data", "true"]);
-    let inputs = inputs(&registry, &PROFILES.map(|(zone, ..)| zone));
+    let zones = PROFILES.map(|(zone, ..)| zone);
+    // CI leaves out the first two kinds, because the third has both of their data models.
+    let inputs = inputs(&registry, &zones[test_support::by_size(2, 0)..]);
     let report = rst::run(&inputs, &mut |_| ());
     assert_passed(&report.findings);
     let cases: BTreeSet<&str> = report.findings.iter().map(|finding| finding.case).collect();

@@ -31,7 +31,8 @@ fn generated_requests_get_documented_responses() {
     let credentials = registry.data_dir.join("admin");
     let work = tempfile::tempdir().unwrap();
     let url = format!("https://{}", registry.at(1, 7091));
-    let examples = env::var("NAMINGO_API_EXAMPLES").unwrap_or_else(|_| "3".to_owned());
+    let examples =
+        env::var("NAMINGO_API_EXAMPLES").unwrap_or_else(|_| test_support::by_size("1", "3").to_owned());
     let mut schemathesis = Command::new(python.with_file_name("schemathesis"));
     schemathesis
         .current_dir(&work)

@@ -20,7 +20,7 @@ use tests::{
 };
 
 fn names() -> Vec<String> {
-    (0..300).map(|n| format!("kept-{n}.example")).collect()
+    (0..test_support::by_size(50, 300)).map(|n| format!("kept-{n}.example")).collect()
 }
 
 /// Starts a node that must refuse, and returns its message.

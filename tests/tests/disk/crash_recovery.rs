@@ -35,7 +35,7 @@ fn kills_of_one_or_all_nodes_lose_nothing() {
     }
     let mut slowest = Duration::ZERO;
     for cycle in 0..cycles() {
-        load.wait_for(100, &registry);
+        load.wait_for(by_size(30, 100), &registry);
         let victims: Vec<u64> = match cycle % 4 {
             0 => vec![registry.leader()],
             1 => vec![registry.leader() % 3 + 1],

@@ -26,7 +26,9 @@ fn probe(resolver: SocketAddr, stop: &mpsc::Receiver<()>) -> (usize, Vec<String>
     let mut validated = 0;
     let mut failures = Vec::new();
     let mut round = 0;
-    while stop.recv_timeout(Duration::from_millis(150)) == Err(RecvTimeoutError::Timeout) {
+    while stop.recv_timeout(Duration::from_millis(test_support::by_size(400, 150)))
+        == Err(RecvTimeoutError::Timeout)
+    {
         round += 1;
         for response in
             dig(resolver, &format!("n{round}.knot.xx A n{round}.powerdns.xx A")).split("->>HEADER<<-")

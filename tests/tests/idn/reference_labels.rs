@@ -2,6 +2,7 @@
 
 use super::{apply, copy_tables, create, delete};
 use std::{collections::BTreeSet, fs};
+use test_support::{by_size, is_full_size};
 use tests::test_cluster::TestCluster;
 
 #[test]
@@ -10,7 +11,13 @@ fn every_label_has_the_disposition_of_icanns_engine() {
     let Some(labels) = copy_tables(&registry).and(test_support::shared("data/idn/labels.csv")) else {
         return;
     };
-    let rows: Vec<_> = csv::Reader::from_path(labels).unwrap().into_records().map(Result::unwrap).collect();
+    let mut rows: Vec<_> =
+        csv::Reader::from_path(labels).unwrap().into_records().map(Result::unwrap).collect();
+    assert_eq!(rows.len(), 278);
+    if !is_full_size() {
+        // These two tables are larger than all others together.
+        rows.retain(|row| !["und-Jpan", "zh"].contains(&&row[0]));
+    }
     let tld = |tag: &str| tag.to_lowercase();
     for tag in BTreeSet::from_iter(rows.iter().map(|row| &row[0])) {
         apply(&registry, &tld(tag), &format!("idn = [\"{tag}.xml\"]\nvariants = \"registrant\""));
@@ -44,7 +51,7 @@ fn every_label_has_the_disposition_of_icanns_engine() {
             _ => skipped += 1,
         }
     }
-    assert_eq!((rows.len(), skipped), (278, 3));
+    assert_eq!((rows.len(), skipped), by_size((172, 2), (278, 3)));
 }
 
 #[test]

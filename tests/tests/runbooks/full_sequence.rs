@@ -78,7 +78,8 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
     let mut deployment = Deployment::bootstrap();
     // The guide lists two backups.
     deployment.run(&format!("{ADMIN} backup create"));
-    let load = WriteLoad::start(&deployment, "cluster.toml", &[1, 3], "first");
+    let pause = Duration::from_millis(test_support::by_size(50, 5));
+    let load = WriteLoad::with_pause(&deployment, "cluster.toml", &[1, 3], "first", pause);
     load.wait_for(20);
     replace_a_lost_node(&mut deployment);
     deployment.follow("Make and verify a backup");

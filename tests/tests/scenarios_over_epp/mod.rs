@@ -1,4 +1,4 @@
-//! Runs every scenario in `tests/scenarios/lifecycle/scenarios.toml` over real EPP, against a registry with a frozen
+//! Runs the scenarios in `tests/scenarios/lifecycle/scenarios.toml` over real EPP, against a registry with a frozen
 //! clock. Each scenario has its own TLD and policy. All run together, sorted by time. So one registry is enough, and its
 //! clock only moves forward. The scenarios about registrants are in [`verification`].
 
@@ -17,7 +17,8 @@ use std::collections::BTreeMap;
 
 #[test]
 fn lifecycle_scenarios_pass_over_epp() {
-    let scenarios = scenario_parser::all();
+    // CI takes every third. It runs all of them against the rules.
+    let scenarios: Vec<_> = scenario_parser::all().into_iter().step_by(test_support::by_size(3, 1)).collect();
     let mut steps: Vec<(usize, &Step, Option<&Step>)> = Vec::new();
     for (n, scenario) in scenarios.iter().enumerate() {
         let next = scenario.steps.iter().skip(1).map(Some).chain([None]);

@@ -6,7 +6,7 @@ use std::{
     env, fs, thread,
     time::{Duration, Instant},
 };
-use test_support::Deadline;
+use test_support::{Deadline, by_size};
 use tests::{
     admin_cli::{admin, admin_args, admin_json},
     calendar::date_in_years,
@@ -186,7 +186,7 @@ fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
         if n % 10 == 0 {
             assert_eq!(error_of(good), None);
         }
-        thread::sleep(Duration::from_millis(10));
+        thread::sleep(Duration::from_millis(sized(by_size(40, 10), 10)));
     }
 
     drop(incomplete);

@@ -116,7 +116,8 @@ fn interrupted_zone_transfer_keeps_old_zone() {
     if !are_installed(&["named", "knotd", "kdig"]) {
         return;
     }
-    for (file, location) in [("knot-secondary.conf", "192.0.2.23"), ("bind-secondary.conf", "192.0.2.22")] {
+    let servers = [("knot-secondary.conf", "192.0.2.23"), ("bind-secondary.conf", "192.0.2.22")];
+    for (file, location) in servers.into_iter().take(test_support::by_size(1, 2)) {
         let mut registry = TestCluster::start(3, 0);
         let leader = registry.leader();
         // The leader comes first in the server's list. BIND would wait for minutes at a holding proxy before it.
