@@ -5,7 +5,7 @@
 
 use super::{
     eligibility::{Eligibility, RESPONSE_TIMEOUT, TimeReply},
-    handover::AutomaticHandover,
+    handover::automatic::AutomaticHandover,
 };
 use crate::{
     clock_trust::{ClockSample, ClockState, ahead_ms},

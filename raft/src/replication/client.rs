@@ -424,7 +424,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         option: RPCOption,
     ) -> Result<VoteResponse<C>, RPCError<C>> {
         // openraft tries again after its election timeout.
-        if !self.pacing.may_campaign() {
+        if self.pacing.may_campaign().is_err() {
             return Err(RPCError::Unreachable(Unreachable::from_string("this node doesn't campaign yet")));
         }
 

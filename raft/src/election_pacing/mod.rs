@@ -8,11 +8,14 @@
 //! be running, it neither asks for pre-votes nor grants any. With quick disks that is over in milliseconds, and nothing
 //! is delayed. This holds back campaigns only. Votes follow Raft's rules.
 
+mod campaign;
+
 use crate::{
     health::{Measurements, SYNC_MAX, disk::HEALTHY_SYNC},
     timing_profile::TimingProfile,
     type_config::{TypeConfig, Vote},
 };
+use campaign::{CampaignDelay, Voter};
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use std::{
     collections::BTreeMap,
@@ -22,8 +25,6 @@ use std::{
 
 /// The longest wait for an election's next step, in syncs. Each write may first wait for an earlier one.
 const SYNCS_PER_STEP: u32 = 4;
-/// Slow disks make an election expensive, so a leader must also be silent for this many syncs.
-const SYNCS_OF_SILENCE: u32 = 2;
 /// This many votes in a row are stored without a backoff. One contested election needs two.
 const FREE_ROUNDS: u32 = 2;
 /// The backoff doubles with each further vote, until an entry is committed.
@@ -31,8 +32,6 @@ const BACKOFF_MIN: Duration = Duration::from_millis(250);
 const BACKOFF_MAX: Duration = Duration::from_secs(4);
 /// A candidate whose pre-votes lead nowhere gets a head start only once in this time.
 const HEAD_START_INTERVAL: Duration = Duration::from_secs(10);
-/// An unfit voter lets the others go first: for this long, three election timeouts, and one step of an election.
-const UNFIT_DELAY: Duration = Duration::from_secs(1);
 /// For this long after it has failed as the leader, a voter is unfit to lead.
 const UNFIT_PERIOD: Duration = Duration::from_secs(60);
 
@@ -70,6 +69,8 @@ struct State<C: TypeConfig> {
     is_replaceable: bool,
     /// The leader that has stepped aside, and has sent no heartbeat since.
     stepped_aside: Option<Vote>,
+    /// The last reason in the log, until a campaign or a commit.
+    logged_delay: Option<CampaignDelay>,
 }
 
 impl<C: TypeConfig> State<C> {
@@ -106,6 +107,7 @@ impl<C: TypeConfig> ElectionPacing<C> {
             handed_over: None,
             is_replaceable: true,
             stepped_aside: None,
+            logged_delay: None,
         };
         ElectionPacing { id, profile, measured, state: Mutex::new(state) }
     }
@@ -173,6 +175,7 @@ impl<C: TypeConfig> ElectionPacing<C> {
         let mut state = self.lock();
         state.rounds = 0;
         state.backoff = Duration::ZERO;
+        state.logged_delay = None;
     }
 
     pub(crate) fn set_deferring(&self, defers: bool) {
@@ -239,35 +242,49 @@ impl<C: TypeConfig> ElectionPacing<C> {
         state.head_starts.entry(candidate).or_insert(now + head_start);
     }
 
-    /// Whether a pre-vote of `candidate` may be granted, as far as other campaigns are concerned.
-    pub(crate) fn admits_candidate(&self, candidate: u64) -> bool {
+    fn has_given_head_start_against(&self, candidate: u64) -> bool {
         let now = C::now();
-        let is_overtaking =
-            self.lock().head_starts.iter().any(|(id, until)| *id != candidate && now < *until);
-        !is_overtaking && !self.is_election_running()
+        self.lock().head_starts.iter().any(|(id, until)| *id != candidate && now < *until)
     }
 
-    pub(crate) fn may_campaign(&self) -> bool {
-        if !self.admits_candidate(self.id) {
-            return false;
-        }
+    /// Whether a pre-vote of `candidate` may be granted, as far as other campaigns are concerned.
+    pub(crate) fn admits_candidate(&self, candidate: u64) -> bool {
+        !self.has_given_head_start_against(candidate) && !self.is_election_running()
+    }
 
-        let sync = self.measured.quorum_sync();
-        let election_timeout = Duration::from_millis(self.profile.election_max_ms);
-        let has_failed = self.has_failed_lately();
+    /// Whether this node may ask for pre-votes. Logs the reason when it changes.
+    pub(crate) fn may_campaign(&self) -> Result<(), CampaignDelay> {
+        let decision = campaign::may_campaign(&self.voter());
+        let logged = std::mem::replace(&mut self.lock().logged_delay, decision.err());
+        if logged != decision.err() {
+            match decision {
+                Ok(()) => tracing::info!("this node no longer delays its campaign"),
+                Err(delay) => tracing::info!("this node delays its campaign: {delay}"),
+            }
+        }
+        decision
+    }
+
+    fn voter(&self) -> Voter {
+        let has_given_head_start = self.has_given_head_start_against(self.id);
+        let is_election_running = self.is_election_running();
+        let has_failed_lately = self.has_failed_lately();
+
         let state = self.lock();
-        let mut earliest = state.last_activity + SYNCS_OF_SILENCE * sync;
-        if let Some(deadline) = self.election_deadline(&state) {
-            earliest = earliest.max(deadline + state.backoff);
+        let now = C::now();
+        Voter {
+            has_given_head_start,
+            is_election_running,
+            silence: now - state.last_activity,
+            election_overdue: self.election_deadline(&state).map(|deadline| now - deadline.min(now)),
+            backoff: state.backoff,
+            sync: self.measured.quorum_sync(),
+            election_timeout: Duration::from_millis(self.profile.election_max_ms),
+            is_candidate: state.is_candidate,
+            is_replaceable: state.is_replaceable,
+            defers: state.defers,
+            has_failed_lately,
         }
-        // The voters of an election store their votes after its candidate, which would thus always be the next one too.
-        if state.is_candidate && state.is_replaceable {
-            earliest += SYNCS_PER_STEP * sync + state.backoff;
-        }
-        if state.defers || (has_failed && state.is_replaceable) {
-            earliest += UNFIT_DELAY + 3 * election_timeout + SYNCS_PER_STEP * sync;
-        }
-        C::now() >= earliest
     }
 
     /// What a request gets beyond its usual deadline, because the disk of `peer` is slow. The peer may need a sync for
@@ -318,18 +335,18 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_slow_election_holds_back_campaigns_until_its_leader_is_heard_or_its_time_is_up() {
         let pacing = pacing();
-        assert!(pacing.may_campaign(), "the first campaign is not delayed");
+        assert_eq!(pacing.may_campaign(), Ok(()), "the first campaign is not delayed");
 
         pacing.vote_stored(&Vote::new(5, 2), SECOND);
         advance(3 * SECOND).await;
         pacing.leader_heard(&Vote::new_committed(4, 3));
-        assert!(pacing.is_election_running() && !pacing.may_campaign());
+        assert_eq!(pacing.may_campaign(), Err(CampaignDelay::ElectionRunning));
         advance(SECOND).await;
-        assert!(!pacing.is_election_running() && pacing.may_campaign());
+        assert!(!pacing.is_election_running() && pacing.may_campaign().is_ok());
 
         pacing.vote_stored(&Vote::new(6, 2), SECOND);
         pacing.leader_heard(&Vote::new_committed(6, 2));
-        assert!(!pacing.is_election_running() && pacing.may_campaign());
+        assert!(!pacing.is_election_running() && pacing.may_campaign().is_ok());
     }
 
     #[tokio::test(start_paused = true)]
@@ -340,6 +357,7 @@ mod tests {
 
         pacing.pre_vote_granted(2);
         assert!(pacing.admits_candidate(2) && !pacing.admits_candidate(3));
+        assert_eq!(pacing.may_campaign(), Err(CampaignDelay::HeadStart));
         advance(2 * SECOND).await;
         pacing.pre_vote_granted(2);
         assert!(pacing.admits_candidate(3));
@@ -350,29 +368,33 @@ mod tests {
         let pacing = pacing();
         pacing.failed_as_leader();
         pacing.set_deferring(false);
-        assert!(!pacing.may_campaign(), "a round of probes doesn't undo it");
+        assert_eq!(
+            pacing.may_campaign(),
+            Err(CampaignDelay::FailedAsLeader),
+            "a round of probes doesn't undo it"
+        );
 
         pacing.set_replaceable(false);
-        assert!(pacing.may_campaign());
+        assert_eq!(pacing.may_campaign(), Ok(()));
 
         pacing.set_replaceable(true);
         advance(UNFIT_PERIOD).await;
         pacing.leader_heard(&Vote::new_committed(4, 3));
-        assert!(pacing.may_campaign());
+        assert_eq!(pacing.may_campaign(), Ok(()));
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_candidate_that_has_not_won_lets_the_others_try_unless_they_need_it() {
         let pacing = pacing();
         for term in 1..=3 {
-            assert!(pacing.may_campaign(), "with quick disks, the first attempts are not delayed");
+            assert_eq!(pacing.may_campaign(), Ok(()), "with quick disks, the first attempts are not delayed");
             pacing.vote_stored(&Vote::new(term, 1), Duration::ZERO);
         }
         let backoff = pacing.lock().backoff;
         advance(backoff).await;
-        assert!(!pacing.may_campaign());
+        assert_eq!(pacing.may_campaign(), Err(CampaignDelay::LostCampaign));
         pacing.set_replaceable(false);
-        assert!(pacing.may_campaign());
+        assert_eq!(pacing.may_campaign(), Ok(()));
     }
 
     #[tokio::test(start_paused = true)]
@@ -392,12 +414,12 @@ mod tests {
         let pacing = pacing();
         for term in 1..=40 {
             pacing.vote_stored(&Vote::new(term, 2), Duration::ZERO);
-            assert_eq!(pacing.may_campaign(), term <= 2);
+            assert_eq!(pacing.may_campaign().err(), (term > 2).then_some(CampaignDelay::Backoff));
         }
         assert!((BACKOFF_MAX / 2..=BACKOFF_MAX).contains(&pacing.disk_allowance(2)));
 
         pacing.entry_committed();
-        assert!(pacing.may_campaign());
+        assert_eq!(pacing.may_campaign(), Ok(()));
     }
 
     #[tokio::test(start_paused = true)]
