@@ -398,6 +398,20 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_handover_holds_back_campaigns_once_however_often_it_is_announced() {
+        let pacing = pacing();
+        let report = ProbeResult::Report(VoterReport { sync_ms: 1_000, ..VoterReport::default() });
+        pacing.measured.voters.record_round([(2, report)].into());
+
+        for _ in 0..SYNCS_PER_STEP {
+            pacing.handover_announced(&Vote::new_committed(4, 3), 2);
+            assert_eq!(pacing.may_campaign(), Err(CampaignDelay::ElectionRunning));
+            advance(SECOND).await;
+        }
+        assert_eq!(pacing.may_campaign(), Ok(()));
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn a_successor_that_loses_twice_is_unfit() {
         let pacing = pacing();
         for (term, winner) in [(2, 1), (4, 3), (6, 1), (8, 3)] {

@@ -16,6 +16,7 @@ mod distance_scenarios;
 mod event_trace;
 mod failover_scenarios;
 mod fault_injection;
+mod flapping_link_scenarios;
 #[path = "../forged_message_fixtures/mod.rs"]
 mod forged_message_fixtures;
 mod injected_bugs;

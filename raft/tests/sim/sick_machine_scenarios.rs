@@ -15,10 +15,11 @@ use super::{
     simulated_links::SlowLink,
     with_clients,
 };
+use raft::LeaderTransferError;
 use std::sync::Arc;
 
 /// The scenario gets a settled cluster, its leader and the two other voters.
-fn simulate(seed: u64, scenario: impl AsyncFnOnce(&Arc<World>, u64, [u64; 2])) {
+pub fn simulate(seed: u64, scenario: impl AsyncFnOnce(&Arc<World>, u64, [u64; 2])) {
     let shape = Shape { flushes_rarely: true, ..Shape::DEFAULT };
     let played = run_in_shape(seed, shape, Mutant::None, async |world: &Arc<World>| {
         with_clients(world, 0, async |world: &Arc<World>| {
@@ -35,7 +36,7 @@ fn simulate(seed: u64, scenario: impl AsyncFnOnce(&Arc<World>, u64, [u64; 2])) {
 }
 
 /// Plays a plan, which must meet the requirements of `liveness`.
-async fn play(world: &Arc<World>, plan: &Plan) -> Findings {
+pub async fn play(world: &Arc<World>, plan: &Plan) -> Findings {
     let findings = observe(world, plan).await;
     println!("{}{findings}", findings.timeline);
     assert_eq!(findings.failure, None);
@@ -61,7 +62,7 @@ fn loses_large(from: u64) -> (u64, Event) {
     (0, Event::Fault(from, Fault::LosesLarge(links)))
 }
 
-fn large_write(via: u64) -> (u64, Event) {
+pub fn large_write(via: u64) -> (u64, Event) {
     (1_000, Event::LargeWrite { via, bytes: LARGE_BYTES })
 }
 
@@ -85,6 +86,33 @@ fn leadership_is_transferred_although_every_sync_takes_a_second() {
 }
 
 #[test]
+fn a_successor_with_a_slower_disk_than_the_leaders_takes_over() {
+    simulate(18, async |world: &Arc<World>, leader, [next, other]| {
+        let mut events =
+            Vec::from([next, other].map(|id| (0, Event::Fault(id, Fault::SlowSyncs { ms: 1_000 }))));
+        events.extend([leader, other].map(|id| (6_000, Event::Drain(id))));
+        let findings = play(world, &healthy(&VOTERS, events)).await;
+        assert_eq!((findings.candidacies, roles(world).0), (1, next));
+    });
+}
+
+#[test]
+fn a_drained_leader_on_slow_disks_hands_over_only_once() {
+    simulate(19, async |world: &Arc<World>, leader, _| {
+        let mut events = all_sync_in(1_000);
+        events.push((6_000, Event::Drain(leader)));
+        assert_eq!(play(world, &healthy(&VOTERS, events)).await.candidacies, 1);
+    });
+}
+
+#[test]
+fn writes_go_on_although_each_sync_outlasts_the_usual_deadline_of_an_append() {
+    simulate(20, async |world: &Arc<World>, _, _| {
+        play(world, &healthy(&VOTERS, all_sync_in(2_500))).await;
+    });
+}
+
+#[test]
 fn a_killed_leader_is_replaced_although_a_slow_follower_lacks_an_entry() {
     for sync_ms in [200, 1_000] {
         simulate(3, async |world: &Arc<World>, leader, [fast, slow]| {
@@ -103,6 +131,89 @@ fn a_killed_leader_is_replaced_although_a_slow_follower_lacks_an_entry() {
 fn a_leader_whose_large_messages_vanish_is_replaced() {
     simulate(4, async |world: &Arc<World>, leader, followers| {
         play(world, &healthy(&followers, vec![loses_large(leader), large_write(leader)])).await;
+    });
+}
+
+/// The large probes arrive, so no link is stuck.
+#[test]
+fn a_leader_whose_entries_trickle_is_replaced() {
+    simulate(11, async |world: &Arc<World>, leader, followers| {
+        let thin = Fault::Thin(followers.map(|to| ((leader, to), 20_000)).into());
+        let events =
+            vec![(0, Event::Fault(leader, thin)), (1_000, Event::LargeWrite { via: leader, bytes: 700_000 })];
+        play(world, &healthy(&followers, events)).await;
+        assert_ne!(roles(world).0, leader);
+    });
+}
+
+#[test]
+fn a_leader_that_gets_no_answers_is_replaced() {
+    simulate(12, async |world: &Arc<World>, leader, followers| {
+        let cut = Fault::Cut(followers.map(|from| (from, leader)).into());
+        play(world, &healthy(&followers, vec![(0, Event::Fault(leader, cut))])).await;
+    });
+}
+
+#[test]
+fn a_leader_whose_applies_hang_is_replaced() {
+    simulate(13, async |world: &Arc<World>, leader, followers| {
+        play(world, &healthy(&followers, vec![(0, Event::Fault(leader, Fault::HungApplies))])).await;
+        assert_ne!(roles(world).0, leader);
+    });
+}
+
+#[test]
+fn a_leader_whose_flush_hangs_is_replaced() {
+    simulate(14, async |world: &Arc<World>, leader, followers| {
+        let plan = healthy(&followers, vec![(0, Event::Fault(leader, Fault::HungFlush))]);
+        // Its memory must fill up.
+        play(world, &Plan { write_gap_ms: 50, ..plan }).await;
+        assert_ne!(roles(world).0, leader);
+    });
+}
+
+#[test]
+fn a_leader_that_stepped_aside_in_vain_resumes_but_is_unfit() {
+    simulate(15, async |world: &Arc<World>, leader, _| {
+        let links = VOTERS.into_iter().flat_map(|id| world.shape.links_of(id));
+        world.lock().network.cut.extend(links);
+        let (node, _) = world.node(leader).unwrap();
+
+        let mut was_aside = Vec::new();
+        for _ in 0..12 {
+            sleep_ms(1_000).await;
+            was_aside.push(node.health().is_stepping_aside);
+        }
+        was_aside.dedup();
+        assert_eq!(was_aside, [false, true, false]);
+        assert!(node.is_leader() && !node.is_fit_to_lead());
+    });
+}
+
+/// Of two voters with the same log, a fast failover would choose the one with the higher number.
+#[test]
+fn a_killed_leader_is_followed_by_the_voter_with_the_quick_disk() {
+    simulate(16, async |world: &Arc<World>, leader, [quick, slow]| {
+        let events = vec![(0, Event::Fault(slow, Fault::SlowSyncs { ms: 200 }))];
+        play(world, &Plan { length_ms: 5_000, ..healthy(&VOTERS, events) }).await;
+        sleep_ms(1_000).await;
+
+        world.kill(leader);
+        sleep_ms(3_000).await;
+        assert_eq!(roles(world).0, quick);
+    });
+}
+
+#[test]
+fn leadership_is_not_transferred_to_a_voter_that_gets_no_entries() {
+    simulate(17, async |world: &Arc<World>, leader, [behind, other]| {
+        let events =
+            vec![(0, Event::Fault(leader, Fault::LosesLarge(vec![(leader, behind)]))), large_write(leader)];
+        play(world, &hopeless(&[leader, other], 4_000, events)).await;
+
+        let (node, group) = world.node(leader).unwrap();
+        let result = group.spawn(async move { node.transfer_leader(behind).await }).await.unwrap();
+        assert!(matches!(result, Err(LeaderTransferError::Lagging { .. })), "{result:?}");
     });
 }
 
@@ -169,6 +280,7 @@ fn a_stuck_leader_stays_while_another_voter_is_dead() {
         let events = vec![death, loses_large(leader), large_write(leader)];
         let stuck = play(world, &hopeless(&[leader, alive], 40_000, events)).await;
         assert_eq!(stuck.large_writes, 0);
+        assert_eq!(world.node(leader).unwrap().0.health().step_asides, 0);
 
         world.lock().network.links.loses_large.clear();
         let healed = play(world, &Plan { length_ms: 1_000, ..healthy(&[leader, alive], Vec::new()) }).await;

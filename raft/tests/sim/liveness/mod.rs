@@ -215,20 +215,6 @@ fn a_healthy_majority_keeps_writing_with_few_elections() {
     }
 }
 
-/// Each seed has its own complication, in this order:
-/// - a link of the leader also loses large messages;
-/// - the leader has the longer log each time;
-/// - its successors are drained;
-/// - they have the same bad link to it;
-/// - no handover gets through;
-/// - its links never last for a whole election.
-#[test]
-fn a_leader_whose_links_flap_is_replaced() {
-    for run in [700_388, 700_428, 800_864, 900_531, 900_316, 900_859].map(Run::play) {
-        assert!(run.kinds.contains("flapping links") && run.failure.is_none(), "{}", run.headline());
-    }
-}
-
 /// Fixed syncs use threads, which must not bring chance in.
 #[test]
 fn the_same_seed_gives_the_same_run_with_fixed_syncs() {

@@ -181,6 +181,11 @@ impl Phase<'_> {
         let world = self.world;
         match event {
             Event::Fault(id, fault) => self.fault_tasks.extend(fault.begin(world, id)),
+            Event::Reconnect(links) => {
+                let network = &mut world.lock().network;
+                network.cut.retain(|link| !links.contains(link));
+                network.rejected.retain(|link| !links.contains(link));
+            }
             Event::Drain(id) => world.drain(id),
             Event::Transfer { via, to } => {
                 let Some((node, group)) = world.node(via) else { return };

@@ -1,7 +1,7 @@
 //! What happens in the observed phase of a run, and when.
 
 use super::faults::Fault;
-use crate::shared_run_state::Shape;
+use crate::{shared_run_state::Shape, simulated_connections::Link};
 use std::collections::BTreeSet;
 use test_support::Rng;
 
@@ -14,6 +14,8 @@ pub const LARGE_BYTES: usize = 2_500;
 #[derive(Clone, Debug)]
 pub enum Event {
     Fault(u64, Fault),
+    /// Ends the cuts and refusals of these links.
+    Reconnect(Vec<Link>),
     Drain(u64),
     Transfer {
         via: u64,
@@ -164,7 +166,7 @@ impl Plan {
                 Event::Drain(_) => "drain of a sick voter",
                 Event::Transfer { .. } => "transfer",
                 Event::KillSickLeader { .. } => "kill of a sick leader",
-                Event::Boot(_) | Event::LargeWrite { .. } => continue,
+                Event::Reconnect(_) | Event::Boot(_) | Event::LargeWrite { .. } => continue,
             });
         }
 
