@@ -23,6 +23,21 @@ fn shell_words(mut text: &str, count: usize) -> Vec<&str> {
 }
 
 #[test]
+fn each_leadership_rule_has_its_mutation() {
+    let script = fs::read_to_string(root().join("tests/scripts/mutation-test")).unwrap();
+    let (_, group) = script.split_once("\ngroup=leadership").unwrap();
+    let (group, _) = group.split_once("\n\n").unwrap();
+    let mutated: Vec<_> = group.lines().filter_map(|line| line.strip_prefix("    raft ")).collect();
+
+    let record =
+        fs::read_to_string(root().join("docs/explanation/decisions/0013-leadership-rules.md")).unwrap();
+    let listed: Vec<_> =
+        record.lines().filter_map(|line| line.strip_suffix("` |")?.rsplit('`').next()).collect();
+    assert!(!listed.is_empty());
+    assert_eq!(listed, mutated);
+}
+
+#[test]
 fn quoted_code_and_test_names_exist() {
     let script = fs::read_to_string(root().join("tests/scripts/mutation-test")).unwrap();
     let sources = rust();
