@@ -125,3 +125,15 @@ fn a_drained_successor_does_not_hand_back_between_two_outages() {
         assert_eq!(play(world, &light(&followers, 50_000, events)).await.leaders, 1);
     });
 }
+
+/// Its probes fall into the outages, so it knows no successor. An answered heartbeat ends each stall.
+#[test]
+#[ignore = "no rule covers this; docs/explanation/failover.md states the limit"]
+fn a_leader_whose_links_flap_in_the_rhythm_of_its_probes_is_replaced() {
+    simulate(1, async |world: &Arc<World>, leader, [lossy, cut_off]| {
+        let flapping = Flapping { from_ms: 0, down_ms: 1_000, up_ms: 500 };
+        let mut events = flapping.events(leader, Fault::Cut, &[(lossy, leader)]);
+        events.push((0, Event::Fault(leader, Fault::Cut(vec![(cut_off, leader)]))));
+        play(world, &light(&[lossy, cut_off], 20_000, events)).await;
+    });
+}
