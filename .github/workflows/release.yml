@@ -59,6 +59,26 @@ jobs:
           tests/run --test system -- mixed_cluster:: released_programs:: last_release_began
           a_restored_cluster_upgrades voters_get_a_lost_or_damaged a_full_disk_stops_acknowledging
 
+  full-size:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init
+    env:
+      NAMINGO_EXPECTED_SKIPS: tests/expected-skips/github-ci.txt
+      NAMINGO_REQUIRE_PROGRAMS: "1"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-deny@0.19.0,cargo-nextest
+      - run: git config --global --add safe.directory "$PWD"
+      - run: tests/install --yes
+      - run: tests/run --full-size
+
   image:
     needs: files
     strategy:
@@ -77,7 +97,7 @@ jobs:
       - run: docker run --rm namingo --version
 
   draft:
-    needs: [image, earlier-releases]
+    needs: [image, earlier-releases, full-size]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
