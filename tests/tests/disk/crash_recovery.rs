@@ -114,7 +114,7 @@ fn interrupted_snapshot_transfer_restarts() {
     let away = registry.leader() % 3 + 1;
     registry.kill(away);
     // With this many names, the transfer takes long enough to interrupt it.
-    let mut created = outrun_log(&registry, away, by_size(5_000, 10_000));
+    let mut created = outrun_log(&registry, away, 10_000);
 
     let load = background_load(&registry, 6, "cut");
     // Kill the receiver, then the sender.

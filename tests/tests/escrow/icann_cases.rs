@@ -1,5 +1,4 @@
 //! ICANN's 15 escrow cases, on the nightly deposits of all five kinds of registries, and on their exports as CSV.
-//! CI takes the first two kinds.
 
 use super::{run, set_destination, valid_xml, wait_for};
 use crate::icann_rst::PROFILES;
@@ -80,8 +79,7 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);
     run(&registry, 1, "registrar update beta --maximum-data true", &[]);
-    let profiles = &PROFILES[..test_support::by_size(2, PROFILES.len())];
-    for (index, &(tld, option, changes)) in profiles.iter().enumerate() {
+    for (index, (tld, option, changes)) in PROFILES.into_iter().enumerate() {
         run(&registry, 1, &format!("tld create {tld} {option} --roid-suffix ICANNRST"), &[]);
         registry.set_policy(tld, &[changes, &[("icann", "true")]].concat());
         fill(&registry, &agent, tld, index + 1);
@@ -97,10 +95,10 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
     }
     run(&registry, 1, "tld reserve minimum grün", &[]);
     let mut all = BTreeSet::new();
-    for &(tld, ..) in profiles {
+    for (tld, ..) in PROFILES {
         set_destination(&registry, &agent, &format!("escrow {tld}"));
     }
-    for &(tld, ..) in profiles {
+    for (tld, ..) in PROFILES {
         let deposit = wait_for(&registry, 1, &format!("deposit {tld}"), "delivered");
         assert_eq!(deposit["warnings"], serde_json::json!([]));
         let name = deposit["files"][0]["name"].as_str().unwrap();

@@ -10,7 +10,6 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use test_support::by_size;
 use tests::{
     example_cluster::{LAST_RELEASE, earlier_release, is_built},
     test_cluster::{THIS_RELEASE, TestCluster, das, program},
@@ -205,8 +204,7 @@ fn documented_commands_import_and_export_a_registry() {
 #[test]
 fn import_resumes_after_client_and_leader_are_killed() {
     let mut registry = TestCluster::start(3, 0);
-    // Several batches of 500 objects must remain when the client is killed.
-    let names = by_size(2000, 3000);
+    let names = 3000;
     {
         let workspace = Workspace::new(&registry);
         workspace.run("namingo-admin tld create moved --roid-suffix MOVED");

@@ -5,20 +5,14 @@
 use crate::panel::{billing::PRICES, browser_driver::Browser};
 use panel::i18n::format_count;
 use std::{env, thread, time::Duration};
-use test_support::{Deadline, by_size};
+use test_support::Deadline;
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const DOMAINS_PER_MESSAGE: usize = 15;
-/// More than fit on a page.
-const MESSAGES_MIN: usize = 28;
 const SESSIONS: usize = 4;
 
 fn name(number: usize) -> String {
     format!("shop-{number:04}.example")
-}
-
-fn messages(domains: usize) -> usize {
-    (domains / DOMAINS_PER_MESSAGE).max(MESSAGES_MIN)
 }
 
 fn fill(registry: &TestCluster, domains: usize) {
@@ -35,7 +29,7 @@ fn fill(registry: &TestCluster, domains: usize) {
     admin_args(registry, &["money", "account", "alpha", "EUR"]);
     admin_args(registry, &["money", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
     registry.set_policy("example", &PRICES);
-    for number in 1..=messages(domains) {
+    for number in 1..=domains / DOMAINS_PER_MESSAGE {
         admin_args(registry, &["domain", "hold", &name(number), "--reason", &format!("complaint {number}")]);
     }
 }
@@ -44,10 +38,9 @@ fn fill(registry: &TestCluster, domains: usize) {
 async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    let domains: usize =
-        env::var("NAMINGO_RENEWALS").map_or(by_size(210, 420), |text| text.parse().expect("a number"));
+    let domains: usize = env::var("NAMINGO_RENEWALS").map_or(420, |text| text.parse().expect("a number"));
     let count = format_count(domains as u64);
-    let newest = format!("complaint {}", messages(domains));
+    let newest = format!("complaint {}", domains / DOMAINS_PER_MESSAGE);
     let completed = format!("{count} of {count} domains completed");
     let price = domains as u64 * 950;
     let euros = |cents: u64| format!("{}.{:02}", format_count(cents / 100), cents % 100);
