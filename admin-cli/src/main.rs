@@ -258,8 +258,11 @@ fn mark_repeatable(command: clap::Command) -> clap::Command {
         let has_one_kind_of_value = arg.get_value_names().is_none_or(|names| names.len() == 1);
         matches!(arg.get_action(), ArgAction::Append) && !arg.is_positional() && has_one_kind_of_value
     };
-    let mark = |arg: Arg| match arg.get_help().map(ToString::to_string) {
-        Some(help) if is_list(&arg) => arg.help(format!("{help} [may be repeated]")),
+    let mark = |arg: Arg| match arg.get_help() {
+        Some(help) if is_list(&arg) => {
+            let help = format!("{help} [may be repeated]");
+            arg.help(help)
+        }
         _ => arg,
     };
     command.mut_args(mark).mut_subcommands(mark_repeatable)
