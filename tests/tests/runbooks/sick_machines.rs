@@ -31,8 +31,9 @@ pub fn follow_runbooks_during_drills(deployment: &Deployment) {
 
     load.wait_for(1);
     let names: Vec<String> = load.stop().into_iter().map(|(name, _)| name).collect();
-    let statuses = das(deployment.at(CONFIG, 2, "das"), &names).unwrap();
-    assert_eq!(statuses, vec!["registered"; names.len()]);
+    // A follower can acknowledge a forwarded write before it has applied it, and DAS reads locally.
+    let statuses = || das(deployment.at(CONFIG, 2, "das"), &names).unwrap();
+    wait_until!(statuses() == vec!["registered"; names.len()], "names are lost: {:?}", statuses());
 }
 
 /// The first step shows the fault. The others run after the drill, because they would disturb it.
