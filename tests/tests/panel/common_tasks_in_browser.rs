@@ -38,7 +38,7 @@ async fn runs_a_drill() {
 async fn run_tasks(has_scripts: bool) {
     let has_staff_tasks = !has_scripts || test_support::is_full_size();
     let has_registrar_tasks = has_scripts || test_support::is_full_size();
-    // Only the transfer of leadership needs several voters.
+    // The transfer of leadership needs several voters. With one, the refusal is in the panel's own node.
     let voters = if has_staff_tasks { 3 } else { 1 };
     let registry = TestCluster::start(voters, 0);
     let Some(browser) = Browser::start(&registry, has_scripts).await else { return };
