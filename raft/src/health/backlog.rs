@@ -19,6 +19,8 @@ const RECORD_INTERVAL: Duration = Duration::from_millis(100);
 const RECORD_BYTES: usize = 16 << 10;
 /// A voter that is farther behind, and moves, seems less late than it is.
 const RECORDS_MAX: usize = 8192;
+/// A few small entries take less time than this, and a full record takes more.
+const TRANSFER_MIN: Duration = Duration::from_millis(60);
 
 /// When the newest entries were appended to this node's log.
 pub(crate) struct Backlog<C: TypeConfig>(Mutex<VecDeque<Record<C>>>);
@@ -42,6 +44,11 @@ impl<C: TypeConfig> Cursor<C> {
     /// Nothing is due before now.
     pub(crate) fn new() -> Cursor<C> {
         Cursor { index: 0, done_at: C::now(), due: None }
+    }
+
+    /// Whether a healthy link would still be busy with a large entry or a backlog.
+    pub(crate) fn is_transferring(&self) -> bool {
+        self.due.is_some_and(|due| due > C::now() + TRANSFER_MIN)
     }
 
     fn due_time(&self, record: &Record<C>) -> InstantOf<C> {

@@ -20,6 +20,8 @@ const FLAPPING_WINDOW: Duration = Duration::from_secs(60);
 const LOSSY_GAPS: u32 = 3;
 /// A lossy link is sound again after this many answers in a row.
 const RECOVERY_PROBES: u32 = 12;
+/// A link is stable after this many answers in a row.
+const STABLE_PROBES: u32 = 5;
 
 /// A voter's response to a probe.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,6 +175,11 @@ impl<C: TypeConfig> VoterReports<C> {
 
     pub(crate) fn answering(&self) -> BTreeSet<u64> {
         self.select(Link::is_up)
+    }
+
+    /// Those that have answered each of the last few probes.
+    pub(crate) fn stable_links(&self) -> BTreeSet<u64> {
+        self.select(|link| link.history.trailing_zeros() >= STABLE_PROBES)
     }
 
     pub(crate) fn silent_links(&self) -> BTreeSet<u64> {

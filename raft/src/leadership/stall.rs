@@ -101,6 +101,11 @@ impl<C: TypeConfig> StallDetector<C> {
         ];
         Delays { by_voter, by_cause }
     }
+
+    /// Whether much data was on its way to a voter at the last measurement.
+    pub(super) fn is_transferring(&self) -> bool {
+        self.cursors.values().any(Cursor::is_transferring)
+    }
 }
 
 fn committed<C: TypeConfig, N: Network>(node: &Node<C, N>) -> u64 {

@@ -41,6 +41,8 @@ const STALL_AFTER: Duration = Duration::from_secs(2);
 const REPLICATION_WAIT: Duration = Duration::from_secs(4);
 /// The same for its own apply and flush, which an import can hold up for seconds.
 const LOCAL_WAIT: Duration = Duration::from_secs(10);
+/// What the wait for replication gains if only probes are lost. A link needs as long to count as stable again.
+const UNSTABLE_WAIT: Duration = Duration::from_secs(7);
 /// What the first change that doesn't help adds to the wait. Each further one adds twice as much as the last.
 const BACKOFF_STEP: Duration = Duration::from_secs(2);
 const BACKOFF_MAX: Duration = Duration::from_secs(300);
@@ -173,6 +175,8 @@ struct Term<C: TypeConfig> {
     /// Since when the others could have taken over. A stall counts only from then on.
     replaceable_since: InstantOf<C>,
     last_stall: InstantOf<C>,
+    /// Since when [`has_unstable_links`] holds.
+    unstable_since: InstantOf<C>,
     /// While it steps aside: when it resumes.
     aside_until: Option<InstantOf<C>>,
     /// It has stepped aside for want of answers, and has had too few ever since.
@@ -210,6 +214,7 @@ impl<C: TypeConfig> Watcher<C> {
                 stalls: StallDetector::new(node, self.profile),
                 replaceable_since: now,
                 last_stall: now,
+                unstable_since: now,
                 aside_until: None,
                 is_unanswered: false,
             });
@@ -264,6 +269,12 @@ impl<C: TypeConfig> Watcher<C> {
             term.last_stall = now;
         }
 
+        // Probes can get lost beside a large transfer.
+        if term.stalls.is_transferring() || !has_unstable_links(node, reports, others) {
+            term.unstable_since = now;
+        }
+        let unstable = now - term.unstable_since.max(term.replaceable_since);
+
         let in_vain = reports
             .values()
             .fold(self.findings.in_vain, |sum, report| sum.saturating_add(report.step_asides));
@@ -277,6 +288,9 @@ impl<C: TypeConfig> Watcher<C> {
         {
             let duration = self.findings.overdue.values().copied().max().unwrap_or_default();
             self.step_aside(node, term, WriteStall { cause: StallCause::Replication, duration }, others);
+        } else if unstable >= UNSTABLE_WAIT + wait(StallCause::NoMajority, others.sync(), in_vain) {
+            let stall = WriteStall { cause: StallCause::NoMajority, duration: unstable };
+            self.step_aside(node, term, stall, others);
         }
     }
 
@@ -311,6 +325,30 @@ impl<C: TypeConfig> Watcher<C> {
         node.leader_state.set_aside(Some(term.vote));
         notify_voters(node, term.vote);
     }
+}
+
+/// Whether the leader keeps losing its probes to a majority, and the others don't. Each answered heartbeat then ends the
+/// stall, but hardly a write gets through, and it knows too little to hand over.
+fn has_unstable_links<C: TypeConfig, N: Network>(
+    node: &Node<C, N>,
+    reports: &BTreeMap<u64, VoterReport>,
+    others: Others,
+) -> bool {
+    let configs = node.configs();
+    let mut stable = node.measured.voters.stable_links();
+    stable.insert(node.id);
+    let gets_snapshot = |id: &u64| node.snapshot_sender.is_moving(*id, UNSTABLE_WAIT);
+    if is_majority(&configs, &stable) || node.members().keys().any(gets_snapshot) {
+        return false;
+    }
+
+    let has_sound_majority = |(id, report): (&u64, &VoterReport)| {
+        let mut sound = &report.reached() - &report.lossy_links;
+        sound.insert(*id);
+        sound.remove(&node.id);
+        is_majority(&configs, &sound)
+    };
+    others == Others::Unknown || reports.iter().any(has_sound_majority)
 }
 
 fn resume<C: TypeConfig, N: Network>(node: &Node<C, N>, term: &mut Term<C>) {

@@ -1,4 +1,4 @@
-//! Outages from flapping links that the liveness mode has found, as explicit plans. Each fails without one rule of
+//! Outages from flapping links that the liveness mode has found, as explicit plans. Each fails without its rules in
 //! `docs/explanation/decisions/0013-leadership-rules.md`.
 
 use super::{
@@ -11,6 +11,7 @@ use super::{
     simulated_connections::Link,
 };
 use std::sync::Arc;
+use test_support::by_size;
 
 /// Longer than any plan here, and a pause at its end.
 const FLAPPING_END_MS: u64 = 120_000;
@@ -93,7 +94,7 @@ fn voters_with_the_same_flapping_link_do_not_take_turns() {
     });
 }
 
-/// The leader commits between the outages, so its writes never stall for long.
+/// The leader commits between the outages, so its writes never stall for long. Either of two rules replaces it.
 #[test]
 fn a_leader_steps_aside_if_no_handover_gets_through() {
     simulate(5, async |world: &Arc<World>, leader, [lossy, cut_off]| {
@@ -128,12 +129,21 @@ fn a_drained_successor_does_not_hand_back_between_two_outages() {
 
 /// Its probes fall into the outages, so it knows no successor. An answered heartbeat ends each stall.
 #[test]
-#[ignore = "no rule covers this; docs/explanation/failover.md states the limit"]
 fn a_leader_whose_links_flap_in_the_rhythm_of_its_probes_is_replaced() {
-    simulate(1, async |world: &Arc<World>, leader, [lossy, cut_off]| {
-        let flapping = Flapping { from_ms: 0, down_ms: 1_000, up_ms: 500 };
-        let mut events = flapping.events(leader, Fault::Cut, &[(lossy, leader)]);
-        events.push((0, Event::Fault(leader, Fault::Cut(vec![(cut_off, leader)]))));
-        play(world, &light(&[lossy, cut_off], 20_000, events)).await;
-    });
+    let rhythms = [(1_000, 500), (600, 900), (1_200, 300), (500, 250), (2_500, 500), (3_000, 200)];
+    for (down_ms, up_ms) in rhythms.into_iter().take(by_size(1, rhythms.len())) {
+        for is_cut_for_good in [true, false] {
+            println!("down for {down_ms} ms, up for {up_ms} ms; second link cut for good: {is_cut_for_good}");
+            simulate(1, async |world: &Arc<World>, leader, [first, second]| {
+                let flapping = Flapping { from_ms: 0, down_ms, up_ms };
+                let mut events = flapping.events(leader, Fault::Cut, &[(first, leader)]);
+                if is_cut_for_good {
+                    events.push((0, Event::Fault(leader, Fault::Cut(vec![(second, leader)]))));
+                } else {
+                    events.extend(flapping.events(leader, Fault::Cut, &[(second, leader)]));
+                }
+                play(world, &light(&[first, second], 20_000, events)).await;
+            });
+        }
+    }
 }
