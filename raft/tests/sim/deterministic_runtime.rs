@@ -1,7 +1,10 @@
 //! The runtime of a simulated node: tokio on one thread with paused time, seeded randomness and a fair watch channel.
 //! Tasks belong to a group, so that a crash ends all tasks of a node at once.
 
-use super::deterministic_watch_channel::FifoWatch;
+use super::{
+    deterministic_watch_channel::FifoWatch,
+    monotonic_clock::{ProcessClock, SimInstant, SimSleep, SimTimeout},
+};
 use futures_util::future::BoxFuture;
 use openraft::{
     OptionalSend, RaftTypeConfig, async_runtime::AsyncRuntime, declare_raft_types,
@@ -49,14 +52,15 @@ const SWEEP_AT: usize = 512;
 /// The tasks of one node between two crashes.
 #[derive(Clone)]
 pub struct Group {
+    pub clock: ProcessClock,
     tasks: Arc<Mutex<Vec<AbortHandle>>>,
     after_poll: Arc<dyn Fn() + Send + Sync>,
 }
 
 impl Group {
     /// `after_poll` runs whenever a task of the group has run. It notices changes that announce themselves to no task.
-    pub fn new(after_poll: impl Fn() + Send + Sync + 'static) -> Group {
-        Group { tasks: Arc::default(), after_poll: Arc::new(after_poll) }
+    pub fn new(clock: ProcessClock, after_poll: impl Fn() + Send + Sync + 'static) -> Group {
+        Group { clock, tasks: Arc::default(), after_poll: Arc::new(after_poll) }
     }
 
     /// Runs a task in this group. Tasks that it spawns through the runtime join the group.
@@ -74,17 +78,19 @@ impl Group {
         task
     }
 
-    /// Adds `after_poll` and [`pause_task`] to a task.
+    /// Adds the clock, `after_poll` and [`pause_task`] to a task.
     fn supervise<T>(&self, mut task: BoxFuture<'static, T>) -> impl Future<Output = T> + Send + use<T> {
         let after_poll = self.after_poll.clone();
         let mut pauses: VecDeque<BoxFuture<'static, ()>> = VecDeque::new();
+        let clock = self.clock.clone();
         poll_fn(move |context| {
+            ready!(clock.poll_running(context));
             while let Some(pause) = pauses.front_mut() {
-                ready!(pause.as_mut().poll(context));
+                ready!(clock.enter(|| pause.as_mut().poll(context)));
                 pauses.pop_front();
             }
 
-            let polled: Poll<T> = task.as_mut().poll(context);
+            let polled: Poll<T> = clock.enter(|| task.as_mut().poll(context));
             after_poll();
             pauses.extend(PAUSES.take());
             if !pauses.is_empty() {
@@ -114,10 +120,10 @@ impl fmt::Debug for SimRuntime {
 impl AsyncRuntime for SimRuntime {
     type JoinError = <Seeded as AsyncRuntime>::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = JoinHandle<T>;
-    type Sleep = <Seeded as AsyncRuntime>::Sleep;
-    type Instant = <Seeded as AsyncRuntime>::Instant;
-    type TimeoutError = <Seeded as AsyncRuntime>::TimeoutError;
-    type Timeout<R, T: Future<Output = R> + OptionalSend> = <Seeded as AsyncRuntime>::Timeout<R, T>;
+    type Sleep = SimSleep;
+    type Instant = SimInstant;
+    type TimeoutError = io::ErrorKind;
+    type Timeout<R, T: Future<Output = R> + OptionalSend> = SimTimeout<T>;
     type ThreadLocalRng = <Seeded as AsyncRuntime>::ThreadLocalRng;
     type Mpsc = <Seeded as AsyncRuntime>::Mpsc;
     type Watch = FifoWatch;
@@ -136,22 +142,22 @@ impl AsyncRuntime for SimRuntime {
     }
 
     fn sleep(duration: Duration) -> Self::Sleep {
-        Seeded::sleep(duration)
+        SimSleep::until(SimInstant::after(duration))
     }
 
     fn sleep_until(deadline: Self::Instant) -> Self::Sleep {
-        Seeded::sleep_until(deadline)
+        SimSleep::until(deadline)
     }
 
     fn timeout<R, F: Future<Output = R> + OptionalSend>(limit: Duration, future: F) -> Self::Timeout<R, F> {
-        Seeded::timeout(limit, future)
+        SimTimeout::at(SimInstant::after(limit), future)
     }
 
     fn timeout_at<R, F: Future<Output = R> + OptionalSend>(
         deadline: Self::Instant,
         future: F,
     ) -> Self::Timeout<R, F> {
-        Seeded::timeout_at(deadline, future)
+        SimTimeout::at(deadline, future)
     }
 
     fn is_panic(error: &Self::JoinError) -> bool {

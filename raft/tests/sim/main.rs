@@ -24,6 +24,7 @@ mod invariants;
 mod ledger_consistency;
 mod linearizability;
 mod liveness;
+mod monotonic_clock;
 mod rolling_upgrade;
 mod shared_run_state;
 mod sick_machine_scenarios;

@@ -196,7 +196,7 @@ impl World {
     }
 
     pub fn leader(&self) -> Option<Node> {
-        self.nodes().into_iter().find(Node::is_leader)
+        self.nodes().into_iter().find(|node| node.is_leader() && !self.is_paused(node.id()))
     }
 
     pub fn is_down(&self, id: u64) -> bool {

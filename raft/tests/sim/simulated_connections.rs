@@ -77,7 +77,9 @@ impl Inner {
             self.connections.opened += 1;
             self.connections.open.insert((from, to), self.connections.opened);
             if !self.runs_old_release(to) {
-                self.machines[&to].running.as_ref()?.node.as_ref()?.connection_opened(from);
+                let running = self.machines[&to].running.as_ref()?;
+                let node = running.node.as_ref()?;
+                running.group.clock.enter(|| node.connection_opened(from));
             }
         }
         self.connections.number(from, to)

@@ -4,6 +4,7 @@
 use super::{
     deterministic_runtime::{Group, Sim, pause_task},
     injected_bugs::{LyingDisk, Mutant, forget_outcomes},
+    monotonic_clock::ProcessClock,
     shared_run_state::World,
     simulated_connections::Ending,
     simulated_network::SimNet,
@@ -98,7 +99,14 @@ impl Machine {
         self.earlier_fast_failovers + node.map_or(0, Node::fast_failovers)
     }
 
-    fn open(&self, world: &World, clock: &MonotonicClock) -> Result<Running, StorageError> {
+    fn open(&self, world: &Arc<World>) -> Result<Running, StorageError> {
+        let process_clock = ProcessClock::default();
+        let clock: MonotonicClock = {
+            let world = world.clone();
+            let process_clock = process_clock.clone();
+            Arc::new(move || world.elapsed() - process_clock.lag())
+        };
+
         let lying = (world.mutant == Mutant::AckBeforeSync).then(|| LyingDisk::new(self.log_disk.clone()));
         let disk: Arc<dyn Disk> = match &lying {
             Some(lying) => Arc::new(lying.clone()),
@@ -131,7 +139,7 @@ impl Machine {
         let log_work = Arc::new(Notify::new());
         let watched = log.clone();
         let writer = log_work.clone();
-        let group = Group::new(move || {
+        let group = Group::new(process_clock, move || {
             if watched.has_work() {
                 writer.notify_one();
             }
@@ -154,15 +162,13 @@ fn check_log_covers_state(flushed: Option<u64>, log: &Log, store: &Store) -> Res
 impl World {
     /// Switches a machine on. Consensus starts in a separate task.
     pub fn boot(self: &Arc<Self>, id: u64) {
-        let world = self.clone();
-        let clock: MonotonicClock = Arc::new(move || world.elapsed());
         let mut inner = self.lock();
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.boots += 1;
         let boots = machine.boots;
         let before = machine.durable_at_crash;
         let flushed = machine.drained;
-        let running = match machine.open(self, &clock) {
+        let running = match machine.open(self) {
             Ok(running) => running,
             Err(error) => return inner.violation(format!("node {id} can't open its files: {error}")),
         };
@@ -185,6 +191,30 @@ impl World {
         drop(group.spawn(write_log(self.clone(), id, log.clone(), log_work, lying)));
         drop(group.spawn(flush_loop(self.clone(), id, log.clone(), store.clone())));
         drop(group.spawn(run(self.clone(), id, log, store)));
+    }
+
+    /// Pauses a machine as a hypervisor does: its tasks and its monotonic clock stand still, and messages to it wait. Its
+    /// wall clock is right when it resumes, so it sees a step. The end of its process also ends the pause.
+    pub fn pause(&self, id: u64) {
+        if let Some(clock) = self.process_clock(id) {
+            self.lock().note(format_args!("{id} is paused"));
+            clock.pause();
+        }
+    }
+
+    pub fn resume(&self, id: u64) {
+        if let Some(clock) = self.process_clock(id).filter(ProcessClock::is_paused) {
+            self.lock().note(format_args!("{id} resumes"));
+            clock.resume();
+        }
+    }
+
+    pub fn is_paused(&self, id: u64) -> bool {
+        self.process_clock(id).is_some_and(|clock| clock.is_paused())
+    }
+
+    fn process_clock(&self, id: u64) -> Option<ProcessClock> {
+        self.lock().machines[&id].running.as_ref().map(|running| running.group.clock.clone())
     }
 
     /// Drains a node, also after each restart.
