@@ -7,6 +7,7 @@ pub mod command;
 pub mod conditional;
 pub mod defect;
 pub mod event;
+pub mod exposure;
 pub mod feature;
 pub mod feature_level;
 pub mod idempotency_key;

@@ -434,4 +434,4 @@ pub const FINGERPRINTED_IF_ROOM: &[TableMeta] =
     &[COUNTED_OBJECT.meta(), ZONE_NODE.meta(), IDEMPOTENCY_KEY.meta()];
 
 // Each table also needs its line there, which says what it links to and what it is derived from.
-pub use super::table_declarations::ALL;
+pub use super::table_declarations::{ALL, EXPOSURES};

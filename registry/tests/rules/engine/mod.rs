@@ -5,6 +5,7 @@ mod command_kinds;
 pub mod conditional;
 pub mod defects;
 pub mod determinism;
+mod exposure;
 mod feature_levels;
 mod five_year_simulation;
 mod idempotency;
