@@ -3,6 +3,7 @@
 use super::selection::ChangeSelection;
 use crate::{
     engine::{
+        command::CommandKind,
         journal::{JournalKey, JournalRow},
         tables::JOURNAL,
     },
@@ -17,7 +18,7 @@ const SCANNED_MAX: usize = 50_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditFilter {
     pub changes: ChangeSelection,
-    /// The object's name in the journal; case doesn't matter.
+    /// The object's name in the journal, also as one of a list; case doesn't matter.
     pub object: Option<String>,
     pub command: Option<String>,
 }
@@ -56,11 +57,28 @@ pub fn page(
 
 impl AuditFilter {
     fn matches(&self, key: JournalKey, row: &JournalRow) -> bool {
-        let is = |filter: &Option<String>, found: &str| {
-            filter.as_ref().is_none_or(|filter| filter.eq_ignore_ascii_case(found))
-        };
-        is(&self.command, &row.command) && is(&self.object, &row.object) && self.changes.selects_row(key, row)
+        self.command.as_ref().is_none_or(|command| command.eq_ignore_ascii_case(&row.command))
+            && self.object.as_ref().is_none_or(|object| is_about(row, object))
+            && self.changes.selects_row(key, row)
     }
+}
+
+/// Whether `object` is the row's object, or one of several that it lists.
+fn is_about(row: &JournalRow, object: &str) -> bool {
+    let is_wanted = |name: &str| name.eq_ignore_ascii_case(object);
+    // A long list of handles ends with `and 5 more`, and one of TLDs can end with `, with personal data`.
+    let before = |ending: &str| row.object.split(ending).next().unwrap_or_default();
+
+    let is_listed = match row.command_kind() {
+        Some(CommandKind::SubjectAccess | CommandKind::SubjectErase) => {
+            before(" and ").split(", ").any(is_wanted)
+        }
+        Some(CommandKind::ContactSearch | CommandKind::ExportBegin | CommandKind::ImportBegin) => {
+            before(", ").split(' ').any(is_wanted)
+        }
+        _ => false,
+    };
+    is_listed || is_wanted(&row.object)
 }
 
 /// The first row at or after an instant. Times never decrease along the journal, so a binary search finds it.

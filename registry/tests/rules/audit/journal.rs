@@ -3,7 +3,10 @@
 use crate::fixture::*;
 use registry::{
     Actor, Command, Outcome, Refusal, Reply,
+    audit::journal_search::{self, AuditFilter},
+    contact::ContactSearch,
     engine::{journal::has_only_tasks, tables::JOURNAL},
+    privacy::data_subject::SubjectAccess,
     registrar::RegistrarUpdate,
     tld::ReservationType,
 };
@@ -136,4 +139,21 @@ fn key_and_node_changes_record_previous_values() {
     fixture.operate(crate::cluster::node_ids::allocate(NodeRole::Edge, 3));
     fixture.operate(remove(4));
     assert_eq!(old(&fixture), ["role: edge"]);
+}
+
+#[test]
+fn a_search_by_object_finds_rows_that_list_several() {
+    let fixture = Fixture::new();
+    let by = operator().with_reason("ticket 9");
+    let handles = |count: usize| (1..=count).map(|n| format!("c-{n}")).collect::<Vec<_>>();
+    fixture.done(&by, Command::ContactSearch(ContactSearch { found: handles(2) }));
+    for count in [0, 2, 25] {
+        fixture.done(&by, Command::SubjectAccess(SubjectAccess { handles: handles(count) }));
+    }
+
+    for (object, rows) in [("c-1", 3), ("C-2", 3), ("c-20", 1), ("c-", 0), ("more", 0), ("contact", 0)] {
+        let filter = AuditFilter { object: Some(object.into()), ..AuditFilter::default() };
+        let page = journal_search::page(&fixture.view(), &filter, None, 10).unwrap();
+        assert_eq!(page.rows.len(), rows, "{object}");
+    }
 }
