@@ -31,6 +31,7 @@ will-name-class = Preisklasse von { $name } ändern
 will-node-remove = Knoten { $name } aus dem Cluster entfernen
 will-person-add = Benutzer { $name } hinzufügen
 will-person-remove = Benutzer { $name } entfernen
+will-user-resume = Sperre von { $name } aufheben
 will-person-secrets = Zugangsdaten von { $name } ersetzen
 will-person-update = Zugang von { $name } ändern
 will-policy-set = Richtlinie oder Preise von .{ $name } ändern

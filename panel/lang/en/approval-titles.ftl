@@ -31,6 +31,7 @@ will-name-class = Change the price class of { $name }
 will-node-remove = Remove node { $name } from the cluster
 will-person-add = Add the user { $name }
 will-person-remove = Remove the user { $name }
+will-user-resume = Lift the suspension of { $name }
 will-person-secrets = Replace the credentials of { $name }
 will-person-update = Change the access of { $name }
 will-policy-set = Change the policy or prices of .{ $name }

@@ -31,6 +31,7 @@ will-name-class = Modifier la classe de prix de { $name }
 will-node-remove = Retirer le nœud { $name } du cluster
 will-person-add = Ajouter l’utilisateur { $name }
 will-person-remove = Supprimer l’utilisateur { $name }
+will-user-resume = Lever la suspension de { $name }
 will-person-secrets = Remplacer les identifiants de { $name }
 will-person-update = Modifier l’accès de { $name }
 will-policy-set = Modifier la politique ou les prix de .{ $name }

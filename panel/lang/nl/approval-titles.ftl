@@ -31,6 +31,7 @@ will-name-class = Prijsklasse van { $name } wijzigen
 will-node-remove = Node { $name } uit het cluster verwijderen
 will-person-add = Gebruiker { $name } toevoegen
 will-person-remove = Gebruiker { $name } verwijderen
+will-user-resume = Schorsing van { $name } opheffen
 will-person-secrets = Inloggegevens van { $name } vervangen
 will-person-update = Toegang van { $name } wijzigen
 will-policy-set = Beleid of prijzen van .{ $name } wijzigen

@@ -18,6 +18,7 @@ pub mod sign_in;
 mod user_add;
 mod user_remove;
 mod user_secrets;
+mod user_suspend;
 mod user_update;
 
 pub(crate) use approval::when_required::has_colleague_with;
@@ -43,6 +44,7 @@ pub use role::Role;
 pub use user_add::UserAdd;
 pub use user_remove::UserRemove;
 pub use user_secrets::UserSecrets;
+pub use user_suspend::{UserResume, UserSuspend, UserSuspension};
 pub use user_update::UserUpdate;
 
 use crate::{
@@ -89,6 +91,8 @@ record! {
         /// Since when it is marked as a program's account, which approves nothing and counts as no colleague.
         #[serde(with = "storage::Since::<6>")]
         program: Option<Timestamp> where Option::is_some => "program since" field_text::optional,
+        #[serde(with = "storage::Since::<8>")]
+        suspended: Option<UserSuspension> where Option::is_some => "suspended" field_text::optional,
     }
     secret {
         password: Option<Sealed> => "password",
@@ -100,7 +104,12 @@ record! {
 impl User {
     /// Whether the user has access.
     pub fn is_active(&self, at: Timestamp) -> bool {
-        self.removed.is_none() && self.until.is_none_or(|until| at < until)
+        !self.has_left(at) && self.suspended.is_none()
+    }
+
+    /// Whether the user was removed, or has reached their end date. A suspended user has not left.
+    pub fn has_left(&self, at: Timestamp) -> bool {
+        self.removed.is_some() || self.until.is_some_and(|until| until <= at)
     }
 
     /// The user as the author of commands.

@@ -192,6 +192,8 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::UserUpdate(_)
         | Command::UserSecrets(_)
         | Command::UserRemove(_)
+        | Command::UserSuspend(_)
+        | Command::UserResume(_)
         | Command::RoleChange(_)
         | Command::ApprovalSettingsSet(_)
         | Command::SessionEnd(_) => Some(UserManage),

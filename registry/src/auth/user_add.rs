@@ -79,6 +79,7 @@ impl Rule for UserAdd {
             unix_users: Vec::new(),
             language: self.language.clone(),
             program: None,
+            suspended: None,
             password: self.password.clone(),
             totp_secret: self.totp_secret.clone(),
             row: ctx.row,

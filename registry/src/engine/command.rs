@@ -487,6 +487,10 @@ commands! {
         approval never, locks [Update, Transfer], loss objects, resend no;
     CardPayment(Box<billing::CardPayment>) "card_payment" since 6, family Other,
         approval never, locks unrelated, loss money, resend no;
+    UserSuspend(crate::auth::UserSuspend) "user_suspend" since 8, family Other,
+        approval never, locks unrelated, loss compared, resend no;
+    UserResume(crate::auth::UserResume) "user_resume" since 8, family Other,
+        approval user_resumption, locks unrelated, loss decision, resend no;
 }
 
 impl Command {

@@ -604,6 +604,9 @@ refusals! {
     PendingCreateReplaced { name: String } =>
         "pending_create_replaced", 2304, None,
         "the pending create of {name} is not the one that you reviewed; check its applicant, and decide again";
+    OwnSuspension => "own_suspension", 2306, None, "you can't suspend yourself; ask a colleague";
+    SuspendedByOther { name: String } =>
+        "suspended_by_other", 2201, None, "somebody else has suspended {name}; ask them, or the registry, to lift it";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -82,7 +82,7 @@ fn is_exempt(command: &Command) -> bool {
     match command.kind() {
         // A registrar can update only its certificates and networks.
         RegistrarPassword | RegistrarUpdate | ApiTokenCreate | ApiTokenRevoke | WebhookRotate => true,
-        UserSecrets | CredentialsUpdate | UserUpdate | UserRemove => true,
+        UserSecrets | CredentialsUpdate | UserUpdate | UserRemove | UserSuspend => true,
         RegistrarFreeze | BulkCancel => true,
         other => other.family() == CommandFamily::Session,
     }

@@ -381,6 +381,8 @@ pinned! { commands Command {
     MassChangeClose = crate::audit::mass_changes::close("alpha", T),
     AuthInfoIssue = crate::tld::cctld::issue_for("a.test", registry::ContactId(1), 0),
     CardPayment = crate::billing::card_payments::top_up("pi_1", "100.00"),
+    UserSuspend = crate::auth::users::suspend_user("eve"),
+    UserResume = crate::auth::users::resume_user("eve"),
 } }
 
 pinned! { number_series NumberSeries {

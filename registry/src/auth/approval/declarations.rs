@@ -7,7 +7,7 @@ use super::{ApprovalSettingsSet, DOMAINS_PER_DAY, settings};
 use crate::{
     Actor, Feature, Timestamp,
     auth::{
-        Permission, User, UserAdd, UserRemove, UserSecrets, UserUpdate, permissions,
+        Permission, User, UserAdd, UserRemove, UserResume, UserSecrets, UserUpdate, permissions,
         required_permissions::is_hold,
         sign_in::{UserEmailSet, UserInvite},
         user_by_name,
@@ -297,6 +297,12 @@ pub(crate) fn user_secrets(secrets: &UserSecrets, query: &ApprovalQuery<'_, impl
 
 pub(crate) fn user_removal(remove: &UserRemove, query: &ApprovalQuery<'_, impl Read>) -> Need {
     critical_if(is_staff(query.db, &remove.name)?)
+}
+
+/// Whoever has suspended a user can take that back alone.
+pub(crate) fn user_resumption(resume: &UserResume, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let suspension = user_by_name(query.db, &resume.name)?.and_then(|user| user.suspended);
+    critical_if(suspension.is_some_and(|suspension| !suspension.is_only_by(query.by)))
 }
 
 fn is_staff(db: &impl Read, name: &str) -> Result<bool, StorageError> {

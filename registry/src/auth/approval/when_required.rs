@@ -82,7 +82,8 @@ pub fn has_approver(
     has_colleague_with(db, by, &required_permissions(db, command, by)?, at)
 }
 
-/// Whether another of the registry's users is active, is no program, and has all these permissions.
+/// Whether another of the registry's users has not left, is no program, and has all these permissions. A suspended
+/// user counts, because one administrator alone can suspend all others.
 pub(crate) fn has_colleague_with(
     db: &impl Read,
     by: &Actor,
@@ -90,7 +91,7 @@ pub(crate) fn has_colleague_with(
     at: Timestamp,
 ) -> Result<bool, StorageError> {
     let Some(name) = by.user_name() else { return Ok(false) };
-    for other in users_of_tenant(db, None)?.iter().filter(|other| other.name != name && other.is_active(at)) {
+    for other in users_of_tenant(db, None)?.iter().filter(|other| other.name != name && !other.has_left(at)) {
         let granted = permissions(db, other.role)?;
         // whoever has neither accepted the invitation nor another credential can't approve anything yet
         let is_absent =

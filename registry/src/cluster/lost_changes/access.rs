@@ -77,6 +77,10 @@ fn of_user(restored: &View, lost: &View, old: &User, new: &User) -> Result<Vec<L
         let update = UserUpdate { until: Some(Some(until)), ..UserUpdate::default() };
         found.push(revocation(format!("access after {until}"), update));
     }
+    if new.suspended.is_some() && old.suspended.is_none() {
+        let suspend = Command::UserSuspend(auth::UserSuspend { name: name.clone() });
+        found.push(LostChange::revocation(format!("access of the suspended user {name}"), suspend));
+    }
     if new.program.is_some() && old.program.is_none() {
         let update = UserUpdate { is_program: Some(true), ..UserUpdate::default() };
         found.push(revocation("the right to approve".into(), update));

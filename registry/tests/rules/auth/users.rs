@@ -65,6 +65,14 @@ pub fn remove_user(name: &str) -> Command {
     Command::UserRemove(UserRemove { name: name.into() })
 }
 
+pub fn suspend_user(name: &str) -> Command {
+    Command::UserSuspend(auth::UserSuspend { name: name.into() })
+}
+
+pub fn resume_user(name: &str) -> Command {
+    Command::UserResume(auth::UserResume { name: name.into() })
+}
+
 pub fn begin(name: &str, token: u8, code: u64) -> Command {
     Command::SessionBegin(SessionBegin { user: name.into(), token: [token; 32], code })
 }
@@ -517,6 +525,11 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             );
         }
         2 => return (operator(), remove_user(name)),
+        3 if object > 4 => {
+            let bob = auth::user_by_name(view, "bob").unwrap();
+            let is_suspended = bob.is_some_and(|bob| bob.suspended.is_some());
+            return (staff("ada"), if is_suspended { resume_user("bob") } else { suspend_user("bob") });
+        }
         3 => new_password(own),
         4 | 5 => Command::SessionBegin(SessionBegin { user: own.into(), token, code }),
         6 => Command::SessionTouch(SessionTouch { user: own.into(), token: open }),
