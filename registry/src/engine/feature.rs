@@ -267,6 +267,8 @@ features! {
         "The renewal rate counts a domain that is purged before its expiry as lost, in the month of that expiry.";
     DataCheckAwaitsImports = 7,
         "The data check and its repair leave a zone's delegations alone until an import has published them.";
+    NoVetoOfOwnRemoval = 8,
+        "Users can't reject their own removal or demotion, and a change of their account doesn't outdate its request.";
 }
 
 impl Feature {

@@ -607,6 +607,9 @@ refusals! {
     OwnSuspension => "own_suspension", 2306, None, "you can't suspend yourself; ask a colleague";
     SuspendedByOther { name: String } =>
         "suspended_by_other", 2201, None, "somebody else has suspended {name}; ask them, or the registry, to lift it";
+    OwnRemoval { number: u64 } =>
+        "own_removal", 2201, None,
+        "approval {number} removes or reduces your own access, so you can't reject it; ask its author or a colleague";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -1,6 +1,8 @@
 //! Grants or rejects a pending approval.
 
-use super::{Approval, ApprovalDecision, by_number, change_fingerprint::fingerprint, not_found};
+use super::{
+    Approval, ApprovalDecision, access_reduction, by_number, change_fingerprint::fingerprint, not_found,
+};
 use crate::{
     auth, billing,
     crypto::keys,
@@ -35,7 +37,7 @@ impl ApprovalGrant {
     }
 }
 
-/// Rejects a pending approval. Its author may do this, too.
+/// Rejects a pending approval. Its author may do this, too, but no other user whose access it takes away.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalReject {
     pub number: u64,
@@ -67,6 +69,9 @@ impl Rule for ApprovalGrant {
         }
         auth::ensure_not_program(ctx, ctx.by)?;
 
+        // Otherwise users could outdate each request for their removal, by changing their language or password.
+        let only_reduces_access = access_reduction::find(ctx, &command)?.is_some_and(|it| !it.also_grants);
+
         let rule = command.rule().ok_or(Refusal::NothingToDo)?;
         let stale = || invalid(self.number, "was planned on what has changed since: plan it again");
         let planned = ctx.on_behalf_of(&old.author, |ctx| {
@@ -82,7 +87,7 @@ impl Rule for ApprovalGrant {
             planned.map_err(|stop| if matches!(stop, RuleError::Superseded) { stale() } else { stop })?;
 
         // The approval holds only for the effects that the command had when it was planned.
-        if fingerprint(ctx)? != old.fingerprint {
+        if !only_reduces_access && fingerprint(ctx)? != old.fingerprint {
             return Err(stale());
         }
 
@@ -97,7 +102,13 @@ impl Rule for ApprovalReject {
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
-        let (old, _) = load_decidable(ctx, self.number)?;
+        let (old, command) = load_decidable(ctx, self.number)?;
+        let name = ctx.by.user_name();
+        let is_subject = access_reduction::find(ctx, &command)?.is_some_and(|it| name == Some(it.user));
+        if is_subject && name != old.author.user_name() {
+            return Err(Refusal::OwnRemoval { number: self.number }.into());
+        }
+
         decide(ctx, self.number, &old, false, &self.summary)?;
         Ok(Reply::Ok)
     }

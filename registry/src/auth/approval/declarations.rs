@@ -283,7 +283,7 @@ pub(crate) fn user_update(update: &UserUpdate, query: &ApprovalQuery<'_, impl Re
 }
 
 /// Whether the user gains a permission, or has access for longer.
-fn widens_access(db: &impl Read, user: &User, update: &UserUpdate) -> Result<bool, StorageError> {
+pub(super) fn widens_access(db: &impl Read, user: &User, update: &UserUpdate) -> Result<bool, StorageError> {
     let had = permissions(db, user.role)?;
     let has = permissions(db, update.role.unwrap_or(user.role))?;
     let lasts_longer = user.until.zip(update.until).is_some_and(|(old, new)| new.is_none_or(|new| new > old));

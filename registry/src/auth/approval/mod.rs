@@ -2,6 +2,7 @@
 //! and with the versions of everything that it would change. A second user approves exactly that, and the same log
 //! entry executes it. If anything has changed since, nothing happens and the author has to ask again.
 
+mod access_reduction;
 mod bulk_check;
 mod change_fingerprint;
 mod decision;
