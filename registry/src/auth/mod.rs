@@ -48,7 +48,7 @@ pub use user_suspend::{UserResume, UserSuspend, UserSuspension};
 pub use user_update::UserUpdate;
 
 use crate::{
-    ObjectId, RegistrarId,
+    Feature, ObjectId, RegistrarId,
     audit::history::field_text,
     crypto::seal::Sealed,
     engine::{
@@ -93,6 +93,9 @@ record! {
         program: Option<Timestamp> where Option::is_some => "program since" field_text::optional,
         #[serde(with = "storage::Since::<8>")]
         suspended: Option<UserSuspension> where Option::is_some => "suspended" field_text::optional,
+        /// Whether the user has counted as an approver before some change. They then count without a credential too.
+        #[serde(with = "storage::Since::<8>")]
+        has_counted: bool,
     }
     secret {
         password: Option<Sealed> => "password",
@@ -110,6 +113,11 @@ impl User {
     /// Whether the user was removed, or has reached their end date. A suspended user has not left.
     pub fn has_left(&self, at: Timestamp) -> bool {
         self.removed.is_some() || self.until.is_some_and(|until| until <= at)
+    }
+
+    /// Whether the user has had only an unused invitation so far, and so is no approver yet.
+    pub fn is_only_invited(&self, db: &impl Read) -> Result<bool, StorageError> {
+        Ok(!self.has_counted && self.credential_keys().is_empty() && sign_in::is_invited(db, &self.name)?)
     }
 
     /// The user as the author of commands.
@@ -215,6 +223,10 @@ fn load_managed(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
 
 /// The only function that writes a user's row and its indexes. `old` is `None` for a new user.
 fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Result<(), StorageError> {
+    if let Some(old) = old {
+        note_former_access(ctx, old, new)?;
+    }
+
     let name = new.name.clone();
     ctx.save(&USER, &name, &name, old, Some(new))?;
     if let Some(registrar) = new.registrar {
@@ -233,6 +245,15 @@ fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Resul
     has.iter()
         .filter(|credential| !had.contains(credential))
         .try_for_each(|credential| ctx.insert(&USER_CREDENTIAL, credential, &name))
+}
+
+/// Keeps what later decisions must know about the state before a change.
+fn note_former_access(ctx: &RuleContext<'_>, old: &User, new: &mut User) -> Result<(), StorageError> {
+    // Each loss of a credential passes here, so this also covers those who counted before the feature began.
+    if old.registrar.is_none() && Feature::ApproversKeepCounting.is_on(ctx)? {
+        new.has_counted = !old.is_only_invited(ctx)?;
+    }
+    Ok(())
 }
 
 fn invalid(field: &str, reason: impl Into<String>) -> Refusal {

@@ -80,6 +80,7 @@ impl Rule for UserAdd {
             language: self.language.clone(),
             program: None,
             suspended: None,
+            has_counted: false,
             password: self.password.clone(),
             totp_secret: self.totp_secret.clone(),
             row: ctx.row,

@@ -269,6 +269,8 @@ features! {
         "The data check and its repair leave a zone's delegations alone until an import has published them.";
     NoVetoOfOwnRemoval = 8,
         "Users can't reject their own removal or demotion, and a change of their account doesn't outdate its request.";
+    ApproversKeepCounting = 8,
+        "A user who has counted as an approver still counts after a revocation, or a reset of their sign-in.";
 }
 
 impl Feature {

@@ -93,10 +93,7 @@ pub(crate) fn has_colleague_with(
     let Some(name) = by.user_name() else { return Ok(false) };
     for other in users_of_tenant(db, None)?.iter().filter(|other| other.name != name && !other.has_left(at)) {
         let granted = permissions(db, other.role)?;
-        // whoever has neither accepted the invitation nor another credential can't approve anything yet
-        let is_absent =
-            other.credential_keys().is_empty() && crate::auth::sign_in::is_invited(db, &other.name)?;
-        if !is_absent
+        if !other.is_only_invited(db)?
             && other.program.is_none()
             && needed.iter().all(|permission| granted.contains(permission))
         {
