@@ -118,13 +118,20 @@ pub struct InvitationView {
 impl Query for ShowInvitation {
     async fn run(self, context: &Context) -> Result<InvitationView, ApiError> {
         let services = context.services();
-        let found = sign_in::load(&context.view().await?, &self.name)?;
+        let view = context.view().await?;
+        let found = sign_in::load(&view, &self.name)?;
         let link = found.link(UserLinkKind::Invitation).filter(|link| services.backend.now() < link.until());
         // with a colleague's link, one person could become two and approve their own changes
         let Some(link) = link.filter(|link| link.issuer.as_deref() == context.actor().user_name()) else {
             let message = format!("{} has no open invitation that you made; invite them again", self.name);
             return Err(ApiError::bad_request("no_invitation", message));
         };
+        if !link.is_inviter_copy_valid(&view, services.backend.now())? {
+            let message =
+                format!("your link for {} ended when you lost access; invite them again", self.name);
+            return Err(ApiError::bad_request("no_invitation", message));
+        }
+
         let panel = services.control.panel_url().map(|url| url.trim_end_matches('/').to_owned());
         let has_mail = services.control.mail_server().is_some();
         // otherwise whoever manages users could take over a colleague's account

@@ -96,6 +96,9 @@ record! {
         /// Whether the user has counted as an approver before some change. They then count without a credential too.
         #[serde(with = "storage::Since::<8>")]
         has_counted: bool,
+        /// The log index at which the user last gained or regained the right to invite.
+        #[serde(with = "storage::Since::<8>")]
+        invites_since: u64,
     }
     secret {
         password: Option<Sealed> => "password",
@@ -118,6 +121,10 @@ impl User {
     /// Whether the user has had only an unused invitation so far, and so is no approver yet.
     pub fn is_only_invited(&self, db: &impl Read) -> Result<bool, StorageError> {
         Ok(!self.has_counted && self.credential_keys().is_empty() && sign_in::is_invited(db, &self.name)?)
+    }
+
+    fn can_invite(&self, db: &impl Read, at: Timestamp) -> Result<bool, StorageError> {
+        Ok(self.is_active(at) && self.has_permission(db, Permission::UserManage)?)
     }
 
     /// The user as the author of commands.
@@ -252,6 +259,14 @@ fn note_former_access(ctx: &RuleContext<'_>, old: &User, new: &mut User) -> Resu
     // Each loss of a credential passes here, so this also covers those who counted before the feature began.
     if old.registrar.is_none() && Feature::ApproversKeepCounting.is_on(ctx)? {
         new.has_counted = !old.is_only_invited(ctx)?;
+    }
+
+    // A thief may have read the links of a suspended account, so they must not come back with its access.
+    if Feature::InvitationEndsWithInviter.is_on(ctx)?
+        && !old.can_invite(ctx, ctx.at)?
+        && new.can_invite(ctx, ctx.at)?
+    {
+        new.invites_since = ctx.row.0;
     }
     Ok(())
 }

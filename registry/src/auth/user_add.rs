@@ -81,6 +81,7 @@ impl Rule for UserAdd {
             program: None,
             suspended: None,
             has_counted: false,
+            invites_since: 0,
             password: self.password.clone(),
             totp_secret: self.totp_secret.clone(),
             row: ctx.row,

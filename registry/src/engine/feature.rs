@@ -271,6 +271,8 @@ features! {
         "Users can't reject their own removal or demotion, and a change of their account doesn't outdate its request.";
     ApproversKeepCounting = 8,
         "A user who has counted as an approver still counts after a revocation, or a reset of their sign-in.";
+    InvitationEndsWithInviter = 8,
+        "The inviter's copy of an invitation is checked again when it is accepted, and doesn't return with the inviter's access.";
 }
 
 impl Feature {

@@ -3,7 +3,7 @@
 use super::{SignIn, UserMail, load, send};
 use crate::{
     HOUR_MS, Refusal, Timestamp,
-    auth::{User, active_user, invalid},
+    auth::{User, active_user, invalid, user_by_name},
     crypto::seal::{Keys, SealError, Sealed},
     engine::rule::RuleContext,
     verification::{LinkPurpose, SignedLink},
@@ -56,6 +56,13 @@ impl UserLink {
     /// When it expires.
     pub fn until(&self) -> Timestamp {
         self.issued.plus_ms(self.kind.lifetime_ms())
+    }
+
+    /// Whether the copy for [`LinkChannel::Inviter`] still works. It ends with its issuer's right to invite.
+    pub fn is_inviter_copy_valid(&self, db: &impl Read, at: Timestamp) -> Result<bool, StorageError> {
+        let Some(name) = &self.issuer else { return Ok(true) };
+        let Some(issuer) = user_by_name(db, name)? else { return Ok(false) };
+        Ok(issuer.invites_since <= self.serial && issuer.can_invite(db, at)?)
     }
 
     /// Its URL without the panel's base URL.
@@ -113,7 +120,8 @@ pub struct OpenedUserLink {
     pub channel: LinkChannel,
 }
 
-/// Checks the last segment of a link's path. `None`: it is forged, used or expired, or its user has no access.
+/// Checks the last segment of a link's path. `None`: it is forged, used or expired, its user has no access, or it
+/// is the copy of an inviter who has lost theirs.
 pub fn open_link(
     db: &impl Read,
     keys: &Keys,
@@ -126,5 +134,8 @@ pub fn open_link(
     let Some(link) = load(db, name)?.valid_link(signed.number, at).cloned() else { return Ok(None) };
     let is_signed = |channel: &LinkChannel| signed.is_valid_for(keys, &link.signed_value(name, *channel));
     let channel = [LinkChannel::Mail, LinkChannel::Inviter].into_iter().find(is_signed);
+    if channel == Some(LinkChannel::Inviter) && !link.is_inviter_copy_valid(db, at)? {
+        return Ok(None);
+    }
     Ok(channel.map(|channel| OpenedUserLink { user, link, channel }))
 }

@@ -2,6 +2,7 @@
 
 use super::{RecoveryCode, UserLinkKind, UserMail, load, notify, second_factor, store};
 use crate::{
+    Feature,
     auth::{active_user, panel_session, write},
     crypto::seal::Sealed,
     engine::{
@@ -99,6 +100,13 @@ impl Rule for UserLinkUse {
                 UserLinkKind::Invitation,
                 LinkAction::AcceptInvitation { password, totp_secret, recovery_codes, was_mailed },
             ) => {
+                // The accepting node has checked this too, but its state may be stale.
+                if !*was_mailed
+                    && Feature::InvitationEndsWithInviter.is_on(ctx)?
+                    && !link.is_inviter_copy_valid(ctx, ctx.at)?
+                {
+                    return Err(Refusal::LinkInvalid.into());
+                }
                 (user.password, user.totp_secret) = (Some(password.clone()), Some(totp_secret.clone()));
 
                 // The last code belongs to the old secret, so it must not block a code of the new one.
