@@ -273,6 +273,7 @@ features! {
         "A user who has counted as an approver still counts after a revocation, or a reset of their sign-in.";
     InvitationEndsWithInviter = 8,
         "The inviter's copy of an invitation is checked again when it is accepted, and doesn't return with the inviter's access.";
+    StaffDeleteWebhooks = 8, "Staff can delete a registrar's webhook endpoint.";
 }
 
 impl Feature {

@@ -5,7 +5,7 @@ use super::{
     of_registrar,
 };
 use crate::{
-    CommandField, HOUR_MS, Refusal, RegistrarId, Reply, RuleError,
+    CommandField, Feature, HOUR_MS, Refusal, RegistrarId, Reply, RuleError,
     auth::api_token,
     crypto::document::{self, Document},
     engine::{
@@ -17,7 +17,7 @@ use crate::{
     types::url,
 };
 use serde::{Deserialize, Serialize};
-use storage::StorageError;
+use storage::{Read, StorageError};
 
 /// Adds an endpoint, which gets the events from now on. The accepting node has checked the URL and the types.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,7 +68,7 @@ impl Rule for WebhookCreate {
     }
 }
 
-/// Deletes an endpoint with its secrets and deliveries.
+/// Deletes an endpoint with its secrets and deliveries. Staff can delete any registrar's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebhookDelete {
     pub id: u64,
@@ -80,8 +80,15 @@ impl Rule for WebhookDelete {
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
-        let old = load_own(ctx, self.id)?;
+        let is_staff = ctx.by.is_operator() && Feature::StaffDeleteWebhooks.is_on(ctx)?;
+        let old = if is_staff { load_any(ctx, self.id)? } else { load_own(ctx, self.id)? };
         remove(ctx, &old)?;
+        registrar::notify_of_staff_change(
+            ctx,
+            old.registrar,
+            registrar::CredentialKind::Webhook,
+            &id_text(old.id),
+        )?;
         Ok(Reply::Ok)
     }
 }
@@ -167,6 +174,16 @@ impl Rule for WebhookRetry {
 fn load_own(ctx: &RuleContext<'_>, id: u64) -> Result<Webhook, RuleError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: id_text(id) };
     Ok(by_id(ctx, registrar::acting_for(ctx, ctx.by, None)?, id)?.ok_or_else(missing)?)
+}
+
+fn load_any(ctx: &RuleContext<'_>, id: u64) -> Result<Webhook, RuleError> {
+    for row in ctx.range(&WEBHOOK, ..) {
+        let (_, endpoint) = row?;
+        if endpoint.id == id {
+            return Ok(endpoint);
+        }
+    }
+    Err(Refusal::NotFound { about: CommandField::Object, object: id_text(id) }.into())
 }
 
 pub(super) fn replace(ctx: &mut RuleContext<'_>, old: &Webhook, new: &Webhook) -> Result<Reply, RuleError> {
