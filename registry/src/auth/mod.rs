@@ -10,6 +10,7 @@ pub mod api_token;
 pub mod approval;
 mod credentials;
 mod custom_roles;
+pub mod known_credentials;
 mod panel_session;
 mod permission;
 mod required_permissions;

@@ -2,6 +2,7 @@
 //! open one, they verify the applicant by calling a publicly listed number.
 
 use crate::{
+    Feature,
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
@@ -33,6 +34,9 @@ pub struct RequesterAccount {
     pub token: [u8; 32],
     /// The name and address of its owner, as a [`super::DisclosureApplication`].
     pub owner: Sealed,
+    /// When the token was last replaced.
+    #[serde(with = "storage::Since::<8>")]
+    pub replaced: Option<Timestamp>,
 }
 
 impl Record for RequesterAccount {}
@@ -127,6 +131,7 @@ impl Rule for RequesterOpen {
             closed: None,
             token: self.token,
             owner: self.owner.clone(),
+            replaced: None,
         };
         ctx.insert(&REQUESTER, &self.name, &new)?;
         Ok(Reply::Ok)
@@ -141,7 +146,9 @@ impl Rule for RequesterToken {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_operator_with_reason(ctx.by)?;
         let old = load_open(ctx, &self.name)?;
-        ctx.replace(&REQUESTER, &self.name, &old, &RequesterAccount { token: self.token, ..old.clone() })?;
+        let replaced = Feature::SecretReplacementTimes.is_on(ctx)?.then_some(ctx.at);
+        let new = RequesterAccount { token: self.token, replaced, ..old.clone() };
+        ctx.replace(&REQUESTER, &self.name, &old, &new)?;
         Ok(Reply::Ok)
     }
 }

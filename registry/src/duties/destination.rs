@@ -2,7 +2,7 @@
 
 use super::{invalid, midnight, queue_deposit_report};
 use crate::{
-    CommandField, DomainName, Refusal, Reply, RuleError, Timestamp,
+    CommandField, DomainName, Feature, Refusal, Reply, RuleError, Timestamp,
     crypto::{
         seal::Sealed,
         sealed_values::{self, SealedKey},
@@ -53,6 +53,9 @@ pub struct Destination {
     /// When it was first set. Nothing is due for earlier periods.
     pub since: Timestamp,
     pub endpoint: Endpoint,
+    /// When it was last set again, with its credentials.
+    #[serde(with = "storage::Since::<8>")]
+    pub replaced: Option<Timestamp>,
 }
 
 impl Record for Destination {}
@@ -200,6 +203,7 @@ impl Rule for DestinationSet {
         let new = Destination {
             since: old.as_ref().map_or(ctx.at, |old| old.since),
             endpoint: self.endpoint.clone(),
+            replaced: (old.is_some() && Feature::SecretReplacementTimes.is_on(ctx)?).then_some(ctx.at),
         };
         match old {
             Some(old) => ctx.replace(&DESTINATION, &key, &old, &new)?,

@@ -274,6 +274,8 @@ features! {
     InvitationEndsWithInviter = 8,
         "The inviter's copy of an invitation is checked again when it is accepted, and doesn't return with the inviter's access.";
     StaffDeleteWebhooks = 8, "Staff can delete a registrar's webhook endpoint.";
+    SecretReplacementTimes = 8,
+        "A requester's token and a destination's credentials note when they were replaced, which tells who knows them.";
 }
 
 impl Feature {

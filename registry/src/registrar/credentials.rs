@@ -118,7 +118,7 @@ fn user_origin(view: &View, user: &User) -> Result<Option<(Actor, Timestamp)>, S
 }
 
 /// The author and time of the newest change that `is_wanted` by its old values, or else of the object's creation.
-fn last_change<R: RecordWithHistory>(
+pub(crate) fn last_change<R: RecordWithHistory>(
     history: &[ObjectVersion<R>],
     name: &str,
     is_wanted: impl Fn(&ObjectVersion<R>, &R::Previous) -> bool,
