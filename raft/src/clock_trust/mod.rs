@@ -9,13 +9,15 @@
 //! - If all clocks are behind state time, because all were ahead before, nothing is proposed until they pass it. State
 //!   time never goes backwards.
 
+mod state;
+
+pub use state::ClockState;
+
 use crate::{network::Network, shared_node_state::Node, type_config::TypeConfig};
 use openraft::type_config::TypeConfigExt;
 use registry::{DAY_MS, Timestamp};
-use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fmt,
     sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
@@ -49,71 +51,6 @@ pub enum ClockTolerance {
     Strict,
     /// All. For development, on a machine that sleeps.
     Any,
-}
-
-/// What is known about a node's clock.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ClockState {
-    /// Too few voters have reported their time.
-    #[default]
-    Unknown,
-    Agrees,
-    /// More than 2 s off from a majority of the voters.
-    Off,
-    /// The wall clock jumped; the operator must confirm it.
-    Jumped {
-        by_ms: i64,
-    },
-    /// The last command is this long ago; the operator must confirm it.
-    Gap {
-        by_ms: i64,
-    },
-    /// State time is this far ahead. The node waits until its clock has passed it.
-    Behind {
-        by_ms: i64,
-    },
-}
-
-impl ClockState {
-    /// Whether somebody must set or confirm the clock of this node, or wait for it.
-    pub fn is_wrong(self) -> bool {
-        match self {
-            ClockState::Unknown | ClockState::Agrees => false,
-            ClockState::Off
-            | ClockState::Jumped { .. }
-            | ClockState::Gap { .. }
-            | ClockState::Behind { .. } => true,
-        }
-    }
-}
-
-impl fmt::Display for ClockState {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seconds = |ms: &i64| ms / 1000;
-        match self {
-            ClockState::Unknown => f.write_str("too few voters have reported their time yet"),
-            ClockState::Agrees => f.write_str("agrees with a majority of the voters"),
-            ClockState::Off => {
-                f.write_str("more than 2 s from a majority of the voters: set this machine's clock")
-            }
-            ClockState::Jumped { by_ms } => write!(
-                f,
-                "moved by {} s against the monotonic clock: check it, then `namingo-admin clock accept`",
-                seconds(by_ms)
-            ),
-            ClockState::Gap { by_ms } => write!(
-                f,
-                "{} days after the last command: check it, then `namingo-admin clock accept`",
-                by_ms / DAY_MS
-            ),
-            ClockState::Behind { by_ms } => write!(
-                f,
-                "{} s behind the registry's last command: no writes until it has caught up. If the clock is right, \
-                 see \"The registry ran in the future\" in the manual",
-                seconds(by_ms)
-            ),
-        }
-    }
 }
 
 /// What this node knows about its own clock and those of others.
@@ -367,187 +304,4 @@ impl ClockMonitor {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const SECOND: Duration = Duration::from_secs(1);
-
-    fn samples(offsets: &[(u64, i64)]) -> Vec<ClockSample> {
-        offsets
-            .iter()
-            .map(|(id, offset_ms)| ClockSample {
-                id: *id,
-                offset_ms: *offset_ms,
-                ineligible: false,
-                jumped: false,
-            })
-            .collect()
-    }
-
-    #[test]
-    fn a_majority_of_the_voters_decides() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        let verdict_for = |offsets: &[(u64, i64)]| {
-            ClockMonitor::new(ClockTolerance::Strict).evaluate(&samples(offsets), 3, true, SECOND)
-        };
-        assert_eq!(verdict_for(&[(2, 10), (3, -20)]), ClockState::Agrees);
-        assert_eq!(verdict_for(&[(2, 10), (3, 9_000)]), ClockState::Agrees);
-        assert_eq!(verdict_for(&[(2, 9_000), (3, -9_000)]), ClockState::Off);
-        // the third voter is silent: one that differs is no majority, and the silent one may still agree
-        assert_eq!(verdict_for(&[(2, 9_000)]), ClockState::Unknown);
-        assert_eq!(verdict_for(&[]), ClockState::Unknown);
-        assert_eq!(clocks.evaluate(&[], 1, true, SECOND), ClockState::Agrees);
-    }
-
-    #[test]
-    fn skewed_clock_blocks_proposals_and_reports_no_gap() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        let year = Timestamp(400 * DAY_MS);
-        assert_eq!(
-            clocks.evaluate(&samples(&[(2, -year.0), (3, -year.0)]), 3, true, SECOND),
-            ClockState::Off
-        );
-        assert!(!clocks.may_stamp(year, 1_000, true));
-        assert_eq!(clocks.state(), ClockState::Off, "not a gap that the operator could accept");
-        clocks.accept();
-        assert!(!clocks.may_stamp(year, 1_000, true));
-    }
-
-    #[test]
-    fn clock_behind_state_time_blocks_proposals() {
-        let clocks = ClockMonitor::new(ClockTolerance::Any);
-        let agrees = || clocks.evaluate(&samples(&[(2, 10), (3, -20)]), 3, true, SECOND);
-        assert_eq!(agrees(), ClockState::Agrees);
-        assert!(clocks.may_stamp(Timestamp(90_000), 100_000, true), "clocks differ a little, always");
-        assert!(!clocks.may_stamp(Timestamp(40_000), 100_000, true));
-        assert_eq!(agrees(), ClockState::Behind { by_ms: 60_000 });
-        assert!(clocks.state().to_string().starts_with("60 s behind"));
-        clocks.accept();
-        assert!(!clocks.may_stamp(Timestamp(40_000), 100_000, true), "nobody's word brings it back");
-        assert!(clocks.may_stamp(Timestamp(100_001), 100_000, true));
-        assert_eq!(clocks.state(), ClockState::Agrees);
-    }
-
-    #[test]
-    fn unchecked_clock_blocks_proposals_except_on_a_single_node() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        let at = Timestamp(1_000);
-        assert!(!clocks.may_stamp(at, 500, true), "just started");
-        assert!(clocks.may_stamp(at, 500, false), "a cluster of one");
-        assert_eq!(clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
-        assert!(clocks.may_stamp(at, 500, true));
-        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 20), ClockState::Unknown);
-        assert!(clocks.may_stamp(at, 500, true), "it was right, did not jump, and too many are silent");
-        clocks.evaluate(&samples(&[(2, 9_000), (3, 9_000)]), 3, true, SECOND * 21);
-        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 40), ClockState::Unknown);
-        assert!(!clocks.may_stamp(at, 500, true), "what was heard last contradicts it");
-    }
-
-    #[test]
-    fn jumped_clock_does_not_confirm_a_new_node() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        let mut responses = samples(&[(2, 0), (3, 45_000)]);
-        responses[0].jumped = true;
-        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND), ClockState::Unknown);
-        assert!(!clocks.may_stamp(Timestamp(1_000), 500, true));
-        responses[0].jumped = false;
-        assert_eq!(
-            clocks.evaluate(&responses, 3, true, SECOND * 2),
-            ClockState::Agrees,
-            "the operator knows better"
-        );
-        // a clock that was right and did not move is still right, whichever other clock jumped to its time
-        responses[0].jumped = true;
-        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND * 3), ClockState::Agrees);
-        responses[0].offset_ms = 45_000;
-        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND * 4), ClockState::Off);
-        responses[0].offset_ms = 0;
-        assert_eq!(
-            clocks.evaluate(&responses, 3, true, SECOND * 5),
-            ClockState::Unknown,
-            "contradicted since"
-        );
-    }
-
-    #[test]
-    fn a_voter_that_has_not_answered_lately_is_silent() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        clocks.evaluate(&samples(&[(2, 0), (3, 0)]), 3, true, SECOND);
-        clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND * 4);
-        assert_eq!(clocks.heard_within(SECOND * 2, SECOND * 5), BTreeSet::from([3]));
-    }
-
-    #[test]
-    fn old_answers_do_not_count() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        assert_eq!(clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
-        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 5), ClockState::Agrees);
-        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 20), ClockState::Unknown);
-    }
-
-    #[test]
-    fn ineligible_voters_are_remembered_for_a_while() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        let mut responses = samples(&[(2, 0), (3, 0)]);
-        responses[0].ineligible = true;
-        clocks.evaluate(&responses, 3, true, SECOND);
-        assert_eq!(clocks.ineligible(), BTreeSet::from([2]));
-        clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND * 20);
-        assert!(clocks.ineligible().is_empty(), "what was said long ago does not count");
-    }
-
-    #[test]
-    fn jumps_and_gaps_wait_for_the_operator() {
-        let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        clocks.record_drift(9_000);
-        assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
-        clocks.record_drift(11_000);
-        assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 11_000 });
-        assert!(!clocks.may_stamp(Timestamp(1_000), 500, false));
-        clocks.accept();
-        clocks.record_drift(11_500);
-        assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
-
-        let late = Timestamp(SINGLE_VOTER_GAP_MAX_MS + 1_000);
-        assert!(clocks.may_stamp(late, 0, false), "the first command of all has no gap before it");
-        assert!(clocks.may_stamp(late, 1_000, false));
-        assert!(!clocks.may_stamp(late, 999, false));
-        clocks.accept();
-        assert!(clocks.may_stamp(late, 999, false), "accepted until a command closes the gap");
-        assert!(clocks.may_stamp(late, 1_000, false));
-        assert!(!clocks.may_stamp(late, 999, false), "the next gap needs a word of its own");
-
-        // the operator may also confirm it on another node
-        assert!(!clocks.may_stamp(late, 999, false));
-        clocks.compare(late, late.0 - 1_000);
-        assert_eq!(clocks.state(), ClockState::Unknown);
-        // a jump is reported even if there is a gap too
-        assert!(!clocks.may_stamp(late, 999, false));
-        clocks.record_drift(30_000);
-        assert!(matches!(clocks.state(), ClockState::Jumped { .. }));
-        assert!(!clocks.may_stamp(late, 999, false) && clocks.has_jumped());
-
-        let any = ClockMonitor::new(ClockTolerance::Any);
-        any.record_drift(1_000_000);
-        assert!(any.may_stamp(Timestamp(2 * GAP_MAX_MS), 1, false), "`dev` after two months");
-    }
-
-    #[test]
-    fn a_drills_jump_blocks_proposals_with_any_tolerance() {
-        let clocks = ClockMonitor::new(ClockTolerance::Any);
-        let may_stamp = || clocks.may_stamp(Timestamp(1_000), 500, false);
-        clocks.record_drift(1_000_000);
-        clocks.expect_drill();
-        clocks.record_drift(1_000_000);
-        assert!(may_stamp(), "the machine slept before the drill");
-
-        clocks.record_drift(4_600_000);
-        assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 3_600_000 });
-        assert!(!may_stamp());
-
-        clocks.record_drift(1_000_000);
-        clocks.accept();
-        clocks.record_drift(9_000_000);
-        assert!(may_stamp(), "the machine slept after the drill");
-    }
-}
+mod tests;
