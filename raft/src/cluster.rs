@@ -373,6 +373,12 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.eligibility.clocks.fresh_state(&self.inner.node)
     }
 
+    /// The monotonic time since this process last accepted a jump or a gap of its clock, with or without the operator.
+    pub fn since_clock_step(&self) -> Option<Duration> {
+        let accepted_at = self.inner.eligibility.clocks.accepted_at()?;
+        Some(self.inner.node.uptime().saturating_sub(accepted_at))
+    }
+
     /// Accepts the clocks of this node and of the leader after a jump or a long gap.
     ///
     /// # Errors

@@ -71,6 +71,7 @@ impl Sample {
             "SnapshotHasPart" => self.assert_is_response::<bool>(),
             "SnapshotEnd" => self.assert_is_response::<SnapshotResponse<LiveConfig>>(),
             "Time" => self.assert_is_response::<TimeReply>(),
+            "ClockSteady" => self.assert_is_response::<Option<u64>>(),
             "Probe" => self.assert_is_response::<VoterReport>(),
             "Digest" => self.assert_is_response::<DigestReply>(),
             "DigestOffset" => self.assert_is_response::<MeasuredOffset>(),

@@ -113,6 +113,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             }
             PeerRequest::DigestOffset { index } => encode_result(self.offsets.reply(from, index).await),
             PeerRequest::Withdraw { index } => self.clone().begin_withdrawal(index),
+            PeerRequest::ClockSteady => encode_value(&self.eligibility.clock_steady_ms()),
             PeerRequest::AcceptClock => encode_value(&self.eligibility.clocks.accept()),
             PeerRequest::SnapshotBegin(announced) => encode_result(self.inbox.begin(from, *announced).await),
             PeerRequest::SnapshotPart { transfer, number, bytes } => {

@@ -224,7 +224,7 @@ async fn a_clock_that_jumps_or_a_long_gap_waits_for_the_operator() {
     let mut harness = Harness::new(&[RaftRole::Voter]).await;
     harness.seed().await;
     let node = harness.node(1);
-    harness.machines[0].ahead_ms.store(60_000, Ordering::Relaxed);
+    harness.machines[0].ahead_ms.store(600_000, Ordering::Relaxed);
     let deadline = Deadline::start();
     while !matches!(node.clock_state(), ClockState::Jumped { .. }) {
         deadline.check("the node sees the jump");

@@ -183,7 +183,10 @@ fn clock(id: u64, clock: ClockObservation) -> Option<DoctorFinding> {
             .with_step("Start a majority of the voters, and check again."),
         ClockObservation::Wrong => Clocks
             .failure(&subject, format!("The clock of node {id} differs from the registry's time."))
-            .with_step("Set its machine's clock, for example with `timedatectl set-ntp true`."),
+            .with_step(
+                "Set its machine's clock, for example with `timedatectl set-ntp true`. If it is right already, \
+                 `cluster status` shows what writes wait for.",
+            ),
         ClockObservation::Unconfirmed => Clocks
             .failure(&subject, format!("The clock of node {id} has jumped, or the node was down for long."))
             .with_step("Check the time on its machine. If it is right, run `clock accept` there."),

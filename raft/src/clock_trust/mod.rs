@@ -2,25 +2,31 @@
 //!
 //! - If a voter's clock is more than 2 s off from a majority (itself included), it doesn't stand for election, hands
 //!   over leadership and is not ready. `leadership` does this.
-//! - If the wall clock jumps by more than 10 s against the monotonic clock, the operator must confirm it. The same
-//!   applies if state time would jump by more than 30 days, or 4 if the only voter has nobody to compare with.
+//! - If the wall clock jumps by more than 10 s against the monotonic clock, as after a pause of the machine, the voters
+//!   (see `decision`) or the operator must confirm it. A jump that undoes another needs no confirmation.
+//! - The operator must confirm it if state time would jump by more than 30 days, or 4 if the only voter has nobody to
+//!   compare with.
 //! - A node with an unconfirmed jump can't vouch for a node that just started: two clocks that are wrong by the same
 //!   amount are no majority.
 //! - If all clocks are behind state time, because all were ahead before, nothing is proposed until they pass it. State
 //!   time never goes backwards.
 
+mod decision;
 mod state;
+mod steps;
 
+pub(crate) use decision::VoterClock;
 pub use state::ClockState;
 
 use crate::{network::Network, shared_node_state::Node, type_config::TypeConfig};
-use openraft::type_config::TypeConfigExt;
+use decision::Acceptance;
 use registry::{DAY_MS, Timestamp};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
+use steps::StepHistory;
 use storage::Read;
 
 /// The largest accepted difference between two clocks.
@@ -47,7 +53,7 @@ fn gap_max_ms(is_only_voter: bool) -> i64 {
 /// Which jumps and gaps are accepted without the operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClockTolerance {
-    /// Jumps of up to 10 s, and gaps of up to 30 days, or 4 with a single voter.
+    /// Jumps of up to 10 s or that the voters confirm, and gaps of up to 30 days, or 4 with a single voter.
     Strict,
     /// All. For development, on a machine that sleeps.
     Any,
@@ -58,6 +64,8 @@ pub enum ClockTolerance {
 pub(crate) struct ClockMonitor {
     tolerance: ClockTolerance,
     known: Mutex<MonitorState>,
+    /// Held from reading the clocks until that is recorded. An overtaken reading would look like a step that was undone.
+    reading: Mutex<()>,
 }
 
 #[derive(Debug, Default)]
@@ -72,10 +80,17 @@ struct MonitorState {
     gap_accepted: bool,
     /// There was no other voter when this node last tried to propose.
     is_only_voter: bool,
-    /// How far the wall clock has moved against the monotonic clock since the start: now, and when it was last
-    /// accepted.
-    drift_ms: i64,
-    accepted_ms: i64,
+    steps: StepHistory,
+    /// `vouched` before the last jump.
+    was_trusted: bool,
+    /// The clock has moved since this round of probes began, so its answers say nothing about the clock.
+    moved_in_round: bool,
+    /// When the clocks were last read, in monotonic time since the start.
+    checked_at: Duration,
+    /// When the clock last moved, was accepted, or gained a majority's agreement.
+    steady_since: Duration,
+    /// When a jump or a gap was last accepted.
+    accepted_at: Option<Duration>,
     /// The next jump is a drill's, and needs a confirmation with any [`ClockTolerance`].
     expects_drill: bool,
     reports: BTreeMap<u64, PeerReport>,
@@ -83,7 +98,8 @@ struct MonitorState {
 
 #[derive(Clone, Copy, Debug)]
 struct PeerReport {
-    offset_ms: i64,
+    /// `None` if this node's clock has moved since it asked.
+    offset_ms: Option<i64>,
     ineligible: bool,
     jumped: bool,
     /// Monotonic time since the start.
@@ -92,7 +108,7 @@ struct PeerReport {
 
 impl ClockMonitor {
     pub(crate) fn new(tolerance: ClockTolerance) -> ClockMonitor {
-        ClockMonitor { tolerance, known: Mutex::default() }
+        ClockMonitor { tolerance, known: Mutex::default(), reading: Mutex::default() }
     }
 
     fn lock(&self) -> MutexGuard<'_, MonitorState> {
@@ -103,14 +119,26 @@ impl ClockMonitor {
         self.lock().state()
     }
 
-    /// Whether this node's clock jumped and the operator has not confirmed it.
+    /// Whether this node's clock jumped, and that has not been accepted.
     pub(crate) fn has_jumped(&self) -> bool {
-        matches!(self.lock().latched, Some(ClockState::Jumped { .. }))
+        self.lock().has_jumped()
+    }
+
+    /// For how long this clock had been trusted without moving, at the last check. `None` if it is not trusted.
+    pub(crate) fn steady_for(&self) -> Option<Duration> {
+        let known = self.lock();
+        let is_trusted = known.vouched && known.latched.is_none();
+        is_trusted.then(|| known.checked_at.saturating_sub(known.steady_since))
+    }
+
+    /// When a jump or a gap was last accepted, in monotonic time since the start.
+    pub(crate) fn accepted_at(&self) -> Option<Duration> {
+        self.lock().accepted_at
     }
 
     /// How far each peer's clock is ahead of this one, in ms.
     pub(crate) fn offsets(&self) -> BTreeMap<u64, i64> {
-        self.lock().reports.iter().map(|(id, report)| (*id, report.offset_ms)).collect()
+        self.lock().reports.iter().filter_map(|(id, report)| Some((*id, report.offset_ms?))).collect()
     }
 
     /// Other voters that recently reported that they can't lead.
@@ -166,9 +194,10 @@ impl ClockMonitor {
 
     pub(crate) fn accept(&self) {
         let mut known = self.lock();
-        known.gap_accepted |= matches!(known.latched, Some(ClockState::Gap { .. }));
-        known.accepted_ms = known.drift_ms;
-        known.latched = None;
+        if matches!(known.latched, Some(ClockState::Gap { .. })) {
+            known.accept_gap();
+        }
+        known.accept_step();
         known.expects_drill = false;
     }
 
@@ -177,23 +206,49 @@ impl ClockMonitor {
         self.lock().expects_drill = true;
     }
 
-    /// Records how far the wall clock has moved against the monotonic clock.
-    fn record_drift(&self, ms: i64) {
+    /// Records how far the wall clock has moved against the monotonic clock, which shows `now`.
+    fn record_drift(&self, ms: i64, now: Duration) {
         let mut known = self.lock();
-        known.drift_ms = ms;
-        if self.tolerance == ClockTolerance::Any && !known.expects_drill {
-            known.accepted_ms = ms;
+        known.checked_at = now;
+        if known.steps.record(ms, now) {
+            known.steady_since = now;
+            known.moved_in_round = true;
+            known.reports.values_mut().for_each(|report| report.offset_ms = None);
         }
 
-        let by_ms = ms - known.accepted_ms;
-        let is_logged = matches!(known.latched, Some(ClockState::Jumped { .. }));
-        if by_ms.abs() > JUMP_MAX_MS && !is_logged {
-            tracing::error!(
-                by_ms,
-                "the wall clock jumped; this node does not lead until the operator confirms the clock"
-            );
-            known.latched = Some(ClockState::Jumped { by_ms });
+        if self.tolerance == ClockTolerance::Any && !known.expects_drill {
+            known.accept_step();
+        } else {
+            known.update_jump();
         }
+    }
+
+    /// Call this before asking the voters for their time, and [`Self::check`] after it.
+    pub(crate) fn begin_round(&self) {
+        self.lock().moved_in_round = false;
+    }
+
+    /// Accepts the jump of node `own`, if the answers of this round allow it.
+    pub(crate) fn evaluate_step(&self, own: u64, configs: &[BTreeSet<u64>], answers: &[VoterClock]) {
+        let mut known = self.lock();
+        if !known.has_jumped() || known.moved_in_round || known.expects_drill {
+            return;
+        }
+
+        let now = known.checked_at;
+        let step = known.steps.pending(now);
+        match decision::decide(step, own, configs, answers) {
+            None => return,
+            Some(Acceptance::Witness(witness)) => {
+                tracing::info!(by_ms = step.by_ms, witness, "accepted the clock's jump: a majority agrees");
+            }
+            Some(Acceptance::Allowance) => {
+                tracing::warn!(by_ms = step.by_ms, "accepted the clock's jump without a witness");
+                known.steps.use_allowance(now);
+            }
+        }
+        // This doesn't set `vouched`: a short step says nothing about a clock that was wrong from the start.
+        known.accept_step();
     }
 
     /// Evaluates the voters' responses. `own`: whether this node is a voter.
@@ -205,13 +260,17 @@ impl ClockMonitor {
         at: Duration,
     ) -> ClockState {
         let mut known = self.lock();
-        known.reports.extend(responses.iter().map(|ClockSample { id, offset_ms, ineligible, jumped }| {
-            (*id, PeerReport { offset_ms: *offset_ms, ineligible: *ineligible, jumped: *jumped, at })
-        }));
+        for &ClockSample { id, offset_ms, ineligible, jumped, .. } in responses {
+            let offset_ms = (!known.moved_in_round).then_some(offset_ms);
+            known.reports.insert(id, PeerReport { offset_ms, ineligible, jumped, at });
+        }
         known.reports.retain(|_, report| at.saturating_sub(report.at) <= REPORT_TTL);
 
-        let counting = || known.reports.values().filter(|report| known.vouched || !report.jumped);
-        let near = counting().filter(|report| report.offset_ms.abs() <= SKEW_MAX_MS).count();
+        let counting = || {
+            let reports = known.reports.values().filter(|report| known.vouched || !report.jumped);
+            reports.filter_map(|report| report.offset_ms)
+        };
+        let near = counting().filter(|offset_ms| offset_ms.abs() <= SKEW_MAX_MS).count();
         let near = near + usize::from(own);
         let majority = voters / 2 + 1;
         let others = voters - usize::from(own);
@@ -226,7 +285,10 @@ impl ClockMonitor {
         };
 
         match known.state {
-            ClockState::Agrees => known.vouched = true,
+            ClockState::Agrees if !known.vouched => {
+                known.vouched = true;
+                known.steady_since = known.checked_at;
+            }
             ClockState::Off => known.vouched = false,
             _ => {}
         }
@@ -246,6 +308,50 @@ impl MonitorState {
         }
     }
 
+    fn has_jumped(&self) -> bool {
+        matches!(self.latched, Some(ClockState::Jumped { .. }))
+    }
+
+    /// Latches a jump, or ends one that was undone.
+    fn update_jump(&mut self) {
+        let by_ms = self.steps.pending_ms();
+        let undoes_accepted = !self.expects_drill && self.steps.accept_undo(self.checked_at);
+        if undoes_accepted {
+            self.accepted_at = Some(self.checked_at);
+        }
+
+        if self.steps.has_jumped() {
+            if !self.has_jumped() {
+                tracing::warn!(
+                    by_ms,
+                    "the wall clock jumped; this node does not lead until the voters or the operator confirm it"
+                );
+                self.was_trusted = self.vouched;
+            }
+            self.latched = Some(ClockState::Jumped { by_ms });
+        } else if undoes_accepted || self.has_jumped() {
+            tracing::info!("the wall clock has undone a jump");
+            self.latched = None;
+            // The jump may have been the correction, so the voters must agree again.
+            self.state = ClockState::Unknown;
+            self.vouched = false;
+        }
+    }
+
+    fn accept_step(&mut self) {
+        if self.steps.has_jumped() {
+            self.accepted_at = Some(self.checked_at);
+            self.steady_since = self.checked_at;
+        }
+        self.steps.accept(self.was_trusted, self.checked_at);
+        self.latched = None;
+    }
+
+    fn accept_gap(&mut self) {
+        self.gap_accepted = true;
+        self.accepted_at = Some(self.checked_at);
+    }
+
     /// A gap ends with the next command, even if the operator confirmed it on another node.
     fn compare(&mut self, now: Timestamp, state_time: i64) {
         let is_closed = now.0.saturating_sub(state_time) <= gap_max_ms(self.is_only_voter);
@@ -263,16 +369,22 @@ pub(crate) struct ClockSample {
     pub(crate) offset_ms: i64,
     /// It reports that it can't lead.
     pub(crate) ineligible: bool,
-    /// Its clock jumped and the operator has not confirmed it.
+    /// It can lead now, and its clock is known to be right.
+    pub(crate) may_lead: bool,
+    /// Its clock jumped, and that has not been accepted.
     pub(crate) jumped: bool,
 }
 
 impl ClockMonitor {
     /// Checks the wall clock against the monotonic clock. Returns the monotonic time since the start.
     pub(crate) fn check<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) -> Duration {
-        let since = C::now() - node.started.monotonic;
+        let reading = self.reading.lock().unwrap_or_else(PoisonError::into_inner);
+        let since = node.uptime();
+        let wall = node.wall_clock();
         let monotonic_ms = i64::try_from(since.as_millis()).unwrap_or(i64::MAX);
-        self.record_drift(node.wall_clock().0 - node.started.wall.0 - monotonic_ms);
+        self.record_drift(wall.0 - node.started.wall.0 - monotonic_ms, since);
+        drop(reading);
+
         self.compare(node.registry_time(), node.store.view().header().state_time);
         since
     }
@@ -289,7 +401,7 @@ impl ClockMonitor {
     /// Accepts what [`ClockMonitor::fresh_state`] reports.
     pub(crate) fn accept_fresh<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) {
         if matches!(self.fresh_state(node), ClockState::Gap { .. }) {
-            self.lock().gap_accepted = true;
+            self.lock().accept_gap();
         }
         self.accept();
     }
@@ -299,7 +411,9 @@ impl ClockMonitor {
     pub(crate) fn may_propose<C: TypeConfig, N: Network>(&self, node: &Node<C, N>, at: Timestamp) -> bool {
         self.check(node);
         let others = node.voters().iter().any(|id| *id != node.id);
-        self.may_stamp(at, node.store.view().header().state_time, others)
+        let may_stamp = self.may_stamp(at, node.store.view().header().state_time, others);
+        // `at` may be from a jump that has been undone since.
+        may_stamp && ahead_ms(at, node.registry_time()) <= JUMP_MAX_MS
     }
 }
 

@@ -1,8 +1,12 @@
 //! The state of a node's clock, as peers and the operator see it.
 
-use registry::DAY_MS;
+use super::JUMP_MAX_MS;
+use registry::{DAY_MS, MINUTE_MS};
 use serde::{Deserialize, Serialize};
 use std::fmt;
+
+/// Up to this far behind state time, waiting is quicker than a restore.
+const SHORT_WAIT_MAX_MS: i64 = 15 * MINUTE_MS;
 
 /// What is known about a node's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,7 +17,7 @@ pub enum ClockState {
     Agrees,
     /// More than 2 s off from a majority of the voters.
     Off,
-    /// The wall clock jumped; the operator must confirm it.
+    /// The wall clock jumped; the voters or the operator must confirm it.
     Jumped {
         by_ms: i64,
     },
@@ -51,13 +55,20 @@ impl fmt::Display for ClockState {
             }
             ClockState::Jumped { by_ms } => write!(
                 f,
-                "moved by {} s against the monotonic clock: check it, then `namingo-admin clock accept`",
+                "moved by {} s against the monotonic clock, and the voters have not confirmed it: check it, then \
+                 `namingo-admin clock accept`",
                 seconds(by_ms)
             ),
             ClockState::Gap { by_ms } => write!(
                 f,
                 "{} days after the last command: check it, then `namingo-admin clock accept`",
                 by_ms / DAY_MS
+            ),
+            ClockState::Behind { by_ms } if *by_ms <= SHORT_WAIT_MAX_MS => write!(
+                f,
+                "{} s behind the registry's last command: writes resume automatically in {} s",
+                seconds(by_ms),
+                by_ms.saturating_sub(JUMP_MAX_MS).max(0).unsigned_abs().div_ceil(1000)
             ),
             ClockState::Behind { by_ms } => write!(
                 f,

@@ -11,6 +11,7 @@ fn samples(offsets: &[(u64, i64)]) -> Vec<ClockSample> {
             id: *id,
             offset_ms: *offset_ms,
             ineligible: false,
+            may_lead: true,
             jumped: false,
         })
         .collect()
@@ -124,13 +125,13 @@ fn ineligible_voters_are_remembered_for_a_while() {
 #[test]
 fn jumps_and_gaps_wait_for_the_operator() {
     let clocks = ClockMonitor::new(ClockTolerance::Strict);
-    clocks.record_drift(9_000);
+    clocks.record_drift(9_000, SECOND);
     assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
-    clocks.record_drift(11_000);
+    clocks.record_drift(11_000, SECOND);
     assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 11_000 });
     assert!(!clocks.may_stamp(Timestamp(1_000), 500, false));
     clocks.accept();
-    clocks.record_drift(11_500);
+    clocks.record_drift(11_500, SECOND);
     assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
 
     let late = Timestamp(SINGLE_VOTER_GAP_MAX_MS + 1_000);
@@ -148,12 +149,12 @@ fn jumps_and_gaps_wait_for_the_operator() {
     assert_eq!(clocks.state(), ClockState::Unknown);
     // a jump is reported even if there is a gap too
     assert!(!clocks.may_stamp(late, 999, false));
-    clocks.record_drift(30_000);
+    clocks.record_drift(30_000, SECOND);
     assert!(matches!(clocks.state(), ClockState::Jumped { .. }));
     assert!(!clocks.may_stamp(late, 999, false) && clocks.has_jumped());
 
     let any = ClockMonitor::new(ClockTolerance::Any);
-    any.record_drift(1_000_000);
+    any.record_drift(1_000_000, SECOND);
     assert!(any.may_stamp(Timestamp(2 * GAP_MAX_MS), 1, false), "`dev` after two months");
 }
 
@@ -161,17 +162,146 @@ fn jumps_and_gaps_wait_for_the_operator() {
 fn a_drills_jump_blocks_proposals_with_any_tolerance() {
     let clocks = ClockMonitor::new(ClockTolerance::Any);
     let may_stamp = || clocks.may_stamp(Timestamp(1_000), 500, false);
-    clocks.record_drift(1_000_000);
+    clocks.record_drift(1_000_000, SECOND);
     clocks.expect_drill();
-    clocks.record_drift(1_000_000);
+    clocks.record_drift(1_000_000, SECOND);
     assert!(may_stamp(), "the machine slept before the drill");
 
-    clocks.record_drift(4_600_000);
+    clocks.record_drift(4_600_000, SECOND);
     assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 3_600_000 });
     assert!(!may_stamp());
 
-    clocks.record_drift(1_000_000);
+    clocks.record_drift(1_000_000, SECOND);
     clocks.accept();
-    clocks.record_drift(9_000_000);
+    clocks.record_drift(9_000_000, SECOND);
     assert!(may_stamp(), "the machine slept after the drill");
+}
+
+/// A round of probes of the only voter, whose clock has moved by `drift_s` since its start.
+fn probe_alone(clocks: &ClockMonitor, drift_s: i64, uptime_s: u32) -> ClockState {
+    clocks.record_drift(drift_s * 1000, SECOND * uptime_s);
+    clocks.begin_round();
+    clocks.evaluate(&[], 1, true, SECOND * uptime_s);
+    clocks.evaluate_step(1, &[[1].into()], &[]);
+    clocks.state()
+}
+
+#[test]
+fn the_allowance_covers_five_minutes_in_any_hour() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    assert_eq!(probe_alone(&clocks, 200, 1_000), ClockState::Agrees);
+    assert_eq!(probe_alone(&clocks, 300, 3_000), ClockState::Agrees);
+    assert_eq!(probe_alone(&clocks, 500, 4_599), ClockState::Jumped { by_ms: 200_000 });
+    assert_eq!(probe_alone(&clocks, 500, 4_600), ClockState::Agrees, "the first step is an hour old");
+    assert_eq!(probe_alone(&clocks, 515, 4_601), ClockState::Jumped { by_ms: 15_000 });
+}
+
+#[test]
+fn undoing_a_step_needs_no_confirmation_but_repeating_it_does() {
+    for wrong_s in [3_600, -3_600] {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let jumped = ClockState::Jumped { by_ms: wrong_s * 1000 };
+        assert_eq!(probe_alone(&clocks, 0, 0), ClockState::Agrees);
+        assert_eq!(probe_alone(&clocks, wrong_s, 1), jumped);
+        assert_eq!(probe_alone(&clocks, 0, 2), ClockState::Agrees);
+
+        assert_eq!(probe_alone(&clocks, wrong_s, 3), jumped);
+        clocks.accept();
+        assert_eq!(probe_alone(&clocks, wrong_s + 15, 4), ClockState::Agrees, "a pause in between");
+        assert_eq!(probe_alone(&clocks, 15, 5), ClockState::Agrees, "{wrong_s}");
+        assert_eq!(probe_alone(&clocks, wrong_s + 15, 6), jumped);
+    }
+}
+
+#[test]
+fn a_forward_step_undoes_only_a_recent_step_of_a_trusted_clock() {
+    for (was_trusted, later_s) in [(false, 2), (true, 86_401)] {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        if was_trusted {
+            probe_alone(&clocks, 0, 0);
+        }
+        probe_alone(&clocks, -3_600, 1);
+        clocks.accept();
+        assert_eq!(probe_alone(&clocks, 0, later_s), ClockState::Jumped { by_ms: 3_600_000 });
+    }
+}
+
+#[test]
+fn a_clock_that_returns_to_its_wrong_start_is_compared_again() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    clocks.record_drift(-3_600_000, SECOND);
+    clocks.begin_round();
+    clocks.evaluate(&samples(&[(2, 0), (3, 0)]), 3, true, SECOND);
+    clocks.record_drift(0, SECOND * 2);
+    assert!(!clocks.may_stamp(Timestamp(3_600_000), 500, true));
+}
+
+#[test]
+fn answers_from_before_or_across_a_step_do_not_count() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    let witness = [VoterClock { id: 2, offset_ms: 0, steady_for: Some(SECOND * 600) }];
+    clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND);
+
+    clocks.begin_round();
+    clocks.record_drift(45_000, SECOND * 2);
+    clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND * 2);
+    clocks.evaluate_step(1, &[[1, 2, 3].into()], &witness);
+    assert!(clocks.has_jumped());
+    assert_eq!(clocks.offsets(), BTreeMap::new());
+    assert_eq!(clocks.heard_within(SECOND, SECOND * 2), BTreeSet::from([2, 3]), "they are not silent");
+
+    clocks.begin_round();
+    clocks.evaluate_step(1, &[[1, 2, 3].into()], &witness);
+    assert!(!clocks.has_jumped());
+}
+
+#[test]
+fn a_clock_is_steady_from_its_first_agreement_until_it_moves() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    clocks.record_drift(0, SECOND * 500);
+    assert_eq!(clocks.steady_for(), None, "a start alone");
+    probe_alone(&clocks, 0, 500);
+    probe_alone(&clocks, 0, 530);
+    assert_eq!(clocks.steady_for(), Some(SECOND * 30));
+    probe_alone(&clocks, 4, 540);
+    assert_eq!(clocks.steady_for(), Some(Duration::ZERO));
+    probe_alone(&clocks, 3_600, 550);
+    assert_eq!(clocks.steady_for(), None);
+}
+
+#[test]
+fn each_way_to_accept_a_step_records_its_time() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    clocks.accept();
+    assert_eq!(clocks.accepted_at(), None, "there was nothing to accept");
+    probe_alone(&clocks, 15, 1);
+    probe_alone(&clocks, 3_600, 2);
+    assert_eq!(clocks.accepted_at(), Some(SECOND));
+    clocks.accept();
+    assert_eq!(clocks.accepted_at(), Some(SECOND * 2));
+    probe_alone(&clocks, 15, 3);
+    probe_alone(&clocks, 15, 4);
+    assert_eq!(clocks.accepted_at(), Some(SECOND * 3));
+    assert!(!clocks.may_stamp(Timestamp(GAP_MAX_MS), 1, false));
+    clocks.accept();
+    assert_eq!(clocks.accepted_at(), Some(SECOND * 4), "a gap");
+
+    let any = ClockMonitor::new(ClockTolerance::Any);
+    probe_alone(&any, 3_600, 1);
+    probe_alone(&any, 3_600, 2);
+    assert_eq!(any.accepted_at(), Some(SECOND));
+}
+
+#[test]
+fn a_drills_step_is_not_accepted_automatically() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    clocks.expect_drill();
+    assert_eq!(probe_alone(&clocks, 15, 1), ClockState::Jumped { by_ms: 15_000 });
+}
+
+#[test]
+fn only_a_long_wait_points_to_a_restore() {
+    let short = ClockState::Behind { by_ms: 240_500 }.to_string();
+    assert_eq!(short, "240 s behind the registry's last command: writes resume automatically in 231 s");
+    assert!(ClockState::Behind { by_ms: 3_600_000 }.to_string().contains("The registry ran in the future"));
 }

@@ -38,7 +38,7 @@ pub(crate) struct TimeReply {
     pub(crate) ineligible: bool,
     /// It can lead now, and its clock is known to be right.
     pub(crate) may_lead: bool,
-    /// Its clock jumped and the operator has not confirmed it.
+    /// Its clock jumped, and that has not been accepted.
     pub(crate) jumped: bool,
 }
 
@@ -96,11 +96,12 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
         self.node.raft.runtime_config().elect(false);
     }
 
-    /// The response to a peer. Checks for a clock jump first, so that a wrong time isn't reported as a right one.
+    /// The response to a peer. Checks for a jump after it reads the clock, so that a wrong time isn't reported as a right one.
     pub(crate) fn reply(&self) -> TimeReply {
+        let at = self.node.wall_clock();
         self.clocks.check(&self.node);
         TimeReply {
-            at: self.node.wall_clock(),
+            at,
             ineligible: self.is_ineligible()
                 || self.is_shutting_down()
                 || self.is_unreachable()
@@ -108,6 +109,12 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
             may_lead: self.may_lead() && !self.is_unreachable(),
             jumped: self.clocks.has_jumped(),
         }
+    }
+
+    /// The response to a node that looks for a witness.
+    pub(crate) fn clock_steady_ms(&self) -> Option<u64> {
+        self.clocks.check(&self.node);
+        self.clocks.steady_for().map(|time| u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
     }
 
     /// The response to another voter's probe.

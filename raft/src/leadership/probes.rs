@@ -1,14 +1,14 @@
 //! Probes the voters, independently of consensus, and acts on the answers.
 //!
 //! Every second, a node asks them for the time and whether they can lead. A voter also asks the others for their
-//! reports, and every few seconds sends them a large message.
+//! reports, and every few seconds sends them a large message. A node whose clock has jumped looks for a witness.
 
 use super::{
     eligibility::{Eligibility, RESPONSE_TIMEOUT, TimeReply},
     handover::automatic::AutomaticHandover,
 };
 use crate::{
-    clock_trust::{ClockSample, ClockState, ahead_ms},
+    clock_trust::{ClockSample, ClockState, SKEW_MAX_MS, VoterClock, ahead_ms},
     health::{
         disk::STALL_TIMEOUT,
         voters::{ProbeResult, VoterReport},
@@ -53,9 +53,19 @@ async fn send_small_probes<C: TypeConfig, N: Network>(eligibility: Weak<Eligibil
 
         let voters = own.node.voters();
         let is_voter = voters.contains(&own.node.id);
+        own.clocks.begin_round();
         let responses = probe_voters(&own.node, &voters).await;
         own.inbound.record_round(responses.iter().map(|sample| sample.id));
-        let clock = own.clocks.evaluate(&responses, voters.len(), is_voter, since);
+
+        // The clock may have moved during the round.
+        own.clocks.check(&own.node);
+        own.clocks.evaluate(&responses, voters.len(), is_voter, since);
+        if own.clocks.has_jumped() {
+            let answers =
+                join_all(responses.iter().map(|sample| ask_for_steadiness(&own.node, *sample))).await;
+            own.clocks.evaluate_step(own.node.id, &own.node.configs(), &answers);
+        }
+        let clock = own.clocks.state();
         own.node.pacing.set_deferring(own.defers());
 
         let may_lead = own.may_lead();
@@ -112,11 +122,13 @@ async fn probe_voters<C: TypeConfig, N: Network>(own: &Node<C, N>, voters: &[u64
     let mut samples = Vec::new();
     let mut results = BTreeMap::new();
     for (id, time, report) in join_all(asked).await {
-        samples.extend(time.map(|(sample, _)| sample));
+        samples.extend(time);
         let result = match (report, time) {
             (None, _) => continue,
             (Some(Ok(report)), _) => ProbeResult::Report(report),
-            (Some(Err(PeerCallError::Refused(_))), Some((_, may_lead))) => ProbeResult::NoReport { may_lead },
+            (Some(Err(PeerCallError::Refused(_))), Some(ClockSample { may_lead, .. })) => {
+                ProbeResult::NoReport { may_lead }
+            }
             (Some(Err(_)), _) => ProbeResult::Silent,
         };
         results.insert(id, result);
@@ -125,13 +137,30 @@ async fn probe_voters<C: TypeConfig, N: Network>(own: &Node<C, N>, voters: &[u64
     samples
 }
 
-/// A voter's clock, and whether it may lead.
-async fn ask_for_time<C: TypeConfig, N: Network>(own: &Node<C, N>, id: u64) -> Option<(ClockSample, bool)> {
+async fn ask_for_time<C: TypeConfig, N: Network>(own: &Node<C, N>, id: u64) -> Option<ClockSample> {
     let before = own.wall_clock();
     let reply: TimeReply = own.call(id, &PeerRequest::Time, RESPONSE_TIMEOUT).await.ok()?;
     let middle = before.plus_ms((own.wall_clock().0 - before.0) / 2);
     let offset_ms = ahead_ms(reply.at, middle);
-    Some((ClockSample { id, offset_ms, ineligible: reply.ineligible, jumped: reply.jumped }, reply.may_lead))
+    let TimeReply { ineligible, may_lead, jumped, .. } = reply;
+    Some(ClockSample { id, offset_ms, ineligible, may_lead, jumped })
+}
+
+/// Completes a voter's sample with what decides whether it is a witness.
+async fn ask_for_steadiness<C: TypeConfig, N: Network>(own: &Node<C, N>, sample: ClockSample) -> VoterClock {
+    let ClockSample { id, offset_ms, may_lead, jumped, .. } = sample;
+    // It can't be one, and a leader with a wrong clock should hand over without another round trip.
+    if jumped || offset_ms.abs() > SKEW_MAX_MS {
+        return VoterClock { id, offset_ms, steady_for: None };
+    }
+
+    let steady_for = match own.call::<Option<u64>>(id, &PeerRequest::ClockSteady, RESPONSE_TIMEOUT).await {
+        Ok(steady_ms) => steady_ms.map(Duration::from_millis),
+        // 0.7.0 lacks this request. It may lead only with a trusted clock, and accepts no jump without the operator.
+        Err(PeerCallError::Refused(_)) => may_lead.then_some(Duration::MAX),
+        Err(_) => None,
+    };
+    VoterClock { id, offset_ms, steady_for }
 }
 
 async fn ask_for_report<C: TypeConfig, N: Network>(

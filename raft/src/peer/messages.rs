@@ -147,6 +147,8 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
         command: Box<Request>,
         sent: Timestamp,
     },
+    /// Asks for how many milliseconds the node's clock has been trusted without moving, if it is trusted.
+    ClockSteady,
 }
 
 /// Asks for a vote or a pre-vote. openraft's own type has another layout.

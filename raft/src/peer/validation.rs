@@ -85,6 +85,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                     self,
                     PeerRequest::ReadIndex { .. }
                         | PeerRequest::Status
+                        | PeerRequest::ClockSteady
                         | PeerRequest::Digest { recompute: false, .. }
                         | PeerRequest::Moved { .. }
                         | PeerRequest::RepairBegin { .. }
@@ -161,6 +162,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::Status
             | PeerRequest::Time
             | PeerRequest::AcceptClock
+            | PeerRequest::ClockSteady
             | PeerRequest::Probe { .. } => Ok(()),
             PeerRequest::Moved { raft }
                 if raft.len() > ADDRESS_MAX || !raft.chars().all(|c| c.is_ascii_graphic()) =>

@@ -342,9 +342,10 @@ fn two_clocks_that_are_wrong_by_the_same_are_no_majority() {
         world.boot(leader);
         for id in [jumped, restarted] {
             world.set_clock(id, 0);
-            let moved = |node: &Node| matches!(node.clock_state(), ClockState::Jumped { .. });
-            wait_until(world, id, moved).await?;
         }
+        // for one of them, that only undoes its jump
+        wait_until(world, jumped, |node| node.clock_state() == ClockState::Agrees).await?;
+        wait_until(world, restarted, |node| matches!(node.clock_state(), ClockState::Jumped { .. })).await?;
         let outcome = accepted(world, submit_checkpoint(world)).await;
         client_workload::ensure_done(outcome, "a command after the clocks were corrected")
     });

@@ -24,9 +24,10 @@ pub enum ClockCommand {
     Advance(AdvanceClock),
     /// Accept the clock after it jumped, or after the cluster was down for very long.
     ///
-    /// A node whose clock jumped by more than 10 seconds does not lead. A cluster that was down for more than 30 days
-    /// accepts no commands, and a single voter none after 4 days. Check the clock, then run this on the affected node.
-    /// That node informs the leader.
+    /// A node whose clock jumped by more than 10 seconds does not lead until the jump is accepted. That is automatic if
+    /// a majority with a steady clock among it agrees, or for up to 5 minutes forward in an hour if all voters agree. A
+    /// cluster that was down for more than 30 days accepts no commands, and a single voter none after 4 days. Check the
+    /// clock, then run this on the affected node. That node informs the leader.
     #[command(
         after_long_help = "Examples:\n  namingo-admin clock accept\n  namingo-admin --node 2 clock accept"
     )]
