@@ -18,10 +18,10 @@ use registry::{Actor, Command, Outcome, Refusal, Reply, domain, types::domain_na
 use std::{sync::Arc, time::Duration};
 use storage::Read;
 
-const DAY: Duration = Duration::from_secs(24 * 3600);
+pub const DAY: Duration = Duration::from_secs(24 * 3600);
 const YEAR_MS: i64 = 365 * 24 * 3_600_000;
 /// Longer than an election and the first comparison of clocks.
-const MOMENT: Duration = Duration::from_secs(4);
+pub const MOMENT: Duration = Duration::from_secs(4);
 
 fn simulate(scenario: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>) {
     let played = run_scenario(1, Mutant::None, async |world: &Arc<World>| {
@@ -35,13 +35,13 @@ fn simulate(scenario: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>) {
 }
 
 /// Switches all machines off for this long.
-async fn power_off_for(world: &Arc<World>, time: Duration) {
+pub async fn power_off_for(world: &Arc<World>, time: Duration) {
     NODES.iter().for_each(|id| world.crash(*id));
     Sim::sleep(time).await;
     NODES.iter().for_each(|id| world.boot(*id));
 }
 
-async fn create(world: &World, name: &str) -> Option<Outcome> {
+pub async fn create(world: &World, name: &str) -> Option<Outcome> {
     let sponsor = world.lock().history.registrars[0];
     client_workload::submit(world, 1, Actor::Registrar(sponsor), client_workload::create(name)).await
 }

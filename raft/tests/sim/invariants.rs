@@ -36,6 +36,8 @@ impl Fingerprint {
 
 #[derive(Default)]
 pub struct Invariants {
+    /// A wrong step of all clocks that a scenario expects the voters to accept.
+    pub accepted_step_ms: i64,
     /// Every committed entry, from the first node that applied it.
     committed: BTreeMap<u64, Arc<[u8]>>,
     states: BTreeMap<u64, Fingerprint>,
@@ -161,7 +163,7 @@ impl World {
                 Err(what) => inner.violation(what),
             }
         }
-        if ahead_ms > AHEAD_MAX_MS {
+        if ahead_ms > AHEAD_MAX_MS + inner.invariants.accepted_step_ms {
             inner.violation(format!("state time is {ahead_ms} ms ahead of every good clock"));
         }
         let checked = inner.invariants.state(&format!("node {id}"), header.index, Fingerprint::of(&header));

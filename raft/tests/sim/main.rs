@@ -25,6 +25,7 @@ mod ledger_consistency;
 mod linearizability;
 mod liveness;
 mod monotonic_clock;
+mod pause_scenarios;
 mod rolling_upgrade;
 mod shared_run_state;
 mod sick_machine_scenarios;

@@ -8,6 +8,8 @@ mod local_checks;
 mod node_identity;
 mod node_replacement;
 mod partitions;
+#[cfg(target_os = "linux")]
+mod paused_machine;
 mod peer_connections;
 mod replication;
 mod vm_snapshot;
