@@ -30,6 +30,38 @@ const UNUSED_FEATURES: [&str; 7] = [
     "WebUIReloadButton",
 ];
 
+/// Its title tells whether scripts run.
+const SCRIPT_PROBE: &str = "data:text/html,<title>false</title><script>document.title=true</script>";
+
+fn chrome_options(has_scripts: bool) -> Value {
+    let unused_features = format!("--disable-features={}", UNUSED_FEATURES.join(","));
+    let mut arguments = vec![
+        "--headless=new",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--hide-scrollbars",
+        "--window-size=1440,1000",
+        "--disable-software-rasterizer",
+        "--force-prefers-reduced-motion",
+        &unused_features,
+    ];
+
+    if let Some(binary) = super::headless_shell() {
+        // It has no preferences.
+        if !has_scripts {
+            arguments.push("--blink-settings=scriptEnabled=false");
+        }
+        return json!({ "binary": binary, "args": arguments });
+    }
+
+    let mut options = json!({ "args": arguments });
+    if !has_scripts {
+        options["prefs"] = json!({ "profile.managed_default_content_settings.javascript": 2 });
+    }
+    options
+}
+
 pub struct Browser {
     driver: Chromedriver,
     client: Client,
@@ -52,18 +84,10 @@ impl Browser {
         let driver = Chromedriver::start()?;
         let port = driver.port;
 
-        let mut chrome = json!({ "args": [
-            "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
-            "--window-size=1440,1000", "--disable-software-rasterizer",
-            format!("--disable-features={}", UNUSED_FEATURES.join(",")),
-        ] });
-        if !has_scripts {
-            chrome["prefs"] = json!({ "profile.managed_default_content_settings.javascript": 2 });
-        }
         let capabilities = json!({
             "acceptInsecureCerts": true,
             "timeouts": { "pageLoad": TIMEOUT.as_millis() as u64, "script": TIMEOUT.as_millis() as u64 },
-            "goog:chromeOptions": chrome,
+            "goog:chromeOptions": chrome_options(has_scripts),
             "goog:loggingPrefs": { "browser": "ALL" },
         });
         let Value::Object(capabilities) = capabilities else { unreachable!("an object was written") };
@@ -72,6 +96,13 @@ impl Browser {
             .connect(&format!("http://127.0.0.1:{port}"))
             .await
             .unwrap_or_else(|error| panic!("Chromium did not start: {error}\n{}", driver.output()));
+
+        // Chromium ignores a flag that it doesn't know.
+        if !has_scripts && super::headless_shell().is_some() {
+            client.goto(SCRIPT_PROBE).await.expect("a page");
+            assert_eq!(client.title().await.expect("its title"), "false", "the browser runs scripts");
+        }
+
         let base = format!("https://{}", registry.at(1, 7070));
         let session = client.session_id().await.expect("a session").expect("a session");
         Some(Browser { driver, client, session, base, steps: Cell::new(0), code: Cell::new(0) })

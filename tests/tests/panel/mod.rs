@@ -23,3 +23,11 @@ mod registrar_lists;
 mod staff_jobs;
 mod stolen_password;
 mod support;
+
+const HEADLESS_SHELL: &str = "/usr/lib/chromium/chromium-headless-shell";
+
+/// Chromium's engine alone, which takes half the processor time. `None` means the complete browser.
+fn headless_shell() -> Option<&'static str> {
+    let is_installed = std::path::Path::new(HEADLESS_SHELL).exists();
+    (is_installed && !test_support::is_full_size()).then_some(HEADLESS_SHELL)
+}
