@@ -159,6 +159,9 @@ impl Secondary {
         ClientSequence::request(self.key.clone(), &mut request, Time48::now()).unwrap();
         let socket = TcpSocket::new_v4().unwrap();
         socket.set_recv_buffer_size(1).unwrap();
+        // The server's send buffer grows with the size of a segment, on loopback to megabytes.
+        #[cfg(target_os = "linux")]
+        nix::sys::socket::setsockopt(&socket, nix::sys::socket::sockopt::TcpMaxSeg, &536).unwrap();
         let mut stream = socket.connect(self.at).await.unwrap();
         let requests = request.finish().as_stream_slice().repeat(100_000);
         drop(tokio::time::timeout(Duration::from_millis(20), stream.write_all(&requests)).await);

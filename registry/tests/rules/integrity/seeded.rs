@@ -276,12 +276,14 @@ fn add_sites(
 
         let view = store.view();
         for check in checks {
+            if sites.contains_key(&check.name) {
+                continue;
+            }
+
             // Every command changes the journal, which is no reason to try again.
             let compared = if check.compared == JOURNAL.meta() { check.scanned } else { check.compared };
             let revisions = [check.scanned, compared].map(|table| view.revision(table).unwrap());
-            if sites.contains_key(&check.name)
-                || tried.insert(check.name.as_str(), revisions) == Some(revisions)
-            {
+            if tried.insert(check.name.as_str(), revisions) == Some(revisions) {
                 continue;
             }
             if let Some(fault) = find_fault(check, &view, rng) {
