@@ -20,7 +20,10 @@ use transfer_client::{Lines, Secondary};
 
 /// How many random commands are sent. `NAMINGO_ZONE_COMMANDS` sets another number.
 fn commands() -> usize {
-    std::env::var("NAMINGO_ZONE_COMMANDS").ok().and_then(|n| n.parse().ok()).unwrap_or(10_000)
+    std::env::var("NAMINGO_ZONE_COMMANDS")
+        .ok()
+        .and_then(|n| n.parse().ok())
+        .unwrap_or_else(|| test_support::by_size(3_000, 10_000))
 }
 
 fn file(registrar: &Registrar) -> String {

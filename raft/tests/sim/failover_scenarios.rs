@@ -109,7 +109,7 @@ async fn flap(world: &World, links: &[Link], outages_ms: &[u64]) {
 fn a_killed_leader_is_replaced_quickly_in_one_election() {
     simulate(1, async |world: &Arc<World>| {
         let mut gaps = Vec::new();
-        for round in 1..=10 {
+        for round in 1..=test_support::by_size(4, 10) {
             let (gap, elections) = fail_over(world, World::kill).await;
             assert!(gap < SHORT_GAP, "round {round}: {gap:?}");
             assert_eq!((elections, world.lock().fast_failovers()), (1, round));
@@ -125,7 +125,7 @@ fn a_killed_leader_is_replaced_quickly_in_one_election() {
 fn distant_voters_do_not_split_the_vote() {
     simulate(2, async |world: &Arc<World>| {
         world.lock().network.delay_ms = 25;
-        for round in 1..=10 {
+        for round in 1..=test_support::by_size(4, 10) {
             let (gap, elections) = fail_over(world, World::kill).await;
             println!("writes stop for {gap:?}");
             assert_eq!((elections, world.lock().fast_failovers()), (1, round));
@@ -141,7 +141,7 @@ fn load_and_delay_cause_no_election_even_with_resets() {
             world.lock().network.delay_ms = delay_ms;
             world.lock().machines.values_mut().for_each(|machine| machine.sync_ms = sync_ms);
             let resets = async {
-                for _ in 0..8 {
+                for _ in 0..test_support::by_size(4, 8) {
                     world.lock().reset(&world.shape.links_of(leader));
                     sleep_ms(370).await;
                 }

@@ -167,6 +167,9 @@ fn count_entries(view: &View, counts: &mut BTreeMap<String, u64>) {
 #[test]
 fn ledger_balances_at_every_index_across_leaders() {
     let target_count = number("NAMINGO_BOOKS").unwrap_or(3000);
+    let ends_with_all_kinds = number("NAMINGO_BOOKS").is_none() && !test_support::is_full_size();
+    let kinds =
+        ["create discounted", "create credit", "renew at a new price", "renew credit", "payment credit"];
     let first_seed = test_support::seed();
     let mut seed = first_seed;
     let mut commands = 0;
@@ -192,11 +195,12 @@ fn ledger_balances_at_every_index_across_leaders() {
         });
         lives += report.unwrap_or_else(|failure| panic!("{failure}")).boots;
         seed += 1;
+        if ends_with_all_kinds && kinds.iter().all(|kind| entries.contains_key(*kind)) {
+            break;
+        }
     }
     println!("{commands} commands in {} runs, {lives} lives of nodes: {entries:?}", seed - first_seed);
-    for kind in
-        ["create discounted", "create credit", "renew at a new price", "renew credit", "payment credit"]
-    {
+    for kind in kinds {
         test_support::assert_reached(entries.contains_key(kind), kind);
     }
 }

@@ -141,7 +141,7 @@ fn assert_upgrades(seed: u64) {
 
 #[test]
 fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
-    for seed in super::seeds(3) {
+    for seed in super::seeds(test_support::by_size(1, 3)) {
         assert_upgrades(seed);
     }
 }

@@ -54,8 +54,8 @@ fn all() -> Vec<(String, ReleaseData)> {
     files.map(|file| (file.file_name().into_string().unwrap(), read(&file))).collect()
 }
 
-/// The logs of all histories. Together they write every table of a released version.
-pub fn logs() -> Vec<Vec<CommittedEntry>> {
+/// The logs of the histories of the newest `releases`. Together they write every table of a released version.
+pub fn logs(releases: usize) -> Vec<Vec<CommittedEntry>> {
     let log_of = |history: History| -> Vec<CommittedEntry> {
         let entries = history.commands.into_iter().map(|(bytes, _)| codec::decode_record(&bytes).unwrap());
         let numbered = entries.zip(1..);
@@ -65,7 +65,7 @@ pub fn logs() -> Vec<Vec<CommittedEntry>> {
     };
     let mut versions = all();
     versions.sort_by(|one, other| other.0.cmp(&one.0));
-    versions.into_iter().flat_map(|(_, kept)| kept.histories).map(log_of).collect()
+    versions.into_iter().take(releases).flat_map(|(_, kept)| kept.histories).map(log_of).collect()
 }
 
 /// Enums and variants that have another name than in a released version: `("Old", "New")` or

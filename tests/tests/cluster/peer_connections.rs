@@ -285,7 +285,7 @@ async fn the_service_learns_of_each_connection_and_of_its_end() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_call_right_after_a_hang_up_makes_a_new_connection() {
     let pair = Pair::new().await;
-    for _ in 0..300 {
+    for _ in 0..test_support::by_size(100, 300) {
         let net = pair.client();
         *pair.of_first.lock().unwrap() = PeerCertificateStatus::Withdrawn;
         assert!(pair.call(&net).await.is_err());

@@ -157,6 +157,10 @@ fn sessions_keep_their_exit_statuses_and_json_fields() {
         // Most releases only add lines, so one run serves several of them.
         let script = read(&release, SCRIPT);
         if !repeats(&last_script, &script) {
+            // CI plays only the newest session.
+            if !last_script.is_empty() && !test_support::is_full_size() {
+                continue;
+            }
             let (printed, failed) = play(&release);
             broken.extend(failed);
             fields = printed;

@@ -3,7 +3,7 @@
 //! that `crawler.toml` lists.
 //!
 //! The demonstration has thousands of objects, so the crawler opens a few pages of each kind. It fills in forms, confirms
-//! their reviews, and opens the pages to which they lead. CI leaves out the roles of `FULL_SIZE_ROLES`.
+//! their reviews, and opens the pages to which they lead. CI has only the `MAIN_ROLES`.
 
 use crate::panel::http_client::{Client, HtmlField, HtmlForm, Response};
 use panel::{routes, server::percent_encode};
@@ -22,8 +22,8 @@ use tests::{
 };
 
 const LANGUAGES: [&str; 4] = ["en", "de", "fr", "nl"];
-/// These roles crawl only at full size. The others have all the languages between them.
-const FULL_SIZE_ROLES: [Role; 5] = [Role::Reader, Role::Operator, Role::Abuse, Role::Support, Role::Auditor];
+/// The roles with the most permissions, of staff and of a registrar.
+const MAIN_ROLES: [Role; 2] = [Role::Administrator, Role::Owner];
 /// The registrar of the demonstration that has something on every page.
 const REGISTRAR: &str = "northwind";
 /// Query parameters whose values select another page, and not only other rows.
@@ -34,7 +34,7 @@ const LOGIN_AGE_MAX: Duration = Duration::from_secs(60);
 
 #[test]
 fn every_link_and_form_works_for_the_roles_of_a_registrar() {
-    crawl(|role| !role.is_staff());
+    crawl(|role| test_support::by_size(role == Role::Owner, !role.is_staff()));
 }
 
 #[test]
@@ -59,14 +59,11 @@ fn crawl(is_wanted: fn(Role) -> bool) {
     for (role, language) in
         roles.into_iter().zip(LANGUAGES.into_iter().cycle()).filter(|(role, _)| is_wanted(*role))
     {
-        if FULL_SIZE_ROLES.contains(&role) && !test_support::is_full_size() {
-            continue;
-        }
         let user = format!("crawler-{role}");
         let mut arguments = vec!["user", "add", &user, "--role", role.as_str(), "--language", language];
         arguments.extend(if role.is_staff() { &[][..] } else { &["--registrar", REGISTRAR] });
         admin_args(&registry, &arguments);
-        let samples = if matches!(role, Role::Administrator | Role::Owner) { 2 } else { 1 };
+        let samples = if MAIN_ROLES.contains(&role) { 2 } else { 1 };
         let mut crawler = Crawler { client: &mut client, user, samples, ids: &ids, log: Log::default() };
         crawler.run();
         let Log { findings: found, pages, forms, confirmed, .. } = crawler.log;

@@ -25,8 +25,9 @@ fn code_blocks(language: &str) -> Vec<String> {
 #[test]
 fn net_epp_and_pyepp_reach_a_purge_and_complete_the_checklist() {
     let (Some(perl), Some(python)) = (perl(), python("pyepp")) else { return };
-    let registry = TestCluster::sandbox(3);
-    let port = registry.at(registry.leader() % 3 + 1, 7700).port().to_string();
+    let voters = test_support::by_size(1, 3);
+    let registry = TestCluster::sandbox(voters);
+    let port = registry.at(registry.leader() % voters + 1, 7700).port().to_string();
     let authority = registry.data_dir.join("node-1/ca.crt");
 
     let mut net_epp = Command::new(perl);
@@ -51,7 +52,7 @@ fn net_epp_and_pyepp_reach_a_purge_and_complete_the_checklist() {
     assert_has(&printed, &code_blocks("text").concat());
 
     let (equal, report) = registry.equal_members(1);
-    assert_eq!(equal, 3, "{report}");
+    assert_eq!(equal, registry.nodes().count(), "{report}");
 }
 
 #[test]

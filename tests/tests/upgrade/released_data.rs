@@ -184,7 +184,13 @@ pub fn assert_contains(new: &Value, old: &Value, path: &str) {
 #[test]
 fn data_of_each_release_still_opens() {
     let _lock = lock();
-    for archive in archives() {
+    let mut archives = archives();
+    if !test_support::is_full_size() {
+        // The oldest passes through every upgrade, and the newest has every kind of object.
+        archives.drain(1..archives.len() - 1);
+    }
+
+    for archive in archives {
         let registry = start(&archive);
         let kept = fs::read_to_string(registry.data_dir.join(RESPONSES_FILE)).unwrap();
         let kept: Value = serde_json::from_str(&kept).unwrap();

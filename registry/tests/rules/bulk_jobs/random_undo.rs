@@ -370,7 +370,9 @@ fn after_random_changes_each_field_is_as_before_or_listed() {
     let mut has_deleted_contact = false;
     let mut failures = Vec::new();
     let steps: [fn(&mut History, u32); 2] = [History::step, History::host_step];
-    for (seed, step) in test_support::seeds(40).flat_map(|seed| steps.map(|step| (seed, step))) {
+    for (seed, step) in
+        test_support::seeds(test_support::by_size(12, 40)).flat_map(|seed| steps.map(|step| (seed, step)))
+    {
         let mut history = History::new(seed);
         (1..=50).for_each(|number| step(&mut history, number));
         has_deleted_contact |= history.has_deleted_contact;

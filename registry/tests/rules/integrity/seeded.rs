@@ -242,7 +242,7 @@ fn sites_of_all(checks: &[Check]) -> Sites {
     let mut sites = Sites::new();
 
     // Random histories come first, because only they get an unrelated domain.
-    let mut kept = compatibility::logs();
+    let mut kept = compatibility::logs(test_support::by_size(1, usize::MAX));
     for count in 0..200 {
         if count == 20 {
             kept.drain(..).for_each(|log| add_sites(&mut sites, &all, &log, None, &mut rng));
