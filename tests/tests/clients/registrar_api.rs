@@ -47,6 +47,7 @@ fn run_openapi_generator(language: &str, programs: &[&str]) {
 }
 
 #[test]
+#[ignore = "full size"]
 fn a_generated_java_client_loses_nothing() {
     run_openapi_generator("java", &["javac"]);
 }

@@ -83,6 +83,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     let report = cluster.admin_refused(1, &["rst", "run", "--deposit", &deposit, "--tld", "test"]);
     let failed: Vec<_> = report.lines().filter_map(|line| Some(line.split_once(" FAILED: ")?.0)).collect();
     assert_eq!(failed, ["rde-07", "rde-08", "rde-09", "rde-10", "rde-13"], "{report}");
+    crate::disk::data_repair::assert_sound(&cluster);
 }
 
 #[test]
@@ -105,6 +106,7 @@ fn printed_commands_register_a_domain_and_find_it_in_the_zone() {
 }
 
 #[test]
+#[ignore = "full size"]
 fn three_voters_agree_on_the_history() {
     let cluster = TestCluster::demo(3);
     assert_history_then_present(&cluster);

@@ -82,6 +82,7 @@ fn background_load(registry: &TestCluster, writers: usize, prefix: &str) -> Writ
 }
 
 #[test]
+#[ignore = "full size"]
 fn lagging_node_recovers_by_snapshot_under_load() {
     let mut registry = TestCluster::start(3, 0);
     registry.stop();
@@ -106,6 +107,7 @@ fn lagging_node_recovers_by_snapshot_under_load() {
 }
 
 #[test]
+#[ignore = "full size"]
 fn interrupted_snapshot_transfer_restarts() {
     let mut registry = TestCluster::start(3, 0);
     registry.stop();

@@ -32,15 +32,18 @@ fn probe(resolver: SocketAddr, stop: &mpsc::Receiver<()>) -> (usize, Vec<String>
     (validated, failures)
 }
 
-/// Kills the leader, and registers a domain in each zone at another node. Returns the killed node and the other one.
-fn kill_leader(registry: &mut TestCluster, label: &str) -> (u64, u64) {
-    let leader = registry.leader();
-    registry.kill(leader);
+/// Kills the leader unless it is alone, and registers a domain in each zone. Returns the killed node and the leader.
+fn fail_over_and_register(registry: &mut TestCluster, label: &str) -> (Option<u64>, u64) {
+    let killed = (registry.nodes().count() > 1).then(|| registry.leader());
+    if let Some(leader) = killed {
+        registry.kill(leader);
+    }
+
     let node = registry.leader();
     for zone in ZONES {
         signed::create_domain(registry, node, &format!("{label}.{zone}"), &["ns.host.invalid"], &[]);
     }
-    (leader, node)
+    (killed, node)
 }
 
 /// The algorithm and the tag of the only key with a role.
@@ -51,11 +54,21 @@ fn key(status: &Value, role: &str) -> (u64, u64) {
 }
 
 #[test]
+fn the_resolver_validates_through_all_rollovers() {
+    roll_all_keys(1);
+}
+
+#[test]
+#[ignore = "full size"]
 fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
+    roll_all_keys(3);
+}
+
+fn roll_all_keys(voters: u64) {
     if !are_installed(&PROGRAMS) {
         return;
     }
-    let mut registry = signed::start(3, "expiry_warning_s = 30");
+    let mut registry = signed::start(voters, "expiry_warning_s = 30");
     for zone in ZONES {
         signed::create_tld(
             &registry,
@@ -92,11 +105,13 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
     for (zone, stage) in [("com.xx", "zsk_rollover"), ("xx", "ksk_rollover"), ("yy", "algorithm_rollover")] {
         wait_status(&registry, 1, zone, |status| status["stage"] == stage);
     }
-    let (killed, node) = kill_leader(&mut registry, "second");
+    let (killed, node) = fail_over_and_register(&mut registry, "second");
     let output =
         registry.admin_refused(node, &["zone", "config", "--output", registry.data_dir.to_str().unwrap()]);
     assert!(output.contains("--algorithm yy=NAME"), "{output}");
-    registry.start_node(killed);
+    if let Some(killed) = killed {
+        registry.start_node(killed);
+    }
 
     // the registry changes the DS record of com.xx by itself
     wait_status(&registry, node, "com.xx", |status| {
@@ -107,7 +122,7 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
     assert!(registry.admin(node, &["zone", "status"]).contains(&format!("xx. DS {xx}")));
     root.delegate(&[("xx", &[&xx]), ("yy", &[&yy])]);
     wait_status(&registry, node, "xx", |status| status["next_step"] == "retire_after");
-    let (_, node) = kill_leader(&mut registry, "third");
+    let (_, node) = fail_over_and_register(&mut registry, "third");
 
     let is_new =
         |index: usize, status: &Value| is_sound(status) && key(status, "KSK") != key(&before[index], "KSK");

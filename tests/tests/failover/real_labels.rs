@@ -59,6 +59,7 @@ fn shuffle(labels: &mut [String]) {
 }
 
 #[test]
+#[ignore = "full size"]
 fn real_labels_survive_two_leader_crashes() {
     let Some(labels) = labels() else { return };
     let mut registry = TestCluster::start(3, 0);

@@ -166,6 +166,7 @@ fn drain_and_restart_each(cluster: &mut WanCluster) {
 }
 
 #[test]
+#[ignore = "full size"]
 fn the_address_follows_the_edges_and_no_common_cause_withdraws_it() {
     if Command::new("bird").arg("--version").output().is_err() {
         return test_support::not_installed("bird");

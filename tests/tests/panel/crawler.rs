@@ -43,6 +43,7 @@ fn every_link_and_form_works_for_the_administrator() {
 }
 
 #[test]
+#[ignore = "full size"]
 fn every_link_and_form_works_for_the_other_staff() {
     crawl(|role| role.is_staff() && role != Role::Administrator);
 }

@@ -35,6 +35,7 @@ fn fill(registry: &TestCluster, domains: usize) {
 }
 
 #[tokio::test]
+#[ignore = "full size"]
 async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };

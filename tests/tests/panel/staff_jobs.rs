@@ -11,6 +11,7 @@ use tests::{
 const ORDER: &str = "%PDF-1.4\n% Verfügung\r\n--\r\n%%EOF\n";
 
 #[tokio::test]
+#[ignore = "full size"]
 async fn staff_move_a_domain_chase_an_invoice_and_carry_out_a_court_order() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-03-10T12:00:00Z");
     let Some(server) = MailServer::serve(&mut registry) else { return };

@@ -80,6 +80,7 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
 }
 
 #[test]
+#[ignore = "full size"]
 fn a_restored_cluster_upgrades_under_writes_like_a_new_one() {
     on_new_and_restored(3, |mut registry| {
         let load = WriteLoad::with_pause(&registry, 3, "upgraded", Duration::from_millis(50));
