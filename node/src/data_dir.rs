@@ -30,6 +30,7 @@ const OWNER_COPY: &str = "owner-copy";
 pub struct NodeData {
     pub log: Arc<Log>,
     pub store: Arc<Store>,
+    pub disk: Arc<DirDisk>,
     writer: LogWriter,
     flusher: Flusher,
 }
@@ -77,11 +78,11 @@ impl NodeData {
         let log = Arc::new(Log::open_with(disk.clone(), options)?);
         let writer = log.spawn_writer().map_err(thread_error)?;
 
-        let store = Arc::new(open_store(disk, memory, space, errors.clone())?);
+        let store = Arc::new(open_store(disk.clone(), memory, space, errors.clone())?);
         let flusher = spawn_flusher(&store, &log, metrics, errors).map_err(thread_error)?;
 
         tracing::info!(took_ms = began.elapsed().as_millis(), "start: opened the log and the state file");
-        Ok(NodeData { log, store, writer, flusher })
+        Ok(NodeData { log, store, disk, writer, flusher })
     }
 
     /// Whether this node ever belonged to a cluster. Until the first flush, only its log shows it.

@@ -246,7 +246,7 @@ impl<'a> SelfRepair<'a> {
     async fn fetch(&self, peer: u64, address: String, disk: &DirDisk, log: &Log) -> Result<(), RepairError> {
         // TLS checks who the peer is. Which certificates were withdrawn is in the damaged file.
         let net = consensus::peer_network(self.bundle, Arc::new(|_, _| PeerCertificateStatus::Good));
-        let download = StateDownload::begin(net, peer, address, log).await?;
+        let download = StateDownload::begin(net, peer, address, log, disk).await?;
 
         // Nothing is deleted before a peer has offered its state.
         let staging = self.dir.join(STAGING);

@@ -20,6 +20,7 @@ use crate::{
         status::{RaftStatus, unresponsive},
     },
     log::store::{LogStore, LoggedEntry, read_commands},
+    log_conflict::guard::{ConflictGuard, LogConflict},
     membership::{
         bootstrap::InitialMember,
         members::{Members, MembershipError},
@@ -34,7 +35,8 @@ use crate::{
         source::RepairSource,
     },
     replication::{
-        client::PeerClientFactory, log_retention::BackupRetention, snapshot_transfer::SnapshotReceiver,
+        client::PeerClientFactory, log_comparison::LogComparisons, log_retention::BackupRetention,
+        snapshot_transfer::SnapshotReceiver,
     },
     shared_node_state::{Node, StartTime},
     startup_checks::{self, StartError},
@@ -48,7 +50,7 @@ use std::{
     sync::{Arc, Mutex, OnceLock},
     time::Duration,
 };
-use storage::{Log, Store};
+use storage::{Log, StorageError, Store};
 
 /// A handle on this node of the cluster.
 pub struct Cluster<C: TypeConfig, N: Network> {
@@ -117,7 +119,10 @@ async fn build_node<C: TypeConfig, N: Network>(
     let leader_state = Arc::new(LeaderState::new(config.id));
     let measured = Arc::new(Measurements::default());
     let pacing = Arc::new(ElectionPacing::new(config.id, config.profile, measured.clone()));
+    let conflicts = ConflictGuard::<C>::start(log.clone(), store.clone(), config.disk.clone())
+        .map_err(StorageError::Io)?;
     let peers = PeerClientFactory {
+        comparisons: Arc::new(LogComparisons::new(net.clone(), conflicts.clone())),
         net: net.clone(),
         snapshot_sender: snapshot_sender.clone(),
         leader_state: leader_state.clone(),
@@ -147,6 +152,7 @@ async fn build_node<C: TypeConfig, N: Network>(
         raft,
         store,
         log,
+        conflicts,
         progress,
         leader_state,
         snapshot_sender,
@@ -292,6 +298,10 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
 
     pub fn health(&self) -> ConsensusHealth {
         self.inner.eligibility.health()
+    }
+
+    pub fn log_conflict(&self) -> Option<LogConflict> {
+        self.inner.node.conflicts.conflict()
     }
 
     /// False if this node's disk is much slower than those of the others, its apply is behind, its large messages don't

@@ -8,6 +8,7 @@ use crate::{
 use openraft::{Config, SnapshotPolicy};
 use registry::engine::backend::Clock;
 use std::sync::Arc;
+use storage::Disk;
 
 #[derive(Clone)]
 pub struct RaftConfig {
@@ -22,6 +23,8 @@ pub struct RaftConfig {
     /// The registry's time, for commands. Either the same clock, or one that stands still.
     pub registry_clock: Clock,
     pub on_apply: ApplyCallback,
+    /// The directory of the log. A conflict with a leader's log is recorded there.
+    pub disk: Arc<dyn Disk>,
     pub disk_work: DiskWorkMode,
     pub tolerance: ClockTolerance,
     pub write_limits: WriteLimits,

@@ -6,6 +6,7 @@ use crate::{
     clock_trust::ClockState,
     health::voters::VoterReport,
     leadership::{eligibility::TimeReply, fast_failover::Agreement, status::RaftStatus},
+    log_conflict::{committed_log::LogSample, evidence::Evidence},
     network::RemoteError,
     peer::{
         self,
@@ -79,6 +80,7 @@ impl Sample {
             "Join" => self.assert_is_response::<JoinResponse>(),
             "Follows" => self.assert_is_response::<Option<Leader>>(),
             "LeaderGone" => self.assert_is_response::<Option<Agreement>>(),
+            "LogSample" => self.assert_is_response::<Result<LogSample, RemoteError>>(),
             "RepairBegin" => self.assert_is_response::<RepairOffer>(),
             "RepairPart" | "RepairCompressedPart" => self.assert_is_response::<ByteBuf>(),
             "SnapshotPart"
@@ -86,6 +88,7 @@ impl Sample {
             | "AcceptClock"
             | "Withdraw"
             | "Acknowledged"
+            | "LogConflict"
             | "StepAside" => {
                 self.assert_is_response::<()>();
             }
@@ -99,6 +102,7 @@ impl Sample {
             "Vote" => self.assert_is::<Vote>(),
             "Committed" => self.assert_is::<Option<LogId>>(),
             "Incarnation" => self.assert_is::<u128>(),
+            "Evidence" => self.assert_is::<(Evidence, u32)>(),
             "Purged" => self.assert_is::<LogId>(),
             "ReplicationMeta" => self.assert_is::<ReplicationMeta>(),
             other => panic!("name the type of the record {other}"),

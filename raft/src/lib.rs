@@ -27,6 +27,7 @@ mod golden_bytes_tests;
 mod health;
 mod leadership;
 mod log;
+mod log_conflict;
 mod long_work;
 pub mod membership;
 pub mod network;
@@ -63,6 +64,7 @@ pub use health::{
 };
 pub use leadership::{handover::LeaderTransferError, status::RaftStatus};
 pub use log::store::{LogStore, LoggedEntry};
+pub use log_conflict::guard::LogConflict;
 pub use membership::{members::MembershipError, revocation::check_certificate};
 pub use node_version::NodeRelease;
 pub use non_consensus_requests::{AppRequestError, HandlerReply, HandlerResult, RequestHandler};

@@ -4,6 +4,7 @@ use crate::{
     backend::{Charge, transfer_time},
     cluster::{Cluster, Inner},
     leadership::handover::{self, LeaderTransferError},
+    log_conflict::guard::ConflictError,
     network::{Network, PeerService, RemoteError},
     peer::{
         self,
@@ -17,7 +18,7 @@ use futures_util::future::BoxFuture;
 use openraft::{
     async_runtime::WatchReceiver,
     errors::RaftError,
-    raft::{AppendEntriesRequest, AppendError, AppendResult, VoteResponse},
+    raft::{AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest, VoteResponse},
     type_config::TypeConfigExt,
 };
 use serde::Serialize;
@@ -30,22 +31,24 @@ const STEPPED_ASIDE: &str = "this leader has stepped aside";
 impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
     async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
         let bytes = request.len();
-        match peer::messages::decode(&request) {
-            // once consensus has stopped, each request would add an error to the log
-            Ok(_) if self.inner.node.progress.is_stopping() => {
-                encode_error(format_args!("node {} is stopping", self.inner.node.id))
-            }
-            Ok(request) => match self.inner.members.authorize(from, &request) {
-                Ok(()) => {
-                    self.inner.record_commit(&request);
-                    self.inner.handle(from, request, bytes).await
-                }
-                Err(reason) => encode_error(reason),
-            },
+        let request = match peer::messages::decode(&request) {
+            Ok(request) => request,
             Err(error) => {
                 self.inner.members.warn_once(from, &error.to_string());
-                encode_error(error)
+                return encode_error(error);
             }
+        };
+
+        match self.inner.admit_request(from, &request) {
+            Ok(()) => {
+                self.inner.record_commit(&request);
+                self.inner.handle(from, request, bytes).await
+            }
+            // After a plain refusal, the sender would take this node for an older release, and skip the comparison.
+            Err(reason) if matches!(request, PeerRequest::LogSample { .. }) => {
+                encode_as_value(Err::<(), _>(reason))
+            }
+            Err(reason) => encode_error(reason),
         }
     }
 
@@ -59,6 +62,32 @@ impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
 }
 
 impl<C: TypeConfig, N: Network> Inner<C, N> {
+    fn admit_request(&self, from: u64, request: &PeerRequest<C>) -> Result<(), RemoteError> {
+        // once consensus has stopped, each request would add an error to the log
+        if self.node.progress.is_stopping() {
+            return Err(RemoteError::new(format_args!("node {} is stopping", self.node.id)));
+        }
+        self.members.authorize(from, request).map_err(RemoteError::new)?;
+
+        let conflicts = &self.node.conflicts;
+        let checked = match request {
+            PeerRequest::Append(append) | PeerRequest::PipelinedAppend { append, .. } => {
+                conflicts.check_append(append)
+            }
+            PeerRequest::SnapshotBegin(offer) => {
+                conflicts.check_snapshot(offer.vote.leader_id, offer.meta.last_log_id)
+            }
+            // The majority would withdraw this node, and `cluster recover` would then refuse its disk.
+            PeerRequest::Digest { .. } | PeerRequest::DigestOffset { .. } | PeerRequest::Withdraw { .. }
+                if conflicts.may_be_diverged() =>
+            {
+                Err(ConflictError::Contradicts)
+            }
+            _ => Ok(()),
+        };
+        checked.map_err(RemoteError::new)
+    }
+
     async fn handle(self: &Arc<Self>, from: u64, request: PeerRequest<C>, request_bytes: usize) -> Vec<u8> {
         match request {
             // heartbeats are still answered; the leader sends the entries again later
@@ -74,21 +103,17 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Acknowledged { leader, index } => {
                 encode_result(self.withdraw_if_lost(leader, index))
             }
+            PeerRequest::LogSample { committed, applied } => self.sample_log(committed, applied),
+            PeerRequest::LogConflict { leader } => {
+                encode_result(self.node.conflicts.record(leader.leader_id))
+            }
             // the process takes a moment to stop
             PeerRequest::Vote(_) | PeerRequest::PreVote(_) if self.digests.is_quarantined() => {
                 encode_error("this node is withdrawn")
             }
             PeerRequest::Vote(rpc) => encode_result(self.vote(rpc).await),
             PeerRequest::PreVote(rpc) => self.pre_vote(rpc).await,
-            // a node that must not stand for election can't accept leadership either
-            PeerRequest::TransferLeader(rpc)
-                if *rpc.to_node_id() == self.node.id && !self.eligibility.may_lead() =>
-            {
-                encode_error("this node may not lead now: check its clock and its disk")
-            }
-            PeerRequest::TransferLeader(rpc) => {
-                encode_result(handover::accept_announcement(&self.node, rpc).await)
-            }
+            PeerRequest::TransferLeader(rpc) => self.accept_transfer(rpc).await,
             PeerRequest::StepAside { leader } => encode_value(&self.node.pacing.leader_stepped_aside(leader)),
             PeerRequest::Probe { .. } => encode_value(&self.eligibility.report()),
             PeerRequest::Submit { command, sent } => {
@@ -150,6 +175,18 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
+    }
+
+    async fn accept_transfer(&self, rpc: TransferLeaderRequest<C>) -> Vec<u8> {
+        // a node that must not stand for election can't accept leadership either
+        if *rpc.to_node_id() == self.node.id && !self.eligibility.may_lead() {
+            return encode_error("this node may not lead now: check its clock and its disk");
+        }
+        encode_result(handover::accept_announcement(&self.node, rpc).await)
+    }
+
+    fn sample_log(&self, committed: u64, applied: u64) -> Vec<u8> {
+        encode_as_value(self.node.conflicts.committed().and_then(|own| own.sample(committed, applied)))
     }
 
     fn begin_withdrawal(self: Arc<Self>, index: u64) -> Vec<u8> {

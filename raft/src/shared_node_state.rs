@@ -5,6 +5,7 @@ use crate::{
     data_age::{CommitTimes, DataAge},
     election_pacing::ElectionPacing,
     health::Measurements,
+    log_conflict::guard::ConflictGuard,
     network::{Network, PeerCallError, TrafficClass},
     node_version::NodeRelease,
     peer::{
@@ -41,6 +42,7 @@ pub(crate) struct Node<C: TypeConfig, N: Network> {
     pub(crate) raft: Raft<C, StateMachine<C>>,
     pub(crate) store: Arc<Store>,
     pub(crate) log: Arc<Log>,
+    pub(crate) conflicts: Arc<ConflictGuard<C>>,
     pub(crate) progress: Arc<ApplyProgress>,
     pub(crate) leader_state: Arc<LeaderState<C>>,
     pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
@@ -135,6 +137,10 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
             let id = metrics.current_leader?;
             (id, metrics.membership_config.membership().get_node(&id)?.clone())
         };
+        // A voter that was rolled back has the same ID, but its read index says nothing about this log.
+        if id != self.id && self.conflicts.may_be_diverged() {
+            return None;
+        }
         node.raft = self.leader_state.current_address(id, node.raft);
         Some((id, node))
     }

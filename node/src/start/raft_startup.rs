@@ -15,7 +15,6 @@ use config::{ClusterFile, ConfiguredRole, ElectionProfile};
 use raft::{ClockTolerance, Cluster, DiskWorkMode, NodeRelease, RaftConfig, TimingProfile, WriteLimits};
 use registry::engine::backend::Clock;
 use std::{collections::BTreeMap, sync::Arc};
-use storage::Store;
 
 /// Starts consensus on its own threads.
 ///
@@ -32,7 +31,7 @@ pub async fn start(
         registry_clock::start_in_past();
     }
 
-    let config = raft_config(context, &data.store, faults, metrics);
+    let config = raft_config(context, data, faults, metrics);
     let peers = peer_network(context.bundle, certificate_check(&data.store));
     let network = FaultyNet { peers, faults: faults.clone() };
 
@@ -50,7 +49,7 @@ pub async fn start(
 
 fn raft_config(
     context: &StartContext<'_>,
-    store: &Arc<Store>,
+    data: &NodeData,
     faults: &FaultInjector,
     metrics: &NodeMetrics,
 ) -> RaftConfig {
@@ -59,7 +58,8 @@ fn raft_config(
     // The machine's clock is read through the injector, so that a drill can shift it.
     let faults = faults.clone();
     let wall_clock: Clock = Arc::new(move || faults.wall());
-    let registry_time = registry_clock::registry_clock(store.clone(), wall_clock.clone(), dev_mode.clock());
+    let registry_time =
+        registry_clock::registry_clock(data.store.clone(), wall_clock.clone(), dev_mode.clock());
 
     let profile = match file.profile {
         ElectionProfile::Region => TimingProfile::REGION,
@@ -78,6 +78,7 @@ fn raft_config(
         wall_clock,
         registry_clock: registry_time,
         on_apply: Arc::new(move |batch| metrics.observe_apply(batch)),
+        disk: data.disk.clone(),
         disk_work: DiskWorkMode::Threads,
         tolerance,
         write_limits: WriteLimits {

@@ -110,6 +110,11 @@ pub(crate) fn last_log_id(log: &Log) -> io::Result<Option<LogId>> {
     purged.map(|bytes| read_record(&bytes)).transpose()
 }
 
+/// The entry at `index`, unless it was purged or doesn't exist yet.
+pub(crate) fn entry_at(log: &Log, index: u64) -> io::Result<Option<RaftEntry>> {
+    log.read(index..index.saturating_add(1))?.first().map(|record| read_record(record)).transpose()
+}
+
 /// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries.
 pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 
@@ -152,7 +157,7 @@ pub(crate) fn committed(log: &Log) -> io::Result<Option<u64>> {
     Ok(committed_log_id(log)?.map(|id| id.index))
 }
 
-fn committed_log_id(log: &Log) -> io::Result<Option<LogId>> {
+pub(crate) fn committed_log_id(log: &Log) -> io::Result<Option<LogId>> {
     match log.get_meta(LogMetaKey::Committed) {
         // The record itself holds an `Option`.
         Some(record) => read_record(&record),
@@ -302,6 +307,13 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
         let last_index = last.map(|id| id.index);
+        // This error ends consensus, so `log_conflict` refuses such a leader earlier.
+        if last_index < committed(&self.log)? {
+            return Err(io::Error::other(
+                "a leader tried to cut committed entries: the voters went back in time; keep this node's files",
+            ));
+        }
+
         self.measured.backlog.truncate_after(last_index);
         self.write_and_wait(|log, done| log.truncate_after(last_index, self.timed(done))).await
     }

@@ -149,6 +149,16 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     },
     /// Asks for how many milliseconds the node's clock has been trusted without moving, if it is trusted.
     ClockSteady,
+    /// Asks for a sample of the committed log, to compare it with that of the sender, which has these indexes. Errors
+    /// come as a value, so only an older node refuses it.
+    LogSample {
+        committed: u64,
+        applied: u64,
+    },
+    /// Tells a node that this leader's log contradicts its sample.
+    LogConflict {
+        leader: Vote,
+    },
 }
 
 /// Asks for a vote or a pre-vote. openraft's own type has another layout.

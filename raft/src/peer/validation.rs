@@ -92,6 +92,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                         | PeerRequest::RepairPart { .. }
                         | PeerRequest::RepairCompressedPart { .. }
                         | PeerRequest::DigestOffset { .. }
+                        | PeerRequest::LogSample { .. }
                 ) || matches!(self, PeerRequest::Application { bytes }
                     if matches!(bytes[..], [crate::EDGE_REQUEST | crate::HEALTH_REQUEST, ..]))
             }
@@ -121,6 +122,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                 | PeerRequest::LeaderGone { .. }
                 | PeerRequest::Acknowledged { .. }
                 | PeerRequest::StepAside { .. }
+                | PeerRequest::LogConflict { .. }
         )
     }
 
@@ -132,9 +134,9 @@ impl<C: TypeConfig> PeerRequest<C> {
             }
             PeerRequest::Vote(rpc) | PeerRequest::PreVote(rpc) => validate_candidate(from, known, rpc),
             PeerRequest::TransferLeader(rpc) => validate_leader(from, known, rpc.from_leader()),
-            PeerRequest::Acknowledged { leader, .. } | PeerRequest::StepAside { leader } => {
-                validate_leader(from, known, leader)
-            }
+            PeerRequest::Acknowledged { leader, .. }
+            | PeerRequest::StepAside { leader }
+            | PeerRequest::LogConflict { leader } => validate_leader(from, known, leader),
             PeerRequest::SnapshotBegin(announced) => validate_snapshot(from, known, announced),
             PeerRequest::SnapshotPart { bytes, .. } | PeerRequest::SnapshotCompressedPart { bytes, .. }
                 if bytes.len() > PART_BYTES =>
@@ -150,6 +152,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::Follows
             | PeerRequest::Digest { .. }
             | PeerRequest::DigestOffset { .. }
+            | PeerRequest::LogSample { .. }
             | PeerRequest::Withdraw { .. }
             | PeerRequest::HandOver { .. }
             | PeerRequest::RepairBegin { .. }

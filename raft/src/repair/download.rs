@@ -13,19 +13,24 @@ use super::source::RepairOffer;
 use crate::{
     apply::state_machine::replication_meta,
     log,
+    log_conflict::{
+        committed_log::{CommittedLog, LogRelation},
+        evidence::Evidence,
+    },
     network::{Network, PeerCallError, TrafficClass},
     peer::{
         self,
         messages::PeerRequest,
         snapshot_parts::{Encoding, PART_TIMEOUT, PartReader, RESUME_TIMEOUT, ReceivedPart, wait_to_retry},
     },
-    type_config::{LiveConfig, LogId, NodeInfo, RaftEntry, Vote},
+    replication::log_comparison::decode_sample,
+    type_config::{LiveConfig, LogId, NodeInfo, Vote},
 };
 use openraft::type_config::TypeConfigExt;
 use serde::de::DeserializeOwned;
 use serde_bytes::ByteBuf;
 use std::{collections::VecDeque, io, iter, sync::Arc, time::Duration};
-use storage::{Log, LogMetaKey, SnapshotError, StorageError, Store, WriteCallback, codec};
+use storage::{Disk, Log, LogMetaKey, SnapshotError, StorageError, Store, WriteCallback, codec};
 use tokio::{
     runtime::Handle,
     task::{JoinHandle, spawn_blocking},
@@ -43,6 +48,10 @@ pub enum RepairError {
     Call(#[from] PeerCallError),
     #[error("its state does not fit the entries that are committed here")]
     ContradictsLog,
+    #[error(
+        "its log does not continue the one here: the voters went back in time, so keep this node's files"
+    )]
+    LogConflict,
     #[error("the state reaches entry {reached}, but this node's log begins after entry {purged}")]
     Gap { reached: u64, purged: u64 },
     #[error(
@@ -73,6 +82,28 @@ impl<N: Network> Peer<N> {
         let response = self.net.call(self.id, &self.node, TrafficClass::Snapshot, request, limit).await?;
         peer::messages::decode_response(&response)?
             .map_err(|refusal| PeerCallError::Refused(refusal.0).into())
+    }
+
+    /// The state of another history would replace the log, which may be the last copy of acknowledged writes.
+    async fn ensure_same_history(&self, log: &Log, disk: &dyn Disk) -> Result<(), RepairError> {
+        let evidence = Evidence::load(disk);
+        let own = CommittedLog::read(log, None, evidence.map(|it| it.committed))?;
+        let request = PeerRequest::<LiveConfig>::LogSample { committed: own.index(), applied: own.applied() };
+        let request = peer::messages::encode(&request);
+        let response =
+            self.net.call(self.id, &self.node, TrafficClass::Forward, request, OFFER_TIMEOUT).await?;
+        let sample = decode_sample(&response)?;
+
+        if let Some(sample) = &sample
+            && own.compare(sample)? == LogRelation::Conflict
+        {
+            return Err(RepairError::LogConflict);
+        }
+        // Without its journal, this node can't check a peer that has purged the entry.
+        if evidence.is_some() && !sample.is_some_and(|sample| sample.has_requested_entry()) {
+            return Err(RepairError::LogConflict);
+        }
+        Ok(())
     }
 
     /// Asks for a compressed part until it has arrived, and for a plain one once.
@@ -108,12 +139,20 @@ pub struct StateDownload<N> {
 }
 
 impl<N: Network> StateDownload<N> {
-    /// Asks node `id` for a state that `log` can continue. Changes nothing.
+    /// Asks node `id` for a state that `log` can continue. `disk` is the log's directory. Changes nothing.
     ///
     /// # Errors
     /// The peer doesn't answer or has no such state, or the log can't be read.
-    pub async fn begin(net: N, id: u64, address: String, log: &Log) -> Result<StateDownload<N>, RepairError> {
+    pub async fn begin(
+        net: N,
+        id: u64,
+        address: String,
+        log: &Log,
+        disk: &dyn Disk,
+    ) -> Result<StateDownload<N>, RepairError> {
         let peer = Peer { net, id, node: NodeInfo { raft: address, ..NodeInfo::default() } };
+        peer.ensure_same_history(log, disk).await?;
+
         let min_index = log::store::purged(log)?.map_or(0, |id| id.index);
         let offer: RepairOffer = peer.call(PeerRequest::RepairBegin { min_index }, OFFER_TIMEOUT).await?;
 
@@ -156,8 +195,8 @@ pub(crate) fn ensure_fits(log: &Log, last: LogId) -> Result<(), RepairError> {
 }
 
 fn id_at(log: &Log, index: u64) -> Result<Option<LogId>, RepairError> {
-    match log.read(index..index.saturating_add(1))?.first() {
-        Some(entry) => Ok(Some(codec::decode_record::<RaftEntry>(entry)?.log_id)),
+    match log::store::entry_at(log, index)? {
+        Some(entry) => Ok(Some(entry.log_id)),
         None => Ok(log::store::purged(log)?.filter(|id| id.index == index)),
     }
 }

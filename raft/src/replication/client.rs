@@ -2,6 +2,7 @@
 
 use super::{
     batching::batch_requests,
+    log_comparison::LogComparisons,
     pipeline::{AppendSender, pipeline},
     snapshot_transfer::OutgoingSnapshot,
 };
@@ -9,6 +10,7 @@ use crate::{
     apply::state_machine::{Snapshot, SnapshotHandle},
     deadlines,
     election_pacing::ElectionPacing,
+    log_conflict::committed_log::LogRelation,
     long_work,
     network::{Network, PeerCallError, TrafficClass},
     peer::{
@@ -56,6 +58,7 @@ const PURGE_DELAY_MAX: Duration = Duration::from_secs(60);
 #[derive(Clone)]
 pub(crate) struct PeerClientFactory<C: TypeConfig, N> {
     pub(crate) net: N,
+    pub(crate) comparisons: Arc<LogComparisons<C, N>>,
     pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
     pub(crate) leader_state: Arc<LeaderState<C>>,
     pub(crate) pacing: Arc<ElectionPacing<C>>,
@@ -68,6 +71,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
     async fn new_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient<C, N> {
         PeerClient {
             net: self.net.clone(),
+            comparisons: self.comparisons.clone(),
             id: target,
             node: node.clone(),
             snapshot_sender: self.snapshot_sender.clone(),
@@ -91,6 +95,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
 
 pub(crate) struct PeerClient<C: TypeConfig, N> {
     net: N,
+    comparisons: Arc<LogComparisons<C, N>>,
     id: u64,
     node: NodeInfo,
     snapshot_sender: Arc<SnapshotSender<C>>,
@@ -169,11 +174,15 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
         };
 
         let call = async move {
-            let response = if is_plain {
-                self.send_plain(TrafficClass::Entries, bytes).await
-            } else {
-                self.send_pipelined(bytes, fallback).await
+            let response = match self.ensure_continues_log(sent.vote, TrafficClass::Entries).await {
+                Ok(()) if is_plain => self.send_plain(TrafficClass::Entries, bytes).await,
+                Ok(()) => self.send_pipelined(bytes, fallback).await,
+                Err(error) => Err(error),
             };
+            // A leader that was rolled back with its memory has compared the logs before they forked.
+            if matches!(response, Err(PeerCallError::Refused(_))) {
+                self.comparisons.invalidate(self.id);
+            }
             if response.is_ok()
                 && let Some(measurement) = measurement
             {
@@ -226,6 +235,25 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         Ok(())
     }
 
+    /// Fails unless this leader has all that the peer has committed. Usually that takes one request in each term.
+    async fn ensure_continues_log(&self, vote: Vote, lane: TrafficClass) -> Result<(), PeerCallError> {
+        if self.comparisons.result(vote, self.id) == Some(LogRelation::Includes) {
+            return Ok(());
+        }
+        let node = self.leader_state.locate(self.id, &self.node);
+        // The box keeps this future out of that of every append.
+        Box::pin(self.comparisons.ensure_includes(vote, self.id, &node, lane)).await
+    }
+
+    /// Compares the logs while the peer stores its vote, so that a failover takes no further round trip.
+    fn spawn_comparison(&self, vote: Vote) {
+        let comparisons = self.comparisons.clone();
+        let id = self.id;
+        let node = self.leader_state.locate(id, &self.node).into_owned();
+        // If it fails, the first append repeats it.
+        drop(C::spawn(async move { drop(comparisons.compare(vote, id, &node, TrafficClass::Raft).await) }));
+    }
+
     /// Call it before an append is sent: reads must cover each commit that a peer may know.
     fn announce(&self, append: &AppendEntriesRequest<C>) -> SentAppend {
         if let Some(committed) = &append.leader_commit {
@@ -267,6 +295,13 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
     }
 
     async fn heartbeat(&self, append: AppendEntriesRequest<C>) -> Result<AppendResult<C>, RPCError<C>> {
+        // A learner that adopts a copy's higher term can't follow the original any more. A voter would cause an
+        // election instead, and its heartbeats must not wait: they prevent campaigns, and depose a stale leader.
+        let has_conflict = self.comparisons.result(append.vote, self.id) == Some(LogRelation::Conflict);
+        if self.node.role != RaftRole::Voter || has_conflict {
+            self.ensure_continues_log(append.vote, TrafficClass::Raft).await.map_err(rpc_error)?;
+        }
+
         let sent = self.announce(&append);
         let request = peer::messages::encode(&PeerRequest::Append(append));
         let response = self.send_plain(TrafficClass::Raft, request).await;
@@ -410,6 +445,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         _option: RPCOption,
     ) -> Result<VoteResponse<C>, RPCError<C>> {
         self.leader_state.campaign(rpc.vote.leader_id.term);
+        self.spawn_comparison(rpc.vote);
         let rpc = peer::messages::VoteRequest::new(&rpc);
         let response: VoteResponse<C> = self.call(&PeerRequest::Vote(rpc), self.sync_timeout()).await?;
         let is_pre_vote = false;
@@ -427,6 +463,10 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         if self.pacing.may_campaign().is_err() {
             return Err(RPCError::Unreachable(Unreachable::from_string("this node doesn't campaign yet")));
         }
+        let node = self.leader_state.locate(self.id, &self.node);
+        if !self.comparisons.may_ask_for_vote(rpc.vote, self.id, &node).await {
+            return Err(RPCError::Unreachable(Unreachable::from_string("its log may contradict this one")));
+        }
 
         let rpc = peer::messages::VoteRequest::new(&rpc);
         let response: VoteResponse<C> = self.call(&PeerRequest::PreVote(rpc), option.soft_ttl()).await?;
@@ -443,7 +483,12 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        self.ensure_not_aside().map_err(|error| StreamingError::Unreachable(Unreachable::new(&error)))?;
+        let unreachable = |error: PeerCallError| StreamingError::<C>::Unreachable(Unreachable::new(&error));
+        self.ensure_not_aside().map_err(unreachable)?;
+        // A snapshot replaces everything, so no earlier comparison counts.
+        self.comparisons.invalidate(self.id);
+        self.ensure_continues_log(vote, TrafficClass::Raft).await.map_err(unreachable)?;
+
         let PeerClient { net, id, node, snapshot_sender, leader_state, work, .. } = self;
         OutgoingSnapshot { net, id: *id, node, snapshot_sender, leader_state, work: *work }
             .send(vote, snapshot, cancel)

@@ -425,6 +425,7 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
     let l = Arc::downgrade(log);
     let s = Arc::downgrade(store);
     let clock: Clock = Arc::new(move || clock.clock(id));
+    let disk = Arc::new(world.lock().machines[&id].log_disk.clone());
     let config = RaftConfig {
         id,
         release: world.lock().machines[&id]
@@ -448,6 +449,7 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
                 }
             }
         }),
+        disk,
         disk_work: DiskWorkMode::Inline,
         tolerance: ClockTolerance::Strict,
         write_limits: WriteLimits::default(),

@@ -256,6 +256,7 @@ impl Harness {
             wall_clock: clock.clone(),
             registry_clock: clock,
             on_apply: Arc::new(|_| {}),
+            disk: Arc::new(machine.log_disk.clone()),
             disk_work: DiskWorkMode::Threads,
             tolerance: ClockTolerance::Strict,
             write_limits: self.bounds,
@@ -285,7 +286,7 @@ impl Harness {
         let machine = &mut self.machines[i];
         let log = Log::open(Arc::new(machine.log_disk.clone())).unwrap();
         let net = MemNet { from: machine.id, shared: self.shared.clone() };
-        let download = raft::StateDownload::begin(net, peer, String::new(), &log).await?;
+        let download = raft::StateDownload::begin(net, peer, String::new(), &log, &machine.log_disk).await?;
 
         let disk = SimDisk::new();
         let store = Store::open(Arc::new(disk.clone()), tables::ALL, StoreOptions::default()).unwrap();
