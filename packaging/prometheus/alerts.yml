@@ -60,6 +60,13 @@ groups:
           summary: Large messages from {{ $labels.instance }} to node {{ $labels.node }} are lost. Small ones arrive, so check the MTU.
           docs: A link is stuck
 
+      - alert: LogConflict
+        expr: namingo_log_conflict == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has refused a leader. The voters went back in time, or a copy of one is running. Keep its files."
+          docs: The voters went back in time
+
       - alert: WritesStalled
         # A leader that steps aside ends its stall, and the next one may stall again.
         expr: max by (job) (max_over_time(namingo_writes_stalled[30s])) == 1

@@ -71,6 +71,11 @@ fn encode_consensus(encoder: &mut DescriptorEncoder<'_>, cluster: &RaftNode) -> 
             "Whether this leader waits for another voter to take over (1) or not (0)",
             report.stepping_aside,
         ),
+        (
+            "namingo_log_conflict",
+            "Whether this node has refused a leader that contradicts its committed log (1) or not (0)",
+            report.log_conflict.is_some(),
+        ),
     ] {
         encode_gauge(encoder, name, help, value.into())?;
     }

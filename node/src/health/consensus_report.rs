@@ -1,7 +1,7 @@
 //! Puts what consensus measures into the form that nodes exchange, and that `operations` assesses.
 
 use crate::consensus::RaftNode;
-use operations::{ConsensusReport, DiskState, WriteStallCause, WriteStallReport};
+use operations::{ConsensusReport, DiskState, LogConflictReport, WriteStallCause, WriteStallReport};
 use raft::{DiskCondition, StallCause, WriteStall};
 use std::time::Duration;
 
@@ -24,6 +24,12 @@ pub fn consensus_report(cluster: &RaftNode) -> ConsensusReport {
         stepping_aside: health.is_stepping_aside,
         stuck_links: health.stuck_links,
         silent_links: health.silent_links,
+        log_conflict: cluster.log_conflict().map(|conflict| LogConflictReport {
+            leader: conflict.leader,
+            term: conflict.term,
+            committed: conflict.committed,
+            out_of_service: conflict.is_out_of_service,
+        }),
     }
 }
 

@@ -14,6 +14,8 @@ pub enum NotServing {
     Behind(u64),
     #[error("stuck: {0} s behind the leader")]
     Stuck(u64),
+    #[error("stuck: the voters went back in time, and no leader continues this node's log")]
+    LogConflict,
     #[error("no valid certificate for RDAP")]
     NoCertificate,
     #[error("too old: the data is from {0} s ago")]
@@ -30,7 +32,7 @@ impl NotServing {
             NotServing::Drained => MemberState::Drained,
             NotServing::NoData | NotServing::PortsClosed => MemberState::Starting,
             NotServing::Behind(_) | NotServing::TooOld(_) | NotServing::StalePartition => MemberState::Behind,
-            NotServing::Stuck(_) => MemberState::Stuck,
+            NotServing::Stuck(_) | NotServing::LogConflict => MemberState::Stuck,
             NotServing::NoCertificate => MemberState::NoCertificate,
             NotServing::FailedPartition => MemberState::Silent,
         }

@@ -82,7 +82,7 @@ impl Readiness {
         *self.problems.lock().unwrap_or_else(PoisonError::into_inner) = problems;
     }
 
-    fn problems(&self) -> Vec<NodeProblem> {
+    pub(super) fn problems(&self) -> Vec<NodeProblem> {
         self.problems.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 

@@ -1,7 +1,7 @@
 //! `/servingz`: whether this node answers the public well. Unlike `/readyz`, it needs no leader.
 
 use super::{NotServing, Readiness, ServingQuery, Validity};
-use operations::MemberState;
+use operations::{MemberState, NodeProblem};
 use std::{sync::atomic::Ordering, time::Duration};
 
 impl Readiness {
@@ -20,6 +20,9 @@ impl Readiness {
         }
 
         // The rest can hit all edges at once. It comes last, so that `degraded=allow` hides none of the above.
+        if self.problems().into_iter().any(NodeProblem::fails_serving) {
+            return Err(NotServing::LogConflict);
+        }
         replication.check_lag()?;
         if self.certificate.get().is_some_and(|validity| !validity.includes_now()) {
             return Err(NotServing::NoCertificate);

@@ -47,6 +47,9 @@ pub struct ConsensusReport {
     pub write_stall: Option<WriteStallReport>,
     /// Whether it leads, but has stopped its heartbeats so that another voter takes over.
     pub stepping_aside: bool,
+    /// Present if it has refused a leader that contradicts its committed log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub log_conflict: Option<LogConflictReport>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -55,4 +58,17 @@ pub struct WriteStallReport {
     /// `no_majority`, `replication`, `apply` or `full`.
     pub cause: Open<WriteStallCause>,
     pub duration_ms: u64,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct LogConflictReport {
+    /// The leader that was refused. A copy of a voter has the number of its original.
+    pub leader: u64,
+    /// That leader's term.
+    pub term: u64,
+    /// The last entry that the reporting node has committed.
+    pub committed: u64,
+    /// True while no other leader continues its log.
+    pub out_of_service: bool,
 }

@@ -2,7 +2,10 @@
 //!
 //! `/readyz`, the metrics, `cluster status`, `can-stop`, `doctor` and the panel only translate this.
 
-use crate::{ClusterStatus, ConsensusReport, DiskState, LAG_MAX, MemberState, MemberStatus, WriteStallCause};
+use crate::{
+    ClusterStatus, ConsensusReport, DiskState, LAG_MAX, LogConflictReport, MemberState, MemberStatus,
+    WriteStallCause,
+};
 use registry::cluster::node::NodeRole;
 use std::fmt;
 
@@ -45,6 +48,11 @@ pub enum NodeProblem {
     SteppingAside {
         node: u64,
     },
+    /// The node has refused a leader that contradicts its committed log.
+    LogConflict {
+        node: u64,
+        conflict: LogConflictReport,
+    },
 }
 
 impl NodeProblem {
@@ -52,6 +60,12 @@ impl NodeProblem {
     /// system. Neither does a stuck link, which may be one that no write needs.
     pub fn fails_readiness(self) -> bool {
         matches!(self, NodeProblem::DiskStalled { .. } | NodeProblem::SteppingAside { .. })
+            || self.fails_serving()
+    }
+
+    /// Whether the node that reports this fails `/servingz` too.
+    pub fn fails_serving(self) -> bool {
+        matches!(self, NodeProblem::LogConflict { conflict, .. } if conflict.out_of_service)
     }
 
     /// Whether this needs a repair. The other problems may pass by themselves.
@@ -76,6 +90,10 @@ impl NodeProblem {
                 format!("node {node} leads, but its writes don't complete")
             }
             NodeProblem::SteppingAside { node } => format!("node {node} is stepping aside"),
+            NodeProblem::LogConflict { node, conflict } if conflict.out_of_service => {
+                format!("node {node} reports that the voters went back in time")
+            }
+            NodeProblem::LogConflict { node, .. } => format!("node {node} has refused a second leader"),
         }
     }
 
@@ -96,6 +114,12 @@ impl NodeProblem {
                 format!("the oldest has waited for {} s, and {cause}", duration_ms / 1000)
             }
             NodeProblem::SteppingAside { .. } => "it waits for another voter to take the lead".to_owned(),
+            NodeProblem::LogConflict { conflict, .. } => {
+                let LogConflictReport { leader, term, committed, .. } = conflict;
+                format!(
+                    "its log, committed up to entry {committed}, contradicts that of node {leader} in term {term}"
+                )
+            }
         }
     }
 }
@@ -116,13 +140,19 @@ pub fn as_sentence(text: &str) -> String {
 impl ConsensusReport {
     /// The problems that `node`, whose report this is, knows of by itself.
     pub fn problems(&self, node: u64) -> Vec<NodeProblem> {
-        let mut found = Vec::from_iter(self.disk_problem(node));
+        let mut found = self.local_problems(node);
         found.extend(self.stuck_links.iter().map(|to| NodeProblem::LinkStuck { from: node, to: *to }));
         found.extend(self.write_stall(node));
         if self.stepping_aside {
             found.push(NodeProblem::SteppingAside { node });
         }
         found
+    }
+
+    /// The problems of its own disk and log.
+    fn local_problems(&self, node: u64) -> Vec<NodeProblem> {
+        let conflict = self.log_conflict.map(|conflict| NodeProblem::LogConflict { node, conflict });
+        conflict.into_iter().chain(self.disk_problem(node)).collect()
     }
 
     fn disk_problem(&self, node: u64) -> Option<NodeProblem> {
@@ -154,6 +184,13 @@ impl MemberStatus {
 
     pub(super) fn has_stalled_disk(&self) -> bool {
         self.consensus().is_some_and(|report| report.disk == DiskState::Stalled)
+    }
+
+    /// Whether it has refused a leader's log, and no other leader continues its own.
+    pub fn is_diverged(&self) -> bool {
+        self.consensus()
+            .and_then(|report| report.log_conflict)
+            .is_some_and(|conflict| conflict.out_of_service)
     }
 
     /// Whether its link to node `to` loses large messages.
@@ -188,9 +225,9 @@ impl ClusterStatus {
     /// A stuck link belongs to its sender, and a cut one to the end with the lower number.
     pub fn problems_of(&self, member: &MemberStatus) -> Vec<NodeProblem> {
         let report = member.consensus();
-        // An edge runs anywhere, so it is believed only about its own disk.
+        // An edge runs anywhere, so it is believed only about its own disk and log.
         if member.role != NodeRole::Voter {
-            return Vec::from_iter(report.and_then(|report| report.disk_problem(member.id)));
+            return report.map(|report| report.local_problems(member.id)).unwrap_or_default();
         }
 
         let mut found = report.map(|report| report.problems(member.id)).unwrap_or_default();
@@ -238,7 +275,11 @@ impl ClusterStatus {
     /// Whether no known cause keeps the leader's entries from this voter's disk.
     fn can_store_entries(&self, voter: &MemberStatus) -> bool {
         let is_reached = self.leading_member().is_none_or(|leader| leader.reaches(voter));
-        voter.is_running() && is_reached && !voter.disk_full && !voter.has_stalled_disk()
+        voter.is_running()
+            && is_reached
+            && !voter.disk_full
+            && !voter.has_stalled_disk()
+            && !voter.is_diverged()
     }
 
     /// Only the leader knows what a voter has on disk. This also covers a voter that reports nothing about its disk.

@@ -69,6 +69,8 @@ fn member(member: &MemberStatus) -> Option<DoctorFinding> {
         _ if member.disk_full => Nodes
             .failure(&subject, format!("Node {id} has a full disk."))
             .with_step("Free some space. The node continues by itself."),
+        // It will never catch up, and has its own finding.
+        _ if member.is_diverged() => return None,
         MemberState::Starting => Nodes
             .warning(&subject, format!("Node {id} is starting, and its public ports are closed."))
             .with_step("Wait until it has caught up. Its log says what it waits for."),
@@ -95,7 +97,7 @@ fn awaited(AwaitedNode { id, role, .. }: &AwaitedNode) -> DoctorFinding {
 fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
     let mut found = Vec::new();
     let mut current = Vec::new();
-    for member in &cluster.members {
+    for member in cluster.members.iter().filter(|member| !member.is_diverged()) {
         let Some(seconds) = member.behind_s else { continue };
         let id = member.id;
         let problem = match member.state() {

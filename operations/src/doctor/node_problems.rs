@@ -37,6 +37,16 @@ fn finding(problem: NodeProblem) -> DoctorFinding {
             (format!("writes-{node}"), "Check the voters' disks and links, and the leader's log.")
         }
         NodeProblem::SteppingAside { node } => (format!("stepping-aside-{node}"), "Its log says why."),
+        NodeProblem::LogConflict { node, conflict } if conflict.out_of_service => (
+            format!("log-conflict-{node}"),
+            "Keep its files: they may have the only copy of acknowledged writes. To continue with its data, stop all \
+             nodes and run `namingo-admin cluster recover --from NODE_DIR --config NEW_FILE` on its machine. To \
+             discard its data, replace the node.",
+        ),
+        NodeProblem::LogConflict { node, .. } => (
+            format!("log-conflict-{node}"),
+            "A voter was copied or rolled back. Find that machine and stop it. This finding ends ten minutes later.",
+        ),
     };
 
     // The figures go into the step, because an accepted finding opens again when its message changes.

@@ -38,6 +38,10 @@ fn problem_alert(ctx: &RequestContext, problem: NodeProblem) -> Block {
             let cause = ctx.t(cause_id(cause));
             alert(ctx, severity, "alarm-writes-stalled", &[("node", node.into()), ("cause", cause.into())])
         }
+        NodeProblem::LogConflict { node, conflict } => {
+            let id = if conflict.out_of_service { "alarm-rolled-back" } else { "alarm-second-leader" };
+            alert(ctx, severity, id, &[("node", node.into()), ("leader", conflict.leader.into())])
+        }
         NodeProblem::SteppingAside { node } => {
             alert(ctx, severity, "alarm-stepping-aside", &[("node", node.into())])
         }
