@@ -1,6 +1,6 @@
 //! A node gets a peer's state, which may be older or newer than its log, or wrong.
 
-use crate::support::Harness;
+use crate::support::{Harness, disk_copy::copy_disk};
 use raft::RaftRole::{Edge, Voter};
 use registry::{Backend, Freshness, Outcome, RegistrarId, Unavailable, engine::tables::REGISTRAR_IANA};
 use std::{sync::Arc, time::Duration};
@@ -141,4 +141,46 @@ async fn a_damaged_node_blames_its_storage_and_not_the_leader() {
     node.stop().await;
     let refusal = node.view(Freshness::Linearizable).await.err();
     assert!(matches!(refusal, Some(Unavailable::Storage(_))), "{refusal:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_repair_takes_no_state_from_a_voter_that_was_rolled_back() {
+    let mut harness = Harness::new(&[Voter, Edge]).await;
+    harness.seed().await;
+    harness.crash(0).await;
+    let log_disk = copy_disk(&harness.machines[0].log_disk);
+    let state_disk = copy_disk(&harness.machines[0].state_disk);
+    harness.start(0).await;
+    for n in 0..3 {
+        write(&harness, 1, &format!("lost-{n}")).await;
+        assert!(harness.node(2).view(Freshness::Linearizable).await.is_ok());
+    }
+    harness.node(2).snapshot().await.unwrap();
+    harness.crash(1).await;
+
+    harness.crash(0).await;
+    harness.machines[0].log_disk = log_disk;
+    harness.machines[0].state_disk = state_disk;
+    harness.start(0).await;
+    for n in 0..10 {
+        write(&harness, 1, &format!("new-{n}")).await;
+    }
+    harness.node(1).snapshot().await.unwrap();
+
+    let before = vote_and_log(&harness, 1);
+    let refusal = harness.repair(1, 1).await.unwrap_err().to_string();
+    assert!(refusal.contains("went back in time"), "{refusal}");
+
+    // Once the voter has purged its log, only the edge's record of the conflict is left.
+    harness.start(1).await;
+    let deadline = Deadline::start();
+    while !harness.machines[1].log_disk.exists("log-conflict").unwrap() {
+        deadline.check("the edge records the conflict");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    harness.crash(1).await;
+    harness.purge(0).await;
+    let refusal = harness.repair(1, 1).await.unwrap_err().to_string();
+    assert!(refusal.contains("went back in time"), "{refusal}");
+    assert_eq!(vote_and_log(&harness, 1), before);
 }

@@ -71,6 +71,7 @@ impl World {
 
     async fn fill(&self) -> Result<(), String> {
         let operator = || Actor::operator("simulation");
+        let voter = |id: u64| id.min(self.shape.voters.len() as u64);
         let found = RepositoryCreate {
             name: "main".into(),
             roid_suffix: "SIM".into(),
@@ -81,12 +82,12 @@ impl World {
         client_workload::ensure_done(created, "the creation of the repository")?;
         let tld =
             TldCreate { name: "example".into(), roid_suffix: "EXAMPLE".into(), policy: Policy::default() };
-        match client_workload::submit(self, 2, operator(), Command::TldCreate(Box::new(tld))).await {
+        match client_workload::submit(self, voter(2), operator(), Command::TldCreate(Box::new(tld))).await {
             Some(Outcome::Done(Reply::TldCreated { id })) => self.lock().history.tld = id,
             other => return Err(format!("no zone: {other:?}")),
         }
         for handle in ["alpha", "beta"] {
-            match client_workload::submit(self, 3, operator(), registrar(handle)).await {
+            match client_workload::submit(self, voter(3), operator(), registrar(handle)).await {
                 Some(Outcome::Done(Reply::RegistrarCreated { id })) => {
                     self.lock().history.registrars.push(id);
                 }

@@ -1,5 +1,5 @@
 //! What must always be true: committed entries never change and are durable on a majority; all nodes have the same
-//! state at the same index; state time never goes backwards.
+//! state at the same index; state time never goes backwards; no node reports a conflict with a leader's log.
 
 use super::{deterministic_runtime::Sim, shared_run_state::World};
 use openraft::{EntryPayload, RaftTypeConfig};
@@ -41,6 +41,8 @@ pub struct Invariants {
     /// Every committed entry, from the first node that applied it.
     committed: BTreeMap<u64, Arc<[u8]>>,
     states: BTreeMap<u64, Fingerprint>,
+    /// A scenario has rolled back or copied a voter. None of this holds then, and the scenario has its own checks.
+    pub has_fork: bool,
 }
 
 impl Invariants {
@@ -130,6 +132,14 @@ fn step(index: u64, bytes: &[u8]) -> Result<CommittedEntry, String> {
 }
 
 impl World {
+    /// A report lasts for minutes and survives a crash, so it is enough to check now and then.
+    pub fn check_no_conflict(&self, id: u64, conflict: Option<raft::LogConflict>) {
+        let mut inner = self.lock();
+        if conflict.is_some() && !inner.invariants.has_fork {
+            inner.violation(format!("node {id} reports a conflict without a rollback: {conflict:?}"));
+        }
+    }
+
     /// Called after each batch of a node, before anything else happens.
     pub fn applied(&self, id: u64, count: usize, log: &Log, store: &Store) {
         let header = store.view().header().clone();
@@ -139,6 +149,9 @@ impl World {
         let ahead_ms = header.state_time - self.true_ms();
         let mut inner = self.lock();
         inner.note(format_args!("{id} applied {first}..={} {:032x}", header.index, header.digest));
+        if inner.invariants.has_fork {
+            return;
+        }
         let entries = match entries {
             Ok(entries) if entries.len() == count => entries,
             other => {

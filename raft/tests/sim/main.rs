@@ -12,6 +12,8 @@ mod client_workload;
 mod clock_scenarios;
 mod deterministic_runtime;
 mod deterministic_watch_channel;
+#[path = "../support/disk_copy.rs"]
+mod disk_copy;
 mod distance_scenarios;
 mod event_trace;
 mod failover_scenarios;
@@ -26,6 +28,7 @@ mod linearizability;
 mod liveness;
 mod monotonic_clock;
 mod pause_scenarios;
+mod rollback_scenarios;
 mod rolling_upgrade;
 mod shared_run_state;
 mod sick_machine_scenarios;
@@ -327,6 +330,8 @@ fn an_acknowledgement_before_the_sync_is_caught() {
         "the state was drained up to",
         // the leader has told it what it had acknowledged
         "but its log ends at",
+        // the voters have lost committed entries, as in a rollback
+        "reports a conflict without a rollback",
         // an assertion in openraft, only in debug builds
         "log reversion is not allowed",
     ];

@@ -40,14 +40,21 @@ pub struct Shape {
     pub voters: &'static [u64],
     /// The voters, and then the standby.
     pub nodes: &'static [u64],
+    /// The role of the nodes that are no voters.
+    pub learner: RaftRole,
     pub profile: TimingProfile,
     /// The state is flushed every few seconds, instead of several times a second. That makes long runs cheap.
     pub flushes_rarely: bool,
 }
 
 impl Shape {
-    pub const DEFAULT: Shape =
-        Shape { voters: &VOTERS, nodes: &NODES, profile: TimingProfile::REGION, flushes_rarely: false };
+    pub const DEFAULT: Shape = Shape {
+        voters: &VOTERS,
+        nodes: &NODES,
+        learner: RaftRole::Standby,
+        profile: TimingProfile::REGION,
+        flushes_rarely: false,
+    };
     pub const FIVE_VOTERS: Shape =
         Shape { voters: &[1, 2, 3, 4, 5], nodes: &[1, 2, 3, 4, 5, 6], ..Shape::DEFAULT };
 }
@@ -176,7 +183,7 @@ impl World {
 
     pub fn initial_members(&self) -> BTreeMap<u64, InitialMember> {
         let role =
-            |id: &u64| if self.shape.voters.contains(id) { RaftRole::Voter } else { RaftRole::Standby };
+            |id: &u64| if self.shape.voters.contains(id) { RaftRole::Voter } else { self.shape.learner };
         self.shape
             .nodes
             .iter()

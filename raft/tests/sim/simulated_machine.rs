@@ -388,6 +388,7 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
     let purging = async {
         loop {
             Sim::sleep(Duration::from_millis(700)).await;
+            world.check_no_conflict(id, node.log_conflict());
             if let Err(e) = node.purge_log(KEEP_BYTES).await {
                 return e.to_string();
             }

@@ -12,7 +12,11 @@ use raft::{
     NodeInfo, deadlines,
     network::{Network, PeerCallError, PeerService, TrafficClass},
 };
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 use tokio::sync::oneshot;
 
 /// How often a delayed message checks whether the peer still hangs.
@@ -26,9 +30,9 @@ const SNAPSHOT_HAS_PART: u8 = 26;
 const PIPELINED_APPEND: u8 = 29;
 const PROBE: u8 = 30;
 const STEP_ASIDE: u8 = 31;
+const LOG_SAMPLE: u8 = 34;
 const UNKNOWN_KIND: u8 = 127;
 
-#[derive(Debug)]
 pub struct NetworkFaults {
     /// Cut connections (from, to): nothing gets through.
     pub cut: BTreeSet<(u64, u64)>,
@@ -52,6 +56,10 @@ pub struct NetworkFaults {
     pub liar: Option<(u64, Vec<Vec<u8>>)>,
     /// The number of such answers so far.
     pub lies: u64,
+    /// Messages to these nodes arrive in another world, as those of a clone do in production.
+    pub foreign_nodes: BTreeMap<u64, Arc<World>>,
+    /// Leaders can compare no logs, and so act like those of 0.7.0.
+    pub refuses_log_samples: bool,
 }
 
 impl Default for NetworkFaults {
@@ -70,6 +78,8 @@ impl Default for NetworkFaults {
             withheld: None,
             liar: None,
             lies: 0,
+            foreign_nodes: BTreeMap::new(),
+            refuses_log_samples: false,
         }
     }
 }
@@ -183,16 +193,25 @@ impl SimNet {
         if self.world.lock().refuses(self.from, to) {
             return Err(PeerCallError::ConnectionRefused("connection refused".into()));
         }
-        let Some((node, group)) = self.world.node(to) else {
+        let foreign = self.world.lock().network.foreign_nodes.get(&to).cloned();
+        let Some((node, group)) = foreign.as_ref().unwrap_or(&self.world).node(to) else {
             return Err(PeerCallError::Unreachable("nobody listens there".into()));
         };
         let from = self.from;
+        if foreign.is_some() {
+            let answering = group.spawn(async move { node.handle(from, request).await });
+            return answering.await.map_err(|_| PeerCallError::Lost("the peer went away".into()));
+        }
+
         let connection = self.world.lock().connect((from, self.life), to);
         if matches!(
             request.get(1),
-            Some(&(LEADER_GONE | SNAPSHOT_HAS_PART | PIPELINED_APPEND | PROBE | STEP_ASIDE))
+            Some(&(LEADER_GONE | SNAPSHOT_HAS_PART | PIPELINED_APPEND | PROBE | STEP_ASIDE | LOG_SAMPLE))
         ) && self.world.lock().runs_old_release(to)
         {
+            request[1] = UNKNOWN_KIND;
+        }
+        if request.get(1) == Some(&LOG_SAMPLE) && self.world.lock().network.refuses_log_samples {
             request[1] = UNKNOWN_KIND;
         }
         let answering = group.spawn(async move { node.handle(from, request).await });

@@ -2,6 +2,7 @@
 
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
+pub mod disk_copy;
 #[path = "../forged_message_fixtures/mod.rs"]
 pub mod forged_message_fixtures;
 
