@@ -220,6 +220,8 @@ catalog! {
     Query "person/invitation" => ShowInvitation -> InvitationView, [UserManage];
     Mutation "person/email" => SetUserEmail -> Receipt, [];
     Workflow "person/remove" => RemoveUser -> UserRemoved, [UserManage];
+    Mutation "person/suspend" => SuspendUser -> Receipt, [UserManage];
+    Mutation "person/resume" => ResumeUser -> Receipt, [UserManage];
     Query "person/list" => ListUsers -> Vec<UserView>, [UserRead];
     Query "person/show" => ShowUser -> UserView, [UserRead];
     Query "person/whoami" => ShowCaller -> CallerView, [];

@@ -449,6 +449,8 @@ fn routes() -> Vec<Route> {
         get("/people/{name}/invitation", UserManage, users::reveal_invitation),
         post("/people/{name}/email", Staff(UserManage), users::change_email),
         post("/people/{name}/remove", UserManage, users::remove),
+        post("/people/{name}/suspend", UserManage, users::suspend),
+        post("/people/{name}/resume", UserManage, users::resume),
         page("/roles", Staff(UserRead), roles::list),
         page("/roles/new", Staff(UserManage), roles::new_page),
         post("/roles/new", Staff(UserManage), roles::add),

@@ -10,6 +10,7 @@ pub(crate) mod password_hasher;
 mod role;
 mod user;
 mod user_removal;
+mod user_suspension;
 
 pub use api_token::*;
 pub use approval::*;
@@ -18,3 +19,4 @@ pub use invitation::*;
 pub use role::*;
 pub use user::*;
 pub use user_removal::*;
+pub use user_suspension::*;

@@ -235,6 +235,12 @@ pub struct UserView {
     pub until: Option<DateTime>,
     #[serde(default)]
     pub removed: Option<DateTime>,
+    /// Since when the user is suspended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspended: Option<DateTime>,
+    /// All who have ordered that.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub suspended_by: Vec<String>,
     pub certificates: Vec<CertificateView>,
     pub unix_users: Vec<String>,
     pub language: String,
@@ -313,6 +319,8 @@ fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<
         created: DateTime(user.created),
         until: user.until.map(DateTime),
         removed: user.removed.map(DateTime),
+        suspended: user.suspended.as_ref().map(|suspension| DateTime(suspension.since)),
+        suspended_by: user.suspended.map(|suspension| suspension.by).unwrap_or_default(),
         certificates: user.certificates.iter().map(certificate_view).collect(),
         unix_users: user.unix_users,
         language: user.language,

@@ -529,6 +529,8 @@ fn requires_step_up(ticket: &Ticket) -> bool {
                 | Command::UserUpdate(_)
                 | Command::UserSecrets(_)
                 | Command::UserRemove(_)
+                | Command::UserSuspend(_)
+                | Command::UserResume(_)
                 | Command::RoleChange(_)
                 | Command::UserInvite(_)
                 | Command::UserEmailSet(_)

@@ -18,8 +18,8 @@ use admin::CallError;
 use clap::{Args, Subcommand};
 use config::{PendingUserCertificate, command_hint};
 use operations::{
-    AddUser, HistoryObjectKind, InviteUser, ListUsers, RemoveUser, Secret, SetUserCredentials, SetUserEmail,
-    ShowInvitation, ShowUser, UpdateUser, UserView,
+    AddUser, HistoryObjectKind, InviteUser, ListUsers, RemoveUser, ResumeUser, Secret, SetUserCredentials,
+    SetUserEmail, ShowInvitation, ShowUser, SuspendUser, UpdateUser, UserView,
 };
 use registry::{
     Refusal, Timestamp,
@@ -66,6 +66,17 @@ pub enum UserCommand {
         namingo-admin user update max --until 2027-12-31")]
     #[command(alias = "change")]
     Update(UpdateUser),
+    /// Shut a user out at once, without approval.
+    ///
+    /// Their sessions end, and their credentials are refused until `user resume`. They still count as a colleague, so
+    /// your critical changes go on waiting for approval.
+    #[command(after_long_help = "Example:\n  namingo-admin user suspend max --reason \"laptop stolen\"")]
+    Suspend(SuspendUser),
+    /// Lift a user's suspension.
+    ///
+    /// Root, and whoever suspended the user, can do this alone. Others need approval.
+    #[command(after_long_help = "Example:\n  namingo-admin user resume max")]
+    Resume(ResumeUser),
     /// Revoke all of a user's access, immediately and permanently.
     ///
     /// Their certificates are refused and their sessions end, on all nodes. The API tokens that they created for
@@ -196,7 +207,11 @@ impl UserCommand {
             }
             UserCommand::List(args) => {
                 let all = target.client()?.call(&args.request).await?;
-                args.options.show(all, ["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE"], row)
+                args.options.show(
+                    all,
+                    ["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE", "SUSPENDED"],
+                    row,
+                )
             }
             UserCommand::History(args) => args.run(&target.client()?, HistoryObjectKind::Person).await,
             UserCommand::Show(request) => {
@@ -204,6 +219,14 @@ impl UserCommand {
                 CommandOutput::new(&reply, render(&reply))
             }
             UserCommand::Update(request) => update(target, &request, "is changed").await,
+            UserCommand::Suspend(request) => {
+                let receipt = target.client()?.call(&request).await?;
+                CommandOutput::receipt(&receipt, &format!("{} is suspended", request.name))
+            }
+            UserCommand::Resume(request) => {
+                let receipt = target.client()?.call(&request).await?;
+                CommandOutput::receipt(&receipt, &format!("{} is no longer suspended", request.name))
+            }
             UserCommand::Remove(request) => remove(target, &request).await,
             UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;
@@ -321,7 +344,7 @@ impl CertificateCommand {
     }
 }
 
-fn row(user: &UserView) -> [String; 6] {
+fn row(user: &UserView) -> [String; 7] {
     [
         user.name.clone(),
         user.role.clone(),
@@ -329,6 +352,7 @@ fn row(user: &UserView) -> [String; 6] {
         user.certificates.len().to_string(),
         or_dash(user.until),
         user.created.to_string(),
+        or_dash(user.suspended),
     ]
 }
 
@@ -348,6 +372,8 @@ fn render(user: &UserView) -> String {
         .with("since", &user.created)
         .with_optional("until", user.until)
         .with_optional("removed", user.removed)
+        .with_optional("suspended", user.suspended)
+        .with_each("suspended by", &user.suspended_by)
         .with("panel", if user.uses_panel { "has a password and a TOTP secret" } else { "no access" })
         .with_optional("invited until", user.invited_until)
         .with_optional("e-mail", user.email.as_ref())

@@ -20,7 +20,9 @@ use crate::{
     },
     server::percent_encode,
 };
-use operations::{InviteUser, Query, RemoveUser, SetUserEmail, ShowInvitation, UpdateUser};
+use operations::{
+    InviteUser, Query, RemoveUser, ResumeUser, SetUserEmail, ShowInvitation, SuspendUser, UpdateUser,
+};
 use registry::{
     Command, RegistrarId,
     audit::history::ObjectKind,
@@ -29,6 +31,7 @@ use registry::{
         api_token::{self, ApiTokenRevoke},
         sign_in::{self, SignIn, UserLinkKind},
     },
+    engine::feature_level,
     registrar,
 };
 
@@ -74,9 +77,10 @@ fn status(ctx: &RequestContext, user: &User) -> Result<Inline, PageError> {
     let invited_until =
         sign_in::load(&ctx.view, &user.name)?.link(UserLinkKind::Invitation).map(sign_in::UserLink::until);
     Ok(match invited_until {
-        _ if !user.is_active(ctx.state_time()) => {
+        _ if user.has_left(ctx.state_time()) => {
             Inline::Status(Severity::Idle, Shape::Square, ctx.t("removed"))
         }
+        _ if user.suspended.is_some() => Inline::warning(ctx.t("suspended")),
         Some(until) if until <= ctx.state_time() => Inline::warning(ctx.t("accounts-invitation-expired")),
         Some(_) => Inline::Status(Severity::Info, Shape::Half, ctx.t("accounts-invited")),
         None => Inline::ok(ctx.t("active")),
@@ -186,6 +190,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Property::new(ctx.t("privacy-field-created"), ctx.texts.date_time(user.created)),
     ];
     properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
+    if let Some(suspension) = &user.suspended {
+        properties.push(Property::new(ctx.t("suspended"), ctx.texts.date_time(suspension.since)));
+        properties.push(Property::new(ctx.t("user-suspended-by"), suspension.by.join(", ")));
+    }
 
     let page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));
     let mut object = ObjectPage::new(&ctx, page.status(status(&ctx, &user)?), path(&user.name));
@@ -266,7 +274,8 @@ fn add_forms(
     let form = |word: &'static str, stored: Option<Vec<Field>>, button: &str| {
         let own = stored.into_iter().flat_map(|stored| forms::edit::fields(ctx, stored));
         let fields = own.chain(ReasonForm::fields(ctx)).map(|field| field.in_form(word)).collect();
-        Form::new(format!("{}/{word}", path(&user.name)), fields, ctx.t(button)).destructive(word == "remove")
+        Form::new(format!("{}/{word}", path(&user.name)), fields, ctx.t(button))
+            .destructive(matches!(word, "remove" | "suspend"))
     };
 
     let role = role_fields(ctx, user)?;
@@ -286,6 +295,16 @@ fn add_forms(
     if is_other && ctx.is_staff() && !is_invited {
         let form = form("email", Some(email_fields(ctx, &user.name)?), "accounts-change-email");
         object.form("email", ctx.t("accounts-change-email"), String::new(), form);
+    }
+
+    let suspend = Command::UserSuspend(auth::UserSuspend { name: user.name.clone() });
+    if feature_level::current(&ctx.view)? >= suspend.since() && preview::check(ctx, &suspend).is_ok() {
+        let form = form("suspend", None, "user-suspend");
+        object.form("suspend", ctx.t("user-suspend"), ctx.t("user-suspend-text"), form);
+    }
+    if user.suspended.is_some() {
+        let form = form("resume", None, "user-resume");
+        object.secondary_form("resume", ctx.t("user-resume"), ctx.t("user-resume-text"), form);
     }
 
     let tokens = crate::pages::developers::tokens::removal_warning(ctx, &user.name)?;
@@ -378,6 +397,20 @@ pub async fn change_email(mut ctx: RequestContext) -> PageResult {
     let dialog = dialog(&ctx, "accounts-email-title", &name);
     let set = SetUserEmail { name, email: EmailForm::parse(&ctx)?.email };
     preview::propose(&ctx, with_reason(&ctx, set), dialog, None).await
+}
+
+pub async fn suspend(ctx: RequestContext) -> PageResult {
+    let name = find(&ctx)?.name;
+    let title = ctx.t_args("user-suspend-title", &[("name", name.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("user-suspend"), path(&name)).destructive(true);
+    preview::propose(&ctx, with_reason(&ctx, SuspendUser { name, reason: String::new() }), dialog, None).await
+}
+
+pub async fn resume(ctx: RequestContext) -> PageResult {
+    let name = find(&ctx)?.name;
+    let title = ctx.t_args("will-user-resume", &[("name", name.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("user-resume"), path(&name));
+    preview::propose(&ctx, with_reason(&ctx, ResumeUser { name, reason: String::new() }), dialog, None).await
 }
 
 pub async fn remove(ctx: RequestContext) -> PageResult {

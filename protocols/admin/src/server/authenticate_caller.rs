@@ -32,7 +32,7 @@ impl Principal for Caller {
                 let reason = || {
                     forbidden(format!(
                         "the Unix user {unix_user} is not linked to a user of the registry; an administrator can link it with \
-                         `user unix-user add`"
+                         `user unix-user add`. If it is linked already, that user is suspended or has reached their end date"
                     ))
                 };
                 auth::user_by_unix_user(view, unix_user, at)?.ok_or_else(reason).map(Some)
@@ -42,7 +42,7 @@ impl Principal for Caller {
                     auth::user_by_certificate(view, fingerprint, at)?.filter(|user| user.name == **name);
                 let reason = || {
                     forbidden(format!(
-                        "this certificate of {name} is not accepted: it was withdrawn or has expired"
+                        "this certificate of {name} is not accepted: it was withdrawn or has expired, or {name} is suspended"
                     ))
                 };
                 found.ok_or_else(reason).map(Some)
