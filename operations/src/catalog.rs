@@ -65,6 +65,7 @@ catalog! {
     Query "registrar/list" => ListRegistrars -> Vec<RegistrarView>, [RegistrarRead];
     Query "registrar/show" => ShowRegistrar -> RegistrarView, [RegistrarRead];
     Query "registrar/credentials" => ListCredentials -> Vec<CredentialView>, [AuditRead];
+    Mutation "registrar/delete-webhook" => DeleteWebhook -> Receipt, [RegistrarAccess];
     Query "registrar/checklist" => ShowChecklists -> Vec<ChecklistView>, [RegistrarRead];
     Mutation "registrar/set-password" => SetRegistrarPassword -> Receipt, [RegistrarAccess];
     Mutation "registrar/suspend" => SuspendRegistrar -> Receipt, [RegistrarManage];

@@ -1,10 +1,12 @@
 //! All that lets somebody act as a registrar, and who made it.
 
-use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
+use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, context::scan};
 use clap::Args;
 use registry::{
-    CommandField, Refusal,
+    Command, CommandField, Feature, Refusal,
+    engine::feature_level,
     registrar::{self, Credential, CredentialKind},
+    webhook::{self, WebhookDelete},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -56,5 +58,31 @@ fn to_view(credential: Credential) -> CredentialView {
         made: origin.as_ref().map(|origin| DateTime(origin.at)),
         made_by_staff: origin.as_ref().is_some_and(|origin| origin.is_by_staff),
         made_by: origin.map(|origin| origin.by),
+    }
+}
+
+/// Deletes a registrar's webhook endpoint. It never waits for approval.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteWebhook {
+    /// The endpoint's ID, as `registrar credentials` lists it
+    pub id: String,
+}
+
+impl Mutation for DeleteWebhook {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let invalid = || {
+            ApiError::bad_request(
+                "id",
+                "enter a webhook's ID such as wh_17; `registrar credentials` lists them",
+            )
+        };
+        let id = webhook::parse_id(&self.id).ok_or_else(invalid)?;
+
+        let level = feature_level::current(&context.view().await?)?;
+        if !Feature::StaffDeleteWebhooks.is_on_at(level) {
+            return Err(Refusal::LevelNeeded { needed: Feature::StaffDeleteWebhooks.level(), level }.into());
+        }
+        Ok(Prepared::new(Command::WebhookDelete(WebhookDelete { id })))
     }
 }

@@ -75,6 +75,7 @@ poll-credential-certificate = Die Registry hat Ihre Client-Zertifikate geändert
 poll-credential-network = Die Registry hat Ihre zugelassenen Netze geändert.
 poll-credential-token = Die Registry hat das API-Token { $name } für Sie erstellt.
 poll-credential-user = Die Registry hat den Zugang Ihres Benutzers { $name } geändert.
+poll-credential-webhook = Die Registry hat Ihren Webhook-Endpunkt { $name } gelöscht.
 poll-not-requested = Melden Sie es der Registry, falls Sie das nicht beauftragt haben.
 poll-maintenance-create = Eine Wartung von { $name } ist von { $from } bis { $to } UTC geplant.
 poll-maintenance-update = Die Wartung von { $name } wurde geändert. Sie dauert von { $from } bis { $to } UTC.

@@ -75,6 +75,7 @@ poll-credential-certificate = Registry staff changed your client certificates.
 poll-credential-network = Registry staff changed your allowed networks.
 poll-credential-token = Registry staff created the API token { $name } for you.
 poll-credential-user = Registry staff changed the access of your user { $name }.
+poll-credential-webhook = Registry staff deleted your webhook endpoint { $name }.
 poll-not-requested = Tell the registry if you didn’t ask for this.
 poll-maintenance-create = Maintenance of { $name } is scheduled from { $from } to { $to } UTC.
 poll-maintenance-update = The maintenance of { $name } was updated. It runs from { $from } to { $to } UTC.

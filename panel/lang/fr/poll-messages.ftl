@@ -75,6 +75,7 @@ poll-credential-certificate = Le registre a modifié vos certificats clients.
 poll-credential-network = Le registre a modifié vos réseaux autorisés.
 poll-credential-token = Le registre a créé le jeton d’API { $name } pour vous.
 poll-credential-user = Le registre a modifié l’accès de votre utilisateur { $name }.
+poll-credential-webhook = Le registre a supprimé votre webhook { $name }.
 poll-not-requested = Prévenez le registre si vous ne l’avez pas demandé.
 poll-maintenance-create = Une maintenance de { $name } est prévue du { $from } au { $to } UTC.
 poll-maintenance-update = La maintenance de { $name } a été modifiée. Elle a lieu du { $from } au { $to } UTC.

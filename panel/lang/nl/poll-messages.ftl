@@ -75,6 +75,7 @@ poll-credential-certificate = De registry heeft uw clientcertificaten gewijzigd.
 poll-credential-network = De registry heeft uw toegestane netwerken gewijzigd.
 poll-credential-token = De registry heeft het API-token { $name } voor u aangemaakt.
 poll-credential-user = De registry heeft de toegang van uw gebruiker { $name } gewijzigd.
+poll-credential-webhook = De registry heeft uw webhook { $name } verwijderd.
 poll-not-requested = Meld het bij de registry als u hier niet om hebt gevraagd.
 poll-maintenance-create = Onderhoud aan { $name } is gepland van { $from } tot { $to } UTC.
 poll-maintenance-update = Het onderhoud aan { $name } is gewijzigd. Het duurt van { $from } tot { $to } UTC.

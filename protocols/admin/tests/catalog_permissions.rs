@@ -81,6 +81,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "doctor/accept" => vec![json!({"id": "backup"})],
         "registrar/update" => vec![json!({"allow_from_anywhere": true}), json!({"name": "Alpha"})],
         "registrar/move-all" => vec![json!({"from": "alpha", "to": "beta"})],
+        "registrar/delete-webhook" => vec![json!({"id": "wh_1"})],
         "registrar/set-api-access" => vec![json!({"refused": true})],
         "maintenance/update" => vec![json!({"id": fixture.maintenance})],
         "zone/decide" => vec![json!({"decision": "freeze"})],

@@ -140,7 +140,7 @@ pub enum PollMessage {
     Notice { text: String },
     /// `panData` for a final status, otherwise `infData`; both with `launch:infData`.
     Application(Box<crate::launch::ApplicationMessage>),
-    /// Only text: a staff user made or changed a credential. `name` is that of a token or a user, otherwise empty.
+    /// Only text: a staff user made or changed a credential. `name` is that of a token, user or webhook, otherwise empty.
     CredentialChanged { kind: CredentialKind, name: String },
     /// Only text: the harmful deadlines of a TLD are moved to `until`.
     TldPaused {
@@ -439,7 +439,7 @@ fn credential_changed(f: &mut fmt::Formatter<'_>, kind: CredentialKind, name: &s
         CredentialKind::Network => f.write_str("changed your allowed networks"),
         CredentialKind::Token => write!(f, "created the API token {name} for you"),
         CredentialKind::User => write!(f, "changed the access of your user {name}"),
-        CredentialKind::Webhook => write!(f, "changed your webhook endpoint {name}"),
+        CredentialKind::Webhook => write!(f, "deleted your webhook endpoint {name}"),
     }?;
     f.write_str("; tell the registry if you didn't ask for this")
 }

@@ -76,6 +76,9 @@ pub enum RegistrarCommand {
     /// List all that lets somebody act as a registrar, and who made it.
     #[command(after_long_help = "Example:\n  namingo-admin registrar credentials alpha")]
     Credentials(ListArgs<ListCredentials>),
+    /// Delete a registrar's webhook endpoint at once.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar delete-webhook wh_17")]
+    DeleteWebhook(operations::DeleteWebhook),
     /// In a sandbox, show how far registrars are with the accreditation checklist.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar checklist\n  \
@@ -177,6 +180,9 @@ impl RegistrarCommand {
             RegistrarCommand::List(options) => list(&client, &options).await,
             RegistrarCommand::History(args) => args.run(&client, HistoryObjectKind::Registrar).await,
             RegistrarCommand::Credentials(args) => credentials(&client, &args).await,
+            RegistrarCommand::DeleteWebhook(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, &format!("{} is deleted", request.id))
+            }
             RegistrarCommand::Balance(args) => super::billing::lists::accounts(&client, &args).await,
             RegistrarCommand::Show(request) => {
                 let reply = client.call(&request).await?;

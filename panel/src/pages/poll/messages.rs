@@ -106,7 +106,9 @@ fn subject(ctx: &RequestContext, message: &PollMessage) -> Inline {
         | DsChanged { domain, .. }
         | RegistryLock { domain, .. } => domain::link_if_visible(ctx, domain.name.as_str()),
         Application(it) => crate::pages::launch::link_if_visible(ctx, it.id, &it.name),
-        WebhookDisabled { .. } => page("/developers", "menu-webhooks"),
+        WebhookDisabled { .. } | CredentialChanged { kind: CredentialKind::Webhook, .. } => {
+            page("/developers", "menu-webhooks")
+        }
         CredentialChanged { kind: CredentialKind::Token, .. } => page("/developers", "menu-api-tokens"),
         CredentialChanged { kind: CredentialKind::User, .. } => page("/people", "menu-people"),
         CredentialChanged { .. } => page("/access", "menu-access"),

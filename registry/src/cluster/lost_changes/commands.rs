@@ -137,7 +137,7 @@ fn of_removal(restored: &View, command: &Command) -> Result<Option<LostChange>, 
     let Some((kind, object)) = describe(command) else { return Ok(None) };
     let change = LostChange { repeat: Some(command.clone()), ..LostChange::new(kind, object) };
     match command {
-        // Only its registrar can delete an endpoint.
+        // Its registrar can delete an endpoint at every feature level.
         Command::WebhookDelete(delete) => {
             let endpoints = webhook::all(restored)?;
             let owner = endpoints.iter().find(|it| it.id == delete.id).map(|it| it.registrar);
