@@ -225,6 +225,7 @@ catalog! {
     Mutation "person/resume" => ResumeUser -> Receipt, [UserManage];
     Query "person/list" => ListUsers -> Vec<UserView>, [UserRead];
     Query "person/show" => ShowUser -> UserView, [UserRead];
+    Query "person/credentials" => ListKnownCredentials -> Vec<KnownCredentialView>, [UserManage];
     Query "person/whoami" => ShowCaller -> CallerView, [];
     Query "role/list" => ListRoles -> Vec<RoleView>, [UserRead];
     Mutation "role/set" => SetRole -> Receipt, [UserManage];

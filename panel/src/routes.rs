@@ -8,7 +8,7 @@ use crate::{
     page_response::PageResult,
     pages::{
         audit::journal,
-        auth::{approvals, my_account, my_credentials, roles, users},
+        auth::{approvals, known_credentials, my_account, my_credentials, roles, users},
         billing::{self, account_statement, prices, promotions},
         bulk, cases,
         cluster::{self, drills},
@@ -451,6 +451,7 @@ fn routes() -> Vec<Route> {
         post("/people/{name}/remove", UserManage, users::remove),
         post("/people/{name}/suspend", UserManage, users::suspend),
         post("/people/{name}/resume", UserManage, users::resume),
+        get("/people/{name}/credentials", UserManage, known_credentials::show),
         page("/roles", Staff(UserRead), roles::list),
         page("/roles/new", Staff(UserManage), roles::new_page),
         post("/roles/new", Staff(UserManage), roles::add),

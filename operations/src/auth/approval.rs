@@ -1,5 +1,6 @@
 //! Commands that wait for four-eyes approval.
 
+use super::user_removal::credentials_hint;
 use crate::{
     ApiError, CommandDetails, Context, DateTime, FieldChangeView, Mutation, Open, PolicyChange, Prepared,
     Query, context::scan,
@@ -108,13 +109,20 @@ impl Mutation for GrantApproval {
     }
 }
 
-/// What is left to do if `command` approves a move of all objects, which that only begins.
+/// What is left to do if `command` approves a user's removal, or a move of all objects, which that only begins.
 pub(crate) fn step_after_approval(view: &View, command: &Command) -> Option<String> {
     let Command::ApprovalGrant(grant) = command else { return None };
     // The rule reports an approval that can't be read.
     let planned = approval::by_number(view, grant.number).ok()?.planned?;
-    let Command::RegistrarMoveAll(all) = &*planned else { return None };
-    Some(format!("Nothing has moved yet. To move the objects, run `{}`.", move_all_command(all)))
+    match &*planned {
+        Command::RegistrarMoveAll(all) => {
+            Some(format!("Nothing has moved yet. To move the objects, run `{}`.", move_all_command(all)))
+        }
+        Command::UserRemove(remove) => {
+            Some(format!("{} is removed. {}.", remove.name, credentials_hint(&remove.name)))
+        }
+        _ => None,
+    }
 }
 
 /// The command line that carries out an approved move of all objects.

@@ -1,11 +1,14 @@
-//! Removes a user, and deals with the API tokens that they created.
+//! Removes a user, and reports the credentials that outlive them.
 
 use super::api_token::tokens_created_by;
-use crate::{ApiError, ApiTokenView, Context, Mutation, Prepared, RevokeApiToken, Workflow};
+use crate::{
+    ApiError, ApiTokenView, Context, KnownCredentialView, ListKnownCredentials, Mutation, Prepared, Query,
+    RevokeApiToken, Workflow,
+};
 use clap::Args;
 use registry::{
     Command,
-    auth::{self, Permission},
+    auth::{self, Permission, known_credentials::KnownCredentialKind},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,6 +34,9 @@ pub struct UserRemoved {
     /// The same tokens, if the request has revoked them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub revoked_tokens: Vec<ApiTokenView>,
+    /// All that the user made or could see, and that still works.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub credentials: Vec<KnownCredentialView>,
 }
 
 impl Mutation for RemoveUser {
@@ -51,8 +57,19 @@ impl Workflow for RemoveUser {
             context.ensure_permission(&view, Permission::RegistrarAccess)?;
         }
 
+        let name = self.name.clone();
+        let user = auth::user_by_name(&view, &name)?;
+        // The rule refuses an unknown user.
+        let mut credentials = Vec::new();
+        if user.is_some() {
+            credentials = ListKnownCredentials { name: name.clone() }.run(context).await?;
+        }
+        if self.revoke_tokens {
+            credentials.retain(|credential| credential.kind != KnownCredentialKind::ApiToken);
+        }
+
         // The removal comes first, so that nothing is revoked if it is refused.
-        let is_removed = auth::user_by_name(&view, &self.name)?.is_some_and(|user| user.removed.is_some());
+        let is_removed = user.is_some_and(|user| user.removed.is_some());
         let mut submitted = Vec::new();
         if !is_removed || revoked_tokens.is_empty() {
             submitted.push(context.submit_or_store(self.prepare(context).await?).await?);
@@ -63,8 +80,9 @@ impl Workflow for RemoveUser {
         }
 
         let first = submitted.swap_remove(0).executed();
-        let first = first.map_err(|waits| mention_tokens(waits, api_tokens.len(), revoked_tokens.len()))?;
-        Ok(UserRemoved { svtrid: first.svtrid.to_string(), api_tokens, revoked_tokens })
+        let first = first.map_err(|waits| mention_tokens(waits, api_tokens.len(), revoked_tokens.len()));
+        let first = first.map_err(|waits| mention_next_steps(waits, &name))?;
+        Ok(UserRemoved { svtrid: first.svtrid.to_string(), api_tokens, revoked_tokens, credentials })
     }
 }
 
@@ -75,4 +93,17 @@ fn mention_tokens(waits: ApiError, kept: usize, revoked: usize) -> ApiError {
         _ => format!("API tokens of this user that will still work: {kept}. `--revoke-tokens` revokes them"),
     };
     ApiError { message: format!("{}. {note}", waits.message), ..waits }
+}
+
+fn mention_next_steps(waits: ApiError, name: &str) -> ApiError {
+    let message = format!(
+        "{}. Until then, {name} has access unless suspended with `user suspend`. {}",
+        waits.message,
+        credentials_hint(name)
+    );
+    ApiError { message, ..waits }
+}
+
+pub(super) fn credentials_hint(name: &str) -> String {
+    format!("To list what they made or saw that still works, run `namingo-admin user credentials {name}`")
 }

@@ -47,6 +47,25 @@ person-remove-title = { $name } entfernen
 person-revoke-tokens = Auch diese API-Tokens widerrufen
 person-revoke-tokens-text = Die API-Tokens des Benutzers werden widerrufen, sobald Sie bestätigen.
 removed = Entfernt
+known-credentials = Bekannte Zugangsdaten
+known-credentials-text = Zugangsdaten, die { $name } erstellt hat oder sehen konnte, gelten auch nach einer Sperre oder Entfernung. Transfercodes sind nicht aufgeführt.
+known-credentials-none = Es sind keine solchen Zugangsdaten in Gebrauch.
+known-credentials-remedy = Widerrufen oder ersetzen
+known-credential-user-secrets = Passwort oder Authenticator-Schlüssel eines Benutzers
+known-credential-invitation = Einladung per E-Mail
+known-credential-account = Von diesem Benutzer eingerichtetes Konto
+known-credential-user-email = E-Mail-Adresse eines Benutzers
+known-credential-user-certificate = Zertifikat eines Benutzers
+known-credential-unix-user = Unix-Benutzer
+known-credential-epp-password = EPP-Passwort
+known-credential-epp-certificate = Client-Zertifikat
+known-credential-network = Zugelassenes Netz
+known-credential-api-token = API-Token
+known-credential-webhook = Webhook
+known-credential-allocation-token = Zuteilungstoken
+known-credential-requester-token = Token eines Antragstellers
+known-credential-tsig-key = TSIG-Schlüssel
+known-credential-destination = Konto für Hinterlegungen oder Berichte
 
 ## Roles and permissions
 

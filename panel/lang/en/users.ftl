@@ -47,6 +47,25 @@ person-remove-title = Remove { $name }
 person-revoke-tokens = Also revoke these API tokens
 person-revoke-tokens-text = The user’s API tokens are revoked as soon as you confirm.
 removed = Removed
+known-credentials = Known credentials
+known-credentials-text = The credentials that { $name } created or could see keep working after a suspension or removal. Transfer codes aren’t listed.
+known-credentials-none = No such credentials are in use.
+known-credentials-remedy = Revoke or replace
+known-credential-user-secrets = User’s password or authenticator key
+known-credential-invitation = Emailed invitation
+known-credential-account = Account set up by this user
+known-credential-user-email = User’s email address
+known-credential-user-certificate = User’s certificate
+known-credential-unix-user = Unix user
+known-credential-epp-password = EPP password
+known-credential-epp-certificate = Client certificate
+known-credential-network = Allowed network
+known-credential-api-token = API token
+known-credential-webhook = Webhook
+known-credential-allocation-token = Allocation token
+known-credential-requester-token = Requester’s token
+known-credential-tsig-key = TSIG key
+known-credential-destination = Account for deposits or reports
 
 ## Roles and permissions
 

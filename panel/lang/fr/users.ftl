@@ -47,6 +47,25 @@ person-remove-title = Supprimer { $name }
 person-revoke-tokens = Révoquer aussi ces jetons d’API
 person-revoke-tokens-text = Les jetons d’API de l’utilisateur sont révoqués dès votre confirmation.
 removed = Supprimé
+known-credentials = Identifiants connus
+known-credentials-text = Les identifiants que { $name } a créés ou pouvait voir restent valables après une suspension ou une suppression. Les codes de transfert ne sont pas indiqués.
+known-credentials-none = Aucun identifiant de ce type n’est utilisé.
+known-credentials-remedy = Révoquer ou remplacer
+known-credential-user-secrets = Mot de passe ou clé d’authentification d’un utilisateur
+known-credential-invitation = Invitation par e-mail
+known-credential-account = Compte créé par cet utilisateur
+known-credential-user-email = Adresse e-mail d’un utilisateur
+known-credential-user-certificate = Certificat d’un utilisateur
+known-credential-unix-user = Utilisateur Unix
+known-credential-epp-password = Mot de passe EPP
+known-credential-epp-certificate = Certificat client
+known-credential-network = Réseau autorisé
+known-credential-api-token = Jeton d’API
+known-credential-webhook = Webhook
+known-credential-allocation-token = Jeton d’attribution
+known-credential-requester-token = Jeton d’un demandeur
+known-credential-tsig-key = Clé TSIG
+known-credential-destination = Compte pour les dépôts ou les rapports
 
 ## Roles and permissions
 

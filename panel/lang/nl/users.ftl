@@ -47,6 +47,25 @@ person-remove-title = { $name } verwijderen
 person-revoke-tokens = Ook deze API-tokens intrekken
 person-revoke-tokens-text = De API-tokens van de gebruiker worden ingetrokken zodra u bevestigt.
 removed = Verwijderd
+known-credentials = Bekende inloggegevens
+known-credentials-text = Inloggegevens die { $name } heeft gemaakt of kon zien, blijven werken na een schorsing of verwijdering. Verhuiscodes staan niet in de lijst.
+known-credentials-none = Er zijn geen zulke inloggegevens in gebruik.
+known-credentials-remedy = Intrekken of vervangen
+known-credential-user-secrets = Wachtwoord of authenticatorsleutel van een gebruiker
+known-credential-invitation = Uitnodiging per e-mail
+known-credential-account = Door deze gebruiker aangemaakt account
+known-credential-user-email = E-mailadres van een gebruiker
+known-credential-user-certificate = Certificaat van een gebruiker
+known-credential-unix-user = Unix-gebruiker
+known-credential-epp-password = EPP-wachtwoord
+known-credential-epp-certificate = Clientcertificaat
+known-credential-network = Toegestaan netwerk
+known-credential-api-token = API-token
+known-credential-webhook = Webhook
+known-credential-allocation-token = Toewijzingstoken
+known-credential-requester-token = Token van een aanvrager
+known-credential-tsig-key = TSIG-sleutel
+known-credential-destination = Account voor depots of rapporten
 
 ## Roles and permissions
 

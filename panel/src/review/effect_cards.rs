@@ -14,6 +14,7 @@ use registry::{
     Command, Timestamp,
     audit::history::{ChangeKind, CommandPreview, ObjectDiff, ObjectKind},
     auth::{
+        Permission,
         api_token::LIFETIME_DEFAULT_DAYS,
         approval::{self, ApprovalSettingsSet},
     },
@@ -56,6 +57,11 @@ pub async fn blocks(
         && let Some(warning) = crate::pages::developers::tokens::removal_warning(ctx, &it.name)?
     {
         blocks.insert(0, Alert::new(Severity::Warn, warning).into());
+    }
+    if let Command::UserRemove(it) = command
+        && ctx.has_permission(Permission::UserManage)
+    {
+        blocks.push(Block::Card(crate::pages::auth::known_credentials::review_card(ctx, &it.name).await?));
     }
     if let Command::PolicySet(set) = command
         && details.policy.iter().any(|change| change.key == "phases")

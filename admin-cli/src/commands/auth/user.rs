@@ -7,7 +7,7 @@ use crate::{
         password::{NewPassword, PasswordArgs},
     },
     output::{
-        columns::{KeyValues, or_dash},
+        columns::{KeyValues, columns, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
         list::ListArgs,
         result::{CliError, CommandOutput},
@@ -18,8 +18,9 @@ use admin::CallError;
 use clap::{Args, Subcommand};
 use config::{PendingUserCertificate, command_hint};
 use operations::{
-    AddUser, HistoryObjectKind, InviteUser, ListUsers, RemoveUser, ResumeUser, Secret, SetUserCredentials,
-    SetUserEmail, ShowInvitation, ShowUser, SuspendUser, UpdateUser, UserView,
+    AddUser, HistoryObjectKind, InviteUser, KnownCredentialView, ListKnownCredentials, ListUsers, RemoveUser,
+    ResumeUser, Secret, SetUserCredentials, SetUserEmail, ShowInvitation, ShowUser, SuspendUser, UpdateUser,
+    UserView,
 };
 use registry::{
     Refusal, Timestamp,
@@ -27,6 +28,8 @@ use registry::{
 };
 use ring::rand::{SecureRandom, SystemRandom};
 use std::{path::PathBuf, sync::Arc, time::SystemTime};
+
+const CREDENTIAL_COLUMNS: [&str; 3] = ["KIND", "OWNER", "COMMAND"];
 
 #[derive(Debug, Subcommand)]
 pub enum UserCommand {
@@ -79,12 +82,18 @@ pub enum UserCommand {
     Resume(ResumeUser),
     /// Revoke all of a user's access, immediately and permanently.
     ///
-    /// Their certificates are refused and their sessions end, on all nodes. The API tokens that they created for
-    /// registrars go on working, unless you revoke them.
+    /// Their certificates are refused and their sessions end, on all nodes. The credentials that they made for others,
+    /// such as API tokens, go on working. They are listed, each with the command that ends it.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user remove max\n  \
         namingo-admin user remove max --revoke-tokens")]
     Remove(RemoveUser),
+    /// List the credentials of others that a user made or could see, and that still work.
+    ///
+    /// Each comes with the command that ends it. Transfer codes are not included: `audit list --user NAME --kind authinfo
+    /// --kind create` finds those.
+    #[command(after_long_help = "Example:\n  namingo-admin user credentials max")]
+    Credentials(ListArgs<ListKnownCredentials>),
     /// Reset a user's password, and optionally their TOTP secret. Their sessions end.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user password ada\n  \
@@ -228,6 +237,10 @@ impl UserCommand {
                 CommandOutput::receipt(&receipt, &format!("{} is no longer suspended", request.name))
             }
             UserCommand::Remove(request) => remove(target, &request).await,
+            UserCommand::Credentials(args) => {
+                let all = target.client()?.call(&args.request).await?;
+                args.options.show(all, CREDENTIAL_COLUMNS, credential_row)
+            }
             UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;
                 let totp = reset_totp.then(generate_totp_secret).transpose()?;
@@ -273,7 +286,15 @@ async fn remove(target: &TargetNode, request: &RemoveUser) -> Result<CommandOutp
         text += "\nThese API tokens are revoked:\n";
         text += &crate::commands::registrar::api_token::render(&removed.revoked_tokens);
     }
+    if !removed.credentials.is_empty() {
+        text += "\nThis user made or could see these credentials, which still work:\n";
+        text += &columns(CREDENTIAL_COLUMNS, &Vec::from_iter(removed.credentials.iter().map(credential_row)));
+    }
     CommandOutput::new(&removed, text)
+}
+
+fn credential_row(credential: &KnownCredentialView) -> [String; 3] {
+    [credential.kind.to_string(), credential.owner.clone(), command_hint::complete(&credential.command)]
 }
 
 async fn update(target: &TargetNode, request: &UpdateUser, what: &str) -> Result<CommandOutput, CliError> {

@@ -4,6 +4,7 @@
 
 pub mod approval_settings;
 pub mod approvals;
+pub mod known_credentials;
 pub mod my_account;
 pub mod my_credentials;
 mod outdated_requests;

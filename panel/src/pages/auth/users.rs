@@ -1,6 +1,6 @@
 //! Users, their roles, and their invitations.
 
-use super::roles;
+use super::{known_credentials, roles};
 use crate::{
     auth::login,
     components::{
@@ -129,7 +129,7 @@ pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
 }
 
 /// A user whom the current user may see.
-fn find(ctx: &RequestContext) -> Result<User, PageError> {
+pub(super) fn find(ctx: &RequestContext) -> Result<User, PageError> {
     let found = auth::user_by_name(&ctx.view, ctx.path.get("name"))?;
     let own = ctx.registrar();
     found.filter(|user| own.is_none() || user.registrar == own).ok_or(PageError::NotFound)
@@ -196,6 +196,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));
+    let credentials = Button::new(known_credentials::path(&user.name), ctx.t("known-credentials"));
+    let page = page.button(ctx.has_permission(Permission::UserManage).then_some(credentials));
     let mut object = ObjectPage::new(&ctx, page.status(status(&ctx, &user)?), path(&user.name));
     if ctx.has_permission(Permission::UserManage) && user.removed.is_none() {
         add_forms(&ctx, &mut object, &user, &found)?;
@@ -416,7 +418,8 @@ pub async fn resume(ctx: RequestContext) -> PageResult {
 pub async fn remove(ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
     let title = ctx.t_args("person-remove-title", &[("name", name.as_str().into())]);
-    let mut dialog = Dialog::new(title, ctx.t("save"), "/people").back(path(&name)).destructive(true);
+    let mut dialog =
+        Dialog::new(title, ctx.t("save"), known_credentials::path(&name)).back(path(&name)).destructive(true);
     if RemoveForm::parse(&ctx)?.revoke {
         // They come first, because a removal can wait for approval.
         let steps = Step::all(&ctx, token_revocations(&ctx, &name)?);
