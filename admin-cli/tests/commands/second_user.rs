@@ -1,7 +1,7 @@
 //! One of two administrators, whose changes wait for the other.
 
 use crate::{
-    run_cli::{RunOutput, run, run_ok},
+    run_cli::{RunOutput, run, run_ok, run_on},
     support::{Certificates, Node},
 };
 use registry::{
@@ -69,6 +69,19 @@ async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
         &["approval 2", "revoked now: 1"],
     );
     assert!(!as_root(&node, "registrar api-token list alpha").await.contains("storefront"));
+}
+
+#[tokio::test]
+async fn the_doctor_warns_of_a_program_that_can_request_changes() {
+    let node = Node::start().await;
+    as_root(&node, "user add mover --role support --program").await;
+    as_root(&node, "user add monitor --role auditor --program").await;
+    as_root(&node, "user add max --role support --no-panel").await;
+
+    let report = run_on(&node, &["doctor", "--json"]).await.out;
+    assert_has(&report, &["program-keys:mover", "approve them alone"]);
+    assert!(!report.contains("program-keys:monitor") && !report.contains("program-keys:max"), "{report}");
+    as_root(&node, "doctor accept program-keys:mover --reason TEXT").await;
 }
 
 #[tokio::test]

@@ -54,6 +54,7 @@ checks! {
     Administrators "administrators" "users" "At least two administrators can sign in.",
     Approval "approval" "users" "Staff need a second user to act as a registrar.",
     Programs "programs" "users" "No shared Unix user has more rights than a program needs.",
+    ProgramKeys "program-keys" "users" "No program's account can request changes that need approval.",
     MassChanges "mass-changes" "users" "No alarm for mass changes is open.",
     Undo "undo" "users" "An undo can bring back the former data of contacts.",
     Credentials "credentials" "users" "Every registrar has an EPP password.",

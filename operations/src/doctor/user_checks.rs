@@ -1,7 +1,7 @@
 //! Checks that administrators and registrars can do their work.
 
 use super::{
-    DoctorCheck::{Account, Administrators, Approval, Credentials, Login, Programs},
+    DoctorCheck::{Account, Administrators, Approval, Credentials, Login, ProgramKeys, Programs},
     DoctorFinding, Observations, growth_checks, incident_checks,
 };
 use crate::{ApiError, registrar::onboarding::has_password};
@@ -24,6 +24,7 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
     let mut found = Vec::from_iter(administrators(view)?);
     found.extend(approval(view)?);
     found.extend(programs(view)?);
+    found.extend(program_keys(view)?);
     found.extend(incident_checks::check(view)?);
 
     let mut registrars = registrar::all(view)?;
@@ -113,6 +114,42 @@ fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
         found.push(with_bounces_remedy(view, Programs.warning(name, message), name)?);
     }
     Ok(found)
+}
+
+/// The registry can't know who holds a key, so it takes a program and the holder of its key for two users.
+fn program_keys(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
+    let mut found = Vec::new();
+    for user in auth::users_of_tenant(view, None)? {
+        let is_active_program = user.program.is_some() && user.is_active(state_time(view));
+        if !is_active_program || !auth::permissions(view, user.role)?.into_iter().any(can_request_changes) {
+            continue;
+        }
+
+        let name = &user.name;
+        let role = auth::role_name(view, user.role)?;
+        let message = format!(
+            "A user who holds the key of the program {name} can request changes with its role {role}, and approve them alone."
+        );
+        let step = format!(
+            "Give it only the permissions that it needs, and keep its certificate and Unix user from all who can approve. \
+             Then run `namingo-admin doctor accept program-keys:{name} --reason TEXT`."
+        );
+        found.push(ProgramKeys.warning(name, message).with_step(step));
+    }
+    Ok(found)
+}
+
+fn can_request_changes(permission: Permission) -> bool {
+    use Permission::*;
+    match permission {
+        DomainWrite | DomainHold | ContactWrite | RegistrarManage | RegistrarAccess | AccountCredit
+        | RulesDraft | ClusterOperate | VerificationJudge | VerificationHold | UserManage | RegistryMove
+        | DisclosurePropose | DisclosureApprove => true,
+        DomainRead | ContactRead | ContactReveal | RegistrarRead | AccountRead | RulesRead | ClusterRead
+        | ClusterDrill | EppRead | AuditRead | VerificationRead | UserRead | DisclosureRead | MailBounce => {
+            false
+        }
+    }
 }
 
 fn only_reports_bounces(view: &View, role: Role) -> Result<bool, StorageError> {

@@ -50,6 +50,7 @@ doctor-check-card-payments = Kartenzahlungen
 doctor-check-administrators = Zwei Administratoren
 doctor-check-approval = Freigabe für Zugangsdaten der Registrare
 doctor-check-programs = Konten von Programmen
+doctor-check-program-keys = Schlüssel von Programmen
 doctor-check-mass-changes = Alarme bei Massenänderungen
 doctor-check-undo = Rückgängig machen
 doctor-check-credentials = EPP-Zugangsdaten

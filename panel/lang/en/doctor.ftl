@@ -50,6 +50,7 @@ doctor-check-card-payments = Card payments
 doctor-check-administrators = Two administrators
 doctor-check-approval = Approval of registrars’ credentials
 doctor-check-programs = Accounts of programs
+doctor-check-program-keys = Keys of programs
 doctor-check-mass-changes = Alarms for mass changes
 doctor-check-undo = Undo
 doctor-check-credentials = EPP credentials

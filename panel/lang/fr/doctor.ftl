@@ -50,6 +50,7 @@ doctor-check-card-payments = Paiements par carte
 doctor-check-administrators = Deux administrateurs
 doctor-check-approval = Approbation des accès des bureaux
 doctor-check-programs = Comptes de programmes
+doctor-check-program-keys = Clés des programmes
 doctor-check-mass-changes = Alertes de modifications massives
 doctor-check-undo = Annulation
 doctor-check-credentials = Identifiants EPP

@@ -50,6 +50,7 @@ doctor-check-card-payments = Kaartbetalingen
 doctor-check-administrators = Twee beheerders
 doctor-check-approval = Goedkeuring van toegang van registrars
 doctor-check-programs = Accounts van programma’s
+doctor-check-program-keys = Sleutels van programma’s
 doctor-check-mass-changes = Alarmen voor massale wijzigingen
 doctor-check-undo = Ongedaan maken
 doctor-check-credentials = EPP-inloggegevens
