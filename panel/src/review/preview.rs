@@ -444,9 +444,10 @@ async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult 
 
         let fingerprint = fingerprint(&review.main);
         let needs_approval = review.needs_approval;
-        if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval)
-            || is_expired(ctx, ticket.at)
-        {
+        // Otherwise users could keep their access by changing their own account again and again.
+        let ends_access = matches!(ticket.command, Command::UserSuspend(_) | Command::UserRemove(_));
+        let has_changed = fingerprint != ticket.fingerprint && !ends_access;
+        if has_changed || needs_approval != ticket.needs_approval || is_expired(ctx, ticket.at) {
             let svtrid = ctx.panel.services.svtrids.next();
             let fresh = Ticket { svtrid, at: now, fingerprint, needs_approval, ..ticket };
             return retry_response(ctx, view, fresh, ctx.t("plan-stale")).await;

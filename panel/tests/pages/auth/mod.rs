@@ -2,6 +2,7 @@
 
 mod approvals;
 mod authorization;
+mod leavers;
 pub mod login;
 mod outdated_requests;
 mod own_account;
