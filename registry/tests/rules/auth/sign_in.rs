@@ -93,11 +93,11 @@ fn email(user: &str, address: &str) -> Option<Sealed> {
     Some(seal_email(keys().for_repository("main"), user, [1; 12], address).unwrap())
 }
 
-fn invite(name: &str, add: Option<auth::UserAdd>, email: Option<Sealed>) -> Command {
+pub fn invite(name: &str, add: Option<auth::UserAdd>, email: Option<Sealed>) -> Command {
     Command::UserInvite(Box::new(UserInvite { name: name.into(), add, email, mailbox: None }))
 }
 
-fn invite_new(name: &str, role: Role) -> Command {
+pub fn invite_new(name: &str, role: Role) -> Command {
     invite(name, Some(new_user(name, role)), email(name, "first@example.com"))
 }
 
@@ -133,7 +133,7 @@ fn accept_finding(is_accepted: bool) -> Command {
     Command::FindingAccept(FindingAccept { id: "mail".into(), seen })
 }
 
-fn set_email(name: &str, address: &str) -> Command {
+pub fn set_email(name: &str, address: &str) -> Command {
     Command::UserEmailSet(Box::new(UserEmailSet {
         name: name.into(),
         email: email(name, address),
@@ -168,7 +168,7 @@ pub fn refusals() -> Vec<crate::refusals::Case> {
     vec![(refused, Refusal::MailboxLimit { until })]
 }
 
-fn use_link(name: &str, serial: u64, action: LinkAction) -> Command {
+pub fn use_link(name: &str, serial: u64, action: LinkAction) -> Command {
     Command::UserLinkUse(Box::new(UserLinkUse { name: name.into(), serial, action }))
 }
 
@@ -205,12 +205,12 @@ pub fn passkey(id: u8) -> Passkey {
     }
 }
 
-fn accept(was_mailed: bool) -> LinkAction {
+pub fn accept(was_mailed: bool) -> LinkAction {
     let (password, totp_secret) = (password("own"), password("totp"));
     LinkAction::AcceptInvitation { password, totp_secret, recovery_codes: codes(), was_mailed }
 }
 
-fn link(fixture: &Fixture, name: &str, kind: UserLinkKind) -> UserLink {
+pub fn link(fixture: &Fixture, name: &str, kind: UserLinkKind) -> UserLink {
     load(&fixture.view(), name).unwrap().link(kind).unwrap().clone()
 }
 

@@ -85,6 +85,10 @@ pub fn grant(number: u64) -> Command {
     Command::ApprovalGrant(ApprovalGrant::new(number))
 }
 
+pub fn reject(number: u64) -> Command {
+    Command::ApprovalReject(ApprovalReject::new(number))
+}
+
 pub fn set_approval(registrar_access: Option<bool>, payments: Option<bool>) -> Command {
     Command::ApprovalSettingsSet(ApprovalSettingsSet { registrar_access, payments })
 }

@@ -2,7 +2,8 @@
 
 use crate::{
     auth::users::{
-        add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, update,
+        add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, suspend_user,
+        update,
     },
     fixture::*,
     refusals::domain_lifecycle::statuses,
@@ -326,4 +327,14 @@ fn a_rejected_approval_is_listed_and_the_api_is_turned_off_again() {
     for start in ["repeated revocation: API access of alpha", "listed decision: approval_refuse"] {
         assert!(lines.iter().any(|line| line.starts_with(start)), "{lines:?}");
     }
+}
+
+#[test]
+fn a_lost_suspension_of_a_user_is_repeated() {
+    let mut restore = Restore::after(|fixture| {
+        fixture.operate(add("eve", Role::Auditor));
+    });
+    restore.lose_all([suspend_user("eve")]);
+    assert_eq!(restore.repeat(), ["repeated revocation: access of the suspended user eve"]);
+    assert_eq!(auth::active_user(&restore.restored.view(), "eve", START).unwrap(), None);
 }
