@@ -7,6 +7,7 @@
 use crate::{
     auth::{
         api_tokens::{issue, token},
+        lone_administrator,
         users::{new_user, remove_user, set_approval, staff},
     },
     billing::charges::open,
@@ -38,14 +39,14 @@ use storage::{Read, View, codec::encode};
 use words::words;
 
 const PERMISSIONS: &str = include_str!("../../../../docs/reference/permissions.md");
-const ADMINISTRATOR: &str = "first-of-two";
-const COLLEAGUE: &str = "second-of-two";
+pub(super) const ADMINISTRATOR: &str = "first-of-two";
+pub(super) const COLLEAGUE: &str = "second-of-two";
 /// How many commands of the same shape are tried.
 const SAMPLES_MAX: usize = 2;
 
 words! {
     /// As the table of exceptions names them.
-    enum Harm {
+    pub enum Harm {
         Credential = "credential",
         Money = "money",
         Registrant = "registrant",
@@ -81,6 +82,9 @@ impl GuardCheck {
         *count += 1;
 
         let name = command.name();
+        if !self.tried.contains(name) || test_support::is_full_size() {
+            lone_administrator::assert_harmless_in_a_sequence(view, sample.at, command);
+        }
         self.tried.extend([sent.name(), name]);
         let (outcome, harms) = run_alone(&mut draft, command);
         self.waited.extend((outcome == Outcome::Refused(Refusal::ApprovalRequired)).then_some(name));
@@ -115,7 +119,7 @@ impl GuardCheck {
 }
 
 /// The rows `| commands | harms | reason |` of the page's first table.
-fn exceptions() -> BTreeSet<(&'static str, Harm)> {
+pub(super) fn exceptions() -> BTreeSet<(&'static str, Harm)> {
     let (written, _) = PERMISSIONS.split_once("<!--").unwrap();
     let mut all = BTreeSet::new();
     for row in written.lines().filter(|line| line.starts_with("| `")) {
@@ -140,22 +144,27 @@ fn guarded(view: &View, at: Timestamp) -> Option<PreviewDraft> {
     if feature_level::current(view).unwrap() < NEWEST {
         steps.push(raise_level(NEWEST));
     }
-    steps.extend([add(ADMINISTRATOR), add(COLLEAGUE), set_approval(Some(true), Some(true))]);
-    if let Some(old) = view.get(&SELLER, &0).unwrap().filter(|old| !old.approval_threshold.0.is_empty()) {
-        let seller = Seller { approval_threshold: Default::default(), ..old };
-        steps.push(set_seller(seller));
-    }
+    steps.extend([add(ADMINISTRATOR), add(COLLEAGUE)]);
+    steps.extend(strictest_settings(view));
 
     let mut draft = PreviewDraft::new(view, at);
     steps.iter().all(|step| run_as_root(&mut draft, step)).then_some(draft)
 }
 
-fn run_as_root(draft: &mut PreviewDraft, command: &Command) -> bool {
+pub(super) fn strictest_settings(view: &View) -> Vec<Command> {
+    let mut steps = vec![set_approval(Some(true), Some(true))];
+    if let Some(old) = view.get(&SELLER, &0).unwrap().filter(|old| !old.approval_threshold.0.is_empty()) {
+        steps.push(set_seller(Seller { approval_threshold: Default::default(), ..old }));
+    }
+    steps
+}
+
+pub(super) fn run_as_root(draft: &mut PreviewDraft, command: &Command) -> bool {
     matches!(draft.preview(&operator().with_reason("test"), command).unwrap().outcome, Outcome::Done(_))
 }
 
 /// What a command does if one administrator sends it.
-fn run_alone(draft: &mut PreviewDraft, command: &Command) -> (Outcome, BTreeSet<Harm>) {
+pub(super) fn run_alone(draft: &mut PreviewDraft, command: &Command) -> (Outcome, BTreeSet<Harm>) {
     let had = credentials(draft.state());
     let limits = credit_limits(draft.state());
     let preview = draft.preview(&staff(ADMINISTRATOR), command).unwrap();
@@ -219,15 +228,20 @@ fn credentials(db: &impl Read) -> BTreeSet<Vec<u8>> {
     for (name, it) in db.range(&USER, ..).map(Result::unwrap).filter(|(_, it)| it.removed.is_none()) {
         let permissions = auth::permissions(db, it.role).unwrap();
         all.extend(permissions.iter().map(|permission| encode(&("permission", &name, permission.as_str()))));
-        all.extend(
-            it.password.iter().chain(&it.totp_secret).map(|secret| encode(&("secret", &name, secret))),
-        );
+        // The administrator may replace their own secrets, and take back their own suspension of somebody.
+        let secrets = it.password.iter().chain(&it.totp_secret).filter(|_| name != ADMINISTRATOR);
+        all.extend(secrets.map(|secret| encode(&("secret", &name, secret))));
+        if it.suspended.as_ref().is_none_or(|suspension| suspension.by == [ADMINISTRATOR]) {
+            all.insert(encode(&("not suspended", &name)));
+        }
         all.extend(
             it.certificates.iter().map(|certificate| encode(&("user certificate", &name, certificate))),
         );
         all.extend(it.unix_users.iter().map(|account| encode(&("unix user", &name, account))));
     }
-    for (name, it) in db.range(&USER_SIGN_IN, ..).map(Result::unwrap) {
+    for (name, it) in
+        db.range(&USER_SIGN_IN, ..).map(Result::unwrap).filter(|(name, _)| name != ADMINISTRATOR)
+    {
         all.extend(it.links.iter().map(|link| encode(&("link", &name, link.serial))));
     }
     all

@@ -4,6 +4,7 @@ pub mod api_tokens;
 pub mod declared_guards;
 pub mod four_eyes_approval;
 pub mod leavers;
+mod lone_administrator;
 pub mod programs;
 pub mod sign_in;
 mod staff_access;
