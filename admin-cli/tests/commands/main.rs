@@ -15,6 +15,7 @@ mod environment_variables;
 mod file_limits;
 mod help;
 mod launch;
+mod leaver;
 mod lists;
 mod output_escaping;
 mod policy;
