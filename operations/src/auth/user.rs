@@ -251,6 +251,9 @@ pub struct UserView {
     pub program: bool,
     /// How many control panel sessions are open.
     pub sessions: usize,
+    /// When the user last signed in to the control panel. The security log has the uses of the admin API.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_sign_in: Option<DateTime>,
     /// The confirmed e-mail address. An edge can't read it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
@@ -311,6 +314,7 @@ fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<
         email: context.services().user_email(&user.name, found.email.as_ref()),
         unconfirmed_email: context.services().user_email(&user.name, found.unconfirmed_email()),
         invited_until: found.link(auth::sign_in::UserLinkKind::Invitation).map(|link| DateTime(link.until())),
+        last_sign_in: auth::last_sign_in(view, &user.name)?.map(DateTime),
         recovery_codes: found.recovery_codes.len(),
         passkeys: found.passkeys.iter().map(|passkey| passkey.label.clone()).collect(),
         role: auth::role_name(view, user.role)?,

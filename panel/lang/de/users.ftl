@@ -26,6 +26,7 @@ you-may = Ihre Berechtigungen
 session = Sitzung
 sessions = Sitzungen
 begun = Angemeldet
+last-sign-in = Letzte Anmeldung
 last-used = Zuletzt verwendet
 this-one = aktuelle Sitzung
 another = andere Sitzung

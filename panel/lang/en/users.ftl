@@ -26,6 +26,7 @@ you-may = Your permissions
 session = Session
 sessions = Sessions
 begun = Signed in
+last-sign-in = Last sign-in
 last-used = Last used
 this-one = current session
 another = other session

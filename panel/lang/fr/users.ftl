@@ -26,6 +26,7 @@ you-may = Vos autorisations
 session = Session
 sessions = Sessions
 begun = Connexion
+last-sign-in = Dernière connexion
 last-used = Dernière utilisation
 this-one = session actuelle
 another = autre session

@@ -26,6 +26,7 @@ you-may = Uw rechten
 session = Sessie
 sessions = Sessies
 begun = Ingelogd
+last-sign-in = Laatst ingelogd
 last-used = Laatst gebruikt
 this-one = huidige sessie
 another = andere sessie

@@ -36,7 +36,7 @@ pub use custom_roles::{
 pub(crate) use panel_session::end_sessions_of_registrar;
 pub use panel_session::{
     PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
-    SessionTouch, last_code, session, sessions, token,
+    SessionTouch, last_code, last_sign_in, session, sessions, token,
 };
 pub use permission::{Permission, Tenant};
 pub(crate) use required_permissions::ensure_permitted;

@@ -3,12 +3,12 @@
 
 use super::{User, active_user, users_of_tenant};
 use crate::{
-    HOUR_MS, MINUTE_MS, RegistrarId,
+    Feature, HOUR_MS, MINUTE_MS, RegistrarId,
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
-        tables::{SESSION, SESSION_BY_USER, SESSION_END, USER_LAST_TOTP},
+        tables::{SESSION, SESSION_BY_USER, SESSION_END, USER_LAST_SIGN_IN, USER_LAST_TOTP},
     },
     types::time::Timestamp,
 };
@@ -101,6 +101,14 @@ pub fn sessions(db: &impl Read, user: &str) -> Result<Vec<(SessionToken, PanelSe
 /// The number of the last one-time code that a user entered.
 pub fn last_code(db: &impl Read, user: &str) -> Result<Option<u64>, StorageError> {
     db.get(&USER_LAST_TOTP, &user.to_owned())
+}
+
+/// When a user last signed in to the control panel. Before [`Feature::LastSignIn`], only their sessions tell.
+pub fn last_sign_in(db: &impl Read, user: &str) -> Result<Option<Timestamp>, StorageError> {
+    if let Some(at_ms) = db.get(&USER_LAST_SIGN_IN, &user.to_owned())? {
+        return Ok(Some(Timestamp(at_ms.cast_signed())));
+    }
+    Ok(sessions(db, user)?.iter().map(|(_, session)| session.begun).max())
 }
 
 /// Starts a session. The accepting node has checked the password and the code.
@@ -224,6 +232,10 @@ pub(super) fn forget_last_code(ctx: &mut RuleContext<'_>, user: &str) -> Result<
 
 /// Starts a session for a user who is authenticated.
 pub(super) fn start(ctx: &mut RuleContext<'_>, user: &User, token: SessionToken) -> Result<Reply, RuleError> {
+    if Feature::LastSignIn.is_on(ctx)? {
+        record_sign_in(ctx, user)?;
+    }
+
     purge_expired(ctx)?;
     let mut all = sessions(ctx, &user.name)?;
     all.sort_by_key(|(_, session)| session.begun);
@@ -234,6 +246,14 @@ pub(super) fn start(ctx: &mut RuleContext<'_>, user: &User, token: SessionToken)
     let until = at.plus_ms(limits(user).1);
     let user = user.name.clone();
     begin(ctx, token, &PanelSession { user, begun: at, used: at, stepped_up: at, until })
+}
+
+fn record_sign_in(ctx: &mut RuleContext<'_>, user: &User) -> Result<(), StorageError> {
+    let at_ms = ctx.at.0.cast_unsigned();
+    match ctx.get(&USER_LAST_SIGN_IN, &user.name)? {
+        Some(last) => ctx.replace(&USER_LAST_SIGN_IN, &user.name, &last, &at_ms),
+        None => ctx.insert(&USER_LAST_SIGN_IN, &user.name, &at_ms),
+    }
 }
 
 pub(super) fn step_up(

@@ -276,6 +276,8 @@ features! {
     StaffDeleteWebhooks = 8, "Staff can delete a registrar's webhook endpoint.";
     SecretReplacementTimes = 8,
         "A requester's token and a destination's credentials note when they were replaced, which tells who knows them.";
+
+    LastSignIn = 8, "The time of a user's last sign-in is kept after the session ends.";
 }
 
 impl Feature {

@@ -219,6 +219,8 @@ declare! {
         .has_only(USER.meta(), |db, credential, user| has_credential(db, credential, user));
     USER_LAST_TOTP reveals Sessions: link("user", &USER, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
     USER_SIGN_IN reveals Users: link("user", &USER, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    // The row of a user is never deleted.
+    USER_LAST_SIGN_IN reveals Sessions: none();
     UNUSED reveals Contacts:
         rule("object", CONTACT.meta(), |db, id, _| inspect_unused(db, *id)).repair_by_removal(Stage::Link);
     // It outlives its contact.

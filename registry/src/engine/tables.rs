@@ -149,6 +149,8 @@ pub const USER_BY_TENANT: Index<(RegistrarId, String)> = Index::new(31, "person_
 pub const USER_CREDENTIAL: Table<String, String> = Table::new(32, "person_proof");
 /// User → the number of the last one-time code used.
 pub const USER_LAST_TOTP: Table<String, u64> = Table::new(33, "person_code");
+/// User → the instant in ms at which their latest session of the control panel began.
+pub const USER_LAST_SIGN_IN: Table<String, u64> = Table::new(241, "user_last_sign_in");
 /// User → e-mail address, links, recovery codes and passkeys.
 pub const USER_SIGN_IN: Table<String, crate::auth::sign_in::SignIn> = Table::new(105, "user_sign_in");
 /// Id of a contact or host → the instant in ms since which nothing uses it.

@@ -218,7 +218,7 @@ impl UserCommand {
                 let all = target.client()?.call(&args.request).await?;
                 args.options.show(
                     all,
-                    ["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE", "SUSPENDED"],
+                    ["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE", "SUSPENDED", "LAST SIGN-IN"],
                     row,
                 )
             }
@@ -365,7 +365,7 @@ impl CertificateCommand {
     }
 }
 
-fn row(user: &UserView) -> [String; 7] {
+fn row(user: &UserView) -> [String; 8] {
     [
         user.name.clone(),
         user.role.clone(),
@@ -374,6 +374,7 @@ fn row(user: &UserView) -> [String; 7] {
         or_dash(user.until),
         user.created.to_string(),
         or_dash(user.suspended),
+        or_dash(user.last_sign_in),
     ]
 }
 
@@ -401,6 +402,7 @@ fn render(user: &UserView) -> String {
         .with_optional("unconfirmed e-mail", user.unconfirmed_email.as_ref())
         .with("recovery codes", &user.recovery_codes)
         .with_each("passkey", &user.passkeys)
+        .with_optional("last sign-in", user.last_sign_in)
         .with("sessions", &user.sessions)
         .with_each("certificate", user.certificates.iter().map(registrar::render_certificate))
         .with_each("Unix user", &user.unix_users)

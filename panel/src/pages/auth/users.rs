@@ -103,14 +103,13 @@ pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
         Column::key(ctx.t("user-name")),
         Column::new(ctx.t("role")),
         Column::new(ctx.t("state")),
-        Column::new(ctx.t("last-used")).secondary(),
+        Column::new(ctx.t("last-sign-in")).secondary(),
         Column::new(ctx.t("until-when")).tertiary(),
     ];
     let row = |user: &User| {
-        let sessions = auth::sessions(&ctx.view, &user.name)?;
-        let used = sessions.iter().map(|(_, session)| session.used).max();
+        let signed_in = auth::last_sign_in(&ctx.view, &user.name)?;
         let mut cells = cells(ctx, user)?;
-        cells.push(used.map(|at| ctx.texts.date_time(at)).into());
+        cells.push(signed_in.map(|at| ctx.texts.date_time(at)).into());
         cells.push(user.until.map(|at| ctx.texts.date(at)).into());
         Ok::<_, PageError>(cells)
     };

@@ -3,6 +3,7 @@
 pub mod api_tokens;
 pub mod declared_guards;
 pub mod four_eyes_approval;
+mod last_sign_in;
 pub mod leavers;
 mod lone_administrator;
 pub mod programs;
