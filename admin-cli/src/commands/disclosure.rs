@@ -64,22 +64,22 @@ pub enum AccountCommand {
     /// First verify the applicant by phone. Take the number from a public source, never from the request. Describe
     /// your check in --reason. Another user must approve the account.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin disclosure account open police-nl --kind authority --organisation \"National police\" \\\n    \
+        namingo-admin disclosure account open authority-7 --kind authority --organisation \"Authority 7\" \\\n    \
         --person \"J. Jansen\" --email desk@police.example --reason \"called back the number on its site\"")]
     Open(OpenRequesterAccount),
     /// Generate a new token for an account. The old one stops working.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin disclosure account token police-nl --reason \"lost; called back\"")]
+        namingo-admin disclosure account token authority-7 --reason \"lost; called back\"")]
     Token(SetRequesterToken),
     /// Close an account. Its requests are still answered.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin disclosure account close police-nl --reason \"the team has moved\"")]
+        namingo-admin disclosure account close authority-7 --reason \"the team has moved\"")]
     Close(CloseRequesterAccount),
     /// List all accounts.
     #[command(after_long_help = "Example:\n  namingo-admin disclosure account list")]
     List(ListOptions),
     /// Show an account.
-    #[command(after_long_help = "Example:\n  namingo-admin disclosure account show police-nl")]
+    #[command(after_long_help = "Example:\n  namingo-admin disclosure account show authority-7")]
     Show {
         /// The name of the account
         name: String,

@@ -102,7 +102,8 @@ pub struct OpenDomainCase {
     /// What the case is about
     #[arg(long, value_name = "CATEGORY", value_parser = choices(&Category::ALL, Category::as_str))]
     pub category: String,
-    /// The number that the court or the provider uses. Registrars see it; urs and udrp need it
+    /// The number that the court or the provider uses. Registrars see it; urs and udrp need it. Edges store it
+    /// unencrypted, so use a neutral one for a confidential case
     #[arg(long, value_name = "TEXT")]
     pub reference: Option<String>,
     /// When the report or the order arrived [default: now]

@@ -26,7 +26,7 @@ form! {
     struct AccountForm {
         name: Text = "requester-name" => hint("requester-name-hint").required(),
         kind: Text => select_words("who-{}", KINDS).required(),
-        organisation: Text => required(),
+        organisation: Text => hint("requester-organisation-hint").required(),
         person: Text = "requester-person" => required(),
         email: Email => required(),
     }
