@@ -2,7 +2,7 @@
 //! these lines.
 //!
 //! `[A | B]` accepts either permission. `[]` is open to every user: the registry's rules check who owns the object. The
-//! rules also decide which commands need approval.
+//! rules also decide which commands need approval. Reading approvals needs what [`can_read_approvals`] says.
 
 use crate::{
     dispatch::{self, catalog},

@@ -46,7 +46,7 @@ pub enum RouteAccess {
     /// For API clients, which send their own bearer token and get JSON.
     Token,
     LoggedIn,
-    /// Every staff member.
+    /// Every staff member who may read approvals, which an account for bounces may not.
     AnyStaff,
     Requires(Permission),
     /// One of these permissions.
@@ -71,8 +71,9 @@ impl RouteAccess {
             RouteAccess::Anyone | RouteAccess::Public | RouteAccess::Token => return Ok(()),
             RouteAccess::LoggedIn => return ctx.current_user().map(|_| ()),
             RouteAccess::AnyStaff => {
-                ctx.current_user()?;
-                return if ctx.is_staff() { Ok(()) } else { Err(PageError::Forbidden) };
+                let permissions = &ctx.current_user()?.permissions;
+                let can_read = permissions.iter().copied().any(operations::can_read_approvals);
+                return if ctx.is_staff() && can_read { Ok(()) } else { Err(PageError::Forbidden) };
             }
             RouteAccess::Requires(permission) => (permission, true),
             RouteAccess::Either(one, other) => (if ctx.has_permission(one) { one } else { other }, true),

@@ -9,7 +9,10 @@ use clap::Args;
 use registry::{
     Actor, Command, Feature, Outcome, Refusal, Timestamp,
     audit::history::{PreviewDraft, field_text, preview_command},
-    auth::approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
+    auth::{
+        Permission,
+        approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
+    },
     registrar::RegistrarMoveAll,
 };
 use schemars::JsonSchema;
@@ -19,6 +22,23 @@ use words::words;
 
 /// How many approvals a list with `all` has at most. Without it, the list has every pending one.
 pub const APPROVALS_LISTED_MAX: usize = 200;
+
+/// Whether staff with this permission may read approvals. Any will do, because a colleague may have to decide and
+/// monitoring counts what waits. The exception is the one that a mail server's shared Unix user gets.
+pub fn can_read_approvals(permission: Permission) -> bool {
+    permission != Permission::MailBounce
+}
+
+/// The state, if the user may read its approvals.
+async fn view_for_reader(context: &Context) -> Result<View, ApiError> {
+    let view = context.view().await?;
+    let mut sufficient = Permission::ALL.into_iter().filter(|it| can_read_approvals(*it));
+    if !sufficient.any(|it| context.ensure_permission(&view, it).is_ok()) {
+        // The refusal names the permission that a reader would usually get.
+        context.ensure_permission(&view, Permission::AuditRead)?;
+    }
+    Ok(view)
+}
 
 /// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -32,7 +52,7 @@ pub struct ListApprovals {
 
 impl Query for ListApprovals {
     async fn run(self, context: &Context) -> Result<Vec<ApprovalView>, ApiError> {
-        let view = context.view().await?;
+        let view = view_for_reader(context).await?;
         let at = context.services().backend.now();
         let approvals = if self.all {
             approval::newest(&view, None, APPROVALS_LISTED_MAX)?
@@ -54,7 +74,7 @@ pub struct ShowApproval {
 
 impl Query for ShowApproval {
     async fn run(self, context: &Context) -> Result<ApprovalDetails, ApiError> {
-        let view = context.view().await?;
+        let view = view_for_reader(context).await?;
         let number = self.number;
         let at = context.services().backend.now();
         let stored = approval::by_number(&view, number)?;

@@ -271,3 +271,26 @@ async fn finance_sets_a_billing_profile_with_approval() {
     let group = json!({"registrar": "alpha", "group": "large"});
     assert_eq!(api_error::<operations::SetBillingProfile>(&eve, group).await.kind, ApiErrorKind::Waiting);
 }
+
+#[tokio::test]
+async fn monitoring_reads_approvals_and_an_account_for_bounces_does_not() {
+    let (node, eve, ..) = node_with_user(Role::Administrator).await;
+    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    let secret = TotpSecret::new([7; 20]).to_base32();
+    let max = json!({"name": "max", "role": "support", "password": "a longer secret", "code_secret": secret});
+    assert_eq!(api_error::<operations::AddUser>(&eve, max).await.kind, ApiErrorKind::Waiting);
+
+    let role = json!({"name": "monitoring", "permissions": ["cluster.read"], "reason": "status page"});
+    node.request::<operations::SetRole>(role).await;
+    node.request::<operations::UpdateUser>(json!({"name": "eve", "role": "monitoring"})).await;
+    assert_eq!(eve.call(&operations::ListApprovals { all: true }).await.unwrap().len(), 1);
+    assert_eq!(eve.call(&operations::ShowApproval { number: 1 }).await.unwrap().approval.object, "max");
+
+    node.request::<operations::UpdateUser>(json!({"name": "eve", "role": "bounces"})).await;
+    for error in [
+        api_error::<operations::ListApprovals>(&eve, json!({"all": true})).await,
+        api_error::<operations::ShowApproval>(&eve, json!({"number": 1})).await,
+    ] {
+        assert_eq!((error.kind, error.reason.as_str()), (ApiErrorKind::Forbidden, "not_permitted"));
+    }
+}

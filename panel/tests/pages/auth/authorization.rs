@@ -207,3 +207,15 @@ async fn a_role_changes_what_its_users_see() {
     assert_eq!(harness.get("read-only", "/cluster").await.status, 403);
     assert_eq!(harness.get("alpha-owner", "/roles").await.status, 403);
 }
+
+#[tokio::test]
+async fn an_account_for_bounces_sees_no_approvals() {
+    let harness = Harness::new();
+    let role = registry::auth::role_by_name(&harness.view(), "bounces").unwrap().unwrap();
+    harness.operate(crate::harness::add_user("mailer", role, None));
+    harness.log_in("mailer", 1);
+
+    for (path, status) in [("/", 200), ("/approvals", 403), ("/approvals/1", 403)] {
+        assert_eq!(harness.get("mailer", path).await.status, status, "{path}");
+    }
+}
