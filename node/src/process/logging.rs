@@ -35,8 +35,14 @@ static LOG: Mutex<Option<(WorkerGuard, ErrorCounter)>> = Mutex::new(None);
 /// The filter in `RUST_LOG`, or else the default: warnings if `is_quiet`, otherwise information too.
 pub fn filter(is_quiet: bool) -> String {
     let level = if is_quiet { "warn" } else { "info" };
+    let security = security_log::TARGET;
     let chosen = std::env::var(EnvFilter::DEFAULT_ENV).ok().filter(|text| EnvFilter::try_new(text).is_ok());
-    chosen.unwrap_or_else(|| format!("{level},{}", raft::LOG_FILTER))
+    match chosen {
+        Some(chosen) if chosen == "off" || chosen.contains(security) => chosen,
+        // An operator who asks for less detail must not lose the security log unawares.
+        Some(chosen) => format!("{chosen},{security}=info"),
+        None => format!("{level},{security}={level},{}", raft::LOG_FILTER),
+    }
 }
 
 /// Starts the log. With `node`, each line names the node, because `dev` shows several nodes in one terminal.
@@ -61,6 +67,13 @@ pub fn start(node: Option<u64>, filter: &str) {
     #[cfg(feature = "otlp")]
     let subscriber = subscriber.with(super::otlp::start(node));
     subscriber.with(crate::health::recent_warnings::WarningRecorder).init();
+
+    thread::spawn(|| {
+        loop {
+            thread::sleep(security_log::FLUSH_INTERVAL);
+            security_log::flush();
+        }
+    });
 }
 
 /// The beginning of a line: the time and the node.
@@ -83,6 +96,7 @@ pub fn dropped_lines() -> u64 {
 
 /// Writes the remaining lines, for at most a second, because the process is about to end. Later lines are lost.
 pub fn flush() {
+    security_log::flush();
     #[cfg(feature = "otlp")]
     super::otlp::flush();
     let ended = LOG.try_lock().ok().and_then(|mut log| log.take());
