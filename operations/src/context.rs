@@ -1,11 +1,12 @@
 //! Who runs an operation, on which state, and how its commands are submitted.
 
 use crate::{
-    ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, api_error::superseded, approval_request,
-    can_await_approval, dry_run::DryRunLog, operation::with_valid_reason,
+    ApiError, ApiErrorKind, BoxFuture, Prepared, RequestLog, Services, SubmittedCommand,
+    api_error::superseded, approval_request, can_await_approval, dry_run::DryRunLog,
+    operation::with_valid_reason,
 };
 use registry::{
-    Actor, Command, Freshness, Outcome, Refusal, Reply, Request, SvTrid, Timestamp,
+    Actor, Command, Freshness, Outcome, Refusal, Reply, Request, SvTrid, Timestamp, Unavailable,
     auth::{self, Permission, User},
     contact::IdentityCheck,
 };
@@ -31,6 +32,8 @@ pub struct Context {
     source: ViewSource,
     /// In a dry run, it gets the commands.
     dry_run: Option<Arc<DryRunLog>>,
+    /// `None`: no client has sent the request.
+    log: Option<Arc<RequestLog>>,
 }
 
 #[derive(Clone)]
@@ -63,7 +66,7 @@ impl Context {
             None => Actor::operator(&format!("owner of node {}", services.svtrids.node())),
         };
         let source = ViewSource::Caller { caller, permissions: &[] };
-        Ok(Context { services, actor, user: user.map(Arc::new), source, dry_run: None })
+        Ok(Context { services, actor, user: user.map(Arc::new), source, dry_run: None, log: None })
     }
 
     /// The context of a user who is logged in to the panel: staff, or a registrar's user. Operations read `view`, so they
@@ -71,12 +74,49 @@ impl Context {
     pub fn for_session(services: Arc<Services>, user: &User, view: View) -> Context {
         let actor = user.actor("");
         let user = Some(Arc::new(user.clone()));
-        Context { services, actor, user, source: ViewSource::Session(view), dry_run: None }
+        Context { services, actor, user, source: ViewSource::Session(view), dry_run: None, log: None }
     }
 
     /// The same context, whose commands go to `log` instead of the registry.
     pub(crate) fn for_dry_run(self, log: Arc<DryRunLog>) -> Context {
         Context { dry_run: Some(log), ..self }
+    }
+
+    /// The same context, whose commands and views of personal data go to the security log.
+    #[must_use]
+    pub fn with_log(self, log: Arc<RequestLog>) -> Context {
+        Context { log: Some(log), ..self }
+    }
+
+    /// See [`RequestLog::note_view`].
+    pub(crate) fn note_view(&self, object: impl Into<String>) {
+        if let Some(log) = &self.log {
+            log.note_view(object);
+        }
+    }
+
+    /// Runs work that goes on after the response has begun, and gives the security log its outcome.
+    pub(crate) async fn streamed_action<T>(
+        &self,
+        work: BoxFuture<'_, Result<T, ApiError>>,
+    ) -> Result<T, ApiError> {
+        let Some(log) = &self.log else { return work.await };
+        log.action(work).await.inspect_err(|error| log.note_error(error))
+    }
+
+    /// Sends a command to the registry with `send`, and writes its line to the security log.
+    pub(crate) async fn logged<F: Future<Output = Result<Outcome, Unavailable>>>(
+        &self,
+        command: Command,
+        svtrid: SvTrid,
+        send: impl FnOnce(Command) -> F,
+    ) -> Result<Outcome, Unavailable> {
+        let line = self.log.as_ref().map(|log| log.begin_command(&command, svtrid));
+        let result = send(command).await;
+        if let Some(line) = line {
+            line.finish(&result);
+        }
+        result
     }
 
     pub(crate) fn is_dry_run(&self) -> bool {
@@ -171,7 +211,10 @@ impl Context {
     pub(crate) async fn execute(&self, actor: &Actor, command: Command) -> Result<(SvTrid, Reply), ApiError> {
         let svtrid = self.services.svtrids.next();
         let outcome = match self.dry_run.clone() {
-            None => self.services.backend.execute(command, actor.clone(), svtrid).await?,
+            None => {
+                let send = |command| self.services.backend.execute(command, actor.clone(), svtrid);
+                Box::pin(self.logged(command, svtrid, send)).await?
+            }
             Some(log) => {
                 let issued = self.services.backend.now();
                 Box::pin(log.execute(self, Request { svtrid, issued, by: actor.clone(), command })).await?

@@ -2,12 +2,13 @@
 
 use crate::{
     ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, OperationKind, Prepared, Query,
-    Stream, Workflow,
+    RequestLog, Stream, Workflow,
     catalog::ROUTES,
     dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
     operation::MutationReply,
 };
 use registry::auth::Permission;
+use security_log::Client;
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -64,6 +65,23 @@ macro_rules! catalog {
 }
 
 pub(crate) use catalog;
+
+/// Like [`dispatch`], for a client's request, which the security log records.
+pub async fn dispatch_for(
+    client: Client,
+    context: Context,
+    name: &str,
+    body: &[u8],
+) -> Result<OperationOutput, ApiError> {
+    let log = RequestLog::new(client, name);
+    let work = Box::pin(dispatch(context.with_log(log.clone()), name, body));
+
+    // A dry run or an unknown name matches no route. A stream has only begun when it returns, so it logs its own work.
+    let kind = ROUTES.iter().find(|route| route.name == name).map(|route| route.kind);
+    let is_action = matches!(kind, Some(OperationKind::Mutation | OperationKind::Workflow));
+    let result = if is_action { log.action(work).await } else { work.await };
+    result.inspect_err(|error| log.note_error(error))
+}
 
 /// Authorizes and runs the operation with this name and JSON body, or its dry run.
 pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<OperationOutput, ApiError> {

@@ -269,6 +269,9 @@ fn lock_view(
     lock: &RegistryLock,
     sees_contacts: bool,
 ) -> Result<RegistryLockView, ApiError> {
+    if sees_contacts {
+        context.note_view(format!("lock contacts of {name}"));
+    }
     let people = |ids: &[u64]| -> Result<Vec<String>, ApiError> {
         let opened = ids
             .iter()

@@ -1,4 +1,4 @@
-//! Operations that read the journal and the EPP log.
+//! Operations that read the journal and the EPP log, and what a request writes to the security log.
 
 mod as_of;
 mod change_selection;
@@ -8,6 +8,7 @@ mod large_number;
 mod mass_changes;
 mod object_history;
 pub(crate) mod outcome;
+mod request_log;
 
 pub use as_of::*;
 pub use change_selection::*;
@@ -16,3 +17,4 @@ pub use journal::*;
 pub use mass_changes::*;
 pub use object_history::*;
 pub use outcome::*;
+pub use request_log::*;

@@ -137,6 +137,9 @@ impl Query for ShowInvitation {
         // otherwise whoever manages users could take over a colleague's account
         let is_private = has_mail && found.email.is_some();
         let path = format!("/{}", link.path(&services.keys, &self.name, LinkChannel::Inviter)?);
+        if !is_private {
+            context.note_view(format!("invitation link of {}", self.name));
+        }
         Ok(InvitationView {
             path: (!is_private).then(|| Secret::new(path)),
             until: DateTime(link.until()),

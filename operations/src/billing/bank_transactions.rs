@@ -140,6 +140,7 @@ pub fn bank_transaction_view(
         && context.ensure_permission(view, Permission::AccountCredit).is_ok()
         && let Some(details) = sealed_details(context, view, &found.booking)?
     {
+        context.note_view(format!("payer of bank transaction {number}"));
         shown = shown.with_details(&details);
     }
     Ok(Some(shown))

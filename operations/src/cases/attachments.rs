@@ -124,6 +124,7 @@ impl Query for DownloadCaseFile {
                     open_document::<AttachmentPart>(&context, view, Some(*part))?.ok_or_else(missing)?.0,
                 );
             }
+            context.note_view(format!("file {id:016x} of case {number}"));
             Ok(CaseFile::new(open_document(&context, view, Some(id))?.ok_or_else(missing)?, &bytes))
         })
         .await

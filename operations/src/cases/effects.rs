@@ -142,6 +142,7 @@ fn lock_effects(context: &Context, view: &View, act: &RegistryLockAct) -> Result
     for (documents, are_new) in [(present, false), (new, true)] {
         if !documents.is_empty() && context.ensure_permission(view, Permission::DomainWrite).is_ok() {
             let people = documents.iter().map(open).collect::<Result<_, _>>()?;
+            context.note_view(format!("lock contacts of {}", act.name));
             all.push(CaseEffect::LockContacts { people, are_new });
         }
     }

@@ -279,6 +279,13 @@ impl Query for ShowDomainCase {
             own.is_none() && context.ensure_permission(&view, Permission::ContactReveal).is_ok();
         let reporter: Option<Person> =
             open_document(context, &view, case.reporter.filter(|_| sees_reporter))?;
+        if reporter.is_some() {
+            context.note_view(format!("reporter of case {}", self.number));
+        }
+        // A description or a note can name people too.
+        if history.iter().any(|entry| !entry.text.is_empty()) {
+            context.note_view(format!("notes of case {}", self.number));
+        }
 
         Ok(DomainCaseDetails {
             case: summary(self.number, &case),

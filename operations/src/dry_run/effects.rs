@@ -316,7 +316,9 @@ fn requester_contact(context: &Context, view: &View, open: &disclosure::Requeste
     let services = context.services();
     let owner =
         disclosure::open_account(services.keys.for_repository(&services.repository), &open.name, &open.owner);
-    owner.ok().map(|owner| Effect::RequesterContact { name: owner.name, email: owner.email })
+    let owner = owner.ok()?;
+    context.note_view(format!("requester {}", open.name));
+    Some(Effect::RequesterContact { name: owner.name, email: owner.email })
 }
 
 /// Completes "The command would …". An effect with many details has several lines.

@@ -122,7 +122,8 @@ impl Workflow for SendImportBatch {
         let svtrid = services.svtrids.next();
 
         // Once this batch is on its way, the next may follow it into the log.
-        let submit = services.backend.submit(command, context.actor().clone(), svtrid);
+        let send = |command| services.backend.submit(command, context.actor().clone(), svtrid);
+        let submit = context.logged(command, svtrid, send);
         let announce = async { services.submitted_batch.send_replace(Some((import, part))) };
         let (outcome, _) = tokio::join!(biased; submit, announce);
         services.submitted_batch.send_if_modified(|last| last.take_if(|it| *it == (import, part)).is_some());

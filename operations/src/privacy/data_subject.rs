@@ -13,6 +13,7 @@ use clap::Args;
 use registry::{Command, EmailAddress, auth::Permission, privacy::data_subject::SubjectAccess};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// Shows everything that the registry holds about a person. The journal keeps who asked, why, and the contacts' handles.
 #[derive(Args, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -99,6 +100,12 @@ impl ShowDataSubject {
     /// Shows the data only after the journal has recorded the access.
     async fn show(self, context: &Context, counter: RowCounter) -> Result<Vec<SubjectRecord>, ApiError> {
         let Findings { records, handles, .. } = self.find(context, true, counter).await?;
+        // The command names only contacts.
+        let named: BTreeSet<&String> = handles.values().collect();
+        for record in records.iter().filter(|record| !named.contains(&record.id)) {
+            context.note_view(format!("{} {}", record.kind, record.id));
+        }
+
         let access = Command::SubjectAccess(SubjectAccess { handles: handles.into_values().collect() });
         context.submit(Prepared::with_reason(access, self.reason)).await?;
         Ok(records)
@@ -115,7 +122,9 @@ impl Workflow for ShowDataSubject {
 impl Stream for StreamDataSubject {
     async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
         let context = context.clone();
-        Ok(stream_progress(|counter| async move { self.subject.show(&context, counter).await }))
+        Ok(stream_progress(|counter| async move {
+            context.streamed_action(Box::pin(self.subject.show(&context, counter))).await
+        }))
     }
 }
 
@@ -130,8 +139,11 @@ impl Stream for StreamErasure {
     async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
         let context = context.clone();
         Ok(stream_progress(|counter| async move {
-            let erasure = self.subject.erasure(&context, counter).await?;
-            context.submit(erasure).await.map(|submitted| submitted.receipt())
+            let erase = async {
+                let erasure = self.subject.erasure(&context, counter).await?;
+                context.submit(erasure).await.map(|submitted| submitted.receipt())
+            };
+            context.streamed_action(Box::pin(erase)).await
         }))
     }
 }

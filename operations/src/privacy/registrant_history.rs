@@ -72,6 +72,9 @@ impl Workflow for ShowRegistrantHistory {
         })
         .await?;
 
+        for handle in found.iter().filter_map(|holding| holding.registrant.as_deref()) {
+            context.note_view(handle);
+        }
         context.submit(Prepared::with_reason(lookup, self.reason)).await?;
         Ok(found)
     }

@@ -30,6 +30,8 @@ impl Stream for ExportZone {
             let reason = format!("the zone {name} is not published; `namingo-admin zone status` says why");
             return Err(ApiError::new(ApiErrorKind::Refused, "zone_state", reason));
         }
+        context.note_view(format!("zone {name}"));
+
         let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
         let control = context.services().control.clone();
         tokio::task::spawn_blocking(move || {

@@ -1,7 +1,7 @@
 //! The HTTP/1.1 interface: `POST /v1/NAME` with a JSON object, answered by JSON. It limits body, time and header.
 //! `GET /v1/openapi.json` describes all operations.
 
-use super::{Server, authenticate_caller::Caller};
+use super::{Server, sign_in::Peer};
 use crate::size_limits;
 use bytes::Bytes;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
@@ -12,9 +12,7 @@ use hyper::{
     service::service_fn,
 };
 use net::{Shutdown, http_connection::HttpLimits};
-use operations::{
-    ApiError, ApiErrorKind, Chunks, Context, OperationOutput, ROUTE_PREFIX, dispatch, openapi_json,
-};
+use operations::{ApiError, ApiErrorKind, Chunks, OperationOutput, ROUTE_PREFIX, dispatch_for, openapi_json};
 use std::{
     convert::Infallible,
     io,
@@ -96,22 +94,23 @@ impl Body for ResponseBody {
 pub(super) async fn serve_connection(
     server: Server,
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
-    caller: Caller,
+    peer: Peer,
     shutdown: Shutdown,
 ) {
     let shared = server.clone();
+    let peer = Arc::new(peer);
     let service = service_fn(move |request: Request<Incoming>| {
         let server = shared.clone();
-        let caller = caller.clone();
-        async move { Ok::<_, Infallible>(respond(&server, &caller, request).await) }
+        let peer = peer.clone();
+        async move { Ok::<_, Infallible>(respond(&server, &peer, request).await) }
     });
     net::http_connection::serve_connection(stream, service, LIMITS, &server.inner.connections, shutdown)
         .await;
 }
 
-async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -> Response<ResponseBody> {
+async fn respond(server: &Server, peer: &Peer, request: Request<Incoming>) -> Response<ResponseBody> {
     let path = request.uri().path().to_owned();
-    let (status, body) = match handle_request(server, caller, &path, request).await {
+    let (status, body) = match handle_request(server, peer, &path, request).await {
         Ok(body) => (StatusCode::OK, body),
         Err(error) => {
             info!(service = "admin", path, reason = error.reason, "operation failed");
@@ -156,12 +155,11 @@ fn status_code(error: &ApiError) -> StatusCode {
 
 async fn handle_request(
     server: &Server,
-    caller: &Caller,
+    peer: &Peer,
     path: &str,
     request: Request<Incoming>,
 ) -> Result<ResponseBody, ApiError> {
-    let context =
-        in_time(Context::for_caller(server.inner.services.clone(), Arc::new(caller.clone()))).await??;
+    let (client, context) = in_time(peer.authenticate(server.inner.services.clone())).await??;
 
     let name = path.strip_prefix(ROUTE_PREFIX).unwrap_or_default();
     if request.method() == Method::GET && name == "openapi.json" {
@@ -182,7 +180,7 @@ async fn handle_request(
     let body =
         read_body(request.into_body(), name, if is_long { LONG_BODY_TIMEOUT } else { BODY_TIMEOUT }).await?;
 
-    Ok(match in_time(dispatch(context, name, &body)).await?? {
+    Ok(match in_time(dispatch_for(client, context, name, &body)).await?? {
         OperationOutput::Json(json) => ResponseBody::Full(Some(json.into())),
         OperationOutput::Stream(chunks) => ResponseBody::Streamed(chunks),
     })

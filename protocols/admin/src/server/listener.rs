@@ -1,6 +1,11 @@
 //! The loop that accepts the connections of a socket, and limits how many are served.
 
-use super::{Server, authenticate_caller::Caller, http};
+use super::{
+    Server,
+    authenticate_caller::Caller,
+    http,
+    sign_in::{self, Peer},
+};
 use crate::SOCKET_PATH_MAX;
 use net::{CloseReason, Shutdown, SourceLimiter};
 use std::{future::Future, io, net::IpAddr, path::PathBuf, sync::Arc, time::Duration};
@@ -91,9 +96,9 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
             let refused = match timeout(HANDSHAKE_TIMEOUT, authenticator.authenticate(raw)).await {
                 // a node is refused before it takes an operator's slot, since its certificate may be stolen
                 Ok(Ok((stream, caller @ Caller::Node(_)))) => {
+                    let peer = Peer::new(caller, source);
                     return drop(
-                        timeout(QUEUE_TIMEOUT, http::serve_connection(server, stream, caller, shutdown))
-                            .await,
+                        timeout(QUEUE_TIMEOUT, http::serve_connection(server, stream, peer, shutdown)).await,
                     );
                 }
                 Ok(Ok((stream, caller))) => {
@@ -109,13 +114,15 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
                     // The permits are held until here so that they also bound the connections that wait for a
                     // slot.
                     drop(pending_permits);
-                    return http::serve_connection(server, stream, caller, shutdown).await;
+                    let peer = Peer::new(caller, source);
+                    return http::serve_connection(server, stream, peer, shutdown).await;
                 }
                 Ok(Err(cause)) => cause,
                 Err(late) => late.into(),
             };
 
             connections.metrics.record_close(connections.service, CloseReason::Handshake);
+            sign_in::record_failed_handshake(source, &refused);
             debug!(service = "admin", cause = %refused, "handshake failed");
         });
     }

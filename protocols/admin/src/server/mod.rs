@@ -4,6 +4,7 @@
 mod authenticate_caller;
 mod http;
 mod listener;
+mod sign_in;
 mod tls_socket;
 mod unix_socket;
 
