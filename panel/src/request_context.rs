@@ -1,9 +1,9 @@
 //! The context of one request: its user, its parameters, and this node's state.
 
 use crate::{i18n::Texts, page_error::PageError, shared_context::PanelContext};
-use operations::Mutation;
+use operations::{Mutation, RequestLog};
 use registry::{
-    Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Timestamp,
+    Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, SvTrid, Timestamp, Unavailable,
     auth::{self, PanelSession, Permission, SessionToken, Tenant, User},
     billing::Currency,
     view,
@@ -115,6 +115,8 @@ pub struct RequestContext {
     pub is_public: bool,
     /// The bearer token of an API client.
     pub bearer: Option<String>,
+    /// What the request writes to the security log.
+    pub log: Arc<RequestLog>,
 }
 
 impl RequestContext {
@@ -132,7 +134,8 @@ impl RequestContext {
     /// The context in which the user's operations are prepared. It reads this request's view.
     pub fn operation_context(&self) -> Result<operations::Context, PageError> {
         let user = &self.current_user()?.user;
-        Ok(operations::Context::for_session(self.panel.services.clone(), user, self.view.clone()))
+        let context = operations::Context::for_session(self.panel.services.clone(), user, self.view.clone());
+        Ok(context.with_log(self.log.clone()))
     }
 
     /// Whether the user has a permission. Routes, menus and buttons all use this check.
@@ -177,10 +180,17 @@ impl RequestContext {
         net::blocking(move || ctx.texts.sync_scope(|| work(&ctx))).await.map_err(PageError::internal)?
     }
 
+    /// Sends a command to the registry, and writes its line to the security log.
+    pub async fn send(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        let line = self.log.begin_command(&command, svtrid);
+        let result = self.panel.services.backend.submit(command, by, svtrid).await;
+        line.finish(&result);
+        result
+    }
+
     /// Executes a command without a preview.
     pub async fn submit(&self, command: Command, by: Actor) -> Result<Result<Reply, Refusal>, PageError> {
-        let services = &self.panel.services;
-        match services.backend.submit(command, by, services.svtrids.next()).await? {
+        match self.send(command, by, self.panel.services.svtrids.next()).await? {
             Outcome::Done(reply) => Ok(Ok(reply)),
             Outcome::Refused(refusal) => Ok(Err(refusal)),
             Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),

@@ -2,7 +2,7 @@
 
 use crate::{
     asset,
-    auth::{csrf, login, security_headers::add_security_headers},
+    auth::{csrf, login, security_events, security_headers::add_security_headers},
     forms::{field_errors, file_upload, typed_input},
     i18n::Texts,
     layout::{self, public_frame},
@@ -190,8 +190,7 @@ async fn handle(
         return Ok(text_response(StatusCode::BAD_REQUEST, "the form is invalid or too large"));
     };
 
-    let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
-    let ctx = match build_context(panel, &parts, path, is_public, form).await {
+    let ctx = match build_context(panel, &parts, path, route, form).await {
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
@@ -218,6 +217,7 @@ async fn handle(
             },
         };
         count_lookup(&ctx, route, &answer);
+        security_events::record_denial(&ctx, &answer);
         respond(&ctx, answer)
     };
     let answer: BoxFuture<'static, Response<Body>> = Box::pin(texts.scope(answer));
@@ -272,7 +272,7 @@ async fn build_context(
     panel: Arc<PanelContext>,
     parts: &Parts,
     path: Params,
-    is_public: bool,
+    route: Option<&Route>,
     form: Params,
 ) -> Result<RequestContext, Unavailable> {
     let view = panel.services.backend.view(Freshness::Local).await?;
@@ -280,6 +280,7 @@ async fn build_context(
 
     let now = panel.services.backend.now();
 
+    let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
     let accepts_session = !is_public && !is_behind(&view, now);
     let secret = if accepts_session { session_secret(&parts.headers) } else { None };
     let token = secret.map(|secret| auth::token(&secret));
@@ -296,6 +297,10 @@ async fn build_context(
             panel.services.backend.submit(command, by, panel.services.svtrids.next()).await.is_ok()
         });
     }
+
+    let peer = parts.extensions.get::<PeerAddress>().map_or(IpAddr::from([127, 0, 0, 1]), |peer| peer.0);
+    let user = current_user.as_ref().map(|current| &current.user);
+    let log = security_events::request_log(&view, user, peer, route)?;
 
     let query = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri).map(|Query(fields)| fields);
     let query = Params(query.unwrap_or_default());
@@ -317,7 +322,8 @@ async fn build_context(
         query,
         form,
         bearer: text("authorization").and_then(|text| text.strip_prefix("Bearer ")).map(str::to_owned),
-        peer: parts.extensions.get::<PeerAddress>().map_or(IpAddr::from([127, 0, 0, 1]), |peer| peer.0),
+        peer,
+        log,
         is_public,
         panel,
     })

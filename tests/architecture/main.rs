@@ -9,6 +9,7 @@ mod command_names;
 mod counted_work;
 mod doc_links;
 mod layers;
+mod logged_commands;
 mod module_cycles;
 mod mutation_script_is_current;
 mod named_feature_levels;

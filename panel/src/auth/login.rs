@@ -1,6 +1,9 @@
 //! Login with name, password and a second factor. Sensitive changes need step-up authentication: a second factor again.
 
-use super::second_factor::{self, CodeForm, RecoveryForm};
+use super::{
+    second_factor::{self, CodeForm, RecoveryForm},
+    security_events::record_failed_sign_in,
+};
 use crate::{
     components::{Alert, Block, Field, Form, Inline, Line, Page, Severity},
     forms::{self, Edited, Password, Text, form, typed_input},
@@ -157,7 +160,6 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     let Some((user, proof)) =
         check_password(&ctx, throttle_keys, &first.name, &first.password, with_proof).await?
     else {
-        tracing::info!(peer = %ctx.peer, "panel login failed");
         return again("log-in-wrong");
     };
 
@@ -182,7 +184,10 @@ async fn check_password<T: Send + 'static>(
     password: &str,
     more: fn(&RequestContext, User) -> Result<Option<T>, PageError>,
 ) -> Result<Option<T>, PageError> {
-    let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
+    let Some(permit) = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await else {
+        record_failed_sign_in(ctx, name, "throttled")?;
+        return Err(PageError::Busy);
+    };
 
     let ctx = ctx.clone();
     let name = name.to_owned();
@@ -194,9 +199,11 @@ async fn check_password<T: Send + 'static>(
         let keys = services.keys.for_repository(&services.repository);
         let user = auth::verify_password(&ctx.view, keys, &name, &password, services.backend.now());
         let user = user.map_err(|error| PageError::Internal(format!("{error:?}")))?;
+        let reason = if user.is_some() { "wrong_second_factor" } else { "wrong_password" };
         let verified = user.map_or(Ok(None), |user| more(&ctx, user));
         if matches!(verified, Ok(None)) {
             ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
+            record_failed_sign_in(&ctx, &name, reason)?;
         }
         verified
     });
@@ -216,7 +223,7 @@ pub async fn logout(ctx: RequestContext) -> PageResult {
     let CurrentUser { user, token, .. } = ctx.current_user()?;
     let end = SessionEnd { user: user.name.clone(), token: Some(*token) };
     let services = &ctx.panel.services;
-    services.backend.submit(Command::SessionEnd(end), user.actor(""), services.svtrids.next()).await?;
+    ctx.send(Command::SessionEnd(end), user.actor(""), services.svtrids.next()).await?;
     Ok(signed_out("/login"))
 }
 
@@ -258,6 +265,7 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     };
     let Some(proof) = second_factor::verify(&ctx, user)? else {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
+        record_failed_sign_in(&ctx, &user.name, "wrong_second_factor")?;
         return again("code-wrong");
     };
 

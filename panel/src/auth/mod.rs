@@ -8,5 +8,6 @@ pub(crate) mod login_throttle;
 pub(crate) mod new_credentials;
 pub(crate) mod passkey;
 pub(crate) mod second_factor;
+pub(crate) mod security_events;
 pub(crate) mod security_headers;
 pub(crate) mod user_link;

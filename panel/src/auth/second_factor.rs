@@ -1,6 +1,6 @@
 //! Asks for a second factor and checks it: a TOTP code, a passkey or a recovery code.
 
-use super::passkey;
+use super::{passkey, security_events};
 use crate::{
     components::{Block, Field, Form},
     forms::{Edited, form},
@@ -72,6 +72,12 @@ pub fn verify(ctx: &RequestContext, user: &User) -> Result<Option<Proof>, PageEr
     Ok(code.map_err(PageError::internal)?.map(Proof::Totp))
 }
 
+/// The word for the second factor that [`verify`] checks, if the form has one.
+pub fn kind(ctx: &RequestContext) -> Option<&'static str> {
+    let words = [("passkey", "passkey"), ("recovery", "recovery_code"), ("code", "totp")];
+    words.into_iter().find(|(field, _)| ctx.form.has(field)).map(|(_, word)| word)
+}
+
 /// Starts a session, or steps up the one that it `replaces`. Returns the new cookie.
 pub async fn open_session(
     ctx: &RequestContext,
@@ -95,9 +101,13 @@ pub async fn open_session(
         })),
     };
 
-    if let Err(refusal) = ctx.submit(command, user.actor("")).await? {
+    let event = security_events::sign_in(ctx, Some(user))?;
+    let submitted = ctx.submit(command, user.actor("")).await;
+    if let Err(refusal) = submitted.inspect_err(|_| event.clone().failed("unavailable").record())? {
+        event.failed(refusal.reason()).record();
         return Ok(Err(refusal));
     }
+    event.record();
 
     // the next page must know the session
     ctx.panel.services.backend.view(Freshness::Linearizable).await?;

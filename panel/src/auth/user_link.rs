@@ -8,6 +8,7 @@ use super::{
     second_factor::{self, Proof},
 };
 use crate::{
+    auth::security_events::record_invalid_link,
     components::{Block, Form, Inline, Line, Page},
     forms::{Text, form},
     page_error::PageError,
@@ -35,7 +36,7 @@ async fn open(ctx: &RequestContext) -> Result<OpenedUserLink, PageError> {
     let view = ctx.latest_view().await;
     let opened = sign_in::open_link(&view, &services.keys, ctx.path.get("link"), services.backend.now())?;
     opened.ok_or_else(|| {
-        throttle.record_failure(ctx.peer);
+        record_invalid_link(ctx);
         PageError::InvalidUserLink
     })
 }
@@ -144,8 +145,11 @@ pub async fn request_reset(ctx: RequestContext) -> PageResult {
     let name = ResetForm::parse(&ctx)?.name.to_lowercase();
     if registry::auth::user_by_name(&ctx.view, &name)?.is_some() {
         let command = Command::PasswordResetRequest(PasswordResetRequest { name });
+        let log = ctx.log.clone();
         tokio::spawn(async move {
-            services.backend.execute(command, Actor::System, services.svtrids.next()).await.is_ok()
+            let svtrid = services.svtrids.next();
+            let line = log.begin_command(&command, svtrid);
+            line.finish(&services.backend.execute(command, Actor::System, svtrid).await);
         });
     }
     let page = Page::new("door", ctx.t("accounts-check-mail")).subtitle(ctx.t("accounts-reset-sent"));

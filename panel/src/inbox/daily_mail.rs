@@ -16,6 +16,7 @@ use registry::{
     engine::feature_level,
     registrar, view,
 };
+use security_log::{Client, Interface};
 use std::sync::Arc;
 use storage::{StorageError, View};
 
@@ -91,6 +92,7 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
         host: String::new(),
         is_public: false,
         bearer: None,
+        log: operations::RequestLog::new(Client::anonymous(Interface::Panel, None), "daily mail"),
     };
 
     let lines: Vec<String> =

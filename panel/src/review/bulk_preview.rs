@@ -418,7 +418,7 @@ async fn execute(
     if let Some(settled) = settled {
         return settled;
     }
-    match ctx.panel.services.backend.submit(command, by.clone(), svtrid).await {
+    match ctx.send(command, by.clone(), svtrid).await {
         Ok(outcome) => item_outcome(ctx, &outcome),
         Err(error) => ItemOutcome::Unknown(refusal_messages::unavailable_message(ctx.texts, &error)),
     }

@@ -101,7 +101,7 @@ pub async fn execute_steps(
     steps: &[Step],
 ) -> Result<Option<Outcome>, Unavailable> {
     for Step { command, svtrid } in steps {
-        match ctx.panel.services.backend.submit(command.clone(), by.clone(), *svtrid).await? {
+        match ctx.send(command.clone(), by.clone(), *svtrid).await? {
             Outcome::Done(_) => {}
             failed => return Ok(Some(failed)),
         }

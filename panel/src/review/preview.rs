@@ -253,7 +253,7 @@ pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, for
     let by = ctx.current_user()?.user.actor(&prepared.reason);
     let services = &ctx.panel.services;
     let svtrid = services.svtrids.next();
-    match services.backend.submit(prepared.command, by, svtrid).await? {
+    match ctx.send(prepared.command, by, svtrid).await? {
         Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, svtrid).await),
         Outcome::Refused(refusal) => refused(refusal_alert(ctx, &refusal)),
         failed => refused(Alert::new(Severity::Error, failure_message(ctx, &failed))),
@@ -484,7 +484,7 @@ async fn submit(
     let command = if ticket.needs_approval { approval_request(command) } else { command };
     let outcome = match known {
         Some(outcome) => outcome,
-        None => ctx.panel.services.backend.submit(command, by.clone(), ticket.svtrid).await?,
+        None => ctx.send(command, by.clone(), ticket.svtrid).await?,
     };
     let is_executed = matches!(outcome, Outcome::Done(_)) && !ticket.needs_approval;
     let after = if is_executed { ticket.dialog.after.as_slice() } else { &[] };
@@ -620,6 +620,9 @@ pub fn check(ctx: &RequestContext, command: &Command) -> Result<(), PageError> {
 
 /// The alert above a form that was refused.
 pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
+    // A review refuses without a command, so the security log learns of it only here.
+    ctx.log.note_refusal(refusal);
+
     let advice = refusal_messages::advice(ctx.texts, refusal.reason());
     let sentences: Vec<String> =
         [refusal_messages::refusal_message(ctx.texts, refusal)].into_iter().chain(advice).collect();

@@ -217,7 +217,7 @@ pub async fn change_language(ctx: RequestContext) -> PageResult {
 pub async fn end_all_sessions(ctx: RequestContext) -> PageResult {
     let user = &ctx.current_user()?.user;
     let end = Command::SessionEnd(SessionEnd { user: user.name.clone(), token: None });
-    match ctx.panel.services.backend.submit(end, user.actor(""), ctx.panel.services.svtrids.next()).await? {
+    match ctx.send(end, user.actor(""), ctx.panel.services.svtrids.next()).await? {
         Outcome::Done(_) => Ok(login::signed_out("/login")),
         Outcome::Refused(refusal) => Err(PageError::Refused(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => {

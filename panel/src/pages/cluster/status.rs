@@ -250,7 +250,7 @@ pub async fn preview_leader_transfer(ctx: RequestContext) -> PageResult {
 /// Transfers leadership. Writes pause for less than a tenth of a second.
 pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
     login::require_step_up(&ctx, "/cluster/leader")?;
-    let moved = ctx.panel.services.control.transfer_leader(None).await;
+    let moved = ctx.log.action(ctx.panel.services.control.transfer_leader(None)).await;
     let alert = match moved {
         Ok(to) => {
             tracing::info!(to, by = %ctx.current_user()?.user.name, "leadership was handed over from the panel");

@@ -162,6 +162,9 @@ pub async fn find_own(
     }
     match find_contacts(&ctx.operation_context()?, ctx.view.clone(), text, ctx.registrar(), from, max).await {
         Ok(found) => {
+            for (_, contact, _) in &found.contacts {
+                ctx.log.note_view(&contact.handle);
+            }
             Ok((found.contacts.into_iter().map(|(_, contact, data)| (contact, data)).collect(), found.next))
         }
         Err(error) if error.kind == operations::ApiErrorKind::BadRequest => Ok((Vec::new(), None)),
@@ -252,8 +255,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// Reveals personal data to staff. The journal first records who reads it, and why.
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (id, contact) = find(&ctx)?;
-    let data = unseal(&ctx, &contact)?;
     let reveal = RevealContact { handle: contact.handle.clone(), reason: RevealForm::parse(&ctx)?.reason };
+    let data = unseal(&ctx, &contact)?;
     Ok(match ctx.execute(reveal).await? {
         Ok(_) => page(&ctx, id, &contact, Some(&data))
             .await?
@@ -339,8 +342,9 @@ pub(super) fn domains_using(
     Ok(view::domains(&ctx.view, &ctx.panel.cache, &filter, None, max)?)
 }
 
-/// The whole data of a contact.
+/// The whole data of a contact. The security log records it as viewed.
 pub(super) fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactData, PageError> {
+    ctx.log.note_view(&contact.handle);
     open(ctx, &contact.handle, &contact.sealed)
 }
 

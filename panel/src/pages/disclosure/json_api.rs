@@ -12,6 +12,7 @@ use registry::{
     disclosure::{self, AccountRequest, CollectionCode, REASON_MAX, RequesterAccount},
     verification::{Claim, Claims},
 };
+use security_log::EventKind;
 use serde::{Deserialize, Serialize};
 
 /// The account identifies the requester.
@@ -56,15 +57,23 @@ fn json_error(status: u16, error: &str, message: impl Into<String>) -> PageResul
     json(status, &ErrorBody { error, why: message.into() })
 }
 
-pub async fn create(ctx: RequestContext) -> PageResult {
+pub async fn create(mut ctx: RequestContext) -> PageResult {
+    let mut sign_in = ctx.log.event(EventKind::SignIn);
+    sign_in.client.credential = Some("requester_token".to_owned());
+
     let throttle_keys = [format!("disclosure account {}", net::source_block(ctx.peer))];
     let Some((name, account)) =
         disclosure::authenticate(&ctx.view, ctx.bearer.as_deref().unwrap_or_default())?
     else {
+        sign_in.failed("invalid_token").record();
         drop(ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?);
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
         return json_error(401, "token", "send the account's token as: Authorization: Bearer ACCOUNT.TOKEN");
     };
+
+    sign_in.client.user = Some(format!("requester {name}"));
+    sign_in.record();
+    ctx.log = operations::RequestLog::new(sign_in.client, &sign_in.action);
 
     let body: RequestBody = match serde_json::from_str(ctx.form.raw("")) {
         Ok(body) => body,

@@ -2,6 +2,7 @@
 
 use super::request_form::{claim_labels, legal_basis_label, open_document, sealing_context, submit};
 use crate::{
+    auth::security_events::record_invalid_link,
     components::{Alert, Block, Card, Cell, Column, Form, Line, Page, Severity, Table},
     forms::{Optional, Text, form},
     page_error::PageError,
@@ -42,7 +43,7 @@ async fn open_link(ctx: &RequestContext) -> Result<LinkTarget, PageError> {
     if let Some(opened) = resolve_link(ctx, &view)? {
         return Ok(opened);
     }
-    ctx.panel.memory.link_throttle.record_failure(ctx.peer);
+    record_invalid_link(ctx);
     Err(PageError::InvalidLink)
 }
 

@@ -2,6 +2,7 @@
 //! mailed link. To see the disclosed data, they also need the code that the form showed.
 
 use crate::{
+    auth::security_events::record_invalid_link,
     components::{Alert, Card, Field, Form, Inline, Line, Page, Property, Section, Severity},
     forms::{self, Checkbox, Email, Options, Text, form},
     page_error::PageError,
@@ -263,7 +264,7 @@ async fn find(
     {
         return Ok(found);
     }
-    ctx.panel.memory.link_throttle.record_failure(ctx.peer);
+    record_invalid_link(ctx);
     Err(PageError::InvalidLink)
 }
 

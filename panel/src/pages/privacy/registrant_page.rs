@@ -2,6 +2,7 @@
 //! link goes to its registrant's address.
 
 use crate::{
+    auth::security_events::record_invalid_link,
     components::{Alert, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Table},
     forms::{Text, form},
     page_error::PageError,
@@ -131,7 +132,7 @@ async fn open_link(ctx: &mut RequestContext) -> Result<Option<LinkedRegistrant>,
 }
 
 fn invalid_link(ctx: &RequestContext) -> PageResult {
-    ctx.panel.memory.link_throttle.record_failure(ctx.peer);
+    record_invalid_link(ctx);
     Ok(PageResponse::form_error(form_page(ctx)?, ctx.t("own-data-link-invalid")))
 }
 
@@ -140,6 +141,7 @@ fn link_path(ctx: &RequestContext) -> String {
 }
 
 fn data_page(ctx: &RequestContext, registrant: &LinkedRegistrant) -> Result<Page, PageError> {
+    ctx.log.note_view(&registrant.contact.handle);
     let data = Card::new("data", ctx.t("own-data-contact"))
         .hint(registrant.contact.handle.clone())
         .section(Section::Properties(data_properties(ctx, &registrant.data)));

@@ -3,6 +3,7 @@
 
 use super::change_text;
 use crate::{
+    auth::security_events::record_invalid_link,
     components::{Alert, Card, Form, Inline, Page, Property, Section, Severity},
     forms::{Text, form},
     page_error::PageError,
@@ -38,7 +39,7 @@ fn find(ctx: &RequestContext, view: &View) -> Result<(DomainName, LockRequest, u
     {
         return Ok((name, request, link.number));
     }
-    throttle.record_failure(ctx.peer);
+    record_invalid_link(ctx);
     Err(PageError::InvalidLink)
 }
 
@@ -68,6 +69,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let proposed = if let LockChange::Contacts(ids) = &request.change { ids.as_slice() } else { &[] };
     for id in proposed {
+        ctx.log.note_view(format!("lock contacts of {name}"));
         let opened = document::by_id(&view, *id)?
             .map(|it| it.open::<Person>(services.keys.for_repository(&services.repository)));
         let person = opened.transpose().map_err(PageError::internal)?.unwrap_or_default();

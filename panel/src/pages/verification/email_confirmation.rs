@@ -3,6 +3,7 @@
 //! Nobody logs in. Opening a page changes nothing, because mail filters open links, too. The buttons do.
 
 use crate::{
+    auth::security_events::record_invalid_link,
     components::{Alert, Block, Form, Inline, Line, Page, Severity},
     forms::{Text, form},
     page_error::PageError,
@@ -85,7 +86,7 @@ async fn open_link(ctx: &RequestContext) -> Result<Vec<OpenedLink>, PageError> {
     match verification::open_joined_link(&view, &ctx.panel.services.keys, ctx.path.get("link")) {
         Ok(opened) => Ok(opened),
         Err(RuleError::Refused(_)) => {
-            throttle.record_failure(ctx.peer);
+            record_invalid_link(ctx);
             Err(PageError::InvalidLink)
         }
         Err(other) => Err(other.into()),

@@ -15,6 +15,7 @@ use registry::{
     view,
 };
 use ring::digest::{SHA256, digest};
+use security_log::{Client, EventKind, Interface};
 use std::{net::IpAddr, sync::Arc};
 
 const BODY_BYTES_MAX: usize = 64 << 10;
@@ -64,12 +65,18 @@ async fn process(
     if body.len() > BODY_BYTES_MAX {
         return Err((StatusCode::PAYLOAD_TOO_LARGE, "the message is too long".into()));
     }
+
+    let mut client = Client::anonymous(Interface::Panel, Some(peer));
+    client.credential = Some("service_signature".to_owned());
+    let sign_in = client.event(EventKind::SignIn, "POST /service/answer");
     provider
         .verify_signature(header(TIME_HEADER), header(SIGNATURE_HEADER), body, panel.services.backend.now())
         .map_err(|message| {
             panel.memory.link_throttle.record_failure(peer);
+            sign_in.clone().failed("invalid_signature").record();
             (StatusCode::UNAUTHORIZED, message.to_string())
         })?;
+    sign_in.record();
 
     let results: ProviderResults =
         serde_json::from_slice(body).map_err(|message| (StatusCode::BAD_REQUEST, message.to_string()))?;

@@ -6,4 +6,5 @@ mod leavers;
 pub mod login;
 mod outdated_requests;
 mod own_account;
+mod security_events;
 pub mod two_users;

@@ -7,7 +7,7 @@ use crate::{
 use registry::{cases, engine::tables::SEALED_VALUE};
 use storage::{Read, codec};
 
-async fn upload(harness: &Harness, user: &str, path: &str, name: &str, content: &str) -> TestResponse {
+pub async fn upload(harness: &Harness, user: &str, path: &str, name: &str, content: &str) -> TestResponse {
     let body = format!(
         "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"{name}\"\r\n\r\n{content}\r\n--b--"
     );

@@ -1,4 +1,4 @@
 //! Abuse reports, cases and registry locks.
 
-mod attachments;
+pub mod attachments;
 pub mod handling;

@@ -168,7 +168,7 @@ impl DraftEditor {
         let by = ctx.current_user()?.user.actor("");
         let services = &ctx.panel.services;
         let command = save.prepare(&ctx.operation_context()?).await?.command;
-        match services.backend.submit(command, by, services.svtrids.next()).await? {
+        match ctx.send(command, by, services.svtrids.next()).await? {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {
                 // This node must catch up before the redirect, or the next page might not find the draft.
                 ctx.latest_view().await;
