@@ -33,6 +33,7 @@ const LOAD_INTERVAL: Duration = Duration::from_micros(200);
 
 /// What is known about the other side of a connection.
 pub(crate) struct Client {
+    pub address: std::net::IpAddr,
     pub rate_limit: RateLimit,
     pub is_tls: bool,
     pub is_http2: bool,

@@ -20,6 +20,7 @@ use registry::{
     verification::{Claim, Claims},
     view::{self, PublicDomain},
 };
+use security_log::{EventKind, Interface, SecurityEvent};
 use storage::View;
 
 use crate::{
@@ -71,13 +72,34 @@ fn keys_of(service: &RdapService) -> Result<&DisclosureKeys, RdapError> {
     service.disclosure.as_ref().ok_or_else(|| RdapError::Forbidden(reason.into()))
 }
 
+/// An event for the security log. It never names the domain, because a request can be secret.
+fn security_event(client: &Client, account: Option<&str>, kind: EventKind) -> SecurityEvent {
+    let mut sender = security_log::Client::anonymous(Interface::Rdap, Some(client.address));
+    sender.user = account.map(|name| format!("requester {name}"));
+    sender.credential = Some("requester_token".to_owned());
+    sender.event(kind, "query")
+}
+
+/// Records a request for data that the account may not have.
+pub(crate) fn record_denial(client: &Client, (name, _): &Account, error: &RdapError) {
+    let reason = match error {
+        RdapError::Forbidden(_) => "not_permitted",
+        RdapError::TooMany { .. } => "throttled",
+        _ => return,
+    };
+    security_event(client, Some(name.as_str()), EventKind::PermissionDenied).failed(reason).record();
+}
+
 /// Checks a token in the newest state, so that one that was replaced never works.
 pub(crate) async fn authenticate<B: Backend>(
     repository: &Repository<'_, B>,
     client: &Client,
     token: &str,
 ) -> Result<Account, RdapError> {
+    let record_failure =
+        |reason: &str| security_event(client, None, EventKind::SignIn).failed(reason).record();
     if !client.is_tls {
+        record_failure("no_tls");
         return Err(RdapError::Forbidden(
             "Tokens are accepted only over HTTPS. Have this one replaced.".into(),
         ));
@@ -85,7 +107,13 @@ pub(crate) async fn authenticate<B: Backend>(
     keys_of(repository.service)?;
     let view = repository.backend.view(Freshness::Linearizable).await?;
     let reason = "The token is not valid. Send it as: Authorization: Bearer ACCOUNT.TOKEN";
-    disclosure::authenticate(&view, token)?.ok_or(RdapError::Unauthorized(reason))
+    let Some((name, account)) = disclosure::authenticate(&view, token)? else {
+        record_failure("invalid_token");
+        return Err(RdapError::Unauthorized(reason));
+    };
+
+    security_event(client, Some(name.as_str()), EventKind::SignIn).record();
+    Ok((name, account))
 }
 
 /// Whether a request names a legal ground for seeing data that is not public.
@@ -106,6 +134,7 @@ struct Prepared {
 pub(crate) async fn respond<B: Backend>(
     request: &Parts,
     &Repository { backend, service }: &Repository<'_, B>,
+    client: &Client,
     account: &Account,
     name: &DomainName,
 ) -> Result<Option<RdapResponse>, RdapError> {
@@ -151,6 +180,8 @@ pub(crate) async fn respond<B: Backend>(
         // The collection is submitted before the response is built, so that nothing is shown if that fails.
         let collect = Command::DisclosureCollect(DisclosureCollect { number, code: hash });
         backend.submit(collect, Actor::System, svtrids.next()).await?;
+        let event = security_event(client, Some(account_name.as_str()), EventKind::DataAccess);
+        event.about([format!("request {number}")]).record();
 
         if let Some(registrant) = &mut domain.registrant {
             std::sync::Arc::make_mut(registrant).disclose(data, fields);

@@ -191,7 +191,8 @@ async fn answer<B: Backend>(
             return Err(RdapError::Unauthorized("A ground needs the token of a requester account."));
         };
         // If there is nothing to disclose, the query gets the public response.
-        let disclosed = Box::pin(disclosure::respond(request, &first, account, name)).await?;
+        let disclosed = Box::pin(disclosure::respond(request, &first, client, account, name)).await;
+        let disclosed = disclosed.inspect_err(|error| disclosure::record_denial(client, account, error))?;
         if let Some(disclosed) = disclosed {
             return Ok(disclosed);
         }

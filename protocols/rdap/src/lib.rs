@@ -43,6 +43,7 @@ pub async fn serve<T: Transport, B: Backend>(
     let rates = listener.rate_limiter();
     let connection = move |stream, peer: Peer, shutdown| {
         let client = connection::Client {
+            address: peer.address.ip(),
             rate_limit: rates.for_client(peer.address.ip()),
             is_tls: T::IS_TLS,
             is_http2: peer.tls_info.is_http2,

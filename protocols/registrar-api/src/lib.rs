@@ -18,6 +18,7 @@ mod reference_page;
 mod request;
 mod resources;
 mod route;
+mod security_events;
 mod server;
 mod update_mask;
 mod values;

@@ -27,7 +27,10 @@ use registry::{
 use std::{
     collections::BTreeMap,
     net::IpAddr,
-    sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicU32},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicU32, AtomicU64},
+    },
     time::Instant,
 };
 use storage::View;
@@ -50,6 +53,8 @@ pub struct Connection {
     pub(crate) address: IpAddr,
     /// Its writes that succeeded since the last one that didn't.
     pub(crate) writes_done: AtomicU32,
+    /// The number of the token of its last request; 0 before the first.
+    pub(crate) last_token: AtomicU64,
 }
 
 /// Counts a request against its registrar's limit until it is dropped.
@@ -71,7 +76,12 @@ impl RegistrarApi {
     }
 
     pub fn connect(self: &Arc<Self>, address: IpAddr) -> Arc<Connection> {
-        Arc::new(Connection { api: self.clone(), address, writes_done: AtomicU32::new(0) })
+        Arc::new(Connection {
+            api: self.clone(),
+            address,
+            writes_done: AtomicU32::new(0),
+            last_token: AtomicU64::new(0),
+        })
     }
 
     fn in_progress(&self) -> MutexGuard<'_, BTreeMap<RegistrarId, u32>> {
@@ -196,12 +206,15 @@ impl Connection {
                 let route = find_route(&method, path).ok().map(|(route, _)| route);
                 let request = format!("{method} {path}");
                 activity.record_not_admitted(self, route, &request, &headers, &problem).await;
+                self.record_failed_sign_in(&headers, &problem).await;
                 return Err(problem);
             }
         };
         activity.begin(route, &caller);
         api.services.note_token_use(&caller.token);
-        caller.ensure_scope(route.scope)?;
+        self.record_sign_in(&caller);
+        let permitted = caller.ensure_scope(route.scope).map_err(Problem::from);
+        permitted.inspect_err(|problem| self.record_denial(&caller, route, object, problem))?;
         let _permit = api.permit(&caller)?;
 
         let scheduler = api.epp.scheduler.register(Some(caller.registrar.0));
@@ -245,7 +258,7 @@ impl Connection {
             });
             let answer = call.run_handler(input).await;
             *activity = call.activity().take();
-            answer
+            answer.inspect_err(|problem| self.record_denial(&call.caller, route, &activity.object, problem))
         };
         scheduler.run(Box::pin(work)).await
     }

@@ -384,7 +384,11 @@ impl<B: Backend> Session<B> {
 
     /// Refuses a login and logs the reason.
     fn login_refused(&mut self, login: &LoginCommand, cause: &LoginFailure, svtrid: SvTrid) -> EppError {
-        info!(%svtrid, client = login.client, peer = %self.peer.address, why = %cause, "login refused");
+        // A clID that is not known to exist may be a password.
+        let is_known =
+            !matches!(cause, LoginFailure::Throttled | LoginFailure::BadCredentials(Credential::Client));
+        let client = if is_known { login.client.as_str() } else { "-" };
+        info!(%svtrid, client, peer = %self.peer.address, why = %cause, "login refused");
         self.login_error(cause)
     }
 

@@ -9,6 +9,7 @@
 mod exchange_log;
 pub mod open_sessions;
 mod revocation;
+pub mod security_events;
 
 use std::{
     sync::Arc,
@@ -253,8 +254,7 @@ impl<B: Backend> Session<B> {
             }
             Ok(EppRequest::Command(command)) => {
                 let kind = command.body.kind();
-                let is_logged = self.service.command_log.is_some();
-                let object = if is_logged { command.body.object_name().to_owned() } else { String::new() };
+                let object = command.body.object_name().to_owned();
                 // Boxed, so that the future of an idle session stays small.
                 let result = Box::pin(self.dispatch(*command, svtrid)).await;
                 Handled { kind, object, result }
@@ -272,6 +272,7 @@ impl<B: Backend> Session<B> {
 
         let sent = transaction.sent.as_slice();
         let arrived = transaction.arrived;
+        self.record_access(kind, &object, &response);
         self.log_exchange(Exchange { kind, object, sent, response: &response, xml: &xml, arrived }).await;
         self.record(kind, &response, started);
 

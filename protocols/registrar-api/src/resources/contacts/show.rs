@@ -74,6 +74,7 @@ pub(super) fn render(call: &Call, view: &View, handle: &str) -> Answer<Contact> 
     };
     let mut success = Success::object(view, body, stored.row, stored.sponsor)?;
     if let Some(data) = data {
+        call.connection.record_view(&call.caller, call.route, &stored.handle);
         success.body.data = Some(PersonalData::new(&data));
         success.tag = success.tag.map(EntityTag::with_personal_data);
     }

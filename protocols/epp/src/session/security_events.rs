@@ -1,0 +1,57 @@
+//! What a session writes to the security log: logins, refused permissions and views of contacts.
+
+use crate::{
+    error::EppError, login::LoginCommand, request_kind::RequestKind, response::Response, session::Session,
+};
+use registry::{Backend, Freshness, Refusal, SvTrid, registrar};
+use security_log::{Client, EventKind, Interface, SecurityEvent};
+
+/// Whether a refusal is for lack of a permission: 2201 is "Authorization error".
+pub fn is_denial(code: u16, refusal: &str) -> bool {
+    code == 2201 || refusal == Refusal::AuthInfoWrong.reason()
+}
+
+impl<B: Backend> Session<B> {
+    pub(crate) async fn record_login(&self, login: &LoginCommand, error: Option<&EppError>, svtrid: SvTrid) {
+        let mut client = self.security_client();
+        if client.registrar.is_none() {
+            client.registrar = self.known_handle(&login.client).await;
+        }
+
+        let mut event = client.event(EventKind::SignIn, "login");
+        match error {
+            Some(error) => event = event.failed(self.login_cause.or(error.refusal).unwrap_or("login_failed")),
+            // A stranger can make any number of certificates, so a failure is not counted by its fingerprint.
+            None => {
+                let certificate = self.client_info().certificate;
+                event.client.credential =
+                    certificate.map(|it| format!("certificate {}", net::Fingerprint(it)));
+            }
+        }
+        SecurityEvent { svtrid: Some(svtrid.to_string()), ..event }.record();
+    }
+
+    /// Records a command after the login, if it was denied or showed a contact.
+    pub(super) fn record_access(&self, kind: RequestKind, object: &str, response: &Response) {
+        let refusal = response.refusal().unwrap_or("not_permitted");
+        let event = |event_kind| self.security_client().event(event_kind, kind.as_str()).about([object]);
+
+        if kind != RequestKind::Login && is_denial(response.code().number(), refusal) {
+            event(EventKind::PermissionDenied).failed(refusal).record();
+        } else if kind == RequestKind::ContactInfo && response.result.is_ok() {
+            event(EventKind::DataAccess).record();
+        }
+    }
+
+    fn security_client(&self) -> Client {
+        let registrar = self.client.as_ref().map(|client| client.handle.clone());
+        Client { registrar, ..Client::anonymous(Interface::Epp, Some(self.peer.address.ip())) }
+    }
+
+    /// A clID that no registrar has may be a password. This reads only the node's own state.
+    async fn known_handle(&self, claimed: &str) -> Option<String> {
+        let view = self.backend.view(Freshness::Local).await.ok()?;
+        let (_, found) = registrar::by_handle(&view, claimed).ok()??;
+        Some(found.handle)
+    }
+}
