@@ -2,4 +2,5 @@
 
 mod credentials;
 mod registrar_access;
+mod security_log;
 mod user_certificates;

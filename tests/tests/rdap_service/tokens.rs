@@ -22,6 +22,7 @@ fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
     registry.set_policy("test", &[("rdap_search", "\"token\"")]);
     assert_eq!(status(format!("{voter}domains?name=*"), &[]), 401);
     assert_eq!(status(format!("{voter}domains?name=*"), &["-H", "Authorization: Bearer police.wrong"]), 401);
+    registry.wait_logged(r#""address":"127.0.0.1","action":"query","reason":"invalid_token""#);
     assert_eq!(status(format!("{edge}domains?name=*"), &with_token), 403);
     assert_eq!(status(format!("http://{}/domains?name=*", registry.at(1, 7080)), &with_token), 403);
     let found = curl(&registry, &format!("{voter}domains?name=*"), &with_token);
@@ -83,6 +84,10 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
         assert!(!curl(&registry, &url, &[]).body.contains("Robin"));
     }
     assert_eq!(requests(), 3);
+    let client =
+        r#""user":"requester police","credential":"requester_token","address":"127.0.0.1","action":"query""#;
+    registry.wait_logged(&format!(r#"{client},"reason":"not_permitted"}}"#));
+    registry.wait_logged(&format!(r#"{client},"objects":["request "#));
     assert!(!ask("ground=crime&fields=email").body.contains("Robin"));
     // Each request is confirmed to the authority. Only the one without secrecy is told to the registrant.
     server.wait_for(5);

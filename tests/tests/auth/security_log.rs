@@ -1,0 +1,113 @@
+//! The security log of a real node, read as its page in the manual says. The panel's lines have tests of their own.
+
+use crate::interfaces::released_routes;
+use serde_json::Value;
+use std::{fs, process::Command};
+use tests::{admin_cli::admin, api_client::ApiClient, epp_session::Session, test_cluster::TestCluster};
+
+const PAGE: &str = include_str!("../../../docs/how-to/security-log.md");
+const HANDLE: &str = "demo-holder";
+
+fn collect(registry: &TestCluster) -> Vec<Value> {
+    fs::write(registry.data_dir.join("node-1.log"), registry.log()).unwrap();
+    let command = PAGE.lines().map(str::trim).find(|line| line.starts_with("sed ")).unwrap();
+    assert!(
+        Command::new("sh").args(["-c", command]).current_dir(&registry.data_dir).status().unwrap().success()
+    );
+
+    let lines = fs::read_to_string(registry.data_dir.join("security.jsonl")).unwrap();
+    lines.lines().map(|line| serde_json::from_str(line).expect(line)).collect()
+}
+
+fn to_text(line: &Value) -> String {
+    let fields = ["interface", "event", "outcome", "user", "registrar", "address", "action", "reason"];
+    let objects = line["objects"].as_array().into_iter().flatten();
+    let values = fields.iter().map(|field| &line[*field]).chain(objects);
+    values.filter_map(Value::as_str).collect::<Vec<_>>().join(", ")
+}
+
+fn use_admin_api(registry: &TestCluster) {
+    let config = registry.data_dir.join("cluster.toml");
+    admin(registry, "user add ada --role support --no-panel");
+    registry.admin(1, &["user", "certificate", "issue", "ada", "--config", config.to_str().unwrap()]);
+    let as_ada = |line: &str| {
+        registry.try_admin_remote(1, &registry.data_dir.join("admin-ada"), &Vec::from_iter(line.split(' ')))
+    };
+
+    as_ada("user list");
+    as_ada(&format!("contact show {HANDLE} --reason ticket"));
+    as_ada("domain move example.test --to beta --reason ticket");
+    admin(registry, "user remove ada");
+    as_ada("tld list");
+    admin(registry, "data check");
+
+    // It fails after its response has begun.
+    let subject = r#"{"subject": {"emails": ["nobody@holder.example"], "reason": "ticket"}}"#;
+    released_routes::call(registry, "POST", "/v1/privacy/erase-stream", subject);
+}
+
+fn use_epp(registry: &TestCluster) {
+    let mut session = Session::try_open_from([127, 0, 0, 9].into(), registry.at(1, 7700)).unwrap();
+    session.try_login("alpha-secret", "swapped-fields").unwrap();
+    session.try_login("ALPHA", "Wrong-Pass-77").unwrap();
+    session.login("alpha", "alpha-secret");
+
+    let info = format!(
+        "<info><contact:info xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\">\
+         <contact:id>{HANDLE}</contact:id></contact:info></info>"
+    );
+    session.expect(&info, 1000);
+    registry.session(1, "beta").expect(&info, 2201);
+}
+
+#[test]
+fn each_interface_says_who_did_what_from_where() {
+    // Less detail must not turn the security log off.
+    let mut registry = TestCluster::start_logging(1, 0, "warn,epp=info");
+    use_admin_api(&registry);
+    use_epp(&registry);
+
+    let request = format!("GET /contacts/{HANDLE}");
+    let api = ApiClient::new(&registry, 1, "alpha");
+    assert_eq!(api.send(&request, &Value::Null).status, 200);
+    assert_eq!(ApiClient::new(&registry, 1, "beta").send(&request, &Value::Null).status, 403);
+    let stranger = ApiClient { token: "nmg_guessed".into(), ..api };
+    for _ in 0..25 {
+        assert_eq!(stranger.send(&request, &Value::Null).status, 401);
+    }
+
+    // The node writes its sums when it stops.
+    assert!(registry.stop(), "{}", registry.log());
+    let lines = collect(&registry);
+    let texts: Vec<String> = lines.iter().map(to_text).collect();
+    for expected in [
+        "admin, action, success, owner of node 1, person_add, ada",
+        "admin, permission_denied, failure, ada, 127.0.0.1, person/list, not_permitted",
+        "admin, data_access, success, ada, 127.0.0.1, contact_look, demo-holder",
+        "admin, action, pending, ada, 127.0.0.1, approval_request, domain_move example.test, approval 1",
+        "admin, sign_in, failure, ada, 127.0.0.1, connect, no_access",
+        "admin, action, success, owner of node 1, data/check",
+        "admin, action, failure, owner of node 1, privacy/erase-stream, nothing_to_erase",
+        "epp, sign_in, failure, 127.0.0.9, login, login_unknown_client",
+        "epp, sign_in, failure, alpha, 127.0.0.9, login, login_wrong_password",
+        "epp, sign_in, success, alpha, 127.0.0.9, login",
+        "epp, data_access, success, alpha, 127.0.0.9, contact:info, demo-holder",
+        "epp, permission_denied, failure, beta, 127.0.0.1, contact:info, not_sponsor, demo-holder",
+        "registrar_api, sign_in, success, alpha, 127.0.0.1, connect",
+        "registrar_api, data_access, success, alpha, 127.0.0.1, contact:info, demo-holder",
+        "registrar_api, permission_denied, failure, beta, 127.0.0.1, contact:info, not_sponsor, demo-holder",
+    ] {
+        assert_eq!(texts.iter().filter(|text| *text == expected).count(), 1, "{expected} in {texts:#?}");
+    }
+
+    let guesses = lines.iter().filter(|line| line["reason"] == "api_token_invalid");
+    let counts: Vec<u64> = guesses.map(|line| line["count"].as_u64().unwrap_or(1)).collect();
+    assert!(counts.len() < 25 && counts.iter().sum::<u64>() == 25, "{counts:?}");
+
+    // The banner of `dev` has the passwords, but no level.
+    for line in registry.log().lines().filter(|line| line.contains(" INFO ")) {
+        for secret in ["alpha-secret", "Wrong-Pass", "nmg_", "Robin", "holder.example"] {
+            assert!(!line.contains(secret), "{line}");
+        }
+    }
+}
