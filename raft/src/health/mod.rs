@@ -8,6 +8,8 @@ pub(crate) mod connectivity;
 pub(crate) mod disk;
 pub(crate) mod voters;
 
+pub(crate) use registry::cluster::quorum::is_majority;
+
 use crate::type_config::TypeConfig;
 use backlog::Backlog;
 use disk::{DiskHealth, DiskMonitor};
@@ -73,9 +75,4 @@ impl<C: TypeConfig> Measurements<C> {
     pub(crate) fn quorum_sync(&self) -> Duration {
         self.voters.quorum_sync(self.disk.expected_sync())
     }
-}
-
-/// Whether `ids` include a majority of each set of voters. There are two sets while the voters change.
-pub(crate) fn is_majority(configs: &[BTreeSet<u64>], ids: &BTreeSet<u64>) -> bool {
-    configs.iter().all(|voters| voters.intersection(ids).count() > voters.len() / 2)
 }
