@@ -22,8 +22,10 @@ use crate::{
     log::store::{LogStore, LoggedEntry, read_commands},
     log_conflict::guard::{ConflictGuard, LogConflict},
     membership::{
+        address_change::Announcement,
         bootstrap::InitialMember,
         members::{Members, MembershipError},
+        voter_facts,
     },
     network::{Network, PeerCallError},
     non_consensus_requests::{self, AppRequestError, Handler, RequestHandler},
@@ -44,6 +46,7 @@ use crate::{
     write_budgets::WriteBudgets,
 };
 use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
+use registry::cluster::quorum::VoterFacts;
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
@@ -247,10 +250,13 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.members.join(own, contacts, initial_members).await
     }
 
-    /// Tells the cluster that this node's address for its peers is `raft`, if the membership has another. `listed` says
-    /// where other nodes may be if they moved too. Returns once the membership is right.
+    /// Tells the cluster that this node's address for its peers is `raft`. Call it at each start. `listed` says where
+    /// other nodes may be if they moved too. Returns once the leader has confirmed it, or this process has turned out to
+    /// be a copy of a running node. A copy stands for no election.
     pub async fn announce_address(&self, raft: &str, listed: &BTreeMap<u64, String>) {
-        self.inner.members.announce(raft, listed).await;
+        if self.inner.members.announce(raft, listed).await == Announcement::Duplicate {
+            self.begin_shutdown();
+        }
     }
 
     pub fn id(&self) -> u64 {
@@ -286,6 +292,30 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
 
     pub fn voters(&self) -> BTreeSet<u64> {
         self.inner.node.voters().into_iter().collect()
+    }
+
+    /// The sets of voters that each need a majority: two while the voters change. This node's log may be behind, so the
+    /// voters in the status of its `leader` count too.
+    pub fn voter_sets(&self, leader: Option<&RaftStatus>) -> Vec<BTreeSet<u64>> {
+        let mut sets = self.inner.node.configs();
+        sets.extend(leader.map(|leader| leader.voters.clone()).filter(|voters| *voters != self.voters()));
+        sets
+    }
+
+    /// What this node knows about its own use to a majority.
+    pub fn voter_facts(&self) -> VoterFacts {
+        voter_facts::own(&self.inner.node, &self.inner.eligibility)
+    }
+
+    /// Waits until a majority of the voters without `removed` has stored a new entry, for at most 7 s. After that, the
+    /// reports also show a disk that had only just begun to hang.
+    pub async fn wait_for_new_entry(&self, removed: u64) {
+        voter_facts::wait_for_new_entry(&self.inner.node, &self.inner.eligibility, removed).await;
+    }
+
+    /// Where this node connects to a member. During a move, the membership still has another address.
+    pub fn address_of(&self, id: u64) -> Option<String> {
+        self.inner.node.members().remove(&id).map(|member| member.raft)
     }
 
     pub fn incarnation(&self) -> u128 {
@@ -421,7 +451,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// It doesn't answer within `limit`.
     pub async fn status_of(&self, id: u64, limit: Duration) -> Result<RaftStatus, PeerCallError> {
         if id == self.id() {
-            return Ok(self.status());
+            return Ok(self.inner.eligibility.fresh_status());
         }
         let status: RaftStatus = self.inner.node.call(id, &PeerRequest::Status, limit).await?;
         match status.id == id {

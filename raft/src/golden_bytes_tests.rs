@@ -65,6 +65,7 @@ impl Sample {
             "TransferLeader" => self.assert_is_response::<Result<(), TransferLeaderError<LiveConfig>>>(),
             "Submit" | "SubmitCharged" => self.assert_is_response::<SubmitResponse>(),
             "ReadIndex" => self.assert_is_response::<ReadIndex>(),
+            "Address" => self.assert_is_response::<peer::messages::ClaimedAddress>(),
             "Hello" => self.assert_is_response::<Hello>(),
             "Status" => self.assert_is_response::<RaftStatus>(),
             "HandOver" | "Expel" | "Moved" => self.assert_is_response::<Result<(), RemoteError>>(),

@@ -20,7 +20,7 @@ pub enum TrafficClass {
     Read,
     /// Parts of a snapshot.
     Snapshot,
-    /// Large probes between voters. If they get stuck, nothing else waits behind them.
+    /// Large probes between voters, and checks of addresses. If they get stuck, nothing else waits behind them.
     Probe,
 }
 

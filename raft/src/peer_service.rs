@@ -5,10 +5,11 @@ use crate::{
     cluster::{Cluster, Inner},
     leadership::handover::{self, LeaderTransferError},
     log_conflict::guard::ConflictError,
+    membership::members::MembershipError,
     network::{Network, PeerService, RemoteError},
     peer::{
         self,
-        messages::{AppendResponse, HintedResponse, PeerRequest, VoteRequest},
+        messages::{AppendResponse, HintedResponse, JoinRequest, JoinResponse, PeerRequest, VoteRequest},
         snapshot_parts::Encoding,
     },
     repair::source::{RepairOffer, SourceError},
@@ -128,7 +129,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Follows => encode_value(&self.node.voted_for()),
             PeerRequest::LeaderGone { leader } => encode_value(&self.failover.agreement(leader)),
             PeerRequest::Hello => encode_value(&self.members.bootstrap.hello(&self.node, from)),
-            PeerRequest::Status => encode_value(&self.eligibility.status()),
+            PeerRequest::Status => encode_value(&self.eligibility.fresh_status()),
             PeerRequest::Time => {
                 self.eligibility.inbound.record_probe(from);
                 encode_value(&self.eligibility.reply())
@@ -169,10 +170,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Application { bytes } => {
                 encode_as_value(self.handler.run(&self.node, from, bytes).await)
             }
-            PeerRequest::Moved { raft } => {
-                encode_as_value(self.members.handle_address_change(from, raft).await)
-            }
-            PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
+            PeerRequest::Moved { raft } => encode_as_value(self.clone().learn_address(from, raft).await),
+            PeerRequest::Address => encode_value(&self.members.own_address.get()),
+            PeerRequest::Join(join) => encode_value(&self.clone().admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
     }
@@ -296,6 +296,20 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             }
             self.repairs.begin(to, min_index).await
         })
+    }
+
+    /// Boxed like [`Inner::offer_state`].
+    fn admit(self: Arc<Self>, from: u64, request: JoinRequest) -> BoxFuture<'static, JoinResponse> {
+        Box::pin(async move { self.members.admit(from, request, &self.eligibility).await })
+    }
+
+    /// Boxed like [`Inner::offer_state`].
+    fn learn_address(
+        self: Arc<Self>,
+        from: u64,
+        raft: String,
+    ) -> BoxFuture<'static, Result<(), MembershipError>> {
+        Box::pin(async move { self.members.handle_address_change(from, raft).await })
     }
 
     fn withdraw_if_lost(&self, leader: Vote, index: u64) -> io::Result<()> {

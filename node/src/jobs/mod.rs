@@ -147,7 +147,7 @@ impl Jobs {
         self.job_registry.register(name, spec).only_while(move || may_act_externally(&cluster))
     }
 
-    /// Tells the cluster if this node has moved, and then ends. `cluster.toml` says where others may be, if they moved too.
+    /// Tells the cluster this node's address, and then ends. `cluster.toml` says where others may be, if they moved too.
     async fn announce_address(self, file: ClusterFile) {
         let listed = file.nodes.iter().map(|(id, node)| (*id, node.addresses.raft.to_string())).collect();
         let address = file.nodes[&self.cluster.id()].addresses.raft.to_string();

@@ -90,6 +90,12 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
         RaftStatus::collect(&self.node, &self.clocks)
     }
 
+    /// The same for a guard. Just after a pause, no probe has found the clock's jump yet.
+    pub(crate) fn fresh_status(&self) -> RaftStatus {
+        self.clocks.check(&self.node);
+        self.status()
+    }
+
     /// From now on this node stands for no election and accepts no leadership.
     pub(crate) fn begin_shutdown(&self) {
         self.shutting_down.store(true, Ordering::Relaxed);

@@ -16,7 +16,7 @@ use crate::{
     network::{Network, PeerCallError, TrafficClass},
     peer::messages::PeerRequest,
     shared_node_state::Node,
-    type_config::TypeConfig,
+    type_config::{NodeInfo, TypeConfig},
 };
 use futures_util::future::{join, join_all};
 use openraft::type_config::TypeConfigExt;
@@ -191,8 +191,16 @@ async fn send_large_probes<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>) {
 
 async fn send_large_probe<C: TypeConfig, N: Network>(node: &Node<C, N>, id: u64) {
     let Some(address) = node.members().remove(&id) else { return };
-    let request = PeerRequest::Probe { padding: vec![0; LARGE_PROBE_BYTES] };
-    let response =
-        node.call_on::<VoterReport>(TrafficClass::Probe, id, &address, &request, LARGE_PROBE_TIMEOUT).await;
+    let response = large_probe(node, id, &address).await;
     node.measured.voters.record_large_probe(id, response.is_ok());
+}
+
+/// Asks a peer for its report, with a message of several packets.
+pub(crate) async fn large_probe<C: TypeConfig, N: Network>(
+    node: &Node<C, N>,
+    id: u64,
+    address: &NodeInfo,
+) -> Result<VoterReport, PeerCallError> {
+    let request = PeerRequest::Probe { padding: vec![0; LARGE_PROBE_BYTES] };
+    node.call_on(TrafficClass::Probe, id, address, &request, LARGE_PROBE_TIMEOUT).await
 }

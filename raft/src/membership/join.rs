@@ -1,5 +1,5 @@
 //! How a node joins a cluster that it did not bootstrap. It asks the leader until it has its allocated role. The leader
-//! adds it as a learner, and makes it a voter once it has caught up.
+//! adds it as a learner, and makes it a voter once it has proved itself (`promotion`).
 //!
 //! The replicated list of nodes (`registry::cluster::node`) decides who may join. For initial learners the list of
 //! initial members does.
@@ -12,6 +12,7 @@ use super::{
     members::Members,
 };
 use crate::{
+    leadership::{eligibility::Eligibility, probes::large_probe},
     network::{Network, PeerCallError},
     peer::messages::{Hello, JoinRequest, JoinResponse, PeerRequest},
     startup_checks::StartError,
@@ -25,19 +26,15 @@ use registry::{
     },
     engine::feature_level,
 };
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 /// How long the leader may take to answer. A change of the membership continues after that.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(4);
 /// How long the leader may take to apply what it has confirmed.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
-/// The log says what the node waits for, once in this many rounds.
-const LOG_EVERY: u64 = 50;
-const LOG_AT: u64 = 10;
+/// When the log first says what the node waits for, and how often after that.
+const LOG_AFTER: Duration = Duration::from_secs(2);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 impl<C: TypeConfig, N: Network> Members<C, N> {
     /// Asks for this node's role until it has it.
@@ -48,13 +45,26 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         initial_members: &BTreeMap<u64, InitialMember>,
     ) -> Result<(), StartError> {
         self.bootstrap.set_initial_members(initial_members);
-        if self.bootstrap.is_consensus_allowed() && self.has_role(self.node.id, own.role) {
+        let has_role = if own.role == RaftRole::Voter {
+            self.has_committed_vote()
+        } else {
+            self.has_role(self.node.id, own.role)
+        };
+        if self.bootstrap.is_consensus_allowed() && has_role {
             return Ok(());
         }
         let incarnation = self.node.incarnation;
         let release = self.node.release.clone();
         let request = JoinRequest { role: own.role, raft: own.raft, incarnation, release };
-        let mut attempt = JoinAttempt { members: self, request, contacts, turn: 0, leader: None };
+        let mut attempt = JoinAttempt {
+            members: self,
+            request,
+            contacts,
+            turn: 0,
+            leader: None,
+            is_learning: false,
+            probed: None,
+        };
         attempt.run().await
     }
 }
@@ -65,110 +75,170 @@ struct JoinAttempt<'a, C: TypeConfig, N: Network> {
     contacts: BTreeMap<u64, String>,
     turn: usize,
     leader: Option<(u64, String)>,
+    is_learning: bool,
+    /// The last voter that a large message has reached.
+    probed: Option<u64>,
+}
+
+/// What one round of requests has come to.
+enum Progress {
+    Member,
+    /// A voter has named the leader.
+    Redirected,
+    WaitsFor(String),
 }
 
 impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
     async fn run(&mut self) -> Result<(), StartError> {
-        let bootstrap = &self.members.bootstrap;
         let id = self.members.node.id;
-        let mut rounds = 0_u64;
-        let mut learns = false;
         if !self.contacts.keys().any(|contact| *contact != id) {
             return Err(StartError::Config(format!("node {id} knows no other node that it could ask")));
         }
 
+        let mut log_at = C::now() + LOG_AFTER;
         loop {
-            rounds += 1;
-            let (to, at) = self.next().await;
-            let waits_for = match self.request_join(to, &at).await {
-                Ok(JoinResponse::Member) => {
-                    bootstrap.allow_consensus();
-                    tracing::info!(role = %self.request.role, "this node is a member of the cluster");
-                    return Ok(());
-                }
-                Ok(JoinResponse::Learning { behind }) => {
-                    bootstrap.allow_consensus();
-                    if !learns {
-                        tracing::info!(leader = to, behind, "added to the cluster; catching up");
-                    }
-                    learns = true;
-                    self.leader = Some((to, at));
-                    format!("this node lacks {behind} entries of node {to}")
-                }
-                Ok(JoinResponse::NotLeader(leader)) => {
-                    let known = leader.is_some() && self.leader != leader;
-                    self.leader = leader;
-                    if known {
-                        continue;
-                    }
-                    format!("node {to} does not lead and knows no leader that answers")
-                }
-                Ok(JoinResponse::Later(reason)) => reason,
-                Ok(JoinResponse::LogLost) => return Err(StartError::LogLost { id, known_by: Some(to) }),
-                Ok(JoinResponse::Removed) => return Err(StartError::Removed { id }),
-                Ok(JoinResponse::Refused(reason)) => return Err(StartError::NotAdmitted { id, reason }),
-                Err(error) => {
-                    self.leader = None;
-                    format!("node {to} at {at}: {error}")
-                }
+            let waits_for = match self.round().await? {
+                Progress::Member => break,
+                Progress::Redirected => continue,
+                Progress::WaitsFor(reason) => reason,
             };
-
-            if rounds % LOG_EVERY == LOG_AT {
+            if C::now() >= log_at {
+                log_at = C::now() + LOG_INTERVAL;
                 tracing::warn!(waits_for, "this node does not have its role in the cluster yet");
             }
             C::sleep(ROUND_INTERVAL).await;
         }
+
+        self.members.bootstrap.allow_consensus();
+        tracing::info!(role = %self.request.role, "this node is a member of the cluster");
+        Ok(())
+    }
+
+    async fn round(&mut self) -> Result<Progress, StartError> {
+        let members = self.members;
+        let id = members.node.id;
+        // The leader may be gone before it has answered. If this node succeeds it, nobody ever will.
+        if members.has_committed_vote() {
+            return Ok(Progress::Member);
+        }
+
+        if members.node.members().is_empty() && self.leader.is_none() {
+            self.discover_voters().await?;
+        }
+        let Some((to, at)) = self.next() else {
+            let voters: Vec<_> = self.contacts.keys().collect();
+            return Ok(Progress::WaitsFor(format!(
+                "more than half of the voters {voters:?} must say who belongs to the cluster"
+            )));
+        };
+
+        let waits_for = match self.request_join(to, &at).await {
+            Ok(JoinResponse::Member) => return Ok(Progress::Member),
+            Ok(JoinResponse::Learning { behind }) => {
+                members.bootstrap.allow_consensus();
+                if !std::mem::replace(&mut self.is_learning, true) {
+                    tracing::info!(leader = to, behind, "added to the cluster; catching up");
+                }
+                self.leader = Some((to, at));
+                format!(
+                    "this node lacks {behind} entries of node {to}, which must be able to connect to {}",
+                    self.request.raft
+                )
+            }
+            Ok(JoinResponse::NotLeader(leader)) => {
+                let is_news = leader.is_some() && self.leader != leader;
+                self.leader = leader.filter(|(leader, _)| *leader != id);
+                if is_news && self.leader.is_some() {
+                    return Ok(Progress::Redirected);
+                }
+                format!("node {to} does not lead and knows no leader that answers")
+            }
+            Ok(JoinResponse::Later(reason)) => reason,
+            Ok(JoinResponse::LogLost) => return Err(StartError::LogLost { id, known_by: Some(to) }),
+            Ok(JoinResponse::Removed) => return Err(StartError::Removed { id }),
+            Ok(JoinResponse::Refused(reason)) => return Err(StartError::NotAdmitted { id, reason }),
+            Err(error) => {
+                self.leader = None;
+                format!("node {to} at {at}: {error}")
+            }
+        };
+        Ok(Progress::WaitsFor(waits_for))
     }
 
     /// Whom to ask next: the leader that a voter named, otherwise one voter after the other.
-    async fn next(&mut self) -> (u64, String) {
-        let members = self.members;
-        if let Some(leader) = self.leader.as_ref().filter(|(id, _)| *id != members.node.id) {
-            return leader.clone();
+    fn next(&mut self) -> Option<(u64, String)> {
+        if self.leader.is_some() {
+            return self.leader.clone();
         }
-
-        let mut rounds = 0_u64;
-        loop {
-            if members.node.members().is_empty() {
-                self.discover_voters().await;
-            }
-            let voters = members.known_voters();
-            self.turn += 1;
-            if let Some((id, voter)) = voters.iter().nth(self.turn % voters.len().max(1)) {
-                return (*id, voter.raft.clone());
-            }
-
-            rounds += 1;
-            if rounds % LOG_EVERY == LOG_AT {
-                let voters: Vec<_> = self.contacts.keys().collect();
-                tracing::warn!(
-                    ?voters,
-                    "waiting for more than half of these voters to say who belongs to the cluster"
-                );
-            }
-            C::sleep(ROUND_INTERVAL).await;
-        }
+        let voters = self.members.trusted_voters();
+        self.turn += 1;
+        let (id, voter) = voters.iter().nth(self.turn % voters.len().max(1))?;
+        Some((*id, voter.raft.clone()))
     }
 
     /// Asks the voters that this node was told about who votes now.
-    async fn discover_voters(&self) {
+    async fn discover_voters(&self) -> Result<(), StartError> {
         let members = self.members;
         let named = self.contacts.iter().filter(|(id, _)| **id != members.node.id);
         let named: BTreeMap<u64, NodeInfo> =
             named.map(|(id, at)| (*id, NodeInfo { raft: at.clone(), ..NodeInfo::default() })).collect();
-        let hellos: Vec<Hello> = members.hellos(&named).await.into_values().collect();
-        if let Some((voters, term)) = agreed_voters(named.len(), &hellos) {
-            members.bootstrap.introduce(voters, term);
+        let mut hellos = members.hellos(&named).await;
+
+        // They may have moved since the invitation.
+        let mut moved = BTreeMap::new();
+        for (id, at) in members.configured_voters.get().into_iter().flatten() {
+            if !hellos.contains_key(id) && named.get(id).is_some_and(|voter| voter.raft != *at) {
+                moved.insert(*id, NodeInfo { raft: at.clone(), ..NodeInfo::default() });
+            }
         }
+        hellos.extend(members.hellos(&moved).await);
+
+        let all: Vec<Hello> = hellos.values().cloned().collect();
+        let Some((voters, term)) = agreed_voters(named.len(), &all) else { return Ok(()) };
+
+        hellos.retain(|id, _| voters.contains_key(id));
+        members.bootstrap.introduce(voters, term);
+
+        // A leader of 0.7.0 can promote a node that has no entry. No leader can admit it again without its vote.
+        if self.request.role == RaftRole::Voter
+            && is_own_log_listed(members.node.id, self.request.incarnation, &hellos)?
+        {
+            members.bootstrap.allow_consensus();
+        }
+        Ok(())
     }
 
-    async fn request_join(&self, to: u64, at: &str) -> Result<JoinResponse, PeerCallError> {
+    async fn request_join(&mut self, to: u64, at: &str) -> Result<JoinResponse, PeerCallError> {
+        let node = &self.members.node;
         let there = NodeInfo { raft: at.to_owned(), ..NodeInfo::default() };
-        self.members
-            .node
-            .call_at(to, &there, &PeerRequest::Join(self.request.clone()), RESPONSE_TIMEOUT)
-            .await
+
+        // The leader can test only its own direction. A refusal has arrived, and so passes.
+        let may_be_promoted =
+            self.request.role == RaftRole::Voter && self.members.bootstrap.is_consensus_allowed();
+        if may_be_promoted && self.probed != Some(to) {
+            match large_probe(node, to, &there).await {
+                Ok(_) | Err(PeerCallError::Refused(_)) => self.probed = Some(to),
+                Err(PeerCallError::Lost(_)) => {
+                    return Err(PeerCallError::Lost("a large message was lost; check the link's MTU".into()));
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        node.call_at(to, &there, &PeerRequest::Join(self.request.clone()), RESPONSE_TIMEOUT).await
     }
+}
+
+/// Whether voters list node `id` with this log. An empty log may have replaced a lost one, and then must never vote.
+fn is_own_log_listed(id: u64, incarnation: u128, hellos: &BTreeMap<u64, Hello>) -> Result<bool, StartError> {
+    let mut is_listed = false;
+    for (voter, hello) in hellos {
+        let Some(member) = hello.members.get(&id) else { continue };
+        if member.incarnation != incarnation {
+            return Err(StartError::LogLost { id, known_by: Some(*voter) });
+        }
+        is_listed = true;
+    }
+    Ok(is_listed)
 }
 
 /// The nodes that more than half of the `named` voters call a voter, and a term that at least one honest voter has
@@ -201,8 +271,18 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         membership.get_node(&id).is_some() && (role != RaftRole::Voter || votes)
     }
 
+    /// Whether this node votes for good. A promotion that is lost with its leader must be asked for again.
+    fn has_committed_vote(&self) -> bool {
+        self.has_role(self.node.id, RaftRole::Voter) && self.ensure_committed().is_ok()
+    }
+
     /// Answers a node that wants to join.
-    pub(crate) async fn admit(self: &Arc<Self>, from: u64, request: JoinRequest) -> JoinResponse {
+    pub(crate) async fn admit(
+        self: &Arc<Self>,
+        from: u64,
+        request: JoinRequest,
+        eligibility: &Eligibility<C, N>,
+    ) -> JoinResponse {
         if self.is_removed(from) {
             return JoinResponse::Removed;
         }
@@ -229,7 +309,11 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
 
         match self.node.members().remove(&from) {
             Some(member) if member.incarnation != request.incarnation => JoinResponse::LogLost,
-            Some(member) => self.promote(from, member.role).await,
+            Some(member) if !self.has_role(from, member.role) => self.promote(from, eligibility).await,
+            Some(_) => match self.ensure_committed() {
+                Ok(()) => JoinResponse::Member,
+                Err(error) => JoinResponse::Later(error.to_string()),
+            },
             None => match self.may_join(from, request.role) {
                 Ok(()) => self.add_learner(from, request).await,
                 Err(refusal) => refusal,
@@ -268,27 +352,6 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
                 } else {
                     JoinResponse::Member
                 }
-            }
-            Err(error) => JoinResponse::Later(error.to_string()),
-        }
-    }
-
-    /// Makes a learner a voter, if that is its role and it has caught up.
-    async fn promote(self: &Arc<Self>, id: u64, role: RaftRole) -> JoinResponse {
-        if self.has_role(id, role) {
-            return JoinResponse::Member;
-        }
-        if let Err(error) = self.finish_change().await {
-            return JoinResponse::Later(error.to_string());
-        }
-        let behind = self.node.last_log().saturating_sub(self.node.matched(id));
-        if self.node.is_lagging(id) {
-            return JoinResponse::Learning { behind };
-        }
-        match self.change(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await {
-            Ok(()) => {
-                tracing::info!(node = id, "caught up; votes from now on");
-                JoinResponse::Member
             }
             Err(error) => JoinResponse::Later(error.to_string()),
         }
@@ -349,6 +412,16 @@ mod tests {
         let (voters, term) = agreed_voters(3, &[honest(), forged, honest()]).unwrap();
         let listened: Vec<_> = voters.iter().map(|(id, voter)| (*id, voter.raft.clone())).collect();
         assert_eq!((listened, term), (vec![(1, at(1)), (2, at(2))], 7));
+    }
+
+    #[test]
+    fn an_empty_log_votes_only_if_the_voters_list_its_incarnation() {
+        let hellos = BTreeMap::from([(1, hello(7, &[(1, RaftRole::Voter, 1), (2, RaftRole::Voter, 2)]))]);
+        let listed = NodeInfo::default().incarnation;
+        assert!(is_own_log_listed(2, listed, &hellos).unwrap());
+        assert!(!is_own_log_listed(3, listed, &hellos).unwrap());
+        let lost = is_own_log_listed(2, listed + 1, &hellos);
+        assert!(matches!(lost, Err(StartError::LogLost { id: 2, known_by: Some(1) })), "{lost:?}");
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Who belongs to the cluster: changes of the membership, one at a time, and whose requests are answered.
 //!
 //! A certificate of the cluster is not enough: only members get answers. Until a node has a membership, it also answers
-//! the voters that it was told about. Anybody else may only send `Hello`, `Time` and `Join`. So a removed node is
+//! the voters that it was told about. Anybody else may only send introductions, such as `Join`. So a removed node is
 //! excluded although its certificate is still valid. `peer/validation.rs` checks what members send.
 
 use super::bootstrap::Bootstrap;
@@ -57,6 +57,14 @@ pub enum MembershipError {
     NotAMember(u64),
     #[error("node {0} has just moved to another address")]
     MovedRecently(u64),
+    #[error("another process of node {id} runs at {at}; never start a copy of a node")]
+    AddressInUse { id: u64, at: String },
+    #[error(
+        "node {by} can't connect to {at}; open that port, or restore the old address in cluster.toml ({error})"
+    )]
+    AddressUnreachable { by: u64, at: String, error: PeerCallError },
+    #[error("no other member has reached the leader at {0}")]
+    AddressUnconfirmed(String),
     #[error("this node is stopping")]
     Stopping,
     /// openraft's message.
@@ -149,6 +157,8 @@ pub(crate) struct Members<C: TypeConfig, N: Network> {
     pub(crate) bootstrap: Bootstrap,
     /// With their addresses.
     pub(crate) configured_voters: OnceLock<BTreeMap<u64, String>>,
+    /// The address that this process announces.
+    pub(crate) own_address: OnceLock<String>,
     unknown_peers: UnknownPeers,
     /// This node is changing the membership.
     changing: AtomicBool,
@@ -168,6 +178,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             node,
             bootstrap,
             configured_voters: OnceLock::new(),
+            own_address: OnceLock::new(),
             unknown_peers,
             changing: AtomicBool::new(false),
         }
@@ -231,7 +242,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// The known voters, and configured ones that came after this node's log ends.
-    fn trusted_voters(&self) -> BTreeMap<u64, NodeInfo> {
+    pub(super) fn trusted_voters(&self) -> BTreeMap<u64, NodeInfo> {
         let mut voters = self.known_voters();
         // A node that is joining goes by the majority of those that it was told about.
         let members = self.node.members();
@@ -337,6 +348,16 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         }
     }
 
+    /// Fails while the membership known here could still be lost with its leader.
+    pub(super) fn ensure_committed(&self) -> Result<(), MembershipError> {
+        let (index, _) = self.node.membership();
+        let committed = self.node.raft.metrics().borrow_watched().local_committed.map(|id| id.index);
+        if self.changing.load(Ordering::Acquire) || committed < index {
+            return Err(MembershipError::InProgress);
+        }
+        Ok(())
+    }
+
     /// Completes a change of voters whose leader is gone after the first step.
     pub(crate) async fn finish_change(self: &Arc<Self>) -> Result<(), MembershipError> {
         let joint = {
@@ -362,7 +383,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         let voters = self.node.voters();
         let one = BTreeSet::from([id]);
         if !self.node.members().contains_key(&id) {
-            return Ok(());
+            return self.ensure_committed();
         }
         let change = match voters.contains(&id) {
             true if voters.len() == 1 => return Err(MembershipError::LastVoter(id)),

@@ -1,9 +1,11 @@
 //! Who belongs to the cluster: the bootstrap, joins, removals, new addresses and revoked certificates.
 //!
-//! It may not know how entries are replicated, or who should lead.
+//! It may not know how entries are replicated. It asks who may lead, but doesn't decide who should.
 
-mod address_change;
+pub(crate) mod address_change;
 pub mod bootstrap;
 mod join;
 pub(crate) mod members;
+mod promotion;
 pub(crate) mod revocation;
+pub(crate) mod voter_facts;

@@ -85,7 +85,7 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     },
     /// Asks for the leader that the node has voted for.
     Follows,
-    /// A member has another address now.
+    /// A member announces its address, which may be new.
     Moved {
         raft: String,
     },
@@ -159,6 +159,8 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     LogConflict {
         leader: Vote,
     },
+    /// Asks a process which address it claims.
+    Address,
 }
 
 /// Asks for a vote or a pre-vote. openraft's own type has another layout.
@@ -321,6 +323,9 @@ pub(crate) enum SubmitResponse {
 
 /// The read index, or `None` if this node can't provide one now.
 pub(crate) type ReadIndex = Option<u64>;
+
+/// The address that a process announces, or `None` in the first moments of its start.
+pub(crate) type ClaimedAddress = Option<String>;
 
 /// How a node introduces itself, member or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -27,6 +27,9 @@ const LATE: Duration = Duration::from_millis(10);
 
 /// How long a peer must stay at one address.
 const MOVE_PAUSE: Duration = Duration::from_secs(2);
+/// How long an announced address is used without a new announcement. The peer may have taken its move back while this
+/// node was cut off.
+const ANNOUNCEMENT_TTL: Duration = Duration::from_secs(15);
 
 /// Leadership is not handed to a peer that lacks this many entries.
 pub(crate) const LAG_MAX: u64 = 1_000;
@@ -164,7 +167,8 @@ impl<C: TypeConfig> LeaderState<C> {
     /// The newest address of a peer that the membership lists at `listed`.
     pub(crate) fn current_address(&self, id: u64, listed: String) -> String {
         let moved = self.moved.lock().unwrap_or_else(PoisonError::into_inner);
-        moved.get(&id).filter(|m| m.from == listed).map_or(listed, |m| m.to.clone())
+        let announced = moved.get(&id).filter(|m| m.from == listed && C::now() - m.at < ANNOUNCEMENT_TTL);
+        announced.map_or(listed, |m| m.to.clone())
     }
 
     /// A peer with its newest address. `known` is how a client of the peer remembers it.
@@ -367,6 +371,8 @@ pub(crate) mod tests {
         advance(MOVE_PAUSE).await;
         assert!(moves("b:1"));
         assert_eq!(at(&leader_state), "b:1");
+        advance(ANNOUNCEMENT_TTL).await;
+        assert_eq!(at(&leader_state), old.raft, "it no longer announces that address");
         assert!(leader_state.record_address(2, "elsewhere:1".into(), "b:1".into()));
         assert_eq!(at(&leader_state), old.raft, "the membership has a newer address than the announcement");
     }

@@ -101,7 +101,7 @@ impl<C: TypeConfig> PeerRequest<C> {
 
     /// Whether any node with a certificate of the cluster may send this, member or not.
     pub(crate) fn is_introduction(&self) -> bool {
-        matches!(self, PeerRequest::Hello | PeerRequest::Time | PeerRequest::Join(_))
+        matches!(self, PeerRequest::Hello | PeerRequest::Address | PeerRequest::Time | PeerRequest::Join(_))
     }
 
     /// Whether the response depends on this node's log and votes.
@@ -162,6 +162,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::Expel { .. } => Ok(()),
             // these have no content
             PeerRequest::Hello
+            | PeerRequest::Address
             | PeerRequest::Status
             | PeerRequest::Time
             | PeerRequest::AcceptClock
