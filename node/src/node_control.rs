@@ -133,6 +133,11 @@ impl NodeControl for NodeController {
         }
     }
 
+    async fn quorum_for_removal(&self, id: u64) -> Option<registry::cluster::quorum::Quorum> {
+        self.cluster.wait_for_new_entry(id).await;
+        Some(self.cluster_status().await.quorum())
+    }
+
     async fn remove_node(&self, id: u64) -> Result<(), ControlError> {
         let mut attempts = 0;
         loop {

@@ -120,6 +120,12 @@ pub trait NodeControl: Send + Sync {
         ClusterMembership::default()
     }
 
+    /// The voters, once those that would remain without this one have had the time to store a new entry. `None` if this
+    /// node has no consensus.
+    async fn quorum_for_removal(&self, _id: u64) -> Option<registry::cluster::quorum::Quorum> {
+        None
+    }
+
     /// Removes a node from consensus. Succeeds if it is not a member.
     async fn remove_node(&self, _id: u64) -> Result<(), ControlError> {
         Ok(())

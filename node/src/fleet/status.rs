@@ -6,7 +6,7 @@ use super::{
 };
 use futures_util::future::join_all;
 use operations::{AwaitedNode, ClusterStatus, DateTime, IndexBuildStatus, MemberStatus, NodeHealth};
-use raft::{NodeInfo, RaftStatus};
+use raft::{ClockState, NodeInfo, RaftStatus};
 use registry::{
     cluster::node::{NodeRole, NodeState},
     engine::tables::NODE,
@@ -44,18 +44,20 @@ impl Fleet {
         let leader =
             responses.iter().filter_map(|it| it.status.as_ref()).find(|it| Some(it.id) == own.leader);
         let members = own.members.iter().zip(&responses);
-        let members: Vec<MemberStatus> =
-            members.map(|((id, node), responses)| self.member_status(*id, node, responses, leader)).collect();
+        let members: Vec<MemberStatus> = members
+            .map(|((id, node), responses)| self.member_status(*id, node, responses, &own, leader))
+            .collect();
 
         let status = ClusterStatus {
             cluster_id: self.bootstrap.cluster_id.clone(),
             cluster_name: self.bootstrap.cluster_name.clone(),
             node: own.id,
-            leader: own.leader.filter(|id| has_quorum(*id, &members)),
+            leader: own.leader.filter(|id| has_quorum(*id, &own, &members)),
             term: own.term,
             level: own.level,
             // The store reports a failed read itself, and the members are worth showing even then.
             index_build: IndexBuildStatus::of(&self.cluster.store().view()).unwrap_or_default(),
+            voter_sets: self.cluster.voter_sets(leader),
             awaited: self.awaited(&own).unwrap_or_default(),
             members,
         };
@@ -68,13 +70,14 @@ impl Fleet {
         id: u64,
         node: &NodeInfo,
         responses: &Responses,
+        own: &RaftStatus,
         leader: Option<&RaftStatus>,
     ) -> MemberStatus {
         let reported = responses.status.as_ref();
         MemberStatus {
             id,
             role: NodeRole::from(node.role).into(),
-            addresses: addresses(node, reported),
+            addresses: addresses(self.cluster.address_of(id).as_ref().unwrap_or(&node.raft), reported),
             reachable: reported.is_some(),
             label: self.label(id),
             round_trip_ms: reported.and(self.cluster.round_trip(id)).map(|it| it.as_millis() as u64),
@@ -86,6 +89,9 @@ impl Fleet {
             drained: reported.map(|s| s.flushed),
             state_time: reported.map(|s| DateTime(s.state_time)),
             clock: reported.map(|s| s.clock.to_string()),
+            clock_trusted: reported
+                .map(|s| matches!(s.clock, ClockState::Agrees | ClockState::Behind { .. })),
+            clock_offset_ms: reported.and_then(|reported| clock_offset_ms(own, reported)),
             disk_full: reported.is_some_and(|s| s.disk_full),
             version: reported.map(|s| s.release.version.clone()),
             reads: reported.map(|s| s.release.reads),
@@ -123,15 +129,23 @@ impl Fleet {
     }
 }
 
-/// Returns the addresses that a member reports. If it does not answer, only its address for peers is certain.
-fn addresses(node: &NodeInfo, reported: Option<&RaftStatus>) -> BTreeMap<String, String> {
+/// Returns the addresses that a member reports. If it does not answer, returns the one that was `dialled`.
+fn addresses(dialled: &str, reported: Option<&RaftStatus>) -> BTreeMap<String, String> {
     let known = reported.map(|status| status.services.clone()).filter(|services| !services.is_empty());
-    known.unwrap_or_else(|| BTreeMap::from([("raft".to_owned(), node.raft.clone())]))
+    known.unwrap_or_else(|| BTreeMap::from([("raft".to_owned(), dialled.to_owned())]))
+}
+
+/// How far the clock of `other` is ahead. Only voters are probed, so any other node's own measurement is used.
+fn clock_offset_ms(own: &RaftStatus, other: &RaftStatus) -> Option<i64> {
+    if own.id == other.id {
+        return Some(0);
+    }
+    own.offsets.get(&other.id).copied().or_else(|| other.offsets.get(&own.id)?.checked_neg())
 }
 
 /// Whether the supposed leader answers, and a majority of the voters too.
-fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
-    let voters = members.iter().filter(|m| m.role == NodeRole::Voter);
+fn has_quorum(leader: u64, own: &RaftStatus, members: &[MemberStatus]) -> bool {
+    let voters = members.iter().filter(|m| own.voters.contains(&m.id));
     let (all, reachable) =
         voters.fold((0, 0), |(all, reachable), m| (all + 1, reachable + usize::from(m.reachable)));
     members.iter().any(|m| m.id == leader && m.reachable) && reachable > all / 2

@@ -4,7 +4,10 @@ use crate::{ApiError, ApiErrorKind, Context, Workflow, values::certificate::pars
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
-    cluster::node::{self, NodeRole},
+    cluster::{
+        node::{self, NodeRole},
+        quorum::VoterChange,
+    },
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -66,6 +69,10 @@ pub struct RemoveNode {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub dry_run: bool,
+    /// Remove it even if the disks, links or clocks of the other voters would then stop the writes
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
 }
 
 impl Workflow for RemoveNode {
@@ -81,7 +88,13 @@ impl Workflow for RemoveNode {
 
         // A member that is marked: an earlier removal was not completed, or a second user has just approved it.
         let is_marked = node::is_removed(&view.map_err(explain)?, id)?;
-        ensure_removable(&known, id, self.accept)?;
+        ensure_enough_voters(&known, id)?;
+        // A mark can't be taken back, so this check must not keep a marked node in the cluster.
+        if known.voters.contains(&id) && !is_marked && !self.force {
+            ensure_working_majority(context, &known, id).await.map_err(explain)?;
+        }
+        ensure_prepared(&known, id, self.accept)?;
+
         let is_member = known.roles.contains_key(&id);
         let role = known.role(context, id).await?;
         if is_marked && !is_member {
@@ -208,9 +221,12 @@ fn no_leader(id: u64, voters: usize) -> ApiError {
     ApiError::new(ApiErrorKind::Unavailable, ApiError::NO_LEADER, message)
 }
 
-/// Whether the cluster can do without the node. With `accept`: whether it survives the removal at all.
-fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<(), ApiError> {
-    let refused = |reason: &str, message: String| Err(ApiError::new(ApiErrorKind::Refused, reason, message));
+fn refused(reason: &str, message: String) -> Result<(), ApiError> {
+    Err(ApiError::new(ApiErrorKind::Refused, reason, message))
+}
+
+/// Checks that a majority of the remaining voters runs. No option overrules this.
+fn ensure_enough_voters(known: &ClusterMembership, id: u64) -> Result<(), ApiError> {
     if !known.voters.contains(&id) {
         return Ok(());
     }
@@ -229,11 +245,47 @@ fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<
         );
         return refused("no_majority_left", message);
     }
+    Ok(())
+}
 
+/// Checks that the remaining voters would elect a leader and commit.
+async fn ensure_working_majority(
+    context: &Context,
+    known: &ClusterMembership,
+    id: u64,
+) -> Result<(), ApiError> {
+    let Some(mut quorum) = context.services().control.quorum_for_removal(id).await else { return Ok(()) };
+    if quorum.leader.is_none() {
+        return Err(no_leader(id, known.voters.len()));
+    }
+
+    // Voters that are marked already will leave without this check.
+    let view = context.view().await?;
+    let mut staying = BTreeSet::new();
+    for voter in &known.voters {
+        if !node::is_removed(&view, *voter)? {
+            staying.insert(*voter);
+        }
+    }
+    quorum.voter_sets.push(staying);
+
+    let Err(cause) = quorum.check(VoterChange::Remove(id)) else { return Ok(()) };
+    let message = format!(
+        "without node {id}, nothing could be written: {cause}. Repair that first, or use --force to remove it anyway"
+    );
+    refused("no_working_majority", message)
+}
+
+/// Checks that a voter doesn't lead, and that the operator accepts the number of voters that remain.
+fn ensure_prepared(known: &ClusterMembership, id: u64, accept: bool) -> Result<(), ApiError> {
+    if !known.voters.contains(&id) {
+        return Ok(());
+    }
     if known.leader == Some(id) {
         return refused("node_leads", leader_hint(id));
     }
 
+    let left = known.voters.len() - 1;
     if accept || (left > 1 && left % 2 == 1) {
         return Ok(());
     }
@@ -251,6 +303,11 @@ mod tests {
 
     fn with_voters(voters: u64) -> ClusterMembership {
         ClusterMembership { voters: (1..=voters).collect(), leader: Some(1), ..ClusterMembership::default() }
+    }
+
+    fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<(), ApiError> {
+        ensure_enough_voters(known, id)?;
+        ensure_prepared(known, id, accept)
     }
 
     fn reason(voters: u64, id: u64, accept: bool) -> Option<String> {

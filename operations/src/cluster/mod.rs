@@ -11,6 +11,7 @@ mod fault_drills;
 mod membership;
 mod node_health;
 mod problems;
+mod quorum;
 mod raise_feature_level;
 mod sealing_key_rotation;
 mod status;

@@ -136,8 +136,15 @@ impl ClusterStatus {
         self
     }
 
+    /// Without those that are still joining.
     pub fn voters(&self) -> impl Iterator<Item = &MemberStatus> {
-        self.members.iter().filter(|member| member.role == NodeRole::Voter)
+        self.members.iter().filter(|member| member.role == NodeRole::Voter && !self.is_joining(member))
+    }
+
+    /// Whether a member is to become a voter, and doesn't vote yet.
+    pub fn is_joining(&self, member: &MemberStatus) -> bool {
+        let votes = self.voter_sets.is_empty() || self.voter_sets.iter().any(|set| set.contains(&member.id));
+        member.role == NodeRole::Voter && !votes
     }
 
     pub fn majority(&self) -> usize {

@@ -1,18 +1,10 @@
-//! Finds the nodes that answer but don't get their work done, and decides which voters are current.
+//! Finds the nodes that answer but don't get their work done.
 //!
 //! `/readyz`, the metrics, `cluster status`, `can-stop`, `doctor` and the panel only translate this.
 
-use crate::{
-    ClusterStatus, ConsensusReport, DiskState, LAG_MAX, LogConflictReport, MemberState, MemberStatus,
-    WriteStallCause,
-};
-use registry::cluster::node::NodeRole;
+use crate::{ClusterStatus, ConsensusReport, DiskState, LogConflictReport, MemberStatus, WriteStallCause};
+use registry::cluster::{node::NodeRole, quorum::QuorumObstacle};
 use std::fmt;
-
-/// A voter that is farther behind would hold up writes. An idle cluster alone accounts for one second.
-const CURRENT_MAX_S: u64 = 3;
-/// A write can wait for a running sync, for its own, and for the same on another node.
-const SYNCS_ALLOWED: u64 = 4;
 
 /// Why a node that answers doesn't do its work, or does it slowly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -165,14 +157,9 @@ impl ConsensusReport {
     }
 
     fn write_stall(&self, node: u64) -> Option<NodeProblem> {
-        let stall = self.write_stall.as_ref().filter(|stall| stall.duration_ms > self.delay_max_ms())?;
+        let stall =
+            self.write_stall.as_ref().filter(|stall| stall.duration_ms > self.voter_disk().delay_max_ms())?;
         Some(NodeProblem::WritesStalled { node, cause: stall.cause.known(), duration_ms: stall.duration_ms })
-    }
-
-    /// How long an entry may take on this node. A slow disk gets the time that it needs, and one that hangs doesn't.
-    fn delay_max_ms(&self) -> u64 {
-        let sync_ms = if self.disk == DiskState::Slow { self.sync_ms } else { 0 };
-        sync_ms.saturating_mul(SYNCS_ALLOWED).saturating_add(CURRENT_MAX_S * 1000)
     }
 }
 
@@ -197,23 +184,6 @@ impl MemberStatus {
     pub fn has_stuck_link(&self, to: u64) -> bool {
         self.consensus().is_some_and(|report| report.stuck_links.contains(&to))
     }
-
-    /// Whether its messages of any size arrive at `other`, as far as the two know.
-    fn reaches(&self, other: &MemberStatus) -> bool {
-        !self.has_stuck_link(other.id) && !self.is_cut_from(other)
-    }
-
-    /// Both ends must say so, because the others take a moment to notice that a voter has started.
-    fn is_cut_from(&self, other: &MemberStatus) -> bool {
-        let misses = |from: &MemberStatus, to: &MemberStatus| {
-            from.is_running() && from.consensus().is_some_and(|report| report.silent_links.contains(&to.id))
-        };
-        misses(self, other) && misses(other, self)
-    }
-
-    fn is_running(&self) -> bool {
-        !matches!(self.state(), MemberState::Silent | MemberState::Starting)
-    }
 }
 
 impl ClusterStatus {
@@ -231,77 +201,25 @@ impl ClusterStatus {
         }
 
         let mut found = report.map(|report| report.problems(member.id)).unwrap_or_default();
-        let cut_off = self.voters().filter(|other| member.id < other.id && member.is_cut_from(other));
-        found.extend(cut_off.map(|other| NodeProblem::LinkCut { from: member.id, to: other.id }));
-        if self.can_store_entries(member) {
-            found.extend(self.overdue(member));
+        let quorum = self.quorum();
+        let node = member.id;
+        let cut_off = self.voters().filter(|other| node < other.id && quorum.is_cut(node, other.id));
+        found.extend(cut_off.map(|other| NodeProblem::LinkCut { from: node, to: other.id }));
+
+        if let Some(facts) = quorum.answering.get(&node)
+            && !facts.is_starting
+            && quorum.obstacle(node) == Some(QuorumObstacle::Overdue(node))
+        {
+            found.push(NodeProblem::Overdue { node, overdue_ms: facts.overdue_ms });
         }
         found
-    }
-
-    /// The voters that could acknowledge a write now. A drained one can, and so can one with a slow disk.
-    pub fn current_voters(&self) -> impl Iterator<Item = &MemberStatus> {
-        self.voters().filter(|voter| self.is_current(voter))
-    }
-
-    /// Whether writes would go on without node `id`: one of the other current voters has working links to a majority.
-    pub fn can_stop(&self, id: u64) -> bool {
-        let rest: Vec<&MemberStatus> = self.current_voters().filter(|voter| voter.id != id).collect();
-        let could_lead = |voter: &&MemberStatus| {
-            // A link must work in both directions, because either end may win the election.
-            let linked = rest.iter().filter(|other| voter.reaches(other) && other.reaches(voter));
-            linked.count() >= self.majority()
-        };
-        self.leader.is_some() && rest.iter().any(could_lead)
-    }
-
-    fn is_current(&self, voter: &MemberStatus) -> bool {
-        let is_failing_leader = voter
-            .consensus()
-            .is_some_and(|report| report.stepping_aside || report.write_stall(voter.id).is_some());
-        let has_entries = self.can_store_entries(voter) && self.overdue(voter).is_none();
-        has_entries && !is_failing_leader && !self.is_behind(voter)
-    }
-
-    /// Whether a voter has applied too little to be current.
-    pub fn is_behind(&self, voter: &MemberStatus) -> bool {
-        // What a voter has applied also trails while a large entry moves, or a sync runs. So it counts for less if both
-        // the voter and its leader would report a fault.
-        let is_watched = voter.consensus().is_some() && self.leader_report().is_some();
-        let behind_max_s = if is_watched { LAG_MAX.as_secs() } else { CURRENT_MAX_S };
-        voter.behind_s.is_some_and(|seconds| seconds > behind_max_s)
-    }
-
-    /// Whether no known cause keeps the leader's entries from this voter's disk.
-    fn can_store_entries(&self, voter: &MemberStatus) -> bool {
-        let is_reached = self.leading_member().is_none_or(|leader| leader.reaches(voter));
-        voter.is_running()
-            && is_reached
-            && !voter.disk_full
-            && !voter.has_stalled_disk()
-            && !voter.is_diverged()
-    }
-
-    /// Only the leader knows what a voter has on disk. This also covers a voter that reports nothing about its disk.
-    fn overdue(&self, voter: &MemberStatus) -> Option<NodeProblem> {
-        let overdue_ms = *self.leader_report()?.overdue_ms.get(&voter.id)?;
-        let max_ms = voter.consensus().map_or(CURRENT_MAX_S * 1000, ConsensusReport::delay_max_ms);
-        (overdue_ms > max_ms).then_some(NodeProblem::Overdue { node: voter.id, overdue_ms })
-    }
-
-    fn leading_member(&self) -> Option<&MemberStatus> {
-        self.voters().find(|voter| Some(voter.id) == self.leader)
-    }
-
-    fn leader_report(&self) -> Option<&ConsensusReport> {
-        self.leading_member()?.consensus()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{NodeHealth, WriteStallReport};
+    use crate::{MemberState, NodeHealth, WriteStallReport};
 
     /// Three voters that have applied everything. Node 1 leads.
     fn cluster(reports: [Option<ConsensusReport>; 3]) -> ClusterStatus {

@@ -4,7 +4,7 @@ use crate::{ApiError, AwaitedNode, Context, DateTime, MemberState, NodeHealth, O
 use registry::{cluster::node::NodeRole, indexes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{StorageError, View};
 
 /// Shows the leader, the feature level and every member, as this node sees them.
@@ -35,6 +35,10 @@ pub struct ClusterStatus {
     pub index_build: Option<IndexBuildStatus>,
     /// By id.
     pub members: Vec<MemberStatus>,
+    /// The sets of voters that each need a majority: several while the voters change. A voter that is still joining is in
+    /// none. Absent if the answering node runs 0.7.0.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub voter_sets: Vec<BTreeSet<u64>>,
     /// The nodes that have a number, but have not joined.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub awaited: Vec<AwaitedNode>,
@@ -106,6 +110,12 @@ pub struct MemberStatus {
     /// The member's own clock status.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<String>,
+    /// Whether its clock allows it to lead.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clock_trusted: Option<bool>,
+    /// How far its clock is ahead of that of the node that sent this response.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clock_offset_ms: Option<i64>,
     /// Whether it is waiting for free disk space to write.
     #[serde(default)]
     pub disk_full: bool,

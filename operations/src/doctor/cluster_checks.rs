@@ -9,7 +9,7 @@ use super::{
     finding::{comma_separated, node_subject},
     node_problems,
 };
-use crate::{AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus};
+use crate::{AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus, as_sentence};
 use std::collections::BTreeSet;
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
@@ -18,7 +18,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
         let finding = Nodes.failure("", "The cluster has no leader, so it takes no writes.");
         found.push(finding.with_step("Start a majority of the voters, and let them reach each other."));
     }
-    found.extend(cluster.members.iter().filter_map(member));
+    found.extend(cluster.members.iter().filter_map(|it| member(cluster, it)));
     found.extend(node_problems::check(cluster));
     found.extend(cluster.awaited.iter().map(awaited));
     found.extend(lag(cluster));
@@ -59,18 +59,25 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     found
 }
 
-fn member(member: &MemberStatus) -> Option<DoctorFinding> {
+fn member(cluster: &ClusterStatus, member: &MemberStatus) -> Option<DoctorFinding> {
     let id = member.id;
     let subject = node_subject(id);
     Some(match member.state() {
-        MemberState::Silent => Nodes
-            .failure(&subject, format!("Node {id} does not answer."))
-            .with_step("Start it. `journalctl -u namingo` on its machine says why it stopped."),
+        MemberState::Silent => {
+            let at = member.addresses.get("raft").map(|address| format!(" at {address}")).unwrap_or_default();
+            Nodes.failure(&subject, format!("Node {id} does not answer{at}.")).with_step(
+                "Start it if it is down; `journalctl -u namingo` on its machine says why. If it runs, check the \
+                 `raft` address in its cluster.toml, and the firewall.",
+            )
+        }
         _ if member.disk_full => Nodes
             .failure(&subject, format!("Node {id} has a full disk."))
             .with_step("Free some space. The node continues by itself."),
         // It will never catch up, and has its own finding.
         _ if member.is_diverged() => return None,
+        _ if cluster.is_joining(member) => Nodes
+            .warning(&subject, format!("Node {id} does not vote yet, and its public ports are closed."))
+            .with_step(format!("{} Its log says more.", as_sentence(&cluster.promotion_delay(member)?))),
         MemberState::Starting => Nodes
             .warning(&subject, format!("Node {id} is starting, and its public ports are closed."))
             .with_step("Wait until it has caught up. Its log says what it waits for."),

@@ -33,7 +33,7 @@ async fn checks_marks_and_completes_a_removal() {
     let node = Node::start().await;
     let remove = |id, accept| {
         let client = node.client.clone();
-        async move { client.call(&RemoveNode { id, accept, dry_run: false }).await }
+        async move { client.call(&RemoveNode { id, accept, dry_run: false, force: false }).await }
     };
     assert_eq!(api_error(remove(1, true).await).reason, "node_leads");
     assert_eq!(api_error(remove(2, false).await).reason, "needs_yes");
@@ -46,7 +46,7 @@ async fn checks_marks_and_completes_a_removal() {
     assert!(left.message.contains("repeat the command"), "{}", left.message);
     // a node that was allocated but never joined
     let id = node.client.call(&allocate(CLUSTER, 0)).await.unwrap().id;
-    let dry_run = RemoveNode { id, accept: false, dry_run: true };
+    let dry_run = RemoveNode { id, accept: false, dry_run: true, force: false };
     assert_eq!(node.client.call(&dry_run).await.unwrap().id, id);
     assert_eq!(remove(id, false).await.unwrap().id, id);
     assert_eq!(api_error(node.client.call(&dry_run).await).reason, "node_invalid");

@@ -29,8 +29,8 @@ use std::{
 use steps::StepHistory;
 use storage::Read;
 
-/// The largest accepted difference between two clocks.
-pub const SKEW_MAX_MS: i64 = 2_000;
+pub(crate) use registry::cluster::quorum::SKEW_MAX_MS;
+
 /// The largest accepted jump of the wall clock against the monotonic clock.
 pub const JUMP_MAX_MS: i64 = 10_000;
 /// The longest gap in state time that the operator need not confirm.

@@ -46,6 +46,8 @@ pub struct VoterFacts {
     pub is_starting: bool,
     /// It has applied too little of the log.
     pub is_behind: bool,
+    /// It refuses the leader, whose log contradicts its own.
+    pub is_diverged: bool,
     pub may_lead: Option<bool>,
     /// How far its clock is ahead of the observer's.
     pub clock_offset_ms: Option<i64>,
@@ -77,6 +79,8 @@ pub enum QuorumObstacle {
     NoLeader,
     #[error("node {0} does not answer")]
     Silent(u64),
+    #[error("the log of node {0} contradicts the leader's")]
+    Diverged(u64),
     #[error("node {0} has a stalled disk")]
     DiskStalled(u64),
     #[error("node {0} has a full disk")]
@@ -208,6 +212,7 @@ impl Quorum {
     fn storage_obstacle(&self, id: u64) -> Option<QuorumObstacle> {
         let Some(facts) = self.answering.get(&id) else { return Some(QuorumObstacle::Silent(id)) };
         match facts.disk {
+            _ if facts.is_diverged => Some(QuorumObstacle::Diverged(id)),
             VoterDisk::Stalled => Some(QuorumObstacle::DiskStalled(id)),
             VoterDisk::Full => Some(QuorumObstacle::DiskFull(id)),
             VoterDisk::Healthy | VoterDisk::Slow { .. } => {

@@ -7,6 +7,7 @@ use crate::{
 };
 use config::command_hint;
 use operations::{ClusterStatus, DrainStatus, MemberState, NodeProblem, as_sentence};
+use registry::cluster::quorum::{QuorumObstacle, VoterChange};
 use serde::Serialize;
 use std::fmt::Write;
 
@@ -20,6 +21,9 @@ struct StopVerdict {
     last_serving_edge: bool,
     /// What is wrong with the nodes that answer.
     problems: Vec<String>,
+    /// Why it can't be stopped.
+    causes: Vec<String>,
+    only_drained_voters: bool,
 }
 
 pub async fn can_stop(target: &TargetNode, id: u64) -> Result<CommandOutput, CliError> {
@@ -33,7 +37,9 @@ fn render_stop_verdict(status: &ClusterStatus, id: u64) -> Result<CommandOutput,
     let current_voters: Vec<u64> =
         status.current_voters().map(|voter| voter.id).filter(|it| *it != id).collect();
     let majority = status.majority();
-    let can_stop = status.can_stop(id);
+    let refusal = status.quorum().check(VoterChange::Stop(id)).err();
+    let can_stop = refusal.is_none();
+    let obstacles = refusal.map(|refusal| refusal.obstacles).unwrap_or_default();
     let last_serving_edge = status.is_last_edge(member);
 
     let verdict = if can_stop { "can" } else { "can't" };
@@ -44,7 +50,11 @@ fn render_stop_verdict(status: &ClusterStatus, id: u64) -> Result<CommandOutput,
     if status.leader.is_none() {
         text += "The cluster has no leader.\n";
     } else if !can_stop && current_voters.len() >= majority {
-        text += "But too few of them reach each other.\n";
+        text += if obstacles.is_empty() {
+            "But the voters are changing. Try again in a moment.\n"
+        } else {
+            "But they could not elect a leader.\n"
+        };
     }
 
     for voter in status.voters().filter(|voter| voter.id != id && !current_voters.contains(&voter.id)) {
@@ -62,11 +72,37 @@ fn render_stop_verdict(status: &ClusterStatus, id: u64) -> Result<CommandOutput,
     for problem in &problems {
         let _ = writeln!(text, "{}", as_sentence(problem));
     }
+    for obstacle in &obstacles {
+        // The lines above cover the other kinds.
+        if matches!(
+            obstacle,
+            QuorumObstacle::DiskTooSlow(_) | QuorumObstacle::ClocksDiffer(..) | QuorumObstacle::MayNotLead(_)
+        ) {
+            let _ = writeln!(text, "{}", as_sentence(&obstacle.to_string()));
+        }
+    }
+
+    let mut remaining = status.current_voters().filter(|voter| voter.id != id);
+    let only_drained_voters =
+        !current_voters.is_empty() && remaining.all(|voter| voter.state() == MemberState::Drained);
+    if only_drained_voters {
+        text += "Warning: only drained voters would remain, and load balancers avoid them.\n";
+    }
     if last_serving_edge {
         text += "Warning: it is the last serving edge.\n";
     }
 
-    let verdict = StopVerdict { id, can_stop, current_voters, majority, last_serving_edge, problems };
+    let causes = obstacles.iter().map(ToString::to_string).collect();
+    let verdict = StopVerdict {
+        id,
+        can_stop,
+        current_voters,
+        majority,
+        last_serving_edge,
+        problems,
+        causes,
+        only_drained_voters,
+    };
     Ok(CommandOutput::new(&verdict, text)?.with_success(can_stop))
 }
 
@@ -92,6 +128,19 @@ pub fn render_drain(status: &DrainStatus) -> Result<CommandOutput, CliError> {
 mod tests {
     use super::*;
     use operations::{ConsensusReport, DiskState, NodeHealth};
+
+    #[test]
+    fn a_stop_that_leaves_only_drained_voters_is_safe_with_a_warning() {
+        let mut status = fake_node::cluster_status("test", 2, (1..=3).map(fake_node::voter).collect());
+        for voter in &mut status.members[1..] {
+            voter.state = MemberState::Drained.into();
+        }
+
+        for (id, warns) in [(1, true), (2, false)] {
+            let output = render_stop_verdict(&status, id).unwrap();
+            assert_eq!((output.status, output.text.contains("only drained voters")), (0, warns));
+        }
+    }
 
     #[test]
     fn a_refusal_names_the_stalled_disk() {

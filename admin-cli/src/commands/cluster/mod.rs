@@ -67,7 +67,7 @@ pub enum ClusterCommand {
         #[arg(long, requires = "digest")]
         recompute: bool,
     },
-    /// Check that the other voters would keep a current majority without a node.
+    /// Check that the other voters would elect a leader and commit without a node.
     ///
     /// Exits with 1 if stopping the node would stop writes. It changes nothing.
     #[command(after_long_help = "Examples:\n  \
@@ -106,8 +106,8 @@ pub enum ClusterCommand {
     /// This is for a node with services or ports of its own. For one like the others, `cluster invite HOST` is enough.
     ///
     /// Run this on the machine with the certificate authority (data_dir/ca). Then copy the new directory to the node's
-    /// machine and start the node. It joins automatically. A voter votes once it has caught up. Voters and standbys
-    /// also get the encryption keys.
+    /// machine and start the node. It joins automatically. A voter votes once it has caught up and its clock agrees.
+    /// Voters and standbys also get the encryption keys.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster add-node --config cluster.toml --role voter \\\n    \
         --raft 192.0.2.4:7001 --admin 192.0.2.4:7091 --epp 0.0.0.0:700\n  \

@@ -45,6 +45,9 @@ pub struct ReplaceNodeArgs {
     /// Replace the node. Without this, the command only checks that it can
     #[arg(long)]
     yes: bool,
+    /// Replace it even if the disks, links or clocks of the other voters would then stop the writes
+    #[arg(long)]
+    force: bool,
 }
 
 /// The result, as JSON. A dry run has no new node.
@@ -149,9 +152,8 @@ impl ReplaceNodeArgs {
 
     /// Removes the old node, or only checks that this is possible.
     async fn remove(&self, client: &Client, status: &ClusterStatus, dry_run: bool) -> Result<(), CliError> {
-        let remove = RemoveNode { id: self.id, accept: true, dry_run };
-        let others =
-            status.members.iter().filter(|m| m.id != self.id && m.role == NodeRole::Voter && m.reachable);
+        let remove = RemoveNode { id: self.id, accept: true, dry_run, force: self.force };
+        let others = status.voters().filter(|voter| voter.id != self.id && voter.reachable);
         let successor = others.max_by_key(|member| member.matched).map(|member| member.id);
 
         let until = Instant::now() + ELECTION_TIMEOUT;
@@ -187,10 +189,11 @@ impl ReplaceNodeArgs {
 
     fn command(&self) -> String {
         let keys = self.keys.as_ref().map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
+        let force = if self.force { " --force" } else { "" };
         let id = self.id;
         let config = quote(&self.config);
         command_hint::complete(&format!(
-            "namingo-admin cluster replace-node {id} --config {config}{keys} --yes"
+            "namingo-admin cluster replace-node {id} --config {config}{keys}{force} --yes"
         ))
     }
 

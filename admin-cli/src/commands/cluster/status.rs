@@ -118,6 +118,9 @@ fn render_status(status: &ClusterStatus) -> String {
         if let Some(problem) = problem(member.state()) {
             let _ = writeln!(out, "node {} {problem}", member.id);
         }
+        if let Some(reason) = status.promotion_delay(member) {
+            let _ = writeln!(out, "node {} does not vote yet: {reason}", member.id);
+        }
     }
     for problem in status.problems() {
         let _ = writeln!(out, "{problem}");
