@@ -11,7 +11,10 @@ use registry::{
     },
     integrity,
 };
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 use storage::{Log, Read, StateHeader, Store, codec};
 
 /// A leader's clock may jump by up to 10 s before it must stop proposing. Apart from that, clocks differ by at most a
@@ -41,6 +44,8 @@ pub struct Invariants {
     /// Every committed entry, from the first node that applied it.
     committed: BTreeMap<u64, Arc<[u8]>>,
     states: BTreeMap<u64, Fingerprint>,
+    /// According to the last committed entry. During a change, those that it leads to.
+    voters: BTreeSet<u64>,
     /// A scenario has rolled back or copied a voter. None of this holds then, and the scenario has its own checks.
     pub has_fork: bool,
 }
@@ -54,6 +59,11 @@ impl Invariants {
             Some(_) => Ok(false),
             None => {
                 self.committed.insert(index, bytes.clone());
+                let entry: LogEntry =
+                    codec::decode_record(bytes).map_err(|e| format!("entry {index}: {e}"))?;
+                if let EntryPayload::Membership(membership) = entry.payload {
+                    self.voters.clone_from(membership.get_joint_config().last().unwrap());
+                }
                 Ok(true)
             }
         }
@@ -167,8 +177,15 @@ impl World {
             }
             match inner.invariants.entry(id, index, bytes) {
                 Ok(true) => {
-                    let copies = durable.values().filter(|last| **last >= Some(index)).count();
-                    if 2 * copies <= self.shape.voters.len() {
+                    let voters = &inner.invariants.voters;
+                    let copies = voters.iter().filter(|id| durable[*id] >= Some(index)).count();
+                    // A later entry that adds or removes a voter counts at once. Its majority has at least half of these.
+                    let needed = if self.shape.spares.is_empty() {
+                        voters.len() / 2 + 1
+                    } else {
+                        voters.len().div_ceil(2)
+                    };
+                    if copies < needed {
                         inner.violation(format!("index {index} is applied and durable only at {durable:?}"));
                     }
                 }

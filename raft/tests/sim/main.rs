@@ -35,6 +35,7 @@ mod sick_machine_scenarios;
 mod simulated_connections;
 mod simulated_links;
 mod simulated_machine;
+mod simulated_membership;
 mod simulated_network;
 mod suspended_write;
 
@@ -220,10 +221,11 @@ async fn with_clients(
 /// All nodes must be equal, also to a replay of the log, and must match the clients' history.
 fn compare(world: &Arc<World>) -> Result<(), String> {
     let mut inner = world.lock();
-    let shared_run_state::Inner { rng, invariants, history, machines, .. } = &mut *inner;
+    let shared_run_state::Inner { rng, invariants, history, machines, deployment, .. } = &mut *inner;
     let replayed = invariants.replay(|| rng.between(1, 40))?;
     let expected = replayed.view().header().clone();
-    for (id, machine) in machines {
+    let is_member = |id: &u64| deployment.nodes.is_empty() || deployment.nodes.contains_key(id);
+    for (id, machine) in machines.iter().filter(|(id, _)| is_member(id)) {
         let Some(running) = &machine.running else { return Err(format!("node {id} is down")) };
         let view = running.store.view();
         let header = view.header();

@@ -9,6 +9,7 @@ use super::{
     invariants::Invariants,
     simulated_connections::Connections,
     simulated_machine::{Machine, Node},
+    simulated_membership::Deployment,
     simulated_network::NetworkFaults,
 };
 use raft::{RaftRole, TimingProfile, membership::bootstrap::InitialMember};
@@ -40,6 +41,8 @@ pub struct Shape {
     pub voters: &'static [u64],
     /// The voters, and then the standby.
     pub nodes: &'static [u64],
+    /// Machines that may join later.
+    pub spares: &'static [u64],
     /// The role of the nodes that are no voters.
     pub learner: RaftRole,
     pub profile: TimingProfile,
@@ -51,12 +54,17 @@ impl Shape {
     pub const DEFAULT: Shape = Shape {
         voters: &VOTERS,
         nodes: &NODES,
+        spares: &[],
         learner: RaftRole::Standby,
         profile: TimingProfile::REGION,
         flushes_rarely: false,
     };
     pub const FIVE_VOTERS: Shape =
         Shape { voters: &[1, 2, 3, 4, 5], nodes: &[1, 2, 3, 4, 5, 6], ..Shape::DEFAULT };
+
+    pub fn machines(self) -> impl Iterator<Item = u64> {
+        self.nodes.iter().chain(self.spares).copied()
+    }
 }
 
 pub struct World {
@@ -75,6 +83,7 @@ pub struct Inner {
     pub rng: Rng,
     pub trace: Trace,
     pub machines: BTreeMap<u64, Machine>,
+    pub deployment: Deployment,
     pub network: NetworkFaults,
     pub connections: Connections,
     pub invariants: Invariants,
@@ -117,13 +126,14 @@ impl World {
         let mut rng = Rng::new(seed);
         let mut offset =
             || i64::try_from(rng.below(2 * CLOCK_OFFSET_MS)).unwrap() - CLOCK_OFFSET_MS.cast_signed();
-        let clock_offset_ms = shape.nodes.iter().map(|id| (*id, offset())).collect();
-        let machines = shape.nodes.iter().map(|id| (*id, Machine::new(*id))).collect();
+        let clock_offset_ms = shape.machines().map(|id| (id, offset())).collect();
+        let machines = shape.machines().map(|id| (id, Machine::new(id))).collect();
         let inner = Inner {
             shape,
             rng,
             trace: Trace::default(),
             machines,
+            deployment: Deployment::default(),
             network: NetworkFaults::default(),
             connections: Connections::default(),
             invariants: Invariants::default(),
@@ -132,7 +142,7 @@ impl World {
             now_ms: 0,
             violation: None,
         };
-        let clock_wrong_ms = shape.nodes.iter().map(|id| (*id, AtomicI64::new(0))).collect();
+        let clock_wrong_ms = shape.machines().map(|id| (id, AtomicI64::new(0))).collect();
         let inner = Mutex::new(inner);
         Arc::new(World { shape, mutant, began: Instant::now(), clock_offset_ms, clock_wrong_ms, inner })
     }
@@ -199,7 +209,7 @@ impl World {
     }
 
     pub fn nodes(&self) -> Vec<Node> {
-        self.shape.nodes.iter().filter_map(|id| self.node(*id)).map(|(node, _)| node).collect()
+        self.shape.machines().filter_map(|id| self.node(id)).map(|(node, _)| node).collect()
     }
 
     pub fn leader(&self) -> Option<Node> {
@@ -210,9 +220,9 @@ impl World {
         self.lock().machines[&id].running.is_none()
     }
 
-    /// The last durable index of each voter's log. For a voter that is down: when it crashed.
+    /// The last durable index of each node's log. For a node that is down: when it crashed.
     pub fn durable(&self) -> BTreeMap<u64, Option<u64>> {
         let inner = self.lock();
-        self.shape.voters.iter().map(|id| (*id, inner.machines[id].durable())).collect()
+        self.shape.machines().map(|id| (id, inner.machines[&id].durable())).collect()
     }
 }

@@ -46,8 +46,8 @@ impl Connections {
 impl Shape {
     /// The links from and to a node.
     pub fn links_of(&self, id: u64) -> Vec<Link> {
-        let others = self.nodes.iter().filter(|other| **other != id);
-        others.flat_map(|other| [(id, *other), (*other, id)]).collect()
+        let others = self.machines().filter(|other| *other != id);
+        others.flat_map(|other| [(id, other), (other, id)]).collect()
     }
 }
 

@@ -7,6 +7,7 @@ use super::{
     monotonic_clock::ProcessClock,
     shared_run_state::World,
     simulated_connections::Ending,
+    simulated_membership::spawn_jobs,
     simulated_network::SimNet,
     suspended_write::{self, SuspendedWrite},
 };
@@ -219,9 +220,17 @@ impl World {
 
     /// Drains a node, also after each restart.
     pub fn drain(&self, id: u64) {
-        self.lock().machines.get_mut(&id).unwrap().is_drained = true;
+        self.set_drained(id, true);
+    }
+
+    pub fn undrain(&self, id: u64) {
+        self.set_drained(id, false);
+    }
+
+    fn set_drained(&self, id: u64, is_drained: bool) {
+        self.lock().machines.get_mut(&id).unwrap().is_drained = is_drained;
         if let Some((node, _)) = self.node(id) {
-            node.set_drained(true);
+            node.set_drained(is_drained);
         }
     }
 
@@ -374,8 +383,9 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
         node.set_drained(machine.is_drained);
         machine.boots
     };
+    spawn_jobs(&world, &node);
     // after a restart the node bootstraps or joins by itself; at the first start, the world does this for all nodes
-    if boots > 1 {
+    if boots > 1 && world.shape.nodes.contains(&id) {
         let node = node.clone();
         let world = world.clone();
         drop(Sim::spawn(async move {

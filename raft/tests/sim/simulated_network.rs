@@ -240,7 +240,7 @@ impl Network for SimNet {
     async fn call(
         &self,
         to: u64,
-        _: &NodeInfo,
+        node: &NodeInfo,
         lane: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
@@ -250,7 +250,11 @@ impl Network for SimNet {
         }
 
         let mut limit = deadlines::for_distance(limit, self.round_trip(to));
-        let handshake = self.handshake_left(to, lane);
+        if self.world.lock().deployment.copies.contains(&node.raft) {
+            return Ok(storage::codec::encode_record(&Ok::<_, String>(Some(&node.raft))));
+        }
+        let is_reachable = self.world.lock().deployment.is_reachable(to, &node.raft);
+        let handshake = if is_reachable { self.handshake_left(to, lane) } else { Duration::MAX };
         if !handshake.is_zero() {
             Sim::sleep(handshake.min(limit)).await;
         }

@@ -82,7 +82,12 @@ impl Fault {
 
     /// A fault of the voter `id`, or of its links.
     pub fn random(rng: &mut Rng, shape: Shape, id: u64) -> Fault {
-        let links = random_links(rng, shape, id);
+        Fault::random_among(rng, shape.voters, shape.nodes, id)
+    }
+
+    /// A fault of links hits at least the link to one of `voters`.
+    pub fn random_among(rng: &mut Rng, voters: &[u64], nodes: &[u64], id: u64) -> Fault {
+        let links = random_links(rng, voters, nodes, id);
         let slowness_ms = rng.pick(&[300, 1_000, 4_000]).unwrap();
         let ms = rng.between(slowness_ms / 4, slowness_ms);
         match rng.below(24) {
@@ -142,15 +147,15 @@ impl Fault {
 }
 
 /// Links between a node and some or all others: outward, inward, both, or a mix.
-fn random_links(rng: &mut Rng, shape: Shape, id: u64) -> Vec<Link> {
-    let other_voters: Vec<u64> = shape.voters.iter().copied().filter(|other| *other != id).collect();
+fn random_links(rng: &mut Rng, voters: &[u64], nodes: &[u64], id: u64) -> Vec<Link> {
+    let other_voters: Vec<u64> = voters.iter().copied().filter(|other| *other != id).collect();
     let certain = rng.pick(&other_voters).unwrap();
     let share = rng.pick(&[0, 500, 1000, 1000]).unwrap();
     let is_mixed = rng.permille(150);
     let mut direction = rng.below(3);
 
     let mut links = Vec::new();
-    for &other in shape.nodes {
+    for &other in nodes {
         if other == id || (other != certain && !rng.permille(share)) {
             continue;
         }

@@ -1,11 +1,13 @@
 //! Searches for exceptions to the guarantee that one sick machine never stops the registry, as TigerBeetle's liveness
 //! mode does. After random faults, only a majority of the voters is healed: the core. The other voters keep a random mix
-//! of faults. Writes at each core voter must go on, with few elections.
+//! of faults. Writes at each core voter must go on, with few elections. `maintenance` adds an operator who changes
+//! the members.
 //!
 //! `NAMINGO_SEED=s` prints the timeline of one run. `NAMINGO_SEEDS=n` goes on after failures, and lists them.
 //! `NAMINGO_FAULT='thin links'` adds a fault of that kind to each sick voter, which narrows the search.
 
 pub mod faults;
+mod maintenance;
 pub mod phase;
 pub mod plan;
 mod timeline;
@@ -137,16 +139,20 @@ async fn prepare(world: &Arc<World>, rng: &mut Rng, is_calm: bool) -> Result<(),
     world.lock().clear_faults();
     world.boot_all();
 
-    let farthest_ms = if world.shape.profile == TimingProfile::CONTINENT { 100 } else { 6 };
-    for &id in world.shape.nodes {
-        let round_trip_ms = rng.between(farthest_ms / 10, farthest_ms);
-        let link = SlowLink { round_trip_ms, handshake_ms: 2 * round_trip_ms, bytes_per_s: None };
-        world.lock().network.links.of_node.insert(id, link);
-    }
+    set_distances(world, rng);
     if is_calm {
         sleep_ms(3_000).await;
     }
     Ok(())
+}
+
+fn set_distances(world: &World, rng: &mut Rng) {
+    let farthest_ms = if world.shape.profile == TimingProfile::CONTINENT { 100 } else { 6 };
+    for id in world.shape.machines() {
+        let round_trip_ms = rng.between(farthest_ms / 10, farthest_ms);
+        let link = SlowLink { round_trip_ms, handshake_ms: 2 * round_trip_ms, bytes_per_s: None };
+        world.lock().network.links.of_node.insert(id, link);
+    }
 }
 
 fn print_statistics(runs: &[Run]) {

@@ -43,7 +43,7 @@ impl Timeline {
 
     /// Notes the voters whose role has changed since the last call.
     pub fn sample(&mut self, world: &World) {
-        for &id in world.shape.voters {
+        for &id in world.shape.voters.iter().chain(world.shape.spares).filter(|id| is_used(world, **id)) {
             let (node, role) = role(world, id).unzip();
             if self.roles.get(&id) == Some(&role) {
                 continue;
@@ -58,24 +58,29 @@ impl Timeline {
     }
 
     pub fn note_all_nodes(&mut self, world: &World) {
-        for &id in world.shape.nodes {
-            let details = world.node(id).map(|(node, _)| node.status()).map(|status| {
-                format!(
-                    ", flushed {}, purged {}, matched {:?}, silent {:?}, ineligible {:?}, clock {:?}",
-                    status.flushed,
-                    status.purged,
-                    status.matched,
-                    status.silent,
-                    status.ineligible,
-                    status.clock
-                )
-            });
+        for id in world.shape.machines().filter(|id| is_used(world, *id)) {
+            let details =
+                world.node(id).map(|(node, group)| group.clock.enter(|| node.status())).map(|status| {
+                    format!(
+                        ", flushed {}, purged {}, matched {:?}, silent {:?}, ineligible {:?}, clock {:?}",
+                        status.flushed,
+                        status.purged,
+                        status.matched,
+                        status.silent,
+                        status.ineligible,
+                        status.clock
+                    )
+                });
             self.note(
                 world,
                 format_args!("at the end, {}{}", describe(world, id), details.unwrap_or_default()),
             );
         }
     }
+}
+
+fn is_used(world: &World, id: u64) -> bool {
+    world.lock().machines[&id].boots > 0
 }
 
 fn role(world: &World, id: u64) -> Option<(Node, Role)> {
