@@ -5,6 +5,8 @@ mod clock_skew;
 #[cfg(target_os = "linux")]
 mod distance;
 mod local_checks;
+#[cfg(target_os = "linux")]
+mod maintenance;
 mod node_identity;
 mod node_replacement;
 mod partitions;

@@ -31,3 +31,23 @@ fn a_voter_of_the_last_release_is_a_witness() {
     registry.wait_until("node 2 accepts its clock", || registry.try_admin(2, &["clock", "accept"]).0);
     assert_leads_and_writes(&registry, 2);
 }
+
+/// Voters of 0.7.0 don't lead after a pause, although their clocks are right.
+#[test]
+fn the_only_voter_that_may_lead_cannot_be_stopped() {
+    if !is_built("0.7.0") {
+        return;
+    }
+    let mut registry = TestCluster::start_released(earlier_release("0.7.0").join(THIS_RELEASE), 3);
+    registry.set_program(3, program(THIS_RELEASE));
+    restart_pausable(&mut registry);
+    for node in [1, 2] {
+        pause_machine(&registry, node);
+    }
+
+    registry.wait_until("both paused voters are named", || {
+        let (can_stop, output) = registry.try_admin(3, &["cluster", "can-stop", "3"]);
+        !can_stop && output.contains("Node 1 may not lead") && output.contains("Node 2 may not lead")
+    });
+    registry.wait_until("node 1 can stop", || registry.try_admin(3, &["cluster", "can-stop", "1"]).0);
+}
