@@ -1,0 +1,5 @@
+//! Copied and rolled-back machines that share one location.
+
+mod examples;
+mod machine;
+mod property;
