@@ -389,6 +389,14 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         read_commands(&self.inner.node.log, from..end.max(from), max_bytes)
     }
 
+    /// The last entry of this node's log, applied or not.
+    ///
+    /// # Errors
+    /// The log can't be read.
+    pub fn last_log_index(&self) -> io::Result<u64> {
+        Ok(crate::log::store::last_log_id(&self.inner.node.log)?.map_or(0, |id| id.index))
+    }
+
     /// How many writes are in progress on this node, and how many were refused because of overload.
     pub fn write_stats(&self) -> BackpressureStats {
         self.inner.backpressure.stats()

@@ -13,7 +13,7 @@ use crate::{
         messages::{AppendResponse, Hello, JoinResponse, PeerRequest, ReadIndex, SubmitResponse},
     },
     repair::{digest_check::DigestReply, digest_offset::MeasuredOffset, source::RepairOffer},
-    type_config::{Leader, LiveConfig, LogId, Payload, RaftEntry, RaftRole, Vote},
+    type_config::{Leader, LiveConfig, LogId, Membership, Payload, RaftEntry, RaftRole, Vote},
 };
 use openraft::raft::{SnapshotResponse, TransferLeaderError, VoteResponse};
 use serde::{Serialize, de::DeserializeOwned};
@@ -55,6 +55,16 @@ impl Sample {
 
     fn assert_is_response<T: Serialize + DeserializeOwned>(&self) {
         self.assert_is::<Result<T, RemoteError>>();
+    }
+
+    /// It was recorded as a pair, before it had a history's hash.
+    fn check_replication_meta(&self) {
+        let meta: ReplicationMeta = peer::messages::decode(&self.bytes).unwrap();
+        assert_eq!(peer::messages::encode(&meta), self.bytes, "{self:?}");
+        assert!(meta.history.is_none());
+
+        let pair: (Option<LogId>, Membership) = (meta.last_log_id, meta.membership);
+        assert_eq!(serde_json::to_string(&pair).unwrap(), self.json);
     }
 
     fn check_response(&self) {
@@ -105,7 +115,7 @@ impl Sample {
             "Incarnation" => self.assert_is::<u128>(),
             "Evidence" => self.assert_is::<(Evidence, u32)>(),
             "Purged" => self.assert_is::<LogId>(),
-            "ReplicationMeta" => self.assert_is::<ReplicationMeta>(),
+            "ReplicationMeta" => self.check_replication_meta(),
             other => panic!("name the type of the record {other}"),
         }
     }

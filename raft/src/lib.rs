@@ -25,6 +25,7 @@ mod fuzzing;
 #[cfg(test)]
 mod golden_bytes_tests;
 mod health;
+mod history_hash;
 mod leadership;
 mod log;
 mod log_conflict;
@@ -62,6 +63,7 @@ pub use health::{
     ConsensusHealth, StallCause, WriteStall,
     disk::{DiskCondition, DiskHealth},
 };
+pub use history_hash::HistoryHash;
 pub use leadership::{handover::LeaderTransferError, status::RaftStatus};
 pub use log::store::{LogStore, LoggedEntry};
 pub use log_conflict::guard::LogConflict;

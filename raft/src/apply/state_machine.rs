@@ -5,6 +5,7 @@
 
 use super::progress::ApplyProgress;
 use crate::{
+    history_hash::HistoryHash,
     long_work,
     node_version::NodeRelease,
     type_config::{
@@ -45,25 +46,41 @@ pub struct StateMachine<C> {
 
 /// The data that replication stores in every header.
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(from = "StoredMeta", into = "StoredMeta")]
 pub(crate) struct ReplicationMeta {
     /// The last applied entry. `None` before the first.
     pub(crate) last_log_id: Option<LogId>,
     pub(crate) membership: Membership,
+    #[serde(with = "storage::Since::<8>")]
+    pub(crate) history: HistoryHash,
 }
 
-/// A [`ReplicationMeta`] is stored as a pair, so that [`next_steps`] can encode its parts separately.
-type StoredMeta = (Option<LogId>, Membership);
+/// The fields of a [`ReplicationMeta`] after the first, which [`next_steps`] encodes separately.
+#[derive(Serialize)]
+struct MetaTail<'a> {
+    membership: &'a Membership,
+    #[serde(with = "storage::Since::<8>")]
+    history: HistoryHash,
+}
 
-impl From<StoredMeta> for ReplicationMeta {
-    fn from((last_log_id, membership): StoredMeta) -> ReplicationMeta {
-        ReplicationMeta { last_log_id, membership }
+impl ReplicationMeta {
+    fn encode_tail(&self) -> Vec<u8> {
+        codec::encode_record(&MetaTail { membership: &self.membership, history: self.history })
     }
 }
 
-impl From<ReplicationMeta> for StoredMeta {
-    fn from(meta: ReplicationMeta) -> StoredMeta {
-        (meta.last_log_id, meta.membership)
+impl HistoryHash {
+    /// The value after the last entry that a state has applied.
+    ///
+    /// # Errors
+    /// The replication data in the header can't be read.
+    pub fn of(header: &storage::StateHeader) -> Result<HistoryHash, StorageError> {
+        Ok(replication_meta(header)?.history)
+    }
+
+    /// The replication data of a state with this hash and no members, for tests without consensus.
+    #[doc(hidden)]
+    pub fn to_meta(self) -> Arc<[u8]> {
+        codec::encode_shared_record(&ReplicationMeta { history: self, ..ReplicationMeta::default() })
     }
 }
 
@@ -255,7 +272,7 @@ async fn wait_for_flush<C: TypeConfig>(store: &Store, progress: &ApplyProgress) 
 /// Turns the entries that follow `head` into what the registry applies, and moves `head` to the last one.
 pub(crate) fn next_steps(head: &mut ReplicationMeta, entries: Vec<RaftEntry>) -> Vec<CommittedEntry> {
     // The membership is encoded only when it changes. That is rare, and it is larger than most commands.
-    let mut encoded_membership = codec::encode_record(&head.membership);
+    let mut tail = head.encode_tail();
     let mut steps = Vec::with_capacity(entries.len());
 
     for RaftEntry { log_id, payload } in entries {
@@ -265,11 +282,20 @@ pub(crate) fn next_steps(head: &mut ReplicationMeta, entries: Vec<RaftEntry>) ->
             Payload::Normal(command) => Some(command),
             Payload::Membership(members) => {
                 head.membership = Membership::new(Some(log_id), members);
-                encoded_membership = codec::encode_record(&head.membership);
+                tail = head.encode_tail();
                 None
             }
         };
-        let meta = codec::encode_shared_pair(&head.last_log_id, &encoded_membership);
+
+        let had_hash = !head.history.is_none();
+        head.history = head.history.after(log_id.index, command.as_ref());
+        if had_hash && let Some(encoded_hash) = tail.last_chunk_mut() {
+            *encoded_hash = head.history.0;
+        } else if !head.history.is_none() {
+            tail = head.encode_tail();
+        }
+
+        let meta = codec::encode_shared_pair(&head.last_log_id, &tail);
         steps.push(CommittedEntry { index: log_id.index, meta, entry: command });
     }
 

@@ -54,6 +54,14 @@ impl LogExtent {
         let entry = log::store::read_commands(log, last..last + 1, 0)?.pop().and_then(|(_, entry)| entry);
         Ok(LogExtent { purged, last, last_time: entry.map(|entry| entry.at) })
     }
+
+    /// The entries of that log from `from` on, committed or not, as many as fit in `max_bytes`.
+    ///
+    /// # Errors
+    /// The log can't be read.
+    pub fn read(&self, log: &Log, from: u64, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
+        log::store::read_commands(log, from..self.last + 1, max_bytes)
+    }
 }
 
 /// A state that is being brought up to a log. Nothing else may write to either meanwhile.
@@ -81,6 +89,9 @@ impl StateRebuild {
     /// An error of the state.
     pub fn apply_archived(&mut self, entries: Vec<LoggedEntry>) -> Result<(), RepairError> {
         self.may_lack_membership |= entries.iter().any(|(_, entry)| entry.is_none());
+        for (index, entry) in &entries {
+            self.head.history = self.head.history.after(*index, entry.as_ref());
+        }
         let meta = self.store.view().header().meta.clone();
         let step = |(index, entry): LoggedEntry| CommittedEntry { index, meta: meta.clone(), entry };
         let steps = Vec::from_iter(entries.into_iter().map(step));

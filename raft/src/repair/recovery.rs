@@ -3,12 +3,14 @@
 
 use crate::{
     apply::state_machine::{self, ReplicationMeta},
+    history_hash::HistoryHash,
     log::{
         self,
         store::{LoggedEntry, read_commands},
     },
     type_config::{Leader, LogId, Membership, NodeInfo, RaftRole, Vote},
 };
+use registry::Feature;
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
@@ -36,8 +38,14 @@ pub fn bootstrap_from_state(
     let members = BTreeMap::from([(id, NodeInfo { role: RaftRole::Voter, incarnation, raft })]);
     let membership = openraft::Membership::new(vec![BTreeSet::from([id])], members)
         .map_err(|e| StorageError::Misuse(format!("no cluster of node {id}: {e}")))?;
-    let head =
-        ReplicationMeta { last_log_id: Some(last), membership: Membership::new(Some(last), membership) };
+    // The new cluster has a history of its own. Its log lacks the entry that would begin the hash.
+    let has_identity = Feature::HistoryIdentity.is_on(&store.view())?;
+    let history = if has_identity { HistoryHash::new(incarnation as u64 | 1) } else { HistoryHash::NONE };
+    let head = ReplicationMeta {
+        last_log_id: Some(last),
+        membership: Membership::new(Some(last), membership),
+        history,
+    };
     store.begin().commit(index, codec::encode_record(&head).into());
     flush_store(store)?;
     let record = |value: Vec<u8>| -> Arc<[u8]> { value.into() };

@@ -278,6 +278,9 @@ features! {
         "A requester's token and a destination's credentials note when they were replaced, which tells who knows them.";
 
     LastSignIn = 8, "The time of a user's last sign-in is kept after the session ends.";
+    HistoryIdentity = 8,
+        "Backups and the archived log say which history they continue, so a copied or rolled-back machine can't mix \
+         them. Earlier releases can't restore them.";
 }
 
 impl Feature {
