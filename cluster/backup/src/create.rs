@@ -3,6 +3,7 @@
 use crate::{
     BackupError, BackupLocation, BackupManifest, BackupOwner, checksum,
     compression::{self, PART_BYTES},
+    history::older_tools,
     manifest::PartInfo,
 };
 use registry::{Feature, crypto::keys};
@@ -53,9 +54,22 @@ impl BackupSource {
 /// don't match the digest, or a part was deleted meanwhile, the backup gets no manifest.
 pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<BackupManifest, BackupError> {
     let BackupSource { snapshot, owner, keys, is_compressed } = source;
-    let mut manifest = BackupManifest::new(snapshot.header(), owner, keys, is_compressed);
-    if let Some(existing) = manifest.existing(location).await? {
-        return Ok(existing);
+    let mut manifest = BackupManifest::new(snapshot.header(), owner, keys, is_compressed)?;
+    let is_legacy = manifest.point().is_legacy();
+    if let Some(existing) = BackupManifest::read(location, &manifest.folder()).await? {
+        if existing.digest == manifest.digest && existing.time == manifest.time {
+            return Ok(existing);
+        }
+        if is_legacy {
+            return Err(BackupError::legacy_fork(location));
+        }
+        return Err(BackupError::Refused(format!(
+            "{location}/{} has another state than this node after the same entries; run `cluster status --digest`",
+            existing.folder()
+        )));
+    }
+    if !is_legacy {
+        older_tools::write_guards(location, manifest.index + 1).await?;
     }
 
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);

@@ -14,6 +14,9 @@ pub enum BackupError {
     /// The request is impossible with the existing data.
     #[error("{0}")]
     Refused(String),
+    /// The archive has more than one history, and an operator must decide.
+    #[error("{0}")]
+    Forked(String),
     /// A state could not be read or built.
     #[error("{0}")]
     State(String),
@@ -27,6 +30,15 @@ impl BackupError {
     pub(crate) fn location(location: &str, reason: impl fmt::Display) -> BackupError {
         let hint = config::service_sandbox::hint(&format!("{location}: {reason}"));
         BackupError::Location { location: location.to_owned(), reason: format!("{reason}{hint}") }
+    }
+
+    pub(crate) fn legacy_fork(location: &impl fmt::Display) -> BackupError {
+        BackupError::Forked(format!(
+            "{location} has another history than this node, because a machine was copied or rolled back, and below \
+             feature level {} it can hold only one. Stop any copy. Then raise the level with `cluster upgrade`, or set \
+             `to` in [backup] to an empty location",
+            registry::Feature::HistoryIdentity.level()
+        ))
     }
 
     pub(crate) fn state(reason: impl fmt::Display) -> BackupError {

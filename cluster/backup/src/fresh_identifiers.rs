@@ -48,7 +48,7 @@ impl Counters {
     pub(crate) async fn of_backups(catalog: &BackupCatalog) -> Result<Vec<Counters>, BackupError> {
         let Some(newest) = catalog.backups.last() else { return Ok(Vec::new()) };
         let mut seen = vec![Counters::of_header(&newest.header(&catalog.location)?)];
-        let last = log_archive::last_command(&catalog.location, newest.index).await?;
+        let last = log_archive::last_command(catalog, newest.index).await?;
         seen.extend(last.map(|(index, time)| Counters { time, index, ..Counters::default() }));
         Ok(seen)
     }

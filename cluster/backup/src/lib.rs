@@ -1,9 +1,11 @@
 //! Makes backups of a running registry, and restores them.
 //!
 //! ```text
-//!   PLACE/CLUSTER/state/INDEX/backup.json, part-00001, …   a whole state, as of one entry of the log
-//!   PLACE/CLUSTER/log/FIRST-NODE                           the log from entry FIRST on, as a leader archived it
-//!   PLACE/CLUSTER/live.json, held.json                     since when the cluster is a live registry, or a held copy
+//!   PLACE/CLUSTER/history/state/INDEX-HASH/backup.json, part-00001, …   a whole state, as of one entry of the log
+//!   PLACE/CLUSTER/history/log/FIRST-HASH-LAST-HASH-NODE                 the entries FIRST to LAST
+//!   PLACE/CLUSTER/history/choices/, discontinuities/                    what operators and nodes know about forks
+//!   PLACE/CLUSTER/state/INDEX/, log/FIRST-NODE                          legacy files, which name no history
+//!   PLACE/CLUSTER/live.json, held.json                                  since when it is a live registry, or a held copy
 //! ```
 //! A state is written from a snapshot that pins the state file, so the registry doesn't have to wait. Together with the
 //! archived log, any second can be restored. Contacts and passwords stay sealed in a backup, so a restore needs the
@@ -19,6 +21,7 @@ mod create;
 mod error;
 mod former_members;
 mod fresh_identifiers;
+mod history;
 mod list_backups;
 mod live_or_copy_marker;
 mod location;
@@ -38,18 +41,24 @@ mod verify;
 pub use bootstrap_new_cluster::RestoredCluster;
 pub use create::{BackupSource, create};
 pub use error::BackupError;
+pub use history::{
+    ForkCheck, HistoryPoint, HistorySummary, LocalLog, MissingWrites, OwnArchive, ParseHistoryError, choose,
+    lists_entries_after, log_end, missing_writes,
+};
 pub use list_backups::BackupCatalog;
 pub use live_or_copy_marker::ClusterMarker;
 pub use location::{
     BackupLocation, CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError, S3Settings,
 };
-pub use log_archive::{ArchiveCheck, LogArchiver};
+#[doc(hidden)]
+pub use log_archive::read_any_file;
+pub use log_archive::{ArchiveCheck, ArchiveFindings, LogArchiver};
 pub use manifest::{BackupManifest, BackupOwner};
-pub use prune::{PruneReport, prune};
+pub use prune::{PruneReport, prune, prune_own};
 pub use rebuild::{Rebuild, RebuildError, RebuiltState, RestoreLoss};
 pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
 pub use restore::{RestoreOptions, restore, restore_with};
 pub use restore_loss::{Repetition, TakenBack};
 pub use select_cluster::{ClusterSelector, SelectedCluster, select};
-pub use trial_restore::test_restore;
+pub use trial_restore::{load_state, newest_state, test_restore};
 pub use verify::{BackupVerification, verify};

@@ -1,10 +1,16 @@
 //! Lists the backups of a cluster. The archived log has far more files, so it is listed only where it is read.
 
-use crate::{BackupError, BackupLocation, BackupManifest, manifest::STATES, read_state};
+use crate::{
+    BackupError, BackupLocation, BackupManifest, HistoryPoint,
+    history::{History, Survey, older_tools},
+    manifest::{self, LEGACY_STATES, STATES},
+    read_state,
+};
 use registry::Timestamp;
+use std::sync::Arc;
 
-/// The backups of one cluster.
-#[derive(Debug)]
+/// The backups of one cluster: of all its histories, until it [follows](BackupCatalog::follow) one.
+#[derive(Clone, Debug)]
 pub struct BackupCatalog {
     pub(crate) location: BackupLocation,
     /// Oldest first.
@@ -13,6 +19,21 @@ pub struct BackupCatalog {
     pub(crate) unfinished: Vec<String>,
     /// One error for each backup whose manifest can't be read. The others are not affected.
     pub damaged: Vec<BackupError>,
+    pub(crate) history: Option<Arc<History>>,
+    /// The ID of the history that it follows, if the folder has others too.
+    pub history_id: Option<HistoryPoint>,
+}
+
+/// The folders of a cluster's backups, by their last entry.
+async fn folders(location: &BackupLocation) -> Result<Vec<String>, BackupError> {
+    let mut all = Vec::new();
+    for parent in [LEGACY_STATES, STATES] {
+        let names = location.folders(parent).await?;
+        all.extend(names.iter().map(|name| format!("{parent}/{name}")));
+    }
+    all.retain(|folder| folder != older_tools::GUARD_FOLDER);
+    all.sort_by_key(|folder| manifest::index_of(folder));
+    Ok(all)
 }
 
 impl BackupCatalog {
@@ -24,15 +45,39 @@ impl BackupCatalog {
         let mut backups = Vec::new();
         let mut unfinished = Vec::new();
         let mut damaged = Vec::new();
-        for index in location.folders(STATES).await? {
-            match BackupManifest::read(&location, &index).await {
+        for folder in folders(&location).await? {
+            match BackupManifest::read(&location, &folder).await {
                 Ok(Some(manifest)) => backups.push(manifest),
-                Ok(None) => unfinished.push(format!("{STATES}/{index}")),
+                Ok(None) => unfinished.push(folder),
                 Err(damage @ BackupError::Damaged { .. }) => damaged.push(damage),
                 Err(other) => return Err(other),
             }
         }
-        Ok(BackupCatalog { location, backups, unfinished, damaged })
+        Ok(BackupCatalog { location, backups, unfinished, damaged, history: None, history_id: None })
+    }
+
+    /// The catalog of the history with the point `wanted`, or else of the only or the chosen one. It has the log as it
+    /// is now. A catalog that follows a history already stays as it is.
+    ///
+    /// # Errors
+    /// `Forked` if there are several, and none is named or chosen; there is no such history; the location can't be read.
+    pub async fn follow(&self, wanted: Option<HistoryPoint>) -> Result<BackupCatalog, BackupError> {
+        if self.history.is_some() {
+            return Ok(self.clone());
+        }
+        let mut survey = Box::pin(Survey::run(self, 0)).await?;
+        if survey.histories.is_empty() {
+            return Ok(self.clone());
+        }
+        let position = Box::pin(survey.select(wanted)).await?;
+        let history = survey.histories.swap_remove(position);
+        let history_id =
+            if survey.histories.is_empty() { None } else { Some(history.id(&self.location).await?) };
+        Ok(BackupCatalog { history_id, ..self.with_history(history) })
+    }
+
+    pub(crate) fn with_history(&self, history: History) -> BackupCatalog {
+        BackupCatalog { backups: history.backups.clone(), history: Some(Arc::new(history)), ..self.clone() }
     }
 
     /// Whether a cluster has a complete backup. This needs far fewer requests than the catalog.
@@ -40,8 +85,8 @@ impl BackupCatalog {
     /// # Errors
     /// The location can't be read, or the newest manifest is damaged.
     pub async fn has_backup(location: &BackupLocation) -> Result<bool, BackupError> {
-        for index in location.folders(STATES).await?.iter().rev() {
-            if BackupManifest::read(location, index).await?.is_some() {
+        for folder in folders(location).await?.iter().rev() {
+            if BackupManifest::read(location, folder).await?.is_some() {
                 return Ok(true);
             }
         }
@@ -60,8 +105,8 @@ impl BackupCatalog {
     /// Leaves out all backups but the newest. The damage of newer manifests stays.
     pub fn keep_newest(&mut self) {
         let Some(newest) = self.backups.pop() else { return };
-        let own = format!("{}/{}", self.location, newest.file());
-        self.damaged.retain(|damage| matches!(damage, BackupError::Damaged { file, .. } if *file > own));
+        let index_of = |file: &str| manifest::index_of(file.rsplit_once('/')?.0);
+        self.damaged.retain(|damage| matches!(damage, BackupError::Damaged { file, .. } if index_of(file) > Some(newest.index)));
         self.backups = vec![newest];
     }
 

@@ -1,7 +1,7 @@
 //! The manifest of a backup: `backup.json`, beside its parts. It is written last, so a backup that has one is
 //! complete.
 
-use crate::{BackupError, BackupLocation, checksum};
+use crate::{BackupError, BackupLocation, HistoryPoint, checksum};
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -12,8 +12,9 @@ use storage::{StateHeader, codec};
 const FORMAT: &str = "namingo backup 1";
 /// The same with compressed parts.
 const COMPRESSED_FORMAT: &str = "namingo backup 2";
-/// The name of the states' folder in a cluster's folder.
-pub(crate) const STATES: &str = "state";
+/// The states' folders in a cluster's folder.
+pub(crate) const STATES: &str = "history/state";
+pub(crate) const LEGACY_STATES: &str = "state";
 pub(crate) const FILE: &str = "backup.json";
 /// The releases that wrote backups without checking the rows against the digest.
 const UNCHECKED_RELEASES: [&str; 3] = ["0.1.", "0.2.", "0.3."];
@@ -35,6 +36,9 @@ pub struct BackupManifest {
     /// The complete header of the state.
     header: String,
     pub(crate) parts: Vec<PartInfo>,
+    /// The history up to that entry; `None` in a legacy backup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    history: Option<HistoryPoint>,
 }
 
 /// The cluster that the data belongs to.
@@ -62,8 +66,9 @@ struct ManifestFile {
     backup: BackupManifest,
 }
 
-pub(crate) fn folder(index: u64) -> String {
-    format!("{STATES}/{index:012}")
+/// The last entry of the backup in a folder.
+pub(crate) fn index_of(folder: &str) -> Option<u64> {
+    folder.rsplit('/').next()?.split('-').next()?.parse().ok()
 }
 
 impl BackupManifest {
@@ -72,9 +77,9 @@ impl BackupManifest {
         owner: BackupOwner,
         keys: BTreeMap<u32, String>,
         is_compressed: bool,
-    ) -> BackupManifest {
+    ) -> Result<BackupManifest, BackupError> {
         let format = if is_compressed { COMPRESSED_FORMAT } else { FORMAT };
-        BackupManifest {
+        Ok(BackupManifest {
             format: format.to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             owner,
@@ -84,6 +89,19 @@ impl BackupManifest {
             keys,
             header: HEXLOWER.encode(&codec::encode_record(header)),
             parts: Vec::new(),
+            history: Some(HistoryPoint::of(header)?).filter(|point| !point.is_legacy()),
+        })
+    }
+
+    /// Its last entry, as a part of its history.
+    pub fn point(&self) -> HistoryPoint {
+        self.history.unwrap_or(HistoryPoint::legacy(self.index))
+    }
+
+    pub(crate) fn folder(&self) -> String {
+        match self.history {
+            Some(point) => format!("{STATES}/{:012}-{}", self.index, point.hash),
+            None => format!("{LEGACY_STATES}/{:012}", self.index),
         }
     }
 
@@ -110,11 +128,11 @@ impl BackupManifest {
 
     /// The file name of a part. The first one has the number 1.
     pub(crate) fn part_file(&self, number: usize) -> String {
-        format!("{}/part-{number:05}", folder(self.index))
+        format!("{}/part-{number:05}", self.folder())
     }
 
     pub(crate) fn file(&self) -> String {
-        format!("{}/{FILE}", folder(self.index))
+        format!("{}/{FILE}", self.folder())
     }
 
     pub(crate) fn header(&self, location: &BackupLocation) -> Result<StateHeader, BackupError> {
@@ -131,20 +149,12 @@ impl BackupManifest {
         location.put(&self.file(), text).await
     }
 
-    /// Reads the complete backup of the same entry, if there is one.
-    pub(crate) async fn existing(
-        &self,
-        location: &BackupLocation,
-    ) -> Result<Option<BackupManifest>, BackupError> {
-        BackupManifest::read(location, &format!("{:012}", self.index)).await
-    }
-
-    /// Reads the backup in the folder `index`; `None` if it was never completed.
+    /// Reads the backup in a folder; `None` if it was never completed.
     pub(crate) async fn read(
         location: &BackupLocation,
-        index: &str,
+        folder: &str,
     ) -> Result<Option<BackupManifest>, BackupError> {
-        let file = format!("{STATES}/{index}/{FILE}");
+        let file = format!("{folder}/{FILE}");
         let named = format!("{location}/{file}");
         if !location.exists(&file).await? {
             return Ok(None);
@@ -159,7 +169,7 @@ impl BackupManifest {
             return Err(BackupError::damaged(&named, reason));
         }
         let own = serde_json::to_vec(&backup).map_err(BackupError::state)?;
-        if checksum::sha256_hex(&own) != sha256 || folder(backup.index) != format!("{STATES}/{index}") {
+        if checksum::sha256_hex(&own) != sha256 || backup.folder() != folder {
             return Err(BackupError::damaged(&named, "it was changed"));
         }
         Ok(Some(backup))

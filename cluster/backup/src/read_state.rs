@@ -1,6 +1,6 @@
 //! Reads a state from a backup. Every part is checked before it is used.
 
-use crate::{BackupError, BackupLocation, BackupManifest, checksum, compression, manifest};
+use crate::{BackupError, BackupLocation, BackupManifest, checksum, compression};
 use bytes::{Buf, Bytes};
 use std::{io, sync::Arc};
 use storage::{SnapshotError, Store};
@@ -80,7 +80,7 @@ pub(crate) async fn into_store(
     built.map_err(|error| match &error {
         SnapshotError::Storage(_) | SnapshotError::Busy { .. } | SnapshotError::DiskFull(_) => error.into(),
         SnapshotError::Refused(_) | SnapshotError::Stream(_) => {
-            BackupError::damaged(&format!("{location}/{}", manifest::folder(manifest.index)), error)
+            BackupError::damaged(&format!("{location}/{}", manifest.folder()), error)
         }
     })?;
     Ok(raft::rebuild_outcomes(store)?)

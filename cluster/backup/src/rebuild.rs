@@ -1,12 +1,20 @@
 //! Gives a node a new state file from its own log, and from the newest backup where the log's beginning is gone. Unlike a
 //! restore, this keeps the node in its cluster, and loses nothing.
 
-use crate::{BackupCatalog, BackupError, BackupManifest, log_archive::ArchiveReader, read_state};
+use crate::{
+    BackupCatalog, BackupError, BackupManifest,
+    history::{Agreement, Survey},
+    log_archive::ArchiveReader,
+    read_state,
+};
 use raft::{LogExtent, StateRebuild};
 use registry::{Timestamp, engine::tables};
 use std::{fmt, fs, io, path::Path, sync::Arc};
 use storage::{DirDisk, Log, Store, StoreOptions};
 use tokio::task::spawn_blocking;
+
+/// How much of the node's log is compared with the archive, for each backup.
+const COMPARED_BYTES: usize = 64 << 10;
 
 /// A stopped node whose state is to be rebuilt.
 pub struct Rebuild<'a> {
@@ -97,8 +105,24 @@ impl Rebuild<'_> {
         };
         let catalog = BackupCatalog::open(location, self.cluster_id).await?;
 
-        let mut cause = BackupError::Refused(format!("{gone}, and {} has no backup", catalog.location));
-        for backup in catalog.backups.iter().rev() {
+        let mut cause =
+            BackupError::Refused(format!("{gone}, and {} has no backup of its history", catalog.location));
+        let histories = Survey::run(&catalog, 0).await?.histories;
+        let catalogs = Vec::from_iter(histories.into_iter().map(|history| catalog.with_history(history)));
+        let mut candidates = Vec::new();
+        for catalog in &catalogs {
+            candidates.extend(catalog.backups.iter().map(|backup| (catalog, backup)));
+        }
+        // A backup beyond the log may be that of a copy, which went on while this node was stopped.
+        candidates.retain(|(_, backup)| backup.index <= extent.last);
+        candidates.sort_by_key(|(_, backup)| backup.index);
+
+        for (catalog, backup) in candidates.into_iter().rev() {
+            let agreement = self.compare(catalog, backup.index, extent).await?;
+            if agreement == Agreement::Different || (agreement == Agreement::Unknown && catalogs.len() > 1) {
+                continue;
+            }
+
             tracing::info!(index = backup.index, time = %backup.time, "loading a backup");
             let store = self.empty_store()?;
             match read_state::into_store(&catalog.location, backup, &store).await {
@@ -111,15 +135,41 @@ impl Rebuild<'_> {
             }
 
             // An older backup would need the same entries.
-            return match self.continue_backup(&catalog, backup, store, purged).await {
+            return match self.continue_backup(catalog, backup, store, purged).await {
                 Ok(digest_offset) => Ok(RebuiltState { backup: Some(backup.index), digest_offset }),
                 Err(cause) => {
-                    let loss = restore_loss(&catalog, backup, extent).await.unwrap_or(RestoreLoss::Unknown);
+                    let loss = restore_loss(catalog, backup, extent).await.unwrap_or(RestoreLoss::Unknown);
                     Err(RebuildError { cause, loss })
                 }
             };
         }
         Err(RebuildError { cause, loss: RestoreLoss::Everything })
+    }
+
+    /// Compares a history with the node's log, at the last command up to the entry `index`, or else at the first one.
+    /// The node's own hash was lost with its state.
+    async fn compare(
+        &self,
+        catalog: &BackupCatalog,
+        index: u64,
+        extent: LogExtent,
+    ) -> Result<Agreement, BackupError> {
+        let first = extent.purged.map_or(0, |purged| purged + 1);
+        let read = |from| extent.read(&self.log, from, COMPARED_BYTES).map_err(BackupError::state);
+        let mut from = index.max(first);
+        let mut own = read(from)?;
+        while from > first && own.first().is_some_and(|(_, entry)| entry.is_none()) {
+            from -= 1;
+            own = read(from)?;
+        }
+        let Some(command) = own.into_iter().find(|(_, entry)| entry.is_some()) else {
+            return Ok(Agreement::Unknown);
+        };
+
+        match ArchiveReader::open(catalog, command.0).await?.read().await {
+            Err(BackupError::Damaged { .. }) => Ok(Agreement::Unknown),
+            archived => Ok(Agreement::of(&archived?, &[command])),
+        }
     }
 
     fn empty_store(&self) -> Result<Arc<Store>, BackupError> {
@@ -156,7 +206,7 @@ impl Rebuild<'_> {
             return self.finish(state).await;
         }
 
-        let mut reader = ArchiveReader::open(&catalog.location, backup.index + 1).await?;
+        let mut reader = ArchiveReader::after(catalog, backup).await?;
         while reader.next <= purged {
             let mut entries = reader.read().await?;
             entries.retain(|(index, _)| *index <= purged);
@@ -182,7 +232,7 @@ async fn restore_loss(
     log: LogExtent,
 ) -> Result<RestoreLoss, BackupError> {
     let mut time = backup.at();
-    let mut reader = ArchiveReader::open(&catalog.location, backup.index + 1).await?;
+    let mut reader = ArchiveReader::after(catalog, backup).await?;
     loop {
         let entries = match reader.read().await {
             Err(BackupError::Damaged { .. }) => Vec::new(),

@@ -47,7 +47,7 @@ pub async fn restore(
 /// damaged, an older one is used with the archived log, and the result has warnings.
 ///
 /// # Errors
-/// Data or a key is damaged or missing. In this case, no new files are left behind.
+/// Data or a key is damaged or missing, or no history is chosen. In these cases, no new files are left behind.
 pub async fn restore_with(
     catalog: &BackupCatalog,
     options: RestoreOptions,
@@ -55,6 +55,7 @@ pub async fn restore_with(
     config: &Path,
 ) -> Result<RestoredCluster, BackupError> {
     let RestoreOptions { at, is_dry_run, .. } = options;
+    let catalog = &catalog.follow(None).await?;
     let newest = catalog.newest(at)?;
     let keys = load_keys(keys)?;
     ensure_keys_present(&newest.keys, &keys)?;
@@ -106,7 +107,7 @@ async fn examine(
     if options.at.is_some() && end > restored.index {
         let events_dir = target.staging.lost_events();
         let scratch = target.staging.scratch();
-        match restore_loss::find(location, target.store.clone(), &scratch, events_dir).await {
+        match restore_loss::find(catalog, target.store.clone(), &scratch, events_dir).await {
             Ok((mut found, counters)) => {
                 if found.index < end {
                     found
@@ -181,7 +182,7 @@ pub(crate) async fn replay_archive(
     at: Option<Timestamp>,
     store: &Arc<Store>,
 ) -> Result<(), BackupError> {
-    let mut reader = ArchiveReader::open(&catalog.location, backup.index + 1).await?;
+    let mut reader = ArchiveReader::after(catalog, backup).await?;
     loop {
         let entries = reader.read().await?;
         if entries.is_empty() {

@@ -2,7 +2,7 @@
 //! it is replayed on a copy of the restored state.
 
 use crate::{
-    BackupError, BackupLocation, fresh_identifiers::Counters, log_archive::ArchiveReader, lost_events,
+    BackupCatalog, BackupError, fresh_identifiers::Counters, log_archive::ArchiveReader, lost_events,
     recover_from_disk::copy, restore::replay, trial_restore::open_store,
 };
 use raft::LoggedEntry;
@@ -51,7 +51,7 @@ pub enum Repetition {
 /// # Errors
 /// The location can't be read, or there is no room for the copy.
 pub(crate) async fn find(
-    location: &BackupLocation,
+    catalog: &BackupCatalog,
     restored: Arc<Store>,
     scratch: &Path,
     events_dir: PathBuf,
@@ -61,7 +61,7 @@ pub(crate) async fn find(
     let shared = states.clone();
     spawn_blocking(move || shared.fill_copy()).await??;
 
-    let mut reader = ArchiveReader::open(location, states.restored.applied() + 1).await?;
+    let mut reader = ArchiveReader::open(catalog, states.restored.applied() + 1).await?;
     let mut of_commands = Vec::new();
     let incomplete = loop {
         let entries = match reader.read().await {

@@ -10,7 +10,9 @@
 //!                          C ───────   the successor
 //! ```
 
-use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker, log_archive};
+use crate::{
+    BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker, history::Choice, log_archive,
+};
 use registry::{MINUTE_MS, Timestamp};
 use std::{collections::BTreeSet, fmt};
 
@@ -169,7 +171,17 @@ impl Candidate {
     /// `None` if no backup in the folder was ever completed.
     async fn read(location: &BackupLocation, id: String) -> Result<Option<Candidate>, BackupError> {
         let catalog = BackupCatalog::load(location.for_cluster(&id)).await?;
-        let BackupCatalog { location, backups, damaged, .. } = &catalog;
+        // A rejected history may have gone on after the registry had stopped, or have run in the future.
+        let mut chosen = None;
+        if Choice::read(&catalog.location).await?.is_some() {
+            chosen = match catalog.follow(None).await {
+                Err(BackupError::Forked(_)) => None,
+                followed => Some(followed?),
+            };
+        }
+        let own = chosen.as_ref().unwrap_or(&catalog);
+
+        let BackupCatalog { location, backups, damaged, .. } = own;
         if backups.is_empty() && damaged.is_empty() {
             return Ok(None);
         }
@@ -179,7 +191,7 @@ impl Candidate {
             .map(|marker| Timestamp(marker.since_ms))
             .or(backups.first().map(BackupManifest::at));
         let near = backups.last().map_or(0, |newest| newest.index);
-        let logged = log_archive::last_command(location, near).await?.map(|(_, at)| at);
+        let logged = log_archive::last_command(own, near).await?.map(|(_, at)| at);
         let until = logged.max(backups.last().map(BackupManifest::at)).max(since);
         let mut keys = marker.as_ref().map(|marker| marker.keys.clone()).unwrap_or_default();
         for backup in backups {

@@ -2,6 +2,7 @@
 //! that can be read.
 
 use crate::{BackupCatalog, BackupError, read_state, restore::replay_archive};
+use registry::Timestamp;
 use std::{path::Path, sync::Arc};
 use storage::{DirDisk, Store, StoreOptions};
 
@@ -13,12 +14,34 @@ const CACHE_BYTES: usize = 64 << 20;
 /// # Errors
 /// Something is damaged or missing, or the directory can't be used.
 pub async fn test_restore(catalog: &BackupCatalog, dir: &Path) -> Result<(), BackupError> {
-    let backup = catalog.newest(None)?;
-    let store = open_store(dir)?;
-    read_state::into_store(&catalog.location, backup, &store).await?;
-    replay_archive(catalog, backup, None, &store).await?;
+    let store = newest_state(catalog, dir).await?;
     tokio::task::spawn_blocking(move || storage::compute_digest(&store.view())).await??;
     Ok(())
+}
+
+/// Builds the newest state in a directory, which the caller deletes.
+///
+/// # Errors
+/// As [`test_restore`].
+pub async fn newest_state(catalog: &BackupCatalog, dir: &Path) -> Result<Arc<Store>, BackupError> {
+    let store = open_store(dir)?;
+    load_state(catalog, None, &store).await?;
+    Ok(store)
+}
+
+/// Loads the state of an instant, or the newest, into a new store.
+///
+/// # Errors
+/// Something is damaged or missing, or no history is chosen.
+pub async fn load_state(
+    catalog: &BackupCatalog,
+    at: Option<Timestamp>,
+    store: &Arc<Store>,
+) -> Result<(), BackupError> {
+    let catalog = catalog.follow(None).await?;
+    let backup = catalog.newest(at)?;
+    read_state::into_store(&catalog.location, backup, store).await?;
+    replay_archive(&catalog, backup, at, store).await
 }
 
 /// A restore reads and writes nearly everything in the order of the keys, so a node's large cache would only take memory.

@@ -1,7 +1,7 @@
 //! Restores each backup of a cluster in a temporary directory, and reports those that fail.
 
 use crate::{
-    BackupCatalog, BackupError, BackupLocation, BackupManifest,
+    BackupCatalog, BackupError, BackupManifest,
     bootstrap_new_cluster::{ensure_keys_present, verify_state},
     log_archive::ArchiveReader,
     read_state,
@@ -11,7 +11,7 @@ use crate::{
 use config::{SealingKeys, load_keys};
 use registry::Timestamp;
 use std::{fs::Permissions, os::unix::fs::PermissionsExt, path::Path, sync::Arc};
-use storage::Store;
+use storage::{Read, Store};
 use tempfile::TempDir;
 use tokio::task::spawn_blocking;
 
@@ -32,8 +32,10 @@ pub struct BackupVerification {
 /// `keys export`. [`durable::temp_dir`] needs room for one state.
 ///
 /// # Errors
-/// The location or the keys can't be read, or a state can't be built here. Damage is part of the result, not an error.
+/// The location or the keys can't be read, no history is chosen, or a state can't be built here. Damage is part of the
+/// result, not an error.
 pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<BackupVerification, BackupError> {
+    let catalog = &catalog.follow(None).await?;
     let location = &catalog.location;
     let keys = keys.map(load_keys).transpose()?.map(Arc::new);
     let mut found = BackupVerification {
@@ -62,8 +64,7 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
             continue;
         }
 
-        let end = next.map_or(u64::MAX, |next| next.index);
-        match verify_log(location, backup, end, store, keys.clone()).await {
+        match verify_log(catalog, backup, next, store, keys.clone()).await {
             Ok((until, first_unread)) => {
                 if let Some(next) = next.filter(|next| first_unread < next.index && until < next.at()) {
                     found.gaps.insert(0, (until, next.at()));
@@ -79,17 +80,18 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
     Ok(found)
 }
 
-/// Replays the log from `backup`, whose state is in `store`, up to the entry `end`. Returns the time that it reached,
+/// Replays the log from `backup`, whose state is in `store`, up to the backup `next`. Returns the time that it reached,
 /// and the first entry that it did not read.
 async fn verify_log(
-    location: &BackupLocation,
+    catalog: &BackupCatalog,
     backup: &BackupManifest,
-    end: u64,
+    next: Option<&BackupManifest>,
     store: Arc<Store>,
     keys: Option<Arc<SealingKeys>>,
 ) -> Result<(Timestamp, u64), BackupError> {
+    let end = next.map_or(u64::MAX, |next| next.index);
     let mut until = backup.at();
-    let mut reader = ArchiveReader::open(location, backup.index + 1).await?;
+    let mut reader = ArchiveReader::after(catalog, backup).await?;
     while reader.next <= end {
         let mut entries = reader.read().await?;
         entries.retain(|(index, _)| *index <= end);
@@ -100,6 +102,16 @@ async fn verify_log(
         until = entries.iter().filter_map(|(_, entry)| Some(entry.as_ref()?.at)).fold(until, Ord::max);
         let store = store.clone();
         spawn_blocking(move || replay(&store, entries, None)).await??;
+    }
+
+    let digest = format!("{:032x}", store.view().header().digest);
+    if let Some(next) = next.filter(|next| store.applied() == next.index && digest != next.digest) {
+        let log = format!("the log of {} from entry {} to {end}", catalog.location, backup.index + 1);
+        let reason = format!(
+            "it leads to the digest {digest}, but the backup of {} has {}, so they may be of different histories",
+            next.time, next.digest
+        );
+        return Err(BackupError::damaged(&log, reason));
     }
 
     spawn_blocking(move || verify_state(&store.view(), keys.as_deref())).await??;

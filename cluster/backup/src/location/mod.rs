@@ -76,7 +76,8 @@ impl BackupLocation {
         Ok(BackupLocation::new(store, url, prefix))
     }
 
-    fn new(store: Arc<dyn ObjectStore>, name: &str, folder: &str) -> BackupLocation {
+    /// A folder in any store. `name` is for messages.
+    pub fn new(store: Arc<dyn ObjectStore>, name: &str, folder: &str) -> BackupLocation {
         let name = name.to_owned();
         let folder = Path::from(folder);
         BackupLocation {

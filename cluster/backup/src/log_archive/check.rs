@@ -1,7 +1,7 @@
 //! Checks that the archived log continues a backup without a hole. A file's name has only its first entry, so a listing
 //! can't show that. A busy day has too many files to read each time, so each is read once, and then only listed.
 
-use super::{ArchiveReader, LogFileName};
+use super::{ArchiveReader, LogFile};
 use crate::{BackupCatalog, BackupError};
 
 /// Up to these limits, the log is small enough to be read again.
@@ -15,14 +15,14 @@ pub struct ArchiveCheck {
     first: u64,
     next: u64,
     /// The files of the last listing, sorted.
-    names: Vec<LogFileName>,
+    files: Vec<LogFile>,
     bytes_read: u64,
 }
 
 impl ArchiveCheck {
     /// Makes the next check read everything again, unless that is much. It then finds a file that has changed.
     pub fn reset_if_small(&mut self) {
-        let files = self.names.iter().filter(|name| name.first >= self.first).count();
+        let files = self.files.iter().filter(|file| file.name.first >= self.first).count();
         if files <= REREAD_FILES_MAX && self.bytes_read <= REREAD_BYTES_MAX {
             *self = ArchiveCheck::default();
         }
@@ -34,12 +34,12 @@ impl ArchiveCheck {
     /// `Damaged` for a hole or a damaged file; the location can't be read.
     pub async fn run(&mut self, catalog: &BackupCatalog, index: u64) -> Result<u64, BackupError> {
         let first = index + 1;
-        let mut reader = ArchiveReader::open(&catalog.location, first).await?;
-        let has_lost_files = self.names.iter().any(|name| reader.names.binary_search(name).is_err());
+        let mut reader = ArchiveReader::open(catalog, first).await?;
+        let has_lost_files = self.files.iter().any(|file| reader.files.binary_search(file).is_err());
         if self.first != first || has_lost_files {
             *self = ArchiveCheck { first, next: first, ..ArchiveCheck::default() };
         }
-        self.names.clone_from(&reader.names);
+        self.files.clone_from(&reader.files);
 
         reader.next = self.next;
         reader.bytes_read = self.bytes_read;

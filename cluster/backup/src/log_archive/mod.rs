@@ -1,52 +1,89 @@
-//! The archived log: files of consecutive entries. Each file is written once. Its name includes the node, so two
-//! leaders never write the same one. Files of two leaders may overlap; then their entries are equal, because only
-//! committed entries are archived.
+//! The archived log: files of consecutive entries. Each file is written once. Files of two writers may overlap. Within
+//! one history their entries are then equal, because only committed entries are archived.
 
 mod check;
 mod file_format;
+mod name;
 mod reader;
+mod resume;
 mod writer;
 
 pub use check::ArchiveCheck;
+pub use file_format::read_any_file;
+pub(crate) use file_format::{guard_content, read_if_sound};
+pub(crate) use name::{GUARD_NODE, LogFile, LogFileName};
 pub(crate) use reader::ArchiveReader;
+pub use resume::ArchiveFindings;
+pub(crate) use resume::compare_legacy;
 pub use writer::LogArchiver;
 
-use crate::{BackupError, BackupLocation};
+use crate::{BackupCatalog, BackupError, BackupLocation, history::History};
+use name::{LEGACY_LOG, LOG};
+use raft::HistoryHash;
 use registry::Timestamp;
 
-/// The name of the log's folder in a cluster's folder.
-const LOG: &str = "log";
 /// How many files of one leader can begin inside a single file of another.
 const OVERLAP: usize = 8;
 
-/// The name of a file: its first entry, and the node that wrote it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct LogFileName {
-    pub(crate) first: u64,
-    pub(crate) node: u64,
-}
-
-impl LogFileName {
-    pub(crate) fn file(self) -> String {
-        format!("{LOG}/{:012}-{}", self.first, self.node)
-    }
-
-    fn parse(text: &str) -> Option<LogFileName> {
-        let (first, node) = text.split_once('-')?;
-        Some(LogFileName { first: first.parse().ok()?, node: node.parse().ok()? })
-    }
-}
-
-/// The files from a few before the entry `index` to the end, sorted by their first entry. A busy month has half a
-/// million files, so the listing begins near `index`, and goes further back only if it must.
+/// [`list_from`] for the files with an identity, of all histories.
 pub(crate) async fn names_from(
     location: &BackupLocation,
+    index: u64,
+) -> Result<Vec<LogFileName>, BackupError> {
+    list_from(location, LOG, index).await
+}
+
+pub(crate) async fn legacy_names_from(
+    location: &BackupLocation,
+    index: u64,
+) -> Result<Vec<LogFileName>, BackupError> {
+    let mut names = legacy_names_and_guards(location, index).await?;
+    names.retain(|name| name.node != GUARD_NODE);
+    Ok(names)
+}
+
+pub(crate) async fn legacy_names_and_guards(
+    location: &BackupLocation,
+    index: u64,
+) -> Result<Vec<LogFileName>, BackupError> {
+    list_from(location, LEGACY_LOG, index).await
+}
+
+/// The files of one history, or of all, that can have the entry `index` or later ones. They are sorted.
+pub(crate) async fn files_from(
+    location: &BackupLocation,
+    history: Option<&History>,
+    index: u64,
+) -> Result<Vec<LogFile>, BackupError> {
+    let (mut files, legacy_until) = match history {
+        Some(history) if history.end.is_legacy() => (Vec::new(), Some(u64::MAX)),
+        Some(history) => (history.files.clone(), history.legacy_until),
+        None => {
+            (names_from(location, index).await?.into_iter().map(LogFile::whole).collect(), Some(u64::MAX))
+        }
+    };
+    files.retain(|file| file.until >= index);
+
+    if let Some(until) = legacy_until.filter(|until| *until >= index) {
+        let names = legacy_names_from(location, index).await?;
+        files
+            .extend(names.into_iter().filter(|name| name.first <= until).map(|name| LogFile { name, until }));
+        files.sort();
+    }
+    Ok(files)
+}
+
+/// The files of a folder from a few before the entry `index` to the end, sorted by their first entry. A busy month has
+/// half a million files, so the listing begins near `index`, and goes further back only if it must.
+async fn list_from(
+    location: &BackupLocation,
+    folder: &str,
     index: u64,
 ) -> Result<Vec<LogFileName>, BackupError> {
     let mut distance = 8192_u64;
     loop {
         let after = index.checked_sub(distance).map(|start| format!("{start:012}"));
-        let files = location.files(LOG, after.as_deref()).await?;
+        let files = location.files(folder, after.as_deref()).await?;
         let mut names: Vec<LogFileName> = files.iter().filter_map(|name| LogFileName::parse(name)).collect();
         names.sort_unstable();
         if after.is_none() || names.partition_point(|name| name.first <= index) > OVERLAP {
@@ -56,9 +93,12 @@ pub(crate) async fn names_from(
     }
 }
 
-/// The files that only have entries before `wanted`.
-pub(crate) async fn files_before(location: &BackupLocation, wanted: u64) -> Result<Vec<String>, BackupError> {
-    let names = names_from(location, 0).await?;
+/// The legacy files that only have entries before `wanted`.
+pub(crate) async fn legacy_files_before(
+    location: &BackupLocation,
+    wanted: u64,
+) -> Result<Vec<String>, BackupError> {
+    let names = legacy_names_from(location, 0).await?;
     let begun = &names[..names.partition_point(|name| name.first <= wanted)];
     let mut needed = begun.last().map_or(0, |name| name.first);
     for name in begun.iter().rev().take(OVERLAP) {
@@ -71,19 +111,34 @@ pub(crate) async fn files_before(location: &BackupLocation, wanted: u64) -> Resu
     Ok(begun.iter().filter(|name| name.first < needed).map(|name| name.file()).collect())
 }
 
-/// The index and the time of the last command that can be read. `near` is an entry near the end.
-pub(crate) async fn last_command(
+/// The history's hash at an entry of a file, or right before its first. `None` if the file is damaged or legacy.
+pub(crate) async fn hash_at(
     location: &BackupLocation,
+    name: LogFileName,
+    index: u64,
+) -> Result<Option<HistoryHash>, BackupError> {
+    let Some(span) = name.span else { return Ok(None) };
+    if let Some(point) = [span.start, span.end].iter().find(|point| point.index == index) {
+        return Ok(Some(point.hash));
+    }
+    let Some(mut content) = read_if_sound(location, name).await? else { return Ok(None) };
+    content.entries.retain(|(own, _)| *own <= index);
+    Ok(Some(span.start.after(&content.entries).hash))
+}
+
+/// The index and the time of the last command that can be read. It may miss one before the entry `near`.
+pub(crate) async fn last_command(
+    catalog: &BackupCatalog,
     near: u64,
 ) -> Result<Option<(u64, Timestamp)>, BackupError> {
-    for name in names_from(location, near).await?.iter().rev().take(OVERLAP) {
-        let entries = match file_format::read(location, *name).await {
-            Err(BackupError::Damaged { .. }) => continue,
-            read => read?,
-        };
-        if let Some(last) = entries.iter().rev().find_map(|(index, entry)| Some((*index, entry.as_ref()?.at)))
-        {
-            return Ok(Some(last));
+    let mut files = files_from(&catalog.location, catalog.history.as_deref(), near).await?;
+    files.sort_by_key(|file| file.name.span.map_or(file.name.first, |_| file.until));
+    for file in files.iter().rev().take(OVERLAP) {
+        let Some(mut content) = read_if_sound(&catalog.location, file.name).await? else { continue };
+        content.entries.retain(|(index, _)| *index <= file.until);
+        let last = content.entries.iter().rev().find_map(|(index, entry)| Some((*index, entry.as_ref()?.at)));
+        if last.is_some() {
+            return Ok(last);
         }
     }
     Ok(None)

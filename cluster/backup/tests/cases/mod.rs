@@ -2,6 +2,7 @@
 
 mod compression;
 mod damaged_backups;
+mod histories;
 mod log_archive;
 mod lost_changes;
 mod s3;
