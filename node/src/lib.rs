@@ -36,6 +36,7 @@ mod fleet;
 mod health;
 mod jobs;
 mod keys;
+mod local_log;
 mod metrics;
 mod node_control;
 mod partition_member;

@@ -7,13 +7,10 @@ use crate::{
     consensus,
     data_dir::store_options,
     fatal_error::{DamageCause, FatalError, NodeResult},
-    quarantine,
-    servers::{self, status::plain},
+    quarantine, servers,
 };
 use backup::{Rebuild, RebuildError, RebuiltState};
 use config::{ClusterFile, ConfiguredRole, KnownMembers, NodeBundle};
-use hyper::StatusCode;
-use prometheus_client::{metrics::gauge::ConstGauge, registry::Registry};
 use raft::{RepairError, StartError, StateDownload, transport::PeerCertificateStatus};
 use registry::engine::tables;
 use std::{
@@ -23,7 +20,7 @@ use std::{
     time::{Duration, Instant, SystemTime},
 };
 use storage::{DirDisk, Disk, Log, LogMetaKey, LogOptions, STATE_FILE, Store};
-use tokio::{task::JoinSet, time::sleep};
+use tokio::time::sleep;
 
 /// Says what is damaged, until it is repaired.
 const MARKER: &str = "repair-needed";
@@ -130,7 +127,8 @@ impl<'a> SelfRepair<'a> {
         }
 
         let began = Instant::now();
-        let mut status = self.serve_status().await?;
+        let text = "the state file is damaged: this node is getting a new one\n";
+        let mut status = servers::status::serve_unavailable(self.file, self.bundle.node, text).await?;
         let source = if self.peers().is_empty() {
             tracing::error!(reason, "this node rebuilds its state from its log");
             Source::OwnLog(self.rebuild(&disk, &log).await.map_err(|error| self.explain(&reason, &error))?)
@@ -180,20 +178,6 @@ impl<'a> SelfRepair<'a> {
              the cause and start again, or restore: \
              `namingo-admin backup restore --from LOCATION --keys FILE --config NEW_FILE`. {remedy}"
         ))
-    }
-
-    /// Answers `/healthz`, so that no supervisor interrupts a long repair.
-    async fn serve_status(&self) -> Result<JoinSet<()>, FatalError> {
-        let mut tasks = JoinSet::new();
-        if let Some(address) = self.file.nodes[&self.bundle.node].addresses.metrics {
-            let mut registry = Registry::default();
-            let metrics = net::Metrics::register(&mut registry);
-            registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
-            let text = "the state file is damaged: this node is getting a new one\n";
-            let pages = Box::new(move |_: &hyper::Uri| plain(StatusCode::SERVICE_UNAVAILABLE, text));
-            tasks.spawn(servers::status::open(address, &self.file.access, registry, metrics, pages).await?);
-        }
-        Ok(tasks)
     }
 
     /// An edge only waits: it can't serve without a voter anyway, and can't read backups.

@@ -467,6 +467,13 @@ groups:
           summary: The archived log has lost files, so the leader makes a full backup. `namingo-admin backup verify` shows what can be restored.
           docs: No new backup
 
+      - alert: BackupForked
+        expr: max by (job) (namingo_backup_forked) == 1
+        labels: { severity: page }
+        annotations:
+          summary: The backups have a second history, because a machine was copied or rolled back. `namingo-admin doctor` says more.
+          docs: The backups have forked
+
       - alert: FullBackupOld
         expr: >-
           time() - max by (job) (namingo_backup_time_seconds{what="state"})

@@ -35,6 +35,7 @@ impl BackupService {
     }
 
     async fn check(&self, includes_log: bool, progress: &JobProgress) -> Result<(), BackupServiceError> {
+        let includes_log = includes_log || self.state().may_be_forked;
         // A bucket is not mounted, and its requests cost money.
         if !includes_log && !self.is_directory() && !self.state().has_lost_files {
             return Ok(());
@@ -49,7 +50,8 @@ impl BackupService {
             return Ok(());
         }
 
-        let catalog = BackupCatalog::load(location).await?;
+        let catalog = self.own_archive(&BackupCatalog::load(location).await?).await?.catalog;
+        self.state().may_be_forked = false;
         let mut read = self.archive_check.lock().await;
         self.check_log(&mut read, &catalog).await
     }
@@ -91,7 +93,9 @@ impl BackupService {
         if self.overdue_change(end, log_every)?.is_some() {
             // The registry's time jumps after a stop, and then every change that waits seems to be late.
             sleep((log_every + Duration::from_secs(1)).min(UPLOAD_WAIT_MAX)).await;
-            end = self.read_log(progress, catalog, newest.index).await?;
+            let current = self.own_archive(&self.catalog().await?).await?.catalog;
+            let Some(newest) = current.backups.last() else { return Ok(()) };
+            end = self.read_log(progress, &current, newest.index).await?;
         }
         match self.overdue_change(end, log_every)? {
             Some(since) => Err(BackupServiceError::NotArchived { end, since }),

@@ -2,16 +2,16 @@
 
 use super::{BackupService, BackupServiceError};
 use crate::confirmed_time;
-use backup::{BackupCatalog, BackupManifest};
+use backup::{BackupCatalog, BackupManifest, HistoryPoint};
 use job::{Job, JobProgress};
-use registry::{HOUR_MS, Timestamp};
+use registry::HOUR_MS;
 use std::sync::Arc;
 
 impl BackupService {
     /// Runs until the task is dropped.
     pub(super) async fn run_full_backups(self: Arc<Self>, mut job: Job, every_h: u32) {
         let progress = job.progress();
-        // The time of the newest backup. Valid only while this node leads, because other leaders make backups too.
+        // The newest backup. Valid only while this node leads, because other leaders make backups too.
         let mut newest = None;
         loop {
             if job.wait().await.was_interrupted {
@@ -25,15 +25,19 @@ impl BackupService {
     async fn backup_if_due(
         self: &Arc<Self>,
         every_h: u32,
-        newest: &mut Option<Timestamp>,
+        newest: &mut Option<BackupManifest>,
         progress: &JobProgress,
     ) -> Result<(), BackupServiceError> {
         let now = confirmed_time::now(&self.cluster);
-        let is_due = |newest: Option<Timestamp>| {
-            self.has_uncovered_gap()
-                || newest.is_none_or(|at| at.plus_ms(i64::from(every_h) * HOUR_MS) <= now)
+        let is_legacy = HistoryPoint::of(&self.log.header())?.is_legacy();
+        let is_due = |newest: &Option<BackupManifest>| {
+            let Some(newest) = newest else { return true };
+            // A history that has just got its identity begins with a backup.
+            let lacks_identity = newest.point().is_legacy() && !is_legacy;
+            let is_old = newest.at().plus_ms(i64::from(every_h) * HOUR_MS) <= now;
+            lacks_identity || is_old || self.has_uncovered_gap() || self.state().needs_backup
         };
-        if !is_due(*newest) {
+        if !is_due(newest) {
             return Ok(());
         }
         // A backup on request is in progress. It may be the one that is due.
@@ -42,19 +46,19 @@ impl BackupService {
         }
 
         let location = self.location_with_progress(progress).await?;
-        *newest = BackupCatalog::load(location.clone()).await?.backups.last().map(BackupManifest::at);
-        if let Some(at) = *newest {
+        *newest = self.newest_own(BackupCatalog::load(location.clone()).await?).await?;
+        if let Some(at) = newest.as_ref().map(BackupManifest::at) {
             self.metrics.set_backup_time("state", at);
         }
-        if !is_due(*newest) {
+        if !is_due(newest) {
             // The backups may be those of a version without markers.
             return Ok(self.write_marker(&location, false).await.inspect_err(|_| *newest = None)?);
         }
 
         let Some(running) = self.try_start() else { return Ok(()) };
-        let at = running.create(&location, false).await?.at();
-        self.metrics.set_backup_time("state", at);
-        *newest = Some(at);
+        let created = running.create(&location, false).await?;
+        self.metrics.set_backup_time("state", created.at());
+        *newest = Some(created);
         Ok(())
     }
 }

@@ -1,18 +1,12 @@
 //! The job that archives the log.
 
 use super::{BackupService, BackupServiceError};
-use crate::consensus::is_on_hold;
-use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
+use crate::{confirmed_time, consensus::is_on_hold};
+use backup::{ArchiveFindings, BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
-use registry::Timestamp;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
-use storage::{Read, StateHeader};
 use tokio::time::timeout;
 
-/// Bytes of log that go into one file. A node that stops reads the last file first, which takes 9 s at 2 Mbit/s.
-const SEGMENT_BYTES: usize = 2 << 20;
-/// How many earlier log entries are included when a node starts to save the log.
-const LOOKBACK_ENTRIES: u64 = 10_000;
 /// How long a silent backup location can hold up a node that stops.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a slow one can. This ends before systemd and Compose kill the node after 60 s. At 600 ms and 2 Mbit/s, it
@@ -95,6 +89,26 @@ impl BackupService {
         cursor: Option<ArchiveCursor>,
         progress: Option<&JobProgress>,
     ) -> Result<ArchiveCursor, BackupServiceError> {
+        let mut findings = ArchiveFindings::default();
+        let result = Box::pin(self.upload(cursor, progress, &mut findings)).await;
+
+        if let Some(reason) = findings.gap {
+            tracing::error!(reason, "the archived log has a gap; a full backup follows");
+            self.note_gap();
+        }
+        self.state().may_be_forked |= findings.may_be_forked;
+        if let Err(BackupServiceError::Backup(BackupError::Forked(fork))) = &result {
+            self.note_fork(Some(fork));
+        }
+        result
+    }
+
+    async fn upload(
+        &self,
+        cursor: Option<ArchiveCursor>,
+        progress: Option<&JobProgress>,
+        findings: &mut ArchiveFindings,
+    ) -> Result<ArchiveCursor, BackupServiceError> {
         let status = self.cluster.status();
         // In another term, another node may have been the leader, and may have saved log entries.
         let ArchiveCursor { location, mut archive, term, lagging: were_lagging } =
@@ -105,7 +119,7 @@ impl BackupService {
                         Some(progress) => self.location_with_progress(progress).await?,
                         None => self.open_location().await?,
                     };
-                    let archive = self.resume(&location).await?;
+                    let archive = LogArchiver::for_log(&location, &self.log, findings).await?;
                     ArchiveCursor { location, archive, term: status.term, lagging: BTreeSet::new() }
                 }
             };
@@ -116,35 +130,9 @@ impl BackupService {
         // A peer that got a snapshot lacks the entries before it. If it became the leader, it could not archive them.
         let may_wait = were_lagging.is_subset(&lagging);
 
-        let StateHeader { index: end, state_time, .. } = *self.cluster.store().view().header();
-        while archive.next() <= end {
-            let cluster = self.cluster.clone();
-            let next = archive.next();
-            let from = self.first_retained_index(next);
-            let entries =
-                tokio::task::spawn_blocking(move || cluster.read_entries(from, SEGMENT_BYTES)).await??;
-            let Some((first, _)) = entries.first() else {
-                return Err(BackupServiceError::Purged(next));
-            };
-
-            if *first != next {
-                tracing::error!(
-                    from = next,
-                    to = first - 1,
-                    "entries left the log before they were archived"
-                );
-                self.note_gap();
-                archive = LogArchiver::begin(&location, status.id, *first);
-            }
-
-            let is_all = entries.last().is_some_and(|(last, _)| *last >= end);
-            if may_wait && is_all && archive.can_wait(&entries) {
-                break;
-            }
-            archive.append(&entries).await?;
-        }
-
-        self.metrics.set_backup_time("log", Timestamp(state_time));
+        let time = confirmed_time::now(&self.cluster);
+        archive.catch_up(&self.log, may_wait, findings).await?;
+        self.metrics.set_backup_time("log", time);
         Ok(ArchiveCursor { location, archive, term, lagging })
     }
 
@@ -162,46 +150,5 @@ impl BackupService {
             return Ok(None);
         }
         Ok(Some(cursor))
-    }
-
-    /// The first entry from `index` on that was not purged. The log of a restored cluster begins far from 0.
-    fn first_retained_index(&self, index: u64) -> u64 {
-        match self.cluster.status().purged {
-            0 => index,
-            purged => index.max(purged + 1),
-        }
-    }
-
-    async fn resume(&self, location: &BackupLocation) -> Result<LogArchiver, BackupServiceError> {
-        let node = self.cluster.id();
-        let store = self.cluster.store();
-        match LogArchiver::resume(location, node, store.applied()).await {
-            Ok(Some(archive)) => Ok(archive),
-            Ok(None) => {
-                // A backup that is new or in progress needs the entries right after it.
-                // An older one may have been made on request while the cluster was on hold.
-                let needed = BackupCatalog::load(location.clone())
-                    .await?
-                    .backups
-                    .last()
-                    .map(|newest| newest.index + 1);
-                let start = self.first_retained_index(
-                    store.applied().saturating_sub(LOOKBACK_ENTRIES).min(needed.unwrap_or(u64::MAX)),
-                );
-                let first = self.cluster.read_entries(start, 0)?.first().map_or(start, |(first, _)| *first);
-
-                if needed.is_some_and(|needed| needed < first) {
-                    self.note_gap();
-                }
-                Ok(LogArchiver::begin(location, node, first))
-            }
-            Err(damage @ BackupError::Damaged { .. }) => {
-                tracing::error!(%damage, "the archived log is damaged; archiving continues with a new backup");
-                let archive = LogArchiver::begin(location, node, store.applied());
-                self.note_gap();
-                Ok(archive)
-            }
-            Err(other) => Err(other.into()),
-        }
     }
 }

@@ -5,15 +5,16 @@
 //! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
 
 mod check;
+mod forks;
 mod full;
 mod log_archive;
 mod newest;
 mod prune;
 
-use crate::{consensus::RaftNode, jobs::Jobs, metrics::NodeMetrics};
+use crate::{consensus::RaftNode, jobs::Jobs, local_log, metrics::NodeMetrics};
 use backup::{
     ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,
-    ClusterMarker,
+    ClusterMarker, ForkCheck, HistoryPoint, LocalLog, LogArchiver,
 };
 use config::{BackupConfig, ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress, JobSpec};
@@ -49,8 +50,6 @@ pub enum BackupServiceError {
     OpenTimeout(String),
     #[error("{0}: no response within {LIST_TIMEOUT:?}")]
     ListTimeout(String),
-    #[error("entry {0} is no longer in this node's log")]
-    Purged(u64),
     #[error(
         "{0} has lost this cluster's earlier files; mount its disk, or if they are gone for good, run \
          `namingo-admin backup create`"
@@ -73,14 +72,13 @@ pub enum BackupServiceError {
     #[error(transparent)]
     Backup(#[from] BackupError),
     #[error(transparent)]
-    Log(#[from] std::io::Error),
-    #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
 }
 
 /// Makes backups of one cluster.
 pub struct BackupService {
     cluster: RaftNode,
+    log: Arc<dyn LocalLog>,
     owner: BackupOwner,
     /// Fingerprints of the node's sealing keys.
     keys: Vec<[u8; 8]>,
@@ -93,6 +91,8 @@ pub struct BackupService {
     last_verified: Arc<tokio::sync::Mutex<Option<(u64, Probe)>>>,
     /// How far this node has read the archived log. Locked while it reads.
     archive_check: Arc<tokio::sync::Mutex<ArchiveCheck>>,
+    /// Locked while this node looks for forks.
+    fork_check: tokio::sync::Mutex<ForkCheck>,
     /// Names the location in which this node has seen the cluster's files.
     location_file: PathBuf,
 }
@@ -114,6 +114,14 @@ struct BackupState {
     has_lost_files: bool,
     /// Whether this node has made a backup since it last began to prune.
     needs_prune: bool,
+    /// Whether the archiver has met files that may be another history's.
+    may_be_forked: bool,
+    /// The fork that the last check has found, if it waits for an operator.
+    fork: Option<String>,
+    /// Whether this node has made no backup since it found that fork.
+    needs_backup: bool,
+    /// The last backup that was found to be of this node's history.
+    newest_own: Option<HistoryPoint>,
 }
 
 /// The one backup that a node makes at a time. It ends with this value, even if its job is cancelled.
@@ -141,7 +149,9 @@ impl RunningBackup {
         let gaps = self.backups.state().gaps;
         let created = self.backups.create(location, is_requested).await;
         if created.is_ok() {
-            self.backups.state().gaps_covered = gaps;
+            let mut state = self.backups.state();
+            state.gaps_covered = gaps;
+            state.needs_backup = false;
         }
         self.failure = created.as_ref().err().map(ToString::to_string);
         created
@@ -158,6 +168,7 @@ impl BackupService {
     ) -> Arc<BackupService> {
         let backups = Arc::new(BackupService {
             cluster: jobs.cluster.clone(),
+            log: local_log::of_running(&jobs.cluster, file),
             owner: BackupOwner {
                 cluster_id: bundle.cluster_id().to_owned(),
                 cluster_name: bundle.manifest.cluster_name.clone(),
@@ -170,6 +181,7 @@ impl BackupService {
             state: Mutex::default(),
             last_verified: Arc::default(),
             archive_check: Arc::default(),
+            fork_check: tokio::sync::Mutex::default(),
             location_file: bundle.dir.join(paths::BACKUP_LOCATION),
         });
 
@@ -192,7 +204,12 @@ impl BackupService {
             tasks.spawn(
                 backups.clone().run_full_backups(register_job(jobs, "backup-state", slow), config.every_h),
             );
-            tasks.spawn(backups.clone().prune(register_job(jobs, "backup-prune", slow), config.keep_days));
+            let delay = jobs.job_registry.scale("prune-delay", prune::PRUNE_DELAY);
+            tasks.spawn(backups.clone().prune(
+                register_job(jobs, "backup-prune", slow),
+                config.keep_days,
+                delay,
+            ));
             let checks = register_job(jobs, "backup-check", JobSpec { every: CHECK_EVERY, ..slow });
             let log_every = jobs.job_registry.scale("backup-check", check::LOG_EVERY);
             tasks.spawn(backups.clone().run_checks(checks, log_every));
@@ -269,7 +286,7 @@ impl BackupService {
         // Read this after the status. Then a client that sees the end of a backup also finds it here.
         let catalog = timeout(LIST_TIMEOUT, self.catalog()).await;
         let catalog = catalog.map_err(|_| BackupServiceError::ListTimeout(location.to_string()))??;
-        Ok(BackupStatus { last: catalog.backups.last().map(to_view), ..status })
+        Ok(BackupStatus { last: self.newest_own(catalog).await?.as_ref().map(to_view), ..status })
     }
 
     /// Lists the backups of this cluster.
@@ -318,6 +335,7 @@ impl BackupService {
         let snapshot = self.cluster.snapshot().await.map_err(|e| BackupError::State(e.to_string()))?;
         let subject = BackupSource::new(snapshot, self.owner.clone(), [&before, &store.view()])?;
         drop(before);
+        LogArchiver::prepare_backup(location, &self.log).await?;
         let created = backup::create(location, subject).await?;
         tracing::info!(index = created.index, octets = created.bytes(), %location, "a backup was made");
         Ok(created)

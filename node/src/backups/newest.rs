@@ -4,7 +4,7 @@ use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupError, BackupManifest};
 use operations::{BackupObservation, Probe};
 use std::{sync::Arc, time::Duration};
-use tokio::time::{error::Elapsed, timeout};
+use tokio::time::{Instant, error::Elapsed, timeout, timeout_at};
 
 /// How long a check waits for the list of backups, and then for the parts. Reading goes on after that.
 const WAIT: Duration = Duration::from_secs(8);
@@ -17,11 +17,39 @@ impl BackupService {
     /// `None` if no backups are configured.
     pub async fn observe(self: &Arc<Self>, is_requested: bool) -> Option<Probe<Option<BackupObservation>>> {
         let every_h = self.config.as_ref()?.1.every_h;
-        let catalog = match timeout(WAIT, self.own_catalog()).await {
-            Ok(Ok(catalog)) => Arc::new(catalog),
+        let deadline = Instant::now() + WAIT;
+        let all = match timeout_at(deadline, self.own_catalog()).await {
+            Ok(Ok(catalog)) => catalog,
             Ok(Err(error)) => return Some(Probe::Failed(error.to_string())),
             Err(_) => return Some(Probe::Failed("the location does not respond".into())),
         };
+
+        // The task outlives a check that stops waiting, and notes a fork for the next one.
+        let last = all.backups.last().map(|backup| (backup.index, backup.at()));
+        let backups = self.clone();
+        let search = tokio::spawn(async move { backups.own_archive(&all).await });
+        let searched = timeout_at(deadline, search).await;
+
+        let fork = self.state().fork.clone();
+        if fork.is_some() {
+            let (index, at) = last.unwrap_or_default();
+            let verified = Probe::Unknown("the backups have forked".into());
+            return Some(Probe::Passed(Some(BackupObservation {
+                index,
+                at,
+                every_h,
+                verified,
+                log: None,
+                fork,
+            })));
+        }
+        let catalog = match searched {
+            Ok(Ok(Ok(archive))) => archive.catalog,
+            Ok(Ok(Err(error))) => return Some(Probe::Failed(error.to_string())),
+            _ => return Some(Probe::Unknown("it is still listing the archived log".into())),
+        };
+
+        let catalog = Arc::new(catalog);
         let Some(newest) = catalog.backups.last().cloned() else { return Some(Probe::Passed(None)) };
         let index = newest.index;
         let at = newest.at();
@@ -33,8 +61,14 @@ impl BackupService {
         let result = |waited: Result<Option<Probe>, Elapsed>| {
             waited.ok().flatten().unwrap_or_else(|| Probe::Unknown("it is still reading".into()))
         };
-        let observation =
-            BackupObservation { index, at, every_h, verified: result(verified), log: Some(result(log)) };
+        let observation = BackupObservation {
+            index,
+            at,
+            every_h,
+            verified: result(verified),
+            log: Some(result(log)),
+            fork,
+        };
         Some(Probe::Passed(Some(observation)))
     }
 

@@ -2,12 +2,14 @@
 //! backup that it can see, so that it can rebuild its state without a peer.
 
 use super::Jobs;
-use backup::BackupCatalog;
+use crate::{consensus::RaftNode, local_log};
+use backup::{BackupCatalog, BackupManifest, HistoryPoint, LocalLog};
 use config::{ClusterFile, ConfiguredRole, NodeBundle};
 use job::JobSpec;
 use raft::BackupRetention;
 use std::{
     io,
+    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::time::timeout;
@@ -35,18 +37,20 @@ struct NewestBackup {
     location: String,
     cluster_id: String,
     /// Its last entry; 0 while none is known.
-    index: u64,
+    point: HistoryPoint,
+    log: Arc<dyn LocalLog>,
     next_listing: Instant,
 }
 
 impl LogRetention {
-    pub(super) fn new(file: &ClusterFile, bundle: &NodeBundle) -> LogRetention {
+    pub(super) fn new(file: &ClusterFile, bundle: &NodeBundle, cluster: &RaftNode) -> LogRetention {
         let location =
             file.backup_location().filter(|_| file.nodes[&bundle.node].role == ConfiguredRole::Voter);
         let backups = location.map(|location| NewestBackup {
             location,
             cluster_id: bundle.cluster_id().to_owned(),
-            index: 0,
+            point: HistoryPoint::default(),
+            log: local_log::of_running(cluster, file),
             next_listing: Instant::now(),
         });
         LogRetention { keep_bytes: u64::from(file.log_keep_mib) << 20, backups }
@@ -60,11 +64,17 @@ impl NewestBackup {
             return;
         }
         match timeout(LIST_TIMEOUT, BackupCatalog::open(self.location.clone(), &self.cluster_id)).await {
-            Ok(Ok(catalog)) => self.index = catalog.backups.last().map_or(0, |newest| newest.index),
+            // A rebuild can't use the backup of another history.
+            Ok(Ok(mut catalog)) => match catalog.end_with_own(&self.log, Some(self.point)).await {
+                Ok(()) => self.point = catalog.backups.last().map(BackupManifest::point).unwrap_or_default(),
+                Err(error) => {
+                    tracing::debug!(%error, "the newest backup can't be compared, so the log is kept");
+                }
+            },
             failed => tracing::debug!(?failed, "the newest backup is unknown, so the log is kept"),
         }
         self.next_listing =
-            Instant::now() + if self.index == 0 { FIRST_LIST_INTERVAL } else { LIST_INTERVAL };
+            Instant::now() + if self.point.index == 0 { FIRST_LIST_INTERVAL } else { LIST_INTERVAL };
     }
 }
 
@@ -88,7 +98,7 @@ impl Jobs {
         let max_bytes = (BACKUP_FACTOR * keep_bytes).max(BACKUP_BYTES_MIN);
         if self
             .cluster
-            .purge_log_until(keep_bytes, BackupRetention { index: newest.index, max_bytes })
+            .purge_log_until(keep_bytes, BackupRetention { index: newest.point.index, max_bytes })
             .await?
         {
             newest.refresh().await;

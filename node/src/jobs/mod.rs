@@ -110,7 +110,11 @@ impl Jobs {
         tasks.spawn(self.clone().record_members(log_dir, bundle.cluster_id().to_owned()).in_current_span());
         tasks.spawn(self.clone().count_domains().in_current_span());
         tasks.spawn(self.clone().maintain_das_index().in_current_span());
-        tasks.spawn(self.clone().purge_log(log_purge::LogRetention::new(file, bundle)).in_current_span());
+        tasks.spawn(
+            self.clone()
+                .purge_log(log_purge::LogRetention::new(file, bundle, &self.cluster))
+                .in_current_span(),
+        );
 
         tasks.spawn(self.key_ring.clone().follow(self.job_registry.clone()));
         tasks.spawn(self.clone().hand_over_keys());

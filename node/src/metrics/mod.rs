@@ -53,6 +53,7 @@ pub struct NodeMetrics {
     backups_failing: Family<Label, Gauge>,
     backup_interval: Gauge,
     backup_gap: Gauge,
+    backup_forked: Gauge,
 }
 
 /// A name and its value.
@@ -84,6 +85,7 @@ impl NodeMetrics {
             backups_failing: Family::default(),
             backup_interval: Gauge::default(),
             backup_gap: Gauge::default(),
+            backup_forked: Gauge::default(),
         };
         metrics.describe(registry);
         metrics
@@ -169,6 +171,11 @@ impl NodeMetrics {
             Unit::Seconds,
             self.backup_gap.clone(),
         );
+        registry.register(
+            "namingo_backup_forked",
+            "Whether the backups have another history than this node's, and its own is not chosen (1) or not (0)",
+            self.backup_forked.clone(),
+        );
 
         registry.register(
             "namingo_invoices_waiting",
@@ -210,6 +217,10 @@ impl NodeMetrics {
     /// Uses the machine's clock, because Prometheus compares the value with its own.
     pub fn set_backup_gap_found(&self) {
         self.backup_gap.set(std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed());
+    }
+
+    pub fn set_backup_forked(&self, is_forked: bool) {
+        self.backup_forked.set(is_forked.into());
     }
 
     pub fn set_backup_interval(&self, hours: u32) {

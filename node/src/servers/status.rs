@@ -7,15 +7,16 @@ use crate::{
     process::logging,
 };
 use bytes::Bytes;
-use config::AccessConfig;
+use config::{AccessConfig, ClusterFile};
 use http_body_util::Full;
 use hyper::{Method, Request, Response, StatusCode, Uri, body::Incoming, header, service::service_fn};
 use net::{
     AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service,
     http_connection::{ConnectionMetrics, HttpLimits},
 };
-use prometheus_client::registry::Registry;
+use prometheus_client::{metrics::gauge::ConstGauge, registry::Registry};
 use std::{convert::Infallible, future::Future, net::SocketAddr, sync::Arc, time::Duration};
+use tokio::task::JoinSet;
 
 /// Enough for a few scrapers and an operator.
 const LIMITS: ListenerLimits = ListenerLimits {
@@ -41,6 +42,27 @@ pub const PLAIN: &str = "text/plain; charset=utf-8";
 pub type StatusResponse = Response<Full<Bytes>>;
 /// Answers every path but `/metrics` and `/healthz`.
 pub type StatusPages = Box<dyn Fn(&Uri) -> StatusResponse + Send + Sync>;
+
+/// The endpoint of a node whose consensus has not started, until the result is dropped. `/healthz` succeeds, so that no
+/// supervisor interrupts a long repair or wait.
+///
+/// # Errors
+/// The port can't be bound.
+pub async fn serve_unavailable(
+    file: &ClusterFile,
+    node: u64,
+    reason: &'static str,
+) -> Result<JoinSet<()>, BindError> {
+    let mut tasks = JoinSet::new();
+    if let Some(address) = file.nodes[&node].addresses.metrics {
+        let mut registry = Registry::default();
+        let metrics = Metrics::register(&mut registry);
+        registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
+        let pages = Box::new(move |_: &Uri| plain(StatusCode::SERVICE_UNAVAILABLE, reason));
+        tasks.spawn(open(address, &file.access, registry, metrics, pages).await?);
+    }
+    Ok(tasks)
+}
 
 /// The data behind the endpoint.
 pub struct StatusServer {

@@ -3,6 +3,7 @@
 //!
 //! This folder assembles the parts. It may not know the command line. Only `cli`, `dev` and `partitioned_edge` use it.
 
+mod behind_archive;
 mod bundle;
 mod context;
 mod join;
@@ -134,6 +135,13 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
 
     let faults = FaultInjector::default();
     let data = open_data(context, &metrics.node, &faults, error_sender)?;
+    if let Some(wait) = Box::pin(behind_archive::check(context, &data)).await? {
+        drop(peer_listener);
+        data.close()?;
+        Box::pin(wait.run(context)).await?;
+        // A new process checks the directory again, which `cluster recover` may have withdrawn meanwhile.
+        return Ok(AfterStop::Restart);
+    }
     let key_ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
 
     // Consensus starts. The addresses are part of this node's status, so they are set before a peer can ask for it.

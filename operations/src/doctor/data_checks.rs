@@ -19,6 +19,8 @@ use storage::{StorageError, View};
 /// How many of the newest imports are checked.
 const IMPORTS_MAX: usize = 1000;
 const CREATE_BACKUP: &str = "namingo-admin backup create";
+const RESOLVE_FORK: &str = "A machine was copied or rolled back. Stop any copy. If `namingo-admin backup list` shows \
+    several histories, name the registry's with `backup choose --history ID`.";
 const SHARE_LOCATION: &str = "In [backup] of cluster.toml, set `to` to a bucket or a directory that all voters share. \
     Then restart them one after the other.";
 
@@ -119,6 +121,9 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
             ),
             Some(Probe::Passed(None)) if newest.is_none() => {
                 Some(failure("finds no backup").with_command(CREATE_BACKUP))
+            }
+            Some(Probe::Passed(Some(BackupObservation { fork: Some(fork), .. }))) => {
+                Some(failure(&format!("finds that the backups have forked: {fork}")).with_step(RESOLVE_FORK))
             }
             Some(Probe::Passed(Some(backup))) if Some(backup.index) == newest => {
                 newest_backup(*id, backup, now)

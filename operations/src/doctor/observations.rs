@@ -145,6 +145,9 @@ pub struct BackupObservation {
     /// Whether the archived log leads from it up to now; `None` from a version that doesn't check that.
     #[serde(default)]
     pub log: Option<Probe>,
+    /// A sentence about the other histories in the location, unless the node's own is chosen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fork: Option<String>,
 }
 
 /// Name servers in lower case, each with its glue.

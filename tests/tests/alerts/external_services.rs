@@ -92,7 +92,7 @@ fn external_faults_fire_alerts() {
         "the log is not backed up"
     );
     let cluster = fs::read_dir(&location).unwrap().next().unwrap().unwrap().path();
-    fs::rename(cluster.join("log"), location.with_extension("log-files")).unwrap();
+    fs::rename(cluster.join("history/log"), location.with_extension("log-files")).unwrap();
     prometheus.wait_firing("BackupLogGap");
     // In one step, because the jobs create a missing directory.
     let file = location.with_extension("gone");

@@ -67,7 +67,7 @@ fn a_leader_without_a_quorum_archives_the_last_changes() {
 
 #[test]
 fn a_gap_in_the_archive_is_logged() {
-    assert_warns_after("echo damaged >$(ls backup/*/log/* | grep -v '#' | tail -1)", "has a gap");
+    assert_warns_after("echo damaged >$(ls backup/*/history/log/* | grep -v '#' | tail -1)", "has a gap");
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn an_unmounted_directory_is_logged() {
 
 #[test]
 fn an_archive_without_a_full_backup_is_reported() {
-    let (_registry, shell) = assert_warns_after("rm -r backup/*/state", "no full backup yet");
+    let (_registry, shell) = assert_warns_after("rm -r backup/*/history/state", "no full backup yet");
     let output = shell.try_run("namingo-admin backup verify").unwrap_err();
     assert!(output.contains("This cluster has no full backup"), "{output}");
 }

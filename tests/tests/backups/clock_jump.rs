@@ -49,6 +49,8 @@ fn clock_jump_on_the_leader_deletes_no_backup() {
         ("FAKETIME_TIMESTAMP_FILE", offset_file.to_str().unwrap()),
         ("FAKETIME_NO_CACHE", "1"),
     ];
+    // The hour after a start must not be what saves the backups.
+    registry.speedup = "prune-delay=3600000";
     registry.spawn_with(1, &environment);
     registry.wait_ready();
 
@@ -60,7 +62,10 @@ fn clock_jump_on_the_leader_deletes_no_backup() {
         admin(&registry, "backup create");
     }
     let before = manifests(&location);
-    assert!(before.len() >= 4, "{before:?}");
+    assert!(
+        before.iter().filter(|path| path.iter().any(|part| part == "history")).count() >= 4,
+        "{before:?}"
+    );
 
     // The scan of delegations needs the wall clock, so it must pause. Without a resolver it sends nothing.
     let is_scanning = || registry.count(1, "namingo_job_active{name=\"delegation-scan\"}") > 0.0;

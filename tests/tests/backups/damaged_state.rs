@@ -29,7 +29,7 @@ fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
     registry.terminate_node(1);
     assert_eq!(shell.json("namingo-admin backup verify --keys exported.keys")["sound"], backups);
 
-    shell.run("truncate -s 100 $(ls backup/*/state/*/part-00001 | tail -1)");
+    shell.run("truncate -s 100 $(ls backup/*/history/state/*/part-00001 | tail -1)");
     let output = shell.try_run("namingo-admin backup verify").unwrap_err();
     assert!(output.contains("DAMAGED: ") && output.contains("part-00001 is damaged"), "{output}");
 

@@ -40,7 +40,7 @@ fn a_hole_in_the_archived_log_fails_doctor_and_starts_a_backup() {
     assert_eq!(registry.metric(1, "namingo_backup_last_gap_seconds"), 0.0);
 
     // Both changes have files of their own, so the last two come after the only backup.
-    shell.run("rm $(ls backup/*/log/* | grep -v '#' | tail -2 | head -1)");
+    shell.run("rm $(ls backup/*/history/log/* | grep -v '#' | tail -2 | head -1)");
     assert!(shell.try_run(DRY_RUN).unwrap_err().contains("are missing before it"));
     expect(&registry, &["failure backup:node-1: are missing before it"]);
     assert!(registry.metric(1, "namingo_backup_last_gap_seconds") > 0.0);

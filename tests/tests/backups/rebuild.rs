@@ -70,7 +70,7 @@ fn a_single_voter_gets_every_name_back_before_and_after_a_purge() {
     registry.start_node(1);
     let newest = wait_purged(&registry, &shell);
     registry.terminate_node(1);
-    shell.run(&format!("truncate -s 100 backup/*/state/{newest:012}/part-00001"));
+    shell.run(&format!("truncate -s 100 backup/*/history/state/{newest:012}-*/part-00001"));
     fs::remove_file(&state_file).unwrap();
     assert_rebuilds(
         &mut registry,
@@ -79,7 +79,7 @@ fn a_single_voter_gets_every_name_back_before_and_after_a_purge() {
     );
 
     registry.terminate_node(1);
-    shell.run("rm backup/*/log/*");
+    shell.run("rm backup/*/history/log/*");
     fs::remove_file(&state_file).unwrap();
     let message = registry.start_failing_node(1);
     assert!(message.contains(&format!("A restore would lose the entries {} to", older + 1)), "{message}");

@@ -33,7 +33,7 @@ fn start(registry: &mut TestCluster, proxy: &FaultProxy) {
     let file = registry.data_dir.join("credentials");
     fs::write(&file, "[default]\naws_access_key_id = test\naws_secret_access_key = test\n").unwrap();
     fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
-    registry.speedup = "backup=200";
+    registry.speedup = "backup=200,prune-delay=3600";
     let environment = [
         ("AWS_SHARED_CREDENTIALS_FILE", file.to_str().unwrap()),
         ("AWS_EC2_METADATA_DISABLED", "true"),

@@ -124,7 +124,7 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
         expect(&registry, &["ok mail"]);
     }
 
-    let newest = last_in(last_in(registry.data_dir.join("shared")).join("state"));
+    let newest = last_in(last_in(registry.data_dir.join("shared")).join("history/state"));
     fs::write(newest.join("part-00001"), "damaged").unwrap();
     apply_remedy(&registry, "failure backup:node-2: part-00001", &[]);
     expect(&registry, &["ok backup"]);
@@ -218,7 +218,7 @@ fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
     expect(&registry, &["ok credentials", "ok client-certificates", "ok backup"]);
 
     // The leader has made today's backup, and doesn't notice its loss.
-    fs::remove_dir_all(last_in(last_in(registry.data_dir.join("backups")).join("state"))).unwrap();
+    fs::remove_dir_all(last_in(last_in(registry.data_dir.join("backups")).join("history/state"))).unwrap();
     apply_remedy(&registry, "failure backup:node-1: is from 2026-03-01", &[]);
     expect(&registry, &["ok backup"]);
 

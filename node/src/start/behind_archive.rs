@@ -1,0 +1,269 @@
+//! Makes a single voter wait if its own archive has writes that it lacks. Serving would sell those names again.
+//!
+//! The wait comes before consensus, so nothing is appended, published or sent. The node's files are closed meanwhile,
+//! so that `cluster recover` can use them. A marker keeps the wait across restarts, even if the archive is out of reach.
+
+use super::context::StartContext;
+use crate::{
+    data_dir::NodeData,
+    fatal_error::{FatalError, NodeResult},
+    local_log,
+    process::systemd,
+    servers::status,
+};
+use backup::{BackupCatalog, BackupError, BackupLocation, MissingWrites};
+use config::{
+    ConfiguredRole, KnownMembers,
+    command_hint::{self, quote},
+    paths,
+};
+use registry::{Actor, Outcome, billing, view};
+use std::{
+    fs,
+    future::pending,
+    io, path,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+use storage::{StorageError, View};
+use tokio::{
+    sync::Notify,
+    task::spawn_blocking,
+    time::{sleep, timeout},
+};
+
+/// How long a silent backup location can delay a start,
+const SILENCE_MAX: Duration = Duration::from_secs(5);
+/// and one that keeps answering, or has listed entries beyond the node's log.
+const COMPARISON_MAX: Duration = Duration::from_secs(120);
+/// How often those entries are read again after a failure.
+const RETRIES: usize = 3;
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The folder in the node's directory in which the archive's newest state is built.
+const SCRATCH: &str = "archived-state";
+const STATUS: &str =
+    "this node waits, because its backups have writes that it lacks; its log says what to do\n";
+
+/// Why a node waits.
+pub enum Wait {
+    Found {
+        location: BackupLocation,
+        missing: MissingWrites,
+    },
+    /// Only the marker of an earlier start says so.
+    Marked,
+}
+
+/// `None` if the node may start.
+pub async fn check(context: &StartContext<'_>, data: &NodeData) -> Result<Option<Wait>, FatalError> {
+    let dir = &context.bundle.dir;
+    let failed = |error: io::Error| FatalError::with_context(dir.display(), error);
+    let marker = dir.join(paths::BEHIND_ARCHIVE_MARKER);
+    let is_marked = marker.try_exists().map_err(failed)?;
+
+    let release = dir.join(paths::CONTINUE_MARKER);
+    if release.exists() {
+        tracing::warn!("an operator lets this node continue without the later writes in its backups");
+        drop(fs::remove_dir_all(dir.join(SCRATCH)));
+        if is_marked {
+            fs::remove_file(&marker).map_err(failed)?;
+        }
+        fs::remove_file(&release).and_then(|()| durable::sync(dir)).map_err(failed)?;
+        return Ok(None);
+    }
+
+    let found = compare(context, data).await.unwrap_or_else(|error| {
+        tracing::warn!(%error, "this node's log could not be compared with its backups");
+        None
+    });
+    Ok(found.or(is_marked.then_some(Wait::Marked)))
+}
+
+async fn compare(context: &StartContext<'_>, data: &NodeData) -> Result<Option<Wait>, BackupError> {
+    let StartContext { file, bundle, .. } = *context;
+    let Some(name) = file.backup_location().filter(|_| is_only_voter(context)) else { return Ok(None) };
+    let log =
+        local_log::of_only_voter(bundle.node, data).map_err(|error| BackupError::State(error.to_string()))?;
+    // The state is lost or old. The node repairs it, and then starts again.
+    if log.first() > log.header().index + 1 {
+        return Ok(None);
+    }
+    let end = backup::log_end(&log).await?;
+
+    let responses = Arc::new(Notify::new());
+    let is_behind = AtomicBool::new(false);
+    let comparison = async {
+        let name = name.clone();
+        let responses = responses.clone();
+        let root = spawn_blocking(move || BackupLocation::open_or_create(&name)).await??;
+        let location = root.for_cluster(bundle.cluster_id()).with_progress(move || responses.notify_one());
+        let goes_on = backup::lists_entries_after(&location, end).await?;
+        if !goes_on && !end.is_legacy() {
+            return Ok(None);
+        }
+        is_behind.store(goes_on, Ordering::Relaxed);
+
+        let mut missing = backup::missing_writes(&location, &log, end).await;
+        for _ in 0..RETRIES {
+            if goes_on && missing.is_err() {
+                sleep(POLL_INTERVAL).await;
+                missing = backup::missing_writes(&location, &log, end).await;
+            }
+        }
+        Ok::<_, BackupError>(missing?.map(|missing| Wait::Found { location, missing }))
+    };
+    // On a thin link, a single file takes longer than the silence that is allowed otherwise.
+    let silence = async {
+        while timeout(SILENCE_MAX, responses.notified()).await.is_ok() || is_behind.load(Ordering::Relaxed) {}
+    };
+    tokio::select! {
+        biased;
+        result = Box::pin(comparison) => result,
+        _ = timeout(COMPARISON_MAX, silence) => {
+            Err(BackupError::Location { location: name.clone(), reason: "no response in time".to_owned() })
+        }
+    }
+}
+
+/// The node's own list of members is newer than `cluster.toml`, but early releases kept none.
+fn is_only_voter(context: &StartContext<'_>) -> bool {
+    let StartContext { file, bundle, .. } = *context;
+    let known = KnownMembers::load(&bundle.dir.join(&bundle.manifest.repository.name), bundle.cluster_id());
+    let mut roles = Vec::from_iter(known.node.iter().map(|(id, member)| (*id, member.role)));
+    if roles.is_empty() {
+        roles.extend(file.nodes.iter().map(|(id, node)| (*id, node.role)));
+    }
+    roles.retain(|(_, role)| *role == ConfiguredRole::Voter);
+    roles == [(bundle.node, ConfiguredRole::Voter)]
+}
+
+impl Wait {
+    /// Returns once an operator has run `backup continue-here`.
+    pub async fn run(self, context: &StartContext<'_>) -> NodeResult {
+        let dir = &context.bundle.dir;
+        let text = match &self {
+            Wait::Found { missing, .. } => mark(context, &explain(context, missing))?,
+            Wait::Marked => fs::read_to_string(dir.join(paths::BEHIND_ARCHIVE_MARKER)).unwrap_or_default(),
+        };
+        log_lines(&text);
+        let _status = status::serve_unavailable(context.file, context.bundle.node, STATUS).await?;
+        systemd::report_started(STATUS.trim_end());
+
+        // This restores a whole state, so the operator need not wait for it.
+        let add_details = async {
+            if let Wait::Found { location, missing } = &self {
+                let details = Box::pin(details(context, location, missing)).await;
+                drop(fs::remove_dir_all(dir.join(SCRATCH)));
+                let details =
+                    details.unwrap_or_else(|error| format!("The missing writes can't be counted: {error}\n"));
+                if let Err(error) = mark(context, &format!("{text}{details}")) {
+                    tracing::warn!(%error, "the details could not be saved");
+                }
+                log_lines(&details);
+            }
+            pending::<()>().await;
+        };
+        let release = async {
+            while !dir.join(paths::CONTINUE_MARKER).exists() {
+                sleep(POLL_INTERVAL).await;
+            }
+        };
+        tokio::select! {
+            biased;
+            () = release => {}
+            () = add_details => {}
+        }
+        Ok(())
+    }
+}
+
+/// Writes the marker, and returns its text.
+fn mark(context: &StartContext<'_>, text: &str) -> Result<String, FatalError> {
+    let marker = context.bundle.dir.join(paths::BEHIND_ARCHIVE_MARKER);
+    let text = command_hint::complete(text);
+    match durable::replace(&marker, &text, durable::DEFAULT_MODE) {
+        Ok(()) => Ok(text),
+        Err(error) => {
+            Err(FatalError::with_context(format!("{text}{} can't be written", marker.display()), error))
+        }
+    }
+}
+
+fn log_lines(text: &str) {
+    for line in text.lines() {
+        tracing::error!("{line}");
+    }
+}
+
+fn explain(context: &StartContext<'_>, missing: &MissingWrites) -> String {
+    let StartContext { file, bundle, .. } = *context;
+    let absolute = |it: &path::Path| quote(path::absolute(it).unwrap_or_else(|_| it.to_owned()));
+    let name = file.backup_location().unwrap_or_default();
+    let is_directory = file.backup.as_ref().is_some_and(|config| config.is_directory());
+    let location = if is_directory { absolute(path::Path::new(&name)) } else { quote(&name) };
+    let dir = absolute(&bundle.dir);
+    let config = absolute(&file.path);
+    let MissingWrites { own_end, first, history } = missing;
+
+    // The restore names no history: if there are several, the operator must see their list.
+    format!(
+        "This node waits, because its backups have writes that it lacks. Its machine was rolled back, or a copy of it has run.\n\
+         Its log ends at entry {own_end}, and the archive at entry {}. The first missing write is: {first}\n\
+         It serves nobody and sends nothing until you take one of these ways:\n\
+         1. If the machine was rolled back, get the writes back. Stop this node, and run:\n     \
+         namingo-admin backup restore --from {location} --keys KEY_FILE --config NEW_FILE\n\
+         2. To give the writes up, stop this node, and run:\n     \
+         namingo-admin cluster recover --from {dir} --config NEW_FILE\n\
+         3. If a copy made the writes and this is the original, stop the copy, and run:\n     \
+         namingo-admin backup continue-here\n\
+         NEW_FILE is a copy of {config} in the same folder, with another data_dir. KEY_FILE is what `keys export` wrote.\n\
+         If this machine is the copy, stop it. The manual has the steps in how-to/snapshot-rollback.md.\n",
+        history.index
+    )
+}
+
+/// The log has commands but no outcomes, so only the archive's state shows the invoice numbers.
+async fn details(
+    context: &StartContext<'_>,
+    location: &BackupLocation,
+    missing: &MissingWrites,
+) -> Result<String, BackupError> {
+    let scratch = context.bundle.dir.join(SCRATCH);
+    drop(fs::remove_dir_all(&scratch));
+    let catalog = BackupCatalog::load(location.clone()).await?.follow(Some(missing.history)).await?;
+    let store = backup::newest_state(&catalog, &scratch).await?;
+    let own_end = missing.own_end;
+    Ok(spawn_blocking(move || describe_state(&store.view(), own_end)).await??)
+}
+
+fn describe_state(archived: &View, own_end: u64) -> Result<String, StorageError> {
+    let mut count = 0_u64;
+    let mut last = None;
+    for row in view::journal_after(archived, own_end) {
+        let row = row?;
+        if row.by != Actor::System && matches!(row.outcome, Outcome::Done(_)) {
+            count += 1;
+            last = Some(row);
+        }
+    }
+    let last =
+        last.map(|row| format!(" The last is: {} {} {}", row.at, row.command, row.object.escape_debug()));
+
+    let mut numbers = Vec::new();
+    for is_credit in [false, true] {
+        let newest = billing::invoices(archived, is_credit, None).next().transpose()?;
+        numbers.extend(newest.map(|invoice| invoice.number.to_string()));
+    }
+    let invoices = if numbers.is_empty() {
+        "The archive has no invoices.".to_owned()
+    } else {
+        format!(
+            "Highest archived invoice numbers: {}. After way 2, skip them with `restore-hold raise-number`.",
+            numbers.join(", ")
+        )
+    };
+    Ok(format!("Missing writes of registrars and staff: {count}.{}\n{invoices}\n", last.unwrap_or_default()))
+}
