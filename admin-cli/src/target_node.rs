@@ -250,7 +250,17 @@ impl TargetNode {
     pub fn client(&self) -> Result<Client, CliError> {
         match &self.endpoint {
             Some(url) => self.remote(url, &self.data_dir()?),
-            None => Ok(Client::socket(&self.socket()?).with_dry_run(self.is_dry_run)),
+            None => {
+                let socket = self.socket()?;
+                // Such a node has no socket, and "not running" would mislead.
+                let marker = socket.with_file_name(paths::BEHIND_ARCHIVE_MARKER);
+                if let Ok(reason) = crate::input::read_bytes(&marker, crate::input::SMALL_FILE_MAX) {
+                    let endpoint = socket.display().to_string();
+                    let reason = String::from_utf8_lossy(&reason).trim_end().to_owned();
+                    return Err(CliError::Call(admin::CallError::Unreachable { endpoint, reason }));
+                }
+                Ok(Client::socket(&socket).with_dry_run(self.is_dry_run))
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 //!
 //! This folder has backups and restores. It may not know the files' format, which the crate `backup` has.
 
+mod histories;
 pub(crate) mod restore_hold;
 pub(crate) mod restore_loss;
 
@@ -18,8 +19,8 @@ use crate::{
     target_node::{CONFIG_HELP, TargetNode},
 };
 use backup::{
-    BackupError, BackupLocation, BackupManifest, ClusterSelector, RestoreOptions, RestoredCluster,
-    SelectedCluster,
+    BackupError, BackupLocation, BackupManifest, ClusterSelector, HistoryPoint, RestoreOptions,
+    RestoredCluster, SelectedCluster,
 };
 use clap::{Args, Subcommand};
 use config::{ClusterFile, InstalledService, NodeBundle, command_hint::quote};
@@ -79,7 +80,7 @@ pub enum BackupCommand {
     ///
     /// The last backup before the N days stays too, because their first hours are restored from it. The cluster does
     /// the same by itself.
-    #[command(after_long_help = "Example:\n  namingo-admin backup prune --keep-days 30")]
+    #[command(after_long_help = "Example:\n  namingo-admin backup prune --keep-days 30", mut_arg("history", |arg| arg.hide(true)))]
     Prune {
         #[command(flatten)]
         source: BackupSourceArgs,
@@ -98,6 +99,21 @@ pub enum BackupCommand {
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
         --at 2027-03-01T12:00:00Z")]
     Restore(RestoreBackupArgs),
+    /// Record which history is the registry's, after a machine was copied or rolled back (works without a node).
+    ///
+    /// `backup list` shows the histories. Restores then follow the chosen one, and pruning goes on. It deletes the
+    /// others after keep_days. This changes no node's data.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin backup choose --history 1913-5f0c2e9a71d3b846",
+        mut_arg("history", |arg| arg.required(true).help("The registry's history"))
+    )]
+    Choose(BackupSourceArgs),
+    /// Let a single voter that waits behind its backups start without their later writes (on its machine).
+    ///
+    /// Use it only if a copy of the machine made those writes. If the machine was rolled back, it would sell names and
+    /// issue invoice numbers a second time: use `backup restore` then.
+    #[command(after_long_help = "Example:\n  namingo-admin backup continue-here")]
+    ContinueHere,
 }
 
 #[derive(Debug, Args)]
@@ -110,6 +126,9 @@ pub struct BackupSourceArgs {
     /// Which cluster's backups, if the location holds several [default: the live registry's]
     #[arg(long, value_name = "ID")]
     cluster: Option<String>,
+    /// Which history, if a copied or rolled-back machine has added one [default: the chosen one]
+    #[arg(long, value_name = "ID")]
+    history: Option<HistoryPoint>,
 }
 
 #[derive(Debug, Args)]
@@ -135,6 +154,9 @@ pub struct RestoreBackupArgs {
     /// Which cluster's backups, if the location holds several [default: the live registry's]
     #[arg(long, value_name = "ID")]
     cluster: Option<String>,
+    /// Which history, if a copied or rolled-back machine has added one [default: the chosen one]
+    #[arg(long, value_name = "ID")]
+    history: Option<HistoryPoint>,
 }
 
 /// The result of a restore, as JSON.
@@ -177,6 +199,11 @@ impl BackupCommand {
             BackupCommand::Verify { source, keys, newest } => {
                 verify(target, &source, keys.as_deref(), newest).await
             }
+            BackupCommand::Choose(source) => histories::choose(target, &source).await,
+            BackupCommand::ContinueHere => histories::continue_here(target),
+            BackupCommand::Prune { source, .. } if source.history.is_some() => Err(CliError::Usage(
+                "pruning takes no --history; run `backup choose --history ID` first".into(),
+            )),
             BackupCommand::Prune { source, keep_days } => {
                 let (SelectedCluster { catalog, notice, .. }, own_id) =
                     source.select_with_own_id(target).await?;
@@ -193,12 +220,13 @@ impl BackupCommand {
                 }
 
                 // Nobody has confirmed this machine's clock, but the time of a backup is that of a command.
-                let now = catalog
+                let chosen = catalog.follow(None).await?;
+                let now = chosen
                     .backups
                     .last()
                     .map_or_else(time_spans::local_time, |newest| newest.at().min(time_spans::local_time()));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
-                let pruned = backup::prune(&catalog, before).await?;
+                let pruned = Box::pin(backup::prune(&catalog, before)).await?;
                 let removed: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let backups = removed.len();
                 let files = pruned.log_files;
@@ -220,7 +248,9 @@ impl RestoreBackupArgs {
         let location = open_location(&self.from, &self.config)?;
         let at = self.at.map(|at| at.0);
         let selector = ClusterSelector { cluster: self.cluster.as_deref(), configured: None, at };
-        let SelectedCluster { catalog, notice, warning } = backup::select(&location, selector).await?;
+        let mut selected = backup::select(&location, selector).await?;
+        histories::follow(&mut selected, self.history).await?;
+        let SelectedCluster { catalog, notice, warning } = selected;
 
         let options =
             RestoreOptions { at, is_dry_run: self.dry_run, repeats_revocations: self.repeat_revocations };
@@ -321,7 +351,9 @@ async fn verify(
     keys: Option<&Path>,
     only_newest: bool,
 ) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { mut catalog, notice, warning } = source.select(target).await?;
+    let mut selected = source.select(target).await?;
+    histories::follow(&mut selected, source.history).await?;
+    let SelectedCluster { mut catalog, notice, warning } = selected;
     if only_newest {
         catalog.keep_newest();
     }
@@ -462,7 +494,14 @@ fn has_http_proxy(text: &str) -> bool {
 const HEADING: [&str; 5] = ["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"];
 
 async fn list(target: &TargetNode, args: &ListArgs<BackupSourceArgs>) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { catalog, notice, warning } = args.request.select(target).await?;
+    let mut selected = args.request.select(target).await?;
+    match histories::follow(&mut selected, args.request.history).await {
+        // The list then has the backups of all histories.
+        Err(BackupError::Forked(fork)) => output::note(&format!("WARNING: {fork}")),
+        followed => followed?,
+    }
+
+    let SelectedCluster { catalog, notice, warning } = selected;
     // JSON and CSV have only rows, so it goes to standard error.
     if let Some(warning) = warning {
         output::note(&format!("WARNING: {warning}"));
