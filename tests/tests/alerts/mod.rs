@@ -20,6 +20,7 @@ use std::collections::BTreeSet;
 
 /// The files with the tests that cause faults.
 const TESTS: &[&str] = &[
+    include_str!("../backups/copies.rs"),
     include_str!("cases.rs"),
     include_str!("corruption.rs"),
     include_str!("disks.rs"),

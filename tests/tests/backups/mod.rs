@@ -4,6 +4,7 @@ mod alerts;
 mod card_payments;
 mod clean_stop;
 mod clock_jump;
+mod copies;
 mod damaged_state;
 mod disks;
 mod local_directory;
