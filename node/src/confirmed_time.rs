@@ -4,7 +4,7 @@
 //! Asking for `clock_state()` would not do, because it shows a jump only after the next probe.
 
 use crate::consensus::RaftNode;
-use registry::{Actor, Backend, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable};
+use registry::{Actor, Backend, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable, WriteClient};
 use std::{
     sync::Arc,
     time::{Duration, SystemTime, UNIX_EPOCH},
@@ -38,7 +38,13 @@ impl Backend for ConfirmedTimeBackend {
         self.0.view(freshness).await
     }
 
-    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
-        self.0.submit(command, by, svtrid).await
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
+        self.0.submit_for(command, by, svtrid, client).await
     }
 }

@@ -20,7 +20,7 @@ const ADDRESSES_MAX: usize = 200;
 fn local_sessions(sessions: &OpenSessions, node: u64, registrar: RegistrarId) -> Vec<EppSessions> {
     let mut by_address = BTreeMap::new();
     for session in sessions.of_registrar(registrar) {
-        let address = session.client.address.to_canonical();
+        let address = session.login.client.address.to_canonical();
         let first = || EppSessions { node, address: address.to_string(), count: 0, since: session.since };
         by_address.entry(address).or_insert_with(first).count += 1;
     }

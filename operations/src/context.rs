@@ -7,7 +7,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply, Request, SvTrid, Timestamp, Unavailable,
-    auth::{self, Permission, User},
+    auth::{self, Permission, RequestCredential, User},
     contact::IdentityCheck,
 };
 use std::sync::Arc;
@@ -17,6 +17,9 @@ use storage::View;
 pub trait Principal: Send + Sync {
     /// The user that the connection's credentials belong to; `None`: the owner of the node, who may do everything.
     fn authenticate(&self, view: &View, at: Timestamp) -> Result<Option<User>, ApiError>;
+
+    /// What its writes are checked against when they are applied.
+    fn credential(&self) -> Option<RequestCredential>;
 
     /// Whether a newer state could accept these credentials.
     fn may_be_user(&self) -> bool;
@@ -41,8 +44,8 @@ enum ViewSource {
     /// Each view is linearizable. The caller is checked again on it, so access that is removed ends at once, even on open
     /// connections.
     Caller { caller: Arc<dyn Principal>, permissions: &'static [Permission] },
-    /// The view on which the panel has authenticated its user.
-    Session(View),
+    /// The view on which the panel has authenticated its user, and the start of that session.
+    Session { view: View, begun: Timestamp },
 }
 
 impl Context {
@@ -70,11 +73,18 @@ impl Context {
     }
 
     /// The context of a user who is logged in to the panel: staff, or a registrar's user. Operations read `view`, so they
-    /// don't wait for a leader. The panel's routes check the user's permissions.
-    pub fn for_session(services: Arc<Services>, user: &User, view: View) -> Context {
+    /// don't wait for a leader. The panel's routes check the user's permissions. `begun` is the session's start.
+    pub fn for_session(services: Arc<Services>, user: &User, begun: Timestamp, view: View) -> Context {
         let actor = user.actor("");
         let user = Some(Arc::new(user.clone()));
-        Context { services, actor, user, source: ViewSource::Session(view), dry_run: None, log: None }
+        Context {
+            services,
+            actor,
+            user,
+            source: ViewSource::Session { view, begun },
+            dry_run: None,
+            log: None,
+        }
     }
 
     /// The same context, whose commands go to `log` instead of the registry.
@@ -131,10 +141,19 @@ impl Context {
         &self.actor
     }
 
+    /// What a command of `by` is checked against when it is applied. The registry's own commands have none.
+    pub(crate) fn credential(&self, by: &Actor) -> Option<RequestCredential> {
+        by.user_name()?;
+        match &self.source {
+            ViewSource::Caller { caller, .. } => caller.credential(),
+            ViewSource::Session { begun, .. } => Some(RequestCredential::PanelSession { begun: *begun }),
+        }
+    }
+
     /// The state that the operation reads. For the API it includes everything that was acknowledged before the call.
     pub async fn view(&self) -> Result<View, ApiError> {
         match &self.source {
-            ViewSource::Session(view) => Ok(view.clone()),
+            ViewSource::Session { view, .. } => Ok(view.clone()),
             ViewSource::Caller { caller, permissions } => {
                 let backend = &self.services.backend;
                 let view = backend.view(Freshness::Linearizable).await?;
@@ -212,12 +231,15 @@ impl Context {
         let svtrid = self.services.svtrids.next();
         let outcome = match self.dry_run.clone() {
             None => {
-                let send = |command| self.services.backend.execute(command, actor.clone(), svtrid);
+                let credential = self.credential(actor);
+                let send =
+                    |command| self.services.backend.execute_with(command, actor.clone(), svtrid, credential);
                 Box::pin(self.logged(command, svtrid, send)).await?
             }
             Some(log) => {
                 let issued = self.services.backend.now();
-                Box::pin(log.execute(self, Request { svtrid, issued, by: actor.clone(), command })).await?
+                let request = Request { svtrid, issued, by: actor.clone(), command, credential: None };
+                Box::pin(log.execute(self, request)).await?
             }
         };
         match outcome {

@@ -7,7 +7,7 @@ use crate::{
 use net::FairScheduler;
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, RegistrarId, SvTrid, SvTridGenerator, Timestamp,
-    Unavailable, crypto::seal::Keys, reports::Counter,
+    Unavailable, WriteClient, auth::RequestCredential, crypto::seal::Keys, reports::Counter,
 };
 use std::{future::Future, pin::Pin, sync::Arc, thread::available_parallelism};
 use storage::View;
@@ -28,20 +28,43 @@ pub trait DynBackend: Send + Sync {
 
     fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>>;
 
+    /// See [`Backend::submit_for`].
+    fn submit_with(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        credential: Option<RequestCredential>,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>>;
+
+    /// Submits a command, unless a dry run shows that it would be refused. See [`registry::execute`].
+    fn execute_with(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        credential: Option<RequestCredential>,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>>;
+
+    /// [`DynBackend::submit_with`] for a command that comes from no session.
     fn submit(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
-    ) -> BoxFuture<'_, Result<Outcome, Unavailable>>;
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+        self.submit_with(command, by, svtrid, None)
+    }
 
-    /// Submits a command, unless a dry run shows that it would be refused. See [`registry::execute`].
+    /// [`DynBackend::execute_with`] for a command that comes from no session.
     fn execute(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
-    ) -> BoxFuture<'_, Result<Outcome, Unavailable>>;
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+        self.execute_with(command, by, svtrid, None)
+    }
 }
 
 impl<B: Backend> DynBackend for B {
@@ -65,27 +88,29 @@ impl<B: Backend> DynBackend for B {
         Box::pin(Backend::view(self, freshness))
     }
 
-    fn submit(
+    fn submit_with(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
+        credential: Option<RequestCredential>,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
         Box::pin(async move {
             count_command(self, &command, &by).await;
-            Backend::submit(self, command, by, svtrid).await
+            Backend::submit_for(self, command, by, svtrid, WriteClient { credential, hang_up: None }).await
         })
     }
 
-    fn execute(
+    fn execute_with(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
+        credential: Option<RequestCredential>,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
         Box::pin(async move {
             count_command(self, &command, &by).await;
-            registry::execute(self, command, by, svtrid).await
+            registry::execute_for(self, command, by, svtrid, WriteClient { credential, hang_up: None }).await
         })
     }
 }

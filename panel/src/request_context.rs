@@ -4,7 +4,7 @@ use crate::{i18n::Texts, page_error::PageError, shared_context::PanelContext};
 use operations::{Mutation, RequestLog};
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, SvTrid, Timestamp, Unavailable,
-    auth::{self, PanelSession, Permission, SessionToken, Tenant, User},
+    auth::{self, PanelSession, Permission, RequestCredential, SessionToken, Tenant, User},
     billing::Currency,
     view,
 };
@@ -133,8 +133,9 @@ impl RequestContext {
 
     /// The context in which the user's operations are prepared. It reads this request's view.
     pub fn operation_context(&self) -> Result<operations::Context, PageError> {
-        let user = &self.current_user()?.user;
-        let context = operations::Context::for_session(self.panel.services.clone(), user, self.view.clone());
+        let CurrentUser { user, session, .. } = self.current_user()?;
+        let services = self.panel.services.clone();
+        let context = operations::Context::for_session(services, user, session.begun, self.view.clone());
         Ok(context.with_log(self.log.clone()))
     }
 
@@ -180,10 +181,16 @@ impl RequestContext {
         net::blocking(move || ctx.texts.sync_scope(|| work(&ctx))).await.map_err(PageError::internal)?
     }
 
-    /// Sends a command to the registry, and writes its line to the security log.
+    /// Sends a command to the registry, and writes its line to the security log. A user's command is refused if their
+    /// session has ended by the time it is applied.
     pub async fn send(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        // A sign-in doesn't come from the session that the browser may still have.
+        let is_sign_in = matches!(command, Command::SessionBegin(_) | Command::SessionAuthenticate(_));
+        let current = self.current_user.as_ref().filter(|_| by.user_name().is_some() && !is_sign_in);
+        let credential = current.map(|it| RequestCredential::PanelSession { begun: it.session.begun });
+
         let line = self.log.begin_command(&command, svtrid);
-        let result = self.panel.services.backend.submit(command, by, svtrid).await;
+        let result = self.panel.services.backend.submit_with(command, by, svtrid, credential).await;
         line.finish(&result);
         result
     }

@@ -7,6 +7,7 @@
 use crate::{
     apply::progress::OutcomeWatch,
     backpressure::{Overload, PERMIT_TIMEOUT},
+    budget_wait::{over_budget, wait_for_turn},
     clock_trust::ahead_ms,
     cluster::{Cluster, Inner},
     deadlines,
@@ -27,7 +28,8 @@ use openraft::{
 };
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Request, StampedRequest,
-    SvTrid, Timestamp, Unavailable,
+    SvTrid, Timestamp, Unavailable, WriteClient,
+    auth::RequestCredential,
     engine::{feature_level, journal, trace_spans::TraceSpan},
     registrar::LoadCounts,
 };
@@ -84,9 +86,17 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         Ok(self.inner.node.store.view())
     }
 
-    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        mut client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
         let _span = TraceSpan::of("submit", &by, svtrid);
-        let mut request = Request { svtrid, issued: self.inner.node.registry_time(), by, command };
+        let credential = client.credential_for_log(&self.inner.node.store.view())?;
+        let mut request =
+            Request { svtrid, issued: self.inner.node.registry_time(), by, command, credential };
         if let Some(refusal) = self.feature_level_refusal(&request).await? {
             return Ok(Outcome::Refused(refusal));
         }
@@ -100,13 +110,16 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
                 Err(SubmitError::Delayed(wait)) => {
                     self.inner.record_throttling(&request.by, wait);
                     // The command holds no permit meanwhile, and its deadlines begin again afterwards.
-                    C::sleep(wait).await;
+                    wait_for_turn::<C>(wait, client.hang_up.take()).await?;
+                    if let Some(refusal) = self.credential_refusal(&request, client.credential.take()).await?
+                    {
+                        return Ok(Outcome::Refused(refusal));
+                    }
                     charge = Charge::Paid;
                 }
                 Err(SubmitError::OverBudget(retry_after)) => {
                     self.inner.record_throttling(&request.by, retry_after);
-                    let retry_after_s = retry_after.as_secs_f64().ceil() as u32;
-                    return Err(Unavailable::OverBudget { retry_after_s });
+                    return Err(over_budget(retry_after));
                 }
                 Err(SubmitError::Overloaded(overload)) => return Err(self.inner.refuse_for(overload)),
                 Err(SubmitError::Unavailable(reason)) => return Err(self.inner.explain(reason)),
@@ -142,6 +155,17 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             }
             outcome => Err(Unavailable::Storage(format!("a checkpoint had the outcome {outcome:?}"))),
         }
+    }
+
+    /// The refusal for a write whose access has ended while it waited. Apply checks a request that has its credential.
+    async fn credential_refusal(
+        &self,
+        request: &Request,
+        credential: Option<RequestCredential>,
+    ) -> Result<Option<Refusal>, Unavailable> {
+        let Some(credential) = credential.filter(|_| request.credential.is_none()) else { return Ok(None) };
+        let view = Box::pin(self.view(Freshness::Linearizable)).await?;
+        Ok(credential.refusal(&view, &request.by, self.inner.node.registry_time())?)
     }
 
     /// The refusal for a request that needs a higher feature level than the cluster has.

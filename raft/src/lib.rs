@@ -15,6 +15,7 @@
 mod apply;
 mod backend;
 mod backpressure;
+mod budget_wait;
 mod clock_trust;
 mod cluster;
 mod config;

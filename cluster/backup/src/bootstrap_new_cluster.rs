@@ -294,7 +294,7 @@ impl BootstrapCommands<'_> {
     fn run(&mut self, by: Actor, command: Command) -> Result<Outcome, BackupError> {
         let header = self.store.view().header().clone();
         let at = Timestamp(header.state_time);
-        let request = Request { svtrid: self.svtrids.next(), issued: at, by, command };
+        let request = Request { svtrid: self.svtrids.next(), issued: at, by, command, credential: None };
         if let Some(refusal) = feature_level::refusal_for(&self.store.view(), &request)? {
             return Ok(Outcome::Refused(refusal));
         }

@@ -108,7 +108,13 @@ impl Harness {
 
     fn run(&mut self, verb: Command) {
         let at = Timestamp(START + 1_000 * (self.log.len() as i64 + 1));
-        let command = Request { svtrid: self.svtrids.next(), issued: at, by: Actor::System, command: verb };
+        let command = Request {
+            svtrid: self.svtrids.next(),
+            issued: at,
+            by: Actor::System,
+            command: verb,
+            credential: None,
+        };
         let entry = StampedRequest { at, request: command };
         let outcome = self.registry.run_entry(entry.clone()).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");

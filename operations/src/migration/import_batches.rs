@@ -122,7 +122,9 @@ impl Workflow for SendImportBatch {
         let svtrid = services.svtrids.next();
 
         // Once this batch is on its way, the next may follow it into the log.
-        let send = |command| services.backend.submit(command, context.actor().clone(), svtrid);
+        let by = context.actor();
+        let send =
+            |command| services.backend.submit_with(command, by.clone(), svtrid, context.credential(by));
         let submit = context.logged(command, svtrid, send);
         let announce = async { services.submitted_batch.send_replace(Some((import, part))) };
         let (outcome, _) = tokio::join!(biased; submit, announce);

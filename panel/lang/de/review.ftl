@@ -63,6 +63,7 @@ field-allowed-from = Erlaubte Adressen
 field-suspended = Gesperrt
 field-sessions-at-most = Sitzungslimit
 field-write-budget = Schreibbudget
+field-session-resets = Beendigungen aller EPP-Sitzungen
 field-maximum-data = Übermittelt Kontaktdaten
 field-verifies-holders = Verifiziert Inhaber
 field-vat-number = USt-IdNr.

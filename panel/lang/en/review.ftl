@@ -63,6 +63,7 @@ field-allowed-from = Allowed addresses
 field-suspended = Suspended
 field-sessions-at-most = Session limit
 field-write-budget = Write budget
+field-session-resets = Times all EPP sessions were ended
 field-maximum-data = Sends contact data
 field-verifies-holders = Verifies registrants
 field-vat-number = VAT number

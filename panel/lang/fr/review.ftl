@@ -63,6 +63,7 @@ field-allowed-from = Adresses autorisées
 field-suspended = Suspendu
 field-sessions-at-most = Limite de sessions
 field-write-budget = Quota d’écritures
+field-session-resets = Fermetures de toutes les sessions EPP
 field-maximum-data = Transmet les contacts
 field-verifies-holders = Vérifie les titulaires
 field-vat-number = Numéro de TVA

@@ -63,6 +63,7 @@ field-allowed-from = Toegestane adressen
 field-suspended = Opgeschort
 field-sessions-at-most = Sessielimiet
 field-write-budget = Schrijfbudget
+field-session-resets = Keren dat alle EPP-sessies zijn beëindigd
 field-maximum-data = Levert contactgegevens
 field-verifies-holders = Verifieert houders
 field-vat-number = Btw-nummer

@@ -14,7 +14,7 @@ use panel::{PanelContext, PanelMemory};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
     Actor, Backend, Command, ContactId, DomainName, Freshness, Outcome, RegistrarId, Standalone, SvTrid,
-    SvTridGenerator, Timestamp, Unavailable,
+    SvTridGenerator, Timestamp, Unavailable, WriteClient,
     auth::{self, Role, SessionBegin, User, UserAdd},
     billing::{
         AccountSet, Currency, ExchangeRates, ManualEntry, Money, Seller, SellerSet, VatAt, prepare_month_end,
@@ -99,10 +99,16 @@ impl Backend for Replica {
         }
     }
 
-    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
         let is_lost = !matches!(command, Command::SessionTouch(_))
             && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;
-        let outcome = Backend::submit(&self.backend, command, by, svtrid).await;
+        let outcome = Backend::submit_for(&self.backend, command, by, svtrid, client).await;
         if is_lost { Err(Unavailable::Unknown { svtrid }) } else { outcome }
     }
 }

@@ -8,6 +8,7 @@ use operations::{
 };
 use registry::{
     Actor, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    auth::RequestCredential,
     auth::{self, Permission},
     crypto::{
         keys::{KeyActivate, KeyPropose},
@@ -197,16 +198,23 @@ impl DynBackend for Recorder {
         Box::pin(ready(Ok(self.registry.store().view())))
     }
 
-    fn submit(&self, command: Command, _: Actor, _: SvTrid) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+    fn submit_with(
+        &self,
+        command: Command,
+        _: Actor,
+        _: SvTrid,
+        _: Option<RequestCredential>,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
         *self.submitted.lock().unwrap() = Some(command);
         Box::pin(ready(Err(Unavailable::Busy)))
     }
 
-    fn execute(
+    fn execute_with(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
+        _: Option<RequestCredential>,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
         self.submit(command, by, svtrid)
     }
@@ -299,7 +307,7 @@ async fn the_catalog_asks_for_the_permissions_that_the_rules_require() {
     services.backend = Box::new(Recorder { registry: registry.clone(), submitted: submitted.clone() });
     let view = registry.store().view();
     let ada = auth::user_by_name(&view, "ada").unwrap().unwrap();
-    let context = Context::for_session(Arc::new(services), &ada, view);
+    let context = Context::for_session(Arc::new(services), &ada, Timestamp(0), view);
     let mut actions = Actions::default();
     operations::each_operation(&mut actions);
     let skipped = [&WITHOUT_COMMAND[..], &NOT_REACHED, &QUERIES].concat();

@@ -2,7 +2,11 @@
 
 use crate::support::{Node, two_nodes};
 use operations::{ApiError, BeginImport, Context, CreateTld, Principal, SendImportBatch, Services, Workflow};
-use registry::{SvTridGenerator, Timestamp, auth::User, crypto::seal::Keys};
+use registry::{
+    SvTridGenerator, Timestamp,
+    auth::{RequestCredential, User},
+    crypto::seal::Keys,
+};
 use serde_json::json;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
@@ -13,6 +17,10 @@ struct Owner;
 impl Principal for Owner {
     fn authenticate(&self, _: &View, _: Timestamp) -> Result<Option<User>, ApiError> {
         Ok(None)
+    }
+
+    fn credential(&self) -> Option<RequestCredential> {
+        None
     }
 
     fn may_be_user(&self) -> bool {

@@ -13,7 +13,10 @@ use tokio::{
     time::{error::Elapsed, timeout},
 };
 
-use crate::per_client_semaphore::{Quota, QuotaMember};
+use crate::{
+    per_client_semaphore::{Quota, QuotaMember},
+    read_ahead::ReadAhead,
+};
 
 /// Bytes of the length field.
 const HEADER_BYTES: usize = 4;
@@ -69,7 +72,7 @@ impl FrameBudget {
 /// Reads and writes the frames of one connection.
 #[derive(Debug)]
 pub struct FrameStream<S> {
-    stream: S,
+    stream: ReadAhead<S>,
     buffer: Vec<u8>,
     bytes_max: usize,
     /// How long one frame may take, in either direction.
@@ -137,7 +140,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
         budget: FrameBudget,
     ) -> FrameStream<S> {
         FrameStream {
-            stream,
+            stream: ReadAhead::new(stream),
             buffer: Vec::new(),
             bytes_max,
             frame_timeout,
@@ -255,6 +258,16 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
         Ok(())
     }
 
+    /// Completes when the client has closed the connection. Safe to cancel: frames that arrive meanwhile are kept.
+    pub(crate) async fn closed(&mut self) {
+        self.stream.closed().await;
+    }
+
+    /// Whether [`FrameStream::closed`] has completed.
+    pub(crate) fn is_closed(&self) -> bool {
+        self.stream.is_closed()
+    }
+
     /// Sends a document.
     ///
     /// # Errors
@@ -274,8 +287,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
     }
 
     async fn write_frame(&mut self, frame: &[u8]) -> io::Result<()> {
-        self.stream.write_all(frame).await?;
-        self.stream.flush().await
+        self.stream.inner.write_all(frame).await?;
+        self.stream.inner.flush().await
     }
 
     /// Reads the rest of a refused frame for a short time.
@@ -288,7 +301,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
     /// Closes the connection properly (for TLS with close_notify).
     pub async fn close(&mut self) {
         // Ignore errors: the client may already be gone.
-        let _ = timeout(self.frame_timeout, self.stream.shutdown()).await;
+        let _ = timeout(self.frame_timeout, self.stream.inner.shutdown()).await;
     }
 }
 

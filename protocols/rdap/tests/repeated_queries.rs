@@ -28,7 +28,7 @@ impl Fixture {
     fn write(&self, verb: Command, at: Timestamp) {
         let by = Actor::operator("test");
         let svtrid = self.ids.next();
-        let command = Request { svtrid, issued: at, by, command: verb };
+        let command = Request { svtrid, issued: at, by, command: verb, credential: None };
         let outcome = self.backend.run_entry(StampedRequest { at, request: command }).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }

@@ -17,6 +17,7 @@ use epp::command::write::skips_dry_run;
 use registry::{
     Command, Freshness, Outcome, RegistrarId, Reply, SvTrid,
     audit::history::ObjectKind,
+    auth::RequestCredential,
     contact::{self, IdentityCheck},
     crypto::seal::Keys,
     domain::{self, TransferStatus},
@@ -234,10 +235,11 @@ impl Call {
         let is_direct = skips_dry_run(&view, self.cache(), &command, writes_done.load(Ordering::Relaxed));
         drop(view);
 
+        let credential = Some(RequestCredential::ApiToken { address: self.connection.address });
         let outcome = if is_direct {
-            backend.submit(command, self.actor.clone(), svtrid).await
+            backend.submit_with(command, self.actor.clone(), svtrid, credential).await
         } else {
-            backend.execute(command, self.actor.clone(), svtrid).await
+            backend.execute_with(command, self.actor.clone(), svtrid, credential).await
         };
 
         if matches!(outcome, Ok(Outcome::Done(_))) {

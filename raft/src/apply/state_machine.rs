@@ -470,6 +470,7 @@ mod tests {
             issued: Timestamp(0),
             by: Actor::operator("test"),
             command: Command::Checkpoint,
+            credential: None,
         };
         let entry = RaftEntry {
             log_id: LogId::new(Leader { term: 1, node_id: 1 }, 1),

@@ -13,6 +13,7 @@ mod custom_roles;
 pub mod known_credentials;
 mod panel_session;
 mod permission;
+mod request_credential;
 mod required_permissions;
 mod role;
 pub mod sign_in;
@@ -39,6 +40,7 @@ pub use panel_session::{
     SessionTouch, last_code, last_sign_in, session, sessions, token,
 };
 pub use permission::{Permission, Tenant};
+pub use request_credential::RequestCredential;
 pub(crate) use required_permissions::ensure_permitted;
 pub use required_permissions::required_permission;
 pub use role::Role;

@@ -132,7 +132,14 @@ fn apply_command(
     let command = &request.command;
 
     let approved_subject = approval::journal_subject(tx, command, &request.by)?;
-    let (outcome, events) = execute_command(tx, writer, &request.by, command, billing::post_charges)?;
+    let revoked = match &request.credential {
+        Some(credential) => credential.refusal(&*tx, &request.by, writer.at())?,
+        None => None,
+    };
+    let (outcome, events) = match revoked {
+        Some(refusal) => (Outcome::Refused(refusal), Vec::new()),
+        None => execute_command(tx, writer, &request.by, command, billing::post_charges)?,
+    };
 
     let is_done = match outcome {
         Outcome::Done(_) => true,

@@ -1,7 +1,8 @@
 //! The interface between the protocol servers and the state, and an implementation without consensus.
 
 use crate::{
-    Actor, Command, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
+    Actor, Command, Feature, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
+    auth::RequestCredential,
     engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
     registrar::LoadCounts,
     reports::{Counter, RunningTotal, RunningTotals},
@@ -10,6 +11,7 @@ use std::{
     collections::BTreeMap,
     fmt,
     future::{Future, ready},
+    pin::Pin,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use storage::{Read, StorageError, Store, View};
@@ -81,6 +83,27 @@ impl From<StorageError> for Unavailable {
     }
 }
 
+/// Completes when a client has closed its connection.
+pub type HangUp<'a> = Pin<Box<dyn Future<Output = ()> + Send + 'a>>;
+
+/// The client that a write came from. The default is for the registry's own commands.
+#[derive(Default)]
+pub struct WriteClient<'a> {
+    pub credential: Option<RequestCredential>,
+    /// Polled only while the write waits for its budget. HTTP servers need none: they drop the request's future.
+    pub hang_up: Option<HangUp<'a>>,
+}
+
+impl WriteClient<'_> {
+    /// The credential for [`Request::credential`], if the cluster's feature level lets it enter the log.
+    pub fn credential_for_log(&self, db: &impl Read) -> Result<Option<RequestCredential>, StorageError> {
+        if self.credential.is_some() && Feature::WritesCarryCredentials.is_on(db)? {
+            return Ok(self.credential.clone());
+        }
+        Ok(None)
+    }
+}
+
 /// What a protocol server needs from the state.
 pub trait Backend: Clone + Send + Sync + 'static {
     /// The registry's time as this node knows it: the wall clock, or a test clock that stands still.
@@ -113,13 +136,25 @@ pub trait Backend: Clone + Send + Sync + 'static {
     /// A view at least as fresh as requested. Waits up to five seconds for a leader if it needs one.
     fn view(&self, freshness: Freshness) -> impl Future<Output = Result<View, Unavailable>> + Send;
 
-    /// Carries out a command exactly once, wherever the leader is. `svtrid` must be new.
+    /// Carries out a command exactly once, wherever the leader is, unless its client's credential has ended. `svtrid`
+    /// must be new.
+    fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> impl Future<Output = Result<Outcome, Unavailable>> + Send;
+
+    /// [`Backend::submit_for`] without a client.
     fn submit(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
-    ) -> impl Future<Output = Result<Outcome, Unavailable>> + Send;
+    ) -> impl Future<Output = Result<Outcome, Unavailable>> + Send {
+        self.submit_for(command, by, svtrid, WriteClient::default())
+    }
 }
 
 /// Submits a command, unless a dry run already shows that it would be refused. This keeps commands without effect out
@@ -133,13 +168,24 @@ pub async fn execute<B: Backend>(
     by: Actor,
     svtrid: SvTrid,
 ) -> Result<Outcome, Unavailable> {
+    execute_for(backend, command, by, svtrid, WriteClient::default()).await
+}
+
+/// [`execute`] for a client: see [`Backend::submit_for`].
+pub async fn execute_for<B: Backend>(
+    backend: &B,
+    command: Command,
+    by: Actor,
+    svtrid: SvTrid,
+    client: WriteClient<'_>,
+) -> Result<Outcome, Unavailable> {
     let refusal = {
         let _span = TraceSpan::of("check", &by, svtrid);
         precheck(backend, &command, &by).await?
     };
     match refusal {
         Some(refused) => Ok(refused),
-        None => backend.submit(command, by, svtrid).await,
+        None => backend.submit_for(command, by, svtrid, client).await,
     }
 }
 
@@ -257,7 +303,10 @@ impl Standalone {
     /// Applies one command at the clock's current time.
     pub fn run(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, StorageError> {
         let now = self.now();
-        self.run_entry(StampedRequest { at: now, request: Request { svtrid, issued: now, by, command } })
+        self.run_entry(StampedRequest {
+            at: now,
+            request: Request { svtrid, issued: now, by, command, credential: None },
+        })
     }
 
     /// Applies one entry unchanged.
@@ -287,12 +336,16 @@ impl Backend for Standalone {
         ready(Ok(self.store.view()))
     }
 
-    fn submit(
+    async fn submit_for(
         &self,
         command: Command,
         by: Actor,
         svtrid: SvTrid,
-    ) -> impl Future<Output = Result<Outcome, Unavailable>> + Send {
-        ready(self.run(command, by, svtrid).map_err(Unavailable::from))
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
+        let credential = client.credential_for_log(&self.store.view())?;
+        let now = self.now();
+        let request = Request { svtrid, issued: now, by, command, credential };
+        Ok(self.run_entry(StampedRequest { at: now, request })?)
     }
 }

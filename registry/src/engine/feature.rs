@@ -281,6 +281,9 @@ features! {
     HistoryIdentity = 8,
         "Backups and the archived log say which history they continue, so a copied or rolled-back machine can't mix \
          them. Earlier releases can't restore them.";
+    WritesCarryCredentials = 8,
+        "A write is refused if its session, certificate or network has ended when it is applied. A freeze or a suspension \
+         ends EPP sessions for good, also on a node that was cut off meanwhile.";
 }
 
 impl Feature {

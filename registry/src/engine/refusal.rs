@@ -610,6 +610,7 @@ refusals! {
     OwnRemoval { number: u64 } =>
         "own_removal", 2201, None,
         "approval {number} removes or reduces your own access, so you can't reject it; ask its author or a colleague";
+    AccessEnded => "access_ended", 2501, None, "this session was ended, or its credential was revoked; log in again";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

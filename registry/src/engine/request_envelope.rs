@@ -1,6 +1,7 @@
 //! A request as nodes send it to each other and as the log stores it.
 
 use crate::{
+    auth::RequestCredential,
     engine::{actor::Actor, command::Command},
     types::{svtrid::SvTrid, time::Timestamp},
 };
@@ -16,6 +17,9 @@ pub struct Request {
     pub by: Actor,
     #[serde(serialize_with = "crate::engine::feature_level::serialize_with_level")]
     pub command: Command,
+    /// `None` for the registry itself, and for the owner of a node.
+    #[serde(with = "storage::Since::<8>")]
+    pub credential: Option<RequestCredential>,
 }
 
 /// What the log stores: a request with the time that the leader assigned.

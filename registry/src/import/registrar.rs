@@ -66,6 +66,7 @@ impl ImportedRegistrar {
             status_tolerance: false,
             freeze_index: None,
             write_budget: None,
+            session_resets: None,
             row: ctx.row,
         };
 

@@ -4,7 +4,7 @@
 //! The password is in `crate::crypto::password_hash`. `epp` ends the sessions.
 
 use super::{Registrar, create::invalid};
-use crate::{RegistrarId, engine::refusal::Refusal, types::time::Timestamp};
+use crate::{Feature, RegistrarId, engine::refusal::Refusal, types::time::Timestamp};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -40,17 +40,36 @@ pub struct AccessChange {
 }
 
 /// The client of a session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientInfo {
     pub address: IpAddr,
     /// The fingerprint of its client certificate.
     pub certificate: Option<[u8; 32]>,
 }
 
+/// What an EPP session came from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EppLogin {
+    pub client: ClientInfo,
+    /// [`Registrar::session_resets`] in the row whose password the login has matched.
+    pub session_resets: Option<u32>,
+}
+
+impl Registrar {
+    /// Ends its EPP sessions for good, also on a node that learns of it only after its access is back.
+    pub(super) fn end_epp_sessions(&mut self, db: &impl Read) -> Result<(), StorageError> {
+        if Feature::WritesCarryCredentials.is_on(db)? {
+            self.session_resets = Some(self.session_resets.unwrap_or(0).wrapping_add(1));
+        }
+        Ok(())
+    }
+}
+
 /// The access rules of a registrar's sessions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccessRules {
     is_suspended: bool,
+    session_resets: Option<u32>,
     certificates: Vec<AcceptedCertificate>,
     allow_from: Vec<IpNet>,
 }
@@ -59,6 +78,7 @@ impl AccessRules {
     pub fn new(registrar: &Registrar) -> AccessRules {
         AccessRules {
             is_suspended: registrar.suspended.is_some(),
+            session_resets: registrar.session_resets,
             certificates: registrar.certificates.clone(),
             allow_from: registrar.allow_from.clone(),
         }
@@ -67,13 +87,17 @@ impl AccessRules {
     /// Checks whether an open session may continue.
     ///
     /// # Errors
-    /// [`Refusal::Suspended`], [`Refusal::AddressNotAllowed`], [`Refusal::CertificateNotAccepted`].
-    pub fn validate(&self, client: &ClientInfo, at: Timestamp) -> Result<(), Refusal> {
+    /// [`Refusal::Suspended`], [`Refusal::AccessEnded`], [`Refusal::AddressNotAllowed`],
+    /// [`Refusal::CertificateNotAccepted`].
+    pub fn validate(&self, login: &EppLogin, at: Timestamp) -> Result<(), Refusal> {
         if self.is_suspended {
             return Err(Refusal::Suspended);
         }
-        self.validate_address(client.address)?;
-        self.validate_certificate(client.certificate, at)
+        if login.session_resets != self.session_resets {
+            return Err(Refusal::AccessEnded);
+        }
+        self.validate_address(login.client.address)?;
+        self.validate_certificate(login.client.certificate, at)
     }
 
     /// # Errors
@@ -226,7 +250,12 @@ mod tests {
     }
 
     fn access(allow_from: &[&str], certificates: Vec<AcceptedCertificate>) -> AccessRules {
-        AccessRules { is_suspended: false, certificates, allow_from: networks(&nets(allow_from)).unwrap() }
+        AccessRules {
+            is_suspended: false,
+            session_resets: None,
+            certificates,
+            allow_from: networks(&nets(allow_from)).unwrap(),
+        }
     }
 
     #[test]

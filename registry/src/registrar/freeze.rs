@@ -109,6 +109,9 @@ impl Rule for RegistrarFreeze {
         let note = earlier.filter(|_| self.note.is_empty()).map_or(&self.note, |it| &it.note).clone();
         let suspended = Some(Suspension { since, note, is_freeze: true });
         let mut new = Registrar { suspended, updated: Some(ctx.at), ..old.clone() };
+        if !old.is_frozen() {
+            new.end_epp_sessions(ctx)?;
+        }
         if !old.is_frozen() && Feature::CompleteFreeze.is_on(ctx)? {
             new.freeze_index = Some(ctx.row.0);
         }
@@ -143,6 +146,10 @@ impl Rule for RegistrarUnfreeze {
         if old.freeze_index.is_none() && Feature::CompleteFreeze.is_on(ctx)? {
             // A freeze from before feature level 6 has left no index, but is no later than the last change.
             new.freeze_index = Some(old.row.0);
+        }
+        if old.session_resets.is_none() {
+            // A freeze from before feature level 8 was not counted.
+            new.end_epp_sessions(ctx)?;
         }
         write(ctx, id, Some(&old), &mut new)?;
         if self.password.is_some() {

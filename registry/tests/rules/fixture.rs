@@ -174,7 +174,7 @@ impl Fixture {
 
     /// A request with the present time, for tests that send it more than once.
     pub fn request(&self, by: &Actor, command: Command) -> Request {
-        Request { svtrid: self.svtrid(), issued: self.now(), by: by.clone(), command }
+        Request { svtrid: self.svtrid(), issued: self.now(), by: by.clone(), command, credential: None }
     }
 
     /// Applies a request unchanged, at the present time.

@@ -3,7 +3,8 @@
 use super::in_process::Server;
 use crate::fixture::Fixture;
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable, engine::journal,
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable, WriteClient,
+    engine::journal,
 };
 use std::sync::{Arc, Mutex};
 use storage::View;
@@ -46,11 +47,17 @@ impl Backend for FaultyBackend {
         }
     }
 
-    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
         let outcome = match self.fault() {
             Some(Fault::NoLeader) => Err(Unavailable::NoLeader),
             Some(Fault::CommandLost) => Err(Unavailable::Unknown { svtrid }),
-            _ => self.registry.submit(command, by, svtrid).await,
+            _ => self.registry.submit_for(command, by, svtrid, client).await,
         };
         match self.fault() {
             Some(Fault::AnswerLost) => Err(Unavailable::Unknown { svtrid }),

@@ -9,6 +9,7 @@ use crate::{
 use ::mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    WriteClient,
     domain::DomainCreate,
     mail::{
         outbox,
@@ -209,9 +210,15 @@ impl Backend for InterruptsOnce {
         Backend::view(&self.0, freshness).await
     }
 
-    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
         assert!(self.1.swap(true, Ordering::AcqRel), "this run is interrupted on purpose");
-        Backend::submit(&self.0, command, by, svtrid).await
+        Backend::submit_for(&self.0, command, by, svtrid, client).await
     }
 }
 

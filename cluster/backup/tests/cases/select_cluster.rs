@@ -22,7 +22,8 @@ impl Harness {
         let at = Timestamp(START + 1_000 * (self.log.len() as i64 + 1));
         let by = Actor::operator("test");
         let verb = Command::RestoreHold(RestoreHold { is_on });
-        let command = Request { svtrid: self.svtrids.next(), issued: at, by, command: verb };
+        let command =
+            Request { svtrid: self.svtrids.next(), issued: at, by, command: verb, credential: None };
         self.registry.run_entry(StampedRequest { at, request: command }).unwrap();
     }
 

@@ -18,7 +18,8 @@ fn file(harness: &Harness, name: &str) -> PathBuf {
 async fn overtake_and_prune(harness: &mut Harness, hour: i64) {
     let at = Timestamp(START + hour * HOUR_MS);
     let command = Command::NodeAllocate(NodeAllocate { role: NodeRole::Edge, at_least: 0 });
-    let request = Request { svtrid: harness.svtrids.next(), issued: at, by: Actor::System, command };
+    let request =
+        Request { svtrid: harness.svtrids.next(), issued: at, by: Actor::System, command, credential: None };
     let outcome = harness.registry.run_entry(StampedRequest { at, request }).unwrap();
     assert_eq!(harness.back_up().await.at(), at, "{outcome:?}");
     prune(&harness.catalog().await, Timestamp(START)).await.unwrap();

@@ -164,7 +164,13 @@ fn convert_entry(Entry { id, payload }: OldEntry) -> Result<(u64, Arc<[u8]>), Er
                     ));
                 }
             };
-            let request = registry::Request { svtrid, issued, by: convert_objects::actor(by), command };
+            let request = registry::Request {
+                svtrid,
+                issued,
+                by: convert_objects::actor(by),
+                command,
+                credential: None,
+            };
             Payload::Normal(registry::StampedRequest { at, request })
         }
     };

@@ -3,7 +3,7 @@
 use operations::{ApiError, ApiErrorKind, Principal};
 use registry::{
     Timestamp,
-    auth::{self, User},
+    auth::{self, RequestCredential, User},
 };
 use storage::View;
 
@@ -46,6 +46,16 @@ impl Principal for Caller {
                     ))
                 };
                 found.ok_or_else(reason).map(Some)
+            }
+        }
+    }
+
+    fn credential(&self) -> Option<RequestCredential> {
+        match self {
+            Caller::Owner | Caller::Node(_) => None,
+            Caller::UnixUser(unix_user) => Some(RequestCredential::UnixUser(unix_user.clone())),
+            Caller::Certificate { fingerprint, .. } => {
+                Some(RequestCredential::UserCertificate { fingerprint: *fingerprint })
             }
         }
     }

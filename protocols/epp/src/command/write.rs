@@ -3,7 +3,8 @@
 use std::{fmt, future::ready};
 
 use registry::{
-    Actor, Backend, Command, CommandKind, Freshness, Outcome, Reply, SvTrid, Unavailable,
+    Actor, Backend, Command, CommandKind, Freshness, HangUp, Outcome, Reply, SvTrid, Unavailable,
+    WriteClient,
     billing::PurchaseTerms,
     engine::feature_level,
     reports::Counter,
@@ -146,6 +147,7 @@ impl<B: Backend> Session<B> {
         request: WriteCommand,
         client: &LoggedInClient,
         svtrid: SvTrid,
+        hang_up: HangUp<'_>,
     ) -> Result<ResponseBody, EppError> {
         let WriteCommand { kind, subject, build, respond, terms, launch } = request;
 
@@ -171,7 +173,7 @@ impl<B: Backend> Session<B> {
         command = command.with_terms(terms);
         self.attach_identity_check(&mut command).await?;
 
-        let outcome = self.execute(command, client.actor(), svtrid).await;
+        let outcome = self.execute(command, client.actor(), svtrid, client.write_client(hang_up)).await;
         let (reply, fees) = from_outcome(outcome, &subject)?.split_fees();
 
         // The gaining registrar's copies of the contacts are made after the transfer, by another command.
@@ -230,15 +232,21 @@ impl<B: Backend> Session<B> {
 
     /// Carries out a command. Refused commands are kept out of the log by a dry run, which costs as much as the rule
     /// itself. A session whose writes keep succeeding saves that for its creates, until one is refused.
-    async fn execute(&mut self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn execute(
+        &mut self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
         let view = self.backend.view(Freshness::Local).await?;
         let is_direct = skips_dry_run(&view, &self.service.cache, &command, self.writes_done);
         drop(view);
 
         let outcome = if is_direct {
-            self.backend.submit(command, by, svtrid).await
+            self.backend.submit_for(command, by, svtrid, client).await
         } else {
-            registry::execute(&self.backend, command, by, svtrid).await
+            registry::execute_for(&self.backend, command, by, svtrid, client).await
         };
 
         self.writes_done = match outcome {

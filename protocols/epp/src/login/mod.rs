@@ -15,9 +15,10 @@ pub mod throttle;
 use std::{fmt, sync::Arc};
 
 use registry::{
-    Actor, Backend, Refusal, RegistrarId, SvTrid,
+    Actor, Backend, Refusal, RegistrarId, SvTrid, WriteClient,
+    auth::RequestCredential,
     crypto::{password_hash, seal::Sealed},
-    registrar::{self, AccessRules, Registrar, RegistrarPassword},
+    registrar::{self, AccessRules, EppLogin, Registrar, RegistrarPassword},
     tld::repository_settings,
 };
 use tokio::time::Instant;
@@ -190,7 +191,8 @@ impl<B: Backend> Session<B> {
         extension.map_or(Ok(()), |uri| Err(unknown_extension(uri)))?;
         let announced = check_options(login, &menu)?;
 
-        let Some(guard) = self.service.sessions.register(id, self.session_info(), registrar.sessions_max)
+        let Some(guard) =
+            self.service.sessions.register(id, self.session_info(&registrar), registrar.sessions_max)
         else {
             let most = registrar.sessions_max;
             info!(%svtrid, client = registrar.handle, peer = %self.peer.address, most, "login refused: sessions");
@@ -200,7 +202,7 @@ impl<B: Backend> Session<B> {
         // This follows the session limit, so that a login refused for it leaves the password unchanged.
         if let Some(new) = &new_password {
             validate_new_password(login, new, &password, &registrar.handle)?;
-            self.change_password(new, id, &registrar.handle, &owner, svtrid).await?;
+            self.change_password(new, id, &registrar, &owner, svtrid).await?;
         }
 
         let events = self.events(id, &registrar, new_password.as_ref().unwrap_or(&password));
@@ -215,13 +217,24 @@ impl<B: Backend> Session<B> {
         };
         let response = response.retain_announced(&announced);
         let offered = [menu.objects, menu.extensions].concat();
-        self.client =
-            Some(Arc::new(LoggedInClient { id, handle: registrar.handle, repository, offered, announced }));
+        let login = self.login_of(&registrar);
+        self.client = Some(Arc::new(LoggedInClient {
+            id,
+            login,
+            handle: registrar.handle,
+            repository,
+            offered,
+            announced,
+        }));
         Ok(ResponseBody { queue: self.queue_state(id).await, ..response })
     }
 
-    fn session_info(&self) -> crate::SessionInfo {
-        crate::SessionInfo { client: self.client_info(), since: self.backend.now() }
+    fn login_of(&self, registrar: &Registrar) -> EppLogin {
+        EppLogin { client: self.client_info(), session_resets: registrar.session_resets }
+    }
+
+    fn session_info(&self, registrar: &Registrar) -> crate::SessionInfo {
+        crate::SessionInfo { login: self.login_of(registrar), since: self.backend.now() }
     }
 
     /// Returns security events for the registrar. Resets the count of failed logins, even if the client does not see
@@ -416,7 +429,7 @@ impl<B: Backend> Session<B> {
         &self,
         new: &SecretText,
         id: RegistrarId,
-        handle: &str,
+        registrar: &Registrar,
         owner: &PasswordOwner,
         svtrid: SvTrid,
     ) -> Result<(), EppError> {
@@ -432,9 +445,15 @@ impl<B: Backend> Session<B> {
             new.clone(),
         );
         let password = sealed.await?;
+
+        let handle = registrar.handle.as_str();
         let change = RegistrarPassword { handle: handle.to_owned(), password };
         let command = registry::Command::RegistrarPassword(Box::new(change));
-        let outcome = registry::execute(&self.backend, command, Actor::Registrar(id), svtrid).await;
+        // Otherwise a login that is under way could replace the password with which staff have just shut it out.
+        let credential = Some(RequestCredential::EppSession(self.login_of(registrar)));
+        let client = WriteClient { credential, hang_up: None };
+        let outcome =
+            registry::execute_for(&self.backend, command, Actor::Registrar(id), svtrid, client).await;
         let subject = CommandSubject::new(Ns::Epp, handle);
         from_outcome(outcome, &subject).map(drop)
     }

@@ -2,7 +2,7 @@
 //!
 //! Commands are executed one at a time and in order. While one is in progress, or waits for its turn to write, the
 //! server reads nothing more from this connection. Whatever the client sends meanwhile waits in the socket buffers, and
-//! then on the client's side.
+//! then on the client's side. Only a write that waits for its budget reads ahead, to notice a hang-up.
 //!
 //! This folder also has the list of open sessions and their log. It may not know what a command does to an object.
 
@@ -18,8 +18,10 @@ use std::{
 
 use net::{CloseReason, CommandMetrics, ConnectionDeadline, Interrupted, Peer, Service, Shutdown};
 use registry::{
-    Actor, Backend, Freshness, Refusal, RegistrarId, SvTrid, Timestamp, Unavailable,
-    engine::trace_spans::TraceSpan, registrar::ClientInfo,
+    Actor, Backend, Freshness, HangUp, Refusal, RegistrarId, SvTrid, Timestamp, Unavailable, WriteClient,
+    auth::RequestCredential,
+    engine::trace_spans::TraceSpan,
+    registrar::{ClientInfo, EppLogin},
 };
 use tokio::io::{AsyncRead, AsyncWrite};
 use tracing::{debug, info, warn};
@@ -71,6 +73,7 @@ pub(crate) struct LastWrite {
 #[derive(Debug)]
 pub(crate) struct LoggedInClient {
     pub(crate) id: RegistrarId,
+    pub(crate) login: EppLogin,
     /// Its clID.
     pub(crate) handle: String,
     /// The name of the repository, to which encrypted records are bound.
@@ -84,6 +87,10 @@ pub(crate) struct LoggedInClient {
 impl LoggedInClient {
     pub(crate) fn actor(&self) -> Actor {
         Actor::Registrar(self.id)
+    }
+
+    pub(crate) fn write_client<'a>(&self, hang_up: HangUp<'a>) -> WriteClient<'a> {
+        WriteClient { credential: Some(RequestCredential::EppSession(self.login)), hang_up: Some(hang_up) }
     }
 }
 
@@ -123,7 +130,7 @@ struct Answer {
 pub async fn serve<B, S>(stream: S, peer: Peer, shutdown: Shutdown, backend: B, service: Arc<EppService>)
 where
     B: Backend,
-    S: AsyncRead + AsyncWrite + Unpin,
+    S: AsyncRead + AsyncWrite + Unpin + Send,
 {
     let limits = service.limits;
 
@@ -173,7 +180,7 @@ impl<B: Backend> Session<B> {
     }
 
     /// Greets the client, and answers its frames until the connection ends.
-    async fn run<S: AsyncRead + AsyncWrite + Unpin>(
+    async fn run<S: AsyncRead + AsyncWrite + Unpin + Send>(
         &mut self,
         frames: &mut FrameStream<S>,
         shutdown: Shutdown,
@@ -204,7 +211,7 @@ impl<B: Backend> Session<B> {
     }
 
     /// Waits for a frame and answers it.
-    async fn exchange<S: AsyncRead + AsyncWrite + Unpin>(
+    async fn exchange<S: AsyncRead + AsyncWrite + Unpin + Send>(
         &mut self,
         frames: &mut FrameStream<S>,
         deadline: &mut ConnectionDeadline,
@@ -225,11 +232,13 @@ impl<B: Backend> Session<B> {
         // The parsed command may be as large as its frame, so its memory stays reserved until it is done. But a client
         // that is slow to read the response must not hold it.
         let reservation = frames.release();
-        let answer = self.respond(parsed, &transaction).await;
+        let answer = self.respond(parsed, &transaction, Box::pin(frames.closed())).await;
         drop(reservation);
 
         frames.send(answer.xml).await?;
-        Ok(answer.connection)
+
+        // The commands behind a dropped write may depend on it.
+        Ok(if frames.is_closed() { Connection::Close } else { answer.connection })
     }
 
     fn begin_transaction(&self, frame: &[u8]) -> Transaction {
@@ -243,7 +252,12 @@ impl<B: Backend> Session<B> {
     }
 
     /// Carries out what a frame asks for, and records it in the logs and metrics.
-    async fn respond(&mut self, parsed: request_parser::ParsedFrame, transaction: &Transaction) -> Answer {
+    async fn respond(
+        &mut self,
+        parsed: request_parser::ParsedFrame,
+        transaction: &Transaction,
+        hang_up: HangUp<'_>,
+    ) -> Answer {
         let svtrid = transaction.svtrid;
         let started = transaction.started;
 
@@ -256,7 +270,7 @@ impl<B: Backend> Session<B> {
                 let kind = command.body.kind();
                 let object = command.body.object_name().to_owned();
                 // Boxed, so that the future of an idle session stays small.
-                let result = Box::pin(self.dispatch(*command, svtrid)).await;
+                let result = Box::pin(self.dispatch(*command, svtrid, hang_up)).await;
                 Handled { kind, object, result }
             }
             Err(syntax) => Handled {
@@ -412,7 +426,7 @@ impl<B: Backend> Session<B> {
             self.service.cache.access(view, client.id).map_err(|error| from_rule_error(error.into()))?;
 
         let verdict = match &*access {
-            Some(rules) => rules.validate(&self.client_info(), self.backend.now()),
+            Some(rules) => rules.validate(&client.login, self.backend.now()),
             // The view has no such registrar.
             None => Err(Refusal::Suspended),
         };

@@ -7,7 +7,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use registry::{RegistrarId, Timestamp, registrar::ClientInfo};
+use registry::{RegistrarId, Timestamp, registrar::EppLogin};
 use tokio::sync::Notify;
 use tracing::info;
 
@@ -25,7 +25,7 @@ struct SessionTable {
 /// Who is connected, and since when.
 #[derive(Clone, Copy, Debug)]
 pub struct SessionInfo {
-    pub client: ClientInfo,
+    pub login: EppLogin,
     pub since: Timestamp,
 }
 
@@ -88,11 +88,11 @@ impl OpenSessions {
     }
 
     /// Asks a registrar's sessions to finish if `reason` returns one.
-    pub(super) fn end(&self, registrar: RegistrarId, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
+    pub(super) fn end(&self, registrar: RegistrarId, reason: impl Fn(&EppLogin) -> Option<&'static str>) {
         let table = self.lock();
         for session in table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values) {
-            if let Some(why) = reason(&session.info.client) {
-                info!(registrar = registrar.0, address = %session.info.client.address, why, "a session ends");
+            if let Some(why) = reason(&session.info.login) {
+                info!(registrar = registrar.0, address = %session.info.login.client.address, why, "a session ends");
                 session.end.notify_one();
             }
         }
@@ -121,13 +121,17 @@ impl Drop for SessionGuard {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use registry::registrar::ClientInfo;
     use std::time::Duration;
 
     #[tokio::test]
     async fn ends_only_revoked_sessions_and_frees_their_slots() {
         let sessions = OpenSessions::default();
         let client_info = |certificate| SessionInfo {
-            client: ClientInfo { address: [192, 0, 2, 1].into(), certificate },
+            login: EppLogin {
+                client: ClientInfo { address: [192, 0, 2, 1].into(), certificate },
+                session_resets: None,
+            },
             since: Timestamp(0),
         };
         let enter =
@@ -135,9 +139,8 @@ mod tests {
         let [old, new, other] =
             [(3, 1), (3, 2), (4, 1)].map(|(registrar, byte)| enter(registrar, byte).unwrap());
         assert!(enter(3, 1).is_none());
-        sessions.end(RegistrarId(3), |client_info| {
-            (client_info.certificate == Some([1; 32])).then_some("withdrawn")
-        });
+        sessions
+            .end(RegistrarId(3), |login| (login.client.certificate == Some([1; 32])).then_some("withdrawn"));
         old.ended().await;
         for stays in [&new, &other] {
             assert!(tokio::time::timeout(Duration::from_millis(1), stays.ended()).await.is_err());

@@ -1,8 +1,8 @@
 //! Ends the sessions of registrars that have lost their access. On every node, one task checks all sessions against the
-//! node's current state. A session ends if its registrar is suspended, its certificate is withdrawn, or its address is
-//! no longer allowed.
+//! node's current state. A session ends if its registrar is suspended, its certificate is withdrawn, its address is
+//! no longer allowed, or the registrar's sessions were ended after its login.
 //!
-//! Not here: `session` checks the same before each command.
+//! Not here: `session` checks the same before each command, and the registry when it applies a write.
 
 use std::time::Duration;
 
@@ -31,9 +31,7 @@ impl OpenSessions {
     fn check_all(&self, view: &View, cache: &ViewCache, at: Timestamp) -> Result<(), StorageError> {
         for registrar in self.registrars() {
             if let Some(access) = &*cache.access(view, registrar)? {
-                self.end(registrar, |client_info| {
-                    access.validate(client_info, at).err().map(|refusal| refusal.reason())
-                });
+                self.end(registrar, |login| access.validate(login, at).err().map(|refusal| refusal.reason()));
             }
         }
         Ok(())

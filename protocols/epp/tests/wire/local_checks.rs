@@ -5,7 +5,9 @@ use std::{
     time::Duration,
 };
 
-use registry::{Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable};
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable, WriteClient,
+};
 use storage::View;
 use tokio::time::sleep;
 
@@ -35,8 +37,14 @@ impl Backend for LaggingBackend {
         Ok(self.applied.lock().unwrap().clone())
     }
 
-    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
-        self.leader.submit(command, by, svtrid).await
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
+        self.leader.submit_for(command, by, svtrid, client).await
     }
 }
 

@@ -8,7 +8,7 @@ mod fixture;
 use super::{Server, look_up, server_with};
 use fixture::*;
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable,
+    Actor, Backend, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable, WriteClient,
     contact::{ContactData, Disclose, DiscloseItem, PostalInfoType, by_handle},
     domain::DomainCreate,
     engine::tables::ALL,
@@ -88,7 +88,13 @@ impl Backend for ChosenView {
         Ok(self.0.borrow().clone())
     }
 
-    async fn submit(&self, _: Command, _: Actor, _: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn submit_for(
+        &self,
+        _: Command,
+        _: Actor,
+        _: SvTrid,
+        _: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
         Err(Unavailable::NoLeader)
     }
 }

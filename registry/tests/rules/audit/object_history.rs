@@ -175,7 +175,7 @@ fn history_shows_no_secrets_or_personal_data() {
     assert_eq!(
         lines(&fixture, ObjectKind::Registrar, "Alpha")[..3],
         [
-            "registrar_suspend by operator (test): suspended none -> since 2026-01-02T00:00:00.000Z: unpaid",
+            "registrar_suspend by operator (test): suspended none -> since 2026-01-02T00:00:00.000Z: unpaid; session resets none -> 1",
             "registrar_update by operator (test): url none -> https://alpha.example",
             "registrar_password by operator (test): password changed",
         ]

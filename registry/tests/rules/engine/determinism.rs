@@ -73,7 +73,8 @@ impl Node {
     /// Applies one more entry.
     pub fn run(&self, at: Timestamp, by: Actor, command: Command) {
         let index = self.header().index + 1;
-        let request = Request { svtrid: svtrid(1_000_000 + index), issued: at, by, command };
+        let request =
+            Request { svtrid: svtrid(1_000_000 + index), issued: at, by, command, credential: None };
         let step = CommittedEntry {
             index,
             meta: index.to_be_bytes().into(),

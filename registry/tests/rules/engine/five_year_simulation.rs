@@ -101,7 +101,7 @@ impl Simulation {
 
     fn run(&mut self, by: Actor, command: Command) -> Outcome {
         let issued = self.now.plus_ms(self.nodes[self.leader].skew);
-        let request = Request { svtrid: svtrid(self.index + 1), issued, by, command };
+        let request = Request { svtrid: svtrid(self.index + 1), issued, by, command, credential: None };
         self.send(&request)
     }
 
@@ -183,7 +183,7 @@ impl Simulation {
             }
         };
         let issued = self.now.plus_ms(self.nodes[self.leader].skew);
-        let request = Request { svtrid: svtrid(self.index + 1), issued, by, command };
+        let request = Request { svtrid: svtrid(self.index + 1), issued, by, command, credential: None };
         let outcome = self.send(&request);
         self.last = Some((request, outcome));
     }

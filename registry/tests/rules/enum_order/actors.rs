@@ -1,7 +1,13 @@
 //! The enums about who acts.
 
 use crate::fixture::{ALPHA, operator};
-use registry::{Actor, RegistrarId, Staff, auth::Role, registrar::CredentialKind};
+use registry::{
+    Actor, RegistrarId, Staff,
+    auth::RequestCredential,
+    auth::Role,
+    registrar::CredentialKind,
+    registrar::{ClientInfo, EppLogin},
+};
 
 pinned! { actors Actor {
     Registrar = ALPHA,
@@ -33,3 +39,14 @@ pinned! { staff Staff {
 } }
 
 pinned! { credential_kinds CredentialKind { Password, Certificate, Network, Token, User, Webhook } }
+
+const CLIENT: ClientInfo =
+    ClientInfo { address: std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), certificate: Some([1; 32]) };
+
+pinned! { request_credentials RequestCredential {
+    EppSession = RequestCredential::EppSession(EppLogin { client: CLIENT, session_resets: Some(1) }),
+    ApiToken = RequestCredential::ApiToken { address: CLIENT.address },
+    PanelSession = RequestCredential::PanelSession { begun: super::T },
+    UserCertificate = RequestCredential::UserCertificate { fingerprint: [1; 32] },
+    UnixUser = RequestCredential::UnixUser("ada".into()),
+} }

@@ -232,7 +232,8 @@ fn log_with_rare_rows() -> Vec<CommittedEntry> {
 }
 
 fn committed(index: u64, at: Timestamp, by: &Actor, command: Command) -> CommittedEntry {
-    let request = Request { svtrid: svtrid((1 << 40) + index), issued: at, by: by.clone(), command };
+    let request =
+        Request { svtrid: svtrid((1 << 40) + index), issued: at, by: by.clone(), command, credential: None };
     CommittedEntry { index, meta: index.to_be_bytes().into(), entry: Some(StampedRequest { at, request }) }
 }
 

@@ -337,12 +337,13 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
         seq += 1;
         push(Some(StampedRequest {
             at: now,
-            request: Request { svtrid: svtrid(seq), issued: now, by, command: verb },
+            request: Request { svtrid: svtrid(seq), issued: now, by, command: verb, credential: None },
         }));
     }
     for event in events {
         seq += 1;
-        let new = |by, verb| Request { svtrid: svtrid(seq), issued: now, by, command: verb };
+        let new =
+            |by, verb| Request { svtrid: svtrid(seq), issued: now, by, command: verb, credential: None };
         let request = match event {
             Event::New { actor: a, command: v, object } => {
                 let (by, verb) = authored_command(*v, *a, *object, &store.view());
@@ -362,7 +363,7 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
             Event::Clearinghouse { .. } | Event::Invoice | Event::CctldKey(_) | Event::Alarm => {
                 for (by, command) in steps_of(event, now, &store.view()) {
                     seq += 1;
-                    let request = Request { svtrid: svtrid(seq), issued: now, by, command };
+                    let request = Request { svtrid: svtrid(seq), issued: now, by, command, credential: None };
                     push(Some(StampedRequest { at: now, request }));
                 }
                 continue;
@@ -375,8 +376,13 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
                 for publish in zone_follower.step(&store.view()).unwrap().publish {
                     seq += 1;
                     let verb = Command::ZonePublish(Box::new(publish));
-                    let request =
-                        Request { svtrid: svtrid(seq), issued: now, by: Actor::System, command: verb };
+                    let request = Request {
+                        svtrid: svtrid(seq),
+                        issued: now,
+                        by: Actor::System,
+                        command: verb,
+                        credential: None,
+                    };
                     push(Some(StampedRequest { at: now, request }));
                 }
                 continue;

@@ -1,4 +1,5 @@
 //! Limits on what a registrar may write.
 
 pub mod freeze;
+pub mod sessions;
 mod write_budgets;

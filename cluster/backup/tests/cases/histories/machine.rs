@@ -239,7 +239,10 @@ impl Machine {
     fn run(&mut self, now: i64, by: Actor, command: Command) {
         let at = Timestamp(now + self.image.clock_ahead_ms);
         let svtrid = SvTrid { node: 1, boot: 7, seq: self.image.header.index };
-        self.apply(Some(StampedRequest { at, request: Request { svtrid, issued: at, by, command } }));
+        self.apply(Some(StampedRequest {
+            at,
+            request: Request { svtrid, issued: at, by, command, credential: None },
+        }));
     }
 
     fn apply(&mut self, entry: Option<StampedRequest>) {
