@@ -319,12 +319,17 @@ pub struct SetRegistrarPassword {
     /// The new password.
     #[arg(skip)]
     pub password: Secret,
+    /// Also end its open EPP sessions on every node, as after a theft
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub end_sessions: bool,
 }
 
 impl Mutation for SetRegistrarPassword {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
-        let change = registrar::RegistrarPassword { handle: self.handle, password };
+        let change =
+            registrar::RegistrarPassword { handle: self.handle, password, ends_sessions: self.end_sessions };
         Ok(Prepared::new(Command::RegistrarPassword(Box::new(change))))
     }
 }

@@ -122,7 +122,9 @@ impl Mutation for OnboardRegistrar {
         let handle = self.handle;
         let password = context.services().hasher.seal_for_registrar(&handle, self.password).await?;
         let registrar = match self.name.filter(|_| imported.is_none()) {
-            None => OnboardedRegistrar::Imported(RegistrarPassword { handle, password }),
+            None => {
+                OnboardedRegistrar::Imported(RegistrarPassword { handle, password, ends_sessions: false })
+            }
             Some(name) => OnboardedRegistrar::New(Box::new(RegistrarCreate {
                 handle,
                 profile: RegistrarProfile { name, ..RegistrarProfile::default() },

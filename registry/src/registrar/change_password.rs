@@ -16,6 +16,9 @@ use serde::{Deserialize, Serialize};
 pub struct RegistrarPassword {
     pub handle: String,
     pub password: Sealed,
+    /// Whether the registrar's open EPP sessions end.
+    #[serde(with = "storage::Since::<8>")]
+    pub ends_sessions: bool,
 }
 
 impl Rule for RegistrarPassword {
@@ -30,6 +33,9 @@ impl Rule for RegistrarPassword {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (id, old) = load_own(ctx, &self.handle)?;
         let mut new = Registrar { password: self.password.clone(), updated: Some(ctx.at), ..old.clone() };
+        if self.ends_sessions {
+            new.end_epp_sessions(ctx)?;
+        }
         write(ctx, id, Some(&old), &mut new)?;
         notify_of_staff_change(ctx, id, CredentialKind::Password, "")?;
         Ok(Reply::Ok)

@@ -188,6 +188,7 @@ pinned! { commands Command {
     RegistrarPassword = Command::RegistrarPassword(Box::new(RegistrarPassword {
         handle: "alpha".into(),
         password: password("alpha"),
+        ends_sessions: false,
     })),
     TldCreate = create_tld(new_tld("test", DataModel::Minimum, &[], "TEST")),
     ReserveLabel = reserve_label("a", ReservationType::Blocked),
@@ -394,7 +395,7 @@ pinned! { number_series NumberSeries {
 
 pinned! { onboarded_registrars OnboardedRegistrar {
     New = OnboardedRegistrar::New(Box::new(crate::fixture::registrar("delta"))),
-    Imported = OnboardedRegistrar::Imported(registry::registrar::RegistrarPassword { handle: "delta".into(), password: crate::fixture::password("delta") }),
+    Imported = OnboardedRegistrar::Imported(registry::registrar::RegistrarPassword { handle: "delta".into(), password: crate::fixture::password("delta"), ends_sessions: false }),
 } }
 
 pinned! { requesters RequesterKind { Authority, Csirt, Dispute, Anyone } }

@@ -360,7 +360,11 @@ pub fn edit_registrar(handle: &str, edit: impl FnOnce(&mut RegistrarUpdate)) -> 
 }
 
 pub fn set_epp_password(handle: &str, new: &str) -> Command {
-    Command::RegistrarPassword(Box::new(RegistrarPassword { handle: handle.into(), password: password(new) }))
+    Command::RegistrarPassword(Box::new(RegistrarPassword {
+        handle: handle.into(),
+        password: password(new),
+        ends_sessions: false,
+    }))
 }
 
 pub fn set_account(registrar: &str, currency: Currency, limit: Option<i64>) -> Command {

@@ -30,6 +30,7 @@ static PASSWORDS: LazyLock<[Command; 3]> = LazyLock::new(|| {
         Command::RegistrarPassword(Box::new(RegistrarPassword {
             handle: handle.into(),
             password: create.password,
+            ends_sessions: false,
         }))
     })
 });

@@ -86,9 +86,11 @@ pub enum RegistrarCommand {
     Checklist(operations::ShowChecklists),
     /// Give a registrar a new password.
     ///
-    /// Open sessions go on. Without a password option, a password is generated and shown once.
+    /// Open sessions go on, unless you pass --end-sessions. Without a password option,
+    /// a password is generated and shown once.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar set-password alpha\n  \
+        namingo-admin registrar set-password alpha --end-sessions\n  \
         namingo-admin registrar set-password alpha --password-stdin < alpha.password")]
     SetPassword {
         #[command(flatten)]
@@ -193,7 +195,8 @@ impl RegistrarCommand {
             RegistrarCommand::SetPassword { mut request, password } => {
                 let chosen = password.choose()?;
                 request.password = chosen.password.clone();
-                let what = format!("registrar {} has a new password", request.handle);
+                let sessions = if request.end_sessions { ", and its EPP sessions end" } else { "" };
+                let what = format!("registrar {} has a new password{sessions}", request.handle);
                 Submission::from_result(client.call(&request).await)?.render(&what, chosen.secrets())
             }
             RegistrarCommand::Suspend(request) => freeze::suspend(&client, &request).await,

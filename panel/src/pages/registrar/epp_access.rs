@@ -131,8 +131,10 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         true => format!("{}/password", pages::registrar::path(&registrar.handle)),
         false => "/access/password".into(),
     };
-    let password = Form::review(ctx, action, with_reason("password", EppPasswordForm::fields(ctx)));
-    let password = password.hint(ctx.t("epp-password-change-hint"));
+    let mut password = Form::review(ctx, action, with_reason("password", EppPasswordForm::fields(ctx)));
+    if !edit_forms::can_end_sessions(ctx) {
+        password = password.hint(ctx.t("epp-password-change-hint"));
+    }
     object.form("password", ctx.t("epp-password"), String::new(), password);
     object.page = object.page.more(super::freeze::button(ctx, registrar));
     object.finish()

@@ -447,7 +447,7 @@ impl<B: Backend> Session<B> {
         let password = sealed.await?;
 
         let handle = registrar.handle.as_str();
-        let change = RegistrarPassword { handle: handle.to_owned(), password };
+        let change = RegistrarPassword { handle: handle.to_owned(), password, ends_sessions: false };
         let command = registry::Command::RegistrarPassword(Box::new(change));
         // Otherwise a login that is under way could replace the password with which staff have just shut it out.
         let credential = Some(RequestCredential::EppSession(self.login_of(registrar)));
