@@ -18,9 +18,7 @@ use std::{
 };
 use storage::{RevisionCache, View};
 
-/// A write that would have to wait longer is refused. An outcome is remembered for longer, so a repeated command is
-/// still recognized after its wait.
-pub(crate) const WAIT_MAX: Duration = Duration::from_secs(120);
+pub(crate) const WAIT_MAX: Duration = Duration::from_secs(WriteBudget::WAIT_MAX_S as u64);
 /// A command counts as one write for each this many bytes, rounded up.
 const BYTES_PER_WRITE: usize = 2048;
 const CACHED_REGISTRARS: usize = 1024;
@@ -54,9 +52,10 @@ impl WriteBudgets {
         let Some(budget) = self.budget(view, registrar) else { return Admission::Now };
 
         let writes = encode(request).len().div_ceil(BYTES_PER_WRITE) as f64;
+        let wait_max = wait_max(view, &request.by);
         self.with_bucket(registrar, budget, now(), |bucket| match request.by {
             Actor::Token { .. } => bucket.take_or_refuse(writes),
-            _ => bucket.take_or_wait(writes),
+            _ => bucket.take_or_wait(writes, wait_max),
         })
     }
 
@@ -102,6 +101,14 @@ impl WriteBudgets {
     }
 }
 
+/// EPP clients give up after a few seconds, but a bulk change in the panel needs the long wait.
+fn wait_max(view: &View, by: &Actor) -> Duration {
+    if !matches!(by, Actor::Registrar(_)) {
+        return WAIT_MAX;
+    }
+    WriteBudget::epp_wait_max_s(view).map_or(WAIT_MAX, |seconds| Duration::from_secs(seconds.into()))
+}
+
 struct Bucket {
     /// Negative while writes wait.
     tokens: f64,
@@ -134,9 +141,9 @@ impl Bucket {
         Duration::from_secs_f64((1.0 - self.tokens).max(0.0) / self.per_second)
     }
 
-    fn take_or_wait(&mut self, writes: f64) -> Admission {
+    fn take_or_wait(&mut self, writes: f64, wait_max: Duration) -> Admission {
         let wait = self.wait();
-        if wait > WAIT_MAX {
+        if wait > wait_max {
             return Admission::Refused { retry_after: wait };
         }
         self.tokens -= writes;
@@ -185,7 +192,7 @@ mod tests {
         for hour in 0..2 {
             bucket.refill(BUDGET, ms(hour * 3_600_000));
             assert_eq!(
-                [1.0; 4].map(|it| bucket.take_or_wait(it)),
+                [1.0; 4].map(|it| bucket.take_or_wait(it, WAIT_MAX)),
                 [Now, Now, After(ms(250)), After(ms(500))]
             );
         }
@@ -194,18 +201,18 @@ mod tests {
     #[test]
     fn a_command_larger_than_the_burst_delays_the_next() {
         let mut bucket = Bucket::full(BUDGET, ms(0));
-        assert_eq!([9.0, 1.0].map(|it| bucket.take_or_wait(it)), [Now, After(ms(2000))]);
+        assert_eq!([9.0, 1.0].map(|it| bucket.take_or_wait(it, WAIT_MAX)), [Now, After(ms(2000))]);
     }
 
     #[test]
     fn a_wait_is_limited_and_a_refusal_is_free() {
         let mut bucket = Bucket::full(BUDGET, ms(0));
         let refused = Refused { retry_after: ms(120_250) };
-        let answers = [481.0, 1.0, 1.0, 1.0].map(|it| bucket.take_or_wait(it));
+        let answers = [481.0, 1.0, 1.0, 1.0].map(|it| bucket.take_or_wait(it, WAIT_MAX));
         assert_eq!(answers, [Now, After(WAIT_MAX), refused, refused]);
 
         bucket.refill(WriteBudget::new(481, None), ms(0));
-        assert_eq!(bucket.take_or_wait(1.0), After(ms(1000)));
+        assert_eq!(bucket.take_or_wait(1.0, WAIT_MAX), After(ms(1000)));
     }
 
     #[test]
@@ -213,7 +220,7 @@ mod tests {
         let mut bucket = Bucket::full(BUDGET, ms(0));
         let refused = Refused { retry_after: ms(250) };
         assert_eq!([1.0; 4].map(|it| bucket.take_or_refuse(it)), [Now, Now, refused, refused]);
-        assert_eq!(bucket.take_or_wait(1.0), After(ms(500)));
+        assert_eq!(bucket.take_or_wait(1.0, WAIT_MAX), After(ms(500)));
 
         bucket.refill(BUDGET, ms(250));
         assert_eq!([1.0; 2].map(|it| bucket.take_or_refuse(it)), [Now, Refused { retry_after: ms(500) }]);

@@ -15,7 +15,7 @@ use registry::{
     auth::{Permission, api_token::LIFETIME_DEFAULT_DAYS, approval::ApprovalSettingsSet},
     billing::{Discount, LedgerEntry, LedgerEntryKind, Money, STANDARD, Seller, TokenTerms, VatAt},
     disclosure,
-    registrar::{self, PostalAddress},
+    registrar::{self, PostalAddress, WriteBudget},
     tld::{RequesterKind, ReservationType, repository_settings::RepositorySettings},
     types::dnssec::hex,
     verification::{CaseDecision, Claims},
@@ -497,6 +497,7 @@ pub fn settings_pairs(settings: &RepositorySettings) -> Vec<(&'static str, Strin
         retention,
         registrar_api,
         write_budget,
+        epp_wait_max_s,
     } = settings;
     [
         ("email_change_hours", email_change_hours.to_string()),
@@ -506,6 +507,7 @@ pub fn settings_pairs(settings: &RepositorySettings) -> Vec<(&'static str, Strin
         ("mail_domains", format!("[{}]", mail_domains.join(", "))),
         ("registrar_api", registrar_api.to_string()),
         ("write_budget", write_budget.to_string()),
+        ("max_wait_seconds", epp_wait_max_s.unwrap_or(WriteBudget::WAIT_MAX_S).to_string()),
     ]
     .into_iter()
     .chain(retention.by_name().map(|(name, days)| (name, days.to_string())))

@@ -6,6 +6,7 @@ use crate::{
 use clap::Args;
 use registry::{
     Command,
+    registrar::WriteBudget,
     tld::repository_settings::{self, RepositorySettings},
 };
 use schemars::JsonSchema;
@@ -65,6 +66,10 @@ pub struct UpdateSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[arg(skip)]
     pub write_burst: Option<u32>,
+    /// How long an EPP write may wait for any registrar's budget: 0 to 120, which is the default
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(skip)]
+    pub max_wait_seconds: Option<u32>,
 }
 
 impl Workflow for UpdateSettings {
@@ -97,6 +102,11 @@ impl UpdateSettings {
             registrar_api: self.registrar_api.unwrap_or(old.registrar_api),
             write_budget: requested_budget(self.max_writes_per_second, self.write_burst)?
                 .unwrap_or(old.write_budget),
+            // The default is not stored, so it can be set at any feature level.
+            epp_wait_max_s: self
+                .max_wait_seconds
+                .or(old.epp_wait_max_s)
+                .filter(|it| *it != WriteBudget::WAIT_MAX_S),
             retention: registry::privacy::RetentionSettings {
                 unused_contact_days: self.unused_contact_days.unwrap_or(old.retention.unused_contact_days),
                 unused_host_days: self.unused_host_days.unwrap_or(old.retention.unused_host_days),
@@ -134,6 +144,9 @@ pub struct SettingsView {
     /// The write budget of each registrar that has none of its own. Absent: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_budget: Option<WriteBudgetView>,
+    /// How long an EPP write may wait for any registrar's budget. Absent: 120.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_wait_seconds: Option<u32>,
 }
 
 fn settings_view(settings: &RepositorySettings) -> SettingsView {
@@ -146,6 +159,7 @@ fn settings_view(settings: &RepositorySettings) -> SettingsView {
         former_contact_days: settings.retention.former_contact_days,
         registrar_api: settings.registrar_api,
         write_budget: settings.write_budget.is_limited().then(|| settings.write_budget.into()),
+        max_wait_seconds: settings.epp_wait_max_s,
         open_requests: settings.open_requests,
         mail_domains: settings.mail_domains.iter().map(ToString::to_string).collect(),
     }

@@ -25,6 +25,10 @@ pub struct WriteBudget {
 }
 
 impl WriteBudget {
+    /// A write that would have to wait longer is refused. An outcome is remembered for longer, so a repeated command is
+    /// still recognized after its wait.
+    pub const WAIT_MAX_S: u32 = 120;
+
     pub fn new(per_second: u32, burst: Option<u32>) -> WriteBudget {
         WriteBudget { per_second, burst: burst.unwrap_or(per_second.saturating_mul(BURST_DEFAULT_S)) }
     }
@@ -40,6 +44,12 @@ impl WriteBudget {
             Some(own) => Ok(own),
             None => WriteBudget::of_repository(db),
         }
+    }
+
+    /// How long an EPP write may wait for its turn.
+    pub fn epp_wait_max_s(db: &impl Read) -> Result<u32, StorageError> {
+        let chosen = db.get_shared(&REPOSITORY, 0)?.and_then(|repository| repository.settings.epp_wait_max_s);
+        Ok(chosen.unwrap_or(WriteBudget::WAIT_MAX_S))
     }
 
     pub fn is_limited(self) -> bool {

@@ -53,6 +53,9 @@ pub struct RepositorySettings {
     /// For each registrar that has none of its own.
     #[serde(with = "storage::Since::<7>")]
     pub write_budget: WriteBudget,
+    /// How long an EPP write may wait for any registrar's budget. `None`: [`WriteBudget::WAIT_MAX_S`].
+    #[serde(with = "storage::Since::<8>")]
+    pub epp_wait_max_s: Option<u32>,
 }
 
 impl Default for RepositorySettings {
@@ -66,6 +69,7 @@ impl Default for RepositorySettings {
             retention: crate::privacy::RetentionSettings::default(),
             registrar_api: false,
             write_budget: WriteBudget::default(),
+            epp_wait_max_s: None,
         }
     }
 }
@@ -96,6 +100,7 @@ impl Rule for SettingsSet {
             retention,
             registrar_api: _,
             write_budget,
+            epp_wait_max_s,
         } = &self.settings;
 
         retention.validate()?;
@@ -109,6 +114,7 @@ impl Rule for SettingsSet {
         let wrong = [
             (*email_change_hours > 720, "email_change_hours", "0 to 720"),
             (!(1..=20).contains(mails_a_day), "mails_a_day", "1 to 20"),
+            (epp_wait_max_s.is_some_and(|it| it > WriteBudget::WAIT_MAX_S), "max_wait_seconds", "0 to 120"),
             (*quiet_days > 3650, "quiet_days", "0 to 3650"),
             (!(1..=1000).contains(open_requests), "open_requests", "1 to 1000"),
             (mail_domains.len() > MAIL_DOMAINS_MAX, "mail_domains", "10000 at most"),

@@ -59,7 +59,7 @@ pub enum RegistrarCommand {
     /// exceptions.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar write-budget\n  \
-        namingo-admin registrar write-budget --max-writes-per-second 20")]
+        namingo-admin registrar write-budget --max-writes-per-second 20 --max-wait-seconds 3")]
     WriteBudget(write_budget::WriteBudgetArgs),
     /// List all registrars.
     #[command(after_long_help = "Example:\n  namingo-admin registrar list")]

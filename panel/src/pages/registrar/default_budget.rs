@@ -14,10 +14,12 @@ use registry::registrar::WriteBudget;
 pub const PATH: &str = "/write-budget";
 
 form! {
-    struct BudgetForm(ctx, per_second: u32, burst: Option<u32>) {
+    struct BudgetForm(ctx, per_second: u32, burst: Option<u32>, wait_max_s: u32) {
         max_writes_per_second: Number<u32> = "max-writes-per-second"
             => value(per_second).hint("default-budget-hint").required(),
         write_burst: Optional<Number<u32>> = "write-burst" => values(burst).hint("write-burst-hint"),
+        max_wait_seconds: Number<u32> = "max-wait-seconds"
+            => value(wait_max_s).hint("max-wait-seconds-hint").required(),
     }
 }
 
@@ -25,7 +27,8 @@ fn stored_fields(ctx: &RequestContext) -> Result<Vec<Field>, PageError> {
     let budget = WriteBudget::of_repository(&ctx.view)?;
     // A burst that nobody chose stays empty, so that it follows the rate.
     let is_chosen = budget != WriteBudget::new(budget.per_second, None);
-    Ok(BudgetForm::fields(ctx, budget.per_second, is_chosen.then_some(budget.burst)))
+    let wait_max_s = WriteBudget::epp_wait_max_s(&ctx.view)?;
+    Ok(BudgetForm::fields(ctx, budget.per_second, is_chosen.then_some(budget.burst), wait_max_s))
 }
 
 pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
@@ -47,6 +50,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let update = UpdateSettings {
         max_writes_per_second: Some(input.max_writes_per_second),
         write_burst: input.write_burst,
+        max_wait_seconds: Some(input.max_wait_seconds),
         ..UpdateSettings::default()
     };
     let dialog = Dialog::new(ctx.t("default-budget"), ctx.t("save"), PATH);
