@@ -1,6 +1,6 @@
 //! A new authInfo that the registrant gets from the registry, without the registrar.
 
-use super::{Domain, DomainStage, find, prohibited_actions::status_prohibits, write};
+use super::{Domain, DomainStage, find, prohibited_actions::status_prohibits, variant_sets, write};
 use crate::{
     Actor, CommandKind, ContactId, DomainName, Feature, Refusal, Reply, RuleError, Timestamp,
     cases::{self, CaseState, Category},
@@ -65,12 +65,15 @@ impl Rule for AuthInfoIssue {
         if let Some(status) = prohibition(&old) {
             return Err(status_prohibits(name, status).into());
         }
-        // A registry lock counts while it is open, too.
-        if registry_lock::by_name(ctx, name)?.is_some() || is_disputed(ctx, name, &old)? {
-            return Err(Refusal::LockedOrDisputed { name: name.to_string() }.into());
-        }
-        if has_recent_change(ctx, name, &old, &registrant)? {
-            return Err(Refusal::RecentRegistrantChange { days: RECENT_CHANGE_DAYS }.into());
+        ensure_movable(ctx, name, &old, &registrant)?;
+        // The code of any variant transfers them all.
+        if Feature::AuthInfoChecksVariants.is_on(ctx)? {
+            for (variant, other) in variant_sets::companions(ctx, &tld, name, &old)? {
+                if let Some(status) = server_lock(&other) {
+                    return Err(status_prohibits(&variant, status).into());
+                }
+                ensure_movable(ctx, &variant, &other, &registrant)?;
+            }
         }
 
         let until = tld.policy.authinfo_until(ctx.at);
@@ -101,11 +104,32 @@ impl Domain {
     }
 }
 
+/// Checks one of the domains that the code would move.
+fn ensure_movable(
+    ctx: &RuleContext<'_>,
+    name: &DomainName,
+    domain: &Domain,
+    registrant: &Contact,
+) -> Result<(), RuleError> {
+    // A registry lock counts while it is open, too.
+    if registry_lock::by_name(ctx, name)?.is_some() || is_disputed(ctx, name, domain)? {
+        return Err(Refusal::LockedOrDisputed { name: name.to_string() }.into());
+    }
+    if has_recent_change(ctx, name, domain, registrant)? {
+        return Err(Refusal::RecentRegistrantChange { days: RECENT_CHANGE_DAYS }.into());
+    }
+    Ok(())
+}
+
+fn server_lock(domain: &Domain) -> Option<&'static str> {
+    let locks = [Status::ServerTransferProhibited, Status::ServerUpdateProhibited];
+    locks.into_iter().find(|lock| domain.statuses.has(*lock)).map(Status::as_str)
+}
+
 /// The registrar's own locks are none: the code must not depend on it.
 fn prohibition(domain: &Domain) -> Option<&'static str> {
-    let locks = [Status::ServerTransferProhibited, Status::ServerUpdateProhibited];
-    if let Some(lock) = locks.into_iter().find(|lock| domain.statuses.has(*lock)) {
-        return Some(lock.as_str());
+    if let Some(lock) = server_lock(domain) {
+        return Some(lock);
     }
     match &domain.stage {
         _ if domain.pending_transfer().is_some() => Some("pendingTransfer"),

@@ -69,7 +69,7 @@ pub(super) fn ensure_unblocked(
 }
 
 /// The variants that share the owner of a domain, and must keep doing so.
-fn companions(
+pub(super) fn companions(
     ctx: &RuleContext<'_>,
     tld: &Tld,
     name: &DomainName,

@@ -5,10 +5,12 @@ use super::{
     *,
 };
 use crate::{
+    cases::{new_case, open_case},
     idn_variants::{ascii, set_tables},
     refusals::Case,
 };
 use registry::{
+    cases::Category,
     domain::{DomainDecide, info::authinfo_of},
     tld::VariantPolicy,
 };
@@ -89,4 +91,32 @@ fn a_code_from_the_registrants_page_ends_with_its_registrant_under_any_policy() 
     fixture.done(&Actor::System, issue(&fixture, NAME));
     fixture.done(&ALPHA, edit_domain(NAME, |it| it.registrant = Some("tec-1".into())));
     assert_eq!(fixture.refused(&BETA, take_over(NAME)), Refusal::AuthInfoWrong);
+}
+
+#[test]
+fn no_code_is_issued_for_the_variant_of_a_guarded_name() {
+    let original = ascii(ORIGINAL);
+    for (guard, reason) in [
+        (open_case(new_case(Category::Dispute, &[&original], None)), "locked_or_disputed"),
+        (statuses(&original, &["serverUpdateProhibited"], &[]), "status_prohibits"),
+        (edit_domain(&original, |it| it.registrant = Some("reg-1".into())), "recent_registrant_change"),
+    ] {
+        let fixture = Fixture::at_level(7).with_contacts();
+        let policy =
+            Policy { registrant_page: true, registrant_authinfo: true, ..fixture.stored_tld("test").policy };
+        fixture.operate(set_policy(&fixture, "test", policy));
+        set_tables(&fixture, "test", &["de"], |policy| policy.variants = VariantPolicy::Registrant);
+        let mut first = thick(&original);
+        if reason == "recent_registrant_change" {
+            first.registrant = Some("tec-1".into());
+        }
+        fixture.done(&ALPHA, create(first));
+        fixture.done(&staff(), guard);
+        fixture.done(&ALPHA, create(thick(VARIANT)));
+
+        // Level 7 looks only at the variant itself.
+        fixture.done(&Actor::System, issue(&fixture, VARIANT));
+        fixture.operate(raise_level(8));
+        assert_eq!(fixture.refused(&Actor::System, issue(&fixture, VARIANT)).reason(), reason);
+    }
 }
