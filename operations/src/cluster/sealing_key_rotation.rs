@@ -122,13 +122,23 @@ pub struct RetireKey {
     /// The epoch's number
     pub epoch: u32,
     /// When: a date, or an instant as 2027-03-01T12:00:00Z
-    #[arg(long, value_name = "TIME")]
-    pub at: DateTime,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "TIME", required_unless_present = "now")]
+    pub at: Option<DateTime>,
+    /// At once, as after a break-in
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long, conflicts_with = "at")]
+    pub now: bool,
 }
 
 impl Mutation for RetireKey {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let retire = keys::KeyRetire { epoch: self.epoch, at: self.at.0 };
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let at = match (self.at, self.now) {
+            (Some(at), false) => at.0,
+            (None, true) => context.services().backend.now(),
+            _ => return Err(ApiError::bad_request("retirement_time", "set either at or now")),
+        };
+        let retire = keys::KeyRetire { epoch: self.epoch, at, is_immediate: self.now };
         Ok(Prepared::new(Command::KeyRetire(retire)))
     }
 }

@@ -2,7 +2,10 @@
 
 use crate::{page_error::PageError, request_context::RequestContext};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use registry::crypto::seal::{SealContext, Sealed};
+use registry::crypto::{
+    keys,
+    seal::{SealContext, Sealed},
+};
 use serde::{Serialize, de::DeserializeOwned};
 use storage::codec;
 
@@ -24,10 +27,13 @@ pub fn seal<T: Serialize>(
     Ok(URL_SAFE_NO_PAD.encode(codec::encode_record(&sealed)))
 }
 
-/// Opens a value from [`seal`]. `None`: it was altered, or belongs to another user.
+/// Opens a value from [`seal`]. `None`: it was altered, belongs to another user, or has a retired key.
 pub fn open<T: DeserializeOwned>(ctx: &RequestContext, kind: &str, owner: &str, text: &str) -> Option<T> {
     let repository = ctx.panel.repository(&ctx.view).ok()?;
     let sealed: Sealed = codec::decode_record(&URL_SAFE_NO_PAD.decode(text).ok()?).ok()?;
+    if !keys::is_in_force(&ctx.view, sealed.epoch).ok()? {
+        return None;
+    }
     let context = SealContext { repository: &repository, kind, handle: owner };
     codec::decode_record(&ctx.panel.services.keys.open(&context, &sealed).ok()?).ok()
 }

@@ -395,8 +395,9 @@ async fn keys_are_listed_rotated_and_retired() {
     let broken = api_error(node.client.call(&operations::RotateKey {}).await);
     assert_eq!(broken.reason, "key_not_distributed");
     let at = operations::DateTime(node.now().plus_ms(1000));
-    node.client.call(&operations::RetireKey { epoch: 1, at }).await.unwrap();
-    let refused = api_error(node.client.call(&operations::RetireKey { epoch: 2, at }).await);
+    node.client.call(&operations::RetireKey { epoch: 1, at: Some(at), now: false }).await.unwrap();
+    let refused =
+        api_error(node.client.call(&operations::RetireKey { epoch: 2, at: Some(at), now: false }).await);
     assert_eq!(refused.reason, "key_epoch_invalid");
 
     let view = node.client.call(&operations::ListKeys {}).await.unwrap();

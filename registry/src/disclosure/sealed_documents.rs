@@ -333,11 +333,13 @@ pub fn by_link(
     };
     let Some(request) = by_number(db, DisclosureId(link.number))? else { return Ok(None) };
     let application = request.documents.application.as_ref();
-    let application =
+    let application: Option<DisclosureApplication> =
         application.and_then(|sealed| open(keys, &request.code, DocumentKind::Application, sealed).ok());
-    let found = application
-        .filter(|application: &DisclosureApplication| link.is_valid_for(keys.ring, &application.email));
-    Ok(found.map(|application| (DisclosureId(link.number), request, application)))
+    let Some(application) = application else { return Ok(None) };
+    if !link.is_valid_for(db, keys.ring, &application.email)? {
+        return Ok(None);
+    }
+    Ok(Some((DisclosureId(link.number), request, application)))
 }
 
 #[cfg(test)]

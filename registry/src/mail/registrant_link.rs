@@ -4,7 +4,10 @@ use super::{Mail, MailNotice, MailNoticeKind, MailRecipient};
 use crate::{
     Actor, ContactId, DomainName, HOUR_MS, Refusal, Reply, RuleError, Timestamp,
     contact::{self, Contact, ContactData},
-    crypto::seal::{Keys, SealError},
+    crypto::{
+        keys::last_use,
+        seal::{Keys, SealError},
+    },
     domain,
     engine::{
         event::Event,
@@ -108,8 +111,12 @@ impl RegistrantLink {
     ) -> Result<Option<LinkedRegistrant>, RuleError> {
         let id = ContactId(self.link.number);
         let Some(contact) = db.get(&CONTACT, &id)? else { return Ok(None) };
+
+        // Only somebody who has stolen an old key can sign a later expiry with it.
+        let latest = last_use(db, self.link.epoch)?.map(|at| at.plus_ms(LINK_MS));
         let is_valid = now < self.until
-            && self.link.is_valid_for(keys, &signed(contact.verification.serials.address, self.until))
+            && latest.is_none_or(|latest| self.until <= latest)
+            && self.link.is_valid_for(db, keys, &signed(contact.verification.serials.address, self.until))?
             && MailRecipient::registrant(&contact).find(&contact).is_some();
         if !is_valid {
             return Ok(None);

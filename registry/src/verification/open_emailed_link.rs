@@ -140,8 +140,8 @@ impl JoinedLink {
     }
 
     /// Whether the registry made this link for this value.
-    pub fn is_valid_for(&self, keys: &Keys, value: &str) -> bool {
-        self.link.is_valid_for(keys, &signed(value, &self.others))
+    pub fn is_valid_for(&self, db: &impl Read, keys: &Keys, value: &str) -> Result<bool, StorageError> {
+        self.link.is_valid_for(db, keys, &signed(value, &self.others))
     }
 }
 
@@ -187,14 +187,18 @@ fn open_one(db: &View, keys: &Keys, joined: &JoinedLink, number: ContactId) -> R
     let repository = repository_settings::load(db)?.name;
     let is_for = |sealed| {
         let data = contact::open(keys, &repository, &contact.handle, sealed);
-        data.is_ok_and(|data| joined.is_valid_for(keys, &data.email))
+        data.map_or(Ok(false), |data| joined.is_valid_for(db, keys, &data.email))
     };
 
     let confirms = |serial| link.purpose == LinkPurpose::Address && joined.serial(number) == Some(serial);
-    let waiting = contact.pending_email.as_ref().filter(|waiting| confirms(waiting.serial));
-    let waiting = waiting.filter(|waiting| is_for(&waiting.data.sealed)).map(|waiting| waiting.data.hashes);
+    let waiting = match &contact.pending_email {
+        Some(waiting) if confirms(waiting.serial) && is_for(&waiting.data.sealed)? => {
+            Some(waiting.data.hashes)
+        }
+        _ => None,
+    };
     let is_alive = link.purpose == LinkPurpose::Stop || confirms(contact.verification.serials.link);
-    let counting = (is_alive && is_for(&contact.sealed)).then_some(contact.hashes);
+    let counting = (is_alive && is_for(&contact.sealed)?).then_some(contact.hashes);
     let values = waiting.or(counting).ok_or_else(dead)?;
     if link.purpose == LinkPurpose::Stop && contact.pending_email.is_none() {
         return Err(dead());

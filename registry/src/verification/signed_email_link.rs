@@ -1,9 +1,13 @@
 //! Links in mails. They are not stored, so they can't be stolen from the state. Each carries an HMAC over its purpose, the
-//! object, and the value to confirm. A link stops working when that value changes.
+//! object, and the value to confirm. A link stops working when that value changes, or its key is retired.
 
-use crate::crypto::seal::{Keys, SealError};
+use crate::crypto::{
+    keys::is_in_force,
+    seal::{Keys, SealError},
+};
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use std::fmt;
+use storage::{Read, StorageError};
 
 /// Length of the HMAC in bytes.
 const MAC: usize = 16;
@@ -62,7 +66,7 @@ pub struct SignedLink {
     pub purpose: LinkPurpose,
     /// The number of the object: a contact or a request.
     pub number: u64,
-    epoch: u32,
+    pub(crate) epoch: u32,
     mac: [u8; MAC],
 }
 
@@ -96,8 +100,13 @@ impl SignedLink {
         Some(SignedLink { purpose, number, epoch, mac })
     }
 
-    /// Whether the registry signed this link for this value. Takes constant time. A link whose key is gone is invalid.
-    pub fn is_valid_for(&self, keys: &Keys, value: &str) -> bool {
+    /// Whether the registry signed this link for this value, with a key that is still in force.
+    pub fn is_valid_for(&self, db: &impl Read, keys: &Keys, value: &str) -> Result<bool, StorageError> {
+        Ok(self.is_signed_for(keys, value) && is_in_force(db, self.epoch)?)
+    }
+
+    /// Takes constant time.
+    fn is_signed_for(&self, keys: &Keys, value: &str) -> bool {
         let Ok(tag) = keys.sign(self.epoch, &text(self.purpose, self.number, value)) else { return false };
         let differs = tag.as_ref()[..MAC].iter().zip(self.mac).fold(0, |differs, (a, b)| differs | (a ^ b));
         std::hint::black_box(differs) == 0
@@ -133,15 +142,15 @@ mod tests {
         let link = SignedLink::sign(&keys, LinkPurpose::Address, 4711, "ada@example.com").unwrap();
         let read = SignedLink::parse(&link.to_string()).unwrap();
         assert_eq!(read, link);
-        assert!(read.is_valid_for(&keys, "ada@example.com"));
-        assert!(!read.is_valid_for(&keys, "eve@example.com"));
-        assert!(!SignedLink { number: 4712, ..read }.is_valid_for(&keys, "ada@example.com"));
-        assert!(!SignedLink { purpose: LinkPurpose::Stop, ..read }.is_valid_for(&keys, "ada@example.com"));
-        assert!(!SignedLink { epoch: 2, ..read }.is_valid_for(&keys, "ada@example.com"));
+        assert!(read.is_signed_for(&keys, "ada@example.com"));
+        assert!(!read.is_signed_for(&keys, "eve@example.com"));
+        assert!(!SignedLink { number: 4712, ..read }.is_signed_for(&keys, "ada@example.com"));
+        assert!(!SignedLink { purpose: LinkPurpose::Stop, ..read }.is_signed_for(&keys, "ada@example.com"));
+        assert!(!SignedLink { epoch: 2, ..read }.is_signed_for(&keys, "ada@example.com"));
         // a newer epoch does not end it
         keys.insert(2, &[8; SECRET_LEN]);
         keys.seal_with(2).unwrap();
-        assert!(read.is_valid_for(&keys, "ada@example.com"));
+        assert!(read.is_signed_for(&keys, "ada@example.com"));
         for forged in ["", "a", "a1-1", "x1-1-00", "a1-1-00", "a1-1-zz", "é", &"a".repeat(60)] {
             assert_eq!(SignedLink::parse(forged), None, "{forged}");
         }

@@ -40,7 +40,7 @@ pub fn reseal(epoch: u32, contacts: Vec<ResealedContact>) -> Command {
 }
 
 pub fn retire(epoch: u32, at: Timestamp) -> Command {
-    Command::KeyRetire(KeyRetire { epoch, at })
+    Command::KeyRetire(KeyRetire { epoch, at, is_immediate: false })
 }
 
 pub fn unset_authinfo(epoch: u32, domains: &[&str], contacts: &[ContactId]) -> Command {

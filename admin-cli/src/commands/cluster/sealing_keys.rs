@@ -60,8 +60,11 @@ pub enum KeysCommand {
     /// Announce when an old key will be retired.
     ///
     /// An authInfo can't be moved to a new key. Any authInfo that still uses the old key is unset at the announced
-    /// time, so warn the registrars first. After that time you can remove the key from the nodes.
-    #[command(after_long_help = "Example:\n  namingo-admin keys retire 1 --at 2027-03-01")]
+    /// time, so warn the registrars first. Its mailed links end then too. After that time you can
+    /// remove the key from the nodes.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin keys retire 1 --at 2027-03-01\n  \
+        namingo-admin keys retire 1 --now")]
     Retire(RetireKey),
 }
 
@@ -99,8 +102,9 @@ impl KeysCommand {
                 CommandOutput::new(&done, command_hint::complete(&text))
             }
             KeysCommand::Retire(request) => {
-                let RetireKey { epoch, at } = &request;
-                let what = format!("authInfo of epoch {epoch} is unset at {at}, then the epoch is retired");
+                let RetireKey { epoch, at, .. } = &request;
+                let when = at.map_or_else(|| "now".to_owned(), |at| format!("at {at}"));
+                let what = format!("authInfo of epoch {epoch} is unset {when}, then the epoch is retired");
                 CommandOutput::receipt(&target.client()?.call(&request).await?, &what)
             }
         }

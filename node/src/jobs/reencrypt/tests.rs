@@ -217,7 +217,7 @@ fn removes_only_authinfo_of_expired_epoch() {
     fixture.activate(2);
     fixture.keys.seal_with(2).unwrap();
     fixture.domain("new.example");
-    fixture.run(Command::KeyRetire(KeyRetire { epoch: 1, at: Timestamp(START + 1000) }));
+    fixture.run(Command::KeyRetire(KeyRetire { epoch: 1, at: Timestamp(START + 1000), is_immediate: false }));
     fixture.clock.store(START + 2000, Ordering::Relaxed);
     fixture.run(Command::Heartbeat);
     let goal = ReencryptGoal::from_view(&fixture.view()).unwrap().unwrap();

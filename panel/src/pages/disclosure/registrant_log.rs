@@ -53,7 +53,7 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
     let is_for = |registrant| -> Result<bool, PageError> {
         let Some(contact) = view::contact_by_id(view, registrant)? else { return Ok(false) };
         let data = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
-        Ok(link.is_valid_for(&ctx.panel.services.keys, &data?.email))
+        Ok(link.is_valid_for(view, &ctx.panel.services.keys, &data?.email)?)
     };
 
     let mut registrants = Vec::new();

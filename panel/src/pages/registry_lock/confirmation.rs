@@ -35,7 +35,11 @@ fn find(ctx: &RequestContext, view: &View) -> Result<(DomainName, LockRequest, u
         && let Some(lock) =
             registry_lock::by_name(view, &name)?.filter(|lock| lock.contacts.contains(&link.number))
         && let Some(request) = lock.request
-        && link.is_valid_for(&ctx.panel.services.keys, &registry_lock::link_value(&name, request.number))
+        && link.is_valid_for(
+            view,
+            &ctx.panel.services.keys,
+            &registry_lock::link_value(&name, request.number),
+        )?
     {
         return Ok((name, request, link.number));
     }

@@ -225,7 +225,11 @@ async fn prices_lists_tokens_and_keys_are_approved_in_the_panel() {
         Command::DomainSetClass(DomainSetClass { name: "best.shop".into(), class: "standard".into() }),
         Command::TokenCreate(Box::new(token)),
         Command::LabelBatch(Box::new(batch)),
-        Command::KeyRetire(KeyRetire { epoch: 1, at: harness.now().plus_ms(registry::HOUR_MS) }),
+        Command::KeyRetire(KeyRetire {
+            epoch: 1,
+            at: harness.now().plus_ms(registry::HOUR_MS),
+            is_immediate: false,
+        }),
     ] {
         request_and_approve(&harness, command).await;
     }

@@ -132,10 +132,12 @@ pub fn open_link(
     let signed = SignedLink::parse(signed).filter(|signed| signed.purpose == LinkPurpose::User);
     let Some((signed, user)) = signed.zip(active_user(db, name, at)?) else { return Ok(None) };
     let Some(link) = load(db, name)?.valid_link(signed.number, at).cloned() else { return Ok(None) };
-    let is_signed = |channel: &LinkChannel| signed.is_valid_for(keys, &link.signed_value(name, *channel));
-    let channel = [LinkChannel::Mail, LinkChannel::Inviter].into_iter().find(is_signed);
-    if channel == Some(LinkChannel::Inviter) && !link.is_inviter_copy_valid(db, at)? {
-        return Ok(None);
+
+    for channel in [LinkChannel::Mail, LinkChannel::Inviter] {
+        if signed.is_valid_for(db, keys, &link.signed_value(name, channel))? {
+            let is_valid = channel == LinkChannel::Mail || link.is_inviter_copy_valid(db, at)?;
+            return Ok(is_valid.then_some(OpenedUserLink { user, link, channel }));
+        }
     }
-    Ok(channel.map(|channel| OpenedUserLink { user, link, channel }))
+    Ok(None)
 }

@@ -36,6 +36,9 @@ use storage::{Read, Record, StorageError};
 /// How many objects one command of the background job changes at most.
 pub const BATCH_MAX: usize = 500;
 
+/// Each node notices a rotation by itself, so it may use the old key for this much longer.
+const SWITCH_MS: i64 = 10_000;
+
 /// The first 8 bytes of the SHA-256 of an epoch's secret: enough to tell two secrets apart, and useless for anything
 /// else.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -122,6 +125,28 @@ pub fn next(db: &impl Read) -> Result<u32, StorageError> {
         Some((number, _)) => number.saturating_add(1),
         None => 1,
     })
+}
+
+/// Whether a link or a form field that was made with `epoch` is accepted. That a node has the key proves nothing: it
+/// keeps retired ones in memory.
+pub fn is_in_force(db: &impl Read, epoch: u32) -> Result<bool, StorageError> {
+    let now = Timestamp(db.header().state_time);
+    match db.get(&KEY_EPOCH, &epoch)? {
+        Some(known) if known.is_needed() => Ok(!known.is_over(now)),
+        // The first key is in use before it is registered.
+        _ => Ok(current(db)?.is_none()),
+    }
+}
+
+/// After this time the registry has signed nothing with `epoch`. `None`: no later epoch has replaced it.
+pub fn last_use(db: &impl Read, epoch: u32) -> Result<Option<Timestamp>, StorageError> {
+    for item in db.range(&KEY_EPOCH, epoch.saturating_add(1)..) {
+        let (_, later) = item?;
+        if let EpochStage::Active { since } | EpochStage::Retiring { since, .. } = later.stage {
+            return Ok(Some(since.plus_ms(SWITCH_MS)));
+        }
+    }
+    Ok(None)
 }
 
 /// Whether records sealed with `epoch` are still accepted. The accepting node seals with the epoch that it knows as

@@ -22,6 +22,9 @@ use storage::Read;
 pub struct KeyRetire {
     pub epoch: u32,
     pub at: Timestamp,
+    /// The epoch ends with this command, as after a break-in. `at` is then only the time of the request.
+    #[serde(with = "storage::Since::<8>")]
+    pub is_immediate: bool,
 }
 
 /// Unsets authInfo of an epoch whose announced end has come.
@@ -46,7 +49,7 @@ impl Rule for KeyRetire {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let epoch = load_for_operator(ctx, self.epoch)?;
-        if self.at <= ctx.at {
+        if self.at <= ctx.at && !self.is_immediate {
             return Err(invalid(self.epoch, "can be retired at a time to come only"));
         }
         let since = match epoch.stage {
@@ -59,7 +62,8 @@ impl Rule for KeyRetire {
             EpochStage::Proposed => return Err(invalid(self.epoch, "was never in use")),
             _ => return Err(invalid(self.epoch, "is out of use already")),
         };
-        advance(ctx, self.epoch, epoch, EpochStage::Retiring { since, at: self.at })
+        let at = if self.is_immediate { ctx.at } else { self.at };
+        advance(ctx, self.epoch, epoch, EpochStage::Retiring { since, at })
     }
 }
 
