@@ -165,6 +165,7 @@ did-key-activate = Schlüssel aktiviert
 did-key-propose = Neuer Schlüssel angekündigt
 did-key-retire = Stilllegung eines Schlüssels angekündigt
 did-key-retired = Schlüssel stillgelegt
+did-links-resend = Links eines stillgelegten Schlüssels erneut gesendet
 did-month-close = Monat abgeschlossen
 did-name-class = Preisklasse geändert
 did-node-allocate = Knoten hinzugefügt

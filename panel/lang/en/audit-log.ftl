@@ -165,6 +165,7 @@ did-key-activate = Encryption key activated
 did-key-propose = Encryption key proposed
 did-key-retire = Encryption key scheduled for retirement
 did-key-retired = Encryption key retired
+did-links-resend = Links of a retired key sent again
 did-month-close = Month closed
 did-name-class = Price class changed
 did-node-allocate = Node added

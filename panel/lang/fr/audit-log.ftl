@@ -165,6 +165,7 @@ did-key-activate = Clé de chiffrement activée
 did-key-propose = Clé de chiffrement proposée
 did-key-retire = Retrait d’une clé de chiffrement annoncé
 did-key-retired = Clé de chiffrement retirée
+did-links-resend = Liens d’une clé retirée renvoyés
 did-month-close = Mois clôturé
 did-name-class = Classe tarifaire modifiée
 did-node-allocate = Nœud ajouté

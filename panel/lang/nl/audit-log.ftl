@@ -165,6 +165,7 @@ did-key-activate = Encryptiesleutel geactiveerd
 did-key-propose = Encryptiesleutel aangekondigd
 did-key-retire = Intrekking van encryptiesleutel aangekondigd
 did-key-retired = Encryptiesleutel ingetrokken
+did-links-resend = Links van een ingetrokken sleutel opnieuw verzonden
 did-month-close = Maand afgesloten
 did-name-class = Prijsklasse gewijzigd
 did-node-allocate = Node toegevoegd

@@ -150,6 +150,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::KeyRetire(_)
         | Command::AuthInfoUnset(_)
         | Command::KeyRetired(_)
+        | Command::LinksResend(_)
         | Command::NodeAllocate(_)
         | Command::NodeCertify(_)
         | Command::NodeRemove(_)

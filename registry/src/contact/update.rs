@@ -13,7 +13,7 @@ use crate::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule::{Rule, RuleContext},
-        tables::DOMAIN_CONTACT,
+        tables::{CONTACT, DOMAIN_CONTACT},
     },
     mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     poll::message::{OperatorAction, TransferEndCause},
@@ -26,6 +26,7 @@ use crate::{
     verification::{self, Claim, Claims, Evidence, RecheckReason},
 };
 use serde::{Deserialize, Serialize};
+use storage::Read;
 
 /// An update as requested.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -376,4 +377,22 @@ fn contact_email(
     until: Option<Timestamp>,
 ) -> MailNotice {
     MailNotice { to, contact, kind, name: None, names: 0, registrar: Some(of.sponsor), until }
+}
+
+/// Mails the links of a pending change of the address again: one confirms it, and one stops it.
+pub(crate) fn resend_links(ctx: &mut RuleContext<'_>, id: ContactId) -> Result<(), RuleError> {
+    let Some(contact) = ctx.get(&CONTACT, &id)? else { return Ok(()) };
+    super::ensure_current(ctx, &contact)?;
+    let Some(waiting) = &contact.pending_email else { return Ok(()) };
+    crate::registrar::ensure_confirmable(ctx, Some(contact.sponsor), waiting.index)?;
+    let notice = |to, kind| contact_email(to, id, &contact, kind, Some(waiting.until));
+
+    // An address that was found false gets no mail, and hashes of two keys can't show that this is another one.
+    if !contact.refuted.iter().any(|value| value.claim == Claim::Email) {
+        let to = MailRecipient::PendingAddress { serial: waiting.serial };
+        mail::send_or_queue(ctx, waiting.data.hashes.mail_hashes(), notice(to, MailNoticeKind::NewAddress))?;
+    }
+    let to = MailRecipient::registrant(&contact);
+    mail::send_or_queue(ctx, contact.hashes.mail_hashes(), notice(to, MailNoticeKind::OldAddress))?;
+    Ok(())
 }

@@ -215,6 +215,17 @@ impl DisclosureRequest {
         of_answer.or(self.objection_period.map(|period| period.registrant))
     }
 
+    /// The mail whose link somebody still needs: to confirm the request, to object, or to collect the data.
+    pub(crate) fn awaited_notice(&self, request: DisclosureId, at: Timestamp) -> Option<MailNoticeKind> {
+        if self.decision.is_some() {
+            self.collectable_until().map(|_| MailNoticeKind::Decision { request })
+        } else if self.received.is_some() {
+            self.objection_deadline(at).map(|_| MailNoticeKind::Objection { request })
+        } else {
+            Some(MailNoticeKind::Confirm { request })
+        }
+    }
+
     /// The fields that may be disclosed.
     pub fn allowed_fields(&self) -> Claims {
         self.terms.as_ref().map_or(Claims::NONE, |terms| self.fields.intersection(terms.claims()))
@@ -254,6 +265,15 @@ fn send_email(
         period.until = until;
     }
     Ok(())
+}
+
+/// Sends the mail of [`DisclosureRequest::awaited_notice`] again.
+pub(crate) fn resend_link(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Result<(), RuleError> {
+    let old = find(ctx, number)?;
+    let Some(kind) = old.awaited_notice(number, ctx.at) else { return Ok(()) };
+    let mut new = old.clone();
+    send_email(ctx, number, &mut new, kind)?;
+    Ok(write(ctx, number, Some(&old), Some(&new))?)
 }
 
 /// A request by its number.

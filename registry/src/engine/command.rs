@@ -491,6 +491,8 @@ commands! {
         approval never, locks unrelated, loss compared, resend no;
     UserResume(crate::auth::UserResume) "user_resume" since 8, family Other,
         approval user_resumption, locks unrelated, loss decision, resend no;
+    LinksResend(crate::mail::awaited_links::LinksResend) "links_resend" since 8, family Other,
+        approval never, locks unrelated, loss routine, resend no;
 }
 
 impl Command {

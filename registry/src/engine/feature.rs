@@ -287,6 +287,8 @@ features! {
     AuthInfoChecksVariants = 8,
         "The registrant's page gives no authInfo for a domain whose variant is disputed, is locked by the registry, or has \
          a new registrant.";
+    RetirementResendsLinks = 8,
+        "When a key is retired, the links that still need an answer are mailed again.";
 }
 
 impl Feature {

@@ -3,6 +3,7 @@
 //!
 //! One address gets a limited number of mails in a day, whoever named it. Further notices wait and come as one mail.
 
+pub mod awaited_links;
 pub mod outbox;
 mod recipient_quota;
 pub mod registrant_link;

@@ -174,23 +174,16 @@ impl RegistryLockAct {
         let days = if change == LockChange::Lock { LOCK_REQUEST_DAYS } else { CHANGE_REQUEST_DAYS };
         let number = ctx.row.0;
         let until = ctx.at.plus_days(days);
-        for contact in &lock.contacts {
-            let to = MailRecipient::Person { document: *contact };
-            let notice = MailNotice::new(to, MailNoticeKind::LockRequest { request: number });
-            let name = Some(name.clone());
-            let registrar = Some(found.sponsor);
-            // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
-            mail::to_requester(ctx, MailNotice { name, names: 1, registrar, until: Some(until), ..notice });
-        }
-
-        lock.request = Some(LockRequest {
+        let request = LockRequest {
             sponsor: found.sponsor,
             number,
             change,
             by: ctx.by.clone(),
             until,
             confirmed: Vec::new(),
-        });
+        };
+        send_links(ctx, name, &lock.contacts, &request);
+        lock.request = Some(request);
         Ok(())
     }
 
@@ -249,4 +242,28 @@ fn carry_out(
             LockEvent::Removed
         }
     })
+}
+
+/// Mails a link to each contact who has not confirmed yet.
+fn send_links(ctx: &mut RuleContext<'_>, name: &DomainName, contacts: &[u64], request: &LockRequest) {
+    for contact in contacts.iter().filter(|contact| !request.confirmed.contains(contact)) {
+        let to = MailRecipient::Person { document: *contact };
+        let notice = MailNotice::new(to, MailNoticeKind::LockRequest { request: request.number });
+        let name = Some(name.clone());
+        let registrar = Some(request.sponsor);
+        // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
+        mail::to_requester(
+            ctx,
+            MailNotice { name, names: 1, registrar, until: Some(request.until), ..notice },
+        );
+    }
+}
+
+/// Mails the links of a domain's open request again.
+pub(crate) fn resend_links(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+    let Some(lock) = by_name(ctx, name)? else { return Ok(()) };
+    let Some(request) = lock.request.filter(|request| ctx.at < request.until) else { return Ok(()) };
+    crate::registrar::ensure_confirmable(ctx, request.by.registrar(), request.number)?;
+    send_links(ctx, name, &lock.contacts, &request);
+    Ok(())
 }

@@ -6,6 +6,7 @@
 mod change;
 mod fee;
 
+pub(crate) use change::resend_links;
 pub use change::{LockAction, NewLockChange, RegistryLockAct};
 pub use fee::yearly_fee;
 

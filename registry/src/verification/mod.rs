@@ -31,6 +31,7 @@ pub(crate) use case::{next, remove_all, stored_cases_of};
 pub use claim_types::{Claim, Claims, RegistrantKind};
 pub use evidence::{Evidence, VerificationMethod, VerifiedClaim, Verifier};
 pub use list_open_cases::{CaseItem, list, page};
+pub(crate) use notifications::resend_link;
 pub use open_emailed_link::{
     JoinedLink, OpenedLink, address_link, is_mailbox_unpublished, joined_link, open_joined_link, open_link,
 };

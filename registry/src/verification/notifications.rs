@@ -1,17 +1,20 @@
 //! Poll messages to registrars and emails to the registrant about a verification case.
 
 use super::{
-    Claim, Claims, RegistrantEvent, VerificationCase, affected_domains::AffectedDomains, case::CaseKey,
+    Claim, Claims, RegistrantEvent, VerificationCase,
+    affected_domains::{AffectedDomains, current_affected},
+    case::{CaseKey, find},
     status_for_registrars::state_with,
 };
 use crate::{
+    ContactId, DomainName,
     contact::Contact,
-    engine::{event::Event, refusal::RuleError, rule::RuleContext},
+    engine::{event::Event, refusal::RuleError, rule::RuleContext, tables::CONTACT},
     mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     poll::message::PollMessage,
     tld::VerifyBy,
 };
-use storage::StorageError;
+use storage::{Read, StorageError};
 
 /// Notifies the sponsors of the affected domains, one message each. The actor gets none, except about what is required
 /// and what left the zone: a client without the extension can't see that in the response.
@@ -82,4 +85,23 @@ pub(super) fn email_registrant(
     };
     mail::send_or_queue(ctx, contact.hashes.mail_hashes(), notice)?;
     Ok(())
+}
+
+/// Reminds a registrant of its case, so that it gets a new link.
+pub(crate) fn resend_link(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    tld_name: &DomainName,
+) -> Result<(), RuleError> {
+    let Some(contact) = ctx.get(&CONTACT, &id)? else { return Ok(()) };
+    let key = CaseKey::new(id, &contact, tld_name);
+    let Some(case) = find(ctx, &key)? else { return Ok(()) };
+    let names = current_affected(ctx, &key, Some(&case))?;
+    if names.count == 0 {
+        return Ok(());
+    }
+
+    let kind =
+        if case.is_suspended() { MailNoticeKind::Suspended } else { MailNoticeKind::Reminder { out: false } };
+    email_registrant(ctx, &key, &contact, &case, &names, kind)
 }

@@ -384,6 +384,7 @@ pinned! { commands Command {
     CardPayment = crate::billing::card_payments::top_up("pi_1", "100.00"),
     UserSuspend = crate::auth::users::suspend_user("eve"),
     UserResume = crate::auth::users::resume_user("eve"),
+    LinksResend = Command::LinksResend(registry::mail::awaited_links::LinksResend { links: Vec::new() }),
 } }
 
 pinned! { number_series NumberSeries {

@@ -5,6 +5,7 @@
 //! removed. One command changes a few hundred objects. For a minute after a rotation, commands that were encrypted
 //! before it may still arrive. So the work is complete when a pass that began after that minute finds nothing.
 
+mod resend_links;
 mod scan;
 #[cfg(test)]
 mod tests;
@@ -21,6 +22,7 @@ use registry::{
     },
     tld::repository_settings,
 };
+use resend_links::UnsentLinks;
 use scan::{Batch, ReencryptGoal, ScanCursor, scan};
 use std::{sync::Arc, time::Duration};
 use storage::Read;
@@ -45,11 +47,12 @@ impl Jobs {
         let mut job = self.leader_job("reencryption", SPEC);
         let progress = job.progress();
         let mut reached = None;
+        let mut unsent = UnsentLinks::new();
         loop {
             if job.wait().await.was_interrupted {
                 reached = None;
             }
-            if job.run(self.reencrypt_step(&mut reached, &progress)).await == Some(true) {
+            if job.run(self.reencrypt_step(&mut reached, &mut unsent, &progress)).await == Some(true) {
                 job.next_in(RECHECK_INTERVAL);
             }
         }
@@ -70,6 +73,7 @@ impl Jobs {
     async fn reencrypt_step(
         &self,
         reached: &mut Option<ReencryptGoal>,
+        unsent: &mut UnsentLinks,
         progress: &JobProgress,
     ) -> Result<bool, JobError> {
         self.register_first_epoch().await?;
@@ -79,6 +83,10 @@ impl Jobs {
         let goal = ReencryptGoal::from_view(&view)?;
         drop(view);
         let Some(goal) = goal.filter(|goal| reached.as_ref() != Some(goal)) else { return Ok(false) };
+
+        // Right after a rotation, this node would still sign the new links with the old key.
+        self.key_ring.keys().seal_with(goal.current)?;
+        self.resend_links(&goal, unsent, progress).await?;
 
         let stats = self.run_pass(&goal, progress).await?;
         if stats.changed > 0 {

@@ -2,7 +2,7 @@
 
 use super::{SignIn, UserMail, load, send};
 use crate::{
-    HOUR_MS, Refusal, Timestamp,
+    HOUR_MS, Refusal, RuleError, Timestamp,
     auth::{User, active_user, invalid, user_by_name},
     crypto::seal::{Keys, SealError, Sealed},
     engine::rule::RuleContext,
@@ -110,6 +110,16 @@ impl SignIn {
     pub fn valid_link(&self, serial: u64, at: Timestamp) -> Option<&UserLink> {
         self.links.iter().find(|link| link.serial == serial && at < link.until())
     }
+}
+
+/// Mails a link again if it is still valid, and was mailed before. Its expiry stays.
+pub(crate) fn resend_link(ctx: &mut RuleContext<'_>, user: &str, serial: u64) -> Result<(), RuleError> {
+    let sign_in = load(ctx, user)?;
+    if sign_in.valid_link(serial, ctx.at).is_some_and(|link| link.email.is_some() || sign_in.email.is_some())
+    {
+        send(ctx, user, UserMail::Link(serial));
+    }
+    Ok(())
 }
 
 /// A link that is valid.

@@ -13,6 +13,7 @@ mod use_link;
 pub use change_email::UserEmailSet;
 pub use inbox_mail::{InboxMail, InboxMailSend, InboxMailSet};
 pub use invite::{RegistrarAccredit, UserInvite};
+pub(crate) use link::resend_link;
 pub use link::{LinkChannel, OpenedUserLink, UserLink, UserLinkKind, open_link};
 pub use onboard::{OnboardedRegistrar, RegistrarOnboard};
 pub use own_credentials::{CredentialEdit, CredentialsUpdate};

@@ -7,7 +7,7 @@ use registry::{
     auth::sign_in::UserMail,
     cases::Category,
     engine::event::StaffAlert,
-    mail::{MailNoticeKind, MailRecipient},
+    mail::{MailNoticeKind, MailRecipient, awaited_links::AwaitedLink},
 };
 
 pinned! { user_mails UserMail {
@@ -69,4 +69,12 @@ pinned! { mail_notices MailNoticeKind {
     LossWarning = MailNoticeKind::LossWarning { is_deleted: true },
     Freeze = MailNoticeKind::Freeze { is_lifted: true },
     MassChange = MailNoticeKind::MassChange { since: T },
+} }
+
+pinned! { awaited_links AwaitedLink {
+    Verification = AwaitedLink::Verification { contact: ContactId(1), tld: DomainName::lowest() },
+    AddressChange = AwaitedLink::AddressChange(ContactId(1)),
+    Disclosure = AwaitedLink::Disclosure(DisclosureId(1)),
+    LockRequest = AwaitedLink::LockRequest(DomainName::lowest()),
+    User = AwaitedLink::User { name: String::new(), serial: 1 },
 } }

@@ -2,10 +2,11 @@
 
 use crate::{fixture::*, refusals::registrant_verification::*};
 use registry::{
-    Actor, Command, contact,
+    Actor, Command, ContactId, contact,
     contact::{Contact, ContactData, ContactUpdate, Phone, UpdatedContactData},
     domain,
     domain::DomainUpdate,
+    mail::awaited_links::{AwaitedLink, LinksResend},
     registrar::RegistrarUpdate,
     tld::{
         Hour, PendingState, Policy, RiskFactor, RiskRule, TldCreate, VerificationLevel, VerifyBy, VerifyOn,
@@ -114,6 +115,13 @@ fn change(handle: &str, object: usize, view: &View) -> ContactUpdate {
     ContactUpdate { handle: handle.into(), data, ..ContactUpdate::default() }
 }
 
+fn resend_links(handle: &str, view: &View) -> Command {
+    let contact = contact::by_handle(view, handle).unwrap().map_or(ContactId::NONE, |(id, _)| id);
+    let links =
+        vec![AwaitedLink::AddressChange(contact), AwaitedLink::Verification { contact, tld: name("test") }];
+    Command::LinksResend(LinksResend { links })
+}
+
 /// A command that has a good chance of success on this state, and who issues it.
 pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     let handle = REGISTRANTS[object % 4];
@@ -162,6 +170,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             let address = email(answer != LinkResponse::Stop);
             (Actor::System, Command::RegistrantResponse(RegistrantResponse { handle, address, answer }))
         }
+        8 if object < 2 => (Actor::System, resend_links(handle, view)),
         8 => {
             let handle = handle.into();
             let address = email(object > 5);
