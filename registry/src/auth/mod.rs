@@ -8,6 +8,7 @@
 
 pub mod api_token;
 pub mod approval;
+pub mod credential_table;
 mod credentials;
 mod custom_roles;
 pub mod known_credentials;

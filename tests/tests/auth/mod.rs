@@ -2,5 +2,6 @@
 
 mod credentials;
 mod registrar_access;
+mod revocations;
 mod security_log;
 mod user_certificates;

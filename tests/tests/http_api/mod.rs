@@ -4,7 +4,7 @@ mod any_request;
 mod changed_requests;
 mod cluster;
 mod document;
-mod in_process;
+pub mod in_process;
 mod limits;
 mod outages;
 mod scenarios;

@@ -7,6 +7,7 @@
 mod admin_api;
 mod cli;
 mod cluster_toml;
+mod credentials;
 mod feature_levels;
 mod limits;
 mod metrics;
