@@ -5,6 +5,7 @@
 #![recursion_limit = "256"]
 
 mod backpressure;
+mod budget_waits;
 mod malicious_peers;
 mod node_replacement;
 mod non_consensus_requests;

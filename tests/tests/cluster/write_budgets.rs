@@ -10,6 +10,10 @@ use tests::{admin_cli::admin, api_client::ApiClient, test_cluster::TestCluster, 
 fn beyond_the_budget_epp_waits_and_the_api_refuses() {
     let registry = TestCluster::start(3, 0);
     assert!(apply_remedy(&registry, "warning write-budget", &[]).contains("20/s, burst 500"));
+    let limited = admin(&registry, "registrar write-budget --max-wait-seconds 100");
+    assert!(limited.contains("20/s, burst 500") && limited.contains("100 s"), "{limited}");
+    let refusal = registry.admin_refused(1, &["registrar", "write-budget", "--max-wait-seconds", "121"]);
+    assert!(refusal.contains("0 to 120"), "{refusal}");
     admin(&registry, "registrar update alpha --max-writes-per-second 2 --write-burst 1");
     let api = ApiClient::new(&registry, registry.leader() % 3 + 1, "alpha");
 

@@ -51,6 +51,7 @@ async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
     let edits = [
         (("max_writes_per_second", "20"), 20, 500),
         (("max_writes_per_second", "8"), 8, 200),
+        (("max_wait_seconds", "3"), 8, 200),
         (("write_burst", "30"), 8, 30),
         (("max_writes_per_second", "9"), 9, 30),
     ];
@@ -66,6 +67,7 @@ async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
         .await;
         assert_eq!(WriteBudget::of_repository(&harness.view()).unwrap(), WriteBudget { per_second, burst });
     }
+    assert_eq!(WriteBudget::epp_wait_max_s(&harness.view()).unwrap(), 3);
 }
 
 #[tokio::test]

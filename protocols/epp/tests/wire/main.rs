@@ -18,4 +18,5 @@ mod registrar_suspension;
 mod schema_conformance;
 mod session;
 mod stored_values;
+mod waiting_writes;
 mod xmllint;
