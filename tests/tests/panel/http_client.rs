@@ -49,8 +49,13 @@ impl Client {
         registry.wait_logged("Ctrl-C");
         let log = registry.log();
         let key = log.split_once("&key=").expect("a login link").1.split_whitespace().next().expect("a key");
+        Client { key: key.to_owned(), ..Client::at(registry.at(1, 7070)) }
+    }
+
+    /// A client of a panel that has no login links.
+    pub fn at(at: SocketAddr) -> Client {
         let tls = insecure_tls_config(None).expect("TLS settings");
-        Client { at: registry.at(1, 7070), tls, key: key.to_owned(), cookie: String::new() }
+        Client { at, tls, key: String::new(), cookie: String::new() }
     }
 
     pub fn login_link(&self, user: &str) -> String {

@@ -11,8 +11,8 @@ use std::{
 };
 use tests::wait::TIMEOUT;
 
-const PAGES: [&str; 6] =
-    ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md", "undo.md", "upgrade.md"];
+const PAGES: [&str; 7] =
+    ["backup.md", "break-in.md", "disaster-recovery.md", "nodes.md", "runbooks.md", "undo.md", "upgrade.md"];
 
 /// The pages whose samples the tests get from [`shown`].
 const ROUTINE_PAGES: [&str; 10] = [

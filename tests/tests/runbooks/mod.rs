@@ -1,5 +1,6 @@
 //! Tests the emergencies in `docs/how-to` with exactly the commands on those pages, and compares their output.
 
+mod break_in;
 pub mod cluster_harness;
 mod failures;
 mod full_sequence;
