@@ -16,7 +16,7 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Command, MINUTE_MS, Refusal, Timestamp,
+    Command, Freshness, MINUTE_MS, Refusal, Timestamp,
     auth::{self, SessionEnd, User},
 };
 use serde::{Deserialize, Serialize};
@@ -189,7 +189,9 @@ async fn check_password<T: Send + 'static>(
         return Err(PageError::Busy);
     };
 
-    let ctx = ctx.clone();
+    // This node may not know yet that the password or the second factor was replaced.
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
+    let ctx = RequestContext { view, ..ctx.clone() };
     let name = name.to_owned();
     let password = password.to_owned();
     let verified = net::blocking(move || {

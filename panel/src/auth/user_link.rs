@@ -17,7 +17,7 @@ use crate::{
     server::percent_encode,
 };
 use registry::{
-    Actor, Command,
+    Actor, Command, Freshness,
     auth::sign_in::{
         self, LinkAction, LinkChannel, OpenedUserLink, PasswordResetRequest, UserLinkKind, UserLinkUse,
     },
@@ -33,7 +33,7 @@ async fn open(ctx: &RequestContext) -> Result<OpenedUserLink, PageError> {
     let throttle = &ctx.panel.memory.link_throttle;
     let services = &ctx.panel.services;
     throttle.ensure_unblocked(ctx.peer)?;
-    let view = ctx.latest_view().await;
+    let view = services.backend.view(Freshness::Linearizable).await?;
     let opened = sign_in::open_link(&view, &services.keys, ctx.path.get("link"), services.backend.now())?;
     opened.ok_or_else(|| {
         record_invalid_link(ctx);

@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Command, DisclosureId, DomainName, Refusal, Reply as RegistryReply,
+    Command, DisclosureId, DomainName, Freshness, Refusal, Reply as RegistryReply,
     disclosure::{self, AccountRequest, CollectionCode, REASON_MAX, RequesterAccount},
     verification::{Claim, Claims},
 };
@@ -61,6 +61,8 @@ pub async fn create(mut ctx: RequestContext) -> PageResult {
     let mut sign_in = ctx.log.event(EventKind::SignIn);
     sign_in.client.credential = Some("requester_token".to_owned());
 
+    // This node may not know yet that the token was replaced.
+    ctx.view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     let throttle_keys = [format!("disclosure account {}", net::source_block(ctx.peer))];
     let Some((name, account)) =
         disclosure::authenticate(&ctx.view, ctx.bearer.as_deref().unwrap_or_default())?

@@ -82,7 +82,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
 async fn open_link(ctx: &RequestContext) -> Result<Vec<OpenedLink>, PageError> {
     let throttle = &ctx.panel.memory.link_throttle;
     throttle.ensure_unblocked(ctx.peer)?;
-    let view = ctx.latest_view().await;
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     match verification::open_joined_link(&view, &ctx.panel.services.keys, ctx.path.get("link")) {
         Ok(opened) => Ok(opened),
         Err(RuleError::Refused(_)) => {
