@@ -3,7 +3,6 @@
 use std::{
     io::{Read, Write},
     net::TcpStream,
-    path::Path,
     process::{Command, Stdio},
 };
 use tests::{process::Process, wait_until};
@@ -19,7 +18,7 @@ pub struct S3Mock {
 impl S3Mock {
     /// Starts the server and creates the bucket. If it is not installed, says so and returns `None`.
     pub fn open(port: u16) -> Option<S3Mock> {
-        let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(".venv/bin/moto_server");
+        let program = tests::package_dir().join(".venv/bin/moto_server");
         if !program.exists() {
             test_support::not_installed("moto");
             return None;
