@@ -3,15 +3,13 @@
 use crate::{
     apply::{
         midnight_view::MidnightView,
-        progress::ApplyProgress,
-        state_machine::{StateMachine, rebuild_outcomes, wait_until_flushed},
+        state_machine::{rebuild_outcomes, wait_until_flushed},
     },
     backpressure::{Backpressure, BackpressureStats},
     clock_trust::ClockState,
     config::RaftConfig,
-    data_age::{CommitTimes, DataAge},
-    election_pacing::ElectionPacing,
-    health::{ConsensusHealth, Measurements},
+    data_age::DataAge,
+    health::ConsensusHealth,
     leadership::{
         self,
         eligibility::{Eligibility, TimeReply},
@@ -19,8 +17,8 @@ use crate::{
         handover::LeaderTransferError,
         status::{RaftStatus, unresponsive},
     },
-    log::store::{LogStore, LoggedEntry, read_commands},
-    log_conflict::guard::{ConflictGuard, LogConflict},
+    log::store::{LoggedEntry, read_commands},
+    log_conflict::guard::LogConflict,
     membership::{
         address_change::Announcement,
         bootstrap::InitialMember,
@@ -28,32 +26,30 @@ use crate::{
         voter_facts,
     },
     network::{Network, PeerCallError},
+    node_builder::build_node,
     non_consensus_requests::{self, AppRequestError, Handler, RequestHandler},
-    peer::{messages::PeerRequest, snapshot_tracker::SnapshotSender, tracker::LeaderState},
+    peer::messages::PeerRequest,
     read::queue::ReadQueue,
     repair::{
         digest_check::DigestChecker,
         digest_offset::{OffsetCheck, OffsetVerdict},
         source::RepairSource,
     },
-    replication::{
-        client::PeerClientFactory, log_comparison::LogComparisons, log_retention::BackupRetention,
-        snapshot_transfer::SnapshotReceiver,
-    },
-    shared_node_state::{Node, StartTime},
+    replication::{log_retention::BackupRetention, snapshot_transfer::SnapshotReceiver},
+    shared_node_state::Node,
     startup_checks::{self, StartError},
     type_config::{RaftRole, TypeConfig},
     write_budgets::WriteBudgets,
 };
-use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
+use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use registry::cluster::quorum::VoterFacts;
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
-    sync::{Arc, Mutex, OnceLock},
+    sync::{Arc, OnceLock},
     time::Duration,
 };
-use storage::{Log, StorageError, Store};
+use storage::{Log, Store};
 
 /// A handle on this node of the cluster.
 pub struct Cluster<C: TypeConfig, N: Network> {
@@ -104,69 +100,6 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             node,
         }
     }
-}
-
-/// Connects openraft with the log, the state and the network. Consensus does not run yet.
-async fn build_node<C: TypeConfig, N: Network>(
-    config: &RaftConfig,
-    incarnation: u128,
-    store: Arc<Store>,
-    log: Arc<Log>,
-    net: N,
-) -> Result<Arc<Node<C, N>>, StartError> {
-    let progress = Arc::new(ApplyProgress::new(store.applied()));
-    let state_machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
-        .with_release(config.release.clone());
-
-    let snapshot_sender = Arc::new(SnapshotSender::default());
-    let leader_state = Arc::new(LeaderState::new(config.id));
-    let measured = Arc::new(Measurements::default());
-    let pacing = Arc::new(ElectionPacing::new(config.id, config.profile, measured.clone()));
-    let conflicts = ConflictGuard::<C>::start(log.clone(), store.clone(), config.disk.clone())
-        .map_err(StorageError::Io)?;
-    let peers = PeerClientFactory {
-        comparisons: Arc::new(LogComparisons::new(net.clone(), conflicts.clone())),
-        net: net.clone(),
-        snapshot_sender: snapshot_sender.clone(),
-        leader_state: leader_state.clone(),
-        pacing: pacing.clone(),
-        work: config.disk_work,
-    };
-    let log_store = LogStore::observed(log.clone(), measured.clone(), pacing.clone());
-
-    // The state file ends at its last flush. While openraft is built, it applies the committed entries after that.
-    let began = C::now();
-    let flushed = store.applied();
-    let raft = Raft::build(config.id, config.to_openraft()?, peers, log_store, state_machine)
-        .await
-        .map_err(|error| StartError::Raft(error.to_string()))?;
-    let entries = store.applied() - flushed;
-    tracing::info!(entries, took_ms = (C::now() - began).as_millis(), "start: replayed the log");
-
-    // openraft needs the leader's state for its peers, so that state can get openraft's metrics only now.
-    leader_state.set_metrics(raft.metrics());
-
-    let wall_at_start = (config.wall_clock)();
-    Ok(Arc::new(Node {
-        id: config.id,
-        incarnation,
-        release: config.release.clone(),
-        commit_times: Mutex::new(CommitTimes::new(store.applied())),
-        raft,
-        store,
-        log,
-        conflicts,
-        progress,
-        leader_state,
-        snapshot_sender,
-        measured,
-        pacing,
-        net,
-        clock: config.wall_clock.clone(),
-        time: config.registry_clock.clone(),
-        started: StartTime::now(wall_at_start),
-        services: OnceLock::new(),
-    }))
 }
 
 impl<C: TypeConfig, N: Network> Cluster<C, N> {

@@ -33,6 +33,7 @@ mod log_conflict;
 mod long_work;
 pub mod membership;
 pub mod network;
+mod node_builder;
 mod node_version;
 mod non_consensus_requests;
 mod peer;
