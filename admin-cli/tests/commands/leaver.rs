@@ -132,7 +132,7 @@ async fn the_runbook_ends_all_that_a_leaver_knows() {
     let kinds = Vec::from_iter(known.iter().map(|it| it.kind.as_str())).join(" ");
     assert_eq!(
         kinds,
-        "user-secrets unix-user invitation allocation-token requester-token tsig-key destination epp-password \
+        "user-secrets unix-user user-email invitation allocation-token requester-token tsig-key destination epp-password \
          epp-certificate network api-token"
     );
     staff.run(READER, &format!("{} --dry-run", known.last().unwrap().command), DONE).await;

@@ -52,6 +52,7 @@ known-credentials = Bekannte Zugangsdaten
 known-credentials-text = Zugangsdaten, die { $name } erstellt hat oder sehen konnte, gelten auch nach einer Sperre oder Entfernung. Transfercodes sind nicht aufgeführt.
 known-credentials-none = Es sind keine solchen Zugangsdaten in Gebrauch.
 known-credentials-remedy = Widerrufen oder ersetzen
+known-credentials-check-address = Prüfen Sie zuerst die Adresse. Gehört sie nicht diesem Benutzer, entfernen Sie ihn.
 known-credential-user-secrets = Passwort oder Authenticator-Schlüssel eines Benutzers
 known-credential-invitation = Einladung per E-Mail
 known-credential-account = Von diesem Benutzer eingerichtetes Konto

@@ -52,6 +52,7 @@ known-credentials = Known credentials
 known-credentials-text = The credentials that { $name } created or could see keep working after a suspension or removal. Transfer codes aren’t listed.
 known-credentials-none = No such credentials are in use.
 known-credentials-remedy = Revoke or replace
+known-credentials-check-address = Check the address first. If it isn’t this user’s, remove the user.
 known-credential-user-secrets = User’s password or authenticator key
 known-credential-invitation = Emailed invitation
 known-credential-account = Account set up by this user

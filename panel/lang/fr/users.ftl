@@ -52,6 +52,7 @@ known-credentials = Identifiants connus
 known-credentials-text = Les identifiants que { $name } a créés ou pouvait voir restent valables après une suspension ou une suppression. Les codes de transfert ne sont pas indiqués.
 known-credentials-none = Aucun identifiant de ce type n’est utilisé.
 known-credentials-remedy = Révoquer ou remplacer
+known-credentials-check-address = Vérifiez d’abord l’adresse. Si ce n’est pas celle de cet utilisateur, supprimez-le.
 known-credential-user-secrets = Mot de passe ou clé d’authentification d’un utilisateur
 known-credential-invitation = Invitation par e-mail
 known-credential-account = Compte créé par cet utilisateur

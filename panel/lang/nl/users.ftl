@@ -52,6 +52,7 @@ known-credentials = Bekende inloggegevens
 known-credentials-text = Inloggegevens die { $name } heeft gemaakt of kon zien, blijven werken na een schorsing of verwijdering. Verhuiscodes staan niet in de lijst.
 known-credentials-none = Er zijn geen zulke inloggegevens in gebruik.
 known-credentials-remedy = Intrekken of vervangen
+known-credentials-check-address = Controleer eerst het adres. Is het niet van deze gebruiker, verwijder de gebruiker dan.
 known-credential-user-secrets = Wachtwoord of authenticatorsleutel van een gebruiker
 known-credential-invitation = Uitnodiging per e-mail
 known-credential-account = Door deze gebruiker aangemaakt account

@@ -56,14 +56,14 @@ fn remedy(ctx: &RequestContext, credential: &KnownCredentialView) -> Option<Inli
     }
     let link = |path: &'static str, text: &str| can_open(ctx, path).then(|| Inline::link(path, ctx.t(text)));
     match credential.kind.known()? {
-        UserSecrets | Invitation | Account => can_open(ctx, "/people/{name}")
+        // A new invitation would go to the same address, which only staff can remove.
+        UserEmail | Invitation => Some(Inline::Strong(ctx.t("known-credentials-check-address"))),
+        UserSecrets | Account => can_open(ctx, "/people/{name}")
             .then(|| Inline::link(users::path(&credential.owner), ctx.t("accounts-reset-sign-in"))),
         EppPassword | EppCertificate | Network => link("/access", "menu-access"),
         ApiToken => link("/api-tokens", "menu-api-tokens"),
         Webhook => link("/webhooks", "menu-webhooks"),
         // Only staff make these.
-        UserEmail | UserCertificate | UnixUser | AllocationToken | RequesterToken | TsigKey | Destination => {
-            None
-        }
+        UserCertificate | UnixUser | AllocationToken | RequesterToken | TsigKey | Destination => None,
     }
 }

@@ -23,7 +23,7 @@ words! {
     pub enum KnownCredentialKind {
         /// Another user's password or TOTP secret.
         UserSecrets = "user-secrets",
-        /// An open invitation that was mailed to an unconfirmed address.
+        /// An open invitation that was mailed to an address which the user may have chosen.
         Invitation = "invitation",
         /// An account whose owner chose its secrets. Whoever set it up may have done that in their place.
         Account = "account",

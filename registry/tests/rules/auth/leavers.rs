@@ -175,19 +175,31 @@ fn known_to(fixture: &Fixture, name: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn an_account_is_listed_until_a_colleague_replaces_its_second_factor() {
+fn an_account_is_listed_until_a_colleague_replaces_its_second_factor_and_address() {
     let fixture = with_staff(Fixture::new());
     approve(&fixture, invite_new("carl", Role::Support));
-    assert_eq!(known_to(&fixture, "ada"), ["invitation"]);
+    assert_eq!(known_to(&fixture, "ada"), ["user-email", "invitation"]);
     assert!(known_to(&fixture, "bob").is_empty(), "an approver sees no secret");
 
     let serial = link(&fixture, "carl", UserLinkKind::Invitation).serial;
     fixture.done(&Actor::System, use_link("carl", serial, accept(true)));
     fixture.operate(new_password("carl"));
-    assert_eq!(known_to(&fixture, "ada"), ["account"]);
+    assert_eq!(known_to(&fixture, "ada"), ["user-email", "account"]);
 
     let reset = UserSecrets { name: "carl".into(), password: None, totp_secret: Some(password("other")) };
     fixture.operate(Command::UserSecrets(Box::new(reset)));
+    assert_eq!(known_to(&fixture, "ada"), ["user-email"]);
+
+    // Root's invitation goes to the address that ada gave, and its link outlasts that address.
+    fixture.operate(invite("carl", None, None));
+    assert_eq!(known_to(&fixture, "ada"), ["user-email", "invitation"]);
+    let no_address = auth::sign_in::UserEmailSet { name: "carl".into(), email: None, mailbox: None };
+    fixture.operate(Command::UserEmailSet(Box::new(no_address)));
+    assert_eq!(known_to(&fixture, "ada"), ["invitation"]);
+    fixture.operate(invite("carl", None, None));
+    fixture.operate(new_password("carl"));
+    assert!(known_to(&fixture, "ada").is_empty());
+
     approve(&fixture, set_email("carl", "ada@example.com"));
     let add_certificate = Some(AcceptedCertificate { fingerprint: [1; 32], until: None });
     approve(&fixture, update("carl", UserUpdate { add_certificate, ..UserUpdate::default() }));
