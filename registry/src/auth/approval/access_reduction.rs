@@ -3,7 +3,7 @@
 use super::declarations::widens_access;
 use crate::{
     Command, Feature,
-    auth::{UserUpdate, permissions, user_by_name},
+    auth::{RoleChange, UserUpdate, permissions, role_by_name, user_by_name},
 };
 use storage::{Read, StorageError};
 
@@ -27,6 +27,31 @@ pub(super) fn find<'c>(
         Command::UserUpdate(update) => of_update(db, update),
         _ => Ok(None),
     }
+}
+
+/// Whether `command` takes access from this user. That includes their credentials, which a thief would want to keep.
+pub(super) fn affects(db: &impl Read, command: &Command, name: &str) -> Result<bool, StorageError> {
+    if !Feature::NoVetoOfOwnRemoval.is_on(db)? {
+        return Ok(false);
+    }
+    match command.unconditional() {
+        Command::UserSecrets(secrets) => Ok(secrets.name == name),
+        Command::UserInvite(invite) => Ok(invite.name == name),
+        Command::UserEmailSet(set) => Ok(set.name == name),
+        Command::RoleChange(change) => narrows_role_of(db, change, name),
+        other => Ok(find(db, other)?.is_some_and(|reduction| reduction.user == name)),
+    }
+}
+
+fn narrows_role_of(db: &impl Read, change: &RoleChange, name: &str) -> Result<bool, StorageError> {
+    let Some(user) = user_by_name(db, name)? else { return Ok(false) };
+    if role_by_name(db, &change.name)? != Some(user.role) {
+        return Ok(false);
+    }
+    Ok(permissions(db, user.role)?.iter().any(|permission| match &change.permissions {
+        Some(words) => words.iter().all(|word| word != permission.as_str()),
+        None => !user.role.permissions().contains(permission),
+    }))
 }
 
 fn of_update<'c>(

@@ -104,7 +104,7 @@ impl Rule for ApprovalReject {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (old, command) = load_decidable(ctx, self.number)?;
         let name = ctx.by.user_name();
-        let is_subject = access_reduction::find(ctx, &command)?.is_some_and(|it| name == Some(it.user));
+        let is_subject = name.map_or(Ok(false), |name| access_reduction::affects(&*ctx, &command, name))?;
         if is_subject && name != old.author.user_name() {
             return Err(Refusal::OwnRemoval { number: self.number }.into());
         }

@@ -104,6 +104,28 @@ fn users_can_neither_reject_nor_outdate_the_loss_of_their_access() {
     }
 }
 
+fn set_support_permission(word: &str) -> Command {
+    let permissions = Some(vec![word.to_owned()]);
+    Command::RoleChange(Box::new(auth::RoleChange { name: "support".into(), is_staff: true, permissions }))
+}
+
+#[test]
+fn users_reject_neither_a_cut_of_their_role_nor_the_reset_of_their_sign_in() {
+    let fixture = with_staff(Fixture::new());
+    fixture.operate(set_support_permission("person.manage"));
+    fixture.operate(add("max", Role::Support));
+    for command in [
+        set_support_permission("domain.read"),
+        new_password("max"),
+        invite("max", None, None),
+        set_email("max", "max@example.com"),
+    ] {
+        let number = request_as_ada(&fixture, command);
+        assert_eq!(fixture.refused(&staff("max"), reject(number)), Refusal::OwnRemoval { number });
+        fixture.done(&staff("bob"), reject(number));
+    }
+}
+
 #[test]
 fn a_request_that_also_grants_something_is_still_outdated_by_a_change() {
     let fixture = with_staff(Fixture::new());
