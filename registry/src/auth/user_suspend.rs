@@ -1,6 +1,10 @@
 //! Suspends a user at once, and lifts that. The user keeps role and credentials, and still counts as an approver.
 
-use super::{User, load_managed, panel_session, write};
+use super::{
+    User, load_managed, panel_session,
+    sign_in::{self, UserLinkKind},
+    write,
+};
 use crate::{
     Actor, Refusal, Reply, RuleError, Timestamp,
     engine::rule::{Rule, RuleContext},
@@ -86,6 +90,14 @@ impl Rule for UserResume {
         }
 
         write(ctx, Some(&old), &mut User { suspended: None, ..old.clone() })?;
+
+        // A suspended user gets no mail, so the link of a reset in the meantime has not reached them.
+        let sign_in = sign_in::load(ctx, &self.name)?;
+        if let Some(link) =
+            sign_in.link(UserLinkKind::Invitation).filter(|link| suspension.since <= link.issued)
+        {
+            sign_in::resend_link(ctx, &self.name, link.serial)?;
+        }
         Ok(Reply::Ok)
     }
 }

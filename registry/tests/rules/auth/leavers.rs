@@ -17,6 +17,7 @@ use registry::{
         self, Role, UserSecrets, UserUpdate, api_token, known_credentials,
         sign_in::{LinkChannel, UserLinkKind, open_link},
     },
+    engine::event::Event,
     registrar::AcceptedCertificate,
 };
 
@@ -69,6 +70,17 @@ fn a_suspension_is_immediate_and_waives_no_approval() {
     fixture.done(&staff("ada"), resume_user("bob"));
     assert_eq!(auth::session(&fixture.view(), &[1; 32], fixture.now()).unwrap(), None);
     fixture.done(&staff("bob"), begin("bob", 2, 2));
+}
+
+#[test]
+fn an_invitation_during_a_suspension_is_mailed_afterwards() {
+    let fixture = Fixture::new();
+    for command in
+        [invite_new("max", Role::Support), suspend_user("max"), invite("max", None, None), resume_user("max")]
+    {
+        fixture.operate(command);
+    }
+    assert!(fixture.last_row().events.iter().any(|event| matches!(event, Event::Mail(_))));
 }
 
 #[test]
