@@ -2,7 +2,7 @@
 //!
 //! The administrator's role never changes, so nobody can lock the registry out of its own control panel.
 
-use super::{Permission, Role};
+use super::{Permission, Role, User};
 use crate::{
     Feature,
     audit::history::field_text,
@@ -11,7 +11,7 @@ use crate::{
         record_with_history::record,
         refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
-        tables::ROLE,
+        tables::{ROLE, USER},
     },
 };
 use serde::{Deserialize, Serialize};
@@ -127,6 +127,7 @@ impl Rule for RoleChange {
         let old = ctx.get(&ROLE, &role.number())?;
         let Some(words) = &self.permissions else {
             let old = old.filter(|_| !matches!(role, Role::Custom { .. })).ok_or(Refusal::NothingToDo)?;
+            note_right_to_invite(ctx, role, role.permissions())?;
             ctx.save(&ROLE, &role.number(), &self.name, Some(&old), None)?;
             return Ok(Reply::Ok);
         };
@@ -134,11 +135,32 @@ impl Rule for RoleChange {
         if known.is_some() && self::permissions(ctx, role)? == permissions {
             return Err(Refusal::NothingToDo.into());
         }
+        note_right_to_invite(ctx, role, &permissions)?;
         let permissions = permissions.iter().map(ToString::to_string).collect();
         let mut new = RoleSet { name: self.name.clone(), role, permissions, row: ctx.row };
         ctx.save(&ROLE, &role.number(), &self.name, old.as_ref(), Some(&mut new))?;
         Ok(Reply::Ok)
     }
+}
+
+/// Keeps the ended invitation links of a role's users from returning with its `new` permissions.
+fn note_right_to_invite(
+    ctx: &mut RuleContext<'_>,
+    role: Role,
+    new: &[Permission],
+) -> Result<(), StorageError> {
+    let gains_right =
+        new.contains(&Permission::UserManage) && !permissions(ctx, role)?.contains(&Permission::UserManage);
+    if !gains_right || !Feature::InvitationEndsWithInviter.is_on(ctx)? {
+        return Ok(());
+    }
+
+    let invites_since = ctx.row.0;
+    let users: Vec<(String, User)> = ctx.range(&USER, ..).collect::<Result<_, _>>()?;
+    for (name, old) in users.iter().filter(|(_, user)| user.role == role && user.removed.is_none()) {
+        ctx.replace(&USER, name, old, &User { invites_since, ..old.clone() })?;
+    }
+    Ok(())
 }
 
 impl RoleChange {

@@ -178,6 +178,7 @@ fn the_inviters_copy_ends_for_good_and_the_mailed_one_survives() {
         vec![remove_user("ada")],
         vec![end_tomorrow("ada"), update("ada", UserUpdate { until: Some(None), ..UserUpdate::default() })],
         vec![suspend_user("ada"), resume_user("ada")],
+        vec![set_role("ada", Role::Support), set_support_permission("person.manage")],
         vec![set_role("ada", Role::Support), set_role("ada", Role::Administrator)],
     ] {
         let fixture = with_staff(Fixture::new());
