@@ -177,6 +177,14 @@ impl Context {
         Ok(self)
     }
 
+    /// Checks an API caller again, on this node's own state.
+    pub(crate) async fn ensure_still_authorized(&self) -> Result<(), ApiError> {
+        let ViewSource::Caller { caller, permissions } = &self.source else { return Ok(()) };
+        let backend = &self.services.backend;
+        let view = backend.view(Freshness::Local).await?;
+        ensure_any(&view, caller.authenticate(&view, backend.now())?.as_ref(), permissions)
+    }
+
     /// Checks a permission that only some requests of an operation need.
     pub(crate) fn ensure_permission(&self, view: &View, permission: Permission) -> Result<(), ApiError> {
         ensure_any(view, self.user.as_deref(), &[permission])

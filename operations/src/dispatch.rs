@@ -3,6 +3,7 @@
 use crate::{
     ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, OperationKind, Prepared, Query,
     RequestLog, Stream, Workflow,
+    auth::guarded_stream::while_authorized,
     catalog::ROUTES,
     dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
     operation::MutationReply,
@@ -143,7 +144,8 @@ pub(crate) async fn run_stream<O: Stream>(
     context: &Context,
     body: &[u8],
 ) -> Result<OperationOutput, ApiError> {
-    decode::<O>(body)?.stream(context).await.map(OperationOutput::Stream)
+    let chunks = decode::<O>(body)?.stream(context).await?;
+    Ok(OperationOutput::Stream(while_authorized(context, chunks)))
 }
 
 fn decode<O: Operation>(body: &[u8]) -> Result<O, ApiError> {

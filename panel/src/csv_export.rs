@@ -7,11 +7,12 @@ use crate::{
     request_context::RequestContext,
 };
 use axum::body::{Body, Bytes};
+use futures_util::stream::try_unfold;
 use net::StreamThread;
 use registry::{Command, RegistrarId, audit::record_list_export::ListExport};
 use std::{
     borrow::Cow,
-    convert::Infallible,
+    io,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use tokio::sync::mpsc;
@@ -130,7 +131,8 @@ fn spawn_stream(
     header: &'static [&'static str],
     read: impl FnOnce(&RequestContext, &mut RowWriter) -> Result<(), PageError> + Send + 'static,
 ) -> PageResponse {
-    let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
+    let (chunks, receiver) = mpsc::channel(CHUNKS_MAX);
+    let body = Body::from_stream(try_unfold(Download { ctx: ctx.clone(), receiver }, Download::next_chunk));
     net::blocking_stream(move |thread| {
         let mut rows = RowWriter { text: String::with_capacity(CHUNK_BYTES + 1024), chunks, thread };
         let header = header.iter().map(|title| Cow::Borrowed(*title)).collect();
@@ -149,10 +151,25 @@ fn spawn_stream(
         drop(permit);
     });
 
-    let chunks = futures_util::stream::poll_fn(move |context| {
-        receiver.poll_recv(context).map(|chunk| chunk.map(Ok::<Bytes, Infallible>))
-    });
-    PageResponse::CsvStream { name: name.to_owned(), body: Body::from_stream(chunks) }
+    PageResponse::CsvStream { name: name.to_owned(), body }
+}
+
+/// The client's end of an export.
+struct Download {
+    ctx: RequestContext,
+    receiver: mpsc::Receiver<Bytes>,
+}
+
+impl Download {
+    /// An error breaks the connection, so that half a file doesn't look complete.
+    async fn next_chunk(mut self) -> io::Result<Option<(Bytes, Download)>> {
+        let Some(chunk) = self.receiver.recv().await else { return Ok(None) };
+        let has_access = matches!(self.ctx.has_kept_access().await, Ok(true));
+        if !has_access {
+            return Err(io::Error::other("the user's access has ended"));
+        }
+        Ok(Some((chunk, self)))
+    }
 }
 
 #[cfg(test)]

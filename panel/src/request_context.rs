@@ -161,6 +161,21 @@ impl RequestContext {
         self.current_user.is_some() && self.registrar().is_none()
     }
 
+    /// Whether the user still has the session and the permissions with which the request began, as far as this node knows.
+    pub async fn has_kept_access(&self) -> Result<bool, PageError> {
+        let current = self.current_user()?;
+        let backend = &self.panel.services.backend;
+        let view = backend.view(Freshness::Local).await?;
+        let credential = RequestCredential::PanelSession { begun: current.session.begun };
+        if credential.refusal(&view, &current.user.actor(""), backend.now())?.is_some() {
+            return Ok(false);
+        }
+
+        let Some(user) = auth::user_by_name(&view, &current.user.name)? else { return Ok(false) };
+        let permissions = auth::permissions(&view, user.role)?;
+        Ok(current.permissions.iter().all(|it| permissions.contains(it)))
+    }
+
     /// The newest state; without a leader, this node's own state.
     pub async fn latest_view(&self) -> View {
         match self.panel.services.backend.view(Freshness::Linearizable).await {

@@ -18,7 +18,8 @@ const HANDLERS: [&str; 5] = [
 const ESCAPES: [&str; 5] = ["block_in_place", "spawn", "spawn_blocking", "spawn_local", "uncounted"];
 
 /// File, word, and why a registrar gains nothing from it.
-const EXCEPTIONS: [(&str, &str, &str); 14] = [
+const EXCEPTIONS: [(&str, &str, &str); 15] = [
+    ("operations/src/auth/guarded_stream.rs", "spawn", "for staff"),
     ("operations/src/doctor/value_check.rs", "spawn_blocking", "one scan at a time, for staff"),
     ("operations/src/migration/export_stream.rs", "spawn_blocking", "for staff"),
     ("operations/src/progress_stream.rs", "spawn", "for staff"),

@@ -5,6 +5,7 @@
 mod api_token;
 mod approval;
 mod approval_settings;
+pub(crate) mod guarded_stream;
 mod invitation;
 mod known_credentials;
 pub(crate) mod password_hasher;

@@ -109,8 +109,7 @@ impl Scenario {
 
     /// A request from Ada's browser.
     pub async fn in_session(&self, path: &str, body: Option<&str>) -> HttpResponse {
-        let cookie = format!("{}={}", panel::server::COOKIE, URL_SAFE_NO_PAD.encode(SESSION_SECRET));
-        self.node.panel(path, Some(("cookie", cookie)), body).await
+        self.node.panel(path, Some(session_cookie()), body).await
     }
 
     /// The form for the second step of Ada's sign-in.
@@ -196,8 +195,12 @@ impl Scenario {
     }
 }
 
+pub fn session_cookie() -> (&'static str, String) {
+    ("cookie", format!("{}={}", panel::server::COOKIE, URL_SAFE_NO_PAD.encode(SESSION_SECRET)))
+}
+
 /// Sam's connection to the admin API.
-struct Caller(RequestCredential);
+pub struct Caller(pub RequestCredential);
 
 impl Principal for Caller {
     fn authenticate(&self, view: &View, at: Timestamp) -> Result<Option<User>, ApiError> {

@@ -2,6 +2,7 @@
 
 mod actions;
 mod attempts;
+mod downloads;
 mod node;
 mod retired_keys;
 mod setup;

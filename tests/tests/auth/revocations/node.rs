@@ -149,6 +149,16 @@ impl Node {
         header: Option<(&str, String)>,
         body: Option<&str>,
     ) -> HttpResponse {
+        read(self.panel_unread(path, header, body).await).await
+    }
+
+    /// The same, before the response's body is read.
+    pub async fn panel_unread(
+        &self,
+        path: &str,
+        header: Option<(&str, String)>,
+        body: Option<&str>,
+    ) -> Response<Body> {
         let mut request = Request::builder()
             .method(if body.is_some() { "POST" } else { "GET" })
             .uri(path)
@@ -159,7 +169,7 @@ impl Node {
             request = request.header(name, value);
         }
         let request = request.body(Body::from(body.unwrap_or_default().to_owned())).unwrap();
-        read(call(self.app.clone(), request).await.unwrap()).await
+        call(self.app.clone(), request).await.unwrap()
     }
 
     pub async fn api_post(&self, token: &str, path: &str, body: String) -> HttpResponse {
