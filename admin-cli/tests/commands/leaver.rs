@@ -152,6 +152,8 @@ async fn the_runbook_ends_all_that_a_leaver_knows() {
         staff.run(READER, &credential.command.replace("ADDRESS", "dora@registry.example"), DONE).await;
     }
     assert_eq!(staff.known_to_bob().await, []);
+    let printed = staff.run(READER, "user credentials bob", DONE).await;
+    assert!(printed.contains("No working credentials") && printed.contains("approval list"), "{printed}");
 
     // A removal that doesn't wait prints the list itself. The reader has seen the new secrets.
     let printed = staff.run(ROOT, "user remove operator", DONE).await;

@@ -4,12 +4,14 @@ use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, contex
 use clap::Args;
 use registry::{
     Command, CommandField, Feature, Refusal,
+    auth::user_by_name,
     engine::feature_level,
     registrar::{self, Credential, CredentialKind},
     webhook::{self, WebhookDelete},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
 
 /// Lists a registrar's password, certificates, networks, API tokens, users and webhooks, with who made each.
 /// It shows no secret.
@@ -27,7 +29,8 @@ impl Query for ListCredentials {
             let found = registrar::by_handle(view, &self.registrar)?;
             let (id, found) =
                 found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.registrar })?;
-            Ok(registrar::credentials(view, id, &found)?.into_iter().map(to_view).collect())
+            let all = registrar::credentials(view, id, &found)?;
+            Ok(all.into_iter().map(|it| to_view(view, it)).collect::<Result<Vec<_>, _>>()?)
         })
         .await
     }
@@ -47,18 +50,24 @@ pub struct CredentialView {
     pub made: Option<DateTime>,
     /// Whether the registry's staff made it, and so may know its secret.
     pub made_by_staff: bool,
+    /// Since when the user is suspended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspended: Option<DateTime>,
 }
 
-fn to_view(credential: Credential) -> CredentialView {
+fn to_view(db: &impl Read, credential: Credential) -> Result<CredentialView, StorageError> {
     let Credential { kind, name, expires, origin } = credential;
-    CredentialView {
+    let user = if matches!(kind, CredentialKind::User) { user_by_name(db, &name)? } else { None };
+
+    Ok(CredentialView {
         kind: kind.into(),
         name,
         expires: expires.map(DateTime),
         made: origin.as_ref().map(|origin| DateTime(origin.at)),
         made_by_staff: origin.as_ref().is_some_and(|origin| origin.is_by_staff),
         made_by: origin.map(|origin| origin.by),
-    }
+        suspended: user.and_then(|user| user.suspended).map(|suspension| DateTime(suspension.since)),
+    })
 }
 
 /// Deletes a registrar's webhook endpoint. It never waits for approval.

@@ -237,10 +237,7 @@ impl UserCommand {
                 CommandOutput::receipt(&receipt, &format!("{} is no longer suspended", request.name))
             }
             UserCommand::Remove(request) => remove(target, &request).await,
-            UserCommand::Credentials(args) => {
-                let all = target.client()?.call(&args.request).await?;
-                args.options.show(all, CREDENTIAL_COLUMNS, credential_row)
-            }
+            UserCommand::Credentials(args) => credentials(target, &args).await,
             UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;
                 let totp = reset_totp.then(generate_totp_secret).transpose()?;
@@ -291,6 +288,22 @@ async fn remove(target: &TargetNode, request: &RemoveUser) -> Result<CommandOutp
         text += &columns(CREDENTIAL_COLUMNS, &Vec::from_iter(removed.credentials.iter().map(credential_row)));
     }
     CommandOutput::new(&removed, text)
+}
+
+async fn credentials(
+    target: &TargetNode,
+    args: &ListArgs<ListKnownCredentials>,
+) -> Result<CommandOutput, CliError> {
+    let all = target.client()?.call(&args.request).await?;
+    let is_empty = all.is_empty();
+    let mut output = args.options.show(all, CREDENTIAL_COLUMNS, credential_row)?;
+
+    // A bare heading would suggest that the user has no access left.
+    if is_empty && args.options.is_table() {
+        output.text += "No working credentials were found that this user made or saw for others.\n\
+                        For the user's own credentials, see `user show`. For their requests, see `approval list`.\n";
+    }
+    Ok(output)
 }
 
 fn credential_row(credential: &KnownCredentialView) -> [String; 3] {

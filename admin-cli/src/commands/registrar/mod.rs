@@ -274,9 +274,10 @@ async fn credentials(client: &Client, args: &ListArgs<ListCredentials>) -> Resul
             or_dash(it.made_by.as_ref()),
             or_dash(it.made),
             or_dash(it.expires.map(|expires| expires.0.date())),
+            or_dash(it.suspended),
         ]
     };
-    args.options.show(all, ["KIND", "NAME", "MADE BY", "MADE", "EXPIRES"], row)
+    args.options.show(all, ["KIND", "NAME", "MADE BY", "MADE", "EXPIRES", "SUSPENDED"], row)
 }
 
 fn render_address(address: &RegistrarAddress) -> String {
