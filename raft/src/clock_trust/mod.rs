@@ -315,7 +315,8 @@ impl MonitorState {
     /// Latches a jump, or ends one that was undone.
     fn update_jump(&mut self) {
         let by_ms = self.steps.pending_ms();
-        let undoes_accepted = !self.expects_drill && self.steps.accept_undo(self.checked_at);
+        let undoes_accepted = !self.expects_drill
+            && (self.steps.accept_redo(self.behind_ms.is_some()) || self.steps.accept_undo(self.checked_at));
         if undoes_accepted {
             self.accepted_at = Some(self.checked_at);
         }
@@ -378,13 +379,11 @@ pub(crate) struct ClockSample {
 impl ClockMonitor {
     /// Checks the wall clock against the monotonic clock. Returns the monotonic time since the start.
     pub(crate) fn check<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) -> Duration {
-        let reading = self.reading.lock().unwrap_or_else(PoisonError::into_inner);
+        let _reading = self.reading.lock().unwrap_or_else(PoisonError::into_inner);
         let since = node.uptime();
         let wall = node.wall_clock();
         let monotonic_ms = i64::try_from(since.as_millis()).unwrap_or(i64::MAX);
         self.record_drift(wall.0 - node.started.wall.0 - monotonic_ms, since);
-        drop(reading);
-
         self.compare(node.registry_time(), node.store.view().header().state_time);
         since
     }

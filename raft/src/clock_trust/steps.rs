@@ -24,6 +24,8 @@ pub(super) struct StepHistory {
     began_at: Option<Duration>,
     /// The sum of the accepted forward steps that have not been undone.
     forward_ms: i64,
+    /// How much of them was undone since the clock fell behind state time.
+    undone_ms: i64,
     /// When a trusted clock last had a backward step accepted, and its length.
     backward: Option<(Duration, i64)>,
     /// When steps were accepted without a witness, and their lengths. The allowance has room for 30.
@@ -79,8 +81,28 @@ impl StepHistory {
             self.backward = was_trusted.then_some((now, -by_ms));
         }
         self.forward_ms = (self.forward_ms + by_ms).max(0);
+        self.undone_ms = (self.undone_ms - by_ms.max(0)).max(0);
         self.accepted_ms = self.drift_ms;
         self.began_at = None;
+    }
+
+    /// Accepts the pending jump if it takes an undo back, and returns whether it did.
+    ///
+    /// After real pauses, a wrong backward step looks like an undo. Its correction is safe if the clock `was_behind` state
+    /// time until now: it returns to a clock that was accepted, and no command has had another.
+    pub(super) fn accept_redo(&mut self, was_behind: bool) -> bool {
+        if !was_behind {
+            self.undone_ms = 0;
+        }
+        if !self.has_jumped() || (self.pending_ms() - self.undone_ms).abs() > JUMP_MAX_MS {
+            return false;
+        }
+
+        let redone_ms = std::mem::take(&mut self.undone_ms);
+        self.forward_ms += redone_ms;
+        self.accepted_ms += redone_ms;
+        self.began_at = None;
+        true
     }
 
     /// Accepts the pending jump if it only undoes accepted steps, and returns whether it did.
@@ -97,6 +119,7 @@ impl StepHistory {
 
         if by_ms < 0 {
             self.forward_ms += undone_ms;
+            self.undone_ms -= undone_ms;
         } else {
             self.backward = None;
         }

@@ -214,6 +214,19 @@ fn undoing_a_step_needs_no_confirmation_but_repeating_it_does() {
 }
 
 #[test]
+fn a_wrong_step_that_looked_like_an_undo_can_be_corrected_while_writes_wait() {
+    let clocks = ClockMonitor::new(ClockTolerance::Strict);
+    assert_eq!(probe_alone(&clocks, 240, 1), ClockState::Agrees);
+    for uptime_s in [2, 3] {
+        probe_alone(&clocks, 120, uptime_s);
+        assert!(!clocks.may_stamp(Timestamp(120_000), 240_000, false));
+        assert_eq!(probe_alone(&clocks, 360, uptime_s), ClockState::Jumped { by_ms: 240_000 }, "too far");
+        probe_alone(&clocks, 240, uptime_s);
+        assert!(clocks.may_stamp(Timestamp(240_000), 240_000, false));
+    }
+}
+
+#[test]
 fn a_forward_step_undoes_only_a_recent_step_of_a_trusted_clock() {
     for (was_trusted, later_s) in [(false, 2), (true, 86_401)] {
         let clocks = ClockMonitor::new(ClockTolerance::Strict);
