@@ -2,12 +2,14 @@
 
 use crate::{
     run_cli::{RunOutput, run, run_ok, run_on},
-    support::{Certificates, Node},
+    support::{Certificates, Node, two_nodes},
 };
 use registry::{
     Actor, Command, Outcome, SvTrid,
     auth::Role,
+    cluster::quorum::{Quorum, VoterFacts},
     domain::{DomainAddRem, DomainUpdate},
+    engine::feature_level,
     registrar,
 };
 use std::fs;
@@ -205,4 +207,22 @@ async fn the_audit_log_has_a_large_bulk_number_as_a_string_too() {
     node.backend.run(command, Actor::Registrar(alpha), SvTrid { node: 7, boot: 7, seq: 1 }).unwrap();
 
     assert_has(&as_root(&node, "audit list --json").await, &[r#""bulk_str": "359719080131575346""#]);
+}
+
+#[tokio::test]
+async fn a_removal_is_checked_at_its_request_and_its_approval_but_not_once_it_is_marked() {
+    let untrusted = VoterFacts { may_lead: Some(false), ..VoterFacts::default() };
+    let answering = [(1, untrusted), (2, VoterFacts::default())].into();
+    let mut cluster = two_nodes();
+    cluster.quorum =
+        Some(Quorum { leader: Some(1), voter_sets: vec![[1, 2].into()], answering, ..Quorum::default() });
+    let node = Node::in_cluster(cluster, feature_level::NEWEST).await;
+    let operator = Administrator::of(&node).await;
+    let refusal = ["node 1 may not lead", "--force"];
+
+    assert_has(&operator.run("cluster remove-node 2 --yes", 1).await, &refusal);
+    operator.run("cluster remove-node 2 --yes --force", 4).await;
+    assert_has(&run_on(&node, &["approval", "approve", "1"]).await.err, &refusal);
+    as_root(&node, "approval approve 1 --force").await;
+    operator.run("cluster remove-node 2 --yes", 0).await;
 }

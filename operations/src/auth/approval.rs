@@ -120,10 +120,24 @@ impl Query for ShowApproval {
 pub struct GrantApproval {
     /// The number of the approval
     pub number: u64,
+    /// Approve a voter's removal even if the other voters could then not write
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
 }
 
 impl Mutation for GrantApproval {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        // The approval marks a node as removed for good, and the voters may have changed since the request.
+        let stored = approval::by_number(&context.view().await?, self.number).ok();
+        let planned = stored.and_then(|approval| approval.planned);
+        if let Some(Command::NodeRemove(remove)) = planned.as_deref()
+            && !self.force
+        {
+            let known = context.services().control.membership().await;
+            crate::cluster::ensure_working_majority(context, &known, remove.id).await?;
+        }
+
         let summary = summarize(context, self.number).await?;
         Ok(Prepared::new(Command::ApprovalGrant(ApprovalGrant { number: self.number, summary })))
     }

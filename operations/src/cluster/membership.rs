@@ -90,7 +90,7 @@ impl Workflow for RemoveNode {
         let is_marked = node::is_removed(&view.map_err(explain)?, id)?;
         ensure_enough_voters(&known, id)?;
         // A mark can't be taken back, so this check must not keep a marked node in the cluster.
-        if known.voters.contains(&id) && !is_marked && !self.force {
+        if !is_marked && !self.force {
             ensure_working_majority(context, &known, id).await.map_err(explain)?;
         }
         ensure_prepared(&known, id, self.accept)?;
@@ -249,25 +249,25 @@ fn ensure_enough_voters(known: &ClusterMembership, id: u64) -> Result<(), ApiErr
 }
 
 /// Checks that the remaining voters would elect a leader and commit.
-async fn ensure_working_majority(
+pub(crate) async fn ensure_working_majority(
     context: &Context,
     known: &ClusterMembership,
     id: u64,
 ) -> Result<(), ApiError> {
+    if !known.voters.contains(&id) {
+        return Ok(());
+    }
     let Some(mut quorum) = context.services().control.quorum_for_removal(id).await else { return Ok(()) };
     if quorum.leader.is_none() {
         return Err(no_leader(id, known.voters.len()));
     }
 
-    // Voters that are marked already will leave without this check.
     let view = context.view().await?;
-    let mut staying = BTreeSet::new();
     for voter in &known.voters {
-        if !node::is_removed(&view, *voter)? {
-            staying.insert(*voter);
+        if node::is_removed(&view, *voter)? {
+            quorum.leaving.insert(*voter);
         }
     }
-    quorum.voter_sets.push(staying);
 
     let Err(cause) = quorum.check(VoterChange::Remove(id)) else { return Ok(()) };
     let message = format!(

@@ -29,10 +29,10 @@ impl ClusterStatus {
         let answering =
             self.members.iter().filter(|it| it.role == NodeRole::Voter && it.state() != MemberState::Silent);
         let answering = answering.map(|voter| (voter.id, self.facts_of(voter))).collect();
-        Quorum { leader: self.leader, voter_sets, answering }
+        Quorum { leader: self.leader, voter_sets, answering, ..Quorum::default() }
     }
 
-    /// The voters that could acknowledge a write now. A drained one can, and so can one with a slow disk.
+    /// The voters that could acknowledge a write now. A drained one can, and so can one whose syncs take up to 2 s.
     pub fn current_voters(&self) -> impl Iterator<Item = &MemberStatus> {
         let quorum = self.quorum();
         self.voters().filter(move |voter| quorum.obstacle(voter.id).is_none())
@@ -150,10 +150,33 @@ mod tests {
         assert_eq!(verdict(&status, Remove(3)), "node 2 is behind the leader");
         assert_eq!(verdict(&status, Remove(2)), "safe");
 
+        status.members[2].disk_full = true;
+        assert_eq!(verdict(&status, Remove(3)), "safe");
+
         status.members[2].reachable = false;
         for change in [Remove(3), Promote(4), Remove(4)] {
             assert_eq!(verdict(&status, change), "safe", "{change:?}");
         }
+    }
+
+    #[test]
+    fn a_dead_voter_stays_while_the_other_clocks_differ() {
+        let mut status = cluster(3, 3);
+        status.members[0].clock_trusted = Some(false);
+        status.members[1].reachable = false;
+        status.members[2].clock_offset_ms = Some(5_000);
+        assert_eq!(verdict(&status, Remove(2)), "the clocks of node 1 and node 3 differ by more than 2 s");
+    }
+
+    #[test]
+    fn a_marked_voter_helps_to_commit_a_removal_but_does_not_stay() {
+        let is_allowed = |voters: u64, id: u64| {
+            let mut status = cluster(voters, voters);
+            status.members[2].disk_full = true;
+            Quorum { leaving: [2].into(), ..status.quorum() }.check(Remove(id)).is_ok()
+        };
+        assert!(is_allowed(3, 3));
+        assert!(!is_allowed(4, 4));
     }
 
     #[test]

@@ -83,7 +83,12 @@ pub(super) fn probed<C: TypeConfig, N: Network>(
         facts.overdue_ms = overdue.get(&id).map_or(0, |time| time.as_millis() as u64);
         answering.insert(id, facts);
     }
-    Quorum { leader: node.leader().map(|(id, _)| id), voter_sets: node.configs(), answering }
+    Quorum {
+        leader: node.leader().map(|(id, _)| id),
+        voter_sets: node.configs(),
+        answering,
+        ..Quorum::default()
+    }
 }
 
 /// Waits until a majority of the voters without `removed` has stored a new entry, or until the reports say why not.

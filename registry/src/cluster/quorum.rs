@@ -133,6 +133,8 @@ pub struct Quorum {
     pub leader: Option<u64>,
     /// Each set needs a majority. There are several while the voters change, the newest last.
     pub voter_sets: Vec<BTreeSet<u64>>,
+    /// The voters that are marked as removed. They will leave without another check.
+    pub leaving: BTreeSet<u64>,
     /// The voters that answer, also those that don't vote yet.
     pub answering: BTreeMap<u64, VoterFacts>,
 }
@@ -152,27 +154,40 @@ impl Quorum {
                 // A sound newcomer can get its vote between this check and its stop.
                 let is_promotable = !self.votes(id) && self.newcomer_obstacle(leader, id).is_none();
                 let sets = if is_promotable { self.sets_with(id) } else { self.voter_sets.clone() };
-                self.ensure_election(&sets, Some(id), Quorum::obstacle)
+                self.ensure_election(&sets, Some(id), Quorum::obstacle, Quorum::leadership_obstacle)
             }
             VoterChange::Remove(id) if !self.votes(id) => Ok(()),
-            VoterChange::Remove(id) => {
-                self.ensure_commit()?;
-                // The others do without a silent voter already, so its removal can only help.
-                if !self.answering.contains_key(&id) {
-                    return Ok(());
-                }
-                let removed = BTreeSet::from([id]);
-                let sets: Vec<BTreeSet<u64>> = self.voter_sets.iter().map(|set| set - &removed).collect();
-                self.ensure_election(&sets, None, Quorum::obstacle)
-            }
+            VoterChange::Remove(id) => self.check_removal(id),
             VoterChange::Promote(id) => {
                 if let Some(obstacle) = self.newcomer_obstacle(leader, id) {
                     return Err(obstacle.into());
                 }
                 // The newcomer may be meant to replace a voter that is slow or behind.
-                self.ensure_election(&self.sets_with(id), None, Quorum::storage_obstacle)
+                self.ensure_election(
+                    &self.sets_with(id),
+                    None,
+                    Quorum::storage_obstacle,
+                    Quorum::leadership_obstacle,
+                )
             }
         }
+    }
+
+    fn check_removal(&self, id: u64) -> Result<(), NoQuorum> {
+        use QuorumObstacle::{DiskFull, DiskStalled, Diverged, Silent};
+        self.ensure_commit()?;
+
+        let removed = BTreeSet::from([id]);
+        let mut sets: Vec<BTreeSet<u64>> = self.voter_sets.iter().map(|set| set - &removed).collect();
+        let staying = sets.last().map(|set| set - &self.leaving);
+        sets.extend(staying);
+
+        // The others do without such a voter already, however slow they are. But their clocks must then agree without
+        // it. If they do, the smaller majority ends any doubt about those clocks.
+        if matches!(self.storage_obstacle(id), Some(Silent(_) | DiskStalled(_) | DiskFull(_) | Diverged(_))) {
+            return self.ensure_election(&sets, None, Quorum::storage_obstacle, |_, _| None);
+        }
+        self.ensure_election(&sets, None, Quorum::obstacle, Quorum::leadership_obstacle)
     }
 
     pub fn votes(&self, id: u64) -> bool {
@@ -275,6 +290,7 @@ impl Quorum {
         sets: &[BTreeSet<u64>],
         stopped: Option<u64>,
         obstacle_of: ObstacleFn,
+        leadership_obstacle_of: ObstacleFn,
     ) -> Result<(), NoQuorum> {
         let running = sets.iter().flatten().copied().filter(|id| Some(*id) != stopped);
         let mut obstacles = BTreeSet::new();
@@ -284,7 +300,7 @@ impl Quorum {
         }
 
         let candidates =
-            unobstructed(working.iter().copied(), |id| self.leadership_obstacle(id), &mut obstacles);
+            unobstructed(working.iter().copied(), |id| leadership_obstacle_of(self, id), &mut obstacles);
         for candidate in candidates {
             let followers =
                 unobstructed(working.iter().copied(), |id| self.pair_obstacle(candidate, id), &mut obstacles);

@@ -28,6 +28,7 @@ pub struct FakeNode {
     /// Without it, a request for the cluster's status fails the test.
     pub status: Option<ClusterStatus>,
     pub membership: ClusterMembership,
+    pub quorum: Option<registry::cluster::quorum::Quorum>,
     pub elections: Vec<ElectionRecord>,
     /// The digest of node 1. Without it, requests that need the leader fail.
     pub digest: Option<String>,
@@ -93,6 +94,10 @@ impl NodeControl for FakeNode {
 
     async fn membership(&self) -> ClusterMembership {
         self.membership.clone()
+    }
+
+    async fn quorum_for_removal(&self, _id: u64) -> Option<registry::cluster::quorum::Quorum> {
+        self.quorum.clone()
     }
 
     fn elections(&self) -> Vec<ElectionRecord> {

@@ -284,7 +284,7 @@ async fn grant_forms(
 async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Result<Prepared, PageError> {
     let context = ctx.operation_context()?;
     Ok(match word {
-        "grant" => GrantApproval { number }.prepare(&context).await?,
+        "grant" => GrantApproval { number, force: false }.prepare(&context).await?,
         _ => RejectApproval { number, reason: String::new() }.prepare(&context).await?,
     })
 }

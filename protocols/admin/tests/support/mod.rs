@@ -129,6 +129,10 @@ impl Node {
     }
 
     pub async fn at_level(level: u8) -> Node {
+        Node::in_cluster(two_nodes(), level).await
+    }
+
+    pub async fn in_cluster(cluster: FakeNode, level: u8) -> Node {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
         let reading = clock.clone();
         let solo = Standalone::memory(Arc::new(move || Timestamp(reading.load(Ordering::SeqCst))));
@@ -142,7 +146,7 @@ impl Node {
         solo.run(Command::LevelRaise(LevelRaise { to: level }), Actor::System, svtrids.next()).unwrap();
         solo.run(Command::RepositoryCreate(found), Actor::System, svtrids.next()).unwrap();
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])])));
-        let services = Services::new(solo.clone(), Arc::new(two_nodes()), keys, "main".into(), svtrids);
+        let services = Services::new(solo.clone(), Arc::new(cluster), keys, "main".into(), svtrids);
         let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
         let server = Server::new(Arc::new(services), metrics);
         let dir = tempfile::tempdir().unwrap();

@@ -53,5 +53,10 @@ pub async fn survey(world: &World, via: u64, change: VoterChange) -> Option<Quor
         }
         answering.insert(id, facts);
     }
-    Some(Quorum { leader: leader.map(|leader| leader.id), voter_sets: node.voter_sets(leader), answering })
+    Some(Quorum {
+        leader: leader.map(|leader| leader.id),
+        voter_sets: node.voter_sets(leader),
+        answering,
+        ..Quorum::default()
+    })
 }

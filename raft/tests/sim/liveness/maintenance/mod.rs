@@ -101,7 +101,7 @@ async fn random_step(operator: &mut Operator<'_>) {
 
 #[test]
 fn accepted_maintenance_never_stops_the_writes() {
-    let seeds = seeds(by_size(3, 30));
+    let seeds = seeds(by_size(3, SEEDS_FOR_ALL_KINDS as u64));
     let runs = seeds.clone().count();
     let mut failed = Vec::new();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();

@@ -109,6 +109,7 @@ fn a_newcomer_keeps_asking_until_its_promotion_is_committed() {
         Fault::HungLog.begin(operator.world, id);
         assert!(!operator.wait(3_000, || operator.has_joined(id)).await);
         assert!(operator.world.node(id).unwrap().0.voters().contains(&id));
+        operator.repair();
     });
 }
 
@@ -143,6 +144,17 @@ fn a_removal_notices_a_disk_that_has_just_begun_to_hang() {
         Fault::HungLog.begin(operator.world, followers[0]);
         assert!(!operator.remove(followers[1]).await);
         assert!(operator.remove(followers[0]).await, "{}", operator.observer);
+    });
+}
+
+#[test]
+fn a_dead_voter_is_not_removed_beside_a_wrong_clock() {
+    simulate(3, async |operator: &mut Operator<'_>| {
+        let followers = followers(operator);
+        operator.world.set_clock(followers[0], 5_000);
+        operator.world.kill(followers[1]);
+        sleep_ms(3_000).await;
+        assert!(!operator.remove(followers[1]).await);
     });
 }
 
