@@ -308,7 +308,7 @@ fn the_same_seed_gives_the_same_run() {
 /// One of the first seeds must find the bug, and for an expected reason.
 fn is_caught(mutant: Mutant, reasons: &[&str]) {
     // Few seeds find this one. To save a minute, the search begins with one that is known to.
-    let first = if matches!(mutant, Mutant::FlushPastLog) { 59 } else { 0 };
+    let first = if matches!(mutant, Mutant::FlushPastLog) { 75 } else { 0 };
     for seed in (first..SEEDS_FOR_A_MUTANT).chain(0..first) {
         if let Err(failure) = run(seed, mutant) {
             println!("{mutant:?} is caught by seed {seed}: {}", failure.what);
