@@ -4,6 +4,7 @@ use crate::{consensus::RaftNode, data_dir::NodeData};
 use backup::LocalLog;
 use config::ClusterFile;
 use raft::{LogExtent, LoggedEntry};
+use registry::{Backend, Timestamp};
 use std::{collections::BTreeSet, io, path::Path, sync::Arc};
 use storage::{Log, Read, StateHeader};
 
@@ -47,6 +48,10 @@ impl LocalLog for RunningLog {
         self.cluster.last_log_index()
     }
 
+    fn now(&self) -> Timestamp {
+        self.cluster.now()
+    }
+
     fn header(&self) -> StateHeader {
         self.cluster.store().view().header().clone()
     }
@@ -85,6 +90,11 @@ impl LocalLog for OpenedLog {
 
     fn last(&self) -> io::Result<u64> {
         Ok(self.extent.last)
+    }
+
+    /// Its clock has not been checked yet.
+    fn now(&self) -> Timestamp {
+        Timestamp(self.header.state_time)
     }
 
     fn header(&self) -> StateHeader {

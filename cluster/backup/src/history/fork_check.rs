@@ -147,6 +147,13 @@ async fn may_be_own(
     if goes_back || !own.may_lag_behind(history.end.index)? {
         return Ok(false);
     }
+
+    // A copy with a later date has pruned all that could be compared.
+    let is_ahead =
+        history.backups.iter().any(|backup| backup.index > own.end.index && own.is_in_future(backup.at()));
+    if is_ahead && history.hash_at(location, own.end.index + 1).await?.is_none() {
+        return Ok(false);
+    }
     Ok(history.hash_at(location, own.end.index).await?.is_none_or(|hash| hash == own.end.hash))
 }
 

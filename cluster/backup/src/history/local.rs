@@ -3,7 +3,7 @@
 use super::HistoryPoint;
 use crate::{BackupCatalog, BackupError};
 use raft::{HistoryHash, LoggedEntry};
-use registry::Timestamp;
+use registry::{MINUTE_MS, Timestamp};
 use std::{io, sync::Arc};
 use storage::StateHeader;
 use tokio::task::spawn_blocking;
@@ -20,6 +20,9 @@ pub trait LocalLog: Send + Sync {
 
     /// If so, no other node can have committed entries that this one lacks.
     fn is_only_voter(&self) -> bool;
+
+    /// The registry's time, by this node's clock.
+    fn now(&self) -> Timestamp;
 
     /// The header of the applied state.
     fn header(&self) -> StateHeader;
@@ -89,6 +92,13 @@ impl LocalHistory {
     /// entries that it has not applied again yet.
     pub(crate) fn may_lag_behind(&self, index: u64) -> Result<bool, BackupError> {
         Ok(!self.log.is_only_voter() || index <= self.log.last().map_err(BackupError::state)?)
+    }
+
+    /// Whether this node is up to date, and its cluster can't have reached the time `at` yet.
+    pub(crate) fn is_in_future(&self, at: Timestamp) -> bool {
+        let now = self.log.now();
+        let is_current = (now.0 - self.time.0).abs() <= MINUTE_MS;
+        is_current && at > now.plus_ms(MINUTE_MS)
     }
 
     /// `None` if the log doesn't reach that point.

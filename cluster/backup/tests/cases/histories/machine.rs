@@ -85,6 +85,8 @@ pub struct Image {
     pub gap: u64,
     pub needs_backup: bool,
     pub clock_ahead_ms: i64,
+    /// For how long it has had no entry.
+    pub lag_ms: i64,
 }
 
 impl LocalLog for Image {
@@ -98,6 +100,10 @@ impl LocalLog for Image {
 
     fn is_only_voter(&self) -> bool {
         self.is_only_voter
+    }
+
+    fn now(&self) -> Timestamp {
+        Timestamp(self.header.state_time + self.lag_ms)
     }
 
     fn header(&self) -> StateHeader {

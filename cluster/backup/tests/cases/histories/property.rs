@@ -18,8 +18,8 @@ use std::{
 };
 use test_support::{Rng, assert_reached, by_size, seeds};
 
-/// In these, pruning deletes the only history that tells two others apart.
-const KEPT_SEEDS: [u64; 2] = [1509, 1904];
+/// In these, pruning deletes all that tells two histories apart.
+const KEPT_SEEDS: [u64; 3] = [1509, 1904, 9228];
 const STEPS: usize = 60;
 const MACHINES_MAX: usize = 3;
 const KEEP_MS: i64 = 30 * DAY_MS;
@@ -299,6 +299,7 @@ impl World {
 
     async fn upload_late(&mut self, location: &BackupLocation) {
         let Some(mut former) = self.former_leader.take() else { return };
+        former.lag_ms = self.now + former.clock_ahead_ms - former.header.state_time;
         let result = former.archive(location, false).await;
         self.accept(result);
         if !self.reached.contains("copy") {
