@@ -1,6 +1,8 @@
 //! Finds where a node's history ends in the archive, and archives the node's log from there.
 
-use super::{LogArchiver, LogFileName, OVERLAP, legacy_names_from, names_from, read_if_sound};
+use super::{
+    LogArchiver, LogFileName, OVERLAP, legacy_names_from, names_from, read_if_sound, writer::is_heartbeat,
+};
 use crate::{
     BackupCatalog, BackupError, BackupLocation, HistoryPoint, LocalLog,
     history::{Agreement, Discontinuity, LocalHistory},
@@ -207,12 +209,18 @@ pub(crate) async fn compare_legacy(
     let last_first = names.last().map(|name| name.first);
 
     let mut agreement = Agreement::Unknown;
+    let mut is_decided = false;
     for name in names.into_iter().rev().take(OVERLAP) {
-        if agreement != Agreement::Unknown && Some(name.first) != last_first {
+        if is_decided && Some(name.first) != last_first {
             break;
         }
         if let Some(content) = read_if_sound(location, name).await? {
-            agreement = agreement.max(Agreement::of(&content.entries, &own.read(name.first).await?));
+            let mut entries = own.read(name.first).await?;
+            agreement = agreement.max(Agreement::of(&content.entries, &entries));
+
+            // Copies with the same memory can write equal heartbeats after they have forked.
+            entries.retain(|logged| !is_heartbeat(logged));
+            is_decided |= Agreement::of(&content.entries, &entries) != Agreement::Unknown;
         }
     }
     Ok(agreement)

@@ -168,7 +168,7 @@ impl LogArchiver {
 }
 
 /// An entry without a command is no heartbeat: it is a new leader or member, which may lack the entries before it.
-fn is_heartbeat(logged: &LoggedEntry) -> bool {
+pub(super) fn is_heartbeat(logged: &LoggedEntry) -> bool {
     let (_, entry) = logged;
     entry
         .as_ref()

@@ -18,8 +18,8 @@ use std::{
 };
 use test_support::{Rng, assert_reached, by_size, seeds};
 
-/// In these, pruning deletes all that tells two histories apart.
-const KEPT_SEEDS: [u64; 3] = [1509, 1904, 9228];
+/// In these, pruning deletes or a heartbeat hides what tells two histories apart.
+const KEPT_SEEDS: [u64; 4] = [1509, 1904, 9228, 20522];
 const STEPS: usize = 60;
 const MACHINES_MAX: usize = 3;
 const KEEP_MS: i64 = 30 * DAY_MS;
