@@ -50,7 +50,9 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     let removable = if expired == 0 { 0 } else { expired.min(oldest_protected(location, backups).await?) };
     let kept = &backups[removable..];
     let Some(oldest) = kept.first() else { return Ok(report) };
-    report.next = kept.get(1).map(BackupManifest::at).filter(|_| removable == expired);
+    if removable == expired {
+        report.next = kept.get(1).map(BackupManifest::at);
+    }
 
     // All histories are cut at the same entry. Otherwise one could look like the part of another before a gap.
     let mut cut = oldest.index;

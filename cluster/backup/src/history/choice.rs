@@ -82,7 +82,7 @@ impl Survey {
                 left.retain(|position| !rejected.contains(position));
             }
         }
-        Ok(left.first().copied().filter(|_| left.len() == 1))
+        Ok(if let [only] = left[..] { Some(only) } else { None })
     }
 
     /// The position of the history with the point `wanted`, or else of the chosen one.

@@ -50,7 +50,10 @@ impl HistoryPoint {
 
     pub(crate) fn parse(index: &str, hash: &str) -> Option<HistoryPoint> {
         let index = index.parse::<u64>().ok().filter(|index| *index <= INDEX_MAX)?;
-        let value = u64::from_str_radix(hash, 16).ok().filter(|_| hash.len() == 16)?;
+        if hash.len() != 16 {
+            return None;
+        }
+        let value = u64::from_str_radix(hash, 16).ok()?;
         Some(HistoryPoint { index, hash: HistoryHash::new(value) })
     }
 }
