@@ -37,7 +37,7 @@ impl Operator<'_> {
         let members = self.members();
         let fault = Fault::random_among(&mut self.rng, &members, &members, id);
 
-        // Each outage of a flapping link is a new fault, which no guard can foresee. A wrong clock takes its place.
+        // Each outage of a flapping link is a new fault, which no guard can predict. A wrong clock takes its place.
         if matches!(fault, Fault::Flaps { .. }) || self.rng.permille(100) {
             self.note(kind, (id, "wrong clock"));
             self.world.set_clock(id, CLOCK_ERROR_MS);
