@@ -20,8 +20,11 @@ pub enum TrafficClass {
     Read,
     /// Parts of a snapshot.
     Snapshot,
-    /// Large probes between voters, and checks of addresses. If they get stuck, nothing else waits behind them.
+    /// Large probes between voters, and checks of new addresses. If they get stuck, nothing else waits behind them.
     Probe,
+    /// Checks of a moved member's old address. A failure means that nobody is there, so the call's limit doesn't cut the
+    /// look-up and the handshakes short.
+    OldAddress,
 }
 
 impl TrafficClass {

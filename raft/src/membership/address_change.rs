@@ -26,7 +26,8 @@ use std::{
 
 /// How long a process may take to say which address it claims.
 const CLAIM_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long a member may take to answer an announcement. It asks at the old and the new address first.
+/// How long a member may take to answer an announcement. It asks at the old and the new address first. If that takes
+/// longer, it still completes the move, and the next announcement learns of it.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(4);
 /// After this many rounds, a node announces less often, and logs what it waits for.
 const QUICK_ROUNDS: u64 = 5;
@@ -89,7 +90,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
 
     /// A copy must give up. It would otherwise take the original's place, with an old log, when that one restarts.
     async fn is_duplicate(&self, former: &str, raft: &str) -> bool {
-        let claim = self.claim_at(self.node.id, former).await;
+        let claim = self.claim_at(TrafficClass::OldAddress, self.node.id, former).await;
         let is_duplicate = matches!(claim, Ok(Some(claimed)) if claimed != raft);
         if is_duplicate {
             tracing::error!(
@@ -198,7 +199,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     async fn ensure_vacated(&self, id: u64, old: &str, new: &str) -> Result<(), MembershipError> {
-        match self.claim_at(id, old).await {
+        match self.claim_at(TrafficClass::OldAddress, id, old).await {
             // One process answers at both, as when a name replaces an IP address.
             Ok(Some(claimed)) if claimed == new => Ok(()),
             // If the machine is gone, the silent connection is closed before the next announcement.
@@ -212,7 +213,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
 
     async fn ensure_reachable(&self, id: u64, new: &str) -> Result<(), MembershipError> {
         let at = new.to_owned();
-        match self.claim_at(id, new).await {
+        match self.claim_at(TrafficClass::Probe, id, new).await {
             Ok(Some(claimed)) if claimed == new => Ok(()),
             Ok(_) => Err(MembershipError::AddressInUse { id, at }),
             // It runs 0.7.0. The handshake has shown who it is.
@@ -222,10 +223,8 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// Asks the process of member `id` at exactly this address.
-    async fn claim_at(&self, id: u64, at: &str) -> Result<ClaimedAddress, PeerCallError> {
+    async fn claim_at(&self, lane: TrafficClass, id: u64, at: &str) -> Result<ClaimedAddress, PeerCallError> {
         let member = self.node.members().remove(&id).unwrap_or_default();
-        // A lane has one connection, and the one that carries writes must stay open.
-        let lane = if member.raft == at { TrafficClass::Forward } else { TrafficClass::Probe };
         let there = NodeInfo { raft: at.to_owned(), ..member };
         self.node.call_on(lane, id, &there, &PeerRequest::Address, CLAIM_TIMEOUT).await
     }

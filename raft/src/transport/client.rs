@@ -12,7 +12,7 @@ use crate::{
     network::{Network, PeerCallError, TrafficClass},
     type_config::{NodeInfo, RaftRole},
 };
-use dial::Resolver;
+use dial::{LOOKUP_TIMEOUT, Resolver};
 use rustls::{ClientConfig, pki_types::ServerName};
 use std::{
     collections::BTreeMap,
@@ -29,6 +29,9 @@ use tokio_rustls::TlsConnector;
 
 /// The limit for the TLS handshake, whatever the call's own. It allows for a lost packet at 600 ms.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
+/// The limit for a whole attempt to connect.
+const ATTEMPT_TIMEOUT: Duration =
+    LOOKUP_TIMEOUT.saturating_add(CONNECT_TIMEOUT).saturating_add(HANDSHAKE_TIMEOUT);
 
 /// The TLS configuration for connecting to a node, and the name that its certificate must have.
 pub type PeerTlsFn = Arc<dyn Fn(u64) -> io::Result<(Arc<ClientConfig>, ServerName<'static>)> + Send + Sync>;
@@ -159,8 +162,9 @@ impl Network for TlsNetwork {
             round_trip => deadlines::for_distance(limit, round_trip),
         };
         let mut attempt = self.attempt(to, &node.raft, lane, connect_limit);
+        let patience = if lane == TrafficClass::OldAddress { ATTEMPT_TIMEOUT } else { connect_limit };
         let connecting = async { attempt.result.wait_for(Option::is_some).await.ok()?.clone() };
-        let Ok(Some(connected)) = timeout(connect_limit, connecting).await else {
+        let Ok(Some(connected)) = timeout(patience, connecting).await else {
             return Err(attempt.address.timed_out());
         };
 

@@ -461,3 +461,20 @@ async fn a_peer_that_refuses_is_found_at_another_address() {
     answers.send(vec![third.at]).unwrap();
     wait_until_reached(&net, TrafficClass::Entries).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_check_of_an_old_address_waits_for_a_slow_resolver() {
+    let pair = Pair::new().await;
+    let (net, answers) = client_with_resolver(&pair);
+    let there = NodeInfo { raft: "node-2.test:7002".into(), ..NodeInfo::default() };
+    let call = |lane, limit| net.call(2, &there, lane, Vec::new(), limit);
+
+    // The resolver answers only after an ordinary call with a longer limit has given up.
+    let ordinary = async {
+        let failed = call(TrafficClass::Forward, 2 * SHORT_TIMEOUT).await;
+        assert!(matches!(failed, Err(PeerCallError::Unreachable(_))), "{failed:?}");
+        answers.send(vec![pair.server_address]).unwrap();
+    };
+    let (check, ()) = tokio::join!(biased; call(TrafficClass::OldAddress, SHORT_TIMEOUT), ordinary);
+    assert_eq!(check, Ok(Vec::new()));
+}
