@@ -119,18 +119,7 @@ fn assert_reads_are_fresh(registry: &TestCluster, leader: u64) {
     }
 }
 
-/// 0.6.0 lacks these drills. Remove this check when the last release has them.
-fn assert_new_drills_are_refused(registry: &TestCluster, mix: &Mix) {
-    let node = if mix.minority == old_program() { 1 } else { 3 };
-    for kind in ["slow-disk", "stuck-link"] {
-        registry.wait_until("the drill is refused", || {
-            registry.try_admin(node, &["drill", kind]).1.contains("upgrade all voters first")
-        });
-    }
-    assert!(!registry.log().contains("a drill begins"), "{}", registry.log());
-}
-
-/// Each node is asked by the `namingo-admin` of the other release. With 0.6.0, one of the two lacks `--tld`.
+/// Each node is asked by the `namingo-admin` of the other release.
 fn assert_full_reports_work(registry: &TestCluster, mix: &Mix) {
     for (node, other_release) in [("1", &mix.minority), ("3", &mix.majority)] {
         let report = |options: &[&str]| {
@@ -141,17 +130,13 @@ fn assert_full_reports_work(registry: &TestCluster, mix: &Mix) {
         registry.wait_until("the report is written", || report(&[]).status.success());
 
         let limited = report(&["--tld", "example"]);
-        assert!(
-            !limited.status.success() && String::from_utf8_lossy(&limited.stderr).contains("--tld"),
-            "{limited:?}"
-        );
+        assert!(limited.status.success(), "{limited:?}");
     }
 }
 
 #[test]
 fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back() {
     with_both_mixes(|registry, mix, load| {
-        assert_new_drills_are_refused(registry, mix);
         assert_full_reports_work(registry, mix);
         for leader in [1, 3] {
             make_leader(registry, leader);
