@@ -44,6 +44,8 @@ pub enum JobError {
          will leave the zone; see docs/how-to/mail.md"
     )]
     NoMailServer(String),
+    #[error("the leader has not confirmed this node's address {0}; the log says why")]
+    AddressUnconfirmed(String),
 }
 
 impl JobError {

@@ -43,7 +43,6 @@ use crate::{
     random::{random, random_u128},
 };
 use config::{BootstrapManifest, ClusterFile, NodeBundle, OPERATOR, RepositoryConfig};
-use futures_util::FutureExt;
 use job::{Job, JobProgress, JobRegistry, JobSpec};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Refusal, Reply, SvTridGenerator, Unavailable,
@@ -58,7 +57,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::task::JoinSet;
+use tokio::{task::JoinSet, time::timeout};
 use tracing::Instrument;
 
 /// How often the leader checks whether it must advance the time or something is due. It does not back off, because the
@@ -68,6 +67,8 @@ const SCHEDULER: JobSpec =
     JobSpec { every: POLL_INTERVAL, retry: POLL_INTERVAL, retry_max: POLL_INTERVAL, ..JobSpec::DEFAULT };
 /// Longest time without a commit. Regular commits advance the state's time and show the nodes that the cluster works.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
+/// How long one run announces this node's address. It ends before the job's deadline.
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(50);
 
 #[derive(Clone)]
 pub struct Jobs {
@@ -158,11 +159,26 @@ impl Jobs {
         let mut job = self
             .job_registry
             .register("announce", JobSpec { retry_max: JobSpec::DEFAULT.retry, ..JobSpec::DEFAULT });
-        while job
-            .run(self.cluster.announce_address(&address, &listed).map(Ok::<(), JobError>))
-            .await
-            .is_none()
-        {
+
+        let applied = || self.cluster.store().applied();
+        loop {
+            let run = async {
+                let applied_before = applied();
+                let announcement = self.cluster.announce_address(&address, &listed);
+                let is_done = timeout(ANNOUNCE_TIMEOUT, announcement).await.is_ok();
+
+                // If nobody leads, nobody confirms the old address. That has its own alert, and is no failure of this job.
+                let has_leader = applied() > applied_before;
+                let members = self.cluster.status().members;
+                let has_moved = members.get(&self.cluster.id()).is_some_and(|own| own.raft != address);
+                if !is_done && (has_leader || has_moved) {
+                    return Err(JobError::AddressUnconfirmed(address.clone()));
+                }
+                Ok(is_done)
+            };
+            if job.run(run).await == Some(true) {
+                return;
+            }
             job.wait().await;
         }
     }
