@@ -226,3 +226,17 @@ async fn a_removal_is_checked_at_its_request_and_its_approval_but_not_once_it_is
     as_root(&node, "approval approve 1 --force").await;
     operator.run("cluster remove-node 2 --yes", 0).await;
 }
+
+#[tokio::test]
+async fn the_removal_of_a_voter_outdates_the_request_to_remove_another() {
+    let mut cluster = two_nodes();
+    cluster.membership.voters.insert(3);
+    cluster.membership.roles.insert(3, registry::cluster::node::NodeRole::Voter);
+    let node = Node::in_cluster(cluster, feature_level::NEWEST).await;
+    let operator = Administrator::of(&node).await;
+    operator.run("cluster remove-node 2 --yes", 4).await;
+    operator.run("cluster remove-node 3 --yes", 4).await;
+
+    as_root(&node, "approval approve 1").await;
+    assert_has(&run_on(&node, &["approval", "approve", "2"]).await.err, &["has changed since"]);
+}

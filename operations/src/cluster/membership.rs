@@ -1,9 +1,11 @@
 //! Adds and removes nodes, and revokes their certificates.
 
-use crate::{ApiError, ApiErrorKind, Context, Workflow, values::certificate::parse_fingerprint};
+use crate::{
+    ApiError, ApiErrorKind, Context, Workflow, api_error::superseded, values::certificate::parse_fingerprint,
+};
 use clap::Args;
 use registry::{
-    Command, CommandField, Refusal, Reply,
+    Command, CommandField, Feature, Refusal, Reply,
     cluster::{
         node::{self, NodeRole},
         quorum::VoterChange,
@@ -12,6 +14,10 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use storage::View;
+
+/// How often a removal is checked while other removals overtake it.
+const CHECKS_MAX: usize = 5;
 
 /// The role of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -77,6 +83,18 @@ pub struct RemoveNode {
 
 impl Workflow for RemoveNode {
     async fn execute(self, context: &Context) -> Result<NodeRemoved, ApiError> {
+        for _ in 0..CHECKS_MAX {
+            match self.check_and_remove(context).await {
+                Err(error) if error.reason == superseded().reason => {}
+                result => return result,
+            }
+        }
+        Err(superseded())
+    }
+}
+
+impl RemoveNode {
+    async fn check_and_remove(&self, context: &Context) -> Result<NodeRemoved, ApiError> {
         // This waits for a leader, so that the checks below see the cluster as the removal would.
         let view = context.view().await;
         let id = self.id;
@@ -85,15 +103,18 @@ impl Workflow for RemoveNode {
             true => no_leader(id, known.voters.len()),
             false => error,
         };
+        let view = view.map_err(explain)?;
 
         // A member that is marked: an earlier removal was not completed, or a second user has just approved it.
-        let is_marked = node::is_removed(&view.map_err(explain)?, id)?;
+        let is_marked = node::is_removed(&view, id)?;
         ensure_enough_voters(&known, id)?;
         // A mark can't be taken back, so this check must not keep a marked node in the cluster.
         if !is_marked && !self.force {
             ensure_working_majority(context, &known, id).await.map_err(explain)?;
         }
-        ensure_prepared(&known, id, self.accept)?;
+        let mut others_leaving = leaving_voters(&view, &known)?;
+        others_leaving.remove(&id);
+        ensure_prepared(&known, id, others_leaving.len(), self.accept)?;
 
         let is_member = known.roles.contains_key(&id);
         let role = known.role(context, id).await?;
@@ -108,7 +129,11 @@ impl Workflow for RemoveNode {
         }
 
         if !is_marked {
-            context.write(Command::NodeRemove(node::NodeRemove { id, role })).await.map_err(explain)?;
+            let mut remove = node::NodeRemove::new(id, role);
+            if known.voters.contains(&id) && !self.force && Feature::RemovalsSeeEachOther.is_on(&view)? {
+                remove.earlier_removals = Some(node::count_removals(&view)?);
+            }
+            context.write(Command::NodeRemove(remove)).await.map_err(explain)?;
         }
         if is_member {
             context.services().control.remove_node(id).await.map_err(|reason| {
@@ -262,12 +287,7 @@ pub(crate) async fn ensure_working_majority(
         return Err(no_leader(id, known.voters.len()));
     }
 
-    let view = context.view().await?;
-    for voter in &known.voters {
-        if node::is_removed(&view, *voter)? {
-            quorum.leaving.insert(*voter);
-        }
-    }
+    quorum.leaving.extend(leaving_voters(&context.view().await?, known)?);
 
     let Err(cause) = quorum.check(VoterChange::Remove(id)) else { return Ok(()) };
     let message = format!(
@@ -276,8 +296,24 @@ pub(crate) async fn ensure_working_majority(
     refused("no_working_majority", message)
 }
 
+/// The voters that are marked as removed, but are still members.
+fn leaving_voters(view: &View, known: &ClusterMembership) -> Result<BTreeSet<u64>, ApiError> {
+    let mut leaving = BTreeSet::new();
+    for voter in &known.voters {
+        if node::is_removed(view, *voter)? {
+            leaving.insert(*voter);
+        }
+    }
+    Ok(leaving)
+}
+
 /// Checks that a voter doesn't lead, and that the operator accepts the number of voters that remain.
-fn ensure_prepared(known: &ClusterMembership, id: u64, accept: bool) -> Result<(), ApiError> {
+fn ensure_prepared(
+    known: &ClusterMembership,
+    id: u64,
+    others_leaving: usize,
+    accept: bool,
+) -> Result<(), ApiError> {
     if !known.voters.contains(&id) {
         return Ok(());
     }
@@ -285,7 +321,7 @@ fn ensure_prepared(known: &ClusterMembership, id: u64, accept: bool) -> Result<(
         return refused("node_leads", leader_hint(id));
     }
 
-    let left = known.voters.len() - 1;
+    let left = known.voters.len() - 1 - others_leaving;
     if accept || (left > 1 && left % 2 == 1) {
         return Ok(());
     }
@@ -307,7 +343,7 @@ mod tests {
 
     fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<(), ApiError> {
         ensure_enough_voters(known, id)?;
-        ensure_prepared(known, id, accept)
+        ensure_prepared(known, id, 0, accept)
     }
 
     fn reason(voters: u64, id: u64, accept: bool) -> Option<String> {
@@ -322,6 +358,7 @@ mod tests {
         assert_eq!(reason(3, 2, false).as_deref(), Some("needs_yes"));
         assert_eq!(reason(5, 2, false).as_deref(), Some("needs_yes"));
         assert_eq!(reason(4, 2, false), None, "three are as good as four");
+        assert_eq!(ensure_prepared(&with_voters(4), 2, 1, false).unwrap_err().reason, "needs_yes");
         assert_eq!(reason(3, 7, false), None, "a learner");
         for voters in 2..=5 {
             assert_eq!(reason(voters, 2, true), None);

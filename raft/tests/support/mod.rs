@@ -354,7 +354,7 @@ impl Harness {
     /// Removes a node permanently, as an operator would.
     pub async fn remove(&self, id: u64, role: NodeRole) {
         let leader = self.leader().await;
-        let gone = self.submit(&leader, Command::NodeRemove(NodeRemove { id, role })).await;
+        let gone = self.submit(&leader, Command::NodeRemove(NodeRemove::new(id, role))).await;
         assert!(matches!(gone, Ok(Outcome::Done(_))), "{gone:?}");
         let deadline = Deadline::start();
         while let Err(reason) = leader.remove(id).await {

@@ -277,6 +277,9 @@ features! {
     SecretReplacementTimes = 8,
         "A requester's token and a destination's credentials note when they were replaced, which tells who knows them.";
 
+    RemovalsSeeEachOther = 8,
+        "The removal of a voter is checked again if another voter was removed meanwhile. Its request for approval is then \
+         outdated.";
     LastSignIn = 8, "The time of a user's last sign-in is kept after the session ends.";
     HistoryIdentity = 8,
         "Backups and the archived log say which history they continue, so a copied or rolled-back machine can't mix \

@@ -146,7 +146,7 @@ async fn requests_without_a_form_are_approved_in_the_panel() {
         Command::HostCreate(Box::new(host)),
         Command::DestinationSet(Box::new(destination)),
         Command::DestinationRemove(DestinationRemove { tld, channel: Channel::IcannApi }),
-        Command::NodeRemove(NodeRemove { id: 9, role: NodeRole::Edge }),
+        Command::NodeRemove(NodeRemove::new(9, NodeRole::Edge)),
         add_user("third", Role::Support, None),
         Command::ManualEntry(entry.clone()),
         Command::ManualEntryBatch(ManualEntryBatch { entries: vec![entry] }),

@@ -68,6 +68,18 @@ pub fn is_removed(db: &impl Read, id: u64) -> Result<bool, StorageError> {
     Ok(find(db, id)?.is_some_and(|node| node.state == NodeState::Removed))
 }
 
+/// How many nodes were removed, without the edges, which never vote.
+pub fn count_removals(db: &impl Read) -> Result<u64, StorageError> {
+    let mut count = 0;
+    for row in db.range(&NODE, ..) {
+        let (_, node) = row?;
+        if node.state == NodeState::Removed && node.role != NodeRole::Edge {
+            count += 1;
+        }
+    }
+    Ok(count)
+}
+
 /// Changes a node for the operator. An initial node gets its row here, with `role`. `if_removed` is the reason to
 /// refuse if the node was removed.
 fn update(

@@ -3,7 +3,7 @@
 use crate::fixture::*;
 use proptest::prelude::*;
 use registry::{
-    Command, Refusal, Reply,
+    Command, Outcome, Refusal, Reply,
     cluster::{
         node,
         node::{Node, NodeAllocate, NodeCertify, NodeRemove, NodeRole, NodeState},
@@ -17,7 +17,7 @@ pub fn allocate(role: NodeRole, at_least: u64) -> Command {
 }
 
 pub fn remove(id: u64) -> Command {
-    Command::NodeRemove(NodeRemove { id, role: NodeRole::Voter })
+    Command::NodeRemove(NodeRemove::new(id, NodeRole::Voter))
 }
 
 pub fn certify(id: u64, byte: u8) -> Command {
@@ -52,6 +52,22 @@ fn removed_initial_node_gets_a_row() {
     fixture.operate(remove(2));
     assert!(node::is_removed(&fixture.view(), 2).unwrap());
     assert!(!node::is_removed(&fixture.view(), 1).unwrap());
+}
+
+#[test]
+fn of_two_removals_that_were_checked_together_only_one_counts() {
+    let fixture = Fixture::new();
+    let checked = |id| {
+        let earlier_removals = Some(node::count_removals(&fixture.view()).unwrap());
+        Command::NodeRemove(NodeRemove { id, role: NodeRole::Voter, earlier_removals })
+    };
+    let [first, second] = [2, 3].map(checked);
+
+    fixture.operate(Command::NodeRemove(NodeRemove::new(9, NodeRole::Edge)));
+    fixture.operate(first);
+    assert_eq!(fixture.run(&operator(), second), Outcome::Superseded);
+    assert!(!node::is_removed(&fixture.view(), 3).unwrap());
+    fixture.operate(checked(3));
 }
 
 #[test]

@@ -86,7 +86,7 @@ impl Scenario {
             RenewNodeCertificate => {
                 vec![Command::NodeCertify(NodeCertify { id: 3, role: NodeRole::Voter, certificate: [6; 32] })]
             }
-            RemoveNode => vec![Command::NodeRemove(NodeRemove { id: 3, role: NodeRole::Voter })],
+            RemoveNode => vec![Command::NodeRemove(NodeRemove::new(3, NodeRole::Voter))],
         };
         self.operate(commands);
     }

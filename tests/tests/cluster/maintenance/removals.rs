@@ -2,7 +2,7 @@
 
 use super::{make_leader, spawn_with_disk_switches, spawn_with_wrong_clock, voter_sets, wait_for_output};
 use serde_json::json;
-use std::fs;
+use std::{fs, thread};
 use test_support::is_full_size;
 use tests::test_cluster::TestCluster;
 
@@ -43,4 +43,22 @@ fn a_healthy_voter_is_removed_beside_a_sick_one_only_by_force() {
     // No refusal has marked node 2, and the removal that repairs the cluster needs no force.
     assert!(wait_for_output(&registry, &["cluster", "remove-node", "3", "--yes"], "removed for ever"));
     assert_eq!(voter_sets(&registry, 1), json!([[1, 2]]));
+}
+
+#[test]
+#[ignore = "full size"]
+fn simultaneous_removals_leave_a_working_majority() {
+    let mut registry = TestCluster::start(5, 0);
+    make_leader(&registry, 1);
+    registry.kill(5);
+
+    // Any two of them are safe, but all three would leave node 1 with the dead node 5.
+    let remove = |id| registry.try_admin(1, &["cluster", "remove-node", id, "--yes"]);
+    let results = thread::scope(|scope| {
+        ["2", "3", "4"].map(|id| scope.spawn(move || remove(id))).map(|thread| thread.join().unwrap())
+    });
+
+    let refused = results.iter().filter(|(_, text)| text.contains("nothing could be written")).count();
+    assert!((1..=2).contains(&refused), "{results:?}");
+    registry.session(1, "alpha").register("still-written.example");
 }

@@ -206,7 +206,7 @@ impl<'a> Operator<'a> {
         // A repeat is refused, because the node is marked already.
         let role = self.world.lock().deployment.nodes[&id].role.into();
         let marked =
-            submit_patiently(self.world, leader.id(), Command::NodeRemove(NodeRemove { id, role })).await;
+            submit_patiently(self.world, leader.id(), Command::NodeRemove(NodeRemove::new(id, role))).await;
         marked.is_some() && matches!(group.spawn(async move { leader.remove(id).await }).await, Ok(Ok(())))
     }
 
