@@ -18,16 +18,7 @@ use config::{
     paths,
 };
 use registry::{Actor, Outcome, billing, view};
-use std::{
-    fs,
-    future::pending,
-    io, path,
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
-    time::Duration,
-};
+use std::{fs, future::pending, io, path, sync::Arc, time::Duration};
 use storage::{StorageError, View};
 use tokio::{
     sync::Notify,
@@ -35,11 +26,12 @@ use tokio::{
     time::{sleep, timeout},
 };
 
-/// How long a silent backup location can delay a start,
-const SILENCE_MAX: Duration = Duration::from_secs(5);
-/// and one that keeps answering, or has listed entries beyond the node's log.
+/// How long a backup location that never answers can delay a start. It allows for two dead resolvers of 5 s each, and
+/// for the handshakes with a distant store.
+const SILENCE_MAX: Duration = Duration::from_secs(15);
+/// The limit once it has answered. On a thin link, a single file takes longer than the first limit.
 const COMPARISON_MAX: Duration = Duration::from_secs(120);
-/// How often those entries are read again after a failure.
+/// How often the archive is read again after a failure.
 const RETRIES: usize = 3;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The folder in the node's directory in which the archive's newest state is built.
@@ -94,7 +86,6 @@ async fn compare(context: &StartContext<'_>, data: &NodeData) -> Result<Option<W
     let end = backup::log_end(&log).await?;
 
     let responses = Arc::new(Notify::new());
-    let is_behind = AtomicBool::new(false);
     let comparison = async {
         let name = name.clone();
         let responses = responses.clone();
@@ -104,27 +95,27 @@ async fn compare(context: &StartContext<'_>, data: &NodeData) -> Result<Option<W
         if !goes_on && !end.is_legacy() {
             return Ok(None);
         }
-        is_behind.store(goes_on, Ordering::Relaxed);
 
         let mut missing = backup::missing_writes(&location, &log, end).await;
         for _ in 0..RETRIES {
-            if goes_on && missing.is_err() {
+            if missing.is_err() {
                 sleep(POLL_INTERVAL).await;
                 missing = backup::missing_writes(&location, &log, end).await;
             }
         }
         Ok::<_, BackupError>(missing?.map(|missing| Wait::Found { location, missing }))
     };
-    // On a thin link, a single file takes longer than the silence that is allowed otherwise.
-    let silence = async {
-        while timeout(SILENCE_MAX, responses.notified()).await.is_ok() || is_behind.load(Ordering::Relaxed) {}
-    };
+    let late =
+        || Err(BackupError::Location { location: name.clone(), reason: "no response in time".to_owned() });
+    within_limits(Box::pin(comparison), &responses).await.unwrap_or_else(late)
+}
+
+/// `None` if the first response or the whole comparison takes too long.
+async fn within_limits<T>(comparison: impl Future<Output = T>, responses: &Notify) -> Option<T> {
     tokio::select! {
         biased;
-        result = Box::pin(comparison) => result,
-        _ = timeout(COMPARISON_MAX, silence) => {
-            Err(BackupError::Location { location: name.clone(), reason: "no response in time".to_owned() })
-        }
+        result = timeout(COMPARISON_MAX, comparison) => result.ok(),
+        Err(_) = timeout(SILENCE_MAX, responses.notified()) => None,
     }
 }
 
@@ -266,4 +257,27 @@ fn describe_state(archived: &View, own_end: u64) -> Result<String, StorageError>
         )
     };
     Ok(format!("Missing writes of registrars and staff: {count}.{}\n{invoices}\n", last.unwrap_or_default()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_location_is_waited_for_but_a_silent_one_is_not() {
+        for (case, listing_s, download_s, is_compared) in [
+            ("a dead resolver", 8, 0, true),
+            ("a thin link", 0, 30, true),
+            ("no answer", 20, 0, false),
+            ("a stalled download", 0, 130, false),
+        ] {
+            let responses = Notify::new();
+            let comparison = async {
+                sleep(Duration::from_secs(listing_s)).await;
+                responses.notify_one();
+                sleep(Duration::from_secs(download_s)).await;
+            };
+            assert_eq!(within_limits(comparison, &responses).await.is_some(), is_compared, "{case}");
+        }
+    }
 }

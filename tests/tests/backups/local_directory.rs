@@ -43,10 +43,9 @@ fn a_backup_whose_key_is_missing_is_not_verified_rather_than_damaged() {
 
 /// The archive has a node of version 0.2.0, whose clock stands at 14:00. It made a full backup at 12:00, and created the
 /// TLD `first` at 13:00 and `second` at 14:00.
-#[test]
-fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
+pub(super) fn start_0_2_0() -> TestCluster {
     let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("kept/backups/0.2.0.tar.gz");
-    let registry = TestCluster::start_with_data(1, 0, |dir| {
+    TestCluster::start_with_data(1, 0, |dir| {
         let unpacked = std::process::Command::new("tar").arg("xzf").arg(&archive).arg("-C").arg(dir).status();
         assert!(unpacked.unwrap().success());
         assert!(
@@ -57,7 +56,12 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
                 .unwrap()
                 .success()
         );
-    });
+    })
+}
+
+#[test]
+fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
+    let registry = start_0_2_0();
     let shell = Shell::new(&registry, Vec::new());
     // as 0.2.0 restored it
     assert_eq!(shell.restore("old", "")["digest"], "3e7e0720c7b85e97696025cfcef4d560");

@@ -11,6 +11,7 @@ mod local_directory;
 mod lost_files;
 mod rebuild;
 mod s3;
+mod slow_store;
 mod start_in_the_future;
 mod two_restores;
 
