@@ -21,11 +21,11 @@ pub enum JobError {
     Files(#[from] config::InitError),
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
-    #[error("{0:?}")]
+    #[error("{0}")]
     Rule(Box<RuleError>),
     #[error("{0}")]
     Refused(Box<Refusal>),
-    #[error("{0:?}")]
+    #[error("{0}")]
     UnexpectedOutcome(Box<Outcome>),
     #[error("{0} may have been carried out")]
     UnknownOutcome(SvTrid),

@@ -54,7 +54,7 @@ pub enum MailError {
     Delivery(#[from] DeliveryError),
     #[error(transparent)]
     Provider(#[from] std::sync::Arc<ProviderError>),
-    #[error("the mails can't be read: {0:?}")]
+    #[error("the mails can't be read: {0}")]
     Read(Box<RuleError>),
     #[error("a mail's result can't be recorded: {0}")]
     Record(String),

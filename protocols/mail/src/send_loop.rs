@@ -295,7 +295,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         self.read(move |view| match compose::prepare(view, &keys, &settings, &next) {
             Err(RuleError::Storage(error)) if !error.is_defect() => Err(error.into()),
             // This concerns one mail, which must not hold up the others.
-            Err(stop) => Ok(DraftOutcome::Unreadable(format!("{stop:?}"))),
+            Err(stop) => Ok(DraftOutcome::Unreadable(stop.to_string())),
             Ok(written) => Ok(written),
         })
         .await

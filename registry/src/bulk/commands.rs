@@ -35,7 +35,7 @@ use storage::{Read, StorageError};
 /// Why a job can't be planned now.
 #[derive(Debug, thiserror::Error)]
 pub enum PlanError {
-    #[error("{0:?}")]
+    #[error("{0}")]
     Rule(Box<RuleError>),
     #[error("{0}")]
     Seal(SealError),

@@ -10,6 +10,7 @@ use crate::{
     types::{authinfo::MinStrength, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
+use std::fmt;
 
 storage::compile_codec_once!(Outcome);
 
@@ -25,6 +26,19 @@ pub enum Outcome {
     Expired,
     /// The command was based on a state that has changed since. Never stored, never sent to clients.
     Superseded,
+}
+
+/// For the message of an error, so a success is one whose reply doesn't fit its command.
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Outcome::Done(_) => f.write_str("the command was carried out, but its reply is unexpected"),
+            Outcome::Refused(refusal) => write!(f, "{refusal}"),
+            Outcome::Internal => f.write_str("the command hit an internal error; see the node's log"),
+            Outcome::Expired => f.write_str("the command came too late to be carried out"),
+            Outcome::Superseded => f.write_str("the object changed meanwhile"),
+        }
+    }
 }
 
 /// The reply to a successful command. The order is replicated: append only.

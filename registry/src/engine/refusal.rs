@@ -615,12 +615,16 @@ refusals! {
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage
 /// error (the node stops, unless it is a defect).
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum RuleError {
+    #[error("{0}")]
     Refused(Refusal),
+    #[error("the object changed meanwhile")]
     Superseded,
     /// This object has an overdue task. It runs first, and then the rule starts again.
+    #[error("an overdue task must run first")]
     Overdue(TaskTarget),
+    #[error("{0}")]
     Storage(StorageError),
 }
 
