@@ -12,6 +12,7 @@ pub mod credential_table;
 mod credentials;
 mod custom_roles;
 pub mod known_credentials;
+pub mod overrides;
 mod panel_session;
 mod permission;
 mod request_credential;

@@ -39,6 +39,7 @@ pub use crate::billing::{
         open_account::AccountSet,
         payment::RecordPayment,
         reconcile_with_journal::Reconciliation,
+        shortfall::shortfalls,
     },
     payments::{
         accept_statement::BankAccept,

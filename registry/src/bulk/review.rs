@@ -10,7 +10,8 @@ use super::{
 use crate::{
     Actor, Command, ContactId, DomainName, HostId, RegistrarId, Timestamp,
     audit::history::{DomainLoss, losses},
-    billing::{Currency, Money},
+    auth::overrides::{self, Override},
+    billing::{self, Currency, Money},
     crypto::seal::{Keys, NONCE_BYTES},
     domain::{self, NameServers},
     engine::{
@@ -48,6 +49,10 @@ pub struct PlanReview {
     pub signed: u64,
     /// The delegated domains that would leave the zone.
     pub undelegated: BTreeSet<DomainName>,
+    /// What would stop a registrar, with the objects.
+    pub overrides: BTreeMap<Override, BTreeSet<String>>,
+    /// What each registrar that pays would then lack. Only staff may see it.
+    pub shortfalls: Vec<(RegistrarId, Money)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -85,6 +90,7 @@ pub fn review(
     let (mut tx, _) = apply::begin_dry_run(view, at)?;
     let at = Timestamp(tx.header().state_time);
     let mut fees: BTreeMap<Currency, i64> = BTreeMap::new();
+    let mut payers = BTreeSet::new();
     for ((position, (_, target)), index) in plan.into_iter().zip(view.header().index + 1..) {
         // Nothing that is sealed here leaves the draft.
         let nonce: fn() -> [u8; NONCE_BYTES] = || [0; NONCE_BYTES];
@@ -99,13 +105,17 @@ pub fn review(
             }
         };
 
+        let overridden = overrides::of_command(&tx, author, &change.command, at);
         let mut writer = JournalWriter::dry(index, at);
         let mut budget = scheduler::OVERDUE_MAX;
         let (left, refusal) =
             match change.execute(&mut tx, &mut writer, order, author, &position, &mut budget)? {
                 Execution::Done(reply, events) => {
                     tx.keep();
-                    review.count(&tx, order, &events, &mut fees)?;
+                    review.count(&tx, order, &events, &mut fees, &mut payers)?;
+                    for rule in overridden? {
+                        review.overrides.entry(rule).or_default().insert(position.object.clone());
+                    }
                     (unfinished(&reply), None)
                 }
                 Execution::Refused(refusal) => (Some(LeftReason::Refused), Some(refusal)),
@@ -118,6 +128,7 @@ pub fn review(
 
     let fees = fees.into_iter().map(|(currency, units)| Money { units, currency });
     review.fees = fees.filter(|money| money.units != 0).collect();
+    review.shortfalls = billing::shortfalls(&tx, payers)?;
     Ok(review)
 }
 
@@ -185,6 +196,7 @@ impl PlanReview {
         order: &BulkStart,
         events: &[Event],
         fees: &mut BTreeMap<Currency, i64>,
+        payers: &mut BTreeSet<(RegistrarId, Currency)>,
     ) -> Result<(), StorageError> {
         let mut verifies = false;
         for event in events {
@@ -198,6 +210,7 @@ impl PlanReview {
             match event {
                 Event::LedgerEntry(entry) => {
                     *fees.entry(entry.money.currency).or_default() -= entry.money.units;
+                    payers.extend(entry.payer());
                 }
                 Event::Case(_) => verifies = true,
                 Event::Domain { name, change: RecordChange::Updated { was, .. } } => {

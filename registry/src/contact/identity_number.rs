@@ -152,7 +152,7 @@ fn changes_organization(
 }
 
 /// Checks that an update doesn't turn a registrant that staff have approved into somebody else.
-pub(super) fn ensure_same_if_approved(
+pub(crate) fn ensure_same_if_approved(
     db: &impl Read,
     id: ContactId,
     old: &Contact,

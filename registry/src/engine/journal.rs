@@ -391,10 +391,14 @@ fn is_remembered(issued: Timestamp, now: Timestamp) -> bool {
 
 /// The outcome of a command, if it is still remembered.
 pub fn remembered(db: &impl Read, svtrid: &SvTrid) -> Result<Option<Outcome>, StorageError> {
+    Ok(remembered_row(db, svtrid)?.map(|row| row.outcome))
+}
+
+/// The row of a command, if its outcome is still remembered.
+pub fn remembered_row(db: &impl Read, svtrid: &SvTrid) -> Result<Option<JournalRow>, StorageError> {
     let Some(key) = db.get(&OUTCOME, svtrid)? else { return Ok(None) };
     let now = Timestamp(db.header().state_time);
-    let row = db.get(&JOURNAL, &key)?.filter(|row| is_remembered(row.issued, now));
-    Ok(row.map(|row| row.outcome))
+    Ok(db.get(&JOURNAL, &key)?.filter(|row| is_remembered(row.issued, now)))
 }
 
 /// Whether this state includes a recent command.

@@ -37,6 +37,10 @@ pub struct CommandPreview {
     /// The numbers of the registrars that would get a message.
     pub notices: Vec<RegistrarId>,
     pub losses: BTreeSet<(DomainName, DomainLoss)>,
+    /// What would stop a registrar, if the command is staff's.
+    pub overrides: Vec<auth::overrides::Override>,
+    /// What each registrar that pays would then lack. Only staff may see it.
+    pub shortfalls: Vec<(RegistrarId, Money)>,
 }
 
 /// What a command would take from a domain.
@@ -122,6 +126,7 @@ impl PreviewDraft {
             tld::pause_after_outage(&mut self.tx, &mut writer, last)?;
         }
         let parties = self.parties(by, command)?;
+        let overrides = auth::overrides::of_command(&self.tx, by, command, writer.at());
 
         // Reserving money posts no ledger entry, so it is found by comparing before and after.
         let held_before = self.held(&parties)?;
@@ -145,6 +150,8 @@ impl PreviewDraft {
             reserved: self.held(&parties)?.into_iter().filter_map(difference).collect(),
             notices: Vec::new(),
             losses: BTreeSet::new(),
+            overrides: Vec::new(),
+            shortfalls: Vec::new(),
         };
 
         for event in events {
@@ -157,6 +164,14 @@ impl PreviewDraft {
                 Event::Broadcast { to, .. } => found.notices.extend(to),
                 other => found.objects.extend(diff_event(&self.tx, &other)?),
             }
+        }
+
+        if matches!(found.outcome, Outcome::Done(_)) {
+            found.overrides = overrides?;
+            let holds = found.reserved.iter().filter(|(_, money)| money.units > 0);
+            let holders = holds.map(|(registrar, money)| (*registrar, money.currency));
+            let payers = found.entries.iter().filter_map(LedgerEntry::payer);
+            found.shortfalls = billing::shortfalls(&self.tx, payers.chain(holders))?;
         }
 
         // the rows of the draft get other keys when they are really written

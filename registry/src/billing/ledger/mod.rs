@@ -8,3 +8,4 @@ pub(crate) mod manual_entry;
 pub(crate) mod open_account;
 pub(crate) mod payment;
 pub(crate) mod reconcile_with_journal;
+pub(crate) mod shortfall;

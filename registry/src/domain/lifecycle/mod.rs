@@ -123,7 +123,7 @@ impl Domain {
     }
 
     /// Whether a delete frees the name at once: it waits for approval, or is in its add grace period.
-    pub(super) fn is_new(&self, at: Timestamp) -> bool {
+    pub(crate) fn is_new(&self, at: Timestamp) -> bool {
         self.pending_create().is_some()
             || self.open_graces(at).any(|grace| grace.service == BillableService::Create)
     }

@@ -5,11 +5,11 @@
 use crate::{
     DomainName, RuleError, TaskName, Timestamp,
     billing::{EarlyAccess, LaunchPhase},
-    domain::{Domain, find_effective},
+    domain::{Domain, find_effective, last_purge},
     engine::{
         rule::RuleContext,
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
-        tables::{DOMAIN, RELEASED_LABEL},
+        tables::{DOMAIN, JOURNAL, RELEASED_LABEL},
     },
     idn,
     tld::{self, NameLocation, Tld},
@@ -91,6 +91,27 @@ fn drop_fee_from(tld: &Tld, name: &DomainName, released: Timestamp, at: Timestam
     // Applications don't race, and their price is agreed in advance.
     let is_application = tld.policy.phase_for(name.label(), at).is_some_and(LaunchPhase::takes_applications);
     (at < steps.until() && !is_application).then_some(steps)
+}
+
+/// Whether a step of a free name's drop fee has ended while the name was reserved. The steps count from the purge, so
+/// unreserving it at `at` doesn't begin them again.
+pub fn has_missed_drop_fee(
+    db: &View,
+    tld: &Tld,
+    name: &DomainName,
+    at: Timestamp,
+) -> Result<bool, StorageError> {
+    let Some(fee) = &tld.policy.drop_fee else { return Ok(false) };
+    let Some(key) = last_purge(db, name)? else { return Ok(false) };
+    let Some(purge) = db.get(&JOURNAL, &key)? else { return Ok(false) };
+    let Some(entry) = tld::label_entry(db, tld, name)? else { return Ok(false) };
+    if entry.kind.is_none() || db.has(&DOMAIN, name)? {
+        return Ok(false);
+    }
+
+    let steps = fee.starting_at(purge.due.unwrap_or(purge.at));
+    let reserved = entry.since.max(steps.from);
+    Ok(reserved < steps.until() && steps.step_end(reserved) <= at)
 }
 
 /// The names of a TLD whose release is remembered. They may be registered again.
