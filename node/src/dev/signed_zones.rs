@@ -56,6 +56,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
         address: format!("127.0.0.1:{port}"),
         behind_signer,
         public: false,
+        extra_addresses: None,
     };
     let name = PROVIDER.to_owned();
     let servers = vec![server(signer, false), server(validator, true)];

@@ -1,5 +1,6 @@
 //! The DNS providers that receive the zones.
 
+use super::provider_servers::{ProviderServer, parse_servers};
 use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Workflow,
     auth::password_hasher::{no_keys, random},
@@ -8,25 +9,11 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use clap::Args;
 use registry::{
     Command, DomainName,
-    zone::{self, OwnKey, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm},
+    zone::{self, OwnKey, ProviderSet, TSIG_SECRET_LEN, TsigAlgorithm},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-
-/// A server that is notified of new serials.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct ProviderServer {
-    /// Address and port.
-    pub address: String,
-    /// Whether it gets the zone from a signer.
-    #[serde(default)]
-    pub behind_signer: bool,
-    /// Whether it is a public server, and so never the validator. It implies `behind_signer`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub public: bool,
-}
 
 /// Adds a DNS provider. Unless it brings its own TSIG key, one is generated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -79,7 +66,7 @@ impl ProviderKey {
 impl Workflow for AddProvider {
     async fn execute(self, context: &Context) -> Result<ProviderAdded, ApiError> {
         let services = context.services();
-        let secondaries = parse_secondaries(&self.servers)?;
+        let secondaries = parse_servers(&self.servers, &[])?;
 
         let generated: [u8; TSIG_SECRET_LEN] = random()?;
         let (own_key, secret) = self.key.as_ref().map(ProviderKey::parse).transpose()?.unzip();
@@ -137,8 +124,12 @@ pub struct UpdateProvider {
 }
 
 impl Mutation for UpdateProvider {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let secondaries = parse_secondaries(&self.servers)?;
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let providers = zone::providers(&context.view().await?)?;
+        let old = providers.into_iter().find(|(name, _)| *name == self.name);
+        let old_servers = old.map(|(_, provider)| provider.secondaries).unwrap_or_default();
+
+        let secondaries = parse_servers(&self.servers, &old_servers)?;
         let zones = self.zones.as_deref().map(parse_zones).transpose()?;
         let set = ProviderSet { name: self.name, secondaries, zones, ..ProviderSet::default() };
         Ok(Prepared::new(Command::ProviderSet(set)))
@@ -167,11 +158,6 @@ pub struct ListProviders {}
 
 impl Query for ListProviders {
     async fn run(self, context: &Context) -> Result<Vec<ProviderView>, ApiError> {
-        let server = |secondary: Secondary| ProviderServer {
-            address: secondary.at.to_string(),
-            behind_signer: secondary.behind_signer,
-            public: secondary.public,
-        };
         let providers = zone::providers(&context.view().await?)?.into_iter();
         Ok(providers
             .map(|(name, found)| ProviderView {
@@ -179,7 +165,7 @@ impl Query for ListProviders {
                 zones: found.zones.iter().map(ToString::to_string).collect(),
                 name,
                 created: DateTime(found.created),
-                servers: found.secondaries.into_iter().map(server).collect(),
+                servers: found.secondaries.into_iter().map(ProviderServer::from).collect(),
             })
             .collect())
     }
@@ -196,17 +182,6 @@ pub struct ProviderView {
     /// The zones that it may transfer; none: all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub zones: Vec<String>,
-}
-
-fn parse_secondaries(servers: &[ProviderServer]) -> Result<Vec<Secondary>, ApiError> {
-    let read = |server: &ProviderServer| {
-        Ok(Secondary {
-            at: super::parse_address(&server.address)?,
-            behind_signer: server.behind_signer || server.public,
-            public: server.public,
-        })
-    };
-    servers.iter().map(read).collect()
 }
 
 fn parse_zones(names: &[String]) -> Result<Vec<DomainName>, ApiError> {

@@ -68,14 +68,18 @@ words! {
 }
 
 /// A server that is notified of each new serial.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Secondary {
+    /// Its first address, which identifies it and gets NOTIFY.
     pub at: SocketAddr,
     /// Whether it gets the zone from a signer, which uses its own serials.
     pub behind_signer: bool,
     /// Whether it is a public server behind a signer, and so never the validator.
     #[serde(with = "storage::Since::<5>")]
     pub public: bool,
+    /// The other addresses on which it answers. With anycast, several servers have the same one.
+    #[serde(with = "storage::Since::<8>")]
+    pub extra_addresses: Vec<SocketAddr>,
 }
 
 /// Adds a provider, or replaces the servers of an existing one.

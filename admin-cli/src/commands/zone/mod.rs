@@ -126,6 +126,7 @@ pub enum ProviderCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin zone provider add quay --server 192.0.2.1:53 --server 192.0.2.2:53\n  \
         namingo-admin zone provider add own --server 192.0.2.1:53 --secondary 192.0.2.53:53\n  \
+        namingo-admin zone provider add quay --server 192.0.2.1:53 --extra-address 192.0.2.1=2001:db8::1\n  \
         namingo-admin zone provider add signer --server 192.0.2.9:53 --behind-signer 192.0.2.1:53\n  \
         namingo-admin zone provider add pier --key-name xfr.pier.example --secret-file pier.secret --zone example")]
     Add {
@@ -151,7 +152,12 @@ pub enum ProviderCommand {
         name: String,
     },
     /// Replace all servers of a provider.
-    #[command(after_long_help = "Example:\n  namingo-admin zone provider update quay --server 192.0.2.3:53")]
+    ///
+    /// A server that remains keeps its extra addresses, unless --extra-address gives it others. With that option and no
+    /// servers, all servers remain.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin zone provider update quay --server 192.0.2.3:53\n  \
+        namingo-admin zone provider update quay --extra-address 192.0.2.3=2001:db8::3")]
     #[command(alias = "change")]
     Update {
         #[command(flatten)]
@@ -178,6 +184,10 @@ pub struct ProviderArgs {
     /// A public server that takes the signed zones. Unlike the first --behind-signer, it is never the validator
     #[arg(long, value_name = "ADDRESS:PORT")]
     secondary: Vec<String>,
+    /// Other addresses of the server whose first address is SERVER, separated by commas. Ports are optional. SERVER=none
+    /// removes them. It needs feature level 8
+    #[arg(long, value_name = "SERVER=ADDRESS")]
+    extra_address: Vec<String>,
     /// Limit the provider to this zone. Repeat it for several
     #[arg(long, value_name = "ZONE")]
     zone: Vec<String>,
@@ -372,11 +382,53 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
 impl ProviderArgs {
     fn servers(&self) -> Vec<ProviderServer> {
         let server = |behind_signer: bool, public: bool| {
-            move |address: &String| ProviderServer { address: address.clone(), behind_signer, public }
+            move |address: &String| ProviderServer {
+                address: address.clone(),
+                behind_signer,
+                public,
+                extra_addresses: None,
+            }
         };
         let direct = self.server.iter().map(server(false, false));
         let behind = self.behind_signer.iter().map(server(true, false));
         direct.chain(behind).chain(self.secondary.iter().map(server(true, true))).collect()
+    }
+
+    /// The servers after an update.
+    async fn updated_servers(&self, client: &Client) -> Result<Vec<ProviderServer>, CliError> {
+        let mut servers = self.servers();
+        if servers.is_empty() && !self.extra_address.is_empty() {
+            let providers = client.call(&ListProviders {}).await?;
+            let present = providers.into_iter().filter(|it| it.name == self.name).flat_map(|it| it.servers);
+            servers.extend(present.map(|server| ProviderServer { extra_addresses: None, ..server }));
+        }
+        self.with_extra_addresses(servers)
+    }
+
+    fn with_extra_addresses(
+        &self,
+        mut servers: Vec<ProviderServer>,
+    ) -> Result<Vec<ProviderServer>, CliError> {
+        for option in &self.extra_address {
+            let invalid = |reason: &str| CliError::Usage(format!("--extra-address {option}: {reason}"));
+            let (first, addresses) = option
+                .split_once('=')
+                .ok_or_else(|| invalid("name the server too, as in 192.0.2.1=2001:db8::1"))?;
+
+            let mut named = servers.iter_mut().filter(|server| server.is_named_by(first));
+            let server = named.next().ok_or_else(|| {
+                invalid(&format!("{} has no server {first}; name a server by its first address", self.name))
+            })?;
+            if named.next().is_some() {
+                return Err(invalid(&format!("several servers have the address {first}; add the port")));
+            }
+
+            let extra = server.extra_addresses.get_or_insert_default();
+            if addresses != "none" {
+                extra.extend(addresses.split(',').map(str::to_owned));
+            }
+        }
+        Ok(servers)
     }
 }
 
@@ -392,7 +444,7 @@ impl ProviderCommand {
                     secret: Secret::new(secret),
                 });
                 let add = AddProvider {
-                    servers: provider.servers(),
+                    servers: provider.with_extra_addresses(provider.servers())?,
                     name: provider.name,
                     key,
                     zones: provider.zone,
@@ -414,7 +466,8 @@ impl ProviderCommand {
             ProviderCommand::Update { provider, all_zones } => {
                 // An empty list means all zones, so it is sent only if that was asked for.
                 let zones = (all_zones || !provider.zone.is_empty()).then(|| provider.zone.clone());
-                let change = UpdateProvider { servers: provider.servers(), name: provider.name, zones };
+                let servers = provider.updated_servers(client).await?;
+                let change = UpdateProvider { servers, name: provider.name, zones };
                 let receipt = client.call(&change).await?;
                 CommandOutput::receipt(&receipt, &format!("{} has these servers now", change.name))
             }
@@ -466,6 +519,17 @@ async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, C
     let mut text = String::new();
     for provider in &providers {
         text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
+        for server in &provider.servers {
+            if let Some(extra) = &server.extra_addresses {
+                let _ = writeln!(
+                    text,
+                    "{} of {} also answers at: {}",
+                    server.address,
+                    provider.name,
+                    extra.join(", ")
+                );
+            }
+        }
         if !provider.zones.is_empty() {
             let zones: Vec<_> = provider.zones.iter().map(|zone| both_forms(zone)).collect();
             let _ = writeln!(text, "{} is limited to: {}", provider.name, zones.join(", "));

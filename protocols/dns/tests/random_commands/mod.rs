@@ -183,7 +183,8 @@ impl Registrar {
     }
 
     pub fn add_secondary(&mut self, at: std::net::SocketAddr) {
-        let secondaries = vec![zone::Secondary { at, behind_signer: false, public: false }];
+        let secondaries =
+            vec![zone::Secondary { at, behind_signer: false, public: false, extra_addresses: Vec::new() }];
         let set = ProviderSet { name: PROVIDER.into(), secret: None, secondaries, ..ProviderSet::default() };
         assert!(matches!(self.replicate(Command::ProviderSet(set), Actor::System), Outcome::Done(_)));
     }
