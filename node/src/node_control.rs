@@ -182,6 +182,7 @@ impl NodeControl for NodeController {
             zone: secondary.zone.to_string(),
             provider: secondary.provider,
             address: secondary.at.to_string(),
+            extra_address_of: secondary.extra_address_of.map(|at| at.to_string()),
             behind_signer: secondary.behind_signer,
             signed: secondary.is_signed,
             serial: secondary.serial,

@@ -24,7 +24,8 @@ impl SecondaryView {
         let feeds_others = |server: &SecondaryView| {
             servers.iter().any(|other| other.behind_signer && other.provider == server.provider)
         };
-        let direct = || servers.iter().filter(|server| !server.behind_signer);
+        let direct =
+            || servers.iter().filter(|server| !server.behind_signer && server.extra_address_of.is_none());
         direct().find(|server| feeds_others(server)).or_else(|| direct().find(|server| server.signed))
     }
 

@@ -118,6 +118,9 @@ pub struct SecondaryView {
     pub zone: String,
     pub provider: String,
     pub address: String,
+    /// The server's first address, if `address` is an extra one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extra_address_of: Option<String>,
     pub behind_signer: bool,
     /// Whether it serves a signed zone, whose serials are the signer's.
     #[serde(default)]

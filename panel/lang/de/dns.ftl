@@ -58,6 +58,7 @@ dns-provider = Anbieter
 dns-server-unknown = Unbekannt
 dns-server-current = Aktuell
 dns-server-behind = { $n } s im Rückstand
+dns-server-extra = Weitere Adresse von { $server }
 dns-server-failing = Gestört
 delegation-subtitle = Nicht zuständige Nameserver, defektes DNSSEC und abgelehnte CDS-Einträge
 delegation-title = Delegierungsprüfung

@@ -58,6 +58,7 @@ dns-provider = Provider
 dns-server-unknown = Unknown
 dns-server-current = Up to date
 dns-server-behind = { $n } s behind
+dns-server-extra = Extra address of { $server }
 dns-server-failing = Failing
 delegation-subtitle = Lame name servers, broken DNSSEC and refused CDS records
 delegation-title = Delegation check

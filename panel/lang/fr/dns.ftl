@@ -58,6 +58,7 @@ dns-provider = Prestataire
 dns-server-unknown = Inconnu
 dns-server-current = À jour
 dns-server-behind = { $n } s de retard
+dns-server-extra = Autre adresse de { $server }
 dns-server-failing = En échec
 delegation-subtitle = Serveurs de noms défaillants, DNSSEC rompu et enregistrements CDS refusés
 delegation-title = Vérification de la délégation

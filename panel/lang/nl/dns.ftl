@@ -58,6 +58,7 @@ dns-provider = Aanbieder
 dns-server-unknown = Onbekend
 dns-server-current = Actueel
 dns-server-behind = { $n } s achter
+dns-server-extra = Extra adres van { $server }
 dns-server-failing = Storing
 delegation-subtitle = Niet-werkende nameservers, defecte DNSSEC en geweigerde CDS-records
 delegation-title = Delegatiecontrole

@@ -41,6 +41,8 @@ pub struct SecondaryStatus {
     pub zone: DomainName,
     pub provider: String,
     pub at: SocketAddr,
+    /// The server's first address, if `at` is an extra one.
+    pub extra_address_of: Option<SocketAddr>,
     pub behind_signer: bool,
     /// Whether it serves a signed zone, whose serials are the signer's.
     pub is_signed: bool,
@@ -86,6 +88,7 @@ impl SampleMismatch {
             zone: self.zone.clone(),
             provider: "-".into(),
             at: self.at,
+            extra_address_of: None,
             behind_signer: self.is_signed,
             is_signed: self.is_signed,
             serial: Some(self.serial),
@@ -165,13 +168,21 @@ impl SecondaryMonitor {
         let mut states = self.states();
         let mut old = std::mem::take(&mut *states);
         for (provider, found) in zone::providers(view)? {
-            for secondary in &found.secondaries {
+            // Each address once, although several servers may have the same anycast address.
+            let mut addresses = BTreeMap::new();
+            for server in &found.secondaries {
+                addresses.insert(server.at, server);
+                addresses.extend(server.extra_addresses.iter().map(|at| (*at, server)));
+            }
+
+            for (at, server) in addresses {
                 for (zone, serial) in
                     serials.iter().filter(|(zone, _)| zone.as_ref().is_none_or(|zone| found.serves(zone)))
                 {
-                    let target = Target { zone: zone.clone(), provider: provider.clone(), at: secondary.at };
+                    let target = Target { zone: zone.clone(), provider: provider.clone(), at };
                     let mut state = old.remove(&target).unwrap_or_else(|| SecondaryState::new(now));
-                    state.behind_signer = secondary.behind_signer;
+                    state.behind_signer = server.behind_signer;
+                    state.extra_address_of = if at == server.at { None } else { Some(server.at) };
                     state.set_serial(*serial, now);
                     states.insert(target, state);
                 }
@@ -224,9 +235,13 @@ impl Notifier {
         let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
         let messages = self.messages(&view, is_leader).map_err(io::Error::other)?;
         drop(view);
-        for (message, to) in messages {
-            if let Err(cause) = self.sockets.send(&message, to).await {
-                debug!(service = "dns", %to, %cause, "a message could not be sent");
+        for (message, target) in messages {
+            let sent = self.sockets.send(&message, target.at).await;
+            if let Some(state) = self.monitor.states().get_mut(&target) {
+                state.has_route = sent.is_ok();
+            }
+            if let Err(cause) = sent {
+                debug!(service = "dns", to = %target.at, %cause, "a message could not be sent");
             }
         }
         self.listen().await;
@@ -234,7 +249,7 @@ impl Notifier {
     }
 
     /// The messages to send now.
-    fn messages(&mut self, view: &View, is_leader: bool) -> Result<Vec<(Vec<u8>, SocketAddr)>, StorageError> {
+    fn messages(&mut self, view: &View, is_leader: bool) -> Result<Vec<(Vec<u8>, Target)>, StorageError> {
         let now = Instant::now();
         let context = &self.context;
         let revision = Some(self.tables.revision(view)?);
@@ -283,7 +298,7 @@ impl Notifier {
             let key = context.keys.ring(view)?.key_of(&target.provider);
             let id = random_id();
             if let Some(message) = messages::build(id, &served.soa(), &request, key) {
-                messages.push((message, target.at));
+                messages.push((message, target.clone()));
                 self.pending.insert(
                     id,
                     PendingRequest { target, request, expected, sent: now, serial: served.serial() },

@@ -144,8 +144,10 @@ fn server_row(ctx: &RequestContext, server: &SecondaryView) -> Vec<Cell> {
         (None, None) if server.unchecked => Inline::Muted(ctx.t("dns-server-unknown")),
         (None, None) => Inline::ok(ctx.t("dns-server-current")),
     };
+    let owner = server.extra_address_of.clone();
+    let owner = owner.map(|first| Inline::Muted(ctx.t_args("dns-server-extra", &[("server", first.into())])));
     vec![
-        Inline::Code(server.address.clone()).into(),
+        Line::from(Inline::Code(server.address.clone())).and(owner).into(),
         server.provider.clone().into(),
         server.serial.map(|serial| serial.to_string()).unwrap_or_default().into(),
         Line::from(state).and(server.error.clone().map(Inline::Muted)).into(),

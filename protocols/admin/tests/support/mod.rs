@@ -102,6 +102,7 @@ fn secondary(address: &str, behind_s: Option<u64>, error: Option<&str>) -> Secon
         zone: "example".into(),
         provider: "quay".into(),
         address: address.into(),
+        extra_address_of: None,
         behind_signer: false,
         serial: Some(1_800_000_000),
         behind_s,

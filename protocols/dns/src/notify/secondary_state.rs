@@ -31,6 +31,8 @@ const QUERY_DELAYS: [Duration; 4] = [
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// The longest pause between NOTIFY messages that get no response, so that a server catches up as soon as it is back.
 const SILENT_PAUSE_MAX: Duration = Duration::from_secs(1);
+/// The longest pause between queries to an extra address that isn't current. No response to a NOTIFY shows that it is back.
+const EXTRA_ADDRESS_PAUSE_MAX: Duration = Duration::from_secs(5);
 /// How often a server that responds is notified of a new catalog, since it may not use catalogs at all.
 const CATALOG_NOTIFIES: u32 = 3;
 
@@ -59,6 +61,10 @@ struct Goal {
 #[derive(Clone, Debug)]
 pub(super) struct SecondaryState {
     pub behind_signer: bool,
+    /// The server's first address, if this is an extra one. Only the first gets NOTIFY.
+    pub extra_address_of: Option<SocketAddr>,
+    /// Whether this node could send its last message.
+    pub has_route: bool,
     wanted: Option<u32>,
     goal: Option<Goal>,
     /// When the oldest version was published that the server is not known to have.
@@ -82,6 +88,8 @@ impl SecondaryState {
     pub fn new(now: Instant) -> SecondaryState {
         SecondaryState {
             behind_signer: false,
+            extra_address_of: None,
+            has_route: true,
             wanted: None,
             goal: None,
             behind_since: None,
@@ -126,7 +134,7 @@ impl SecondaryState {
     pub fn notify_due(&mut self, is_catalog: bool, now: Instant) -> Option<Request> {
         let repeats =
             if is_catalog { self.notifies_sent < CATALOG_NOTIFIES } else { self.behind_since.is_some() };
-        if now < self.next_notify || (self.is_notified && !repeats) {
+        if self.extra_address_of.is_some() || now < self.next_notify || (self.is_notified && !repeats) {
             return None;
         }
         let steps = if self.behind_signer { &NOTIFY_DELAYS_BEHIND_SIGNER[1..] } else { &NOTIFY_DELAYS[..] };
@@ -147,7 +155,8 @@ impl SecondaryState {
             let previous = self.behind_since.and(self.previous);
             self.goal = Some(Goal { serial, previous, probes: probes()?, has_soa: false, superseded: None });
         }
-        self.next_query = now + backoff(&QUERY_DELAYS[1..], self.queries_sent);
+        let longest = if self.extra_address_of.is_some() { EXTRA_ADDRESS_PAUSE_MAX } else { PAUSE_MAX };
+        self.next_query = now + backoff(&QUERY_DELAYS[1..], self.queries_sent).min(longest);
         self.queries_sent = self.queries_sent.saturating_add(1);
         let probes = self.goal.iter().flat_map(|goal| &goal.probes.queries).cloned().map(Request::Probe);
         Ok([Request::Soa].into_iter().chain(probes).collect())
@@ -239,13 +248,17 @@ impl SecondaryState {
         (self.goal, self.queries_sent) = (None, 0);
     }
 
-    /// `None` for a catalog.
+    /// `None` for a catalog, and for an extra address that this node can't ask, for example because it has no IPv6.
     pub fn status(&self, target: &Target, now: Instant) -> Option<SecondaryStatus> {
+        if self.extra_address_of.is_some() && !self.has_route {
+            return None;
+        }
         let notify_error = self.notify_error.as_ref().filter(|_| self.behind_since.is_some());
         Some(SecondaryStatus {
             zone: target.zone.clone()?,
             provider: target.provider.clone(),
             at: target.at,
+            extra_address_of: self.extra_address_of,
             behind_signer: self.behind_signer,
             is_signed: self.is_signed,
             serial: self.serial,
@@ -271,6 +284,21 @@ fn backoff(steps: &[Duration], attempts: u32) -> Duration {
 mod tests {
     use super::{super::freshness_probe::Probe, *};
     use domain::base::iana::Rtype;
+
+    #[test]
+    fn an_extra_address_gets_no_notify_and_is_not_blamed_for_a_missing_route() {
+        let now = Instant::now();
+        let at = "[2001:db8::1]:53".parse().unwrap();
+        let target = Target { zone: registry::view::parse_name("example").ok(), provider: "quay".into(), at };
+        let mut first = SecondaryState { has_route: false, ..SecondaryState::new(now) };
+        first.set_serial(1, now);
+        let mut extra = SecondaryState { extra_address_of: "192.0.2.1:53".parse().ok(), ..first.clone() };
+
+        assert!(first.notify_due(false, now).is_some() && first.status(&target, now).is_some());
+        assert!(extra.notify_due(false, now).is_none() && extra.status(&target, now).is_none());
+        extra.has_route = true;
+        assert!(extra.status(&target, now).is_some());
+    }
 
     /// A server, and a zone in which each version adds a domain.
     struct Simulation {

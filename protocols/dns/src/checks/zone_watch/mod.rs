@@ -69,6 +69,8 @@ pub struct WatchedZone {
     row: JournalKey,
     dns: DnsPolicy,
     servers: Vec<(Role, SocketAddr)>,
+    /// The other addresses of `servers`. They may be anycast.
+    extra_addresses: Vec<(Role, SocketAddr)>,
     sample: Vec<DomainName>,
     /// Set if the registry has the parent zone: its DS records for this one, and their TTL.
     own_parent: Option<(Vec<Ds>, u32)>,
@@ -114,13 +116,16 @@ impl ZoneWatch {
             let Some(published) = zone::by_name(view, &name)? else { continue };
 
             let mut servers = Vec::new();
+            let mut extra_addresses = Vec::new();
             for (_, provider) in providers.iter().filter(|(_, provider)| provider.serves(&name)) {
                 let signs = provider.secondaries.iter().any(|server| server.behind_signer);
                 let direct = if signs { Role::Signer } else { Role::Secondary };
                 let role = |behind_signer| if behind_signer { Role::BehindSigner } else { direct };
-                servers.extend(
-                    provider.secondaries.iter().map(|server| (role(server.behind_signer), server.at)),
-                );
+                for server in &provider.secondaries {
+                    servers.push((role(server.behind_signer), server.at));
+                    // A signer isn't down as long as it answers at its first address.
+                    extra_addresses.extend(server.extra_addresses.iter().map(|at| (role(signs), *at)));
+                }
             }
 
             let mut own_parent = None;
@@ -138,7 +143,17 @@ impl ZoneWatch {
             let follows_cds = own_parent.is_some() && tld.policy.parent_ds == ParentDs::Cds;
             let row = tld.row;
             let dns = published.dns;
-            zones.push(WatchedZone { name, row, dns, servers, sample, own_parent, follows_cds, memory });
+            zones.push(WatchedZone {
+                name,
+                row,
+                dns,
+                servers,
+                extra_addresses,
+                sample,
+                own_parent,
+                follows_cds,
+                memory,
+            });
         }
 
         lock(&self.zones).retain(|name, _| zones.iter().any(|zone| zone.name == *name));
@@ -175,6 +190,7 @@ impl ZoneWatch {
     /// The providers' servers and the public ones, and whether the resolver has answered for all of those.
     async fn servers(&self, zone: &WatchedZone) -> (BTreeMap<SocketAddr, Role>, bool) {
         let mut servers = zone.servers.clone();
+        servers.extend(zone.extra_addresses.iter().copied());
         let mut is_complete = true;
         // naming a resolver is what allows queries to addresses that no provider lists
         if self.client.settings.resolver.is_some() {
