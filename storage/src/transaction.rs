@@ -4,7 +4,7 @@
 //! against it. A transaction on a [`View`] ([`View::draft`]) shows the result of a change without making it.
 
 use crate::{
-    Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View,
+    ChangedRows, Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View,
     cache::rows::RowCache,
     codec,
     lock_ignoring_poison::lock,
@@ -81,6 +81,24 @@ impl Tx {
     pub fn keep(&mut self) {
         self.writes.keep();
         self.savepoint = Savepoint::of(&self.header);
+    }
+
+    /// The rows that differ from what they were at the last [`Tx::keep`].
+    ///
+    /// # Errors
+    /// An old value can't be read.
+    pub fn changed_rows(&self) -> Result<ChangedRows, StorageError> {
+        ChangedRows::new(&self.source(), &self.writes)
+    }
+
+    /// A draft that has the new values of `rows`. It is for reading: its header and digest are still those of `view`.
+    ///
+    /// # Errors
+    /// As [`Tx::insert`].
+    pub fn with_rows(view: &View, rows: &ChangedRows) -> Result<Tx, StorageError> {
+        let mut tx = view.draft();
+        rows.write_to(&mut tx.writes, &tx.layers.state_file.catalog)?;
+        Ok(tx)
     }
 
     /// The active memtable with what was written.

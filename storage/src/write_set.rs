@@ -110,6 +110,16 @@ impl WriteSet {
         self.undo_log.push(UndoRecord { position, key, previous });
     }
 
+    /// Each slot and key that was written since the savepoint, with what this set had for it then.
+    pub(crate) fn replaced(&self) -> BTreeMap<(usize, &RowKey), Option<&Value>> {
+        let mut replaced = BTreeMap::new();
+        for UndoRecord { position, key, previous } in &self.undo_log {
+            let (slot, _) = &self.tables[usize::from(*position)];
+            replaced.entry((*slot, key)).or_insert(previous.as_ref());
+        }
+        replaced
+    }
+
     /// Sets the savepoint.
     pub(crate) fn keep(&mut self) {
         self.undo_log.clear();

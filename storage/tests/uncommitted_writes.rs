@@ -2,7 +2,7 @@
 
 use proptest::{collection::vec, prelude::*};
 use std::{collections::BTreeMap, sync::Arc};
-use storage::{Index, Read, Store, Table, Tx, codec::LEVEL, verify_digest};
+use storage::{ChangedRow, Index, Read, Store, Table, Tx, codec::LEVEL, verify_digest};
 
 const ROWS: Table<u8, u64> = Table::new(1, "rows");
 const KEYS: Index<u8> = Index::new(2, "keys");
@@ -34,6 +34,17 @@ fn assert_matches_model(tx: &Tx, model: &BTreeMap<u8, u64>) {
         tx.keys(&KEYS, ..).map(Result::unwrap).collect::<Vec<_>>(),
         model.keys().copied().collect::<Vec<_>>()
     );
+}
+
+fn assert_lists_changes(tx: &Tx, kept: &BTreeMap<u8, u64>, now: &BTreeMap<u8, u64>) {
+    let row = |key| ChangedRow { key, before: kept.get(&key).copied(), after: now.get(&key).copied() };
+    let expected: Vec<_> = (0..12u8).map(row).filter(|row| row.before != row.after).collect();
+    let changed = tx.changed_rows().unwrap();
+    assert_eq!(changed.of(&ROWS).unwrap(), expected);
+
+    let added_or_removed = expected.iter().filter(|row| row.before.is_none() || row.after.is_none());
+    let keys = changed.of_index(&KEYS).unwrap();
+    assert!(keys.iter().map(|row| row.key).eq(added_or_removed.map(|row| row.key)));
 }
 
 proptest! {
@@ -74,6 +85,7 @@ proptest! {
                     }
                 }
                 assert_matches_model(&tx, &now);
+                assert_lists_changes(&tx, &kept, &now);
             }
             kept = now;
             tx.commit(n as u64 + 1, Arc::from([].as_slice()));

@@ -61,7 +61,7 @@ words! {
 /// A maintenance with its next task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MaintenanceRow {
-    item: Maintenance,
+    pub item: Maintenance,
     due: Timestamp,
     /// The message to send then. `None`: it has ended, and the row is removed then.
     next: Option<MaintenanceEvent>,

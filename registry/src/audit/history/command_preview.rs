@@ -20,13 +20,16 @@ use crate::{
     view::paged_lists,
 };
 use std::collections::BTreeSet;
-use storage::{Read, StorageError, Tx, View};
+use storage::{ChangedRows, Read, StorageError, Tx, View};
 
 /// The effects that a command would have.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommandPreview {
     pub outcome: Outcome,
     pub objects: Vec<ObjectDiff>,
+    /// All that it would write, including records without a history. Rows hold secrets, so they are never shown as
+    /// they are.
+    pub rows: ChangedRows,
     /// What would be charged, and what would be refunded.
     pub charges: Vec<Payment>,
     pub refunds: Vec<Payment>,
@@ -96,7 +99,7 @@ impl PreviewDraft {
     }
 
     /// The state after the commands so far.
-    pub fn state(&self) -> &impl Read {
+    pub fn state(&self) -> &Tx {
         &self.tx
     }
 
@@ -133,6 +136,7 @@ impl PreviewDraft {
 
         let (outcome, events) =
             apply::execute(&mut self.tx, &mut writer, by, command, billing::post_charges, approval_mode)?;
+        let rows = self.tx.changed_rows()?;
         self.tx.keep();
 
         let difference = |(registrar, after): (RegistrarId, Money)| {
@@ -144,6 +148,7 @@ impl PreviewDraft {
         let mut found = CommandPreview {
             outcome,
             objects: Vec::new(),
+            rows,
             charges: Vec::new(),
             refunds: Vec::new(),
             entries: Vec::new(),
