@@ -6,7 +6,8 @@ use crate::{
     operation::with_valid_reason,
 };
 use registry::{
-    Actor, Command, Freshness, Outcome, Refusal, Reply, Request, SvTrid, Timestamp, Unavailable,
+    Actor, Command, Freshness, Outcome, RecordVersion, Refusal, Reply, Request, SvTrid, Timestamp,
+    Unavailable,
     auth::{self, Permission, RequestCredential, User},
     contact::IdentityCheck,
 };
@@ -202,18 +203,21 @@ impl Context {
 
     /// Executes a command in the user's name, or stores it for approval: see [`SubmittedCommand::approval`].
     pub(crate) async fn submit_or_store(&self, prepared: Prepared) -> Result<SubmittedCommand, ApiError> {
-        self.execute_or_store(&prepared.issuer(&self.actor)?, prepared.command).await
+        // A dry run saves nothing, so it can't take a change back.
+        let version = if self.is_dry_run() { None } else { prepared.record_version };
+        self.execute_or_store(&prepared.issuer(&self.actor)?, prepared.command, version).await
     }
 
     /// Like [`Context::submit`], for one step of a workflow.
     pub(crate) async fn write(&self, command: Command) -> Result<SubmittedCommand, ApiError> {
-        self.execute_or_store(&self.actor, command).await?.executed()
+        self.execute_or_store(&self.actor, command, None).await?.executed()
     }
 
     async fn execute_or_store(
         &self,
         actor: &Actor,
         mut command: Command,
+        version: Option<RecordVersion>,
     ) -> Result<SubmittedCommand, ApiError> {
         if IdentityCheck::is_needed(&self.services.backend.view(Freshness::Local).await?, &command)? {
             IdentityCheck::attach(&self.view().await?, &self.services.keys, &mut command)?;
@@ -223,11 +227,11 @@ impl Context {
         warnings.extend(crate::auth::step_after_approval(&view, &command));
         drop(view);
 
-        let (svtrid, reply) = match self.execute(actor, command.clone()).await {
+        let (svtrid, reply) = match self.execute(actor, command.clone().if_unchanged(version)).await {
             Err(error)
                 if error.refusal.as_deref().is_some_and(|refusal| can_await_approval(&command, refusal)) =>
             {
-                self.execute(actor, approval_request(command.clone())).await?
+                self.execute(actor, approval_request(command.clone()).if_unchanged(version)).await?
             }
             result => result?,
         };

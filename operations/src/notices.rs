@@ -112,7 +112,7 @@ impl Mutation for UpdateMaintenance {
             url: self.url.as_deref().map_or(old.url, normalize_url),
             tlds: self.tlds.map_or(Ok(old.tlds), |names| find_tlds(&view, &names))?,
         };
-        Ok(Prepared::new(Command::MaintenanceSet(Box::new(MaintenanceSet { id: Some(id), plan }))))
+        Prepared::based_on(&view, Command::MaintenanceSet(Box::new(MaintenanceSet { id: Some(id), plan })))
     }
 }
 

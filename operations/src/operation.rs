@@ -2,10 +2,11 @@
 
 use crate::{ApiError, ApiErrorKind, Context};
 use bytes::Bytes;
-use registry::{Actor, Command, Reply, SvTrid, auth::Permission};
+use registry::{Actor, Command, RecordVersion, Reply, SvTrid, auth::Permission};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{future::Future, io};
+use storage::View;
 use tokio::sync::mpsc;
 
 /// A request that staff can send. The struct is the request's body. Only the catalog implements this trait.
@@ -63,6 +64,7 @@ pub struct Prepared {
     /// For the journal, and for the registrars that are notified; may be empty.
     pub reason: String,
     requires_reason: bool,
+    pub(crate) record_version: Option<RecordVersion>,
 }
 
 impl Prepared {
@@ -70,13 +72,20 @@ impl Prepared {
         Prepared::with_optional_reason(command, String::new())
     }
 
+    /// A command that carries a whole record, of which a part was read from `view`. It fails if the record changes
+    /// meanwhile.
+    pub(crate) fn based_on(view: &View, command: Command) -> Result<Prepared, ApiError> {
+        let record_version = RecordVersion::for_log(view, &command)?;
+        Ok(Prepared { record_version, ..Prepared::new(command) })
+    }
+
     /// A command that [`Context::submit`] accepts only with a reason.
     pub fn with_reason(command: Command, reason: String) -> Prepared {
-        Prepared { command, reason, requires_reason: true }
+        Prepared { command, reason, requires_reason: true, record_version: None }
     }
 
     pub fn with_optional_reason(command: Command, reason: String) -> Prepared {
-        Prepared { command, reason, requires_reason: false }
+        Prepared { command, reason, requires_reason: false, record_version: None }
     }
 
     /// `actor` with the reason of this command.

@@ -117,6 +117,11 @@ impl<B: Backend> DynBackend for B {
 
 /// The monthly reports count commands over every interface.
 async fn count_command(backend: &impl Backend, command: &Command, by: &Actor) {
+    // The registrar API has other conditions, and counts its requests itself.
+    let command = match command {
+        Command::Conditional(it) if it.record_version.is_some() || it.bulk.is_some() => &*it.command,
+        other => other,
+    };
     if let Some(counter) = Counter::of(command)
         && let Ok(view) = Backend::view(backend, Freshness::Local).await
     {

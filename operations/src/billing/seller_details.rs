@@ -1,7 +1,7 @@
 //! The registry's own details for invoices, and its approval thresholds.
 
 use super::parse_amount::{parse_amount, parse_currency};
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, api_error::superseded};
 use registry::{
     Command,
     billing::{self, Currency, Decimal, Money, VatAt},
@@ -11,7 +11,8 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use serde_json::{Map, Value};
+use storage::{Read, View};
 
 /// Shows the seller's details for invoices. The reply is null until they are set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -20,9 +21,21 @@ pub struct ShowSeller {}
 
 impl Query for ShowSeller {
     async fn run(self, context: &Context) -> Result<Option<SetSeller>, ApiError> {
+        SetSeller::load(&context.view().await?)
+    }
+}
+
+impl SetSeller {
+    /// The same request, which fails unless the stored details still equal `read`.
+    #[must_use]
+    pub fn based_on(self, read: &SetSeller) -> SetSeller {
+        SetSeller { based_on: serde_json::json!(read).as_object().cloned(), ..self }
+    }
+
+    fn load(view: &View) -> Result<Option<SetSeller>, ApiError> {
         let rate = |(from, rate): (_, u16)| (DateTime(from), format!("{}.{:02}", rate / 100, rate % 100));
         let alone = |(currency, units)| Money { units, currency }.to_string();
-        Ok(context.view().await?.get(&SELLER, &0)?.map(|seller| SetSeller {
+        Ok(view.get(&SELLER, &0)?.map(|seller| SetSeller {
             name: seller.name,
             street: seller.address.street,
             postal_code: seller.address.postal_code,
@@ -38,6 +51,7 @@ impl Query for ShowSeller {
             currency: seller.currency.map(|currency| currency.to_string()),
             bank_accounts: (!seller.bank_accounts.is_empty())
                 .then(|| seller.bank_accounts.into_iter().map(BankAccountView::from).collect()),
+            based_on: None,
         }))
     }
 }
@@ -83,6 +97,9 @@ pub struct SetSeller {
     /// Where registrars pay, at most one for each currency. If this is left out, the accounts stay as they are.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bank_accounts: Option<Vec<BankAccountView>>,
+    /// The details as you read them before your edit. If they have changed since, the request fails with `superseded`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub based_on: Option<Map<String, Value>>,
 }
 
 /// A bank account of the seller.
@@ -137,15 +154,29 @@ impl Default for SetSeller {
             payment_days: default_payment_days(),
             currency: None,
             bank_accounts: None,
+            based_on: None,
         }
     }
 }
 
 impl Mutation for SetSeller {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let view = context.view().await?;
+        if let Some(read) = self.based_on {
+            let read: SetSeller = serde_json::from_value(Value::Object(read)).map_err(|error| {
+                ApiError::bad_request(
+                    "based_on",
+                    format!("based_on must have the details as you read them: {error}"),
+                )
+            })?;
+            if read != SetSeller::load(&view)?.unwrap_or_default() {
+                return Err(superseded());
+            }
+        }
+
         let bank_accounts = match self.bank_accounts {
             Some(accounts) => accounts.into_iter().map(BankAccountView::parse).collect::<Result<_, _>>()?,
-            None => context.view().await?.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default(),
+            None => view.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default(),
         };
 
         let rate = |(from, percent): (DateTime, String)| {
@@ -179,7 +210,7 @@ impl Mutation for SetSeller {
             currency: self.currency.as_deref().map(parse_currency).transpose()?,
             bank_accounts,
         };
-        Ok(Prepared::new(Command::SellerSet(Box::new(billing::SellerSet { seller }))))
+        Prepared::based_on(&view, Command::SellerSet(Box::new(billing::SellerSet { seller })))
     }
 }
 

@@ -101,6 +101,7 @@ impl DestinationCredentials {
 
 /// A destination while it is being changed.
 struct Draft {
+    view: View,
     tld: DomainName,
     channel: Channel,
     endpoint: Option<Endpoint>,
@@ -119,11 +120,11 @@ impl Draft {
             &tld,
             channel,
         )?;
-        Ok(Draft { tld, channel, endpoint, credentials })
+        Ok(Draft { view, tld, channel, endpoint, credentials })
     }
 
     fn prepare(self, context: &Context, endpoint: Endpoint) -> Result<Prepared, ApiError> {
-        let Draft { tld, channel, credentials, .. } = self;
+        let Draft { view, tld, channel, credentials, .. } = self;
         let json = Zeroizing::new(serde_json::to_vec(&credentials).unwrap_or_default());
         if json.len() > SECRET_BYTES_MAX {
             return Err(ApiError::bad_request("too_large", "the private keys are larger than 64 KiB"));
@@ -133,7 +134,7 @@ impl Draft {
         let sealed =
             sealed_values::seal(services.keys.for_repository(&services.repository), &key, random()?, &json);
         let set = DestinationSet { tld, channel, endpoint, credentials: sealed.map_err(|_| no_keys())? };
-        Ok(Prepared::new(Command::DestinationSet(Box::new(set))))
+        Prepared::based_on(&view, Command::DestinationSet(Box::new(set)))
     }
 }
 

@@ -1,6 +1,6 @@
 //! The registry's name, colour and logo.
 
-use crate::{ApiError, Context, Query, Workflow};
+use crate::{ApiError, Context, Prepared, Query, Workflow};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use registry::{
@@ -41,7 +41,8 @@ pub struct UpdateBranding {
 
 impl Workflow for UpdateBranding {
     async fn execute(self, context: &Context) -> Result<BrandingView, ApiError> {
-        let old = if self.reset { Branding::default() } else { Branding::load(&context.view().await?)? };
+        let view = context.view().await?;
+        let old = if self.reset { Branding::default() } else { Branding::load(&view)? };
         let logo = self.logo.map(|text| {
             let logo = STANDARD.decode(text).ok().and_then(Logo::from_bytes);
             logo.ok_or_else(|| {
@@ -55,7 +56,11 @@ impl Workflow for UpdateBranding {
             color: color.or(old.color),
             logo: logo.transpose()?.or(old.logo),
         };
-        context.write(Command::BrandingSet(Box::new(BrandingSet { branding: branding.clone() }))).await?;
+        let command = Command::BrandingSet(Box::new(BrandingSet { branding: branding.clone() }));
+        let prepared = Prepared::based_on(&view, command)?;
+        drop(view);
+
+        context.submit(prepared).await?;
         Ok(branding.into())
     }
 }

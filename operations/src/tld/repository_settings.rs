@@ -11,6 +11,7 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use storage::View;
 
 /// Shows the settings for verification, disclosure and retention that apply to all TLDs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -74,23 +75,31 @@ pub struct UpdateSettings {
 
 impl Workflow for UpdateSettings {
     async fn execute(self, context: &Context) -> Result<SettingsView, ApiError> {
-        let settings = self.settings(context).await?;
+        let view = context.view().await?;
+        let settings = self.settings(&view)?;
         let reply = settings_view(&settings);
-        context.write(Command::SettingsSet(Box::new(repository_settings::SettingsSet { settings }))).await?;
+        let prepared = replace_settings(&view, settings)?;
+        drop(view);
+
+        context.submit(prepared).await?;
         Ok(reply)
     }
 }
 
 impl Mutation for UpdateSettings {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let set = repository_settings::SettingsSet { settings: self.settings(context).await? };
-        Ok(Prepared::new(Command::SettingsSet(Box::new(set))))
+        let view = context.view().await?;
+        replace_settings(&view, self.settings(&view)?)
     }
 }
 
+fn replace_settings(view: &View, settings: RepositorySettings) -> Result<Prepared, ApiError> {
+    Prepared::based_on(view, Command::SettingsSet(Box::new(repository_settings::SettingsSet { settings })))
+}
+
 impl UpdateSettings {
-    async fn settings(self, context: &Context) -> Result<RepositorySettings, ApiError> {
-        let old = repository_settings::load(&context.view().await?)?.settings;
+    fn settings(self, view: &View) -> Result<RepositorySettings, ApiError> {
+        let old = repository_settings::load(view)?.settings;
         let domains =
             self.mail_domains.map(|all| all.iter().map(|one| one.to_ascii_lowercase().into()).collect());
         Ok(RepositorySettings {

@@ -131,6 +131,7 @@ impl Call {
                 revision: revision.filter(|_| !self.is_dry_run),
                 creates_hosts: true,
                 bulk: None,
+                record_version: None,
             }));
 
             let svtrid = self.activity().svtrid;

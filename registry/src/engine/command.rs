@@ -2,6 +2,7 @@
 
 mod family;
 mod macros;
+pub(crate) mod record_version;
 
 pub use family::CommandFamily;
 

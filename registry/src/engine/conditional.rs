@@ -1,11 +1,11 @@
 //! A registrar's command with the conditions of its HTTP request: an idempotency key, and the revision of its object.
-//! Anybody's command can also name the bulk action that it is part of.
+//! Anybody's command can also name the bulk action that it is part of, and the version of the record that it edits.
 //!
 //! If a condition fails, the outcome is `Superseded`, which leaves no trace. The accepting node then reads the newer
 //! state, and replays the first result, builds the command again, or reports the failed precondition.
 
 use crate::{
-    Command, DomainName, Feature, HostId, ObjectId, Refusal, Reply, RuleError,
+    Command, DomainName, Feature, HostId, ObjectId, RecordVersion, Refusal, Reply, RuleError,
     audit::history::ObjectKind,
     contact, domain,
     engine::{
@@ -34,6 +34,25 @@ pub struct Conditional {
     /// The number of the bulk action that it is part of, for its journal row.
     #[serde(with = "storage::Since::<5>")]
     pub bulk: Option<u64>,
+    #[serde(with = "storage::Since::<8>")]
+    pub record_version: Option<RecordVersion>,
+}
+
+impl Conditional {
+    /// A command with the conditions that it has so far.
+    pub(crate) fn around(command: Command) -> Conditional {
+        match command {
+            Command::Conditional(conditional) => *conditional,
+            other => Conditional {
+                command: Box::new(other),
+                key: None,
+                revision: None,
+                creates_hosts: false,
+                bulk: None,
+                record_version: None,
+            },
+        }
+    }
 }
 
 /// The journal row that last changed a domain, a host or a contact.
@@ -73,14 +92,7 @@ impl Command {
         if bulk.is_none() {
             return self;
         }
-        let command = Box::new(self);
-        Command::Conditional(Box::new(Conditional {
-            command,
-            key: None,
-            revision: None,
-            creates_hosts: false,
-            bulk,
-        }))
+        Command::Conditional(Box::new(Conditional { bulk, ..Conditional::around(self) }))
     }
 
     /// The number of the bulk action that the command is part of.
@@ -112,7 +124,7 @@ impl Rule for Conditional {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let registrar = ctx.by.registrar().ok_or(Refusal::SponsorRequired);
-        if self.bulk.is_none() {
+        if self.bulk.is_none() && self.record_version.is_none() {
             registrar.clone()?;
         }
         ctx.bulk = self.bulk;
@@ -125,6 +137,9 @@ impl Rule for Conditional {
         if let Some(revision) = self.revision
             && !revision.is_current(ctx, &rule.object())?
         {
+            return Err(RuleError::Superseded);
+        }
+        if self.record_version.is_some() && self.record_version != RecordVersion::of(&*ctx, &self.command)? {
             return Err(RuleError::Superseded);
         }
 

@@ -287,6 +287,9 @@ features! {
     WritesCarryCredentials = 8,
         "A write is refused if its session, certificate or network has ended when it is applied. A freeze or a suspension \
          ends EPP sessions for good, also on a node that was cut off meanwhile.";
+    RecordVersions = 8,
+        "An edit is not applied if its record has changed since it was read. A request for approval of a destination is \
+         outdated by another change of that destination.";
     AuthInfoChecksVariants = 8,
         "The registrant's page gives no authInfo for a domain whose variant is disputed, is locked by the registry, or has \
          a new registrant.";

@@ -4,7 +4,7 @@ use crate::output::{
     columns::{KeyValues, or_dash},
     result::{CliError, CommandOutput},
 };
-use admin::Client;
+use admin::{CallError, Client};
 use clap::Args;
 use operations::{BankAccountView, DateTime, SetSeller, ShowSeller};
 
@@ -66,7 +66,8 @@ pub struct SellerArgs {
 impl SellerArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let is_query = self == SellerArgs::default();
-        let seller = self.apply_to(client.call(&ShowSeller {}).await?.unwrap_or_default())?;
+        let old = client.call(&ShowSeller {}).await?.unwrap_or_default();
+        let seller = self.apply_to(old.clone())?;
         if seller.street.is_empty()
             || [&seller.name, &seller.city, &seller.country].iter().any(|text| text.is_empty())
         {
@@ -77,7 +78,15 @@ impl SellerArgs {
         if is_query {
             return CommandOutput::new(&seller, render(&seller));
         }
-        let receipt = client.call(&seller).await?;
+
+        let request = seller.clone().based_on(&old);
+        let receipt = match client.call(&request).await {
+            // A node of 0.7.0 can't check it, and has changed nothing.
+            Err(CallError::Failed(error)) if error.message.contains("unknown field `based_on`") => {
+                client.call(&seller).await?
+            }
+            result => result?,
+        };
         CommandOutput::new(&receipt, format!("{}changed (svTRID {})", render(&seller), receipt.svtrid))
     }
 
@@ -115,6 +124,7 @@ impl SellerArgs {
             payment_days: self.payment_days.unwrap_or(old.payment_days),
             currency: edited(self.currency, old.currency),
             bank_accounts,
+            based_on: None,
         })
     }
 }

@@ -187,6 +187,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
         payment_days: terms.payment_days.unwrap_or(old.payment_days),
         currency: input.currency.unwrap_or(old.currency).map(code),
         bank_accounts,
+        based_on: None,
     };
 
     preview::propose(&ctx, seller, Dialog::new(ctx.t("billing-seller"), ctx.t("save"), "/seller"), Some(page))

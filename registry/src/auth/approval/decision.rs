@@ -4,7 +4,7 @@ use super::{
     Approval, ApprovalDecision, access_reduction, by_number, change_fingerprint::fingerprint, not_found,
 };
 use crate::{
-    auth, billing,
+    RecordVersion, auth, billing,
     crypto::keys,
     engine::{
         command::Command,
@@ -74,6 +74,8 @@ impl Rule for ApprovalGrant {
 
         let rule = command.rule().ok_or(Refusal::NothingToDo)?;
         let stale = || invalid(self.number, "was planned on what has changed since: plan it again");
+        let has_record_changed =
+            old.record_version.is_some() && old.record_version != RecordVersion::of(&*ctx, &command)?;
         let planned = ctx.on_behalf_of(&old.author, |ctx| {
             auth::ensure_permitted(ctx, ctx.by, &command, ctx.at)?;
             rule.epochs()
@@ -87,7 +89,7 @@ impl Rule for ApprovalGrant {
             planned.map_err(|stop| if matches!(stop, RuleError::Superseded) { stale() } else { stop })?;
 
         // The approval holds only for the effects that the command had when it was planned.
-        if !only_reduces_access && fingerprint(ctx)? != old.fingerprint {
+        if !only_reduces_access && (has_record_changed || fingerprint(ctx)? != old.fingerprint) {
             return Err(stale());
         }
 

@@ -23,7 +23,7 @@ pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
 
 use crate::{
-    CommandKind, DAY_MS,
+    CommandKind, DAY_MS, RecordVersion,
     engine::{
         actor::Actor,
         command::Command,
@@ -64,6 +64,9 @@ pub struct Approval {
     /// The number of the bulk action that the command is part of.
     #[serde(with = "storage::Since::<5>")]
     pub bulk: Option<u64>,
+    /// The fingerprint is made from events, so it misses a record whose changes have none.
+    #[serde(with = "storage::Since::<8>")]
+    pub record_version: Option<RecordVersion>,
 }
 
 impl Record for Approval {}

@@ -4,7 +4,7 @@ use super::{
     Approval, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint, pending,
 };
 use crate::{
-    DAY_MS, Feature, HOUR_MS,
+    DAY_MS, Feature, HOUR_MS, RecordVersion,
     auth::{
         self,
         sign_in::{self, UserMail},
@@ -102,6 +102,7 @@ impl Rule for ApprovalRequest {
             decision: None,
             summary: Vec::new(),
             bulk: ctx.bulk,
+            record_version: RecordVersion::for_log(&*ctx, &self.command)?,
         };
         ctx.insert(&APPROVAL, &number, &new)?;
 

@@ -26,6 +26,7 @@ pub fn keyed(text: &str, command: Command) -> Command {
         revision: None,
         creates_hosts: true,
         bulk: None,
+        record_version: None,
     }))
 }
 
@@ -87,6 +88,7 @@ fn delete_as_it_is(fixture: &Fixture) -> Command {
         revision: Some(Revision::new(&view, ObjectKind::Domain, "a.example", row).unwrap()),
         creates_hosts: false,
         bulk: None,
+        record_version: None,
     }))
 }
 
