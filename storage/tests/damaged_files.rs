@@ -25,13 +25,15 @@ const PAGE: usize = 4096;
 struct SharedFile {
     file: Arc<dyn DiskFile>,
     read_fault: Arc<OnceLock<fn() -> io::Error>>,
+    /// Where a sector is unreadable.
+    bad_sector: Arc<OnceLock<u64>>,
 }
 
 impl SharedFile {
     fn new(bytes: &[u8]) -> SharedFile {
         let file = SimDisk::new().open(STATE_FILE).unwrap();
         file.write(0, bytes).unwrap();
-        SharedFile { file, read_fault: Arc::default() }
+        SharedFile { file, read_fault: Arc::default(), bad_sector: Arc::default() }
     }
 
     fn bytes(&self) -> Vec<u8> {
@@ -57,6 +59,9 @@ impl DiskFile for SharedFile {
         self.file.size()
     }
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        if self.bad_sector.get().is_some_and(|at| (offset..offset + out.len() as u64).contains(at)) {
+            return Err(rustix::io::Errno::IO.into());
+        }
         self.read_fault.get().map_or_else(|| self.file.read(offset, out), |fault| Err(fault()))
     }
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
@@ -261,6 +266,46 @@ fn the_scrub_finds_damage_in_every_page_behind_the_cache() {
 }
 
 #[test]
+fn the_scrub_reads_neighbours_together() {
+    let store = SharedFile::new(&files(3)[0]).store().unwrap();
+    while store.applied() < STRIDE {
+        flush_more(&store).unwrap();
+    }
+    let mut reads = 0;
+    let mut count = |progress: storage::ScrubProgress| {
+        reads = progress.reads;
+        true
+    };
+    let pages = store.scrub(&mut count).unwrap().unwrap().bytes / PAGE as u64;
+    assert!(reads <= pages / 4, "{reads} reads for {pages} pages");
+}
+
+#[test]
+fn a_bad_sector_is_damage_only_in_a_page_that_is_in_use() {
+    let [sound, _] = files(3);
+    let pages = pages_in_use(&sound).unwrap();
+    let last = pages.iter().map(|page| page.offset).max().unwrap();
+    for at in (0..=last).step_by(PAGE) {
+        let file = SharedFile::new(&sound);
+        let store = file.store().unwrap();
+        file.bad_sector.set(at).unwrap();
+
+        let end = |page: &Page| page.offset + page.used_bytes.next_power_of_two() as u64;
+        let used = pages.iter().find(|page| (page.offset..end(page)).contains(&at));
+        match (used, store.scrub(&mut |_| true)) {
+            (None, Ok(_)) => {}
+            (Some(page), Err(error)) if error.is_damage() => {
+                assert!(
+                    error.to_string().contains(&format!("byte {} is unreadable", page.offset)),
+                    "{error}"
+                );
+            }
+            other => panic!("byte {at}: {other:?}"),
+        }
+    }
+}
+
+#[test]
 fn the_scrub_reads_from_the_device() {
     const EXT4: u32 = 0xef53;
     let device_bytes = || -> Option<u64> {
@@ -286,7 +331,7 @@ fn a_scrub_reads_one_commit_while_flushes_continue_and_can_be_cancelled() {
         let report = store.scrub(&mut |_| store.applied() == STRIDE || flush_more(&store).is_ok());
         assert_eq!(report.unwrap().unwrap().rows, KEYS / STRIDE * 3 + 1);
         assert_eq!(store.scrub(&mut |_| true).unwrap().unwrap().rows, KEYS + 1);
-        assert_eq!(store.scrub(&mut |bytes| bytes < 20_000).unwrap(), None);
+        assert_eq!(store.scrub(&mut |progress| progress.bytes < 20_000).unwrap(), None);
     }
 }
 

@@ -15,7 +15,7 @@ mod verified_file;
 
 pub(crate) use database::{Database, FileLimits};
 pub use page_walk::{Page, PageKind, pages_in_use};
-pub use scrub::ScrubReport;
+pub use scrub::{ScrubProgress, ScrubReport};
 pub(crate) use table_reader::{FileCursor, FileTable};
 pub(crate) use table_writer::TableWriter;
 pub use verified_file::is_inside_state_file;

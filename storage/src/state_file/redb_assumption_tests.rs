@@ -4,7 +4,7 @@ use super::{
     Database, FileLimits, NEW_FILE, Page, PageKind, STATE_FILE, begin_write,
     block_format::ENTRY_BYTES_MAX,
     database::open_redb,
-    page_walk::walk,
+    page_walk::{self, walk},
     redb_format::{FileHeader, HEADER_BYTES, PAGE_BYTES, PagePointer, TreePage},
     verified_file::VerifiedFile,
 };
@@ -13,6 +13,7 @@ use redb::{Durability, ReadableDatabase, ReadableTable, ReadableTableMetadata, T
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
+    ops::Range,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -135,17 +136,26 @@ fn header(file: &dyn DiskFile) -> FileHeader {
     header
 }
 
+struct FilePages<'f>(&'f dyn DiskFile);
+
+impl page_walk::PageSource for FilePages<'_> {
+    fn read(&self, range: Range<u64>) -> io::Result<Vec<u8>> {
+        let mut bytes = vec![0; (range.end - range.start) as usize];
+        self.0.read(range.start, &mut bytes)?;
+        Ok(bytes)
+    }
+
+    fn unreadable(&self, _: u64, error: io::Error) -> StorageError {
+        StorageError::Io(error)
+    }
+}
+
 /// Verifies and visits the pages of the last commit.
 fn visit_pages(file: &dyn DiskFile, mut visit: impl FnMut(Page, &TreePage<'_>)) {
     let roots = header(file).roots().expect("format 3, with its geometry and checksum");
-    let read = |pointer: PagePointer| {
-        let mut bytes = vec![0; pointer.bytes as usize];
-        file.read(pointer.offset, &mut bytes).map_err(StorageError::Io)?;
-        Ok(bytes)
-    };
     for root in [roots.user, roots.system] {
         assert!(root.is_some());
-        let visited = walk(root, read, |page, content| {
+        let visited = walk(root, &FilePages(file), |page, content| {
             visit(page, content);
             Ok(true)
         });

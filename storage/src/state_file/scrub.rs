@@ -3,12 +3,21 @@
 use super::{
     StateFile,
     block_format::Block,
-    page_walk::{Page, walk},
+    page_walk::{Page, PageSource, walk},
     redb_format::{PAGE_BYTES, PagePointer, TreePage},
     verified_file::{VerifiedFile, mismatch},
 };
 use crate::{StorageError, Store, TableKind, TableMeta, lock_ignoring_poison::lock, state_digest};
 use redb::{ReadTransaction, ReadableDatabase};
+use std::{cell::Cell, io, ops::Range};
+
+/// What a scrub has asked of the disk so far.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ScrubProgress {
+    pub reads: u64,
+    /// With the gaps between neighbouring pages.
+    pub bytes: u64,
+}
 
 /// What a scrub has verified.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -32,13 +41,16 @@ struct PinnedCommit {
 
 impl Store {
     /// Reads every page in use from the disk, verifies it, and recomputes the digest from the rows. Writes and flushes
-    /// continue meanwhile. After each page, `pace` gets the number of bytes so far. It may sleep, and cancels the scrub
+    /// continue meanwhile. After each page, `pace` gets the progress so far. It may sleep, and cancels the scrub
     /// with `false`: the result is then `None`.
     ///
     /// # Errors
     /// `StorageError::Damaged`, which [`crate::StoreOptions::on_error`] gets too. `StorageError::DigestMismatch` if the
     /// pages are sound but their rows don't match the digest. Errors of the disk.
-    pub fn scrub(&self, pace: &mut dyn FnMut(u64) -> bool) -> Result<Option<ScrubReport>, StorageError> {
+    pub fn scrub(
+        &self,
+        pace: &mut dyn FnMut(ScrubProgress) -> bool,
+    ) -> Result<Option<ScrubReport>, StorageError> {
         self.pin_commit()
             .and_then(|commit| commit.scrub(pace))
             .inspect_err(|error| self.catalog.report_damage(error))
@@ -51,7 +63,7 @@ impl Store {
     pub fn pages_in_use(&self) -> Result<Vec<Page>, StorageError> {
         let listed = self.pin_commit().and_then(|commit| {
             let mut pages = commit.system_pages.clone();
-            walk_file(&commit.state.db.file, commit.root, |page, _| {
+            DiskReader::new(&commit.state.db.file).walk(commit.root, |page, _| {
                 pages.push(page);
                 Ok(true)
             })?;
@@ -67,7 +79,7 @@ impl Store {
         db.file.guard(|| {
             let roots = db.file.roots().map_err(StorageError::Io)?;
             let mut system_pages = vec![Page::HEADER];
-            walk_file(&db.file, roots.system, |page, _| {
+            DiskReader::new(&db.file).walk(roots.system, |page, _| {
                 system_pages.push(Page { table: None, ..page });
                 Ok(true)
             })?;
@@ -78,11 +90,15 @@ impl Store {
 }
 
 impl PinnedCommit {
-    fn scrub(&self, pace: &mut dyn FnMut(u64) -> bool) -> Result<Option<ScrubReport>, StorageError> {
+    fn scrub(
+        &self,
+        pace: &mut dyn FnMut(ScrubProgress) -> bool,
+    ) -> Result<Option<ScrubReport>, StorageError> {
         let mut report = ScrubReport::default();
         let mut digest = 0u128;
         let mut key = Vec::new();
-        let is_complete = walk_file(&self.state.db.file, self.root, |page, content| {
+        let reader = DiskReader::new(&self.state.db.file);
+        let is_complete = reader.walk(self.root, |page, content| {
             if let Some(table) = self.replicated_table(&page).filter(|_| content.is_leaf) {
                 for (last, bytes) in
                     content.entries().ok_or_else(|| StorageError::damaged(mismatch(page.offset)))?
@@ -96,7 +112,7 @@ impl PinnedCommit {
                 }
             }
             report.bytes += (page.used_bytes as u64).next_multiple_of(PAGE_BYTES);
-            Ok(pace(report.bytes))
+            Ok(pace(reader.progress.get()))
         })?;
 
         if !is_complete {
@@ -112,16 +128,37 @@ impl PinnedCommit {
     }
 }
 
-fn walk_file(
-    file: &VerifiedFile,
-    root: Option<PagePointer>,
-    visit: impl FnMut(Page, &TreePage<'_>) -> Result<bool, StorageError>,
-) -> Result<bool, StorageError> {
-    let read = |pointer: PagePointer| {
-        let mut bytes = vec![0; pointer.bytes as usize];
-        file.read_unverified(pointer.offset, &mut bytes)
-            .map_err(|e| StorageError::io("read the state file", &e))?;
+/// Reads past all caches, and counts that.
+struct DiskReader<'f> {
+    file: &'f VerifiedFile,
+    progress: Cell<ScrubProgress>,
+}
+
+impl DiskReader<'_> {
+    fn new(file: &VerifiedFile) -> DiskReader<'_> {
+        DiskReader { file, progress: Cell::default() }
+    }
+
+    fn walk(
+        &self,
+        root: Option<PagePointer>,
+        visit: impl FnMut(Page, &TreePage<'_>) -> Result<bool, StorageError>,
+    ) -> Result<bool, StorageError> {
+        self.file.guard(|| walk(root, self, visit))
+    }
+}
+
+impl PageSource for DiskReader<'_> {
+    fn read(&self, range: Range<u64>) -> io::Result<Vec<u8>> {
+        let length = range.end - range.start;
+        self.progress.update(|old| ScrubProgress { reads: old.reads + 1, bytes: old.bytes + length });
+
+        let mut bytes = vec![0; length as usize];
+        self.file.read_unverified(range.start, &mut bytes)?;
         Ok(bytes)
-    };
-    file.guard(|| walk(root, read, visit))
+    }
+
+    fn unreadable(&self, offset: u64, error: io::Error) -> StorageError {
+        StorageError::io("read the state file", &self.file.read_error(offset, error))
+    }
 }

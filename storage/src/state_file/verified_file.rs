@@ -69,7 +69,7 @@ impl VerifiedFile {
 
     pub(super) fn read_header(&self) -> io::Result<FileHeader> {
         let mut header = FileHeader([0; HEADER_BYTES]);
-        self.read_unverified(0, &mut header.0)?;
+        self.read_unverified(0, &mut header.0).map_err(|error| self.read_error(0, error))?;
         if header.is_valid() { Ok(header) } else { Err(self.fail(INVALID_HEADER)) }
     }
 
@@ -115,10 +115,11 @@ impl VerifiedFile {
 
     /// Reads what the disk has, which a sound copy in the operating system's cache could hide for months.
     pub(super) fn read_unverified(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.file.read_uncached(offset, out).map_err(|error| self.read_error(offset, error))
+        self.file.read_uncached(offset, out)
     }
 
-    fn read_error(&self, offset: u64, error: io::Error) -> io::Error {
+    /// Records the failed read of a page in use as damage, if it is one.
+    pub(super) fn read_error(&self, offset: u64, error: io::Error) -> io::Error {
         match Errno::from_io_error(&error) {
             // A bad sector, or a file system whose own checksum failed.
             Some(Errno::IO | Errno::BADMSG) => {

@@ -11,7 +11,7 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
-use storage::StorageError;
+use storage::{ScrubProgress, StorageError};
 use tokio::{task::spawn_blocking, time::sleep};
 
 const NAME: &str = "state-scrub";
@@ -23,8 +23,10 @@ const SPEC: JobSpec = JobSpec {
     grace: Duration::from_hours(24),
 };
 const BYTES_PER_S: f64 = (32 << 20) as f64;
-/// How much is read between two pauses.
-const STEP_BYTES: u64 = 256 << 10;
+/// A twelfth of what a rented volume typically allows.
+const READS_PER_S: f64 = 250.0;
+/// The shortest step between two pauses.
+const STEP_MIN: Duration = Duration::from_millis(7);
 /// How often the job looks whether the digest is in doubt, or asks the voters about it again.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often one run asks the voters. After a restart of the cluster they need a moment.
@@ -71,10 +73,10 @@ impl Jobs {
         // The thread has only a weak reference, which tells it to stop once this future is dropped.
         let running = Arc::new(());
         let is_wanted = Arc::downgrade(&running);
-        let mut limit = RateLimit { bytes: 0, since: started };
+        let mut limit = RateLimit { done: ScrubProgress::default(), since: started };
         let reading = progress.clone();
-        let mut pace = move |bytes| {
-            if let Some(pause) = limit.pause(bytes, Instant::now()) {
+        let mut pace = move |done| {
+            if let Some(pause) = limit.pause(done, Instant::now()) {
                 reading.report();
                 thread::sleep(pause);
             }
@@ -161,19 +163,22 @@ impl Jobs {
 
 /// Where and when the current step began. A slow step earns no credit, so the scrub never hurries after a stall.
 struct RateLimit {
-    bytes: u64,
+    done: ScrubProgress,
     since: Instant,
 }
 
 impl RateLimit {
     /// How long to sleep, if a step is complete.
-    fn pause(&mut self, bytes: u64, now: Instant) -> Option<Duration> {
-        let read = bytes - self.bytes;
-        if read < STEP_BYTES {
+    fn pause(&mut self, done: ScrubProgress, now: Instant) -> Option<Duration> {
+        let for_bytes = (done.bytes - self.done.bytes) as f64 / BYTES_PER_S;
+        let for_reads = (done.reads - self.done.reads) as f64 / READS_PER_S;
+        let step = Duration::from_secs_f64(for_bytes.max(for_reads));
+        if step < STEP_MIN {
             return None;
         }
-        let until = now.max(self.since + Duration::from_secs_f64(read as f64 / BYTES_PER_S));
-        *self = RateLimit { bytes, since: until };
+
+        let until = now.max(self.since + step);
+        *self = RateLimit { done, since: until };
         Some(until - now)
     }
 }
@@ -185,12 +190,18 @@ mod tests {
     #[test]
     fn the_rate_is_bounded_even_after_a_stall() {
         let start = Instant::now();
-        let mut limit = RateLimit { bytes: 0, since: start };
-        assert_eq!(limit.pause(4096, start), None);
-        assert_eq!(limit.pause(32 << 20, start), Some(Duration::from_secs(1)));
+        let mut limit = RateLimit { done: ScrubProgress::default(), since: start };
+        let mut pause = |reads, bytes, now| limit.pause(ScrubProgress { reads, bytes }, now);
+        assert_eq!(pause(1, 4096, start), None);
+        assert_eq!(pause(2, 32 << 20, start), Some(Duration::from_secs(1)));
 
         let later = start + Duration::from_mins(1);
-        assert_eq!(limit.pause(64 << 20, later), Some(Duration::ZERO));
-        assert_eq!(limit.pause(96 << 20, later), Some(Duration::from_secs(1)));
+        assert_eq!(pause(3, 64 << 20, later), Some(Duration::ZERO));
+        assert_eq!(pause(4, 96 << 20, later), Some(Duration::from_secs(1)));
+        assert_eq!(
+            pause(504, 98 << 20, later),
+            Some(Duration::from_secs(3)),
+            "500 small reads take two more"
+        );
     }
 }
