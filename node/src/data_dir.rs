@@ -194,7 +194,7 @@ pub fn run_migration(node: u64, files: CheckedDataDir) -> Result<(), FatalError>
     Ok(())
 }
 
-fn repository_dir(bundle: &NodeBundle) -> PathBuf {
+pub fn repository_dir(bundle: &NodeBundle) -> PathBuf {
     bundle.dir.join(&bundle.manifest.repository.name)
 }
 

@@ -11,6 +11,8 @@ mod metrics;
 mod parts;
 mod peer_server;
 mod raft_startup;
+#[cfg(target_os = "linux")]
+mod read_ahead;
 mod serving;
 mod stop;
 
@@ -262,6 +264,9 @@ fn open_data(
     if let Some(shortage) = doctor::memory_shortage(file, bundle.node) {
         tracing::warn!("{} {}", shortage.message(bundle.node), shortage.step(bundle.node));
     }
+
+    #[cfg(target_os = "linux")]
+    read_ahead::read_state_file(context);
 
     let data = NodeData::open(bundle, &file.memory_budget(bundle.node), metrics, faults, errors)?;
     metrics.set_last_repair(SelfRepair::new(file, bundle).last_repair());
