@@ -65,6 +65,7 @@ pub fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
         payable: 0,
         rate: None,
         is_sandbox: false,
+        original_issued: None,
     }
 }
 

@@ -48,7 +48,7 @@ pub struct BankTransactionView {
     pub payer: Option<String>,
     pub text: Option<String>,
     /// Why it waits: `unmatched`, `duplicate`, `unknown_value`, `not_booked`, `debit`, `returned`, `other_currency`,
-    /// `other_account`, `batch`, `incomplete` or `unbalanced`.
+    /// `other_account`, `batch`, `incomplete`, `unbalanced` or `reversed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// What the file says about that, such as `State: REVERTED`.
@@ -90,6 +90,7 @@ pub(super) fn to_view(
             (BankTransactionStatus::PossibleDuplicate, Some(DoubtKind::Duplicate))
         }
         BankState::Unassigned => (BankTransactionStatus::Unassigned, None),
+        BankState::Reversed => (BankTransactionStatus::Unassigned, Some(DoubtKind::Reversed)),
         BankState::Unbalanced(..) => (BankTransactionStatus::Unassigned, Some(DoubtKind::Unbalanced)),
         BankState::PossibleDuplicate(_) => {
             (BankTransactionStatus::PossibleDuplicate, Some(DoubtKind::Duplicate))

@@ -36,6 +36,8 @@ pub(super) fn is_correction(
                 && (is_correctable || matches!(reason, None | Some(DoubtKind::Unmatched)))
         }
         BankState::Unassigned => is_correctable && line.doubt.is_none() && has_payer,
-        BankState::PossibleDuplicate(_) | BankState::Posted(_) | BankState::Ignored => false,
+        BankState::PossibleDuplicate(_) | BankState::Posted(_) | BankState::Ignored | BankState::Reversed => {
+            false
+        }
     })
 }

@@ -70,3 +70,5 @@ will-approval-settings-set = Einstellungen der Vier-Augen-Freigabe ändern
 will-bank-assign = Bankumsatz { $name } zuordnen
 will-bank-import = Kontoauszug importieren
 will-payment = Zahlung von { $name } buchen
+will-payment-reverse = Zahlung von { $name } stornieren
+will-invoice-correct = Empfänger der Rechnung { $name } berichtigen

@@ -70,3 +70,5 @@ will-approval-settings-set = Change the settings of four-eyes approval
 will-bank-assign = Assign the bank transaction { $name }
 will-bank-import = Import a bank statement
 will-payment = Record a payment from { $name }
+will-payment-reverse = Reverse a payment of { $name }
+will-invoice-correct = Correct the recipient of invoice { $name }

@@ -70,3 +70,5 @@ will-approval-settings-set = Modifier les paramètres de la double approbation
 will-bank-assign = Affecter l’opération bancaire { $name }
 will-bank-import = Importer un relevé bancaire
 will-payment = Enregistrer un paiement de { $name }
+will-payment-reverse = Contre-passer un paiement de { $name }
+will-invoice-correct = Rectifier le destinataire de la facture { $name }

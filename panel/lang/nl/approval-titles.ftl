@@ -70,3 +70,5 @@ will-approval-settings-set = Instellingen van het vierogenprincipe wijzigen
 will-bank-assign = Banktransactie { $name } toewijzen
 will-bank-import = Bankafschrift importeren
 will-payment = Betaling van { $name } boeken
+will-payment-reverse = Betaling van { $name } terugboeken
+will-invoice-correct = Ontvanger van factuur { $name } corrigeren

@@ -15,6 +15,7 @@ pub mod pricing;
 pub use crate::billing::{
     invoicing::{
         advance_invoice::{AdvanceKey, AdvancePayment},
+        corrected_invoice::{InvoiceCorrect, last_correction},
         entries_to_invoice_lines::InvoiceFinder,
         invoice::{
             BilledTo, Invoice, InvoiceItem, InvoiceItems, InvoiceNumber, TaxTreatment, by_number as invoice,
@@ -46,9 +47,9 @@ pub use crate::billing::{
         bank_account::BankAccount,
         bank_csv_format::{BankCsvFormat, BankCsvFormats, bank_csv_formats},
         bank_transaction::{
-            BANK_REFERENCE_MAX, BANK_TRANSACTIONS_MAX, BankAssign, BankBooking, BankImport, BankKey,
-            BankState, BankTransaction, Imbalance, NewBankTransaction, bank_transaction, bank_transactions,
-            unassigned_count,
+            BANK_REFERENCE_MAX, BANK_TRANSACTIONS_MAX, BY_HAND_WINDOW_MS, BankAssign, BankBooking,
+            BankImport, BankKey, BankState, BankTransaction, Imbalance, NewBankTransaction, bank_transaction,
+            bank_transactions, unassigned_count,
         },
         card_payment::CardPayment,
         open_invoices::{
@@ -57,6 +58,8 @@ pub use crate::billing::{
         },
         payment_reference::{Payer, PaymentReference, match_payment},
         reminder::{InvoiceRemind, last_reminder},
+        reversal::{PaymentReverse, is_reversed},
+        transaction_payments::transaction_of,
     },
     pricing::{
         allocation_token::{

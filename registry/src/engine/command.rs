@@ -494,6 +494,10 @@ commands! {
         approval user_resumption, locks unrelated, loss decision, resend no;
     LinksResend(crate::mail::awaited_links::LinksResend) "links_resend" since 8, family Other,
         approval never, locks unrelated, loss routine, resend no;
+    PaymentReverse(billing::PaymentReverse) "payment_reverse" since 8, family Other,
+        approval payment_reversal, locks unrelated, loss money, resend no;
+    InvoiceCorrect(Box<billing::InvoiceCorrect>) "invoice_correct" since 8, family Other,
+        approval always, locks unrelated, loss money, resend no;
 }
 
 impl Command {

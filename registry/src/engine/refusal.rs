@@ -611,6 +611,19 @@ refusals! {
         "own_removal", 2201, None,
         "approval {number} removes or reduces your own access, so you can't reject it; ask its author or a colleague";
     AccessEnded => "access_ended", 2501, None, "this session was ended, or its credential was revoked; log in again";
+    // corrections of payments and invoices
+    AlreadyReversed => "already_reversed", 2304, None, "this payment is already reversed";
+    ReversalNotReversible =>
+        "reversal_not_reversible", 2304, None, "this entry reverses a payment; assign or record that payment again";
+    CardPaymentNotReversible =>
+        "card_payment_not_reversible", 2304, None, "a card payment can't be reversed; refund it in Stripe's dashboard";
+    NotCorrectable { number: String } =>
+        "not_correctable", 2304, None, "{number} is not an original invoice; correct the invoice that it refers to";
+    TaxTreatmentChanged { number: String } =>
+        "tax_treatment_changed", 2306, None,
+        "this country or VAT number would change how {number} is taxed; refund its charges and charge them again instead";
+    VatIdInvalid { country: String } =>
+        "vat_id_invalid", 2005, None, "the VAT number doesn't have the prefix and the form of its country, {country}";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

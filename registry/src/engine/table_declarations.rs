@@ -298,6 +298,8 @@ declare! {
     PROMOTION_ENDED reveals Policies: none();
     ADVANCE reveals Billing: link("invoice", &INVOICE, |key, _| vec![(0, key.2, key.3)]).advice(NO_AMOUNT);
     INVOICE_PAID reveals Billing: link("invoice", &INVOICE, |key, _| vec![*key]).advice(NO_AMOUNT);
+    INVOICE_CORRECTION reveals Billing:
+        index_of(&INVOICE, |_, it| when(it.is_correction(), it.correction_key()), |key| (0, key.2, key.3));
     INVOICE_REMINDED reveals Billing: link("invoice", &INVOICE, |key, _| vec![*key]).repair_by_removal(Stage::Link);
     RESTORE_REPORT_DUE reveals Domains: has_keys_of(&DOMAIN, restore_keys)
         .only_if(|db| was_always_on(db, Feature::RestoreReportIndex))
@@ -305,7 +307,7 @@ declare! {
     SANDBOX reveals Registrars: link("counterparty", &REGISTRAR, |_, id| vec![*id]);
     SANDBOX_CHECK reveals Registrars: link("command", &JOURNAL, |_, row| vec![*row]).repair_by_removal(Stage::Link);
     BANK_TRANSACTION reveals Payments:
-        link("payer", &SEALED_VALUE, |_, it| when(it.state.is_unassigned(), it.booking.sealed_key()))
+        link("payer", &SEALED_VALUE, |_, it| when(it.state.has_details(), it.booking.sealed_key()))
         .advice("look the payer up in the bank's statement, and assign the payment");
     BANK_REFERENCE reveals Payments: lookup_of(&BANK_TRANSACTION, |it| Some(it.booking.key()));
     BANK_UNASSIGNED reveals Payments:

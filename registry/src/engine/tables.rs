@@ -223,7 +223,8 @@ pub const USAGE_CURSOR: Table<u8, UsageCursor> = Table::new(58, "usage_place");
 pub const ACCOUNT: Table<AccountKey, LedgerAccount> = Table::new(50, "account");
 /// (TLD, promotion, registrar or 0): how often a limited promotion was used.
 pub const PROMOTION_USE: Table<(TldId, String, RegistrarId), u64> = Table::new(51, "promotion_use");
-/// (log index, step, event) of a charge: how much of it was refunded.
+/// (log index, step, event) of a charge: how much of it was refunded. A manual entry or a payment is here once it is
+/// reversed.
 pub const REFUNDED: Table<(u64, u16, u16), u64> = Table::new(52, "given_back");
 /// (registrar, TLD, month): how many new domains were kept, and how many were deleted in their add grace period.
 pub const ADD_GRACE: Table<(RegistrarId, TldId, Month), AgpCounts> = Table::new(53, "add_grace");
@@ -272,6 +273,8 @@ pub const PROMOTION_ENDED: Table<(TldId, String), Promotion> = Table::new(64, "p
 pub const ADVANCE: Table<AdvanceKey, AdvancePayment> = Table::new(65, "advance");
 /// Invoice → the sum of the payments that named it.
 pub const INVOICE_PAID: Table<(u8, u32, u64), u64> = Table::new(121, "invoice_paid");
+/// The year and number of an invoice, and those of a corrected invoice for it.
+pub const INVOICE_CORRECTION: Index<(u32, u64, u32, u64)> = Index::new(242, "invoice_correction");
 /// Invoice → the time of its last reminder.
 pub const INVOICE_REMINDED: Table<(u8, u32, u64), u64> = Table::new(131, "invoice_reminded");
 /// Sponsor, deadline in ms, and a domain whose restore waits for its report.

@@ -19,6 +19,11 @@ pub struct RegistrarSetBilling {
 /// The maximum length of each, in characters.
 const TEXT_MAX: usize = 32;
 
+/// Whether a text can be stored as a VAT number or as the name of a price group.
+pub(crate) fn is_billing_word(text: &str) -> bool {
+    (1..=TEXT_MAX).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic() && b != b'"')
+}
+
 impl Rule for RegistrarSetBilling {
     fn object(&self) -> String {
         self.handle.clone()
@@ -26,11 +31,8 @@ impl Rule for RegistrarSetBilling {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (id, old) = load_as_operator(ctx, &self.handle)?;
-        let is_word = |text: &String| {
-            (1..=TEXT_MAX).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic() && b != b'"')
-        };
         for (field, edit) in [("vat_id", &self.vat_id), ("group", &self.group)] {
-            if edit.iter().flatten().any(|text| !is_word(text)) {
+            if edit.iter().flatten().any(|text| !is_billing_word(text)) {
                 return Err(invalid(field, "1 to 32 printable characters without spaces").into());
             }
         }

@@ -385,6 +385,8 @@ pinned! { commands Command {
     UserSuspend = crate::auth::users::suspend_user("eve"),
     UserResume = crate::auth::users::resume_user("eve"),
     LinksResend = Command::LinksResend(registry::mail::awaited_links::LinksResend { links: Vec::new() }),
+    PaymentReverse = billing::payment_reverse(),
+    InvoiceCorrect = billing::invoice_correct(),
 } }
 
 pinned! { number_series NumberSeries {

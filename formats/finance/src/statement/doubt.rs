@@ -16,6 +16,7 @@ words! {
         Unbalanced = "unbalanced" => "the statement's balances and transactions differ",
         Duplicate = "duplicate" => "it looks like a payment that is known already",
         Unmatched = "unmatched" => "it names no invoice or account of one registrar in this currency",
+        Reversed = "reversed" => "its payment was reversed",
     }
     pub fn sentence;
 }

@@ -14,8 +14,8 @@ use crate::{
     },
     billing::{
         AccountSet, BankAccept, BankAssign, BankImport, CommandWithTerms, ManualEntry, ManualEntryBatch,
-        Money, Purchase, RecordPayment, SellerSet, TokenCreate, account, bank_transaction,
-        exceeds_approval_threshold, token_exceeds_approval_threshold,
+        Money, PaymentReverse, Purchase, RecordPayment, SellerSet, TokenCreate, account, bank_transaction,
+        exceeds_approval_threshold, find_entry, token_exceeds_approval_threshold,
     },
     cases::{CaseAction, DomainCaseAct, DomainCaseOpen, MeasureOrder},
     clearinghouse::lordn::{LineCorrection, LordnCorrect},
@@ -131,6 +131,13 @@ pub(crate) fn manual_entries(batch: &ManualEntryBatch, query: &ApprovalQuery<'_,
 
 pub(crate) fn payment(payment: &RecordPayment, query: &ApprovalQuery<'_, impl Read>) -> Need {
     counting(settings(query.db)?.payments.then_some(payment.money))
+}
+
+pub(crate) fn payment_reversal(reverse: &PaymentReverse, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    if !settings(query.db)?.payments {
+        return never(reverse, query);
+    }
+    counting(find_entry(query.db, reverse.payment)?.map(|found| found.entry.money))
 }
 
 /// Whoever can upload a statement can write one. Its unassigned transactions count too, because a colleague would trust

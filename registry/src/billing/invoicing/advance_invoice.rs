@@ -2,22 +2,24 @@
 //! monthly invoice deducts what was taxed already. A payment that the bank reverses gets a credit note.
 
 use super::{
-    invoice::{InvoiceItem, InvoiceItems, tax_on},
+    invoice::{InvoiceItem, InvoiceItems, by_number, tax_on},
     monthly_invoice_run::{issue, new_invoice, tax},
     vat_number_syntax,
 };
 use crate::{
     Feature, RegistrarId,
     billing::{
-        AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, STANDARD, TaxTreatment,
-        VatAt, ledger::account::AccountChanges,
+        AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, PostedEntry, STANDARD,
+        TaxTreatment, VatAt, ledger::account::AccountChanges,
     },
     engine::{
+        event::Event,
         refusal::RuleError,
         rule::RuleContext,
         tables::{ADVANCE, SELLER},
     },
     registrar,
+    types::time::Month,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -107,6 +109,73 @@ pub(crate) fn invoice_payment(
     }
 
     Ok(())
+}
+
+/// Issues the credit notes for a payment whose reversal was just posted.
+///
+/// Its own advance invoice is credited as far as no monthly invoice has deducted it. If the payment has paid for
+/// something, other advances pay for that now. They are credited as far as the balance no longer covers them.
+pub(crate) fn credit_reversed_payment(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    payment: &PostedEntry,
+) -> Result<(), StorageError> {
+    let registrar = payment.entry.registrar;
+    let Money { units: mut gross, currency } = payment.entry.money;
+    let mut open = list_open(ctx, registrar, currency)?;
+    let own = advance_invoice_of(payment);
+    if let Some(position) = open.iter().position(|(key, _)| Some(number(*key)) == own) {
+        let (key, advance) = open.remove(position);
+        gross -= credit(ctx, accounts, key, advance, advance.left)?;
+    }
+
+    let balance = accounts.get_mut(ctx, AccountOwner::Registrar(registrar), currency)?.invoiced_balance();
+    let uncovered = open.iter().map(|(_, advance)| advance.left).sum::<i64>() - balance;
+    gross = gross.min(uncovered);
+    for (key, advance) in open.into_iter().rev().take(REVERSED_MAX) {
+        let net = without_tax(gross.max(0), advance.rate).min(advance.left);
+        if net <= 0 {
+            break;
+        }
+        gross -= credit(ctx, accounts, key, advance, net)?;
+    }
+    Ok(())
+}
+
+/// The tax of an advance invoice is posted right after its payment, with the invoice's number as its reference.
+fn advance_invoice_of(payment: &PostedEntry) -> Option<InvoiceNumber> {
+    match payment.row.events.get(usize::from(payment.key.n) + 1)? {
+        Event::LedgerEntry(next) if next.kind == LedgerEntryKind::Vat => {
+            InvoiceNumber::parse(&next.reference)
+        }
+        _ => None,
+    }
+}
+
+/// Credits `net` of an advance invoice, between the same parties and at the same rate. Returns that sum with its tax.
+fn credit(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    key: AdvanceKey,
+    advance: AdvancePayment,
+    net: i64,
+) -> Result<i64, StorageError> {
+    let missing = || StorageError::inconsistent(ADVANCE.meta(), &key, "an advance has no invoice");
+    let original = by_number(ctx, number(key))?.ok_or_else(missing)?;
+    use_up(ctx, key, advance, net)?;
+
+    let month = Month::of(ctx.at);
+    let mut note = Invoice {
+        number: InvoiceNumber { is_credit: true, year: month.year(), nth: 0 },
+        corrects: Some(original.number),
+        issued: ctx.at,
+        month,
+        buyer: original.recipient(ctx)?,
+        items: InvoiceItems::from([(InvoiceItem { rate: advance.rate, ..payment_item(net) }, 1)]),
+        ..original
+    };
+    issue(ctx, accounts, &mut note)?;
+    Ok(net + note.tax_amount())
 }
 
 /// The part of a payment that its advance invoice covers. What pays an earlier invoice was taxed there.

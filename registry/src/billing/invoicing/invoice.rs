@@ -96,7 +96,7 @@ pub struct BilledTo {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invoice {
     pub number: InvoiceNumber,
-    /// The invoice that a credit note corrects.
+    /// The invoice that a credit note or a corrected invoice corrects.
     pub corrects: Option<InvoiceNumber>,
     pub issued: Timestamp,
     pub month: Month,
@@ -113,6 +113,9 @@ pub struct Invoice {
     /// Whether a sandbox issued it. Its documents then say so, and don't say where to pay.
     #[serde(with = "storage::Since::<4>")]
     pub is_sandbox: bool,
+    /// For a corrected invoice, when the original was issued.
+    #[serde(with = "storage::Since::<8>")]
+    pub original_issued: Option<Timestamp>,
 }
 
 impl Record for Invoice {}
@@ -140,7 +143,7 @@ impl Invoice {
     /// When the payable amount is due. If there is none, the time of issue.
     pub fn due(&self) -> Timestamp {
         let days = if self.payable > 0 { self.seller.payment_days } else { 0 };
-        self.issued.plus_ms(i64::from(days) * DAY_MS)
+        self.original_issued.unwrap_or(self.issued).plus_ms(i64::from(days) * DAY_MS)
     }
 
     /// The net sum of what was sold, without advances that were deducted.
@@ -151,7 +154,7 @@ impl Invoice {
 
     /// Whether it is for a payment that came in, before anything was bought.
     pub fn is_advance(&self) -> bool {
-        self.items.keys().all(|item| item.kind == LedgerEntryKind::Payment)
+        !self.items.is_empty() && self.items.keys().all(|item| item.kind == LedgerEntryKind::Payment)
     }
 
     /// Whether the buyer is in the seller's country, and the rate of everything is 0.

@@ -1,6 +1,7 @@
 //! Invoices, credit notes and VAT.
 
 pub(crate) mod advance_invoice;
+pub(crate) mod corrected_invoice;
 pub(crate) mod entries_to_invoice_lines;
 pub(crate) mod invoice;
 pub(crate) mod missing_invoice_data;

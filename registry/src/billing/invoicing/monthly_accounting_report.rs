@@ -271,7 +271,7 @@ impl MonthReport {
             let account_key = (invoice.registrar, invoice.currency);
             *sold.entry(account_key).or_default() -= sign * invoice.sold();
             if invoice.tax == TaxTreatment::ReverseCharge {
-                let vat_id = invoice.buyer.vat_id.clone().unwrap_or_default();
+                let vat_id = invoice.recipient(view)?.vat_id.unwrap_or_default();
                 *union.entry((invoice.registrar, vat_id, invoice.currency)).or_default() +=
                     sign * invoice.net();
             }

@@ -334,8 +334,9 @@ impl MonthClose {
         let mut all = Vec::new();
         for (of, items) in &self.credits {
             // taxed like the old invoice: between the same parties, and at the same exchange rate
-            let Invoice { tax, seller, buyer, rate, .. } =
-                by_number(ctx, *of)?.ok_or(RuleError::Superseded)?;
+            let old = by_number(ctx, *of)?.ok_or(RuleError::Superseded)?;
+            let buyer = old.recipient(ctx)?;
+            let Invoice { tax, seller, rate, .. } = old;
             all.push(Invoice {
                 corrects: Some(*of),
                 items: items.clone(),
@@ -385,6 +386,7 @@ pub(super) fn new_invoice(
         payable: 0,
         rate: None,
         is_sandbox: false,
+        original_issued: None,
     })
 }
 

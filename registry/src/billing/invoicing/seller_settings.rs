@@ -75,7 +75,7 @@ impl Seller {
         new.map(|(_, rate)| *rate).chain(self.rate(month.start())).max()
     }
 
-    /// Checks the texts that invoices show. An invoice can't be corrected later.
+    /// Checks the texts that invoices show. They can't be corrected there later.
     fn ensure_printable(&self) -> Result<(), RuleError> {
         let texts = [
             ("name", Some(&self.name)),

@@ -85,19 +85,29 @@ impl Rule for RecordPayment {
         }
 
         let mut accounts = AccountChanges::default();
-        if self.money.units > 0 {
-            accounts.get_mut(ctx, AccountOwner::Registrar(registrar), key.0)?.warned = BalanceAlert::None;
-        }
-        let paid = LedgerEntry {
-            reference: reference.into(),
-            ..entry(registrar, LedgerEntryKind::Payment, self.money)
-        };
-        post(ctx, &mut accounts, paid)?;
+        post_payment(ctx, &mut accounts, registrar, self.money, reference)?;
         advance_invoice::invoice_payment(ctx, &mut accounts, registrar, self.money)?;
 
         accounts.write(ctx)?;
         Ok(Reply::Ok)
     }
+}
+
+/// Posts the entry of a payment, or of its reversal.
+pub(crate) fn post_payment(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    registrar: RegistrarId,
+    money: Money,
+    reference: &str,
+) -> Result<(), StorageError> {
+    if money.units > 0 {
+        accounts.get_mut(ctx, AccountOwner::Registrar(registrar), money.currency)?.warned =
+            BalanceAlert::None;
+    }
+    let paid =
+        LedgerEntry { reference: reference.into(), ..entry(registrar, LedgerEntryKind::Payment, money) };
+    post(ctx, accounts, paid)
 }
 
 fn add_to_order(ctx: &mut RuleContext<'_>, payment: EventKey) -> Result<(), StorageError> {

@@ -38,7 +38,7 @@ struct Charge {
 }
 
 /// The key in [`REFUNDED`].
-pub(super) fn key(charge: EventKey) -> (u64, u16, u16) {
+pub(crate) fn key(charge: EventKey) -> (u64, u16, u16) {
     (charge.row.0, charge.row.1, charge.n)
 }
 

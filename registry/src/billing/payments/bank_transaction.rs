@@ -5,6 +5,8 @@ use super::{
     bank_csv_format::{self, BankCsvFormats},
     open_invoices::apply_payment,
     payment_reference::{INVOICES_MAX, Payer},
+    reversal::is_reversed,
+    transaction_payments::transaction_of,
 };
 use crate::{
     CommandKind, Timestamp,
@@ -25,7 +27,7 @@ use crate::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule::{Rule, RuleContext},
-        tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT, PAYMENT_ORDER},
+        tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT_ORDER},
     },
     registrar,
     types::time::DAY_MS,
@@ -38,7 +40,7 @@ pub const BANK_TRANSACTIONS_MAX: usize = 2000;
 /// The longest reference of a bank, in characters.
 pub const BANK_REFERENCE_MAX: usize = 100;
 /// Staff post a payment by hand within ten days of its booking day.
-const BY_HAND_WINDOW_MS: i64 = 10 * DAY_MS;
+pub const BY_HAND_WINDOW_MS: i64 = 10 * DAY_MS;
 
 /// The booking day in ms, the currency, and the bank's reference. Some banks use a reference again on another day.
 pub type BankKey = (i64, Currency, String);
@@ -82,6 +84,8 @@ pub enum BankState {
     Ignored,
     /// Unassigned even if it matches, until staff accept its statement or import a corrected one.
     Unbalanced(Imbalance, Option<Payer>),
+    /// Unassigned again, because staff have reversed its payment. The payer's name and text are gone.
+    Reversed,
 }
 
 /// The balances of a statement disagree with its transactions.
@@ -95,6 +99,11 @@ pub struct Imbalance {
 
 impl BankState {
     pub fn is_unassigned(&self) -> bool {
+        self.has_details() || *self == BankState::Reversed
+    }
+
+    /// Whether the payer's name and text are stored.
+    pub(crate) fn has_details(&self) -> bool {
         matches!(self, BankState::Unassigned | BankState::PossibleDuplicate(_) | BankState::Unbalanced(..))
     }
 
@@ -106,7 +115,7 @@ impl BankState {
         match self {
             BankState::PossibleDuplicate(payer) | BankState::Unbalanced(_, payer) => payer.as_ref(),
             BankState::Posted(payer) => Some(payer),
-            BankState::Unassigned | BankState::Ignored => None,
+            BankState::Unassigned | BankState::Ignored | BankState::Reversed => None,
         }
     }
 }
@@ -278,12 +287,22 @@ pub(super) fn posted_by_hand(db: &impl Read, first_day: Timestamp) -> Result<Vec
         let (index, step, n) = key?;
         match find_entry(db, EventKey { row: (index, step), n })? {
             Some(posted) if posted.at() < first_day.plus_ms(-BY_HAND_WINDOW_MS) => break,
-            posted => found.extend(
-                posted.filter(|posted| posted.row.command_kind() == Some(CommandKind::RecordPayment)),
-            ),
+            Some(posted) if !is_reversed(db, posted.key)? && is_by_hand(db, &posted)? => found.push(posted),
+            _ => {}
         }
     }
     Ok(found)
+}
+
+fn is_by_hand(db: &impl Read, payment: &PostedEntry) -> Result<bool, StorageError> {
+    Ok(match payment.row.command_kind() {
+        Some(CommandKind::RecordPayment) => true,
+        // The row doesn't say which command was approved. A payment by hand is its first event.
+        Some(CommandKind::ApprovalGrant) if Feature::DuplicatesOfApprovedPayments.is_on(db)? => {
+            payment.key.n == 0 && transaction_of(db, payment)?.is_none()
+        }
+        _ => false,
+    })
 }
 
 pub(super) fn is_posted_by_hand(
@@ -355,12 +374,7 @@ pub(super) fn post(
         invoices.push(found.filter(|_| !named.is_credit).ok_or_else(missing)?);
     }
 
-    // `RecordPayment` refuses a reference that was used before.
-    let mut reference = booking.reference.clone();
-    if ctx.has(&PAYMENT, &(money.currency, reference.clone()))? {
-        reference = format!("{reference} (transaction {number})");
-    }
-
+    let reference = booking.next_reference(ctx, number)?;
     RecordPayment { registrar: registrar::handle_of(ctx, payer.registrar)?, money, reference }.apply(ctx)?;
     Ok(apply_payment(ctx, &invoices, money.units)?)
 }

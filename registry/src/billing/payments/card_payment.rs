@@ -3,7 +3,6 @@
 
 use super::bank_transaction::{BankBooking, BankImport, NewBankTransaction};
 use crate::{
-    CommandKind,
     billing::{
         RecordPayment,
         ledger::{entry::find_entry, payment::invalid},
@@ -47,14 +46,8 @@ impl BankBooking {
             return Ok(false);
         };
         // The reference alone proves nothing, because banks use one again.
-        Ok(find_entry(db, key)?.is_some_and(|posted| {
-            posted.row.by == Actor::System
-                && matches!(
-                    posted.row.command_kind(),
-                    Some(CommandKind::RecordPayment | CommandKind::CardPayment)
-                )
-                && posted.entry.money == self.money
-        }))
+        Ok(find_entry(db, key)?
+            .is_some_and(|posted| posted.is_card_payment() && posted.entry.money == self.money))
     }
 
     /// # Errors

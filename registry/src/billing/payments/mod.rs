@@ -8,3 +8,5 @@ pub(super) mod card_payment;
 pub(crate) mod open_invoices;
 pub(crate) mod payment_reference;
 pub(crate) mod reminder;
+pub(super) mod reversal;
+pub(super) mod transaction_payments;

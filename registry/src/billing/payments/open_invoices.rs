@@ -6,11 +6,12 @@
 use crate::{
     RegistrarId, Timestamp,
     billing::{
-        AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice, invoices,
+        AccountOwner, BankState, BankTransaction, Currency, Invoice, InvoiceNumber, LedgerAccount, Money,
+        account, bank_transaction, invoice, invoices,
     },
     engine::{
         rule::RuleContext,
-        tables::{ACCOUNT, BILLED, INVOICE_PAID},
+        tables::{ACCOUNT, BANK_REFERENCE, BILLED, INVOICE_PAID},
     },
     types::time::Month,
 };
@@ -154,7 +155,7 @@ pub fn open_amount(db: &impl Read, of: &Invoice) -> Result<i64, StorageError> {
     }
     let debt = -account(db, of.registrar, of.currency)?.unwrap_or_default().invoiced_balance();
     let open = allocate(db, of.registrar, of.currency, debt)?;
-    Ok(open.iter().find(|(one, _)| one.number == of.number).map_or(0, |(_, open)| *open))
+    Ok(open.iter().find(|(one, _)| one.number == of.original()).map_or(0, |(_, open)| *open))
 }
 
 /// Spreads a debt over the invoices of an account.
@@ -207,4 +208,51 @@ pub(super) fn apply_payment(
         }
     }
     Ok(())
+}
+
+/// Takes a reversed transaction off the invoices that it named. An invoice that was paid twice stays paid.
+pub(super) fn reopen(ctx: &mut RuleContext<'_>, reversed: &BankTransaction) -> Result<(), StorageError> {
+    let mut named = Vec::new();
+    for number in reversed.state.payer().iter().flat_map(|payer| &payer.invoices) {
+        named.extend(invoice(ctx, *number)?);
+    }
+    let Some(oldest) = named.iter().min_by_key(|found| found.month) else { return Ok(()) };
+    let mut units = reversed.booking.money.units;
+    if units < 0 {
+        return apply_payment(ctx, &named, -units);
+    }
+
+    let paid_by_others = named_since(ctx, oldest)?;
+    for found in &named {
+        let kept = paid_by_others.get(&found.number).copied().unwrap_or_default();
+        let part = (named_payments(ctx, found.number)? - kept).clamp(0, units);
+        apply_payment(ctx, std::slice::from_ref(found), -part)?;
+        units -= part;
+    }
+    Ok(())
+}
+
+/// What a registrar's posted transactions since the month of its invoice `first` pay of the invoices that they name.
+fn named_since(db: &impl Read, first: &Invoice) -> Result<BTreeMap<InvoiceNumber, i64>, StorageError> {
+    let mut paid = BTreeMap::<InvoiceNumber, i64>::new();
+    for row in db.range(&BANK_REFERENCE, (first.month.start().0, first.currency, String::new())..) {
+        let Some(BankTransaction { booking, state: BankState::Posted(payer) }) =
+            bank_transaction(db, row?.1)?
+        else {
+            continue;
+        };
+        if payer.registrar != first.registrar {
+            continue;
+        }
+
+        let mut units = booking.money.units;
+        for number in payer.invoices {
+            let payable = invoice(db, number)?.map_or(0, |found| found.payable);
+            let sum = paid.entry(number).or_default();
+            let part = units.clamp(-*sum, payable - *sum);
+            *sum += part;
+            units -= part;
+        }
+    }
+    Ok(paid)
 }

@@ -102,7 +102,9 @@ pub fn match_payment(db: &impl Read, currency: Currency, text: &str) -> Result<O
             PaymentReference::Invoice(number) => {
                 if let Some(found) = invoice(db, number)?.filter(|found| found.currency == currency) {
                     registrars.insert(found.registrar);
-                    invoices.push(number);
+                    if !invoices.contains(&found.original()) {
+                        invoices.push(found.original());
+                    }
                 }
             }
             PaymentReference::Account(id) => registrars.extend(account(db, id, currency)?.map(|_| id)),

@@ -1,32 +1,39 @@
 //! The ledger must balance after every command of a random history with price changes, promotions, tokens, fee
-//! waivers, refunds, corrections, reversed payments, closed months and passing time. Another node that applies the
-//! same log in batches, with restarts in between, must have the same ledger.
+//! waivers, refunds, corrections, returned and reversed payments, corrected invoices, closed months and passing time.
+//! Another node that applies the same log in batches, with restarts in between, must have the same ledger.
 //!
 //! `NAMINGO_BOOKS=100000` runs a longer history.
 
 use crate::{
-    billing::scenarios::{policy, seller},
+    billing::{
+        corrected_invoices::correct,
+        payments::{assign, statement},
+        reversals::reverse,
+        scenarios::{policy, seller},
+    },
     fixture::*,
     refusals::domain_lifecycle,
 };
 use registry::{
     Actor, Command, DomainName, Outcome, RegistrarId, StampedRequest,
     billing::{
-        AccountSet, Currency, Decimal, Discount, ExchangeRates, FeeLimit, LedgerEntryKind, ManualEntry,
-        ManualEntryBatch, Money, PurchaseTerms, Reconciliation, Seller, TokenCreate, TokenHash, TokenTerms,
-        VatAt, entries, month_report, next_to_close, prepare_month_end,
+        self, AccountOwner, AccountSet, Currency, Decimal, Discount, ExchangeRates, FeeLimit,
+        LedgerEntryKind, ManualEntry, ManualEntryBatch, Money, PurchaseTerms, Reconciliation, Seller,
+        TokenCreate, TokenHash, TokenTerms, VatAt, entries, month_report, next_to_close, prepare_month_end,
     },
     domain,
     domain::{DomainCreate, DomainSetClass, RestoreOp, TransferOp},
     engine::{
         apply::{CommittedEntry, apply_batch},
+        event::EventKey,
         journal,
+        tables::{ACCOUNT, ADVANCE, BANK_TRANSACTION, INVOICE, PAYMENT, PAYMENT_ORDER},
     },
     tld::SetPremiumClass,
-    types::authinfo::AuthProof,
+    types::{authinfo::AuthProof, time::Month},
 };
 use std::{collections::BTreeMap, env};
-use storage::{Read, SimDisk, Store};
+use storage::{Read, SimDisk, Store, View};
 use test_support::Rng;
 use toml::Table;
 
@@ -77,7 +84,7 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         fee: Some(FeeLimit { amount: Decimal::parse("500").unwrap(), currency: None }),
         ..PurchaseTerms::default()
     };
-    match rng.below(38) {
+    match rng.below(44) {
         0..6 => {
             let period = years(1 + u16::try_from(rng.below(3)).unwrap());
             (other, create(DomainCreate { period, authinfo: strong(), ..domain(&name) }).with_terms(fee))
@@ -141,12 +148,72 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
             (other, domain_lifecycle::transfer(&name, TransferOp::Request, proof, None).with_terms(terms))
         }
         33..37 => (operator().with_reason("case 8"), correction(fixture, rng)),
+        37..43 => (operator().with_reason("case 9"), bookkeeping(fixture, rng, &handle, nth)),
         _ => {
             let terms = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
             let free = DomainCreate { sponsor: Some(handle), authinfo: strong(), ..domain(&name) };
             (operator(), create(free).with_terms(terms))
         }
     }
+}
+
+/// Imports or assigns a bank transaction, reverses a recent payment, or corrects a recent invoice.
+fn bookkeeping(fixture: &Fixture, rng: &mut Rng, handle: &str, nth: usize) -> Command {
+    let view = fixture.view();
+    let invoice = billing::invoices(&view, false, None).nth(rng.index(6)).map(Result::unwrap);
+    let payment = view.keys_rev(&PAYMENT_ORDER, ..).nth(rng.index(8)).map(Result::unwrap);
+    let waiting = billing::bank_transactions(&view, true, u64::MAX, 1).unwrap().pop();
+    match (rng.below(6), invoice, payment, waiting) {
+        (0, Some(invoice), ..) => correct(&view, &invoice, |it| it.name = format!("Name {nth}")),
+        (1..4, _, Some((index, step, n)), _) => reverse(handle, EventKey { row: (index, step), n }),
+        (4, .., Some(transaction)) => assign(transaction, Some(handle), &[]),
+        (_, invoice, ..) => {
+            let text = invoice.map(|it| it.number.to_string()).unwrap_or_default();
+            let amount = format!("{}.{:02}", 20 + rng.below(90), rng.below(100));
+            statement(fixture, &[(&format!("B{nth}"), &amount, &text)])
+        }
+    }
+}
+
+/// Compares the bank's account with the payments, and the revenue and the VAT with what was sold, in euros.
+fn assert_counted_once(view: &View) {
+    let currency = euro(0).currency;
+    let balance =
+        |owner: AccountOwner| view.get(&ACCOUNT, &owner.key(currency)).unwrap().unwrap_or_default().balance;
+
+    let mut received = 0;
+    for (_, transaction) in view.range(&BANK_TRANSACTION, ..).map(Result::unwrap) {
+        if !transaction.state.is_unassigned() {
+            received += transaction.booking.money.units;
+        }
+    }
+    for ((_, reference), key) in view.range(&PAYMENT, ..).map(Result::unwrap) {
+        let is_by_hand = !reference.starts_with('B');
+        if is_by_hand && !billing::is_reversed(view, key).unwrap() {
+            received += billing::load_entry(view, key).unwrap().entry.money.units;
+        }
+    }
+    assert_eq!(-balance(AccountOwner::Bank), received, "payments");
+
+    let tld = registry::tld::by_name(view, &name("example")).unwrap().unwrap().id;
+    let earned = balance(AccountOwner::Tld(tld)) + balance(AccountOwner::Corrections);
+    let mut accounts = billing::receivables(view).unwrap();
+    accounts.retain(|it| it.currency == currency);
+    let mut revenue = billing::revenue_since(view, &accounts, Month::of(START), None).unwrap();
+    revenue.retain(|(of, _), _| *of == currency);
+    assert_eq!(revenue.values().sum::<i64>(), earned, "revenue");
+
+    // VAT is due on the closed months and on the advances that are left. The documents must tax exactly that.
+    let uninvoiced: i64 = accounts.iter().flat_map(|it| &it.account.open).map(|(_, sum, _)| -sum).sum();
+    let advances: i64 = view.range(&ADVANCE, ..).map(|row| row.unwrap().1.left).sum();
+    let mut net = 0;
+    let mut tax = 0;
+    for invoice in view.range(&INVOICE, ..).map(|row| row.unwrap().1).filter(|it| it.currency == currency) {
+        let sign = if invoice.number.is_credit { -1 } else { 1 };
+        net += sign * invoice.net();
+        tax += sign * invoice.tax_amount();
+    }
+    assert_eq!((net, tax), (earned - uninvoiced + advances, balance(AccountOwner::Tax)), "VAT");
 }
 
 /// Takes back a recent manual entry of beta, or refunds a part of a recent charge of any kind.
@@ -267,6 +334,9 @@ fn ledger_balances_after_every_command() {
         if nth % 50 == 0 {
             history.close();
         }
+        if nth % 500 == 0 {
+            assert_counted_once(&history.fixture.view());
+        }
     }
     println!("{:?}", history.done);
     let verbs = [
@@ -283,11 +353,15 @@ fn ledger_balances_after_every_command() {
         "domain_move",
         "domain_class",
         "token_create",
+        "payment_reverse",
+        "invoice_correct",
+        "bank_assign",
     ];
     for command in verbs {
         test_support::assert_reached(history.done.contains_key(command), command);
     }
     assert_corrected(&history.fixture);
+    assert_counted_once(&history.fixture.view());
     assert_eq!(replica_digest(&history.log, &mut rng), history.fixture.view().header().digest);
 }
 

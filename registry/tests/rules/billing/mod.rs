@@ -2,6 +2,7 @@
 
 pub mod card_payments;
 pub mod charges;
+pub mod corrected_invoices;
 pub mod drop_fee;
 mod ledger_balance;
 pub mod month_end_invoices;
@@ -9,5 +10,6 @@ pub mod payments;
 mod price_classes;
 mod price_guarantees;
 mod price_safeguards;
+pub mod reversals;
 pub mod scenarios;
 mod transfer_cost;

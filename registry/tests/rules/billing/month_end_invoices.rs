@@ -70,7 +70,7 @@ fn totals(invoice: &Invoice) -> [String; 3] {
     [invoice.net(), invoice.tax_amount(), invoice.payable].map(|units| invoice.currency.format_amount(units))
 }
 
-fn reconciled(fixture: &Fixture, of: &str) -> MonthReport {
+pub fn reconciled(fixture: &Fixture, of: &str) -> MonthReport {
     assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), Vec::<String>::new());
     let reconciliation = month_report(&fixture.view(), month(of)).unwrap();
     assert_eq!(reconciliation.mismatches, Vec::<String>::new(), "{reconciliation:?}");
@@ -268,7 +268,7 @@ pub fn pay(fixture: &Fixture, amount: &str) {
 }
 
 /// The manual entry, or the word of its refusal.
-fn adjust(fixture: &Fixture, amount: &str, of: Option<EventKey>) -> Result<PostedEntry, &'static str> {
+pub fn adjust(fixture: &Fixture, amount: &str, of: Option<EventKey>) -> Result<PostedEntry, &'static str> {
     let book = ManualEntry { registrar: "alpha".into(), money: euro(amount), corrects: of };
     match fixture.run(&operator().with_reason("agreed"), Command::ManualEntry(book)) {
         registry::Outcome::Done(_) => Ok(newest_entry(fixture)),

@@ -29,7 +29,7 @@ use registry::{
 };
 
 /// Alpha has the invoices of January and February, of 14.52 EUR each. It is 2 March.
-fn with_two_invoices() -> (Fixture, [Invoice; 2]) {
+pub fn with_two_invoices() -> (Fixture, [Invoice; 2]) {
     let fixture = on_credit(Fixture::new(), seller());
     let invoices = ["a.example", "b.example"].map(|name| {
         buy(&fixture, name);
@@ -38,7 +38,7 @@ fn with_two_invoices() -> (Fixture, [Invoice; 2]) {
     (fixture, invoices)
 }
 
-fn statuses(fixture: &Fixture, invoices: &[Invoice; 2]) -> [String; 2] {
+pub fn statuses(fixture: &Fixture, invoices: &[Invoice; 2]) -> [String; 2] {
     assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), [""; 0]);
     invoices.each_ref().map(|invoice| {
         let open = open_amount(&fixture.view(), invoice).unwrap();
@@ -46,7 +46,7 @@ fn statuses(fixture: &Fixture, invoices: &[Invoice; 2]) -> [String; 2] {
     })
 }
 
-fn balance(fixture: &Fixture) -> i64 {
+pub fn balance(fixture: &Fixture) -> i64 {
     account(&fixture.view(), RegistrarId(3), euro("1.00").currency).unwrap().unwrap().balance
 }
 
@@ -56,7 +56,7 @@ fn booking(reference: &str, amount: &str) -> BankBooking {
 }
 
 /// A statement of lines with the bank's reference, the amount and the payer's text.
-fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
+pub fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
     let transaction = |&(reference, amount, text): &(&str, &str, &str)| {
         let booking = booking(reference, amount);
         let details = sealed_values::seal(
@@ -81,11 +81,11 @@ fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
     }))
 }
 
-fn import(fixture: &Fixture, lines: &[(&str, &str, &str)]) {
+pub fn import(fixture: &Fixture, lines: &[(&str, &str, &str)]) {
     fixture.operate(statement(fixture, lines));
 }
 
-fn assign(transaction: u64, registrar: Option<&str>, invoices: &[InvoiceNumber]) -> Command {
+pub fn assign(transaction: u64, registrar: Option<&str>, invoices: &[InvoiceNumber]) -> Command {
     let registrar = registrar.map(Into::into);
     let invoices = invoices.to_vec();
     Command::BankAssign(BankAssign { transaction, registrar, invoices })
@@ -106,7 +106,7 @@ fn changed(mut statement: Command, change: impl Fn(&mut NewBankTransaction)) -> 
     statement
 }
 
-fn reference(invoice: &Invoice) -> String {
+pub fn reference(invoice: &Invoice) -> String {
     PaymentReference::Invoice(invoice.number).printed()
 }
 

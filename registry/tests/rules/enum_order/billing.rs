@@ -4,10 +4,11 @@ use crate::fixture::*;
 use registry::{
     Command, RegistrarId,
     billing::{
-        BalanceAlert, BankAssign, BankState, Discount, LedgerEntryKind, Payer, Price, PriceScope, PricedBy,
-        PricedCommand, Purchase, TaxTreatment, VatAt,
+        BalanceAlert, BankAssign, BankState, Discount, InvoiceCorrect, InvoiceNumber, LedgerEntryKind, Payer,
+        Price, PriceScope, PricedBy, PricedCommand, Purchase, TaxTreatment, VatAt,
     },
     domain::{DomainRenew, DomainRestore, DomainTransfer, RestoreOp, TransferOp},
+    engine::event::EventKey,
     reports::{AgpExempt, Counter, Figure, ReportsSend, StaffFiguresChange, StaffFiguresSet},
     tld::AdmittedRegistrars,
     types::authinfo::AuthProof,
@@ -95,6 +96,7 @@ pinned! { bank_states BankState {
     Posted = BankState::Posted(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
     Ignored,
     Unbalanced = BankState::Unbalanced(crate::billing::payments::imbalance(1), None),
+    Reversed,
 } }
 
 pinned! { staff_figures StaffFiguresChange {
@@ -104,6 +106,20 @@ pinned! { staff_figures StaffFiguresChange {
 
 pub fn bank_assign() -> Command {
     Command::BankAssign(BankAssign { transaction: 1, registrar: None, invoices: Vec::new() })
+}
+
+pub fn payment_reverse() -> Command {
+    crate::billing::reversals::reverse("alpha", EventKey { row: (1, 0), n: 0 })
+}
+
+pub fn invoice_correct() -> Command {
+    Command::InvoiceCorrect(Box::new(InvoiceCorrect {
+        number: InvoiceNumber { is_credit: false, year: 2027, nth: 1 },
+        previous: None,
+        name: String::new(),
+        address: crate::billing::scenarios::seller().address,
+        vat_id: None,
+    }))
 }
 
 pub fn figures_set() -> Command {

@@ -2,8 +2,10 @@
 
 use crate::{
     billing::{
+        corrected_invoices::correct,
         month_end_invoices::euro,
         payments::{accept, imbalance, remind},
+        reversals::reverse,
         scenarios::seller,
     },
     fixture::*,
@@ -15,7 +17,7 @@ use registry::{
         NewBankTransaction, Payer, SellerSet,
     },
     crypto::sealed_values,
-    engine::tables::{BANK_TRANSACTION, INVOICE, SELLER},
+    engine::tables::{BANK_TRANSACTION, INVOICE, PAYMENT, SELLER},
     registrar::RegistrarUpdate,
     types::time::Month,
 };
@@ -64,8 +66,20 @@ pub fn random(number: usize, object: usize, view: &View) -> Command {
     }))
 }
 
+/// [`towards_reminder`], and then the reversal of a payment and the correction of an invoice, once there are any.
+pub fn invoice_steps(view: &View) -> Vec<Command> {
+    let mut steps = towards_reminder(view);
+    if let Some(row) = view.range(&PAYMENT, ..).next() {
+        steps.push(reverse("alpha", row.unwrap().1));
+    }
+    if let Some(row) = view.range(&INVOICE, ..).next() {
+        steps.push(correct(view, &row.unwrap().1, |it| it.name.push('a')));
+    }
+    steps
+}
+
 /// The operator's next commands towards a reminder: a debt, its invoice, and the reminder. Time must pass between them.
-pub fn towards_reminder(view: &View) -> Vec<Command> {
+fn towards_reminder(view: &View) -> Vec<Command> {
     if let Some(row) = view.range(&INVOICE, ..).next() {
         return vec![remind(row.unwrap().1.number)];
     }
@@ -94,5 +108,6 @@ pub fn towards_reminder(view: &View) -> Vec<Command> {
             warn: None,
         }),
         Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: None }),
+        record_payment("alpha", euro("1.00"), "by hand"),
     ]
 }

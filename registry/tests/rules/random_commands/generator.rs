@@ -400,7 +400,7 @@ fn steps_of(event: &Event, now: Timestamp, view: &View) -> Vec<(Actor, Command)>
         Event::CctldKey(key) => return cctld::random::steps(cctld::random::KEYS[*key], view),
         Event::Alarm => return crate::audit::mass_changes::random(view),
         Event::Clearinghouse { object } => crate::clearinghouse::random(*object, now, view),
-        Event::Invoice => (operator().with_reason("support"), bank::towards_reminder(view)),
+        Event::Invoice => (operator().with_reason("support"), bank::invoice_steps(view)),
         _ => panic!("{event:?} has no steps"),
     };
     commands.into_iter().map(|command| (by.clone(), command)).collect()

@@ -1,0 +1,216 @@
+//! A payment is reversed once, with its invoices and its tax, and can then be assigned again.
+
+use crate::{
+    auth::{
+        four_eyes_approval::{approve, with_staff},
+        users::{set_approval, staff},
+    },
+    billing::{
+        card_payments::top_up,
+        month_end_invoices::{buy, end_month, euro, on_credit, pay},
+        payments::{assign, balance, import, reference, statuses, with_two_invoices},
+        scenarios::seller,
+    },
+    engine::determinism::assert_consistent,
+    fixture::*,
+};
+use registry::{
+    Actor, Command, Refusal, RegistrarId, Timestamp,
+    billing::{self, AccountOwner, BankState, PaymentReference, PaymentReverse, Seller, VatAt},
+    engine::{
+        event::EventKey,
+        tables::{ACCOUNT, PAYMENT},
+    },
+};
+use storage::Read;
+
+pub fn reverse(registrar: &str, payment: EventKey) -> Command {
+    Command::PaymentReverse(PaymentReverse { registrar: registrar.into(), payment })
+}
+
+fn clerk() -> Actor {
+    operator().with_reason("posted by mistake")
+}
+
+fn payment(fixture: &Fixture, reference: &str) -> EventKey {
+    fixture.view().get(&PAYMENT, &(euro("1.00").currency, reference.to_owned())).unwrap().expect(reference)
+}
+
+fn reverse_of_alpha(fixture: &Fixture, reference: &str) {
+    fixture.done(&clerk(), reverse("alpha", payment(fixture, reference)));
+    assert_consistent(&fixture.view());
+}
+
+fn state(fixture: &Fixture, transaction: u64) -> BankState {
+    billing::bank_transaction(&fixture.view(), transaction).unwrap().unwrap().state
+}
+
+fn balance_of(fixture: &Fixture, owner: AccountOwner) -> i64 {
+    fixture.view().get(&ACCOUNT, &owner.key(euro("1.00").currency)).unwrap().unwrap_or_default().balance
+}
+
+fn for_alpha() -> String {
+    PaymentReference::Account(RegistrarId(3)).electronic()
+}
+
+fn taxing_payments() -> Fixture {
+    on_credit(Fixture::new(), Seller { vat_at: VatAt::Payment, ..seller() })
+}
+
+/// The number of the corrected invoice, the net sum and the tax of each, newest first.
+fn credit_notes(fixture: &Fixture) -> Vec<(u64, i64, i64)> {
+    let view = fixture.view();
+    let all = billing::invoices(&view, true, None).map(Result::unwrap);
+    all.map(|note| (note.corrects.unwrap().nth, note.net(), note.tax_amount())).collect()
+}
+
+pub fn refusals() -> Vec<crate::refusals::Case> {
+    let fixture = on_credit(Fixture::new(), seller());
+    fixture.operate(set_account("beta", euro("1.00").currency, None));
+    fixture.done(&Actor::System, top_up("pi_1", "100.00"));
+    pay(&fixture, "20.00");
+    let paid = payment(&fixture, "20.00");
+    let refused = |registrar: &str, key: EventKey| fixture.refused(&clerk(), reverse(registrar, key));
+
+    assert_eq!(refused("beta", paid).reason(), "not_found");
+    assert_eq!(refused("alpha", buy(&fixture, "a.example").key).reason(), "not_found");
+    let without_reason = fixture.refused(&operator(), reverse("alpha", paid));
+
+    reverse_of_alpha(&fixture, "20.00");
+    let account = billing::account(&fixture.view(), RegistrarId(3), euro("1.00").currency).unwrap().unwrap();
+    vec![
+        (without_reason, Refusal::ReasonMissing),
+        (fixture.refused(&ALPHA, reverse("alpha", paid)), Refusal::NotOperator),
+        (refused("alpha", paid), Refusal::AlreadyReversed),
+        (refused("alpha", account.last.unwrap()), Refusal::ReversalNotReversible),
+        (refused("alpha", payment(&fixture, "pi_1")), Refusal::CardPaymentNotReversible),
+    ]
+}
+
+#[test]
+fn a_transaction_moves_between_registrars_and_is_received_once() {
+    let fixture = on_credit(Fixture::at_level(7), seller());
+    fixture.operate(set_account("beta", euro("1.00").currency, None));
+    import(&fixture, &[("B1", "500.00", &for_alpha())]);
+    fixture.operate(raise_level(8));
+
+    for (reference, from, to) in [
+        ("B1", "alpha", "beta"),
+        ("B1 (transaction 1)", "beta", "alpha"),
+        ("B1 (transaction 1, 2)", "alpha", "beta"),
+    ] {
+        fixture.done(&clerk(), reverse(from, payment(&fixture, reference)));
+        import(&fixture, &[("B1", "500.00", &for_alpha())]);
+        assert_eq!(state(&fixture, 1), BankState::Reversed);
+        assert_eq!(billing::unassigned_count(&fixture.view()).unwrap(), 1);
+        assert_eq!(balance_of(&fixture, AccountOwner::Bank), 0);
+        assert_consistent(&fixture.view());
+
+        fixture.operate(assign(1, Some(to), &[]));
+        assert_eq!(balance_of(&fixture, AccountOwner::Bank), -50_000);
+    }
+    assert_eq!(balance(&fixture), 0);
+}
+
+#[test]
+fn reversing_a_payment_by_hand_leaves_a_transaction_with_its_reference_posted() {
+    let fixture = on_credit(Fixture::new(), seller());
+    fixture.operate(record_payment("alpha", euro("500.00"), "B1"));
+    import(&fixture, &[("B1", "500.00", "")]);
+    fixture.operate(assign(1, Some("alpha"), &[]));
+
+    reverse_of_alpha(&fixture, "B1");
+    assert!(matches!(state(&fixture, 1), BankState::Posted(_)));
+    assert_eq!(balance(&fixture), 50_000);
+}
+
+#[test]
+fn a_reversal_reopens_the_named_invoice_unless_another_payment_names_it() {
+    let (fixture, invoices) = with_two_invoices();
+    let february = reference(&invoices[1]);
+    import(&fixture, &[("B1", "14.52", &february), ("B2", "14.52", &february)]);
+    reverse_of_alpha(&fixture, "B1");
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "paid 0.00"]);
+
+    pay(&fixture, "14.52");
+    reverse_of_alpha(&fixture, "B2");
+    assert_eq!(statuses(&fixture, &invoices), ["paid 0.00", "open 14.52"]);
+}
+
+#[test]
+fn reversing_a_returned_payment_pays_its_invoice_again() {
+    let (fixture, invoices) = with_two_invoices();
+    let february = reference(&invoices[1]);
+    import(&fixture, &[("B1", "14.52", &february), ("B2", "-14.52", &february)]);
+    reverse_of_alpha(&fixture, "B2");
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "paid 0.00"]);
+}
+
+#[test]
+fn a_reversal_credits_its_own_advance_invoice_at_its_rate() {
+    let fixture = taxing_payments();
+    let text = for_alpha();
+    import(&fixture, &[("B1", "121.00", &text), ("B2", "242.00", &text), ("B3", "363.00", &text)]);
+    fixture.operate(set_seller(Seller { rates: vec![(Timestamp(0), 2500)], ..seller() }));
+
+    reverse_of_alpha(&fixture, "B2");
+    assert_eq!(credit_notes(&fixture), [(2, 20_000, 4200)]);
+    assert_eq!((balance(&fixture), balance_of(&fixture, AccountOwner::Tax)), (40_000, 8400));
+}
+
+#[test]
+fn another_advance_pays_for_what_the_reversed_one_has_bought() {
+    let fixture = taxing_payments();
+    pay(&fixture, "121.00");
+    buy(&fixture, "a.example");
+    end_month(&fixture);
+    pay(&fixture, "242.00");
+
+    // The account ends as if only the second payment had come.
+    reverse_of_alpha(&fixture, "121.00");
+    assert_eq!(credit_notes(&fixture), [(3, 1200, 252), (1, 8800, 1848)]);
+    assert_eq!((balance(&fixture), balance_of(&fixture, AccountOwner::Tax)), (18_800, 4200));
+    end_month(&fixture);
+}
+
+#[test]
+fn reversing_an_untaxed_payment_leaves_a_covered_advance_alone() {
+    let fixture = on_credit(Fixture::new(), seller());
+    pay(&fixture, "50.00");
+    fixture.operate(set_seller(Seller { vat_at: VatAt::Payment, ..seller() }));
+    pay(&fixture, "121.00");
+
+    reverse_of_alpha(&fixture, "50.00");
+    assert!(credit_notes(&fixture).is_empty());
+    assert_eq!(balance(&fixture), 10_000);
+}
+
+#[test]
+fn reversals_count_towards_the_approval_threshold_like_payments() {
+    let fixture = with_staff(on_credit(Fixture::new(), seller()));
+    let [large, first, second] = ["600.00", "30.00", "20.01"].map(|amount| {
+        pay(&fixture, amount);
+        reverse("alpha", payment(&fixture, amount))
+    });
+    fixture.done(&staff("ada"), large);
+
+    fixture.operate(set_approval(None, Some(true)));
+    fixture.done(&staff("ada"), first);
+    approve(&fixture, second);
+    assert_eq!(balance(&fixture), 0);
+}
+
+#[test]
+fn a_statement_may_repeat_an_approved_payment_but_not_a_reversed_one() {
+    for (level, is_reversed, waits) in [(7, false, false), (8, false, true), (8, true, false)] {
+        let fixture = with_staff(on_credit(Fixture::at_level(level), seller()));
+        fixture.operate(set_approval(None, Some(true)));
+        approve(&fixture, record_payment("alpha", euro("500.00"), "B1"));
+        if is_reversed {
+            reverse_of_alpha(&fixture, "B1");
+        }
+
+        import(&fixture, &[("B1", "500.00", &for_alpha())]);
+        assert_eq!(state(&fixture, 1).is_unassigned(), waits, "level {level}, reversed: {is_reversed}");
+    }
+}
