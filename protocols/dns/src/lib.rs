@@ -5,6 +5,7 @@
 //! decides what a zone contains. [`checks`] asks other servers about the signed zones and about delegations.
 
 pub mod checks;
+mod delegation_answer;
 mod notify;
 mod record_conversion;
 mod reply_socket;

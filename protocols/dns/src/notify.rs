@@ -6,7 +6,7 @@ mod messages;
 mod secondary_state;
 mod udp_sockets;
 
-use crate::{DnsContext, record_conversion::DnsRecord, served_zone::ServedZone};
+use crate::{DnsContext, served_zone::ServedZone};
 use domain::base::Message;
 use freshness_probe::Probes;
 use messages::{Request, Response};
@@ -111,7 +111,7 @@ struct PendingRequest {
     target: Target,
     request: Request,
     /// The right records for a probe.
-    expected: Vec<DnsRecord>,
+    expected: zone::ZoneRecords,
     sent: Instant,
     /// The zone's serial when the request was sent.
     serial: u32,
@@ -292,7 +292,7 @@ impl Notifier {
                 (Request::Probe(probe), ServedZone::Zone(origin, zone)) => {
                     probe.expected(view, origin, zone)?
                 }
-                _ => Vec::new(),
+                _ => zone::ZoneRecords::default(),
             };
 
             let key = context.keys.ring(view)?.key_of(&target.provider);

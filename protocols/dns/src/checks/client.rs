@@ -1,6 +1,8 @@
 //! Sends one query, over UDP and then TCP if the response is truncated.
 
-use crate::{record_conversion::WireName, response_builder::UDP_PAYLOAD};
+use crate::{
+    delegation_answer::DelegationAnswer, record_conversion::WireName, response_builder::UDP_PAYLOAD,
+};
 use bytes::Bytes;
 use domain::{
     base::{
@@ -11,7 +13,7 @@ use domain::{
 };
 use ipnet::IpNet;
 use registry::{
-    Unavailable,
+    DomainName, Unavailable,
     host::glue_address_scope::{AddressScope, scope_of},
 };
 use std::{
@@ -103,6 +105,12 @@ impl Response {
         let answer = message.answer().ok()?.limit_to::<Data>().collect::<Result<Vec<_>, _>>().ok()?;
         let authority = message.authority().ok()?.limit_to::<Data>().collect::<Result<Vec<_>, _>>().ok()?;
         Some(Response { message, answer, authority })
+    }
+
+    /// Whether a server of the parent zone has answered a query for NS or DS from the zone `child` instead.
+    pub fn is_from_child(&self, child: &DomainName, rtype: Rtype) -> bool {
+        DelegationAnswer::read(self.message.as_slice(), child, rtype, false)
+            == Some(DelegationAnswer::FromChild)
     }
 
     /// Whether it has records, or says that there are none.

@@ -45,8 +45,12 @@ impl PublicView {
         let queries: Vec<_> = servers.iter().map(|at| self.0.query(*at, &name, Rtype::NS, false)).collect();
         let responses = join_all(queries).await;
 
-        let conclusive = responses.iter().flatten().filter(|response| response.is_conclusive());
-        let referrals: Vec<_> = conclusive.map(|response| referral(response, &name)).collect();
+        let mut conclusive = Vec::from_iter(responses.iter().flatten().filter(|it| it.is_conclusive()));
+        // A server that has both zones hides the delegation. If all do, their answers are what resolvers get.
+        if !conclusive.iter().all(|response| response.is_from_child(zone, Rtype::NS)) {
+            conclusive.retain(|response| !response.is_from_child(zone, Rtype::NS));
+        }
+        let referrals: Vec<_> = conclusive.into_iter().map(|response| referral(response, &name)).collect();
         if referrals.is_empty() { Err(CheckError::ParentSilent) } else { Ok(referrals) }
     }
 

@@ -57,6 +57,8 @@ impl Client {
         let mut responses = vec![denial, self.ask(at, &name, Rtype::NS).await?];
         for delegation in delegations {
             match self.ask(at, &wire_name(delegation), Rtype::DS).await {
+                // The child's keys have signed that.
+                Ok(response) if response.is_from_child(delegation, Rtype::DS) => {}
                 Ok(response) => responses.push(response),
                 Err(QueryError::Lame) => {}
                 Err(other) => return Err(other),

@@ -1,9 +1,12 @@
 //! Finds out whether a server has a version of a zone, by querying it for the latest changes. Its serial can't tell:
 //! a signer counts on its own, and takes a new serial whenever it renews signatures.
 
-use crate::record_conversion::{self, DnsRecord};
 use domain::base::iana::Rtype;
-use registry::{DomainName, engine::tables::ZONE_DIFFERENCE, zone, zone::PublishedZone};
+use registry::{
+    DomainName,
+    engine::tables::ZONE_DIFFERENCE,
+    zone::{self, PublishedZone, ZoneRecords},
+};
 use storage::{Read, StorageError, View};
 
 /// How many changes are queried. One is not enough, since it may have undone the one before.
@@ -16,14 +19,15 @@ const VERSIONS_MAX: usize = 8;
 pub(super) struct Probe {
     pub name: DomainName,
     pub rtype: Rtype,
+    pub is_apex: bool,
 }
 
 /// The queries that tell a version of a zone from earlier ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Probes {
     pub queries: Vec<Probe>,
-    /// Whether they cover the last change. They can't cover glue, which servers may leave out, or a new TTL.
-    pub is_conclusive: bool,
+    /// Those that cover the last change. They can't cover glue, which servers may leave out, or a new TTL.
+    pub conclusive: Vec<Probe>,
 }
 
 impl Probes {
@@ -38,12 +42,17 @@ impl Probes {
             let changed = difference.changes.into_iter().filter_map(|change| {
                 let ns = change.old.ns != change.new.ns;
                 let ds = change.old.ds != change.new.ds;
-                (ns || ds)
-                    .then_some(Probe { name: change.name, rtype: if ns { Rtype::NS } else { Rtype::DS } })
+                (ns || ds).then_some(Probe {
+                    name: change.name,
+                    rtype: if ns { Rtype::NS } else { Rtype::DS },
+                    is_apex: false,
+                })
             });
 
             for probe in changed {
-                probes.is_conclusive |= serial == zone.serial;
+                if serial == zone.serial {
+                    probes.conclusive.push(probe.clone());
+                }
                 if !probes.queries.contains(&probe) {
                     probes.queries.push(probe);
                 }
@@ -54,7 +63,7 @@ impl Probes {
             serial = Some(difference.from);
         }
 
-        probes.queries.push(Probe { name: origin.clone(), rtype: Rtype::NS });
+        probes.queries.push(Probe { name: origin.clone(), rtype: Rtype::NS, is_apex: true });
         Ok(probes)
     }
 }
@@ -66,16 +75,11 @@ impl Probe {
         view: &View,
         origin: &DomainName,
         zone: &PublishedZone,
-    ) -> Result<Vec<DnsRecord>, StorageError> {
-        if self.name == *origin {
-            return Ok(record_conversion::apex(origin, zone));
+    ) -> Result<ZoneRecords, StorageError> {
+        if self.is_apex {
+            let ns = zone.dns.servers.iter().map(|server| server.name.clone()).collect();
+            return Ok(ZoneRecords { ns, ..ZoneRecords::default() });
         }
-        let mut found = record_conversion::for_name(
-            &self.name,
-            &zone::records(view, origin, zone, &self.name)?,
-            &zone.dns,
-        );
-        found.retain(|record| record.rtype() == self.rtype);
-        Ok(found)
+        zone::records(view, origin, zone, &self.name)
     }
 }

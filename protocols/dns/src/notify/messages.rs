@@ -2,17 +2,19 @@
 
 use super::freshness_probe::Probe;
 use crate::{
+    delegation_answer::DelegationAnswer,
     record_conversion::{DnsRecord, wire_name},
     response_builder::UDP_PAYLOAD,
 };
 use domain::{
     base::{
-        Message, MessageBuilder, ParsedName, StreamTarget, ToName,
+        Message, MessageBuilder, ParsedName, StreamTarget,
         iana::{Opcode, Rcode, Rtype},
     },
-    rdata::{Soa, ZoneRecordData, tsig::Time48},
+    rdata::{Soa, tsig::Time48},
     tsig::{ClientTransaction, Key},
 };
+use registry::zone::ZoneRecords;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,8 +30,15 @@ pub(super) enum Request {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Response {
     Notified,
-    Soa { serial: u32, is_signed: bool },
-    Probed { is_current: bool },
+    Soa {
+        serial: u32,
+        is_signed: bool,
+    },
+    Probed {
+        is_current: bool,
+    },
+    /// The probe can't tell which version this server has.
+    Inconclusive,
     Error(String),
     Timeout,
 }
@@ -71,16 +80,13 @@ pub(super) fn build(id: u16, soa: &DnsRecord, request: &Request, key: Option<Arc
 }
 
 /// Reads the response to a request. `expected` has the right records for a probe.
-pub(super) fn parse(message: &Message<&[u8]>, request: &Request, expected: &[DnsRecord]) -> Response {
+pub(super) fn parse(message: &Message<&[u8]>, request: &Request, expected: &ZoneRecords) -> Response {
     match (message.header().rcode(), request) {
         (Rcode::NOERROR, Request::Notify { .. }) => Response::Notified,
         (Rcode::NOERROR, Request::Soa) => {
             soa(message).unwrap_or_else(|| Response::Error("does not have the zone".to_owned()))
         }
-        // a truncated response says nothing, and the other probes decide
-        (Rcode::NOERROR | Rcode::NXDOMAIN, Request::Probe(probe)) => Response::Probed {
-            is_current: message.header().tc() || has_exactly(message, probe, expected) == Some(true),
-        },
+        (Rcode::NOERROR | Rcode::NXDOMAIN, Request::Probe(probe)) => probed(message, probe, expected),
         (other, _) => Response::Error(format!("answers {other}")),
     }
 }
@@ -92,17 +98,12 @@ fn soa(message: &Message<&[u8]>) -> Option<Response> {
     Some(Response::Soa { serial, is_signed })
 }
 
-/// The NS records of a delegation are in the authority section, all others in the answer section.
-fn has_exactly(message: &Message<&[u8]>, probe: &Probe, expected: &[DnsRecord]) -> Option<bool> {
-    let owner = wire_name(&probe.name);
-    let mut seen = vec![false; expected.len()];
-    for section in [message.answer().ok()?, message.authority().ok()?] {
-        for record in section.limit_to::<ZoneRecordData<&[u8], ParsedName<&[u8]>>>() {
-            let record = record.ok()?;
-            if record.rtype() == probe.rtype && record.owner().name_eq(&owner) {
-                seen[expected.iter().position(|right| right.data() == record.data())?] = true;
-            }
-        }
+fn probed(message: &Message<&[u8]>, probe: &Probe, expected: &ZoneRecords) -> Response {
+    match DelegationAnswer::read(message.as_slice(), &probe.name, probe.rtype, probe.is_apex) {
+        Some(DelegationAnswer::FromChild) => Response::Inconclusive,
+        Some(answer) => Response::Probed { is_current: !answer.contradicts(expected) },
+        // Probes are not repeated over TCP.
+        None if message.header().tc() => Response::Inconclusive,
+        None => Response::Probed { is_current: false },
     }
-    Some(seen.iter().all(|is_seen| *is_seen))
 }

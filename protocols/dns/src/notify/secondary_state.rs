@@ -216,6 +216,14 @@ impl SecondaryState {
                 }
                 self.check_goal(now);
             }
+            (Request::Probe(probe), Response::Inconclusive) => {
+                // The other probes and the serial decide.
+                if let Some(goal) = &mut self.goal {
+                    goal.probes.queries.retain(|open| open != probe);
+                    goal.probes.conclusive.retain(|other| other != probe);
+                }
+                self.check_goal(now);
+            }
             _ => self.mark_lagging(sent),
         }
     }
@@ -237,7 +245,7 @@ impl SecondaryState {
             return;
         }
         let is_serial_right = match self.behind_signer || self.is_signed {
-            true => goal.probes.is_conclusive || goal.previous != Some(serial),
+            true => !goal.probes.conclusive.is_empty() || goal.previous != Some(serial),
             false => has_reached(serial, goal.serial),
         };
         if !is_serial_right {
@@ -307,6 +315,7 @@ mod tests {
         version: u32,
         /// The version that the server has, its own serial, and whether it signs. `None`: it is down.
         server: Option<(u32, u32, bool)>,
+        has_child_zones: bool,
     }
 
     impl Simulation {
@@ -317,6 +326,7 @@ mod tests {
                 now,
                 version: server.0 - 1,
                 server: Some(server),
+                has_child_zones: false,
             };
             simulation.publish();
             simulation.run(1000);
@@ -335,7 +345,8 @@ mod tests {
             for _ in 0..ms / 20 {
                 self.now += Duration::from_millis(20);
                 let name = DomainName::parse(&format!("{}.v.example", self.version)).unwrap();
-                let probes = Probes { queries: vec![Probe { name, rtype: Rtype::NS }], is_conclusive: true };
+                let queries = vec![Probe { name, rtype: Rtype::NS, is_apex: false }];
+                let probes = Probes { conclusive: queries.clone(), queries };
                 let queries = self.state.queries_due(self.now, || Ok::<_, ()>(probes)).unwrap();
                 let notify = self.state.notify_due(false, self.now);
                 notifies += usize::from(notify.is_some());
@@ -344,6 +355,7 @@ mod tests {
                         (_, None) => Response::Timeout,
                         (Request::Notify { .. }, _) => Response::Notified,
                         (Request::Soa, Some((_, serial, is_signed))) => Response::Soa { serial, is_signed },
+                        (Request::Probe(_), _) if self.has_child_zones => Response::Inconclusive,
                         (Request::Probe(probe), Some((has, ..))) => Response::Probed {
                             is_current: probe.name.labels().next().unwrap().parse::<u32>().unwrap() <= has,
                         },
@@ -372,6 +384,18 @@ mod tests {
         zone.server = Some((8, 102, true));
         zone.run(5000);
         assert_eq!((zone.lag(), zone.run(60_000)), (None, 0));
+    }
+
+    #[test]
+    fn a_signer_that_answers_from_the_child_zone_lags_until_it_has_a_new_serial() {
+        let mut zone = Simulation::new((7, 100, true));
+        zone.has_child_zones = true;
+        zone.publish();
+        zone.run(5000);
+        assert_eq!(zone.lag(), Some(5000));
+        zone.server = Some((8, 101, true));
+        zone.run(5000);
+        assert_eq!(zone.lag(), None);
     }
 
     #[test]

@@ -78,6 +78,8 @@ impl Registrar {
     /// With `d50.example` to `d54.example`, which have one name server and no DS record.
     pub fn with_unsigned_delegations() -> Registrar {
         let mut new = Registrar::new(0);
+        // So the delegations are the last changes of the zone.
+        new.publish();
         let host = "ns9.elsewhere.invalid";
         let create = HostCreate { name: host.into(), addresses: Vec::new(), sponsor: None };
         new.run(Command::HostCreate(Box::new(create)));

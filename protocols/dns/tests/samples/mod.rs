@@ -1,9 +1,10 @@
-//! What a sample says about a server that drops queries.
+//! What the sample and the freshness probe say about a server that drops queries, or has child zones.
 
 use crate::random_commands::Registrar;
 use dns::checks::{CheckSettings, ZoneWatch};
 use registry::{DomainName, zone};
-use tokio::net::UdpSocket;
+use std::{sync::Arc, time::Duration};
+use tokio::{net::UdpSocket, time::timeout};
 
 const NS: u8 = 2;
 const SOA: u8 = 6;
@@ -16,8 +17,10 @@ enum Reply {
     Right,
     NoSuchName,
     Silence,
+    /// From the zone below, which names another server.
+    Child,
 }
-use Reply::{NoSuchName, Right, Silence};
+use Reply::{Child, NoSuchName, Right, Silence};
 
 /// Decides by a query's first label and type, and by how many queries came before.
 type Behaviour = fn(&[u8], u8, usize) -> Reply;
@@ -34,11 +37,12 @@ async fn serve(socket: &UdpSocket, serial: u32, behaviour: Behaviour) {
             (Silence, _) => continue,
             (_, SOA) => [&[0, 0][..], &serial.to_be_bytes()[..], &[0; 16][..]].concat(),
             (Right, NS) => b"\x03ns9\x09elsewhere\x07invalid\0".to_vec(),
+            (Child, NS) => b"\x05other\x07invalid\0".to_vec(),
             _ => Vec::new(),
         };
 
         let rcode = if data.is_empty() && reply == NoSuchName { 3 } else { 0 };
-        let answers = u8::from(rtype == SOA);
+        let answers = u8::from(rtype == SOA || (rtype == NS && reply == Child));
         let authorities = u8::from(rtype == NS && reply == Right);
         response[2..12].copy_from_slice(&[0x84, rcode, 0, 1, 0, answers, 0, authorities, 0, 0]);
         if !data.is_empty() {
@@ -49,13 +53,19 @@ async fn serve(socket: &UdpSocket, serial: u32, behaviour: Behaviour) {
     }
 }
 
-/// The server's state after each round.
-async fn states(rounds: &[Behaviour]) -> Vec<&'static str> {
+/// A registry, the socket of its secondary, and the zone's serial.
+async fn with_secondary() -> (Registrar, UdpSocket, u32) {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let mut registrar = Registrar::with_unsigned_delegations();
     registrar.add_secondary(socket.local_addr().unwrap());
     let published = zone::by_name(&registrar.view(), &DomainName::parse("example").unwrap()).unwrap();
     let serial = published.unwrap().serial.unwrap();
+    (registrar, socket, serial)
+}
+
+/// The server's state after each round.
+async fn states(rounds: &[Behaviour]) -> Vec<&'static str> {
+    let (registrar, socket, serial) = with_secondary().await;
     let watch = ZoneWatch::new(CheckSettings { resolver: None, allowed_networks: Vec::new(), port: 0 }, 0);
 
     let mut states = Vec::new();
@@ -101,4 +111,25 @@ async fn answers_are_judged_and_silence_proves_nothing() {
     ];
     let found = futures_util::future::join_all(cases.iter().map(|(rounds, _)| states(rounds))).await;
     assert_eq!(Vec::from_iter(found.iter().map(|it| it.join(" "))), cases.map(|(_, expected)| expected));
+}
+
+#[tokio::test]
+async fn a_server_that_answers_from_child_zones_is_current() {
+    let has_children: Behaviour = |_, _, _| Child;
+    assert_eq!(states(&[has_children]).await, ["current"]);
+
+    let (registrar, socket, serial) = with_secondary().await;
+    let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
+    let context = Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics));
+    let monitor = Arc::new(dns::SecondaryMonitor::default());
+    let mut notifier = dns::Notifier::bind(monitor.clone(), context, [127, 0, 0, 1].into()).await.unwrap();
+    let until_current = Box::pin(async {
+        while !monitor.statuses().iter().any(|status| status.behind.is_none()) {
+            notifier.step(&registrar.nodes[0], false).await.unwrap();
+        }
+    });
+    tokio::select! {
+        result = timeout(Duration::from_secs(60), until_current) => result.expect("the server stays behind"),
+        () = serve(&socket, serial, has_children) => panic!("too many queries"),
+    }
 }

@@ -1,7 +1,10 @@
 //! Compares random delegations at each server with the published zone. A serial alone doesn't show that a server has the
 //! whole zone.
 
-use super::{WatchedZone, ZONES_AT_ONCE, ZoneWatch, sample_queries::Answers};
+use super::{
+    WatchedZone, ZONES_AT_ONCE, ZoneWatch,
+    sample_queries::{Answers, Delegation},
+};
 use crate::{
     checks::client::lock,
     notify::{SampleMismatch, SampleResults, random_id},
@@ -227,7 +230,7 @@ impl Comparison<'_> {
             at: *at,
             is_signed: *is_signed,
             serial: serials.1,
-            is_missing: delegations.get(&name).and_then(|it| it.ns.as_ref()).is_some_and(BTreeSet::is_empty),
+            is_missing: delegations.get(&name).is_some_and(Delegation::is_missing),
             name,
         }
     }

@@ -1,15 +1,13 @@
 //! Asks a server for a sample of delegations, and keeps the answers that come.
 
 use crate::{
-    checks::{
-        client::{Client, Data, ParsedRecord},
-        signatures::RrSet,
-    },
-    record_conversion::{WireName, wire_name},
+    checks::client::{Client, Data},
+    delegation_answer::DelegationAnswer,
+    record_conversion::wire_name,
 };
-use domain::base::{ToName, iana::Rtype};
+use domain::base::iana::Rtype;
 use futures_util::future::join_all;
-use registry::{DomainName, types::dnssec::Ds, zone::ZoneRecords};
+use registry::{DomainName, zone::ZoneRecords};
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::SocketAddr,
@@ -17,23 +15,19 @@ use std::{
 
 const NAMES_AT_ONCE: usize = 8;
 
-/// What a server says about a name.
+/// What a server says about a name. `None`: it gave no answer.
 pub(super) struct Delegation {
-    /// `None`: it gave no answer, or it also serves the zone below and answers from that.
-    pub ns: Option<BTreeSet<WireName>>,
-    /// `None`: it gave no answer.
-    ds: Option<Vec<Ds>>,
-    /// Whether it has answered both queries.
-    is_complete: bool,
+    ns: Option<DelegationAnswer>,
+    ds: Option<DelegationAnswer>,
 }
 
 impl Delegation {
     pub fn contradicts(&self, records: &ZoneRecords) -> bool {
-        let ns: BTreeSet<WireName> = records.ns.iter().map(wire_name).collect();
-        let has_other_ds = self.ds.as_ref().is_some_and(|found| {
-            found.len() != records.ds.len() || records.ds.iter().any(|ds| !found.contains(ds))
-        });
-        has_other_ds || self.ns.as_ref().is_some_and(|found| *found != ns)
+        self.ns.iter().chain(&self.ds).any(|answer| answer.contradicts(records))
+    }
+
+    pub fn is_missing(&self) -> bool {
+        matches!(&self.ns, Some(DelegationAnswer::Ns(servers)) if servers.is_empty())
     }
 }
 
@@ -50,7 +44,7 @@ impl Answers {
     pub fn unanswered(&self) -> BTreeSet<DomainName> {
         self.delegations
             .iter()
-            .filter(|(_, found)| !found.is_complete)
+            .filter(|(_, found)| found.ns.is_none() || found.ds.is_none())
             .map(|(name, _)| name.clone())
             .collect()
     }
@@ -97,24 +91,19 @@ impl Client {
     }
 
     async fn delegation(&self, at: SocketAddr, name: &DomainName) -> Delegation {
-        let name = wire_name(name);
-        let servers = |section: &[ParsedRecord]| -> BTreeSet<WireName> {
-            let own = section.iter().filter(|record| record.owner().name_eq(&name));
-            own.filter_map(|record| match record.data() {
-                Data::Ns(ns) => Some(ns.nsdname().to_vec()),
-                _ => None,
-            })
-            .collect()
-        };
+        let ns = self.delegation_answer(at, name, Rtype::NS).await;
+        let ds = self.delegation_answer(at, name, Rtype::DS).await;
+        Delegation { ns, ds }
+    }
 
+    async fn delegation_answer(
+        &self,
+        at: SocketAddr,
+        name: &DomainName,
+        rtype: Rtype,
+    ) -> Option<DelegationAnswer> {
         // `ask` would refuse a referral, which has no authority, and would give up on a server that drops queries.
-        let referral = self.query(at, &name, Rtype::NS, false).await.ok().filter(|it| it.is_conclusive());
-        let ds = self.query(at, &name, Rtype::DS, false).await.ok();
-        let ds = ds.filter(|it| it.is_conclusive() && it.message.header().aa());
-        Delegation {
-            is_complete: referral.is_some() && ds.is_some(),
-            ns: referral.filter(|it| servers(&it.answer).is_empty()).map(|it| servers(&it.authority)),
-            ds: ds.map(|it| RrSet::of(&it.answer, &name, Rtype::DS).ds()),
-        }
+        let response = self.query(at, &wire_name(name), rtype, false).await.ok()?;
+        DelegationAnswer::read(response.message.as_slice(), name, rtype, false)
     }
 }
