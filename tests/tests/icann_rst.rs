@@ -183,8 +183,11 @@ fn a_plan_names_the_cases_that_its_settings_fail() {
         let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
         let (is_applied, applied) =
             registry.try_admin(1, &["tld", "apply", &file, "--plan", number.unwrap_or("none")]);
-        // IANA doesn't list the suffix of this cluster's hosts.
-        if named.replace("rde-08", "") != case || !named.contains("rde-08") || !is_applied {
+        // IANA doesn't list the suffix of this cluster's hosts, and a new TLD has not delegated nic.
+        if named.replace("rde-08", "").replace("dns-zz-consistency", "") != case
+            || !named.contains("rde-08")
+            || !is_applied
+        {
             wrong.push(format!("{setting}: {plan}\n{applied}"));
         }
 

@@ -16,6 +16,7 @@ fn of_services(file: &ClusterFile) -> Vec<(FindingStatus, String)> {
     let mut all = vec![
         (Warning, "RDAP has no public URL.".to_owned()),
         (Warning, "No mail server is configured,".to_owned()),
+        (Unknown, "Some published addresses were not checked: cluster.toml has no resolver".to_owned()),
         (Failure, "No backups are configured.".to_owned()),
     ];
     for id in file.nodes.keys() {

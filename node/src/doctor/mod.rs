@@ -3,6 +3,7 @@
 //!
 //! Only what `cluster.toml` or its resolver names is contacted. A `dev` cluster contacts only loopback addresses.
 
+mod addresses;
 mod certificates;
 mod configured_names;
 mod job;
@@ -56,16 +57,29 @@ impl Observer {
     }
 
     pub async fn observe(&self, cluster: &ClusterStatus, is_requested: bool) -> Observations {
-        let (nodes, ports, signing, zones) = tokio::join!(
+        let (nodes, public_hosts, name_servers, nic_answers, signing, zones) = tokio::join!(
             Box::pin(self.all_nodes(cluster, is_requested)),
-            Box::pin(self.ports(cluster)),
+            Box::pin(self.public_hosts()),
+            Box::pin(self.name_servers()),
+            Box::pin(self.nic_answers()),
             Box::pin(self.signing()),
             Box::pin(self.zones()),
         );
-        let rdap = Box::pin(self.rdap(&nodes)).await;
+        let (ports, rdap) = tokio::join!(Box::pin(self.ports(cluster, &nodes)), Box::pin(self.rdap(&nodes)));
         let data_check = Some(Box::pin(self.jobs.observe_data(&nodes, is_requested)).await);
         let configured_names = configured_names::of(&self.file);
-        Observations { nodes, ports, rdap, signing, zones, data_check, configured_names }
+        Observations {
+            nodes,
+            ports,
+            rdap,
+            public_hosts,
+            name_servers,
+            nic_answers,
+            signing,
+            zones,
+            data_check,
+            configured_names,
+        }
     }
 
     /// The response to [`OBSERVATION_REQUEST`].
@@ -128,6 +142,7 @@ impl Observer {
             certificates,
             acme_services: self.acme_services(),
             rdap_url: self.file.nodes[&cluster.id()].addresses.rdap_url.clone(),
+            rdap_https: self.file.nodes[&cluster.id()].https.rdap_https.clone(),
             recent_registrars: self.command_log.iter().flat_map(CommandLog::counted_registrars).collect(),
             data_check: self.jobs.data_checker.newest(),
             is_checking_data: self.jobs.data_checker.state().progress.is_some(),

@@ -1,23 +1,26 @@
-//! Connects to the public ports of all nodes, and fetches RDAP's help from its public URLs.
+//! Connects to the public ports of all nodes and to the public hosts, and fetches RDAP's help from its public URLs.
 
 use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, certificates::rejection, host_of, is_loopback};
-use futures_util::future::join_all;
-use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, header, trust};
-use operations::{ClusterStatus, ControlError, NodeObservation, Probe};
-use registry::DomainName;
+use futures_util::{FutureExt, future::join_all};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, Url, header, trust};
+use operations::{AddressProbe, AddressProbes, ClusterStatus, ControlError, NodeObservation, Probe};
 use std::{
     collections::{BTreeMap, BTreeSet},
     error::Error,
     io,
-    net::{IpAddr, Ipv4Addr, SocketAddr},
+    net::{IpAddr, SocketAddr},
+    time::Instant,
 };
-use tokio::time::timeout;
 
 const NO_RESPONSE: &str = "it does not respond";
 const SERVICES: [&str; 7] = ["epp", "whois", "das", "rdap", "rdap_https", "panel", "dns"];
 
 impl Observer {
-    pub(super) async fn ports(&self, cluster: &ClusterStatus) -> BTreeMap<(u64, String), Probe> {
+    pub(super) async fn ports(
+        &self,
+        cluster: &ClusterStatus,
+        nodes: &BTreeMap<u64, NodeObservation>,
+    ) -> BTreeMap<(u64, String), Probe<AddressProbes>> {
         let mut probes = Vec::new();
         for member in &cluster.members {
             let Some(machine) = member.addresses.get("raft").and_then(|at| host_of(&format!("http://{at}")))
@@ -26,36 +29,83 @@ impl Observer {
             };
 
             for service in SERVICES {
-                let Some(at) = member.addresses.get(service).and_then(|at| at.parse::<SocketAddr>().ok())
-                else {
-                    continue;
-                };
-                // Such a port is for a proxy on its own machine.
-                if at.ip().is_loopback() && member.id != cluster.node && !is_loopback(&machine) {
+                let listed = member.addresses.get(service).and_then(|at| at.parse::<SocketAddr>().ok());
+                let mut listeners = BTreeSet::from_iter(listed);
+                if service == "rdap_https"
+                    && let Some(node) = nodes.get(&member.id)
+                {
+                    listeners.extend(node.rdap_https.iter().copied());
+                }
+                // A port on loopback is for a proxy on its own machine.
+                if member.id != cluster.node && !is_loopback(&machine) {
+                    listeners.retain(|at| !at.ip().is_loopback());
+                }
+                if listeners.is_empty() {
                     continue;
                 }
 
-                let host = if at.ip().is_unspecified() { machine.clone() } else { at.ip().to_string() };
-                probes.push(
-                    async move { ((member.id, service.to_owned()), self.port(&host, at.port()).await) },
-                );
+                let machine = machine.clone();
+                probes.push(async move {
+                    ((member.id, service.to_owned()), self.port(&machine, &listeners).await)
+                });
             }
         }
         join_all(probes).await.into_iter().collect()
     }
 
-    async fn port(&self, host: &str, port: u16) -> Probe {
-        if !self.may_contact(host) {
-            return Probe::Unknown(ONLY_LOOPBACK.into());
+    /// A wildcard listener stands for the addresses of `machine`.
+    async fn port(&self, machine: &str, listeners: &BTreeSet<SocketAddr>) -> Probe<AddressProbes> {
+        let mut addresses = BTreeSet::new();
+        for listener in listeners {
+            if !listener.ip().is_unspecified() {
+                addresses.insert(*listener);
+                continue;
+            }
+            if !self.may_contact(machine) {
+                return Probe::Unknown(ONLY_LOOPBACK.into());
+            }
+
+            let mut found = match dial::look_up(&format!("{machine}:{}", listener.port())).addresses().await {
+                Ok(found) => found,
+                Err(error) => return Probe::Failed(error.to_string()),
+            };
+            // `[::]` takes both families, and `0.0.0.0` only its own.
+            found.retain(|at| listener.is_ipv6() || at.is_ipv4());
+            if found.is_empty() && listeners.len() == 1 {
+                return Probe::Failed(no_connection(machine, listener.port()));
+            }
+            addresses.extend(found);
         }
-        match dial::connect(&format!("{host}:{port}"), PROBE_TIMEOUT).await {
-            Ok(_) => Probe::Passed(()),
-            Err(dial::ConnectError { lookup: Some(error), .. }) => Probe::Failed(error.to_string()),
-            Err(_) => Probe::Failed(format!("{host} accepts no connection on port {port}")),
-        }
+
+        let request = |at: SocketAddr| {
+            let host = if listeners.contains(&at) { at.ip().to_string() } else { machine.to_owned() };
+            connect(host, at).boxed()
+        };
+        self.ask_each(addresses, &request).await
     }
 
-    pub(super) async fn rdap(&self, nodes: &BTreeMap<u64, NodeObservation>) -> BTreeMap<String, Probe> {
+    /// EPP and the control panel, where their users are told to connect.
+    pub(super) async fn public_hosts(&self) -> BTreeMap<(String, String), Probe<AddressProbes>> {
+        let epp = self.file.epp_public_address.as_ref().map(|at| (at.host().to_string(), at.port()));
+        let panel = self.file.panel_url().and_then(host_and_port);
+
+        let mut probes = Vec::new();
+        for (service, address) in [("epp", epp), ("panel", panel)] {
+            // Loopback means the user's machine, which need not be this one.
+            let Some((host, port)) = address.filter(|(host, _)| !is_loopback(host)) else { continue };
+            probes.push(async move {
+                let probe =
+                    self.ask_published(&host, &[], port, &|at| connect(host.clone(), at).boxed()).await;
+                ((service.to_owned(), host), probe)
+            });
+        }
+        join_all(probes).await.into_iter().collect()
+    }
+
+    pub(super) async fn rdap(
+        &self,
+        nodes: &BTreeMap<u64, NodeObservation>,
+    ) -> BTreeMap<String, Probe<AddressProbes>> {
         // This node's file may be older than an edge, and lacks its URL then.
         let mut urls: BTreeSet<String> = nodes.values().filter_map(|node| node.rdap_url.clone()).collect();
         let unreported = self.file.nodes.iter().filter(|(id, _)| !nodes.contains_key(*id));
@@ -64,61 +114,61 @@ impl Observer {
         let mut probes = Vec::new();
         for url in urls {
             probes.push(async move {
-                let probe = timeout(PROBE_TIMEOUT, Box::pin(self.rdap_help(&url))).await;
-                (url, probe.unwrap_or_else(|_| Probe::Failed(NO_RESPONSE.into())))
+                let (host, port) = host_and_port(&url).unwrap_or_default();
+                let started = Instant::now();
+                let probe =
+                    self.ask_published(&host, &[], port, &|at| rdap_help(&url, &host, at.ip()).boxed()).await;
+                match probe {
+                    // A look-up that takes all the time leaves the URL without an answer.
+                    Probe::Unknown(_) if started.elapsed() >= PROBE_TIMEOUT => {
+                        (url, Probe::Failed(NO_RESPONSE.into()))
+                    }
+                    probe => (url, probe),
+                }
             });
         }
         join_all(probes).await.into_iter().collect()
     }
+}
 
-    async fn rdap_help(&self, url: &str) -> Probe {
-        let host = host_of(url).unwrap_or_default();
-        let addresses = match self.addresses(&host).await {
-            Ok(addresses) if addresses.is_empty() => {
-                return Probe::Failed(format!("{host} has no public address"));
-            }
-            Ok(addresses) => addresses,
-            Err(error) => return Probe::Unknown(error.to_string()),
-        };
-        if !addresses.iter().all(|ip| self.may_contact(&ip.to_string())) {
-            return Probe::Unknown(ONLY_LOOPBACK.into());
-        }
+fn host_and_port(url: &str) -> Option<(String, u16)> {
+    Some((host_of(url)?, Url::parse(url).ok()?.port_or_known_default()?))
+}
 
-        let response = match get(&format!("{}/help", url.trim_end_matches('/')), addresses).await {
-            Ok(response) => response,
-            Err(error) if error.downcast_ref::<HttpError>().is_some_and(HttpError::is_timeout) => {
-                return Probe::Failed(NO_RESPONSE.into());
-            }
-            Err(error) => return Probe::Failed(root_cause(&*error, &host)),
-        };
-        let media_type = response.headers().get(header::CONTENT_TYPE);
-        match response.status().as_u16() {
-            200 if media_type.is_some_and(|it| it.as_bytes().starts_with(b"application/rdap+json")) => {
-                Probe::Passed(())
-            }
-            200 => Probe::Failed("the response to `help` is not RDAP".into()),
-            status => Probe::Failed(format!("`help` gets the HTTP status {status}")),
-        }
-    }
+fn no_connection(host: &str, port: u16) -> String {
+    format!("{host} accepts no connection on port {port}")
+}
 
-    /// The system's resolver is not asked: it may know names that the public doesn't, and `cluster.toml` doesn't name it.
-    async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, ControlError> {
-        if host == "localhost" {
-            return Ok(vec![Ipv4Addr::LOCALHOST.into()]);
-        }
-        if let Ok(ip) = host.parse::<IpAddr>() {
-            return Ok(vec![ip]);
-        }
-        let name = DomainName::parse(host).map_err(|error| error.to_string())?;
-        let public = self.public_view().ok_or(ONLY_LOOPBACK)?;
-        Ok(public.addresses(&name).await?)
+async fn connect(host: String, at: SocketAddr) -> AddressProbe {
+    match dial::connect(&at.to_string(), PROBE_TIMEOUT).await {
+        Ok(_) => AddressProbe::Answered,
+        Err(_) => AddressProbe::Failed(no_connection(&host, at.port())),
     }
 }
 
-async fn get(url: &str, addresses: Vec<IpAddr>) -> Result<Response, ControlError> {
+async fn rdap_help(url: &str, host: &str, address: IpAddr) -> AddressProbe {
+    let response = match get(&format!("{}/help", url.trim_end_matches('/')), address).await {
+        Ok(response) => response,
+        Err(error) if error.downcast_ref::<HttpError>().is_some_and(HttpError::is_timeout) => {
+            return AddressProbe::Failed(NO_RESPONSE.into());
+        }
+        Err(error) => return AddressProbe::Failed(root_cause(&*error, host)),
+    };
+
+    let media_type = response.headers().get(header::CONTENT_TYPE);
+    match response.status().as_u16() {
+        200 if media_type.is_some_and(|it| it.as_bytes().starts_with(b"application/rdap+json")) => {
+            AddressProbe::Answered
+        }
+        200 => AddressProbe::Failed("the response to `help` is not RDAP".into()),
+        status => AddressProbe::Failed(format!("`help` gets the HTTP status {status}")),
+    }
+}
+
+async fn get(url: &str, address: IpAddr) -> Result<Response, ControlError> {
     let client = Client::new(ClientOptions {
         deadline: PROBE_TIMEOUT,
-        addresses: Addresses::Only(addresses),
+        addresses: Addresses::Only(vec![address]),
         tls: Some(tokio::task::spawn_blocking(trust::client_config).await??),
         user_agent: Some("namingo"),
     })?;

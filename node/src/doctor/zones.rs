@@ -3,15 +3,19 @@
 use super::{ONLY_LOOPBACK, Observer, ZONES_TIMEOUT};
 use crate::dev_mode::CLUSTER_NAME;
 use dns::checks::{CheckSettings, PublicView, Referral, ResolverAnswer};
-use futures_util::future::join_all;
-use operations::{Probe, ZoneObservation};
+use futures_util::{FutureExt, StreamExt, future::join_all, stream};
+use operations::{AddressProbe, AddressProbes, NicDelegation, Probe, ZoneObservation};
 use registry::{
     DomainName,
+    tld::{self, ZoneNameServer},
     zone::{self, SigningStatus},
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, net::SocketAddr};
 use storage::{StorageError, View};
 use tokio::time::timeout;
+
+/// How many name servers are asked at the same time. Each query has a socket of its own.
+const NAME_SERVERS_AT_ONCE: usize = 128;
 
 impl Observer {
     /// `None` if the resolver must not be asked. It is new for each run, so that it remembers no answer.
@@ -76,15 +80,74 @@ impl Observer {
         };
         let delegations = referrals.map_or_else(|error| Probe::Unknown(error.to_string()), Probe::Passed);
 
-        let answer = match public.resolve(name).await {
-            Ok(ResolverAnswer::Missing(code)) => {
-                Probe::Failed(format!("the resolver finds no SOA record ({code})"))
-            }
-            Ok(answer) => Probe::Passed(answer == ResolverAnswer::Validated),
-            Err(error) => Probe::Unknown(error.to_string()),
-        };
-        ZoneObservation { delegations, answer }
+        ZoneObservation { delegations, answer: validated_answer(public, name).await }
     }
+
+    /// Asks each address of each zone's NS records.
+    pub(super) async fn name_servers(&self) -> BTreeMap<(DomainName, DomainName), Probe<AddressProbes>> {
+        let zones = zone::all(&self.jobs.cluster.store().view()).unwrap_or_default();
+        let mut probes = Vec::new();
+        for (name, published) in zones {
+            let Some(published) = published.filter(|zone| zone.serial.is_some()) else { continue };
+            for server in published.dns.servers {
+                let name = name.clone();
+                probes.push(async move {
+                    let probe = self.name_server(&name, &server).await;
+                    ((name, server.name), probe)
+                });
+            }
+        }
+        stream::iter(probes).buffer_unordered(NAME_SERVERS_AT_ONCE).collect().await
+    }
+
+    async fn name_server(&self, zone: &DomainName, server: &ZoneNameServer) -> Probe<AddressProbes> {
+        let Some(public) = self.public_view() else { return Probe::Unknown(ONLY_LOOPBACK.into()) };
+        let port = u16::try_from(self.file.dns_checks.port).unwrap_or_default();
+        let request = |at| ask_for_soa(&public, zone, at).boxed();
+        self.ask_published(server.name.as_str(), &server.addresses, port, &request).await
+    }
+
+    pub(super) async fn nic_answers(&self) -> BTreeMap<DomainName, Probe<bool>> {
+        let names = delegated_nics(&self.jobs.cluster.store().view()).unwrap_or_default();
+        let mut probes = Vec::new();
+        for name in names {
+            probes.push(async move {
+                let answer = match self.public_view() {
+                    Some(public) => validated_answer(&public, &name).await,
+                    None => Probe::Unknown(ONLY_LOOPBACK.into()),
+                };
+                (name, answer)
+            });
+        }
+        join_all(probes).await.into_iter().collect()
+    }
+}
+
+async fn validated_answer(public: &PublicView, zone: &DomainName) -> Probe<bool> {
+    match public.resolve(zone).await {
+        Ok(ResolverAnswer::Missing(code)) => {
+            Probe::Failed(format!("the resolver finds no SOA record ({code})"))
+        }
+        Ok(answer) => Probe::Passed(answer == ResolverAnswer::Validated),
+        Err(error) => Probe::Unknown(error.to_string()),
+    }
+}
+
+async fn ask_for_soa(public: &PublicView, zone: &DomainName, at: SocketAddr) -> AddressProbe {
+    if public.is_served_at(zone, at).await {
+        AddressProbe::Answered
+    } else {
+        AddressProbe::Failed("a query for the SOA record gets no authoritative answer".into())
+    }
+}
+
+fn delegated_nics(view: &View) -> Result<Vec<DomainName>, StorageError> {
+    let mut names = Vec::new();
+    for (name, tld) in tld::all(view)? {
+        let nic = NicDelegation::of(view, &name, &tld.policy)?;
+        names.extend(nic.filter(|nic| nic.need.is_none()).map(|nic| nic.name));
+    }
+    Ok(names)
 }
 
 /// Each zone with its delegation, if the registry publishes the parent too. Servers with both zones don't show that one.

@@ -13,6 +13,7 @@ use registry::{
 use std::collections::BTreeSet;
 use storage::{StorageError, View};
 
+pub(super) const RUN_RESOLVER: &str = "Run a validating resolver, name it as `resolver` in [dns_checks] of cluster.toml, and restart the nodes.";
 /// For how long a name server may lack the newest version of a zone.
 const BEHIND_MAX_S: u64 = 300;
 const INSTALL_CONFIGS: &str = "Write the servers' files with `namingo-admin zone config --output DIR`, install them, \
@@ -85,9 +86,8 @@ pub(super) fn check(
     Ok(found)
 }
 
-fn unchecked(check: DoctorCheck, zone: &str, reason: &str) -> DoctorFinding {
-    let step = "Run a validating resolver, name it as `resolver` in [dns_checks] of cluster.toml, and restart the nodes.";
-    check.unknown(zone, format!("{zone} was not checked: {reason}.")).with_step(step)
+pub(super) fn unchecked(check: DoctorCheck, zone: &str, reason: &str) -> DoctorFinding {
+    check.unknown(zone, format!("{zone} was not checked: {reason}.")).with_step(RUN_RESOLVER)
 }
 
 fn publication(zone: &str, published: &PublishedZone, has_provider: bool) -> Option<DoctorFinding> {

@@ -49,6 +49,8 @@ checks! {
     Certificates "certificates" "services" "All services with TLS present a trusted certificate.",
     Ports "ports" "services" "The services of all nodes accept connections from this node.",
     Rdap "rdap" "services" "RDAP answers at its public URL.",
+    Addresses "addresses" "services" "Each service that answers does so at all its addresses.",
+    Icann "icann" "services" "No gTLD lacks the delegation of nic, or the RDAP data that ICANN's tests need.",
     Mail "mail" "services" "The mail server accepts a session from every voter.",
     CardPayments "card-payments" "services" "No node has a lasting refusal from Stripe.",
     Administrators "administrators" "users" "At least two administrators can sign in.",

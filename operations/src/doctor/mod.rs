@@ -3,12 +3,14 @@
 //! The node makes the [`Observations`]. The modules for the five groups of checks compare them with the state.
 
 mod accept;
+mod address_checks;
 mod budget_checks;
 mod cluster_checks;
 mod data_checks;
 mod dns_checks;
 mod finding;
 mod growth_checks;
+mod icann_checks;
 mod incident_checks;
 mod node_problems;
 mod observations;

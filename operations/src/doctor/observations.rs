@@ -17,14 +17,53 @@ pub enum Probe<T = ()> {
     Unknown(String),
 }
 
+/// The result of asking a service at one address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AddressProbe {
+    Answered,
+    Failed(String),
+    /// It failed because this node has no route there, which says nothing about the service.
+    NoRoute(String),
+}
+
+pub type AddressProbes = BTreeMap<SocketAddr, AddressProbe>;
+
+impl Probe<AddressProbes> {
+    /// Passes if at least one address has answered.
+    pub fn of_any_address(&self) -> Probe {
+        let addresses = match self {
+            Probe::Passed(addresses) => addresses,
+            Probe::Failed(reason) => return Probe::Failed(reason.clone()),
+            Probe::Unknown(reason) => return Probe::Unknown(reason.clone()),
+        };
+
+        let mut failed = None;
+        let mut unrouted = None;
+        for probe in addresses.values() {
+            match probe {
+                AddressProbe::Answered => return Probe::Passed(()),
+                AddressProbe::Failed(reason) => failed = failed.or(Some(reason)),
+                AddressProbe::NoRoute(reason) => unrouted = unrouted.or(Some(reason)),
+            }
+        }
+        Probe::Failed(failed.or(unrouted).cloned().unwrap_or_default())
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 pub struct Observations {
     /// Without the nodes that did not answer.
     pub nodes: BTreeMap<u64, NodeObservation>,
     /// By node and service.
-    pub ports: BTreeMap<(u64, String), Probe>,
+    pub ports: BTreeMap<(u64, String), Probe<AddressProbes>>,
     /// By public URL.
-    pub rdap: BTreeMap<String, Probe>,
+    pub rdap: BTreeMap<String, Probe<AddressProbes>>,
+    /// EPP and the control panel, by service and public host.
+    pub public_hosts: BTreeMap<(String, String), Probe<AddressProbes>>,
+    /// By zone and NS record.
+    pub name_servers: BTreeMap<(DomainName, DomainName), Probe<AddressProbes>>,
+    /// For each gTLD's `nic` with a signed delegation: whether the resolver's answer was validated.
+    pub nic_answers: BTreeMap<DomainName, Probe<bool>>,
     pub signing: Vec<SigningStatus>,
     pub zones: BTreeMap<DomainName, ZoneObservation>,
     /// The newest `data check` of any node. `None`: nothing runs one.
@@ -62,6 +101,8 @@ pub struct NodeObservation {
     /// The services whose certificates come from the ACME server.
     pub acme_services: BTreeSet<String>,
     pub rdap_url: Option<String>,
+    /// Its status has only one of these.
+    pub rdap_https: Vec<SocketAddr>,
     /// Registrars whose EPP commands are not in the replicated counts yet.
     pub recent_registrars: BTreeSet<u64>,
     /// The newest `data check` that it knows of.

@@ -1,9 +1,9 @@
 //! Runs the checks and keeps their last result. A run ends the acceptance of each finding that has changed.
 
 use super::{
-    DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, budget_checks,
-    cluster_checks, data_checks, dns_checks, growth_checks, own_names, peer_checks, service_checks,
-    user_checks,
+    DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, address_checks,
+    budget_checks, cluster_checks, data_checks, dns_checks, growth_checks, icann_checks, own_names,
+    peer_checks, service_checks, user_checks,
 };
 use crate::{
     ApiError, ClusterStatus, Context, DateTime, Query, Services, auth::password_hasher::no_keys,
@@ -88,6 +88,8 @@ pub(super) async fn run_checks(
         found.extend(dns_checks::check(view, &seen, &secondaries)?);
         found.extend(own_names::check(view, &seen)?);
         found.extend(service_checks::check(&status, &seen));
+        found.extend(address_checks::check(&seen));
+        found.extend(icann_checks::check(view, &seen)?);
         found.extend(user_checks::check(view, &seen)?);
         found.extend(budget_checks::check(view, &load)?);
 
@@ -131,7 +133,9 @@ fn with_passed_checks(problems: &[DoctorFinding]) -> Vec<DoctorFinding> {
 /// A sandbox publishes no zone and makes no deposit, so those checks are left out. It still needs a TLD.
 fn applies_to_sandbox(finding: &DoctorFinding) -> bool {
     let is_about_registry = finding.subject.is_empty() && finding.status == FindingStatus::Failure;
-    finding.check != DoctorCheck::Escrow.as_str() && (finding.group != "dns" || is_about_registry)
+    let is_contractual =
+        [DoctorCheck::Escrow, DoctorCheck::Icann].iter().any(|check| finding.check == check.as_str());
+    !is_contractual && (finding.group != "dns" || is_about_registry)
 }
 
 fn with_acceptances(view: &View, mut report: DoctorReport) -> Result<DoctorReport, StorageError> {

@@ -1,6 +1,7 @@
 //! Checks certificates, ports, the RDAP URL, mail and card payments.
 
 use super::{
+    AddressProbes,
     DoctorCheck::{self, CardPayments, Certificates, Mail, Ports, Rdap},
     DoctorFinding, Observations, Probe,
     finding::node_subject,
@@ -70,7 +71,7 @@ fn ports(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
             Ports,
             &format!("node-{id}/{service}"),
             &format!("The {service} port of node {id}"),
-            probe,
+            &probe.of_any_address(),
         );
         let step =
             "Open the port in the firewall. After a start, a node listens only once it has reached a leader.";
@@ -85,11 +86,11 @@ fn rdap(seen: &Observations) -> Vec<DoctorFinding> {
         return vec![Rdap.warning("", "RDAP has no public URL.").with_step(set_url)];
     }
 
-    let check = |(url, probe): (&String, &Probe)| {
+    let check = |(url, probe): (&String, &Probe<AddressProbes>)| {
         let step = "Correct the findings about certificates first. Then point the URL's host at a node's rdap_https or at \
                     your proxy, or correct rdap_url in cluster.toml. The host is looked up at the resolver of [dns_checks].";
         let plain = || Rdap.warning(url, format!("{url} does not use HTTPS.")).with_step(set_url);
-        let failed = problem(Rdap, url, url, probe).map(|finding| finding.with_step(step));
+        let failed = problem(Rdap, url, url, &probe.of_any_address()).map(|finding| finding.with_step(step));
         failed.or_else(|| url.starts_with("http://").then(plain))
     };
     seen.rdap.iter().filter_map(check).collect()

@@ -212,9 +212,9 @@ fn the_policies_and_their_examples_apply(machines: &Machines) {
         machines.run("a", "admin tld plan examples.toml", 0, "EUR");
 
         let plan = machines.run("a", &format!("admin tld plan {file}"), 0, "--plan ");
-        // Only the operator can register a suffix with IANA.
+        // Only the operator can register a suffix with IANA, and delegate nic.
         let mut warnings = plan.lines().filter(|line| line.contains("ICANN's test"));
-        assert!(warnings.all(|line| line.contains("roid_suffix")), "{plan}");
+        assert!(warnings.all(|line| line.contains("roid_suffix") || line.contains("Delegate nic")), "{plan}");
         let number = plan_number(&plan);
         machines.run("a", &format!("admin tld apply {file} --plan {number}"), 0, "");
     }

@@ -311,7 +311,7 @@ fn retries_get_past_a_dead_address_and_the_contacts_get_mail() {
 }
 
 /// Whether this process has a network without IPv6. If not, runs the present test in one that has only 127.0.0.0/8.
-fn enter_network_without_ipv6() -> bool {
+pub fn enter_network_without_ipv6() -> bool {
     const MARK: &str = "WITHOUT_IPV6";
     if env::var_os(MARK).is_some() {
         return true;

@@ -1,7 +1,7 @@
 //! DNSSEC with real programs: Knot, BIND and NSD run generated configurations, and Unbound validates from a test root.
 
 mod child_signers;
-mod ds_automation;
+pub mod ds_automation;
 mod ds_lifecycle;
 mod generated_configs;
 mod rollovers;

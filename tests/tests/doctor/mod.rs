@@ -2,6 +2,7 @@
 
 mod cluster;
 mod dns;
+mod gtld;
 mod registry_data;
 
 use crate::dnssec::servers::wait_for;

@@ -110,6 +110,12 @@ pub fn steps(heading: &str) -> Vec<Step> {
     found.unwrap_or_else(|| panic!("no commands below the heading {heading:?}")).steps
 }
 
+/// Returns all commands below a heading of any guide.
+pub fn commands(page: &str, heading: &str) -> Vec<String> {
+    let section = sections(page).into_iter().find(|section| section.heading == heading).expect(heading);
+    section.steps.into_iter().map(|step| step.command).collect()
+}
+
 /// Returns the commands below a heading that have a sample. Their number is fixed, so that a new one needs a test.
 pub fn shown<const N: usize>(page: &str, heading: &str) -> [Step; N] {
     let below = sections(page).into_iter().filter(|section| section.heading == heading);

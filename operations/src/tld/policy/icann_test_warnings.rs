@@ -1,7 +1,7 @@
 //! Settings that ICANN's contract allows, but with which its Registry System Testing fails. They stay valid: a TLD may
 //! want them once it has passed.
 
-use crate::ApiError;
+use crate::{ApiError, NicDelegation};
 use escrow::is_repository_id;
 use registry::{
     DomainName, Timestamp,
@@ -45,6 +45,9 @@ pub(crate) fn warnings(
         all.extend(of_roids(suffix.unwrap_or_default(), &repository_settings::load(view)?.roid_suffix));
         all.extend(of_epp(policy, at));
         all.extend(of_dns(&zone, policy));
+    }
+    if let Some(need) = NicDelegation::of(view, &zone, policy)?.and_then(|nic| nic.need) {
+        all.push((true, "dns-zz-consistency", need));
     }
 
     let failed = all.into_iter().filter(|(fails, ..)| *fails);

@@ -43,6 +43,8 @@ const TIMEOUTS_MAX: u32 = 8;
 const PROBE_EVERY: Duration = Duration::from_secs(1);
 /// How servers respond that don't know EDNS (RFC 6891 section 7).
 const WITHOUT_EDNS: [Rcode; 2] = [Rcode::FORMERR, Rcode::NOTIMP];
+/// How many addresses of each family are used for one name server.
+const FAMILY_ADDRESSES_MAX: usize = 4;
 /// How many servers or names a cache holds. A full one starts again.
 pub(super) const CACHE_MAX: usize = 50_000;
 
@@ -124,6 +126,8 @@ type CachedAddresses = (Vec<IpAddr>, Instant);
 
 pub(super) struct Client {
     pub settings: CheckSettings,
+    /// How many addresses of each family are used for one host.
+    pub family_addresses_max: usize,
     pub addresses: Mutex<HashMap<WireName, CachedAddresses>>,
     permits: Semaphore,
     server_permits: Mutex<HashMap<SocketAddr, Weak<Semaphore>>>,
@@ -140,6 +144,7 @@ impl Client {
         let permits = Semaphore::new(QUERIES_MAX);
         Client {
             settings,
+            family_addresses_max: FAMILY_ADDRESSES_MAX,
             addresses: Mutex::default(),
             permits,
             server_permits: Mutex::default(),
@@ -280,7 +285,12 @@ async fn connect(at: SocketAddr) -> io::Result<UdpSocket> {
     Ok(socket)
 }
 
-fn is_unroutable(error: &io::Error) -> bool {
+/// Whether this machine has a route to an address. Nothing is sent.
+pub async fn has_route(at: SocketAddr) -> bool {
+    !connect(at).await.is_err_and(|error| is_unroutable(&error))
+}
+
+pub(super) fn is_unroutable(error: &io::Error) -> bool {
     use io::ErrorKind::{AddrNotAvailable, HostUnreachable, NetworkUnreachable};
     /// The error of a kernel without IPv6: on Linux, and on macOS and the BSDs.
     const EAFNOSUPPORT: i32 = if cfg!(target_os = "linux") { 97 } else { 47 };

@@ -12,7 +12,7 @@ mod signed_server;
 mod sweep;
 mod zone_watch;
 
-pub use client::{CheckError, CheckSettings};
+pub use client::{CheckError, CheckSettings, has_route};
 pub use delegation::{CheckResult, Scanner};
 pub use public_view::{PublicView, Referral, ResolverAnswer};
 pub use zone_watch::ZoneWatch;

@@ -10,8 +10,11 @@ use futures_util::future::join_all;
 use registry::DomainName;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    net::IpAddr,
+    net::{IpAddr, SocketAddr},
 };
+
+/// How many addresses of each family are used for one of the registry's own hosts.
+const PUBLISHED_ADDRESSES_MAX: usize = 32;
 
 /// Name servers in lower case, each with its glue.
 pub type Referral = BTreeMap<String, BTreeSet<IpAddr>>;
@@ -30,7 +33,9 @@ pub struct PublicView(Client);
 
 impl PublicView {
     pub fn new(settings: CheckSettings) -> PublicView {
-        PublicView(Client::new(settings))
+        let mut client = Client::new(settings);
+        client.family_addresses_max = PUBLISHED_ADDRESSES_MAX;
+        PublicView(client)
     }
 
     /// The referral of each server of the parent that answers. An empty one denies the delegation.
@@ -74,11 +79,19 @@ impl PublicView {
         })
     }
 
-    /// The addresses of a host that are global, or in an allowed network.
     pub async fn addresses(&self, host: &DomainName) -> Result<Vec<IpAddr>, CheckError> {
-        let mut addresses = self.0.addresses_of(&wire_name(host)).await?;
-        addresses.retain(|address| self.0.permitted(*address).is_some());
-        Ok(addresses)
+        self.0.addresses_of(&wire_name(host)).await
+    }
+
+    /// Whether an address is global, or in an allowed network.
+    pub fn may_ask(&self, address: IpAddr) -> bool {
+        self.0.permitted(address).is_some()
+    }
+
+    /// Whether a server returns the zone's SOA record with authority.
+    pub async fn is_served_at(&self, zone: &DomainName, at: SocketAddr) -> bool {
+        let response = self.0.ask(at, &wire_name(zone), Rtype::SOA).await;
+        response.is_ok_and(|response| response.answer.iter().any(|record| record.rtype() == Rtype::SOA))
     }
 }
 

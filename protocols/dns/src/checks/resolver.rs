@@ -13,8 +13,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How many addresses of each family are used for one name server.
-const ADDRESSES_MAX: usize = 4;
 /// How long addresses are kept at most, in seconds, and how long the lack of any.
 const CACHE_MAX_S: u32 = 300;
 const NEGATIVE_CACHE_S: u32 = 5;
@@ -73,7 +71,7 @@ impl Client {
                 }
             }
             family.sort_unstable();
-            addresses.extend(family.into_iter().take(ADDRESSES_MAX));
+            addresses.extend(family.into_iter().take(self.family_addresses_max));
         }
 
         let keep = Duration::from_secs(if addresses.is_empty() { NEGATIVE_CACHE_S } else { ttl_s }.into());

@@ -6,7 +6,7 @@ mod sample_queries;
 
 use super::{
     cds_request::agreed_request,
-    client::{CheckError, CheckSettings, Client, QueryError, lock},
+    client::{CheckError, CheckSettings, Client, QueryError, is_unroutable, lock},
     now_s,
     resolver::ParentAnswer,
     signed_server::ServerCheck,
@@ -229,6 +229,7 @@ impl ZoneWatch {
             match (*role, result) {
                 // A missing route from this node says nothing about the server.
                 (_, Err(QueryError::NoRoute)) => {}
+                (Role::Public, Err(QueryError::Local(error))) if is_unroutable(&error) => {}
 
                 // A known signer stays one, so that it is still assessed when it stops signing or answering.
                 (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => {
