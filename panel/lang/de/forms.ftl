@@ -1,5 +1,11 @@
 password-common = Dieses Passwort ist zu verbreitet. Verwenden Sie mehrere Wörter ohne Zusammenhang.
 country-unknown = Wählen Sie ein Land aus der Liste.
+conflict-title = Widersprüchliche Änderungen
+conflict-text = Diese Felder wurden geändert, nachdem Sie das Formular geöffnet haben. Geben Sie die Werte ein, die gelten sollen. Ihre übrigen Eingaben bleiben erhalten.
+conflict-field = Feld
+conflict-current = Aktueller Wert
+conflict-yours = Ihr Wert
+conflict-empty = leer
 sign-in-interrupted = Ihre Sitzung ist beendet. Melden Sie sich an, um fortzufahren.
 sign-in-resumed = Sie sind wieder angemeldet. Prüfen Sie die Angaben und fahren Sie fort.
 order-step-domains = Domains

@@ -1,5 +1,11 @@
 password-common = This password is too common. Use several unrelated words.
 country-unknown = Select a country from the list.
+conflict-title = Conflicting changes
+conflict-text = These fields were changed after you opened the form. Enter the values that should apply. Your other edits are kept.
+conflict-field = Field
+conflict-current = Current value
+conflict-yours = Your value
+conflict-empty = empty
 sign-in-interrupted = Your session has ended. Sign in to continue where you left off.
 sign-in-resumed = You’re signed in again. Check the details, then continue.
 order-step-domains = Domains

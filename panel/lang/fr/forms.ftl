@@ -1,5 +1,11 @@
 password-common = Ce mot de passe est trop courant. Utilisez plusieurs mots sans rapport.
 country-unknown = Sélectionnez un pays dans la liste.
+conflict-title = Modifications en conflit
+conflict-text = Ces champs ont été modifiés après l’ouverture du formulaire. Saisissez les valeurs à appliquer. Vos autres modifications sont conservées.
+conflict-field = Champ
+conflict-current = Valeur actuelle
+conflict-yours = Votre valeur
+conflict-empty = vide
 sign-in-interrupted = Votre session est terminée. Connectez-vous pour reprendre.
 sign-in-resumed = Votre session est rétablie. Vérifiez les informations, puis continuez.
 order-step-domains = Domaines

@@ -1,5 +1,11 @@
 password-common = Dit wachtwoord komt te vaak voor. Gebruik meerdere losse woorden.
 country-unknown = Kies een land uit de lijst.
+conflict-title = Conflicterende wijzigingen
+conflict-text = Deze velden zijn gewijzigd nadat u het formulier opende. Voer de waarden in die moeten gelden. Uw andere wijzigingen blijven behouden.
+conflict-field = Veld
+conflict-current = Huidige waarde
+conflict-yours = Uw waarde
+conflict-empty = leeg
 sign-in-interrupted = Uw sessie is beëindigd. Meld u aan om verder te gaan.
 sign-in-resumed = U bent weer aangemeld. Controleer de gegevens en ga verder.
 order-step-domains = Domeinen

@@ -50,7 +50,7 @@ pub struct Field {
     pub label: String,
     pub kind: FieldKind,
     pub value: String,
-    /// Its lines are a set, to which an edit adds and from which it removes.
+    /// Its lines are a set, so another order is no edit.
     pub is_set: bool,
     hint: String,
     pub error: String,
@@ -181,6 +181,8 @@ pub struct Form {
     /// Whether it is sent with GET, because it changes nothing.
     pub uses_get: bool,
     pub fields: Vec<Field>,
+    /// The names and values of an earlier form that this one sends again, as hidden fields.
+    pub carried: Vec<(String, String)>,
     pub button: String,
     /// Whether it stops something.
     pub destructive: bool,

@@ -26,6 +26,7 @@
 //! [`Edited`]. A field whose name is known only at run time uses [`field`] and [`read`].
 
 mod builder;
+mod conflict;
 pub(crate) mod edit;
 mod error;
 pub(crate) mod field_errors;

@@ -252,7 +252,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let (_, host) = find(&ctx)?;
     let stored = stored_fields(&ctx, Some(&host));
-    if !forms::edit::keep_edits(&mut ctx.form, &stored) {
+    if !forms::edit::keep_edits(&mut ctx, &stored)? {
         return forms::edit::unchanged(&ctx, form_page(&ctx, Some(&host)));
     }
     ctx.form = forms::edit::with_stored(&ctx.form, &stored);

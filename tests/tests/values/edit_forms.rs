@@ -118,12 +118,13 @@ fn forms_follow_statuses_and_policies() {
         }
     }
 
-    // A name server that was added since the form was opened stays.
+    // A name server that was added since the form was opened is a conflict.
     let path = "/domains/demo-dns.example/update";
     let form = alpha.open(path, path);
     run(&registry, 1, "domain update demo-dns.example --add-ns ns1.demo-dns.example --reason test", &[]);
-    alpha.confirm(&form, &[("servers", "ns2.demo-dns.example")]).unwrap();
-    assert_eq!(info("demo-dns.example").matches("<domain:hostObj>").count(), 2);
+    let conflict = alpha.confirm(&form, &[("servers", "ns2.demo-dns.example")]).unwrap_err();
+    assert!(conflict.contains("changed after you opened the form"), "{conflict}");
+    assert_eq!(info("demo-dns.example").matches("<domain:hostObj>").count(), 1);
 
     let ds = format!("3600 IN DS 4711 13 2 (\n{} ) ; KSK", "ab".repeat(32));
     assert!(

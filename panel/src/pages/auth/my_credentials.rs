@@ -107,7 +107,7 @@ pub fn email_page(ctx: &RequestContext) -> Result<Page, PageError> {
 pub async fn change_email(mut ctx: RequestContext) -> PageResult {
     require_step_up(&ctx, "/me/email")?;
     let stored = email_fields(&ctx)?;
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let page = email_page(&ctx)?;
     if !has_edits {
         return forms::edit::unchanged(&ctx, page);

@@ -156,7 +156,7 @@ pub async fn change(mut ctx: RequestContext) -> PageResult {
     let (name, role) = find(&ctx)?;
     let name = name.to_owned();
     let stored = checkboxes(&ctx, Some(role))?;
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let page = page(&ctx)?;
     if !has_edits {
         return forms::edit::unchanged(&ctx, page);

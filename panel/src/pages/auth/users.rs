@@ -373,7 +373,7 @@ pub async fn change_role(mut ctx: RequestContext) -> PageResult {
     let user = find(&ctx)?;
     let stored = role_fields(&ctx, &user)?;
     let name = user.name;
-    if !forms::edit::keep_edits(&mut ctx.form, &stored) {
+    if !forms::edit::keep_edits(&mut ctx, &stored)? {
         return unchanged(&ctx, &name);
     }
     let dialog = dialog(&ctx, "person-role-title", &name);
@@ -392,7 +392,7 @@ pub async fn invite_again(ctx: RequestContext) -> PageResult {
 pub async fn change_email(mut ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
     let stored = email_fields(&ctx, &name)?;
-    if !forms::edit::keep_edits(&mut ctx.form, &stored) {
+    if !forms::edit::keep_edits(&mut ctx, &stored)? {
         return unchanged(&ctx, &name);
     }
     let dialog = dialog(&ctx, "accounts-email-title", &name);

@@ -128,7 +128,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let old = load(&ctx).await?;
     let chosen = currencies(&ctx, &old)?.1;
     let stored = stored_fields(&ctx, &old, chosen);
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let page = page(&ctx, &old)?;
     if !has_edits {
         return forms::edit::unchanged(&ctx, page);

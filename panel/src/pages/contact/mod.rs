@@ -406,7 +406,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let contact = find_sponsored(&ctx)?;
     let old = unseal(&ctx, &contact)?;
     let stored = stored_fields(&ctx, &contact, &old);
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let page = edit_page(&ctx)?;
     if !has_edits {
         return forms::edit::unchanged(&ctx, page);

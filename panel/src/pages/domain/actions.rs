@@ -565,7 +565,7 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
     let (action, word) = action_in_path(&ctx)?;
     let (name, domain) = find(&ctx, action)?;
     let stored = stored_fields(&ctx, action, &name, &domain)?;
-    let is_unchanged = !stored.is_empty() && !forms::edit::keep_edits(&mut ctx.form, &stored);
+    let is_unchanged = !stored.is_empty() && !forms::edit::keep_edits(&mut ctx, &stored)?;
     let form = page(&ctx, action, word, &name, &domain).await?;
     if pages::contact::picker::is_search(&ctx) {
         return Ok(form.into());

@@ -105,7 +105,7 @@ pub fn edit(ctx: &RequestContext) -> Result<Page, PageError> {
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let item = in_path(&ctx)?;
     let stored = fields(&ctx, Some(&item.plan));
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let form = edit_page(&ctx, &item);
     if !has_edits {
         return forms::edit::unchanged(&ctx, form);

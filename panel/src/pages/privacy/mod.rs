@@ -296,7 +296,7 @@ pub async fn registrant(ctx: RequestContext) -> PageResult {
 
 pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
     let stored = retention_fields(&ctx)?;
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let page = ctx.has_permission(Permission::ContactReveal).then(|| start_page(&ctx)).transpose()?;
     if !has_edits {
         return forms::edit::unchanged(

@@ -39,7 +39,7 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let stored = stored_fields(&ctx)?;
-    if !forms::edit::keep_edits(&mut ctx.form, &stored) {
+    if !forms::edit::keep_edits(&mut ctx, &stored)? {
         return forms::edit::unchanged(&ctx, page(&ctx)?);
     }
 

@@ -104,7 +104,7 @@ async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Regis
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let (_, registrar) = find(&ctx)?;
     let stored = profile_fields(&ctx, &registrar);
-    if !forms::edit::keep_edits(&mut ctx.form, &stored) {
+    if !forms::edit::keep_edits(&mut ctx, &stored)? {
         return forms::edit::unchanged(&ctx, page(&ctx, &registrar));
     }
 
@@ -144,7 +144,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
 pub async fn update_billing(mut ctx: RequestContext) -> PageResult {
     let (_, registrar) = find(&ctx)?;
     let stored = BillingForm::fields(&ctx, &registrar);
-    if !forms::edit::keep_edits(&mut ctx.form, &stored) {
+    if !forms::edit::keep_edits(&mut ctx, &stored)? {
         return forms::edit::unchanged(&ctx, page(&ctx, &registrar));
     }
 

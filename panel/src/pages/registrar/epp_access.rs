@@ -147,10 +147,11 @@ pub async fn change_password(ctx: RequestContext) -> PageResult {
 }
 
 /// The change in the form, or what is wrong with it. `None`: there is none.
-fn parse_change(ctx: &mut RequestContext, registrar: &Registrar) -> Result<Option<UpdateRegistrar>, Line> {
-    let stored = NetworksForm::fields(ctx, registrar);
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
-
+fn parse_change(
+    ctx: &RequestContext,
+    registrar: &Registrar,
+    has_edits: bool,
+) -> Result<Option<UpdateRegistrar>, Line> {
     let mut update = UpdateRegistrar { handle: registrar.handle.clone(), ..UpdateRegistrar::default() };
     if let Some(pem) = CertificateForm::parse(ctx)?.certificate {
         ClientCertificate::find(pem.as_bytes()).map_err(|error| {
@@ -187,7 +188,9 @@ fn parse_change(ctx: &mut RequestContext, registrar: &Registrar) -> Result<Optio
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let (_, registrar) = own_registrar(&ctx)?;
-    match parse_change(&mut ctx, &registrar) {
+    let stored = NetworksForm::fields(&ctx, &registrar);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
+    match parse_change(&ctx, &registrar, has_edits) {
         Ok(Some(update)) => propose(&ctx, update, &registrar).await,
         Ok(None) => forms::edit::unchanged(&ctx, page(&ctx, &registrar).await),
         Err(message) => Ok(PageResponse::form_error(page(&ctx, &registrar).await, message)),

@@ -187,7 +187,7 @@ pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
 pub async fn save(mut ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
     let stored = stored_fields(&ctx, &base);
-    let has_edits = forms::edit::keep_edits(&mut ctx.form, &stored);
+    let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
     let page = page(&ctx, &base);
     if !has_edits && !base.is_renamed() {
         return forms::edit::unchanged(&ctx, page);

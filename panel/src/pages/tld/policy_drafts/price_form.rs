@@ -173,7 +173,7 @@ pub async fn save(mut ctx: RequestContext) -> PageResult {
     // The form may have been opened with the prices of another currency or class. They fill only what has no price yet.
     let mut stored = price_fields(&ctx, &base);
     stored.retain(|field| !field.value.is_empty());
-    forms::edit::keep_edits(&mut ctx.form, &stored);
+    forms::edit::keep_edits(&mut ctx, &stored)?;
 
     let page = page(&ctx, &base);
     let row = parse_row(&ctx, &base).or_show(&page)?;
