@@ -125,6 +125,7 @@ price-whom-hint = Client-ID eines Registrars oder group:NAME. Leer lassen für a
 price-year-hint = Pro Jahr. Leer lassen, um den aktuellen Preis zu behalten.
 price-restore-hint = Pro Wiederherstellung. Leer lassen, um den aktuellen Preis zu behalten.
 prices-same = Diese Preise gelten an diesem Tag bereits. Ändern Sie mindestens einen.
+prices-differ-on-date = An diesem Tag gelten andere Preise: { $prices }. Geben Sie sie ein, um sie beizubehalten, oder fahren Sie fort, um sie zu ersetzen.
 date-unreadable = Geben Sie ein gültiges Datum ein, etwa 2027-06-01.
 days-unreadable = Geben Sie beide Daten ein, etwa 2027-06-01. Das Ende muss nach dem Beginn liegen.
 percent-unreadable = Geben Sie den Rabatt als ganze Zahl von 1 bis 100 ein.

@@ -125,6 +125,7 @@ price-whom-hint = A registrar’s client ID or group:NAME. Leave empty for all r
 price-year-hint = Per year. Leave empty to keep the current price.
 price-restore-hint = Per restore. Leave empty to keep the current price.
 prices-same = These prices already apply on that date. Change at least one.
+prices-differ-on-date = Other prices apply on that date: { $prices }. Enter them to keep them, or continue to replace them.
 date-unreadable = Enter a valid date, such as 2027-06-01.
 days-unreadable = Enter both dates, such as 2027-06-01. The end must be after the start.
 percent-unreadable = Enter a discount as a whole number from 1 to 100.

@@ -125,6 +125,7 @@ price-whom-hint = Identifiant d’un bureau ou group:NOM. Laissez vide pour tous
 price-year-hint = Par an. Laissez vide pour garder le tarif actuel.
 price-restore-hint = Par restauration. Laissez vide pour garder le tarif actuel.
 prices-same = Ces tarifs s’appliquent déjà à cette date. Modifiez-en au moins un.
+prices-differ-on-date = D’autres tarifs s’appliquent à cette date : { $prices }. Saisissez-les pour les conserver, ou continuez pour les remplacer.
 date-unreadable = Saisissez une date valide, par exemple 2027-06-01.
 days-unreadable = Saisissez les deux dates, par exemple 2027-06-01. La fin doit suivre le début.
 percent-unreadable = Saisissez une remise entière de 1 à 100.

@@ -125,6 +125,7 @@ price-whom-hint = Client-ID van een registrar of group:NAAM. Laat leeg voor alle
 price-year-hint = Per jaar. Laat leeg om de huidige prijs te houden.
 price-restore-hint = Per herstel. Laat leeg om de huidige prijs te houden.
 prices-same = Deze prijzen gelden al op die datum. Wijzig er minstens één.
+prices-differ-on-date = Op die datum gelden andere prijzen: { $prices }. Voer ze in om ze te behouden, of ga door om ze te vervangen.
 date-unreadable = Voer een geldige datum in, zoals 2027-06-01.
 days-unreadable = Voer beide datums in, zoals 2027-06-01. Het einde moet na het begin liggen.
 percent-unreadable = Voer de korting in als geheel getal van 1 tot 100.

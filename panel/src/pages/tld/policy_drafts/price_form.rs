@@ -3,7 +3,9 @@
 use super::editor::DraftEditor;
 use crate::{
     components::{Field, FieldKind, Line, Page},
-    forms::{self, Amount, CurrencyCode, Date, Optional, OrShow, Text, field_errors, form},
+    forms::{
+        self, Amount, CurrencyCode, Date, Optional, OrShow, Text, edit::ShownValues, field_errors, form,
+    },
     page_error::PageError,
     page_response::PageResult,
     request_context::RequestContext,
@@ -81,12 +83,24 @@ fn earliest_start(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
     Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + notice) * DAY_MS)
 }
 
+fn chosen_currency(ctx: &RequestContext, base: &DraftEditor) -> Option<Currency> {
+    Currency::parse(&chosen(ctx, "currency").to_uppercase()).or(base.policy.currencies.first().copied())
+}
+
+fn chosen_day(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
+    operations::parse_time(chosen(ctx, "from")).unwrap_or_else(|| earliest_start(ctx, base))
+}
+
+/// The form's price list, and then its day.
+fn selection(ctx: &RequestContext, base: &DraftEditor) -> Vec<String> {
+    let currency = chosen_currency(ctx, base).map(|it| it.to_string()).unwrap_or_default();
+    vec![format!("{currency} {} {}", class_name(ctx), chosen(ctx, "whom")), chosen_day(ctx, base).to_string()]
+}
+
 /// The prices that apply to the form's currency, class, buyer and day.
 fn price_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
-    let currency =
-        Currency::parse(&chosen(ctx, "currency").to_uppercase()).or(base.policy.currencies.first().copied());
-    let day = operations::parse_time(chosen(ctx, "from")).unwrap_or_else(|| earliest_start(ctx, base));
-    let prices = currency
+    let day = chosen_day(ctx, base);
+    let prices = chosen_currency(ctx, base)
         .map(|currency| prices_at(base, currency, class_name(ctx), &parse_scope(chosen(ctx, "whom")), day));
 
     let fields = PricedCommand::ALL.into_iter().zip(prices.unwrap_or_default()).map(|(column, price)| {
@@ -108,7 +122,7 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
 
     let mut fields =
         RowForm::fields(ctx, &base.policy.currencies, &classes.join(", "), earliest_start(ctx, base));
-    fields.extend(forms::edit::fields(ctx, price_fields(ctx, base)));
+    fields.extend(forms::edit::selected_fields(ctx, price_fields(ctx, base), selection(ctx, base)));
     Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld.name.to_string().into())]))
         .breadcrumb("/prices", ctx.t("menu-prices"))
         .subtitle(ctx.t("new-prices-lede"))
@@ -167,13 +181,41 @@ fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line>
     })
 }
 
+/// Removes the prices that are in the form only because it was opened with them.
+fn keep_typed_prices(ctx: &mut RequestContext, base: &DraftEditor) -> Result<(), PageError> {
+    let stored = price_fields(ctx, base);
+    let shown = ShownValues::from_form(&ctx.form);
+    let selected = selection(ctx, base);
+    if shown.selection() == selected {
+        return forms::edit::keep_edits(ctx, &stored).map(drop);
+    }
+
+    // A user who changes only the day or the price list wants the shown prices there.
+    let is_untouched = |field: &Field| !ctx.form.has(field.name) || shown.is_untouched(&ctx.form, field);
+    if stored.iter().all(is_untouched) {
+        return Ok(());
+    }
+
+    let replaces_price = |field: &Field| {
+        !field.value.is_empty() && ctx.form.non_empty(field.name).is_some_and(|sent| sent != field.value)
+    };
+    let unclear: Vec<&Field> = stored.iter().filter(|it| is_untouched(it) && replaces_price(it)).collect();
+
+    // The prices of another currency, class or buyer fill only what has no price yet.
+    if unclear.is_empty() || shown.selection().first() != selected.first() {
+        ctx.form.0.retain(|(name, _)| unclear.iter().all(|field| field.name != name));
+        return Ok(());
+    }
+
+    // The price of another day may be meant, or may undo a scheduled change by mistake.
+    let prices: Vec<String> = unclear.iter().map(|it| format!("{} {}", it.label, it.value)).collect();
+    let text = ctx.t_args("prices-differ-on-date", &[("prices", prices.join(", ").into())]);
+    Err(page(ctx, base).error_at(unclear[0].name, text))
+}
+
 pub async fn save(mut ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
-
-    // The form may have been opened with the prices of another currency or class. They fill only what has no price yet.
-    let mut stored = price_fields(&ctx, &base);
-    stored.retain(|field| !field.value.is_empty());
-    forms::edit::keep_edits(&mut ctx, &stored)?;
+    keep_typed_prices(&mut ctx, &base)?;
 
     let page = page(&ctx, &base);
     let row = parse_row(&ctx, &base).or_show(&page)?;
