@@ -132,9 +132,13 @@ impl Line {
         self
     }
 
-    /// Its content, if it is only an error about a field.
+    /// The error about a field with which it begins.
     pub fn field_error(&self) -> Option<&crate::forms::field_errors::FieldError> {
-        if let [Inline::FieldError(error)] = self.0.as_slice() { Some(error) } else { None }
+        if let [Inline::FieldError(error), ..] = self.0.as_slice() { Some(error) } else { None }
+    }
+
+    pub fn is_only_field_error(&self) -> bool {
+        matches!(self.0.as_slice(), [Inline::FieldError(_)])
     }
 
     pub fn is_empty(&self) -> bool {

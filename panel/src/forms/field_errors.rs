@@ -113,9 +113,11 @@ pub fn find(page: &Page) -> Option<(usize, FieldError)> {
     })
 }
 
-/// Moves the error of a refused form to its field, which gets the focus.
+/// Moves the error of a refused form to its field, which gets the focus. A field can't show a link, so an error with one
+/// stays an alert.
 pub fn place(ctx: &RequestContext, page: &mut Page) {
     if let Some((alert, error)) = find(page)
+        && matches!(&page.blocks[alert], Block::Alert(it) if it.line.is_only_field_error())
         && let Some(form) = submitted_form(page, &ctx.url, &ctx.form)
         && let Some(position) = error.position(&form.fields)
     {

@@ -42,7 +42,7 @@ form! {
     }
 }
 
-fn path(name: &DomainName) -> String {
+pub fn path(name: &DomainName) -> String {
     format!("/hosts/{name}")
 }
 

@@ -8,7 +8,8 @@ use super::{
 use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
     forms::{
-        self, Checkbox, Edited, FieldBuilder, FieldType, Optional, Parsed, StaffReason, Text, Words, form,
+        self, Checkbox, Edited, FieldBuilder, FieldType, Optional, OrShow, Parsed, StaffReason, Text, Words,
+        form,
     },
     i18n::Texts,
     page_error::PageError,
@@ -415,16 +416,17 @@ fn with_contacts(
     Ok(update)
 }
 
-/// The steps that create the form's unknown name servers for a domain's sponsor.
+/// The steps that create the form's unknown name servers for a domain's sponsor. An error is shown on `form`.
 pub(super) async fn host_steps(
     ctx: &RequestContext,
     name: &DomainName,
     domain: &Domain,
+    form: &Page,
 ) -> Result<Vec<Step>, PageError> {
     if !uses_host_objects(ctx, name)? {
         return Ok(Vec::new());
     }
-    let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?;
+    let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?.or_show(form)?;
     let sponsor =
         if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
     Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing, &sponsor).await?))
@@ -588,7 +590,7 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
         false => dialog.back(format!("{}/{word}", path(name.as_str()))),
     };
     if action == DomainAction::Update {
-        dialog = dialog.with_steps(host_steps(&ctx, &name, &domain).await?, Vec::new());
+        dialog = dialog.with_steps(host_steps(&ctx, &name, &domain, &form).await?, Vec::new());
     } else if let Some(code) = ActionForm::parse(&ctx)?.code.filter(|_| action == DomainAction::SetAuthInfo) {
         dialog = dialog.reveal(ctx.t("transfer-code"), code);
     }

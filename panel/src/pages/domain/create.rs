@@ -162,7 +162,11 @@ async fn details(
     for (_, stored) in names {
         uses_objects |= tld_of(ctx, stored)?.is_some_and(|tld| tld.policy.hosts == HostModel::Objects);
     }
-    let missing = if uses_objects { new_hosts::missing(ctx, &servers)? } else { Vec::new() };
+    let objects = if uses_objects { servers.as_slice() } else { &[] };
+    let missing = match new_hosts::missing(ctx, objects)? {
+        Ok(missing) => missing,
+        Err(error) => return Ok(Err(error)),
+    };
 
     // A subordinate host can be created only after its domain, and a bulk action has no steps after its commands.
     let has_own_host = |(_, name): &&(String, String)| missing.iter().any(|server| server.is_below(name));

@@ -1,6 +1,12 @@
 //! The name servers of a form. Those that don't exist yet are created on the way.
 
-use crate::{page_error::PageError, request_context::RequestContext};
+use crate::{
+    components::{Inline, Line},
+    forms::field_errors,
+    page_error::PageError,
+    pages,
+    request_context::RequestContext,
+};
 use operations::{CreateHost, Mutation};
 use registry::{Command, DomainName, host, tld::HOSTS_MAX, view};
 use std::net::IpAddr;
@@ -70,16 +76,36 @@ pub fn hint(ctx: &RequestContext, id: &str) -> String {
     if ctx.is_staff() { ctx.t(id) } else { format!("{} {}", ctx.t(id), ctx.t("register-new-hosts-hint")) }
 }
 
-/// The name servers that are no host objects yet.
-pub fn missing(ctx: &RequestContext, servers: &[NameServer]) -> Result<Vec<NameServer>, PageError> {
+/// The name servers that are no host objects yet, or the error for one that exists with other addresses. Other domains
+/// may use that host, so a domain's form doesn't change it.
+pub fn missing(
+    ctx: &RequestContext,
+    servers: &[NameServer],
+) -> Result<Result<Vec<NameServer>, Line>, PageError> {
     let mut missing: Vec<NameServer> = Vec::new();
     for server in servers {
         let Ok(name) = DomainName::parse(&server.name) else { continue };
-        if host::info::find_effective(&ctx.view, &name)?.is_none() && !missing.contains(server) {
-            missing.push(server.clone());
+        match host::info::find_effective(&ctx.view, &name)? {
+            Some((_, host)) if !server.addresses.is_empty() && !host.has_addresses(&server.addresses) => {
+                return Ok(Err(other_addresses_error(ctx, &host)?));
+            }
+            None if !missing.contains(server) => missing.push(server.clone()),
+            _ => {}
         }
     }
-    Ok(missing)
+    Ok(Ok(missing))
+}
+
+fn other_addresses_error(ctx: &RequestContext, host: &host::Host) -> Result<Line, PageError> {
+    let text = |id| ctx.t_args(id, &[("name", host.name.as_str().into())]);
+    if host.superordinate.is_none() {
+        return Ok(field_errors::at("servers", text("register-host-external")));
+    }
+    if !ctx.tenant()?.covers(host.sponsor) {
+        return Ok(field_errors::at("servers", text("register-host-foreign")));
+    }
+    let link = Inline::link(pages::host::path(&host.name), text("register-host-open"));
+    Ok(field_errors::at("servers", text("register-host-differs")).and(link))
 }
 
 /// The commands that create hosts. `sponsor` is a clID, or empty if a registrar's own user acts.
