@@ -1,6 +1,9 @@
 //! The context of one request: its user, its parameters, and this node's state.
 
-use crate::{i18n::Texts, page_error::PageError, shared_context::PanelContext};
+use crate::{
+    i18n::Texts, page_error::PageError, review::original_request::OriginalRequest,
+    shared_context::PanelContext,
+};
 use operations::{Mutation, RequestLog};
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, SvTrid, Timestamp, Unavailable,
@@ -8,11 +11,12 @@ use registry::{
     billing::Currency,
     view,
 };
+use serde::{Deserialize, Serialize};
 use std::{net::IpAddr, sync::Arc};
 use storage::{StorageError, View};
 
 /// Form fields, query parameters or path parameters, as they were sent.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Params(pub Vec<(String, String)>);
 
 impl Params {
@@ -108,6 +112,8 @@ pub struct RequestContext {
     pub path: Params,
     pub query: Params,
     pub form: Params,
+    /// What a review keeps in order to be rebuilt.
+    pub original_request: Option<Box<OriginalRequest>>,
     pub peer: IpAddr,
     /// The panel's host and port, as the browser names them.
     pub host: String,

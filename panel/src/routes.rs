@@ -25,13 +25,14 @@ use crate::{
         zone::{self, delegations},
     },
     request_context::RequestContext,
-    review::{bulk_preview, preview},
+    review::{bulk_preview, confirmation},
 };
 use operations::BoxFuture;
 use registry::auth::Permission::{self, *};
+use serde::{Deserialize, Serialize};
 use std::{future::Future, sync::LazyLock};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Method {
     Get,
     Post,
@@ -174,7 +175,7 @@ fn routes() -> Vec<Route> {
         get("/me/passkeys/remove", LoggedIn, my_credentials::confirm_passkey_removal),
         post("/me/passkeys/remove", LoggedIn, my_credentials::remove_passkey),
         // every change goes through here, after the user has seen its preview
-        post("/apply", LoggedIn, preview::apply),
+        post("/apply", LoggedIn, confirmation::apply),
         post("/apply-all", LoggedIn, bulk_preview::apply),
         post("/back", LoggedIn, crate::forms::typed_input::back),
 

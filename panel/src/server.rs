@@ -10,6 +10,7 @@ use crate::{
     page_response::{PageResponse, PageResult},
     pages::verification,
     request_context::{CurrentUser, Params, RequestContext},
+    review::original_request::OriginalRequest,
     routes::{self, Method, Route, RouteAccess},
     shared_context::PanelContext,
 };
@@ -307,7 +308,7 @@ async fn build_context(
     let chosen = Texts::for_tag(
         current_user.as_ref().map_or(query.get("lang"), |current| current.user.language.as_str()),
     );
-    Ok(RequestContext {
+    let mut ctx = RequestContext {
         texts: chosen
             .unwrap_or_else(|| Texts::from_accept_language(text("accept-language").unwrap_or_default())),
         host: text("host")
@@ -321,12 +322,19 @@ async fn build_context(
         path,
         query,
         form,
+        original_request: None,
         bearer: text("authorization").and_then(|text| text.strip_prefix("Bearer ")).map(str::to_owned),
         peer,
         log,
         is_public,
         panel,
-    })
+    };
+    if let Some(route) = route
+        && ctx.current_user.is_some()
+    {
+        ctx.original_request = OriginalRequest::new(&ctx, route).map(Box::new);
+    }
+    Ok(ctx)
 }
 
 fn is_behind(view: &View, now: Timestamp) -> bool {

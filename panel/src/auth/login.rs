@@ -11,7 +11,7 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::{CurrentUser, Params, RequestContext},
-    review::{bulk_preview, preview},
+    review::{bulk_preview, confirmation},
     server::percent_encode,
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -287,7 +287,7 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
                 bulk_preview::confirm_page(&ctx, ticket, Alert::new(Severity::Ok, ctx.t("batch-proved")))?;
             Ok(PageResponse::PageWithCookie { page: Box::new(page), cookie })
         }
-        (_, ticket) => preview::resume(&ctx, ticket, cookie).await,
+        (_, ticket) => confirmation::resume(&ctx, ticket, cookie).await,
     }
 }
 

@@ -9,7 +9,7 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::{Params, RequestContext},
-    review::{bulk_preview, preview},
+    review::{bulk_preview, confirmation},
     routes::{self, Method, Route, RouteAccess},
 };
 use axum::{extract::Query, http::Uri};
@@ -110,7 +110,7 @@ pub async fn resume(ctx: &RequestContext) -> Option<(RequestContext, Page)> {
 
     let ctx = RequestContext { url: submission.url, form: Params(submission.fields), ..ctx.clone() };
     let ticket = ctx.form.get(if ctx.form.has("batch") { "batch" } else { "ticket" });
-    let page = match preview::reopen(&ctx, ticket).await {
+    let page = match confirmation::reopen(&ctx, ticket).await {
         Ok(page) => page.alert(notice),
         Err(PageError::NotFound) => bulk_preview::confirm_page(&ctx, ticket, notice).ok()?,
         Err(_) => return None,
@@ -136,7 +136,14 @@ async fn restore(ctx: &RequestContext, submission: &Submission) -> Option<(Reque
             Query::<Vec<(String, String)>>::try_from_uri(&url.parse::<Uri>().ok()?).ok()?;
         query.extend(ctx.query.0.iter().cloned());
         let form = Params(submission.fields.clone());
-        let ctx = RequestContext { url: url.into(), path, query: Params(query), form, ..ctx.clone() };
+        let ctx = RequestContext {
+            url: url.into(),
+            path,
+            query: Params(query),
+            form,
+            original_request: None,
+            ..ctx.clone()
+        };
         if route.access.check(&ctx).is_err() {
             continue;
         }

@@ -88,6 +88,7 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
         path: Params::default(),
         query: Params::default(),
         form: Params::default(),
+        original_request: None,
         peer: [127, 0, 0, 1].into(),
         host: String::new(),
         is_public: false,

@@ -3,10 +3,11 @@
 //! Commands that need four-eyes approval wait one by one, and the approver decides on them in bulk too.
 
 use super::{
+    confirmation::{find_outcomes, is_expired},
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal},
     effect_cards,
-    preview::{self, find_outcomes},
-    summary, warnings,
+    original_request::OriginalRequest,
+    preview, summary, warnings,
 };
 use crate::{
     auth::login,
@@ -26,7 +27,7 @@ use crate::{
 use futures_util::future::join_all;
 use operations::approval_request;
 use registry::{
-    Command, Freshness, Outcome, Reply as RegistryReply, SvTrid, Timestamp,
+    Command, Freshness, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
     audit::{
         history::{CommandPreview, FieldChange},
         selection::new_bulk_number,
@@ -83,6 +84,8 @@ struct BulkTicket {
     needs_approval: bool,
     /// What the review left out. The result file lists it too.
     skipped: Vec<Skipped>,
+    /// `None`: an expired review is shown again with the same commands.
+    request: Option<Box<OriginalRequest>>,
 }
 
 form! {
@@ -201,7 +204,10 @@ fn preview_page(
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
 
     let number = new_bulk_number(view, ctx.panel.services.svtrids.next())?;
-    let ticket = BulkTicket { batch, before, number, planned, at, needs_approval, skipped };
+    // An update is the difference between what is stored and what was typed. The other commands stay right.
+    let has_updates = batch.commands.iter().any(|(_, command)| matches!(command, Command::DomainUpdate(_)));
+    let request = if has_updates { ctx.original_request.clone() } else { None };
+    let ticket = BulkTicket { batch, before, number, planned, at, needs_approval, skipped, request };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, false)?)))
 }
 
@@ -333,10 +339,10 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     known.retain(|id, _| planned.contains(id));
 
     // A batch that has begun keeps its ticket, because the svTRIDs in it identify the commands that are done.
-    if preview::is_expired(&ctx, ticket.at) && known.is_empty() {
-        let alert = Alert::new(Severity::Warn, ctx.t("plan-stale"));
-        let page = ctx.blocking(move |ctx| preview_page(ctx, &view, ticket.batch, ticket.before)).await?;
-        return Ok(PageResponse::InvalidForm(Box::new(page.alert(alert))));
+    if is_expired(&ctx, ticket.at) && known.is_empty() {
+        return Ok(PageResponse::InvalidForm(Box::new(
+            Box::pin(review_again(ctx.clone(), view, ticket)).await?,
+        )));
     }
 
     let needs_code = ctx.is_staff() || ticket.planned.len() > STEP_UP_THRESHOLD;
@@ -347,8 +353,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         return Ok(login::step_up_page(&ctx, ("batch", &text)).into());
     }
 
-    let (settled, ticket) =
-        ctx.blocking(move |ctx| Ok((settled_outcomes(ctx, &view, &ticket, known)?, ticket))).await?;
+    let (states, ticket) =
+        ctx.blocking(move |ctx| Ok((item_states(ctx, &view, &ticket, known)?, ticket))).await?;
 
     let by = ctx.current_user()?.user.actor(&ticket.batch.reason);
 
@@ -359,22 +365,20 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         Err(error) => return retry(refusal_messages::unavailable_message(ctx.texts, &error)),
     }
 
-    let mut outcomes: Vec<ItemOutcome> = Vec::with_capacity(settled.len());
-    let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).zip(settled).collect();
+    let mut outcomes: Vec<ItemOutcome> = Vec::with_capacity(states.len());
+    let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).zip(states).collect();
     for chunk in all.chunks(CONCURRENCY) {
         // Without a leader, every further chunk would wait for its own timeout. The user continues instead.
         let interrupted = outcomes.iter().find(|item| matches!(item, ItemOutcome::Unknown(_))).cloned();
         let mut pending = Vec::new();
-        for (((_, command), (svtrid, _)), settled) in chunk {
+        for (((_, command), (svtrid, _)), state) in chunk {
             let command =
                 if ticket.needs_approval { approval_request(command.clone()) } else { command.clone() };
-            pending.push(execute(
-                &ctx,
-                &by,
-                command.in_bulk(ticket.number),
-                *svtrid,
-                settled.clone().or_else(|| interrupted.clone()),
-            ));
+            let state = match (state, &interrupted) {
+                (ItemState::Ready(_), Some(unknown)) => ItemState::Settled(unknown.clone()),
+                _ => state.clone(),
+            };
+            pending.push(execute(&ctx, &by, command.in_bulk(ticket.number), *svtrid, state));
         }
         outcomes.extend(join_all(pending).await);
     }
@@ -384,28 +388,51 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     result_page(&latest, &ticket, &outcomes, &format)
 }
 
-/// For each command, its outcome if it must not be submitted: it was submitted before, or its domain or price has changed
-/// since the review.
-fn settled_outcomes(
+/// The review in place of an expired one.
+async fn review_again(mut ctx: RequestContext, view: View, ticket: BulkTicket) -> Result<Page, PageError> {
+    if let Some(request) = &ticket.request
+        && let Some(page) = request.repeat(&ctx, view.clone()).await?
+    {
+        return Ok(page);
+    }
+    ctx.original_request = None;
+    let page = ctx.blocking(move |ctx| preview_page(ctx, &view, ticket.batch, ticket.before)).await?;
+    Ok(page.alert(Alert::new(Severity::Warn, ctx.t("plan-stale"))))
+}
+
+/// What a confirmation finds for one command.
+#[derive(Clone)]
+enum ItemState {
+    /// It was submitted before, or its domain or price has changed since the review.
+    Settled(ItemOutcome),
+    /// It can be executed while its domain has this version.
+    Ready(Option<RecordVersion>),
+}
+
+fn item_states(
     ctx: &RequestContext,
     view: &View,
     ticket: &BulkTicket,
     mut known: BTreeMap<SvTrid, Outcome>,
-) -> Result<Vec<Option<ItemOutcome>>, PageError> {
+) -> Result<Vec<ItemState>, PageError> {
     let mut dry_run = DryRun::new(ctx, view, &ticket.batch.reason)?;
     dry_run.run_steps(&ticket.before)?;
-    let mut settled = Vec::new();
+    let mut states = Vec::new();
     for ((_, command), (svtrid, reviewed)) in ticket.batch.commands.iter().zip(&ticket.planned) {
         if let Some(outcome) = known.remove(svtrid) {
-            settled.push(Some(item_outcome(ctx, &outcome)));
+            states.push(ItemState::Settled(item_outcome(ctx, &outcome)));
             continue;
         }
         let (effects, _) = dry_run.run(command)?;
         let has_changed =
             !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *reviewed;
-        settled.push(has_changed.then(|| ItemOutcome::Failed(ctx.t("batch-changed"))));
+        if has_changed {
+            states.push(ItemState::Settled(ItemOutcome::Failed(ctx.t("batch-changed"))));
+        } else {
+            states.push(ItemState::Ready(RecordVersion::for_log(view, command)?));
+        }
     }
-    Ok(settled)
+    Ok(states)
 }
 
 async fn execute(
@@ -413,12 +440,13 @@ async fn execute(
     by: &registry::Actor,
     command: Command,
     svtrid: SvTrid,
-    settled: Option<ItemOutcome>,
+    state: ItemState,
 ) -> ItemOutcome {
-    if let Some(settled) = settled {
-        return settled;
-    }
-    match ctx.send(command, by.clone(), svtrid).await {
+    let version = match state {
+        ItemState::Settled(outcome) => return outcome,
+        ItemState::Ready(version) => version,
+    };
+    match ctx.send(command.if_unchanged(version), by.clone(), svtrid).await {
         Ok(outcome) => item_outcome(ctx, &outcome),
         Err(error) => ItemOutcome::Unknown(refusal_messages::unavailable_message(ctx.texts, &error)),
     }

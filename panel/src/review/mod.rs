@@ -5,9 +5,11 @@
 pub(crate) mod bulk_preview;
 mod caveats;
 pub(crate) mod command_title;
+pub(crate) mod confirmation;
 pub(crate) mod done_notice;
 pub(crate) mod dry_run;
 pub(crate) mod effect_cards;
+pub(crate) mod original_request;
 pub(crate) mod policy;
 pub(crate) mod preview;
 mod summary;

@@ -6,59 +6,50 @@
 //! outcome of the first one.
 
 use super::{
-    done_notice,
-    dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal, lacks_only_approval},
-    effect_cards, summary,
+    dry_run::{DryRun, Step, fingerprint, first_refusal, lacks_only_approval},
+    effect_cards,
+    original_request::OriginalRequest,
+    summary,
 };
 use crate::{
-    auth::login,
-    components::{Alert, Block, Button, Card, Form, Inline, Page, Property, Section, Severity},
+    components::{Alert, Block, Button, Card, Form, Page, Property, Section, Severity},
     forms::{self, Checkbox, StaffReason, Text, field_errors, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     refusal_messages,
     request_context::RequestContext,
 };
-use operations::{ApiError, Mutation, Prepared, approval_request};
+use operations::{ApiError, Mutation, Prepared};
 use registry::{
-    Command, Freshness, MINUTE_MS, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
-    audit::history::CommandPreview,
-    auth::{self, required_permission},
-    engine::journal,
-    view,
+    Command, Outcome, RecordVersion, Refusal, SvTrid, Timestamp, audit::history::CommandPreview,
+    auth::required_permission,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
-
-/// How long a preview can be confirmed. An older one is computed and shown again.
-const PREVIEW_TTL_MS: i64 = 30 * MINUTE_MS;
-/// Outcomes of older commands may be forgotten. Then the journal is searched.
-const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
 
 /// The texts and links of a preview page.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Dialog {
     /// `Renew example.test`
-    title: String,
+    pub(super) title: String,
     button: String,
     /// Whether the command stops something or can't be undone.
     destructive: bool,
     /// The page with the form.
-    back: String,
+    pub(super) back: String,
     /// The page that follows when the command is done.
-    done: String,
+    pub(super) done: String,
     /// What the command does, if no form has said it.
     explanation: Option<String>,
     /// A label and a secret, which the user sees once it is valid.
-    secret: Option<(String, String)>,
+    pub(super) secret: Option<(String, String)>,
     /// The label of a checkbox that the user must check.
-    acknowledgement: Option<String>,
+    pub(super) acknowledgement: Option<String>,
     /// The commands that are executed before and after the main one.
-    before: Vec<Step>,
-    after: Vec<Step>,
+    pub(super) before: Vec<Step>,
+    pub(super) after: Vec<Step>,
     /// Whether its button stands on the page that has shown the effects, so that no preview follows the second factor.
-    is_inline: bool,
+    pub(super) is_inline: bool,
 }
 
 impl Dialog {
@@ -110,7 +101,7 @@ form! {
 }
 
 form! {
-    struct ConfirmationForm(ctx, sealed: &str, acknowledgement: Option<&str>) {
+    pub(super) struct ConfirmationForm(ctx, sealed: &str, acknowledgement: Option<&str>) {
         ticket: Text => hidden(sealed),
         acknowledged: Checkbox
             => label(acknowledgement.unwrap_or_default().into()).value("").only_if(acknowledgement.is_some()),
@@ -135,17 +126,20 @@ impl<M: Mutation> Mutation for WithReason<M> {
 
 /// What the browser keeps until the user confirms.
 #[derive(Serialize, Deserialize)]
-struct Ticket {
-    command: Command,
+pub(super) struct Ticket {
+    pub(super) command: Command,
     /// Staff must give a reason; for others it is empty.
-    reason: String,
-    dialog: Dialog,
-    svtrid: SvTrid,
-    at: Timestamp,
+    pub(super) reason: String,
+    pub(super) dialog: Dialog,
+    pub(super) svtrid: SvTrid,
+    pub(super) at: Timestamp,
     /// The fingerprint of everything that the command would change, and of its price.
-    fingerprint: [u8; 32],
+    pub(super) fingerprint: [u8; 32],
     /// Whether it needs four-eyes approval.
-    needs_approval: bool,
+    pub(super) needs_approval: bool,
+    pub(super) record_version: Option<RecordVersion>,
+    /// `None`: the review can't be rebuilt.
+    pub(super) request: Option<Box<OriginalRequest>>,
 }
 
 impl Ticket {
@@ -155,25 +149,26 @@ impl Ticket {
         reason: String,
         dialog: Dialog,
         review: &Review,
-    ) -> Ticket {
-        Ticket {
+    ) -> Result<Ticket, PageError> {
+        // The handler has built the command from `ctx.view`, which can be older than the state of the dry run.
+        let record_version = RecordVersion::of(&ctx.view, &command)?;
+        // An approval holds for the command that its author sent, and for no other.
+        let is_grant = matches!(command, Command::ApprovalGrant(_));
+        Ok(Ticket {
+            record_version,
+            request: if is_grant { None } else { ctx.original_request.clone() },
             command,
             reason,
             dialog,
             svtrid: ctx.panel.services.svtrids.next(),
             at: ctx.panel.services.backend.now(),
-            fingerprint: fingerprint(&review.main),
+            fingerprint: review.fingerprint,
             needs_approval: review.needs_approval,
-        }
+        })
     }
 }
 
-const SEAL_KIND: &str = "panel plan";
-
-fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
-    let owner = &ctx.current_user()?.user.name;
-    forms::sealed_field::open(ctx, SEAL_KIND, owner, text).ok_or(PageError::NotFound)
-}
+pub(super) const SEAL_KIND: &str = "panel plan";
 
 /// Prepares a request and shows what it would do. If it is invalid or would be refused, `form` is shown again with the
 /// error; without a form, a page that leads back.
@@ -221,7 +216,7 @@ pub async fn build(
         let has_steps = !(dialog.before.is_empty() && dialog.after.is_empty());
         return Ok(Err(if has_steps { step_alert(ctx, refusal) } else { refusal_alert(ctx, refusal) }));
     }
-    let ticket = Ticket::new(ctx, command, reason, dialog, &review);
+    let ticket = Ticket::new(ctx, command, reason, dialog, &review)?;
     Ok(Ok(preview_page(ctx, view, &ticket, &review).await?))
 }
 
@@ -236,7 +231,7 @@ pub fn inline_form(
     if review.refusal().is_some() {
         return Ok(None);
     }
-    let ticket = Ticket::new(ctx, command, reason, Dialog { is_inline: true, ..dialog }, &review);
+    let ticket = Ticket::new(ctx, command, reason, Dialog { is_inline: true, ..dialog }, &review)?;
     let sealed = forms::sealed_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, &ticket)?;
     let form = Form::new("/apply", ConfirmationForm::fields(ctx, &sealed, None), ticket.dialog.button);
     Ok(Some(Form { is_primary: true, ..form }))
@@ -277,11 +272,12 @@ pub fn error_alert(ctx: &RequestContext, error: ApiError) -> Result<Alert, PageE
 }
 
 /// The dry run of a command and its steps.
-struct Review {
+pub(super) struct Review {
     before: Vec<CommandPreview>,
-    main: CommandPreview,
+    pub(super) main: CommandPreview,
     after: Vec<CommandPreview>,
-    needs_approval: bool,
+    pub(super) fingerprint: [u8; 32],
+    pub(super) needs_approval: bool,
 }
 
 impl Review {
@@ -301,19 +297,23 @@ impl Review {
         if needs_approval && let Some(first) = after.first_mut() {
             first.outcome = Outcome::Refused(Refusal::ApprovalRequired);
         }
-        Ok(Review { before, main, after, needs_approval })
+        Ok(Review { fingerprint: fingerprint(&main), before, main, after, needs_approval })
     }
 
-    fn of_ticket(ctx: &RequestContext, view: &View, ticket: &mut Ticket) -> Result<Review, PageError> {
+    pub(super) fn of_ticket(
+        ctx: &RequestContext,
+        view: &View,
+        ticket: &mut Ticket,
+    ) -> Result<Review, PageError> {
         Review::new(ctx, view, &mut ticket.command, &ticket.reason, &ticket.dialog)
     }
 
-    fn refusal(&self) -> Option<&Refusal> {
+    pub(super) fn refusal(&self) -> Option<&Refusal> {
         first_refusal(self.before.iter().chain([&self.main]).chain(&self.after))
     }
 }
 
-async fn preview_page(
+pub(super) async fn preview_page(
     ctx: &RequestContext,
     view: View,
     ticket: &Ticket,
@@ -355,195 +355,6 @@ pub fn steps_block(ctx: &RequestContext, needs_approval: bool) -> Block {
     Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 }
 }
 
-/// The preview once more, below a warning that says why nothing was done.
-async fn retry_response(ctx: &RequestContext, view: View, mut ticket: Ticket, warning: String) -> PageResult {
-    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
-    let page = preview_page(ctx, view, &ticket, &review).await?;
-    Ok(PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Warn, warning)))))
-}
-
-/// Whether a preview is so old that the user must see it again.
-pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
-    ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
-}
-
-/// Goes on after step-up authentication, which has given the session a new `cookie`.
-///
-/// # Errors
-/// The ticket was altered, or belongs to another user.
-pub async fn resume(ctx: &RequestContext, text: &str, cookie: String) -> PageResult {
-    let ticket = open_ticket(ctx, text)?;
-    if ticket.dialog.is_inline {
-        return Ok(match Box::pin(execute_ticket(ctx, ticket)).await? {
-            PageResponse::Redirect(to) => PageResponse::RedirectWithCookie { to, cookie },
-            PageResponse::Page(page) | PageResponse::InvalidForm(page) => {
-                PageResponse::PageWithCookie { page, cookie }
-            }
-            other => other,
-        });
-    }
-    Ok(PageResponse::PageWithCookie { page: Box::new(reopen(ctx, text).await?), cookie })
-}
-
-/// Shows a preview again, after a sign-in or a second factor.
-pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
-    let mut ticket = open_ticket(ctx, text)?;
-    let view = ctx.latest_view().await;
-    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
-    preview_page(ctx, view, &ticket, &review).await
-}
-
-/// Executes a confirmed command.
-pub async fn apply(ctx: RequestContext) -> PageResult {
-    let ConfirmationForm { ticket: text, acknowledged } = ConfirmationForm::parse(&ctx)?;
-    let ticket = open_ticket(&ctx, &text)?;
-    let current = ctx.current_user()?;
-    let by = current.user.actor(&ticket.reason);
-    let now = ctx.panel.services.backend.now();
-
-    // A critical command needs step-up even if its preview found that no second user has to approve it.
-    if !current.session.is_stepped_up(now)
-        && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
-    {
-        return Ok(login::step_up_page(&ctx, ("ticket", &text)).into());
-    }
-
-    if ticket.dialog.acknowledgement.is_some() && !acknowledged {
-        return retry_response(&ctx, ctx.view.clone(), ticket, ctx.t("review-not-acknowledged")).await;
-    }
-    Box::pin(execute_ticket(&ctx, ticket)).await
-}
-
-async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult {
-    let by = ctx.current_user()?.user.actor(&ticket.reason);
-    let now = ctx.panel.services.backend.now();
-
-    // The user may have confirmed before, on any node. Only the newest state is sure to show that, so there is no
-    // fallback to the local one.
-    let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
-        Ok(view) => view,
-        Err(error) => return unavailable_response(ctx, ticket, &error).await,
-    };
-
-    // Earlier outcomes are looked up before the dry run: what was already executed would be tried on top of its
-    // own effects, and appear refused or changed.
-    let steps = ticket.dialog.before.iter().chain(&ticket.dialog.after).map(|step| step.svtrid);
-    let ids = steps.chain([ticket.svtrid]).collect();
-    let mut known = find_outcomes(ctx, view.clone(), ids, ticket.at).await?;
-    drop_executed(&mut ticket.dialog.before, &known);
-    drop_executed(&mut ticket.dialog.after, &known);
-    let outcome = known.remove(&ticket.svtrid);
-
-    // The user agreed to the effects and the price in the preview. If they have changed, or the preview has
-    // expired, the user must confirm a new one.
-    if outcome.is_none() {
-        let review = Review::of_ticket(ctx, &view, &mut ticket)?;
-        if let Some(refusal) = review.refusal() {
-            return outcome_response(ctx, &ticket, Outcome::Refused(refusal.clone())).await;
-        }
-
-        let fingerprint = fingerprint(&review.main);
-        let needs_approval = review.needs_approval;
-        // Otherwise users could keep their access by changing their own account again and again.
-        let ends_access = matches!(ticket.command, Command::UserSuspend(_) | Command::UserRemove(_));
-        let has_changed = fingerprint != ticket.fingerprint && !ends_access;
-        if has_changed || needs_approval != ticket.needs_approval || is_expired(ctx, ticket.at) {
-            let svtrid = ctx.panel.services.svtrids.next();
-            let fresh = Ticket { svtrid, at: now, fingerprint, needs_approval, ..ticket };
-            return retry_response(ctx, view, fresh, ctx.t("plan-stale")).await;
-        }
-    }
-
-    drop(view);
-
-    // A known outcome also goes through `submit`, which then runs only the steps that are left.
-    match submit(ctx, &by, &ticket, outcome).await {
-        Ok((outcome, None)) => outcome_response(ctx, &ticket, outcome).await,
-        Ok((_, Some(failed))) => {
-            let text = ctx.t_args("review-partly-done", &[("why", failure_message(ctx, &failed).into())]);
-            let button = Button::new(ticket.dialog.done, ctx.t("continue")).primary();
-            let page = Page::new("", ticket.dialog.title).block(Alert::new(Severity::Warn, text));
-            Ok(PageResponse::InvalidForm(Box::new(page.button(button))))
-        }
-        Err(error) => unavailable_response(ctx, ticket, &error).await,
-    }
-}
-
-/// Executes a command with its steps. `known` is its outcome if it was submitted before. Returns its outcome, and that
-/// of a later step that failed.
-async fn submit(
-    ctx: &RequestContext,
-    by: &registry::Actor,
-    ticket: &Ticket,
-    known: Option<Outcome>,
-) -> Result<(Outcome, Option<Outcome>), Unavailable> {
-    if let Some(failed) = execute_steps(ctx, by, &ticket.dialog.before).await? {
-        return Ok((failed, None));
-    }
-    let command = ticket.command.clone();
-    let command = if ticket.needs_approval { approval_request(command) } else { command };
-    let outcome = match known {
-        Some(outcome) => outcome,
-        None => ctx.send(command, by.clone(), ticket.svtrid).await?,
-    };
-    let is_executed = matches!(outcome, Outcome::Done(_)) && !ticket.needs_approval;
-    let after = if is_executed { ticket.dialog.after.as_slice() } else { &[] };
-    Ok((outcome, execute_steps(ctx, by, after).await?))
-}
-
-async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
-    retry_response(ctx, ctx.view.clone(), ticket, refusal_messages::unavailable_message(ctx.texts, error))
-        .await
-}
-
-/// The outcomes of the commands that were submitted already. `since`: when they were previewed.
-pub async fn find_outcomes(
-    ctx: &RequestContext,
-    view: View,
-    mut ids: BTreeSet<SvTrid>,
-    since: Timestamp,
-) -> Result<BTreeMap<SvTrid, Outcome>, PageError> {
-    let mut found = BTreeMap::new();
-    for id in &ids {
-        found.extend(journal::remembered(&view, id)?.map(|outcome| (*id, outcome)));
-    }
-    ids.retain(|id| !found.contains_key(id));
-    let age = ctx.panel.services.backend.now().0 - since.0;
-    if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
-        return Ok(found);
-    }
-    let search = net::blocking(move || view::journal_outcomes(&view, ids, since));
-    found.extend(search.await.map_err(PageError::internal)??);
-    Ok(found)
-}
-
-/// Commands that grant rights, redirect payments, erase data or change a portfolio. The user must enter a code first.
-fn requires_step_up(ticket: &Ticket) -> bool {
-    ticket.needs_approval
-        || matches!(
-            ticket.command,
-            Command::RegistrarUpdate(_)
-                | Command::SellerSet(_)
-                | Command::RegistrarPassword(_)
-                | Command::RegistrarCreate(_)
-                | Command::UserAdd(_)
-                | Command::UserUpdate(_)
-                | Command::UserSecrets(_)
-                | Command::UserRemove(_)
-                | Command::UserSuspend(_)
-                | Command::UserResume(_)
-                | Command::RoleChange(_)
-                | Command::UserInvite(_)
-                | Command::UserEmailSet(_)
-                | Command::RegistrarAccredit(_)
-                | Command::SubjectErase(_)
-                | Command::AttachmentErase(_)
-                | Command::PolicySet(_)
-                | Command::ApprovalGrant(_)
-                | Command::BulkStart(_)
-        )
-}
-
 /// Why a command was not executed.
 pub fn failure_message(ctx: &RequestContext, outcome: &Outcome) -> String {
     match outcome {
@@ -551,37 +362,6 @@ pub fn failure_message(ctx: &RequestContext, outcome: &Outcome) -> String {
         Outcome::Expired | Outcome::Superseded => ctx.t("outcome-late"),
         Outcome::Internal | Outcome::Done(_) => ctx.t("outcome-internal"),
     }
-}
-
-async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcome) -> PageResult {
-    let Dialog { title, back, done, secret, .. } = &ticket.dialog;
-    let Outcome::Done(reply) = outcome else {
-        let button = Button::new(back.clone(), ctx.t("back")).primary();
-        let alert = Alert::new(Severity::Error, failure_message(ctx, &outcome));
-        let page = Page::new("", title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button);
-        return Ok(PageResponse::InvalidForm(Box::new(page)));
-    };
-
-    let to = match reply.split_fees().0 {
-        RegistryReply::ApprovalRequested { number, .. } if ctx.is_staff() => format!("/approvals/{number}"),
-        RegistryReply::ApplicationCreated { id, .. } => crate::pages::launch::path(id),
-        RegistryReply::BulkStarted { number } => crate::pages::bulk::path(number),
-        RegistryReply::CaseOpened { number } => crate::pages::cases::path(number),
-        RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
-        _ => done.clone(),
-    };
-
-    // A redirect would lose the secret, so it is shown in this response.
-    let Some((label, secret)) = secret else {
-        return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await);
-    };
-    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
-    let secret = Section::Properties(vec![Property::new(label.clone(), Inline::Code(secret.clone()))]);
-    Ok(Page::new("", title.clone())
-        .button(Button::new(to, ctx.t("continue")).primary())
-        .block(done_notice::for_change(&latest, ticket.svtrid))
-        .block(Card::untitled().section(secret).footer(ctx.t("done-secret-hint")))
-        .into())
 }
 
 /// Leads to a page that says what a change did, once this node has applied it.

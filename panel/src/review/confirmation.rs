@@ -1,0 +1,318 @@
+//! Executes what a review has shown, exactly once. An outdated review is rebuilt, and must be confirmed again.
+
+use super::{
+    done_notice,
+    dry_run::{drop_executed, execute_steps},
+    preview::{
+        ConfirmationForm, Dialog, Review, SEAL_KIND, Ticket, failure_message, preview_page,
+        redirect_when_visible,
+    },
+};
+use crate::{
+    auth::login,
+    components::{Alert, Button, Card, Inline, Page, Property, Section, Severity},
+    forms,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    refusal_messages,
+    request_context::RequestContext,
+};
+use operations::approval_request;
+use registry::{
+    Command, Freshness, MINUTE_MS, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
+    Unavailable, auth, engine::journal, view,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use storage::View;
+
+/// How long a preview can be confirmed. An older one is computed and shown again.
+const PREVIEW_TTL_MS: i64 = 30 * MINUTE_MS;
+/// Outcomes of older commands may be forgotten. Then the journal is searched.
+const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
+
+fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
+    let owner = &ctx.current_user()?.user.name;
+    forms::sealed_field::open(ctx, SEAL_KIND, owner, text).ok_or(PageError::NotFound)
+}
+
+/// Whether a preview is so old that the user must see it again.
+pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
+    ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
+}
+
+/// Goes on after step-up authentication, which has given the session a new `cookie`.
+///
+/// # Errors
+/// The ticket was altered, or belongs to another user.
+pub async fn resume(ctx: &RequestContext, text: &str, cookie: String) -> PageResult {
+    let ticket = open_ticket(ctx, text)?;
+    if ticket.dialog.is_inline {
+        return Ok(match Box::pin(execute_ticket(ctx, ticket)).await? {
+            PageResponse::Redirect(to) => PageResponse::RedirectWithCookie { to, cookie },
+            PageResponse::Page(page) | PageResponse::InvalidForm(page) => {
+                PageResponse::PageWithCookie { page, cookie }
+            }
+            other => other,
+        });
+    }
+    Ok(PageResponse::PageWithCookie { page: Box::new(reopen(ctx, text).await?), cookie })
+}
+
+/// Shows a preview again, after a sign-in or a second factor.
+pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
+    let mut ticket = open_ticket(ctx, text)?;
+
+    // Without a leader, nobody knows whether it was confirmed before. It must keep its svTRID then.
+    let Ok(view) = ctx.panel.services.backend.view(Freshness::Linearizable).await else {
+        return show_again(ctx, ctx.view.clone(), ticket).await;
+    };
+    if earlier_outcome(ctx, &view, &mut ticket).await?.is_none()
+        && let Some(page) = page_if_outdated(ctx, &view, &mut ticket).await?
+    {
+        return Ok(page);
+    }
+    show_again(ctx, view, ticket).await
+}
+
+async fn show_again(ctx: &RequestContext, view: View, mut ticket: Ticket) -> Result<Page, PageError> {
+    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
+    preview_page(ctx, view, &ticket, &review).await
+}
+
+/// Executes a confirmed command.
+pub async fn apply(ctx: RequestContext) -> PageResult {
+    let ConfirmationForm { ticket: text, acknowledged } = ConfirmationForm::parse(&ctx)?;
+    let ticket = open_ticket(&ctx, &text)?;
+    let current = ctx.current_user()?;
+    let by = current.user.actor(&ticket.reason);
+    let now = ctx.panel.services.backend.now();
+
+    // A critical command needs step-up even if its preview found that no second user has to approve it.
+    if !current.session.is_stepped_up(now)
+        && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
+    {
+        return Ok(login::step_up_page(&ctx, ("ticket", &text)).into());
+    }
+
+    if ticket.dialog.acknowledgement.is_some() && !acknowledged {
+        let warning = Alert::new(Severity::Warn, ctx.t("review-not-acknowledged"));
+        let page = Box::pin(reopen(&ctx, &text)).await?;
+        return Ok(PageResponse::InvalidForm(Box::new(page.alert(warning))));
+    }
+    Box::pin(execute_ticket(&ctx, ticket)).await
+}
+
+async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult {
+    let by = ctx.current_user()?.user.actor(&ticket.reason);
+
+    // The user may have confirmed before, on any node. Only the newest state is sure to show that, so there is no
+    // fallback to the local one.
+    let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
+        Ok(view) => view,
+        Err(error) => return unavailable_response(ctx, ticket, &error).await,
+    };
+
+    let outcome = earlier_outcome(ctx, &view, &mut ticket).await?;
+    if outcome.is_none()
+        && let Some(page) = page_if_outdated(ctx, &view, &mut ticket).await?
+    {
+        return Ok(PageResponse::InvalidForm(Box::new(page)));
+    }
+
+    // Another change can still reach the log first.
+    let version = RecordVersion::for_log(&view, &ticket.command)?;
+    drop(view);
+
+    // A known outcome also goes through `submit`, which then runs only the steps that are left.
+    match submit(ctx, &by, &ticket, version, outcome).await {
+        Ok((Outcome::Superseded, _)) => {
+            let page = Box::pin(rebuild(ctx, ctx.latest_view().await, &ticket)).await?;
+            Ok(PageResponse::InvalidForm(Box::new(page)))
+        }
+        Ok((outcome, None)) => outcome_response(ctx, &ticket, outcome).await,
+        Ok((_, Some(failed))) => {
+            let text = ctx.t_args("review-partly-done", &[("why", failure_message(ctx, &failed).into())]);
+            let button = Button::new(ticket.dialog.done, ctx.t("continue")).primary();
+            let page = Page::new("", ticket.dialog.title).block(Alert::new(Severity::Warn, text));
+            Ok(PageResponse::InvalidForm(Box::new(page.button(button))))
+        }
+        Err(error) => unavailable_response(ctx, ticket, &error).await,
+    }
+}
+
+/// The command's outcome, if it was submitted before. Drops the steps that were executed.
+///
+/// Call it before any dry run: what was executed would be tried on top of its own effects, and appear refused or changed.
+async fn earlier_outcome(
+    ctx: &RequestContext,
+    view: &View,
+    ticket: &mut Ticket,
+) -> Result<Option<Outcome>, PageError> {
+    let steps = ticket.dialog.before.iter().chain(&ticket.dialog.after).map(|step| step.svtrid);
+    let ids = steps.chain([ticket.svtrid]).collect();
+    let mut known = find_outcomes(ctx, view.clone(), ids, ticket.at).await?;
+    drop_executed(&mut ticket.dialog.before, &known);
+    drop_executed(&mut ticket.dialog.after, &known);
+
+    // The form of a new domain would create its contact a second time. That of an edit finds the hosts that it made.
+    if !known.is_empty() && ticket.record_version.is_none() {
+        ticket.request = None;
+    }
+    Ok(known.remove(&ticket.svtrid))
+}
+
+/// The user agreed to the effects and the price in the review. If they no longer hold, this is the page to show instead.
+async fn page_if_outdated(
+    ctx: &RequestContext,
+    view: &View,
+    ticket: &mut Ticket,
+) -> Result<Option<Page>, PageError> {
+    let review = Review::of_ticket(ctx, view, ticket)?;
+    let has_record_changed = review.main.outcome == Outcome::Superseded
+        || RecordVersion::of(view, &ticket.command)? != ticket.record_version;
+    if has_record_changed {
+        return Box::pin(rebuild(ctx, view.clone(), ticket)).await.map(Some);
+    }
+    if let Some(refusal) = review.refusal() {
+        return Ok(Some(failure_page(ctx, ticket, &Outcome::Refused(refusal.clone()))));
+    }
+
+    // Otherwise users could keep their access by changing their own account again and again.
+    let ends_access = matches!(ticket.command, Command::UserSuspend(_) | Command::UserRemove(_));
+    let has_changed = review.fingerprint != ticket.fingerprint && !ends_access;
+    if !has_changed && review.needs_approval == ticket.needs_approval && !is_expired(ctx, ticket.at) {
+        return Ok(None);
+    }
+    if ticket.request.is_some() {
+        return Box::pin(rebuild(ctx, view.clone(), ticket)).await.map(Some);
+    }
+
+    // The command carries no outdated record, so it can be reviewed again as it is.
+    ticket.svtrid = ctx.panel.services.svtrids.next();
+    ticket.at = ctx.panel.services.backend.now();
+    ticket.fingerprint = review.fingerprint;
+    ticket.needs_approval = review.needs_approval;
+    let page = Box::pin(preview_page(ctx, view.clone(), ticket, &review)).await?;
+    Ok(Some(page.alert(Alert::new(Severity::Warn, ctx.t("plan-stale")))))
+}
+
+/// Applies the typed edits to a newer state, and reviews the result.
+async fn rebuild(ctx: &RequestContext, view: View, ticket: &Ticket) -> Result<Page, PageError> {
+    if let Some(request) = &ticket.request
+        && let Some(page) = request.repeat(ctx, view).await?
+    {
+        return Ok(page);
+    }
+    Ok(failure_page(ctx, ticket, &Outcome::Superseded))
+}
+
+/// Executes a command with its steps. `known` is its outcome if it was submitted before. Returns its outcome, and that
+/// of a later step that failed.
+async fn submit(
+    ctx: &RequestContext,
+    by: &registry::Actor,
+    ticket: &Ticket,
+    version: Option<RecordVersion>,
+    known: Option<Outcome>,
+) -> Result<(Outcome, Option<Outcome>), Unavailable> {
+    if let Some(failed) = execute_steps(ctx, by, &ticket.dialog.before).await? {
+        return Ok((failed, None));
+    }
+    let command = ticket.command.clone();
+    let command = if ticket.needs_approval { approval_request(command) } else { command };
+    let outcome = match known {
+        Some(outcome) => outcome,
+        None => ctx.send(command.if_unchanged(version), by.clone(), ticket.svtrid).await?,
+    };
+    let is_executed = matches!(outcome, Outcome::Done(_)) && !ticket.needs_approval;
+    let after = if is_executed { ticket.dialog.after.as_slice() } else { &[] };
+    Ok((outcome, execute_steps(ctx, by, after).await?))
+}
+
+async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
+    let warning = Alert::new(Severity::Warn, refusal_messages::unavailable_message(ctx.texts, error));
+    let page = show_again(ctx, ctx.view.clone(), ticket).await?;
+    Ok(PageResponse::InvalidForm(Box::new(page.alert(warning))))
+}
+
+/// The outcomes of the commands that were submitted already. `since`: when they were previewed.
+pub async fn find_outcomes(
+    ctx: &RequestContext,
+    view: View,
+    mut ids: BTreeSet<SvTrid>,
+    since: Timestamp,
+) -> Result<BTreeMap<SvTrid, Outcome>, PageError> {
+    let mut found = BTreeMap::new();
+    for id in &ids {
+        found.extend(journal::remembered(&view, id)?.map(|outcome| (*id, outcome)));
+    }
+    ids.retain(|id| !found.contains_key(id));
+    let age = ctx.panel.services.backend.now().0 - since.0;
+    if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
+        return Ok(found);
+    }
+    let search = net::blocking(move || view::journal_outcomes(&view, ids, since));
+    found.extend(search.await.map_err(PageError::internal)??);
+    Ok(found)
+}
+
+/// Commands that grant rights, redirect payments, erase data or change a portfolio. The user must enter a code first.
+fn requires_step_up(ticket: &Ticket) -> bool {
+    ticket.needs_approval
+        || matches!(
+            ticket.command,
+            Command::RegistrarUpdate(_)
+                | Command::SellerSet(_)
+                | Command::RegistrarPassword(_)
+                | Command::RegistrarCreate(_)
+                | Command::UserAdd(_)
+                | Command::UserUpdate(_)
+                | Command::UserSecrets(_)
+                | Command::UserRemove(_)
+                | Command::UserSuspend(_)
+                | Command::UserResume(_)
+                | Command::RoleChange(_)
+                | Command::UserInvite(_)
+                | Command::UserEmailSet(_)
+                | Command::RegistrarAccredit(_)
+                | Command::SubjectErase(_)
+                | Command::AttachmentErase(_)
+                | Command::PolicySet(_)
+                | Command::ApprovalGrant(_)
+                | Command::BulkStart(_)
+        )
+}
+
+fn failure_page(ctx: &RequestContext, ticket: &Ticket, outcome: &Outcome) -> Page {
+    let button = Button::new(ticket.dialog.back.clone(), ctx.t("back")).primary();
+    let alert = Alert::new(Severity::Error, failure_message(ctx, outcome));
+    Page::new("", ticket.dialog.title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button)
+}
+
+async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcome) -> PageResult {
+    let Dialog { title, done, secret, .. } = &ticket.dialog;
+    let Outcome::Done(reply) = outcome else {
+        return Ok(PageResponse::InvalidForm(Box::new(failure_page(ctx, ticket, &outcome))));
+    };
+
+    let to = match reply.split_fees().0 {
+        RegistryReply::ApprovalRequested { number, .. } if ctx.is_staff() => format!("/approvals/{number}"),
+        RegistryReply::ApplicationCreated { id, .. } => crate::pages::launch::path(id),
+        RegistryReply::BulkStarted { number } => crate::pages::bulk::path(number),
+        RegistryReply::CaseOpened { number } => crate::pages::cases::path(number),
+        RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
+        _ => done.clone(),
+    };
+
+    // A redirect would lose the secret, so it is shown in this response.
+    let Some((label, secret)) = secret else {
+        return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await);
+    };
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    let secret = Section::Properties(vec![Property::new(label.clone(), Inline::Code(secret.clone()))]);
+    Ok(Page::new("", title.clone())
+        .button(Button::new(to, ctx.t("continue")).primary())
+        .block(done_notice::for_change(&latest, ticket.svtrid))
+        .block(Card::untitled().section(secret).footer(ctx.t("done-secret-hint")))
+        .into())
+}
