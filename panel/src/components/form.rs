@@ -71,6 +71,9 @@ impl Field {
     /// The name of the field with a list of authInfo codes. Neither a page nor the browser may show it again.
     pub const SECRET_LIST: &str = "codes";
 
+    /// The names of the fields whose text a browser must not remember.
+    const SECRETS: [&str; 4] = [Field::SECRET_LIST, "code", "recovery", "identity_number"];
+
     /// The name of the buttons that send a form in order to show another page of it.
     pub const PAGE: &str = "to-page";
 
@@ -83,7 +86,7 @@ impl Field {
             is_set: false,
             hint: String::new(),
             error: String::new(),
-            autocomplete: "off",
+            autocomplete: "",
             required: false,
             has_focus: false,
             form: "",
@@ -150,8 +153,14 @@ impl Field {
         !matches!(self.kind, FieldKind::Heading | FieldKind::Submit | FieldKind::Hidden)
     }
 
-    fn is_secret_list(&self) -> bool {
-        self.name == Field::SECRET_LIST
+    /// Browsers keep what was typed for their Back button, unless this is `off`.
+    fn autocomplete_value(&self) -> Option<&'static str> {
+        if !self.autocomplete.is_empty() {
+            return Some(self.autocomplete);
+        }
+        let is_secret =
+            matches!(self.kind, FieldKind::Input("password")) || Field::SECRETS.contains(&self.name);
+        if is_secret { Some("off") } else { None }
     }
 
     fn is_code(&self) -> bool {
