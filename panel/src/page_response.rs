@@ -25,6 +25,11 @@ pub enum PageResponse {
         page: Box<Page>,
         cookie: String,
     },
+    /// A page with a QR code. It sets the cookie with the sealed secret.
+    AuthenticatorPage {
+        page: Box<Page>,
+        cookie: String,
+    },
     /// A page with another URL or session than the request has. It may set the session cookie.
     OtherPage {
         ctx: Box<RequestContext>,

@@ -121,6 +121,8 @@ pub struct RequestContext {
     pub is_public: bool,
     /// The bearer token of an API client.
     pub bearer: Option<String>,
+    /// The sealed secret of an authenticator app that is being set up, or empty.
+    pub authenticator_cookie: String,
     /// What the request writes to the security log.
     pub log: Arc<RequestLog>,
 }

@@ -166,7 +166,7 @@ fn routes() -> Vec<Route> {
         post("/me/secrets", LoggedIn, my_credentials::change_password),
         page("/me/email", LoggedIn, my_credentials::email_page),
         post("/me/email", LoggedIn, my_credentials::change_email),
-        page("/me/authenticator", LoggedIn, my_credentials::authenticator_page),
+        get("/me/authenticator", LoggedIn, my_credentials::show_authenticator),
         post("/me/authenticator", LoggedIn, my_credentials::replace_authenticator),
         page("/me/recovery-codes", LoggedIn, my_credentials::recovery_codes_page),
         post("/me/recovery-codes", LoggedIn, my_credentials::replace_recovery_codes),

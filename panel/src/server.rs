@@ -37,6 +37,8 @@ use storage::View;
 
 /// `__Host-` limits the cookie to this host and to TLS.
 pub const COOKIE: &str = "__Host-s";
+const AUTHENTICATOR_COOKIE: &str = "__Host-a";
+const AUTHENTICATOR_COOKIE_AGE_S: u32 = 3600;
 /// The largest form, in bytes.
 const FORM_BYTES_MAX: usize = 256 << 10;
 /// The routes that take the larger forms of a bulk action from a signed-in user. `/apply` is one, because the ticket of a
@@ -324,6 +326,7 @@ async fn build_context(
         form,
         original_request: None,
         bearer: text("authorization").and_then(|text| text.strip_prefix("Bearer ")).map(str::to_owned),
+        authenticator_cookie: find_cookie(&parts.headers, AUTHENTICATOR_COOKIE).unwrap_or_default().into(),
         peer,
         log,
         is_public,
@@ -358,10 +361,13 @@ async fn has_session(panel: &PanelContext, headers: &HeaderMap) -> bool {
 
 /// The secret in the session's cookie.
 fn session_secret(headers: &HeaderMap) -> Option<Vec<u8>> {
+    URL_SAFE_NO_PAD.decode(find_cookie(headers, COOKIE)?).ok().filter(|secret| secret.len() == 32)
+}
+
+fn find_cookie<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
     let all = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = all.flat_map(|value| value.split(';')).filter_map(|pair| pair.trim().split_once('='));
-    let (_, value) = pairs.find(|(name, _)| *name == COOKIE)?;
-    URL_SAFE_NO_PAD.decode(value).ok().filter(|secret| secret.len() == 32)
+    pairs.find(|(own, _)| *own == name).map(|(_, value)| value)
 }
 
 fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
@@ -386,6 +392,9 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
         Ok(PageResponse::Redirect(to)) => redirect(&public_frame::keep_language(ctx, &to)),
         Ok(PageResponse::RedirectWithCookie { to, cookie }) => with_cookie(redirect(&to), &cookie),
         Ok(PageResponse::PageWithCookie { page, cookie }) => with_cookie(html(200, *page), &cookie),
+        Ok(PageResponse::AuthenticatorPage { page, cookie }) => {
+            set_cookie(html(200, *page), AUTHENTICATOR_COOKIE, &cookie, Some(AUTHENTICATOR_COOKIE_AGE_S))
+        }
         Ok(PageResponse::OtherPage { ctx, page, cookie }) => {
             let response = respond(&ctx, Ok(PageResponse::Page(page)));
             cookie.iter().fold(response, |response, cookie| with_cookie(response, cookie))
@@ -442,9 +451,19 @@ fn attachment(name: &str, bytes: Vec<u8>) -> Response<Body> {
     response
 }
 
-fn with_cookie(mut response: Response<Body>, cookie: &str) -> Response<Body> {
-    let age = if cookie.is_empty() { "; Max-Age=0" } else { "" };
-    let cookie = format!("{COOKIE}={cookie}; Path=/; Secure; HttpOnly; SameSite=Lax{age}");
+fn with_cookie(response: Response<Body>, cookie: &str) -> Response<Body> {
+    let max_age_s = if cookie.is_empty() { Some(0) } else { None };
+    set_cookie(response, COOKIE, cookie, max_age_s)
+}
+
+fn set_cookie(
+    mut response: Response<Body>,
+    name: &str,
+    value: &str,
+    max_age_s: Option<u32>,
+) -> Response<Body> {
+    let age = max_age_s.map(|age| format!("; Max-Age={age}")).unwrap_or_default();
+    let cookie = format!("{name}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{age}");
     response.headers_mut().extend(HeaderValue::from_str(&cookie).map(|cookie| (header::SET_COOKIE, cookie)));
     response
 }

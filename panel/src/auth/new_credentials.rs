@@ -6,6 +6,7 @@ use crate::{
     forms::{self, Password, Text, form},
     layout::branding::Brand,
     page_error::PageError,
+    page_response::{PageResponse, PageResult},
     request_context::RequestContext,
     server::percent_encode,
 };
@@ -19,6 +20,7 @@ use registry::{
 };
 
 const SEAL_KIND: &str = "panel authenticator";
+const COOKIE_SEAL_KIND: &str = "panel authenticator cookie";
 
 form! {
     pub struct NewPasswordForm {
@@ -49,19 +51,30 @@ pub async fn password(ctx: &RequestContext, user: &str, page: &Page) -> Result<S
     Err(page.error_in_field(field, &ctx.t(id)))
 }
 
-/// A TOTP secret that is not stored yet. The form carries it, so a wrong code doesn't mean scanning again.
+/// A TOTP secret that is not stored yet. The form carries it, so a wrong code doesn't mean scanning again. A
+/// cookie does the same for a reload. It is not derived from an invitation's link, which others may have seen.
 pub struct Authenticator<'a> {
     ctx: &'a RequestContext,
     user: &'a str,
+    setup: &'a str,
     bytes: [u8; TOTP_SECRET_LEN],
 }
 
 impl<'a> Authenticator<'a> {
-    /// The secret that the form sent, or else a new one.
-    pub fn new(ctx: &'a RequestContext, user: &'a str) -> Authenticator<'a> {
+    /// The secret that the form or the cookie has, or else a new one. A cookie is valid only for the same `setup`, which
+    /// must differ once the secret is in use.
+    pub fn new(ctx: &'a RequestContext, user: &'a str, setup: &'a str) -> Authenticator<'a> {
         let open = |form: SecretForm| forms::sealed_field::open(ctx, SEAL_KIND, user, &form.secret);
         let sent = SecretForm::parse(ctx).ok().and_then(open);
-        Authenticator { ctx, user, bytes: sent.unwrap_or_else(|| ctx.panel.random_bytes()) }
+        let in_cookie = || forms::sealed_field::open(ctx, COOKIE_SEAL_KIND, setup, &ctx.authenticator_cookie);
+        let bytes = sent.or_else(in_cookie).unwrap_or_else(|| ctx.panel.random_bytes());
+        Authenticator { ctx, user, setup, bytes }
+    }
+
+    /// Sends the page that shows this secret, with its cookie.
+    pub fn respond(&self, page: Page) -> PageResult {
+        let cookie = forms::sealed_field::seal(self.ctx, COOKIE_SEAL_KIND, self.setup, &self.bytes)?;
+        Ok(PageResponse::AuthenticatorPage { page: Box::new(page), cookie })
     }
 
     /// What to do, the QR code, and the key for those who can't scan.

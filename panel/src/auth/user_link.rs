@@ -45,12 +45,16 @@ fn back_to_sign_in(ctx: &RequestContext) -> Line {
     Inline::link("/login", ctx.t("accounts-back-to-sign-in")).into()
 }
 
-fn page(ctx: &RequestContext, opened: &OpenedUserLink) -> Result<Page, PageError> {
+fn authenticator<'a>(ctx: &'a RequestContext, opened: &'a OpenedUserLink) -> Authenticator<'a> {
+    Authenticator::new(ctx, &opened.user.name, ctx.path.get("link"))
+}
+
+/// Only an invitation shows `app`.
+fn page(ctx: &RequestContext, opened: &OpenedUserLink, app: &Authenticator<'_>) -> Result<Page, PageError> {
     let name = opened.user.name.as_str();
     let text = |id: &str| ctx.t_args(id, &[("name", name.into())]);
     let (page, fields, button) = match opened.link.kind {
         UserLinkKind::Invitation => {
-            let app = Authenticator::new(ctx, name);
             let mut page = Page::new("door", ctx.t("accounts-set-up")).subtitle(text("accounts-set-up-text"));
             page.subtitle.extend(app.instructions());
             let fields = [NewPasswordForm::fields(ctx), app.fields()?].concat();
@@ -77,7 +81,9 @@ fn page(ctx: &RequestContext, opened: &OpenedUserLink) -> Result<Page, PageError
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let opened = open(&ctx).await?;
-    Ok(page(&ctx, &opened)?.into())
+    let app = authenticator(&ctx, &opened);
+    let page = page(&ctx, &opened, &app)?;
+    if matches!(opened.link.kind, UserLinkKind::Invitation) { app.respond(page) } else { Ok(page.into()) }
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
@@ -85,7 +91,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     match opened.link.kind {
         UserLinkKind::Invitation => accept(&ctx, &opened).await,
         UserLinkKind::PasswordReset => {
-            let form = page(&ctx, &opened)?;
+            let form = page(&ctx, &opened, &authenticator(&ctx, &opened))?;
             let password = new_credentials::password(&ctx, &opened.user.name, &form).await?;
             use_link(&ctx, &opened, LinkAction::ResetPassword(password)).await?;
             Ok(login::signed_out("/login?reset=yes"))
@@ -114,8 +120,9 @@ async fn use_link(
 /// Stores the user's own credentials, signs them in, and shows their recovery codes.
 async fn accept(ctx: &RequestContext, opened: &OpenedUserLink) -> PageResult {
     let name = &opened.user.name;
-    let form = page(ctx, opened)?;
-    let (totp_secret, code) = Authenticator::new(ctx, name).verify(&form)?;
+    let app = authenticator(ctx, opened);
+    let form = page(ctx, opened, &app)?;
+    let (totp_secret, code) = app.verify(&form)?;
     let password = new_credentials::password(ctx, name, &form).await?;
 
     let (recovery_codes, page) = new_credentials::recovery_codes(ctx, name, "/");

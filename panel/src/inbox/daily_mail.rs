@@ -93,6 +93,7 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
         host: String::new(),
         is_public: false,
         bearer: None,
+        authenticator_cookie: String::new(),
         log: operations::RequestLog::new(Client::anonymous(Interface::Panel, None), "daily mail"),
     };
 

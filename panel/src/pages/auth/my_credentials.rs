@@ -123,9 +123,21 @@ pub async fn change_email(mut ctx: RequestContext) -> PageResult {
     }
 }
 
-pub fn authenticator_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    require_step_up(ctx, "/me/authenticator")?;
-    let app = Authenticator::new(ctx, user_name(ctx)?);
+/// Changes with the session and with the user's credentials, so that no cookie shows a secret that is in use.
+fn authenticator_setup(ctx: &RequestContext) -> Result<String, PageError> {
+    let current = ctx.current_user()?;
+    let (index, _) = current.user.row;
+    Ok(format!("{} {} {index}", current.user.name, current.session.begun))
+}
+
+pub async fn show_authenticator(ctx: RequestContext) -> PageResult {
+    require_step_up(&ctx, "/me/authenticator")?;
+    let setup = authenticator_setup(&ctx)?;
+    let app = Authenticator::new(&ctx, user_name(&ctx)?, &setup);
+    app.respond(authenticator_page(&ctx, &app)?)
+}
+
+fn authenticator_page(ctx: &RequestContext, app: &Authenticator<'_>) -> Result<Page, PageError> {
     let form =
         form(ctx, "/me/authenticator", app.fields()?, "save").hint(ctx.t("accounts-authenticator-replaces"));
     let card = Card::untitled().section(Section::Paragraphs(app.instructions())).section(form);
@@ -134,7 +146,9 @@ pub fn authenticator_page(ctx: &RequestContext) -> Result<Page, PageError> {
 
 pub async fn replace_authenticator(ctx: RequestContext) -> PageResult {
     require_step_up(&ctx, "/me/authenticator")?;
-    let (secret, code) = Authenticator::new(&ctx, user_name(&ctx)?).verify(&authenticator_page(&ctx)?)?;
+    let setup = authenticator_setup(&ctx)?;
+    let app = Authenticator::new(&ctx, user_name(&ctx)?, &setup);
+    let (secret, code) = app.verify(&authenticator_page(&ctx, &app)?)?;
     update(&ctx, CredentialEdit::Totp { secret, code }).await?;
     saved(&ctx, "authenticator").await
 }
