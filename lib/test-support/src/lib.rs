@@ -8,6 +8,7 @@ mod deadline;
 mod files_below;
 mod forged_snapshot;
 mod golden;
+pub mod html;
 mod rng;
 mod schemas;
 mod seed;

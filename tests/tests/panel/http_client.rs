@@ -1,11 +1,12 @@
 //! Requests the panel's pages without a browser, and reads their links and forms.
 
-use regex_lite::Regex;
 use std::{
     io::{self, Read, Write},
     net::SocketAddr,
-    sync::{Arc, LazyLock},
+    sync::Arc,
 };
+use test_support::html::{self, attribute};
+pub use test_support::html::{HtmlField, HtmlForm};
 use tests::{
     epp_session::insecure_tls_config,
     test_cluster::{TestCluster, connect},
@@ -24,23 +25,6 @@ pub struct Response {
     pub location: String,
     pub is_html: bool,
     pub text: String,
-}
-
-pub struct HtmlForm {
-    pub is_post: bool,
-    pub action: String,
-    pub fields: Vec<HtmlField>,
-}
-
-pub struct HtmlField {
-    pub name: String,
-    /// The type of an input, or `select` or `textarea`.
-    pub kind: String,
-    /// What a browser would send; `None` for a box that is not checked.
-    pub value: Option<String>,
-    pub is_required: bool,
-    /// The values of a select's options.
-    pub options: Vec<String>,
 }
 
 impl Client {
@@ -105,23 +89,6 @@ impl Client {
     }
 }
 
-impl HtmlForm {
-    /// Which step of a longer form it is.
-    pub fn step(&self) -> Option<&str> {
-        self.fields.iter().find(|field| field.name == "step")?.value.as_deref()
-    }
-}
-
-fn unescape(html: &str) -> String {
-    let entities =
-        [("&#34;", "\""), ("&#39;", "'"), ("&#60;", "<"), ("&#62;", ">"), ("&#38;", "&"), ("&amp;", "&")];
-    entities.iter().fold(html.to_owned(), |text, (entity, character)| text.replace(entity, character))
-}
-
-fn attribute(tag: &str, name: &str) -> Option<String> {
-    Some(unescape(tag.split_once(&format!(" {name}=\""))?.1.split('"').next()?))
-}
-
 impl Response {
     /// The links that stay in the panel, without fragments.
     pub fn links(&self) -> Vec<String> {
@@ -133,31 +100,12 @@ impl Response {
     }
 
     pub fn forms(&self) -> Vec<HtmlForm> {
-        let form = |rest: &str| {
-            let (tag, content) = rest.split("</form>").next()?.split_once('>')?;
-            let mut all = fields(content);
-            // checkboxes in a table belong to a form by its id
-            if let Some(id) = attribute(tag, "id") {
-                let outside =
-                    self.text.split_inclusive('>').filter(|piece| piece.contains(&format!(" form=\"{id}\"")));
-                all.extend(outside.flat_map(fields));
-            }
-            Some(HtmlForm {
-                is_post: tag.contains("method=\"post\""),
-                action: attribute(tag, "action")?,
-                fields: all,
-            })
-        };
-        self.text.split("<form").skip(1).filter_map(form).collect()
+        html::forms(&self.text)
     }
 
     /// The texts of the page's alerts and of its fields' errors.
     pub fn alerts(&self) -> String {
-        static ALERT: LazyLock<Regex> = LazyLock::new(|| {
-            Regex::new(r#"(?s)<div class="note .*?</div>|<span class="err".*?</span>"#).expect("a pattern")
-        });
-        let pieces = ALERT.find_iter(&self.text).flat_map(|alert| alert.as_str().split('<'));
-        unescape(&pieces.filter_map(|piece| Some(piece.split_once('>')?.1)).collect::<String>())
+        html::alerts(&self.text)
     }
 
     /// The pieces of text between the tags.
@@ -167,35 +115,4 @@ impl Response {
             .filter_map(|piece| Some(piece.split_once('>')?.1.trim()))
             .filter(|text| !text.is_empty())
     }
-}
-
-fn fields(html: &str) -> Vec<HtmlField> {
-    static START: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new("<(input|select|textarea)( [^>]*)>").expect("a pattern"));
-    let field = |found: regex_lite::Captures<'_>| {
-        let element = &found[1];
-        let tag = &found[2];
-        let content =
-            || html[found.get(0).map_or(0, |all| all.end())..].split(&format!("</{element}>")).next();
-        let kind = attribute(tag, "type").unwrap_or_else(|| element.to_owned());
-        let tags =
-            if element == "select" { content()?.split("<option").skip(1).collect() } else { Vec::new() };
-        let options: Vec<String> = tags.iter().filter_map(|tag| attribute(tag, "value")).collect();
-        let value = match kind.as_str() {
-            "select" => {
-                options.get(tags.iter().position(|tag| tag.contains(" selected>")).unwrap_or(0)).cloned()
-            }
-            "textarea" => Some(unescape(content()?.trim_start_matches('\n'))),
-            "checkbox" | "radio" => attribute(tag, "value").filter(|_| tag.contains(" checked")),
-            _ => Some(attribute(tag, "value").unwrap_or_default()),
-        };
-        Some(HtmlField {
-            name: attribute(tag, "name")?,
-            kind,
-            value,
-            is_required: tag.contains(" required"),
-            options,
-        })
-    };
-    START.captures_iter(html).filter_map(field).collect()
 }
