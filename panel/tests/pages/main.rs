@@ -13,6 +13,7 @@ mod developers;
 mod disclosure_requests;
 mod domain;
 mod duties;
+mod edits;
 mod forms;
 mod harness;
 mod inbox;
