@@ -96,6 +96,7 @@ draft-same = Diese Werte gelten bereits. Es gibt nichts zu speichern.
 draft-newer = Jemand hat diesen Entwurf inzwischen gespeichert. Öffnen Sie ihn erneut und wiederholen Sie Ihre Änderung.
 draft-conflict = Jemand hat dieselben Einstellungen geändert
 draft-conflict-text = Ihre Werte würden diese ersetzen
+draft-conflict-acknowledgement = Diese Werte durch meine ersetzen
 draft-was = Vorher
 draft-theirs = Aktuell
 draft-yours = Ihr Wert

@@ -96,6 +96,7 @@ draft-same = These values are already in effect, so there is nothing to save.
 draft-newer = Someone else saved this draft in the meantime. Reopen it and make your change again.
 draft-conflict = Someone else changed the same settings
 draft-conflict-text = your values would replace theirs
+draft-conflict-acknowledgement = Replace their values with mine
 draft-was = Before
 draft-theirs = Current
 draft-yours = Yours

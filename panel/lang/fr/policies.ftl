@@ -96,6 +96,7 @@ draft-same = Ces valeurs sont déjà en vigueur : rien à enregistrer.
 draft-newer = Quelqu’un a enregistré ce brouillon entre-temps. Rouvrez-le et refaites votre modification.
 draft-conflict = Quelqu’un a modifié les mêmes paramètres
 draft-conflict-text = vos valeurs remplaceraient les siennes
+draft-conflict-acknowledgement = Remplacer ses valeurs par les miennes
 draft-was = Avant
 draft-theirs = Actuel
 draft-yours = Votre valeur

@@ -96,6 +96,7 @@ draft-same = Deze waarden gelden al, dus er is niets op te slaan.
 draft-newer = Iemand anders heeft dit concept intussen opgeslagen. Open het opnieuw en herhaal uw wijziging.
 draft-conflict = Iemand anders heeft dezelfde instellingen gewijzigd
 draft-conflict-text = uw waarden zouden die vervangen
+draft-conflict-acknowledgement = Die waarden door de mijne vervangen
 draft-was = Voorheen
 draft-theirs = Huidig
 draft-yours = Uw waarde

@@ -58,6 +58,56 @@ async fn a_draft_keeps_the_work_of_two_users() {
     }
 }
 
+/// Saves a draft of `shop`, and returns its path.
+async fn draft(harness: &Harness, form: &str, fields: &[(&str, &str)]) -> String {
+    let fields = [fields, &[("title", "Agreed")]].concat();
+    let saved = harness.post(STAFF, &format!("/zones/shop/{form}"), &fields).await;
+    assert_eq!(saved.status, 303, "{}", saved.text);
+    saved.location
+}
+
+async fn put_in_force(harness: &Harness, draft: &str) {
+    let sent = confirm(harness, STAFF, &harness.get(STAFF, draft).await).await;
+    confirm(harness, "finance", &harness.get("finance", &sent.location).await).await;
+    assert_has(&harness.get(STAFF, draft).await, &["have been applied"]);
+}
+
+#[tokio::test]
+async fn a_draft_replaces_a_colleagues_value_only_if_its_user_says_so() {
+    for (form, field, [ours, theirs], rest) in [
+        ("rules", "add_grace_days", ["3", "4"], vec![]),
+        ("rules", "ttl_ns", ["600", "7200"], vec![]),
+        ("prices", "create", ["3.00", "4.00"], vec![("currency", "EUR"), ("from", "2027-01-01")]),
+        ("launch", "landrush_until", ["2026-06-10", "2026-06-20"], vec![("landrush_from", "2026-06-01")]),
+    ] {
+        let harness = with_shop();
+        let ours = draft(&harness, form, &[&rest[..], &[(field, ours)]].concat()).await;
+        let theirs = draft(&harness, form, &[&rest[..], &[(field, theirs)]].concat()).await;
+        put_in_force(&harness, &theirs).await;
+
+        let review = harness.get(STAFF, &ours).await;
+        assert_has(&review, &["Someone else changed the same settings", "Replace their values with mine"]);
+        assert_eq!(confirm(&harness, STAFF, &review).await.status, 422, "{field}");
+        let ticket = crate::harness::hidden_field(&review, "ticket");
+        let sent = harness.post(STAFF, "/apply", &[("ticket", &ticket), ("acknowledged", "yes")]).await;
+        assert_eq!(sent.status, 303, "{field}");
+    }
+}
+
+#[tokio::test]
+async fn a_draft_that_a_colleague_has_made_invalid_keeps_its_values() {
+    let harness = with_shop();
+    let ours = draft(&harness, "rules", &[("transfer_unanswered", "\"reject\""), ("ttl_ns", "600")]).await;
+    let theirs = draft(&harness, "rules", &[("transfer_pending_days", "0"), ("ttl_ds", "7200")]).await;
+    put_in_force(&harness, &theirs).await;
+    assert_has(&harness.get(STAFF, &ours).await, &["no time to answer"]);
+
+    let correction = [("draft", ours.trim_start_matches("/drafts/")), ("transfer_pending_days", "2")];
+    put_in_force(&harness, &draft(&harness, "rules", &correction).await).await;
+    let ttl = harness.tld("shop").policy.dns.ttl_s;
+    assert_eq!([ttl.ns, ttl.ds], [600, 7200]);
+}
+
 #[tokio::test]
 async fn author_and_approver_see_the_warnings_about_a_policy() {
     const WARNING: &str = "Announce its end a year before";

@@ -1,6 +1,6 @@
 //! Merges a draft's values into a TLD's policy, and saves what a user changed.
 
-use super::path;
+use super::{merge, path};
 use crate::{
     components::{Alert, Field, FieldKind, Form, Page, Severity},
     forms::{Optional, Text, form},
@@ -25,18 +25,35 @@ pub fn with_overrides(
     policy: &Policy,
     overrides: impl Fn(&str) -> Option<String>,
 ) -> Result<Policy, Vec<String>> {
+    let (policy, errors) = read_overrides(tld_name, policy, overrides);
+    if errors.is_empty() { Ok(policy) } else { Err(errors) }
+}
+
+/// The policy has the values even if they contradict each other.
+fn read_overrides(
+    tld_name: &str,
+    policy: &Policy,
+    overrides: impl Fn(&str) -> Option<String>,
+) -> (Policy, Vec<String>) {
     let mut file = format!("zone = \"{tld_name}\"\n");
     for (key, value) in policy.pairs() {
         file.push_str(&format!("{key} = {}\n", overrides(key).unwrap_or(value)));
     }
     let mut read = operations::read_policy(&file);
     read.policy.keep_table_versions(policy);
-    match read.diagnostics.is_empty() {
-        true => Ok(read.policy),
-        false => {
-            Err(read.diagnostics.into_iter().take(ERRORS_MAX).map(|diagnostic| diagnostic.message).collect())
-        }
-    }
+    (
+        read.policy,
+        read.diagnostics.into_iter().take(ERRORS_MAX).map(|diagnostic| diagnostic.message).collect(),
+    )
+}
+
+fn text_of(policy: &Policy, key: &str) -> Option<String> {
+    policy.pairs().into_iter().find(|(name, _)| *name == key).map(|(_, value)| value)
+}
+
+/// The value in force, if a colleague has given the key another one than the draft does.
+pub fn conflicting_value(policy: &Policy, key: &DraftKey) -> Option<String> {
+    text_of(policy, &key.key).filter(|theirs| *theirs != key.was && *theirs != key.value)
 }
 
 pub fn value_of(keys: &[DraftKey], key: &str) -> Option<String> {
@@ -60,6 +77,22 @@ impl DraftTld {
         }
         let roid_suffix = Some(value_of(keys, DraftKey::ROID_SUFFIX).ok_or(PageError::NotFound)?);
         Ok(DraftTld { name, policy: Policy::for_new_tld(feature_level::current(&ctx.view)?), roid_suffix })
+    }
+
+    /// A draft's keys, with what colleagues have since changed in other parts of them. Conflicting keys stay as they are.
+    pub fn rebase(&self, keys: &[DraftKey]) -> Vec<DraftKey> {
+        let earlier_value = |key: &str| keys.iter().find(|own| own.key == key).map(|own| own.was.clone());
+        let rebased = |own: &DraftKey| {
+            let in_force = conflicting_value(&self.policy, own)?;
+            let (was, _) = read_overrides(self.name.as_str(), &self.policy, earlier_value);
+            let merged = merge::key(&own.key, &was, &self.merge_unchecked(keys), &self.policy)?;
+            Some(DraftKey { key: own.key.clone(), was: in_force, value: text_of(&merged, &own.key)? })
+        };
+        keys.iter().map(|own| rebased(own).unwrap_or_else(|| own.clone())).collect()
+    }
+
+    fn merge_unchecked(&self, keys: &[DraftKey]) -> Policy {
+        read_overrides(self.name.as_str(), &self.policy, |key| value_of(keys, key)).0
     }
 
     /// The policy with a draft's values.
@@ -109,7 +142,11 @@ impl DraftEditor {
         let draft = draft.filter(|(_, draft)| draft.tld.eq_ignore_ascii_case(name));
 
         let tld = DraftTld::find(ctx, name, draft.as_ref().map_or(&[], |(_, draft)| &draft.keys))?;
-        let own = draft.as_ref().and_then(|(_, draft)| tld.merge(&draft.keys).ok());
+        let draft =
+            draft.map(|(number, draft)| (number, PolicyDraft { keys: tld.rebase(&draft.keys), ..draft }));
+
+        // A colleague's change can make the draft invalid. The forms keep its values, so that the user can correct them.
+        let own = draft.as_ref().map(|(_, draft)| tld.merge_unchecked(&draft.keys));
         let policy = own.unwrap_or_else(|| tld.policy.clone());
         Ok(DraftEditor { tld, draft, policy, sent })
     }

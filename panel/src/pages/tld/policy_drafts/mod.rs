@@ -5,6 +5,7 @@
 
 mod editor;
 mod launch_form;
+mod merge;
 mod period_form;
 mod phase_form;
 mod policy_form;
@@ -31,7 +32,7 @@ use crate::{
         preview::{self, Dialog},
     },
 };
-use editor::{DraftTld, value_of};
+use editor::{DraftTld, conflicting_value, value_of};
 use operations::{ApplyDraft, CommandDetails, DiscardDraft, Mutation};
 use registry::{
     Command, DomainName,
@@ -68,7 +69,7 @@ impl DraftStatus {
 }
 
 fn draft_status(ctx: &RequestContext, draft: &PolicyDraft, tld: &DraftTld) -> Result<DraftStatus, PageError> {
-    let Ok(policy) = tld.merge(&draft.keys) else { return Ok(DraftStatus::Open) };
+    let Ok(policy) = tld.merge(&tld.rebase(&draft.keys)) else { return Ok(DraftStatus::Open) };
     if policy == tld.policy && tld.roid_suffix.is_none() {
         return Ok(DraftStatus::InForce);
     }
@@ -131,7 +132,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let plain = || about(Page::new("drafts", draft.title.clone()));
     let end = |page: Page| with_discard_form(&ctx, number, with_edit_buttons(&ctx, page, name, number));
 
-    let policy = match tld.merge(&draft.keys) {
+    let keys = tld.rebase(&draft.keys);
+    let policy = match tld.merge(&keys) {
         Ok(policy) => policy,
         Err(errors) => {
             let alerts = errors.into_iter().map(|message| Alert::new(Severity::Error, message));
@@ -159,9 +161,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let policy = &request.change.policy;
-    let mut first = Vec::from_iter(conflicts_card(&ctx, &tld.policy, &draft.keys).map(Block::Card));
+    let mut first = Vec::new();
     let mut dialog =
         Dialog::new(draft.title.clone(), ctx.t("put-in-force"), path(number)).back(pages::tld::path(name));
+    if let Some(conflicts) = conflicts_card(&ctx, &tld.policy, &keys) {
+        first.push(Block::Card(conflicts));
+        dialog = dialog.acknowledge(ctx.t("draft-conflict-acknowledgement"));
+    }
     if is_new {
         let example = value_of(&draft.keys, pages::tld::EXAMPLE_KEY);
         let text = example.and_then(|example| ctx.texts.find(&format!("tld-example-{example}-text"), &[]));
@@ -220,17 +226,9 @@ pub fn rebase(ctx: &RequestContext, set: &PolicySet) -> Result<Option<Rebased>, 
 
     let versions = history::versions(&ctx.view, &set.tld, Some(stored), VERSIONS_MAX)?;
     let base = versions.into_iter().find(|version| version.key == set.revision);
-    let Some(mut base) = base.and_then(|version| version.values?.policy) else { return Ok(None) };
+    let Some(base) = base.and_then(|version| version.values?.policy) else { return Ok(None) };
 
-    // Promotions are one key, but new ones don't conflict with those of a colleague.
-    let mut requested = set.policy.clone();
-    if let Some(added) = set.policy.promotion.strip_prefix(base.promotion.as_slice()) {
-        base.promotion.clone_from(&tld.policy.promotion);
-        requested.promotion.clone_from(&tld.policy.promotion);
-        requested.promotion.extend(added.iter().filter(|it| !tld.policy.promotion.contains(it)).cloned());
-    }
-
-    let keys = DraftKey::between(&base, &requested);
+    let keys = tld.rebase(&DraftKey::between(&base, &set.policy));
     Ok(tld.merge(&keys).ok().map(|policy| Rebased {
         request: tld.request(policy, String::new()),
         conflicts: conflicts_card(ctx, &tld.policy, &keys),
@@ -264,14 +262,8 @@ fn with_discard_form(ctx: &RequestContext, number: u64, page: Page) -> Page {
 
 /// Keys that a colleague changed after this draft did, with the original value, theirs and the draft's.
 fn conflicts_card(ctx: &RequestContext, policy: &Policy, keys: &[DraftKey]) -> Option<Card> {
-    let now = policy.pairs();
-    let theirs =
-        |key: &DraftKey| now.iter().find(|(name, _)| *name == key.key).map(|(_, value)| value.clone());
-    let changed: Vec<_> = keys
-        .iter()
-        .filter_map(|key| Some((key, theirs(key)?)))
-        .filter(|(key, theirs)| *theirs != key.was && *theirs != key.value)
-        .collect();
+    let changed: Vec<_> =
+        keys.iter().filter_map(|key| Some((key, conflicting_value(policy, key)?))).collect();
     if changed.is_empty() {
         return None;
     }
