@@ -24,5 +24,6 @@ picker-find-contact = Kontakte nach Name, E-Mail oder ID suchen
 picker-find-id = Kontakte nach ID suchen
 picker-search = Suchen
 input-required = Dieses Feld ist erforderlich.
+input-too-long = Geben Sie höchstens { $max } Zeichen ein.
 picker-no-registrant = Kein Inhaber
 picker-same-registrant = Bisherigen Inhaber beibehalten

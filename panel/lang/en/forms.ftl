@@ -24,5 +24,6 @@ picker-find-contact = Search contacts by name, email, or ID
 picker-find-id = Search contacts by ID
 picker-search = Search
 input-required = This field is required.
+input-too-long = Enter at most { $max } characters.
 picker-no-registrant = No registrant
 picker-same-registrant = Keep the current registrant

@@ -24,5 +24,6 @@ picker-find-contact = Rechercher par nom, e-mail ou ID
 picker-find-id = Rechercher un contact par ID
 picker-search = Rechercher
 input-required = Ce champ est obligatoire.
+input-too-long = Saisissez au plus { $max } caractères.
 picker-no-registrant = Aucun titulaire
 picker-same-registrant = Conserver le titulaire actuel

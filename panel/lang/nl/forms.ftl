@@ -24,5 +24,6 @@ picker-find-contact = Contacten zoeken op naam, e-mail of ID
 picker-find-id = Contacten zoeken op ID
 picker-search = Zoeken
 input-required = Dit veld is verplicht.
+input-too-long = Voer maximaal { $max } tekens in.
 picker-no-registrant = Geen houder
 picker-same-registrant = Huidige houder behouden

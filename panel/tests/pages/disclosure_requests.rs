@@ -183,6 +183,8 @@ async fn registrant_can_object_before_the_decision() {
     assert_has(&form, &["infringement of your rights"]);
     assert_lacks(&form, &["Rita"]);
     let body = [("request", &*number.to_string()), ("text", "I sell no shoes")];
+    let long = "x".repeat(4001);
+    assert_has(&harness.post("", &page, &[body[0], ("text", &long)]).await, &["Enter at most 4", &long]);
     let thanks = harness.post("", &page, &body).await;
     assert!(thanks.text.contains("Thank you"), "{}", thanks.text);
     assert!(is_listed("/").await && !is_listed("/waiting").await);

@@ -167,5 +167,11 @@ pub async fn change(mut ctx: RequestContext) -> PageResult {
 
 pub async fn add(ctx: RequestContext) -> PageResult {
     let NewRoleForm { name, whom } = NewRoleForm::parse(&ctx)?;
-    propose(&ctx, name, whom != "portal", new_page(&ctx)?).await
+    let page = new_page(&ctx)?;
+
+    // The same command changes a role, and would replace all its permissions.
+    if auth::role_by_name(&ctx.view, &name)?.is_some() {
+        return Err(page.error_at("name", ctx.t_args("refusal-exists", &[("object", name.into())])));
+    }
+    propose(&ctx, name, whom != "portal", page).await
 }

@@ -38,9 +38,9 @@ form! {
 
 form! {
     struct TermsForm(ctx, seller: &SetSeller) {
-        invoice_day: Optional<Number<u8>> = "seller-invoice-day"
+        invoice_day: Edited<Number<u8>> = "seller-invoice-day"
             => heading("billing-terms").value(seller.invoice_day).hint("billing-invoice-day-hint"),
-        payment_days: Optional<Number<u8>> = "seller-payment-days" => value(seller.payment_days),
+        payment_days: Edited<Number<u8>> = "seller-payment-days" => value(seller.payment_days),
     }
 }
 
@@ -137,6 +137,9 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let terms = TermsForm::parse(&ctx).or_show(&page)?;
     let input = SellerForm::parse(&ctx).or_show(&page)?;
     let rate = input.rate.unwrap_or_else(|| latest_rate(&old));
+    if rate.is_none() && input.rate_from.flatten().is_some() {
+        return Err(page.error_at("rate", ctx.t("input-required")));
+    }
     let from = input.rate_from.unwrap_or_else(|| rate_start(&old)).unwrap_or(Timestamp(0));
 
     // The form holds one VAT rate and one currency's account, so the others are kept from the stored seller.
@@ -153,7 +156,11 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
         let accounts = bank_accounts.get_or_insert_default();
         let position = accounts.iter().position(|account| account.currency == currency.as_str());
         let stored = position.map(|at| &accounts[at]);
-        let account = number.unwrap_or_else(|| Some(stored?.number.clone())).map(|number| BankAccountView {
+        let number = number.unwrap_or_else(|| Some(stored?.number.clone()));
+        if number.is_none() && (matches!(bic, Some(Some(_))) || matches!(bank, Some(Some(_)))) {
+            return Err(page.error_at("number", ctx.t("input-required")));
+        }
+        let account = number.map(|number| BankAccountView {
             currency: currency.to_string(),
             number,
             bic: bic.unwrap_or_else(|| stored?.bic.clone()),

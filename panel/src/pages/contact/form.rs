@@ -239,6 +239,9 @@ fn parse_phone(
     old: Option<&Phone>,
 ) -> Result<Option<Phone>, Line> {
     let Some(text) = edited_number.unwrap_or_else(|| old.map(|old| old.number.clone())) else {
+        if matches!(edited_extension, Some(Some(_))) {
+            return Err(field_errors::at(name, ctx.t("input-required")));
+        }
         return Ok(None);
     };
     let number = phone_number::normalize(&text, country);
@@ -275,7 +278,7 @@ pub fn texts(data: &ContactData) -> [(&'static str, Option<String>); 8] {
         ("contact email", Some(data.email.clone())),
         ("contact phone", data.voice.as_ref().map(phone)),
         ("contact fax", data.fax.as_ref().map(phone)),
-        ("contact identity", data.identity.as_ref().map(|identity| identity.number.clone())),
+        ("contact identity", data.identity.as_ref().map(identity_number::describe)),
     ]
 }
 

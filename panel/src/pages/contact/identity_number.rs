@@ -3,6 +3,7 @@
 use crate::{
     components::{Field, Property},
     forms::{Edited, FormError, Optional, Text, form},
+    i18n::Texts,
     request_context::RequestContext,
 };
 use registry::{
@@ -34,6 +35,11 @@ pub fn parse(
     let kind = IdentityKind::parse(&identity_kind).or(old.map(|old| old.kind));
     let number = identity_number.unwrap_or_else(|| old.map(|old| old.number.clone()));
     Ok(number.map(|number| IdentityNumber { kind: kind.unwrap_or(IdentityKind::Personal), number }))
+}
+
+/// The number with its kind, so that a review shows a change of either.
+pub fn describe(identity: &IdentityNumber) -> String {
+    format!("{} ({})", identity.number, Texts::current().t(&format!("identity-{}", identity.kind)))
 }
 
 pub fn property(ctx: &RequestContext, identity: &IdentityNumber) -> Property {

@@ -24,7 +24,7 @@ use storage::View;
 form! {
     struct ObjectionForm(ctx, number: DisclosureId) {
         request: Text => hidden(number),
-        text: Optional = "objection-text" => value("").rows(6).hint("objection-hint"),
+        text: Optional = "objection-text" => rows(6).hint("objection-hint"),
     }
 }
 
@@ -111,15 +111,19 @@ pub async fn submit_objection(ctx: RequestContext) -> PageResult {
     let (number, request) = requests.into_iter().find(is_selected).ok_or(PageError::NotFound)?;
     let registrant = request.objection_period.ok_or(PageError::NotFound)?.registrant;
 
+    let page = Page::new("", ctx.t("log-page")).wide();
+    if input.text.as_ref().is_some_and(|text| text.chars().count() > REASON_MAX) {
+        let message = ctx.t_args("input-too-long", &[("max", REASON_MAX.into())]);
+        return Err(page.block(objection_form(&ctx, number, &request)).error_in_field("text", &message));
+    }
+
     let repository = ctx.panel.repository(&ctx.view)?;
-    let text: Option<String> = input.text.map(|text| text.chars().take(REASON_MAX).collect());
     let keys = sealing_context(&ctx, &repository);
     let seal =
         |text| disclosure::seal(keys, &request.code, Paper::Objection, ctx.panel.random_bytes(), &text);
-    let text = text.map(seal).transpose()?;
+    let text = input.text.map(seal).transpose()?;
     let command = Command::DisclosureObjection(Box::new(DisclosureObjection { number, registrant, text }));
 
-    let page = Page::new("", ctx.t("log-page")).wide();
     Ok(match submit(&ctx, command).await? {
         Ok(_) if !is_last => PageResponse::Redirect(link_path(&ctx)),
         Ok(_) => page.block(Alert::new(Severity::Ok, ctx.t("objection-thanks"))).into(),

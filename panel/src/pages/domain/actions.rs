@@ -42,8 +42,8 @@ use registry::{
 /// policy even if it happens to have a pattern, or only one case.
 const AUTHINFO_LEN: usize = 28;
 const ALPHABET: &[u8] = b"abcdefghjkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
-/// The longest report of a restore, in bytes.
-const REPORT_MAX: usize = 16 * 1024;
+/// The longest report of a restore, in characters.
+const REPORT_MAX: usize = 4096;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DomainAction {
@@ -312,8 +312,10 @@ pub(super) async fn prepare(
             return Ok(Ok(RenewDomain { name: text, years, free, reason }.prepare_from(from)));
         }
         DomainAction::Restore => {
-            // A character takes up to four bytes in UTF-8.
-            let report: String = report.chars().take(REPORT_MAX / 4).collect();
+            if report.chars().count() > REPORT_MAX {
+                let message = ctx.t_args("input-too-long", &[("max", REPORT_MAX.into())]);
+                return Ok(Err(ApiError::bad_request("report", message)));
+            }
             let overrule_case =
                 if overrule { registry::cases::deleting_case(&ctx.view, name, domain.id)? } else { None };
             return Ok(RestoreDomain { name: text, free, overrule_case, reason }

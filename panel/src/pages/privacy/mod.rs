@@ -10,7 +10,7 @@ use crate::{
     auth::login::require_step_up,
     components::{Alert, Block, Button, Card, Field, Form, Inline, Line, Page, Property, Section, Severity},
     field_changes,
-    forms::{self, Date, Number, Optional, OrShow, Reason, Text, Words, form},
+    forms::{self, Date, Edited, Number, OrShow, Reason, Text, Words, form},
     layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
@@ -307,7 +307,7 @@ pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
 
     let mut days = [None; 3];
     for (value, (key, _)) in days.iter_mut().zip(RetentionSettings::default().by_name()) {
-        *value = match forms::read::<Optional<Number<u16>>>(&ctx, key, &setting_label(key), None) {
+        *value = match forms::read::<Edited<Number<u16>>>(&ctx, key, &setting_label(key), None) {
             Ok(number) => number,
             Err(error) => return Ok(PageResponse::form_error(page.ok_or(PageError::Forbidden)?, error)),
         };

@@ -36,7 +36,7 @@ form! {
         postal_code: Edited<Optional> = "postal-code" => values(address.and_then(|it| it.postal_code.as_ref())),
         state: Edited<Optional> = "state-or-province" => values(address.and_then(|it| it.state.as_ref())),
         country: Edited => values(address.map(|it| &it.country)).kind(countries()),
-        sessions: Optional<Number<u32>> = "epp-sessions" => value(registrar.sessions_max),
+        sessions: Edited<Number<u32>> = "epp-sessions" => value(registrar.sessions_max),
         max_writes_per_second: Edited<Optional<Number<u32>>> = "max-writes-per-second"
             => values(registrar.write_budget.map(|it| it.per_second)).hint("max-writes-per-second-hint"),
     }

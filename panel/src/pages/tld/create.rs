@@ -61,7 +61,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let last_label = name.as_str().rsplit('.').next().unwrap_or_default();
     let suffix: String = last_label.chars().filter(char::is_ascii_alphanumeric).take(SUFFIX_MAX).collect();
     let is_required = |role: &ContactRole| input.contacts.contains(&role.to_string());
-    let request = CreateTld {
+    let chosen = CreateTld {
         name: name.to_string(),
         model: input.data.parse().unwrap_or(ContactModel::Maximum),
         contacts_required: ROLES.into_iter().filter(is_required).map(ContactType::from).collect(),
@@ -69,8 +69,14 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         adopt_hosts: false,
         closed: true,
         example: None,
+    };
+    let request = chosen.clone().with_example(PolicyExample::parse(&input.example));
+
+    // An example replaces only what the user has left as the form showed it.
+    let loses_model = chosen.model != MODELS[0] && chosen.model != request.model;
+    if loses_model || chosen.contacts_required.iter().any(|role| !request.contacts_required.contains(role)) {
+        return Err(page.error_at("example", ctx.t("tld-example-has-contacts")));
     }
-    .with_example(PolicyExample::parse(&input.example));
     if Feature::NewTldDrafts.is_on(&ctx.view)? {
         return save_draft(&ctx, request, input.reason, page).await;
     }

@@ -6,7 +6,7 @@ use crate::{
     forms::{Reason, Words, form},
     layout::object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     pages::{self, domain},
     request_context::RequestContext,
     review::preview::{self, Dialog},
@@ -214,7 +214,7 @@ pub async fn open(ctx: RequestContext) -> PageResult {
     let (name, tld) = find(&ctx)?;
     // An outdated form must not replace the registrars that a colleague has admitted.
     if !tld.policy.admits_nobody() {
-        return Ok(PageResponse::Redirect(path(&name)));
+        return Err(PageError::Invalid(ctx.t("tld-open-already")));
     }
 
     let title = ctx.t_args("tld-open-title", &[("name", domain::unicode(&name).into())]);

@@ -135,3 +135,15 @@ async fn errors_appear_at_their_field() {
     }
     assert!(findings.is_empty(), "{findings:#?}");
 }
+
+#[tokio::test]
+async fn a_long_restore_report_is_refused_instead_of_cut() {
+    let harness = Harness::with_old_domains(&["old.example"]);
+    crate::cases::handling::confirm(&harness, "alpha-owner", "/domains/old.example/delete", &[]).await;
+    for (length, status) in [(4097, 422), (4096, 200)] {
+        let report = "é".repeat(length);
+        let page = harness.post("alpha-owner", "/domains/old.example/restore", &[("report", &report)]).await;
+        assert_eq!(page.status, status, "{}", page.text);
+        assert_eq!(page.text.contains("Enter at most 4"), status == 422);
+    }
+}

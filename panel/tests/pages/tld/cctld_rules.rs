@@ -12,7 +12,7 @@ use registry::{
 #[tokio::test]
 async fn a_new_tld_starts_from_an_example_and_shows_its_timeline() {
     let harness = Harness::new();
-    let fields = [("name", "land"), ("example", "nl"), ("data", "minimum"), ("reason", "a new TLD")];
+    let fields = [("name", "land"), ("example", "nl"), ("data", "maximum"), ("reason", "a new TLD")];
     let draft = harness.post("administrator", "/new-tld", &fields).await;
     let review = harness.get("administrator", &draft.location).await;
     assert_has(&review, &["not SIDN’s own policy"]);
