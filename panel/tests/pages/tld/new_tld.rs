@@ -106,7 +106,7 @@ async fn the_launch_form_adds_moves_and_removes_phases() {
 
     send(&[("draft", number), landrush[0], ("landrush_until", "2026-03-10")]).await;
     assert_has(&harness.get(STAFF, &draft).await, &["1 Mar 2026 to 9 Mar 2026"]);
-    send(&[("draft", number), sunrise[0], sunrise[1]]).await;
+    send(&[("draft", number), sunrise[0], sunrise[1], ("landrush_from", ""), ("landrush_until", "")]).await;
     let review = harness.get(STAFF, &draft).await;
     assert_has(&review, &["1 Feb 2026 to 4 Mar 2026"]);
     assert_lacks(&review, &["Landrush"]);

@@ -2,8 +2,8 @@
 
 use super::editor::{DraftEditor, with_overrides};
 use crate::{
-    components::{Block, Page},
-    forms::{Date, Optional, OrShow, Text, form},
+    components::{Block, Field, Page},
+    forms::{self, Date, Optional, OrShow, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::tld,
@@ -22,13 +22,13 @@ form! {
     /// `days` has the start and the end of each phase.
     struct LaunchForm(ctx, kind: PhaseKind, days: &[[String; 2]; 3]) {
         sunrise_kind: Text = "phase-rules"
-            => heading("phase-sunrise").initial(kind).select_words("phase-kind-{}", SUNRISE_KINDS),
-        sunrise_from: Optional<Date> = "first-day" => initial(&days[0][0]).hint("first-day-hint"),
-        sunrise_until: Optional<Date> = "end-day" => initial(&days[0][1]).hint("end-day-hint"),
-        landrush_from: Optional<Date> = "first-day" => heading("phase-landrush").initial(&days[1][0]),
-        landrush_until: Optional<Date> = "end-day" => initial(&days[1][1]),
-        claims_from: Optional<Date> = "first-day" => heading("phase-claims").initial(&days[2][0]),
-        claims_until: Optional<Date> = "end-day" => initial(&days[2][1]),
+            => heading("phase-sunrise").value(kind).select_words("phase-kind-{}", SUNRISE_KINDS),
+        sunrise_from: Optional<Date> = "first-day" => value(&days[0][0]).hint("first-day-hint"),
+        sunrise_until: Optional<Date> = "end-day" => value(&days[0][1]).hint("end-day-hint"),
+        landrush_from: Optional<Date> = "first-day" => heading("phase-landrush").value(&days[1][0]),
+        landrush_until: Optional<Date> = "end-day" => value(&days[1][1]),
+        claims_from: Optional<Date> = "first-day" => heading("phase-claims").value(&days[2][0]),
+        claims_until: Optional<Date> = "end-day" => value(&days[2][1]),
     }
 }
 
@@ -38,16 +38,18 @@ fn position(policy: &Policy, kind: PhaseKind, now: Timestamp) -> Option<usize> {
     policy.phases.iter().position(|row| has_kind(row) && !row.idn_only && now < row.until)
 }
 
-fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let policy = &base.policy;
+fn stored_fields(ctx: &RequestContext, policy: &Policy) -> Vec<Field> {
     let rows = [PhaseKind::EndDateSunrise, PhaseKind::Landrush, PhaseKind::Claims]
         .map(|kind| position(policy, kind, ctx.state_time()).map(|at| &policy.phases[at]));
     let days = rows.map(|row| row.map(|row| [row.from.date(), row.until.date()]).unwrap_or_default());
     let kind = rows[0].and_then(|row| row.kind).unwrap_or(PhaseKind::EndDateSunrise);
+    LaunchForm::fields(ctx, kind, &days)
+}
 
-    let fields = LaunchForm::fields(ctx, kind, &days);
+fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
+    let fields = forms::edit::fields(ctx, stored_fields(ctx, &base.policy));
     let mut page = base.page(ctx, "launch", "launch-title", fields).subtitle(ctx.t("launch-lede"));
-    page.blocks.splice(..0, tld::timeline(ctx, policy).map(Block::Card));
+    page.blocks.splice(..0, tld::timeline(ctx, &base.policy).map(Block::Card));
     page
 }
 
@@ -73,8 +75,12 @@ fn moved(old: Option<LaunchPhase>, kind: PhaseKind, from: Timestamp, until: Time
     LaunchPhase { from: keep(old.from, from), until: keep(old.until, until), kind: Some(kind), ..old }
 }
 
-pub async fn save(ctx: RequestContext) -> PageResult {
+pub async fn save(mut ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
+    let stored = stored_fields(&ctx, &base.policy);
+    forms::edit::keep_edits(&mut ctx, &stored)?;
+    ctx.form = forms::edit::with_stored(&ctx.form, &stored);
+
     let page = page(&ctx, &base);
     let input = LaunchForm::parse(&ctx).or_show(&page)?;
     let sunrise = PhaseKind::parse(&input.sunrise_kind).filter(|kind| kind.needs_mark());
