@@ -6,7 +6,7 @@ use crate::{
         users::{grant, request_as_ada, staff},
     },
     billing::{
-        month_end_invoices::{adjust, buy, end_month, month, on_credit, reconciled},
+        month_end_invoices::{adjust, buy, end_month, euro, month, on_credit, reconciled},
         payments::{import, statuses, with_two_invoices},
         scenarios::seller,
     },
@@ -15,7 +15,7 @@ use crate::{
 };
 use registry::{
     Command, Refusal, Reply,
-    billing::{self, BilledTo, Invoice, InvoiceCorrect},
+    billing::{self, BilledTo, Invoice, InvoiceCorrect, InvoiceNumber, Seller, VatAt},
     registrar::{PostalAddress, RegistrarSetBilling},
 };
 use storage::View;
@@ -26,6 +26,21 @@ pub fn correct(view: &View, invoice: &Invoice, edit: impl FnOnce(&mut InvoiceCor
     let mut command = InvoiceCorrect { number: invoice.number, previous, name, address, vat_id };
     edit(&mut command);
     Command::InvoiceCorrect(Box::new(command))
+}
+
+/// The operator's commands up to a corrected advance invoice. No time must pass between them.
+pub fn shortest_history() -> [Command; 5] {
+    let money = euro("121.00");
+    let number = InvoiceNumber { is_credit: false, year: 2026, nth: 1 };
+    let correct =
+        InvoiceCorrect { number, previous: None, name: "A".into(), address: seller().address, vat_id: None };
+    [
+        set_seller(Seller { vat_at: VatAt::Payment, ..seller() }),
+        edit_registrar("alpha", |it| it.address = Some(Some(seller().address))),
+        set_account("alpha", money.currency, None),
+        record_payment("alpha", money, "in advance"),
+        Command::InvoiceCorrect(Box::new(correct)),
+    ]
 }
 
 fn issue(fixture: &Fixture, invoice: &Invoice, edit: impl FnOnce(&mut InvoiceCorrect)) -> Invoice {

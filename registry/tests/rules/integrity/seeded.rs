@@ -221,6 +221,7 @@ fn log_with_rare_rows() -> Vec<CommittedEntry> {
     for (by, command) in [webhook, (operator(), rare_tld), (ALPHA, dependent)]
         .into_iter()
         .chain(crate::billing::drop_fee::release_commands())
+        .chain(crate::billing::corrected_invoices::shortest_history().map(|command| (operator(), command)))
         .chain(of_staff.map(|command| (operator(), command)))
     {
         let step = committed(log.len() as u64 + 1, START, &by, command);
