@@ -69,6 +69,17 @@ pub fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
     }
 }
 
+/// The document of a corrected invoice.
+pub fn corrected(original: Invoice) -> Invoice {
+    Invoice {
+        number: InvoiceNumber { nth: 31, ..original.number },
+        corrects: Some(original.number),
+        issued: Timestamp::parse("2027-05-20").unwrap(),
+        original_issued: Some(original.issued),
+        ..original
+    }
+}
+
 /// Every kind of document that the registry issues.
 pub fn all() -> Vec<(&'static str, Invoice)> {
     let [euro, dollar] = ["EUR", "USD"].map(|code| Currency::parse(code).unwrap());
@@ -95,6 +106,9 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
 
     vec![
         ("tax-begins", begins),
+        ("corrected", corrected(Invoice { payable: 1000, ..deducts.clone() })),
+        ("corrected-advance", corrected(advance.clone())),
+        ("corrected-reverse", corrected(invoice(TaxTreatment::ReverseCharge, false))),
         ("registered", registered),
         ("standard", standard.clone()),
         ("reverse", invoice(TaxTreatment::ReverseCharge, false)),

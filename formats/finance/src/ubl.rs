@@ -90,9 +90,10 @@ impl Document<'_> {
         let (root, code) =
             if is_credit { ("CreditNote", "CreditNoteTypeCode") } else { ("Invoice", "InvoiceTypeCode") };
 
-        // These are the UNTDID 1001 codes for a credit note, a prepayment invoice and a commercial invoice.
+        // These are the UNTDID 1001 codes for a credit note, and for a corrected, a prepayment and a commercial invoice.
         let kind = match (is_credit, invoice.is_advance()) {
             (true, _) => "381",
+            _ if invoice.is_correction() => "384",
             (false, true) => "386",
             (false, false) => "380",
         };
@@ -145,7 +146,7 @@ impl Document<'_> {
 
     /// Where to pay what the balance did not cover. 58 is a SEPA credit transfer, 30 any other (UNTDID 4461).
     fn payment_means(&self) -> String {
-        let Invoice { seller, currency, payable, number, .. } = self.invoice;
+        let Invoice { seller, currency, payable, .. } = self.invoice;
         let Some(account) =
             seller.bank_account(*currency).filter(|_| *payable > 0 && !self.invoice.is_sandbox)
         else {
@@ -156,7 +157,7 @@ impl Document<'_> {
         let payee = [leaf("ID", &account.number), leaf("Name", &seller.name), bank.unwrap_or_default()];
         let means = [
             leaf("PaymentMeansCode", code),
-            leaf("PaymentID", &PaymentReference::Invoice(*number).electronic()),
+            leaf("PaymentID", &PaymentReference::Invoice(self.invoice.original()).electronic()),
             group("PayeeFinancialAccount", &payee.concat()),
         ];
         group("PaymentMeans", &means.concat())
@@ -263,7 +264,7 @@ impl Document<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_invoices::{all, invoice};
+    use crate::test_invoices::{all, corrected, invoice};
     use registry::billing::Currency;
     use roxmltree::Document as Tree;
     use std::{fs, path::Path, process::Command};
@@ -296,6 +297,21 @@ mod tests {
         assert!(!invoice_xml(&test).contains("PaymentMeans"));
         let text = invoice_xml(&Invoice { payable: 1000, ..paid });
         for expected in ["Code>58<", "PaymentID>RF", ">NL91ABNA0417164300<", ">ABNANL2A<"] {
+            assert!(text.contains(expected), "{expected}: {text}");
+        }
+    }
+
+    #[test]
+    fn a_corrected_invoice_names_its_original_and_keeps_its_terms() {
+        let text =
+            invoice_xml(&corrected(Invoice { payable: 1000, ..invoice(TaxTreatment::Standard, false) }));
+        for expected in [
+            "TypeCode>384<",
+            "Reference><cbc:ID>2027-000007<",
+            "IssueDate>2027-05-20<",
+            "DueDate>2027-04-16<",
+            "PaymentID>RF242027000007<",
+        ] {
             assert!(text.contains(expected), "{expected}: {text}");
         }
     }

@@ -11,14 +11,16 @@ use registry::{
 };
 use storage::{StorageError, View};
 
-/// The invoice of a mail, if it is such a mail.
+/// The invoice of a mail, if it is such a mail. A reminder has the newest corrected invoice.
 pub(crate) fn invoice_of(view: &View, mail: &Mail) -> Result<Option<Invoice>, StorageError> {
-    match mail.notices.first().map(|notice| notice.kind) {
-        Some(MailNoticeKind::Invoice { number } | MailNoticeKind::InvoiceReminder { number }) => {
-            billing::invoice(view, number)
+    let number = match mail.notices.first().map(|notice| notice.kind) {
+        Some(MailNoticeKind::Invoice { number }) => number,
+        Some(MailNoticeKind::InvoiceReminder { number }) => {
+            billing::last_correction(view, number)?.unwrap_or(number)
         }
-        _ => Ok(None),
-    }
+        _ => return Ok(None),
+    };
+    billing::invoice(view, number)?.map(|invoice| invoice.into_document(view)).transpose()
 }
 
 /// `None`: it is a reminder, and the invoice was paid while the mail waited.
@@ -33,6 +35,7 @@ pub(crate) fn section(
     let template = match (invoice.number.is_credit, payable) {
         (_, 0) if is_reminder => return Ok(None),
         _ if is_reminder => "invoice-reminder",
+        _ if invoice.is_correction() => "invoice-corrected",
         (true, _) => "credit-note",
         (false, 0) => "invoice-paid",
         (false, _) => "invoice-payable",
@@ -40,11 +43,12 @@ pub(crate) fn section(
     let amount = |units| language.number(&Money { units, currency: invoice.currency }.to_string()).into();
     let args: Vec<TemplateArg> = vec![
         ("number", invoice.number.to_string().into()),
+        ("original", invoice.original().to_string().into()),
         ("seller", invoice.seller.name.as_str().into()),
         ("total", amount(invoice.net() + invoice.tax_amount())),
         ("payable", amount(payable)),
         ("date", language.day(&invoice.due().date()).into()),
-        ("reference", PaymentReference::Invoice(invoice.number).electronic().into()),
+        ("reference", PaymentReference::Invoice(invoice.original()).electronic().into()),
     ];
     Ok(Some(TemplateSection { template, args }))
 }

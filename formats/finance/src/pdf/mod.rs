@@ -84,6 +84,7 @@ fn lay_out<'i>(invoice: &'i Invoice, fallbacks: &'i [Typeface]) -> Result<(Canva
     let mut writer = Writer { invoice, language, canvas: Canvas::new(fallbacks)?, y: TOP };
     let kind = match (invoice.number.is_credit, invoice.is_advance()) {
         (true, _) => "credit-note",
+        _ if invoice.is_correction() => "corrected-invoice",
         (false, true) => "advance-invoice",
         (false, false) => "invoice",
     };
@@ -180,6 +181,12 @@ impl Writer<'_> {
             self.property(RIGHT, "corrects", &of.to_string());
         }
         self.property(RIGHT, "customer", &buyer.handle);
+        if let Some(issued) = self.invoice.original_issued {
+            let args =
+                [("number", self.invoice.original().to_string().into()), ("date", self.date(issued).into())];
+            self.y += LINE;
+            self.paragraph(LEFT, RIGHT, BODY, &self.t_args("replaces", &args));
+        }
 
         let top = self.y + 1.5 * LINE;
         let numbers = [("vat-id", &seller.vat_id), ("company-id", &seller.company_id)];
@@ -302,7 +309,7 @@ impl Writer<'_> {
         self.canvas.rule(LEFT, RIGHT, self.y - 8.0, 0);
         self.y += LINE;
 
-        let reference = PaymentReference::Invoice(*number);
+        let reference = PaymentReference::Invoice(self.invoice.original());
         let right = RIGHT - QR_SIDE - 24.0;
         if let Some(payload) = epc_payload(seller, *currency, Some(*payable), reference) {
             self.canvas.qr_code(RIGHT - QR_SIDE, self.y - 8.0, QR_SIDE, &payload)?;

@@ -70,6 +70,11 @@ fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
             "{name}: {text}"
         );
         assert_eq!(text.contains("RF24"), invoice.payable > 0 && !invoice.is_sandbox, "{name}: {text}");
+        assert_eq!(
+            text.contains("ersetzt die Rechnung 2027-000007 vom 02.04.2027"),
+            invoice.is_correction(),
+            "{name}: {text}"
+        );
         assert_eq!(text.starts_with("Sandbox: "), invoice.is_sandbox, "{name}: {text}");
         assert_eq!(
             text.contains("Steuerschuldnerschaft"),

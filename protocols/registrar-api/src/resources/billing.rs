@@ -122,12 +122,16 @@ async fn entries(call: Arc<Call>, _: Empty) -> Answer<Page<Entry>> {
     call.page(items, next)
 }
 
-/// An invoice or a credit note.
+/// An invoice, a credit note or a corrected invoice. A corrected invoice has other details of the recipient in its PDF and
+/// XML. Here it has zero amounts and no lines, because those count with its original, and it has the original's status.
 #[derive(Serialize, JsonSchema)]
 struct Invoice {
     number: String,
-    /// For a credit note, the invoice that it corrects.
+    /// For a credit note or a corrected invoice, the invoice that it corrects.
     corrects: Option<String>,
+    /// The corrected invoice that is valid instead of this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replaced_by: Option<String>,
     credit_note: bool,
     /// Such as `2027-03`.
     month: String,
@@ -160,6 +164,7 @@ impl Invoice {
     fn new(view: &View, invoice: &billing::Invoice) -> Result<Invoice, StorageError> {
         let amount = |units: i64| invoice.currency.format_amount(units);
         let open = billing::open_amount(view, invoice)?;
+        let document = invoice.clone().into_document(view)?;
         let lines = invoice.items.iter().map(|(item, quantity)| InvoiceLine {
             kind: item.kind.as_str(),
             tld: item.tld.clone(),
@@ -171,11 +176,12 @@ impl Invoice {
         Ok(Invoice {
             number: invoice.number.to_string(),
             corrects: invoice.corrects.map(|number| number.to_string()),
+            replaced_by: invoice.replaced_by(view)?.map(|number| number.to_string()),
             credit_note: invoice.number.is_credit,
             month: invoice.month.to_string(),
             issued_at: Time(invoice.issued),
-            due_at: Time(invoice.due()),
-            status: invoice.status(open, state_time(view)).as_str(),
+            due_at: Time(document.due()),
+            status: document.status(billing::open_amount(view, &document)?, state_time(view)).as_str(),
             currency: invoice.currency.to_string(),
             net: amount(invoice.net()),
             tax: amount(invoice.tax_amount()),
@@ -218,14 +224,19 @@ async fn invoice(call: Arc<Call>, _: Empty) -> Answer<Invoice> {
     Ok(Success::ok(Invoice::new(&view, &own_invoice(&call, &view)?)?))
 }
 
+async fn own_document(call: &Call) -> Result<billing::Invoice, Problem> {
+    let view = call.view().await?;
+    Ok(own_invoice(call, &view)?.into_document(&view)?)
+}
+
 async fn pdf(call: Arc<Call>) -> Answer<Vec<u8>> {
-    let invoice = own_invoice(&call, &call.view().await?)?;
+    let invoice = own_document(&call).await?;
     let rendered =
         net::blocking(move || finance::invoice_pdf(&invoice).map_err(|error| Problem::internal(&error)));
     rendered.await.map_err(|error| Problem::internal(&error))?.map(Success::ok)
 }
 
 async fn xml(call: Arc<Call>) -> Answer<Vec<u8>> {
-    let invoice = own_invoice(&call, &call.view().await?)?;
+    let invoice = own_document(&call).await?;
     Ok(Success::ok(finance::invoice_xml(&invoice).into_bytes()))
 }
