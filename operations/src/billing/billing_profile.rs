@@ -25,9 +25,14 @@ pub struct SetBillingProfile {
 impl Mutation for SetBillingProfile {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let edit = |text: Option<String>| text.map(|text| Some(text).filter(|text| !text.is_empty()));
-        let vat_id = edit(self.vat_id);
+        let vat_id = edit(self.vat_id.as_deref().map(normalize_vat_id));
         let group = edit(self.group);
         let set = registrar::RegistrarSetBilling { handle: self.registrar, vat_id, group };
         Ok(Prepared::new(Command::RegistrarSetBilling(set)))
     }
+}
+
+/// Letterheads print a VAT number in groups, such as `NL 0012.34.567 B01`.
+pub(super) fn normalize_vat_id(text: &str) -> String {
+    text.replace(char::is_whitespace, "").to_ascii_uppercase()
 }
