@@ -158,6 +158,7 @@ catalog! {
     Mutation "money/account" => SetAccount -> Receipt, [AccountCredit];
     Mutation "money/billing" => SetBillingProfile -> Receipt, [AccountCredit];
     Workflow "money/pay" => PostPayment -> Receipt, [AccountCredit];
+    Mutation "money/reverse" => ReversePayment -> Receipt, [AccountCredit];
     Query "money/check-payments" => CheckPayments -> Vec<Option<String>>, [AccountCredit];
     Mutation "money/book" => PostEntry -> EntryPosted, [AccountCredit];
     Workflow "money/book-all" => PostEntries -> EntryPosted, [AccountCredit];
@@ -169,6 +170,7 @@ catalog! {
     Query "money/invoices" => ListInvoices -> Vec<InvoiceView>, [AccountRead];
     Query "money/invoice" => ShowInvoice -> InvoiceDocument, [AccountRead];
     Query "money/invoice-pdf" => ShowInvoicePdf -> InvoicePdf, [AccountRead];
+    Mutation "money/correct" => CorrectInvoice -> InvoiceCorrected, [AccountCredit];
     Mutation "money/remind" => RemindInvoice -> Receipt, [AccountCredit];
     Query "money/summary" => ShowBillingSummary -> Vec<BillingSummaryView>, [AccountRead];
     Workflow "money/import" => ImportStatement -> StatementImported, [AccountCredit];

@@ -89,6 +89,7 @@ const VARIABLES: &[&str] = &[
     "address",
     "case",
     "countries",
+    "country",
     "currencies",
     "domain",
     "domains",

@@ -178,3 +178,72 @@ async fn a_payers_text_posts_nothing_and_an_unbalanced_statement_waits() {
     run_line(&node, "billing accept 2").await;
     assert!(run_line(&node, "billing accounts alpha").await.contains("5002.00 EUR"));
 }
+
+#[tokio::test]
+async fn a_likely_duplicate_names_the_known_payment() {
+    let node = start().await;
+    run_line(&node, "billing pay alpha 5.00_EUR --reference B7001").await;
+    let known = "B7001 is posted as 5.00 EUR from alpha";
+    let again = run_on(&node, &["billing", "pay", "alpha", "5.00 EUR", "--reference", "B7001"]).await;
+    assert!(again.status == 1 && again.err.contains(known), "{}", again.err);
+
+    let warns =
+        async |payment: &str| run_line(&node, &format!("billing pay {payment}")).await.contains(known);
+    assert!(warns("alpha 5.00_EUR --reference cash --dry-run").await);
+    assert!(warns("beta 5.00_EUR --reference B7001-2").await);
+    assert!(!warns("beta 5.00_EUR --reference B70011").await);
+
+    node.advance_ms(11 * 86_400_000);
+    assert!(!warns("alpha 6.00_EUR --reference B7001-3").await);
+    assert!(!warns("alpha 5.00_EUR --reference cash --dry-run").await);
+    assert!(warns("alpha 5.00_EUR --reference B7001-4 --dry-run").await);
+
+    run_line(&node, "billing reverse alpha B7001 --reason mistake").await;
+    assert!(!run_line(&node, "billing pay alpha 5.00_EUR --reference B7001-4").await.contains("Warning"));
+}
+
+#[tokio::test]
+async fn a_transaction_is_reversed_by_its_bank_reference_wherever_it_is_posted() {
+    let node = start().await;
+    let statement = "date,amount,description,transaction id\n2027-01-01,500.00,domains,B7001";
+    fs::write(node.data_dir().join("bank.csv"), statement).unwrap();
+    run_line(&node, "billing import bank.csv").await;
+    for handle in ["alpha", "beta", "alpha"] {
+        assert!(!run_line(&node, &format!("billing assign 1 {handle}")).await.contains("Warning"));
+        run_line(&node, &format!("billing reverse {handle} B7001 --reason mistake")).await;
+        let again = run_on(&node, &["billing", "reverse", handle, "B7001", "--reason", "mistake"]).await;
+        assert!(again.err.contains("already reversed"), "{}", again.err);
+    }
+    assert!(run_line(&node, "billing transactions --unassigned").await.contains("its payment was reversed"));
+    assert!(!run_line(&node, "billing accounts").await.contains("500.00"));
+    assert_eq!(
+        run_line(&node, "billing statement alpha EUR --json").await.matches("\"reverses\"").count(),
+        2
+    );
+
+    run_line(&node, "billing pay beta 500.00_EUR --reference by_hand").await;
+    assert!(run_line(&node, "billing assign 1 beta").await.contains("by hand is posted as 500.00 EUR"));
+}
+
+#[tokio::test]
+async fn a_corrected_invoice_has_the_amounts_in_its_document_but_not_in_lists() {
+    let node = start().await;
+    run_line(&node, "billing profile alpha --vat-id nl_001111111_b01").await;
+    run_line(&node, "billing seller --vat-at-payment").await;
+    run_line(&node, "billing pay alpha 121.00_EUR --reference B1").await;
+    let original = run_line(&node, "billing invoice 2027-000001").await;
+
+    let correct = "billing correct 2027-000001 --vat-id NL_002222222_B01";
+    let review = run_line(&node, &format!("{correct} --dry-run")).await;
+    assert!(review.contains("NL001111111B01") && review.contains("NL002222222B01"), "{review}");
+    run_line(&node, correct).await;
+    assert!(run_line(&node, "billing correct 2027-000002 --city Delft").await.contains("2027-000003"));
+
+    let xml = run_line(&node, "billing invoice 2027-000003").await;
+    for text in [">NL002222222B01<", ">Delft<", ">2027-000001<", ">121.00<"] {
+        assert!(xml.contains(text), "no {text} in {xml}");
+    }
+    assert_eq!(run_line(&node, "billing invoices").await.matches("121.00 EUR").count(), 1);
+    let replaced = run_on(&node, &["billing", "invoice", "2027-000001"]).await;
+    assert!(replaced.out == original && replaced.err.contains("2027-000003"), "{}", replaced.err);
+}

@@ -1,6 +1,6 @@
 //! Lists the transactions from bank statements, and assigns those that wait for staff.
 
-use super::invoices::parse_number;
+use super::invoices::original_number;
 use crate::{ApiError, Context, Mutation, Open, Prepared, Query, context::scan};
 use clap::Args;
 use finance::DoubtKind;
@@ -203,7 +203,8 @@ impl Mutation for AssignTransaction {
             found.booking.ensure_assignable(&view)?;
         }
 
-        let invoices = self.invoices.iter().map(|text| parse_number(text)).collect::<Result<_, _>>()?;
+        let invoices =
+            self.invoices.iter().map(|text| original_number(&view, text)).collect::<Result<_, _>>()?;
         let assign =
             billing::BankAssign { transaction: self.transaction, registrar: Some(self.registrar), invoices };
         Ok(Prepared::new(Command::BankAssign(assign)))

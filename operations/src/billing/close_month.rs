@@ -64,11 +64,7 @@ impl Workflow for CloseMonth {
                 missing_characters: missing.filter(|(_, characters)| !characters.is_empty()).collect(),
                 invoices: invoices
                     .iter()
-                    .map(
-                        |one| {
-                            if is_draft { Ok(with_open(view, one, one.payable)) } else { to_view(view, one) }
-                        },
-                    )
+                    .map(|one| if is_draft { with_open(view, one, one.payable) } else { to_view(view, one) })
                     .collect::<Result<_, _>>()?,
                 held: blocked.collect::<Result<_, _>>()?,
             })

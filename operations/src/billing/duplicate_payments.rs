@@ -1,5 +1,6 @@
 //! Recognizes a payment that comes again in another file. Formats name it differently, and can differ in its day.
 
+use super::known_payment::payments_with_reference;
 use finance::{PENDING_PREFIX, StatementLine};
 use registry::{
     DAY_MS,
@@ -37,7 +38,7 @@ impl KnownPayments {
         line: &StatementLine,
         payer: Option<&Payer>,
     ) -> Result<BankBooking, StorageError> {
-        let mut booking = BankBooking { day: line.day, money: line.money, reference: line.reference.clone() };
+        let booking = BankBooking { day: line.day, money: line.money, reference: line.reference.clone() };
         for day in days_around(&booking).filter(|day| self.loaded.insert(day.clone())) {
             for item in view.range(&BANK_REFERENCE, day.clone()..end_of(&day)) {
                 let (key, number) = item?;
@@ -45,11 +46,22 @@ impl KnownPayments {
             }
         }
 
+        if line.has_digest() {
+            return Ok(booking);
+        }
+        let reference = format!("{} {}", String::from_iter(line.reference.chars().take(70)), line.digest());
+        let with_digest = BankBooking { reference, ..booking.clone() };
+
+        // The other payment may have been reversed since this one was imported.
+        if self.get(&with_digest).is_some() {
+            return Ok(with_digest);
+        }
         let owner = self.get(&booking).and_then(|known| known.state.payer());
-        if !line.has_digest() && owner.zip(payer).is_some_and(|(owner, payer)| is_other_purpose(owner, payer))
+        if let Some((owner, payer)) = owner.zip(payer)
+            && is_other_purpose(owner, payer)
+            && !was_moved_from(view, &booking, payer)?
         {
-            booking.reference =
-                format!("{} {}", String::from_iter(line.reference.chars().take(70)), line.digest());
+            return Ok(with_digest);
         }
         Ok(booking)
     }
@@ -94,6 +106,19 @@ impl KnownPayments {
         let mut near = days_around(new).flat_map(|day| self.all.range(day.clone()..end_of(&day)));
         near.find(|(key, known)| fits(known) && !listed.contains(*key)).map(|(_, known)| known)
     }
+}
+
+/// Whether it was posted to the registrar that its text names, and then reversed.
+fn was_moved_from(view: &View, booking: &BankBooking, named: &Payer) -> Result<bool, StorageError> {
+    for key in payments_with_reference(view, booking.money.currency, &booking.reference)? {
+        if billing::is_reversed(view, key)? {
+            let entry = billing::load_entry(view, key)?.entry;
+            if (entry.registrar, entry.money) == (named.registrar, booking.money) {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
 }
 
 fn is_booked_as(pending: &BankBooking, booked: &BankBooking) -> bool {

@@ -48,6 +48,10 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
             ]
         }
         Command::AuctionAllocate(auction) => auction_results(view, auction)?,
+        Command::PaymentReverse(reverse) => {
+            let payment = billing::find_entry(view, reverse.payment)?;
+            Vec::from_iter(payment.map(|it| plain("bank reference", &it.entry.reference)))
+        }
         Command::BankImport(import) => statement_totals(view, import)?,
         Command::BankAssign(assign) => {
             let found = billing::bank_transaction(view, assign.transaction)?.map(|found| found.booking);

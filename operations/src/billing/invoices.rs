@@ -48,7 +48,7 @@ impl Query for ListInvoices {
                 let page = unpaid
                     .filter(|(one, _)| is_wanted(one) && before.is_none_or(|before| one.number < before))
                     .take(INVOICES_LISTED_MAX);
-                return Ok(page.map(|(one, open)| with_open(view, &one, open)).collect());
+                return page.map(|(one, open)| with_open(view, &one, open)).collect();
             }
             billing::invoices(view, self.credit_notes, before)
                 .filter(|found| found.as_ref().map_or(true, is_wanted))
@@ -63,7 +63,8 @@ impl Query for ListInvoices {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct InvoiceView {
     pub number: String,
-    /// The invoice that a credit note corrects.
+    /// The invoice that a credit note or a corrected invoice corrects. The amounts of a corrected invoice are zero
+    /// here, because they count with its original.
     pub of: Option<String>,
     pub registrar: String,
     pub month: String,
@@ -72,7 +73,7 @@ pub struct InvoiceView {
     pub category: Open<TaxTreatment>,
     pub tax: String,
     pub total: String,
-    /// `open`, `overdue` or `paid`. A credit note has none.
+    /// `open`, `overdue` or `paid`. Credit notes and corrected invoices have none.
     #[serde(default)]
     pub status: Option<Open<InvoiceStatus>>,
     /// What is still to pay.
@@ -83,6 +84,9 @@ pub struct InvoiceView {
     pub due: Option<String>,
     #[serde(default)]
     pub reference: Option<String>,
+    /// The corrected invoice that is valid instead of this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaced_by: Option<String>,
 }
 
 /// Shows one invoice or credit note, with its XML (EN 16931 in UBL 2.1).
@@ -97,11 +101,20 @@ impl Query for ShowInvoice {
     async fn run(self, context: &Context) -> Result<InvoiceDocument, ApiError> {
         let view = context.view().await?;
         let found = load_invoice(&view, &self.number)?;
-        Ok(InvoiceDocument { invoice: to_view(&view, &found)?, xml: invoice_xml(&found) })
+        Ok(InvoiceDocument {
+            invoice: to_view(&view, &found)?,
+            xml: invoice_xml(&found.into_document(&view)?),
+        })
     }
 }
 
-fn load_invoice(view: &View, number: &str) -> Result<Invoice, ApiError> {
+/// The number that payments and reminders use. For a corrected invoice, it is that of its original.
+pub(super) fn original_number(view: &View, text: &str) -> Result<InvoiceNumber, ApiError> {
+    let number = parse_number(text)?;
+    Ok(billing::invoice(view, number)?.map_or(number, |found| found.original()))
+}
+
+pub(super) fn load_invoice(view: &View, number: &str) -> Result<Invoice, ApiError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: number.into() };
     Ok(billing::invoice(view, parse_number(number)?)?.ok_or_else(missing)?)
 }
@@ -130,7 +143,7 @@ impl InvoicePdf {
 impl Query for ShowInvoicePdf {
     async fn run(self, context: &Context) -> Result<InvoicePdf, ApiError> {
         scan(context.view().await?, move |view| {
-            let pdf = finance::invoice_pdf(&load_invoice(view, &self.number)?);
+            let pdf = finance::invoice_pdf(&load_invoice(view, &self.number)?.into_document(view)?);
             let pdf =
                 pdf.map_err(|error| ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()))?;
             Ok(InvoicePdf { pdf: STANDARD.encode(pdf) })
@@ -151,17 +164,17 @@ pub(crate) fn parse_month(text: &str) -> Result<Month, ApiError> {
 }
 
 pub(super) fn to_view(view: &View, invoice: &Invoice) -> Result<InvoiceView, ApiError> {
-    Ok(with_open(view, invoice, billing::open_amount(view, invoice)?))
+    with_open(view, invoice, billing::open_amount(view, invoice)?)
 }
 
-pub(super) fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
-    let is_invoice = !invoice.number.is_credit;
+pub(super) fn with_open(view: &View, invoice: &Invoice, open: i64) -> Result<InvoiceView, ApiError> {
+    let is_invoice = !invoice.number.is_credit && !invoice.is_correction();
     let is_payable = invoice.payable > 0;
     let sign = if invoice.number.is_credit { -1 } else { 1 };
     let money = |units: i64| Money { units: sign * units, currency: invoice.currency }.to_string();
     let net = invoice.net();
     let tax = invoice.tax_amount();
-    InvoiceView {
+    Ok(InvoiceView {
         number: invoice.number.to_string(),
         of: invoice.corrects.map(|number| number.to_string()),
         registrar: invoice.buyer.handle.clone(),
@@ -174,7 +187,8 @@ pub(super) fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceVie
         open: is_invoice.then(|| money(open)),
         due: is_payable.then(|| invoice.due().date()),
         reference: is_payable.then(|| PaymentReference::Invoice(invoice.number).electronic()),
-    }
+        replaced_by: invoice.replaced_by(view)?.map(|number| number.to_string()),
+    })
 }
 
 pub(super) fn parse_number(text: &str) -> Result<InvoiceNumber, ApiError> {

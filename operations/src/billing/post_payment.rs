@@ -1,12 +1,8 @@
 //! Posts the payments of registrars.
 
-use super::{normalize_bank_reference, parse_amount::parse_amount, registrar_accounts::registrar_id};
+use super::{KnownPayment, normalize_bank_reference, parse_amount::parse_amount};
 use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan};
-use registry::{
-    Actor, Command, Outcome, Refusal, Timestamp, billing,
-    engine::{apply, tables::PAYMENT},
-    registrar,
-};
+use registry::{Actor, Command, Outcome, Refusal, Timestamp, billing, engine::apply};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
@@ -31,15 +27,16 @@ impl Mutation for PostPayment {
 
 impl Workflow for PostPayment {
     async fn execute(self, context: &Context) -> Result<Receipt, ApiError> {
-        let result = context.submit(self.clone().prepare(context).await?).await;
-        if result
-            .as_ref()
-            .is_err_and(|error| matches!(error.refusal.as_deref(), Some(Refusal::Exists { .. })))
-        {
-            let view = context.view().await?;
-            ensure_same_payment(&view, &payment_command(&view, self)?)?;
+        match context.submit(self.clone().prepare(context).await?).await {
+            Err(mut error) if matches!(error.refusal.as_deref(), Some(Refusal::Exists { .. })) => {
+                let view = context.view().await?;
+                if let Some(known) = ensure_same_payment(&view, &payment_command(&view, self)?)? {
+                    error.message = format!("{}: {}", error.message, with_advice(&known));
+                }
+                Err(error)
+            }
+            result => Ok(result?.receipt()),
         }
-        Ok(result?.receipt())
     }
 }
 
@@ -88,25 +85,33 @@ fn check_payment(view: &View, by: &Actor, payment: PostPayment) -> Result<(), Ap
     let payment = payment_command(view, payment)?;
     let now = Timestamp(view.header().state_time);
     match apply::dry_run(view, by, &Command::RecordPayment(payment.clone()), now)?.0 {
-        Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment),
+        Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment).map(drop),
         Outcome::Refused(refusal) if refusal != Refusal::ApprovalRequired => Err(refusal.into()),
         _ => Ok(()),
     }
 }
 
 /// Checks that the payment that has this reference is the same one. Callers take `exists` to mean that nothing is missing.
-fn ensure_same_payment(view: &View, payment: &billing::RecordPayment) -> Result<(), ApiError> {
-    let reference = payment.reference.trim();
-    let Some(key) = view.get(&PAYMENT, &(payment.money.currency, reference.to_owned()))? else {
-        return Ok(());
-    };
-    let known = billing::load_entry(view, key)?.entry;
-    if (known.registrar, known.money) == (registrar_id(view, &payment.registrar)?, payment.money) {
-        return Ok(());
+fn ensure_same_payment(
+    view: &View,
+    payment: &billing::RecordPayment,
+) -> Result<Option<KnownPayment>, ApiError> {
+    match KnownPayment::by_reference(view, payment.money.currency, &payment.reference)? {
+        Some(known)
+            if known.money != payment.money || !known.registrar.eq_ignore_ascii_case(&payment.registrar) =>
+        {
+            Err(ApiError::bad_request("reference_taken", with_advice(&known)))
+        }
+        same => Ok(same),
     }
-    let money = known.money;
-    let handle = registrar::handle_of(view, known.registrar)?;
-    let reason =
-        format!("{reference} is posted as {money} from {handle}; another payment needs another reference");
-    Err(ApiError::bad_request("reference_taken", reason))
+}
+
+fn with_advice(known: &KnownPayment) -> String {
+    if known.is_reversed {
+        format!("{known}; if it has a bank transaction, assign that, and otherwise use another reference")
+    } else {
+        format!(
+            "{known}; if that is wrong, use `billing reverse`. Only another payment needs another reference"
+        )
+    }
 }

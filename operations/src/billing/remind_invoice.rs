@@ -1,6 +1,6 @@
 //! Reminds a registrar of an overdue invoice.
 
-use super::invoices::parse_number;
+use super::invoices::original_number;
 use crate::{ApiError, Context, Mutation, Prepared};
 use clap::Args;
 use registry::{Command, billing::InvoiceRemind};
@@ -16,7 +16,8 @@ pub struct RemindInvoice {
 }
 
 impl Mutation for RemindInvoice {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        Ok(Prepared::new(Command::InvoiceRemind(InvoiceRemind { number: parse_number(&self.number)? })))
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let number = original_number(&context.view().await?, &self.number)?;
+        Ok(Prepared::new(Command::InvoiceRemind(InvoiceRemind { number })))
     }
 }

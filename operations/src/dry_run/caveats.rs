@@ -1,6 +1,6 @@
 //! What a command leaves undone, although its author may expect it. The panel translates each caveat.
 
-use crate::{ApiError, DomainsAtRisk, registrar::at_risk, tld::inner};
+use crate::{ApiError, DomainsAtRisk, KnownPayment, registrar::at_risk, tld::inner};
 use registry::{Command, DomainName, billing::Currency};
 use std::{
     collections::BTreeSet,
@@ -35,6 +35,8 @@ pub enum Caveat {
         currency: Currency,
         domains: usize,
     },
+    /// A payment probably repeats this one.
+    LikelyDuplicate(KnownPayment),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
 }
@@ -42,6 +44,9 @@ pub enum Caveat {
 pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiError> {
     match command {
         Command::RegistrarSuspend(it) => at_risk::suspension_caveats(view, &it.handle),
+        Command::RecordPayment(_) | Command::BankAssign(_) => {
+            Ok(Vec::from_iter(KnownPayment::repeated_by(view, command)?.map(Caveat::LikelyDuplicate)))
+        }
         Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
         Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
         Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
@@ -65,6 +70,9 @@ impl Display for Caveat {
                 "These domains have expired or expire within 30 days, and only staff can renew them meanwhile: {}.",
                 list(&found.names(), found.is_partial())
             ),
+            Caveat::LikelyDuplicate(known) => {
+                write!(f, "This may be a duplicate: {known}. `billing reverse` cancels a payment.")
+            }
             Caveat::SponsorSuspended { registrar } => {
                 write!(f, "{registrar} is suspended, so it can't renew domains.")
             }

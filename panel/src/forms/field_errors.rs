@@ -49,6 +49,7 @@ pub fn of_refusal(refusal: &Refusal, text: String) -> Line {
             _,
         ) => &["email"],
         (Refusal::AttachmentSize | Refusal::TooManyAttachments, _) => &["file"],
+        (Refusal::VatIdInvalid { .. }, _) => &["vat_id"],
         (Refusal::RefundTooLarge { .. }, _) => &["amount"],
         (
             Refusal::RegistrantCountry { .. }

@@ -3,7 +3,7 @@
 use super::warnings::list;
 use crate::{
     components::{Alert, Block, Severity},
-    pages::{domain::unicode, registrar::at_risk},
+    pages::{billing::known_payment, domain::unicode, registrar::at_risk},
     request_context::RequestContext,
 };
 use operations::Caveat;
@@ -16,6 +16,7 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
             ctx.t_args("review-inner-tlds", &[("names", names.join(", ").into())])
         }
         Caveat::DomainsAtRisk(found) => return at_risk::cards(ctx, found),
+        Caveat::LikelyDuplicate(known) => return vec![known_payment::warning(ctx, known).into()],
         Caveat::SponsorSuspended { registrar } => {
             ctx.t_args("review-sponsor-suspended", &[("name", registrar.as_str().into())])
         }

@@ -106,6 +106,7 @@ fn is_about_registrar(kind: CommandKind) -> bool {
             CommandKind::RegistrarSetBilling
                 | CommandKind::ManualEntry
                 | CommandKind::RecordPayment
+                | CommandKind::PaymentReverse
                 | CommandKind::AccountSet
         )
 }

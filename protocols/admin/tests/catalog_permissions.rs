@@ -123,7 +123,8 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "case/attach" => vec![json!({"file": {"name": "a.txt", "content": "YQ=="}})],
         "case/erase-file" => vec![json!({"id": "1", "reason": "test"})],
         "money/raise-number" => vec![json!({"number": "2026-000500"})],
-        "money/remind" => vec![json!({"number": "2026-000001"})],
+        "money/remind" | "money/correct" => vec![json!({"number": "2027-000001"})],
+        "money/reverse" => vec![json!({"registrar": "alpha", "payment": "B1"})],
         "duty/resend" => vec![json!({"kind": "deposit", "tld": "example", "reason": "test"})],
         "duty/remove" => vec![json!({"kind": "escrow", "tld": "example", "reason": "test"})],
         "duty/set-tmdb" => {
@@ -231,6 +232,26 @@ struct Fixture {
     disclosure: Value,
 }
 
+/// Posts the payment B1, which gets the first invoice.
+async fn pay_in_advance(node: &Node) {
+    let seller = operations::SetSeller {
+        name: "Registry".into(),
+        street: vec!["Quay".into()],
+        city: "Delft".into(),
+        country: "NL".into(),
+        vat_id: Some("NL001234567B01".into()),
+        rates: vec![(operations::DateTime(Timestamp(0)), "21".into())],
+        vat_at_payment: true,
+        ..Default::default()
+    };
+    node.request::<operations::SetSeller>(json!(seller)).await;
+    let address = json!({"street": ["Quay"], "city": "Delft", "country": "NL"});
+    node.request::<operations::UpdateRegistrar>(json!({"handle": "alpha", "address": address})).await;
+    node.request::<operations::SetAccount>(json!({"registrar": "alpha", "currency": "EUR"})).await;
+    let payment = json!({"registrar": "alpha", "amount": "121.00 EUR", "reference": "B1"});
+    node.request::<operations::PostPayment>(payment).await;
+}
+
 async fn fixture() -> Fixture {
     let node = Node::start().await;
     node.request::<CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"})).await;
@@ -238,6 +259,7 @@ async fn fixture() -> Fixture {
     node.register("shop.example").await;
     node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;
     node.create_contact("ada-1");
+    pay_in_advance(&node).await;
     node.request::<AddUser>(json!({"name": "ada", "role": "administrator"})).await;
     let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
     let application = DisclosureApplication {

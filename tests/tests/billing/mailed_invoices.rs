@@ -15,6 +15,14 @@ fn attachment(mail: &str, name: &str) -> Vec<u8> {
     BASE64_STANDARD.decode(content.replace('\n', "")).unwrap()
 }
 
+/// A mail that has the corrected invoice attached, and this text.
+fn mail_with(registry: &TestCluster, server: &MailServer, text: &str) -> String {
+    let find =
+        || server.mails().into_iter().find(|mail| mail.contains("2027-000002.xml") && mail.contains(text));
+    registry.wait_until(text, || find().is_some());
+    find().unwrap()
+}
+
 #[test]
 fn an_invoice_is_mailed_and_paid_by_its_reference() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
@@ -44,6 +52,14 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     assert!(run("billing invoices --unpaid").contains("open"));
     run("clock advance 40d");
     assert!(run("billing invoices --unpaid").contains("overdue"));
+
+    run("billing correct 2027-000001 --vat-id NL009876543B01");
+    let mail = mail_with(&registry, &server, "2027-000001");
+    let xml = String::from_utf8(attachment(&mail, "2027-000002.xml")).unwrap();
+    assert!([">NL009876543B01<", ">121.00<", reference].iter().all(|text| xml.contains(text)), "{xml}");
+    run("billing remind 2027-000001");
+    assert_eq!(attachment(&mail_with(&registry, &server, reference), "2027-000002.xml"), xml.as_bytes());
+
     let statement = registry.data_dir.with_extension("csv");
     let rows = format!("2027-05-10,121.00,Alpha,{reference}\n2027-05-10,5.00,Ada Hidden,thanks\n");
     fs::write(&statement, format!("date,amount,payer,description\n{rows}")).unwrap();

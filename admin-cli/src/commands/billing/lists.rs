@@ -12,8 +12,8 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{
-    AccountView, INVOICES_LISTED_MAX, InvoiceView, ListAccounts, ListBankTransactions, ListInvoices, Open,
-    ShowInvoice, TRANSACTIONS_LISTED_MAX,
+    AccountView, INVOICES_LISTED_MAX, InvoiceDocument, InvoiceView, ListAccounts, ListBankTransactions,
+    ListInvoices, Open, ShowInvoice, TRANSACTIONS_LISTED_MAX,
 };
 use registry::billing::TaxTreatment;
 
@@ -83,7 +83,7 @@ impl InvoiceCommand {
         match self {
             InvoiceCommand::List(args) => invoices(&client, with_limit(args, INVOICES_LISTED_MAX)).await,
             InvoiceCommand::Show(request) => {
-                let invoice = client.call(&request).await?.invoice;
+                let invoice = fetch_invoice(&client, &request).await?.invoice;
                 ListOptions::only(invoice.number.clone()).show(vec![invoice], INVOICE_HEADING, invoice_row)
             }
         }
@@ -108,6 +108,15 @@ impl TransactionCommand {
             }
         }
     }
+}
+
+/// Says on standard error if a corrected invoice replaces it.
+pub async fn fetch_invoice(client: &Client, request: &ShowInvoice) -> Result<InvoiceDocument, CliError> {
+    let found = client.call(request).await?;
+    if let Some(newer) = &found.invoice.replaced_by {
+        crate::output::note(&format!("The corrected invoice {newer} replaces {}.", found.invoice.number));
+    }
+    Ok(found)
 }
 
 /// With a limit, a list that is cut names `--cursor`, and says so with `--json` too.

@@ -21,9 +21,9 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AcceptStatement, AssignTransaction, DateTime, EntryView, IgnoreTransaction, ListAccounts,
-    ListBankTransactions, ListInvoices, PostEntry, PostPayment, RemindInvoice, SetAccount, SetBillingProfile,
-    ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
+    AcceptStatement, AssignTransaction, CorrectInvoice, DateTime, EntryView, IgnoreTransaction, ListAccounts,
+    ListBankTransactions, ListInvoices, PostEntry, PostPayment, RemindInvoice, ReversePayment, SetAccount,
+    SetBillingProfile, ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
 };
 use seller_details::SellerArgs;
 use std::path::PathBuf;
@@ -60,6 +60,14 @@ pub enum BillingCommand {
         namingo-admin billing pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
         namingo-admin billing pay --file payments.csv")]
     Pay(PayArgs),
+    /// Reverse a payment that was posted by mistake.
+    ///
+    /// The invoices that it named are open again, and its advance invoice gets a credit note. If it came from a bank
+    /// statement, its transaction becomes unassigned: assign or ignore it. Refund a card payment at Stripe instead.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin billing reverse alpha B7001 --reason \"paid by beta\"\n  \
+        namingo-admin billing reverse alpha 1042.0.0 --reason \"posted twice\"")]
+    Reverse(ReversePayment),
     /// Import a bank statement. It is safe to import one twice.
     ///
     /// Payments that name an invoice or a payment reference are posted. The others wait until you assign or ignore
@@ -139,6 +147,14 @@ pub enum BillingCommand {
         namingo-admin billing invoice 2027-000123 > 2027-000123.xml\n  \
         namingo-admin billing invoice 2027-000123 --pdf > 2027-000123.pdf")]
     Invoice(InvoiceArgs),
+    /// Issue a corrected invoice, with another name, address or VAT number of the recipient.
+    ///
+    /// Only what you give changes. Repeat --street for each line. The amounts, the due date and the payment reference
+    /// stay, and nothing is posted. For later invoices, also use `registrar update` or `billing profile`.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin billing correct 2027-000123 --vat-id NL009876543B01"
+    )]
+    Correct(CorrectInvoice),
     /// Email a reminder of an overdue invoice, at most once in 24 hours.
     #[command(after_long_help = "Example:\n  namingo-admin billing remind 2027-000123")]
     Remind(RemindInvoice),
@@ -215,6 +231,16 @@ impl BillingCommand {
                 CommandOutput::receipt(&client.call(&request).await?, "changed")
             }
             BillingCommand::Pay(payment) => payment.run(&client).await,
+            BillingCommand::Reverse(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "reversed")
+            }
+            BillingCommand::Correct(request) => {
+                let issued = client.call(&request).await?;
+                CommandOutput::new(
+                    &issued,
+                    format!("issued the corrected invoice {} (svTRID {})", issued.number, issued.svtrid),
+                )
+            }
             BillingCommand::Adjust(adjustment) => adjustment.run(&client).await,
             BillingCommand::Statement(args) if args.options.is_default() => {
                 statement(&client, args.request).await
@@ -244,25 +270,29 @@ impl BillingCommand {
                     columns(["MONTH", "REVENUE", "OPEN", "OVERDUE", "PREPAID"], &rows.collect::<Vec<_>>()),
                 )
             }
-            BillingCommand::Invoice(InvoiceArgs { request, pdf: true }) => {
-                let found = client.call(&ShowInvoicePdf { number: request.number }).await?;
-                let bytes =
-                    found.bytes().ok_or_else(|| CliError::Failed("the node's PDF is damaged".into()))?;
-                crate::output::binary(&bytes)?;
-
-                // Any text after the bytes would become part of the PDF.
-                Ok(CommandOutput { text: String::new(), ..CommandOutput::data(&found, "")? })
-            }
-            BillingCommand::Invoice(InvoiceArgs { request, pdf: false }) => {
-                let found = client.call(&request).await?;
-                CommandOutput::data(&found, found.xml.clone())
-            }
+            BillingCommand::Invoice(invoice) => invoice.run(&client).await,
             BillingCommand::Remind(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "the reminder is queued")
             }
             BillingCommand::Reconcile(check) => check.run(&client).await,
             BillingCommand::Report(request) => month_end::report(&client, &request).await,
         }
+    }
+}
+
+impl InvoiceArgs {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let document = lists::fetch_invoice(client, &self.request).await?;
+        if !self.pdf {
+            return CommandOutput::data(&document, document.xml.clone());
+        }
+
+        let found = client.call(&ShowInvoicePdf { number: self.request.number }).await?;
+        let bytes = found.bytes().ok_or_else(|| CliError::Failed("the node's PDF is damaged".into()))?;
+        crate::output::binary(&bytes)?;
+
+        // Any text after the bytes would become part of the PDF.
+        Ok(CommandOutput { text: String::new(), ..CommandOutput::data(&found, "")? })
     }
 }
 
@@ -294,7 +324,7 @@ impl PayArgs {
             (self.registrar, self.amount, self.reference)
         {
             let receipt = client.call(&PostPayment { registrar, amount, reference }).await?;
-            return CommandOutput::new(&receipt, format!("posted (svTRID {})", receipt.svtrid));
+            return CommandOutput::receipt(&receipt, "posted");
         }
         posting_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
     }

@@ -144,7 +144,12 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
     for (line, pay) in &payments {
         progress.show(&format!("{} of {} payments", posted + known + waiting, payments.len()));
         match client.call(pay).await {
-            Ok(_) => posted += 1,
+            Ok(receipt) => {
+                posted += 1;
+                for warning in &receipt.warnings {
+                    output::note(&format!("Warning: {}", located(file, Some(*line), warning)));
+                }
+            }
             Err(CallError::Previewed(report)) => previews.add(*report),
             Err(CallError::Failed(failure)) if failure.reason == "exists" => known += 1,
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => waiting += 1,

@@ -258,10 +258,12 @@ pub(super) const LEDGER: ReportTable = table(
 
 pub(super) const INVOICES: ReportTable = table(
     "invoices",
-    "Invoices, and credit notes with negative amounts.",
+    "Invoices, and credit notes with negative amounts. A corrected invoice has zero amounts and no lines.",
     &[
         text("number", "That of a credit note begins with C").key(),
-        text("corrects", "The invoice that a credit note corrects").optional().of("invoices"),
+        text("corrects", "The invoice that a credit note or a corrected invoice corrects")
+            .optional()
+            .of("invoices"),
         text("registrar", "The buyer").of("registrars"),
         text("month", "The month that it is for"),
         text("issued", "When it was issued"),

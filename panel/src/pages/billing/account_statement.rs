@@ -1,7 +1,7 @@
 //! A registrar's account statement: the balance, the sums of a month, and its ledger entries by day.
 
 use super::{
-    invoice, payment_details,
+    invoice, known_payment, payment_details,
     statement_entries::{self, EntrySubject},
     top_up,
 };
@@ -19,7 +19,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, with_reason},
 };
-use operations::{BillingEffect, PostPayment, SetAccount};
+use operations::{BillingEffect, KnownPayment, PostPayment, SetAccount};
 use registry::{
     DAY_MS, DomainName, RegistrarId, TldId,
     auth::Permission,
@@ -155,7 +155,7 @@ fn parse_cursor(text: &str) -> Option<EventKey> {
     parts.next().is_none().then_some(key)
 }
 
-fn cursor_url(path: &str, currency: Currency, key: EventKey) -> String {
+pub(super) fn cursor_url(path: &str, currency: Currency, key: EventKey) -> String {
     format!("{path}?in={currency}&from={}-{}-{}", key.row.0, key.row.1, key.n)
 }
 
@@ -554,6 +554,9 @@ pub async fn change(ctx: RequestContext) -> PageResult {
 
     if SentForm::parse(&ctx)?.amount.is_some() {
         let PaymentForm { amount, reference, .. } = PaymentForm::parse(&ctx).or_show(&page)?;
+        if let Some(known) = KnownPayment::by_reference(&ctx.view, amount.currency, &reference)? {
+            return Ok(PageResponse::InvalidForm(Box::new(page.alert(known_payment::error(&ctx, &known)))));
+        }
         let payment = PostPayment { registrar, amount: amount.to_string(), reference };
         return preview::propose(&ctx, with_reason(&ctx, payment), dialog("payment-title"), Some(*page))
             .await;

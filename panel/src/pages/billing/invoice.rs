@@ -18,11 +18,18 @@ pub fn path(number: InvoiceNumber) -> String {
     format!("/invoices/{number}")
 }
 
+/// What lists show of a corrected invoice, instead of a status.
+pub fn correction_label(ctx: &RequestContext, correction: &Invoice) -> Inline {
+    Inline::Muted(
+        ctx.t_args("invoice-correction-of", &[("number", correction.original().to_string().into())]),
+    )
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let number = InvoiceNumber::parse(ctx.path.get("id")).ok_or(PageError::NotFound)?;
     let tenant = ctx.tenant()?;
     let found = billing::invoice(&ctx.view, number)?.filter(|invoice| tenant.covers(invoice.registrar));
-    let invoice = found.ok_or(PageError::NotFound)?;
+    let invoice = found.ok_or(PageError::NotFound)?.into_document(&ctx.view)?;
 
     match ctx.query.get("as") {
         "csv" => return Ok(export(&ctx, &invoice)),
@@ -39,7 +46,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         _ => {}
     }
 
-    let id = if number.is_credit { "credit-note-title" } else { "invoice-title" };
+    let id = if number.is_credit {
+        "credit-note-title"
+    } else if invoice.is_correction() {
+        "invoice-corrected-title"
+    } else {
+        "invoice-title"
+    };
     let month = account_statement::month_name(&ctx, invoice.month);
     let mut page = Page::new("invoices", ctx.t_args(id, &[("number", number.to_string().into())]))
         .breadcrumb("/invoices", ctx.t("menu-invoices"))
@@ -54,6 +67,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if let Some(of) = invoice.corrects {
         page =
             page.subtitle(Line::from(ctx.t("invoice-corrects")).and(Inline::link(path(of), of.to_string())));
+    }
+    if let Some(newer) = invoice.replaced_by(&ctx.view)? {
+        let line = Line::from(ctx.t("invoice-replaced")).and(Inline::link(path(newer), newer.to_string()));
+        page = page.block(Alert::new(Severity::Info, line));
     }
 
     let seller = &invoice.seller;
@@ -84,7 +101,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if open > 0 {
         page = page.block(payment_details::card(
             &ctx,
-            PaymentReference::Invoice(number),
+            PaymentReference::Invoice(invoice.original()),
             invoice.currency,
             Some(open),
         )?);

@@ -1,6 +1,10 @@
 //! The list of invoices and credit notes, with what is still to pay.
 
-use super::{account_statement, format_money, invoice::path, status_label};
+use super::{
+    account_statement, format_money,
+    invoice::{correction_label, path},
+    status_label,
+};
 use crate::{
     components::{Button, Cell, Column, Inline, List, ListAction, Page, Table},
     csv_export,
@@ -190,9 +194,19 @@ impl<'c> Documents<'c> {
             Cell::from(Inline::object_link(path(invoice.number), invoice.number.to_string())).sub(buyer),
         ];
         cells.extend(buyer.map(Cell::from));
+        cells.push(account_statement::month_name(ctx, invoice.month).into());
+        if invoice.is_correction() {
+            // Its amounts are in the row of its original.
+            cells.extend([
+                Cell::default(),
+                Cell::default(),
+                Cell::default(),
+                correction_label(ctx, invoice).into(),
+            ]);
+            return cells;
+        }
         cells.extend([
-            Cell::from(account_statement::month_name(ctx, invoice.month)),
-            format_money(invoice.currency, gross(invoice)).into(),
+            Cell::from(format_money(invoice.currency, gross(invoice))),
             (open > 0).then(|| account_statement::format_amount(invoice.currency, open)).into(),
             ctx.texts.date(invoice.due()).into(),
             status_label(ctx, self.status(invoice)).into(),
@@ -217,7 +231,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
 /// Sends the selected documents, or else all that match the filter.
 async fn export(ctx: RequestContext) -> PageResult {
-    let header = &["number", "registrar", "issued", "due", "total", "open", "currency"];
+    let header = &["number", "registrar", "issued", "due", "total", "open", "currency", "corrects"];
     let description = query(&ctx).describe();
     csv_export::stream(ctx, "invoices", &description, header, |ctx, rows| {
         let documents = Documents::new(ctx)?;
@@ -233,10 +247,11 @@ async fn export(ctx: RequestContext) -> PageResult {
                 number,
                 buyer,
                 invoice.issued.date(),
-                invoice.due().date(),
+                invoice.clone().into_document(&ctx.view)?.due().date(),
                 total,
                 open,
                 invoice.currency.to_string(),
+                invoice.corrects.map(|number| number.to_string()).unwrap_or_default(),
             ];
             if is_selected && documents.is_match(&invoice) && !rows.add(row.map(Into::into).to_vec()) {
                 break;

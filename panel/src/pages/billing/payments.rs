@@ -1,6 +1,6 @@
 //! Bank statements: their upload, their transactions, and the assignment of those that matched nothing.
 
-use super::{format_money, statement_columns};
+use super::{format_money, reverse_payment, statement_columns};
 use crate::{
     components::{
         Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
@@ -51,7 +51,7 @@ form! {
     }
 }
 
-fn path(number: u64) -> String {
+pub(super) fn path(number: u64) -> String {
     format!("/payments/{number}")
 }
 
@@ -288,6 +288,14 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     }
     page = page.banner(unbalanced_banner(ctx, one));
     page = page.block(Card::untitled().section(Section::Properties(properties)));
+
+    if reverse_payment::is_permitted(ctx)
+        && let Some(stored) = billing::bank_transaction(&ctx.view, number)?
+        && let Some(payment) = stored.payment(&ctx.view, number)?
+    {
+        page =
+            page.button(Button::new(reverse_payment::path(payment), ctx.t("payment-reverse")).icon("undo"));
+    }
 
     let is_open =
         one.status != BankTransactionStatus::Posted && ctx.has_permission(Permission::AccountCredit);

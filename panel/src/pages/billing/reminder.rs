@@ -1,6 +1,6 @@
 //! What an unpaid invoice says at its top, and the reminder of an overdue one.
 
-use super::{credit, format_money};
+use super::{correct_invoice, credit, format_money};
 use crate::{
     components::{Banner, Button, Page, Severity},
     page_error::PageError,
@@ -40,11 +40,16 @@ pub async fn with_actions(
         let to = format!("{}?currency={}", credit::path(&invoice.buyer.handle), invoice.currency);
         page = page.more(Button::new(to, ctx.t("credit-registrar")).icon("plus"));
     }
+    if is_finance && !number.is_credit {
+        page = page.more(
+            Button::new(correct_invoice::path(invoice.original()), ctx.t("invoice-correct")).icon("file"),
+        );
+    }
     if open <= 0 {
         return Ok(page);
     }
 
-    let text = match billing::last_reminder(&ctx.view, number)? {
+    let text = match billing::last_reminder(&ctx.view, invoice.original())? {
         Some(at) => ctx.t_args("remind-last", &[("date", ctx.texts.date(at).into())]),
         None if is_finance && is_late && !can_remind => ctx.t("remind-impossible"),
         None => String::new(),

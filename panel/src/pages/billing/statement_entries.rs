@@ -67,7 +67,11 @@ pub fn table<'e>(
         table.push(vec![
             Cell::from(ctx.texts.date_time(posted.at())),
             domain.into(),
-            Line::from(reason).and(period).and(reference).into(),
+            Line::from(reason)
+                .and(period)
+                .and(reference)
+                .and(super::reverse_payment::label_or_button(ctx, posted)?)
+                .into(),
             group_digits(&entry.money.currency.format_amount(entry.money.units)).into(),
         ]);
     }

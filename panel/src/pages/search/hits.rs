@@ -298,13 +298,21 @@ impl Search<'_> {
             if ctx.tenant()?.covers(invoice.registrar)
                 && (self.is_in_reference(&name) || invoice.buyer.handle.eq_ignore_ascii_case(self.text))
             {
+                let invoice = invoice.into_document(&ctx.view)?;
                 let total = format_money(invoice.currency, invoice.net() + invoice.tax_amount());
                 let status = invoice.status(billing::open_amount(&ctx.view, &invoice)?, ctx.state_time());
+                let label = if invoice.number.is_credit {
+                    None
+                } else if invoice.is_correction() {
+                    Some(pages::billing::invoice::correction_label(ctx, &invoice))
+                } else {
+                    Some(status_label(ctx, status))
+                };
                 hits.push(Hit {
                     href: pages::billing::invoice::path(invoice.number),
                     name,
                     hint: format!("{} · {total}", pages::registrar::name_of(ctx, &invoice.buyer.handle)),
-                    status: (!invoice.number.is_credit).then(|| status_label(ctx, status)).into(),
+                    status: label.into(),
                 });
             }
             if hits.len() == self.limits.hits {

@@ -2,5 +2,6 @@
 
 mod accounts;
 pub mod charges;
+mod corrections;
 pub mod payments;
 mod statement;

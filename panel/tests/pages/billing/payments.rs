@@ -31,7 +31,7 @@ pub fn advance_days(harness: &Harness, days: i64) {
 }
 
 /// What alpha and beta owe, in cents.
-fn open(harness: &Harness) -> Vec<i64> {
+pub fn open(harness: &Harness) -> Vec<i64> {
     billing::receivables(&harness.view()).unwrap().iter().map(|one| one.open()).collect()
 }
 

@@ -1,0 +1,77 @@
+//! Duplicate and reversed payments, and corrected invoices.
+
+use super::payments::{import, open};
+use crate::harness::{Harness, assert_has, assert_lacks, confirm, user_with_role};
+use registry::{
+    Command,
+    auth::{Role, approval::ApprovalGrant},
+    billing,
+};
+
+const STATEMENT: &str = "date,amount,description,transaction id\n2026-01-01,100.00,2026-000001,B7001";
+
+#[tokio::test]
+async fn recording_an_imported_payment_points_to_its_transaction() {
+    let harness = Harness::new();
+    import(&harness, STATEMENT).await;
+    for (reference, can_confirm) in [("B7001", false), ("B7001-2", true)] {
+        let fields =
+            [("amount", "100.00"), ("currency", "EUR"), ("reference", reference), ("reason", "paid")];
+        let page = harness.post("finance", "/registrars/alpha/account", &fields).await;
+        assert_has(&page, &["Payment B7001 is already posted", "href=\"/payments/1\""]);
+        assert_lacks(&page, &["Choose another name"]);
+        assert_eq!(page.text.contains("name=\"ticket\""), can_confirm, "{reference}");
+    }
+}
+
+#[tokio::test]
+async fn a_payment_moves_to_another_registrar_and_stays_known_to_imports() {
+    let harness = Harness::new();
+    import(&harness, STATEMENT).await;
+    let view = harness.view();
+    let entry = billing::bank_transaction(&view, 1).unwrap().unwrap().payment(&view, 1).unwrap().unwrap();
+    let path = format!("/entries/{entry}/reverse");
+    let in_statement = format!("/account?in=EUR&from={}&count=1", entry.to_string().replace('.', "-"));
+    let owner = user_with_role(Role::Owner, Some("alpha"));
+    assert_has(&harness.get("finance", "/payments/1").await, &[&path]);
+    assert_has(&harness.get("finance", &format!("/registrars/alpha{in_statement}")).await, &[&path]);
+    assert_lacks(&harness.get(&owner, &in_statement).await, &[&path, "Reversed"]);
+
+    let review = harness.post("finance", &path, &[("reason", "paid by beta")]).await;
+    assert_has(&review, &["B7001", "100.00", "2026-000001"]);
+    confirm(&harness, "finance", &review).await;
+    import(&harness, STATEMENT).await;
+    assert_eq!(open(&harness), [149_375; 2]);
+    assert_has(&harness.get(&owner, &in_statement).await, &["Reversed"]);
+    assert_has(&harness.post("finance", &path, &[("reason", "again")]).await, &["already reversed"]);
+
+    confirm(&harness, "finance", &harness.post("finance", "/payments/1", &[("target", "beta")]).await).await;
+    import(&harness, STATEMENT).await;
+    assert_eq!(open(&harness), [149_375, 139_375]);
+    assert_eq!(billing::unassigned_count(&harness.view()).unwrap(), 0);
+}
+
+#[tokio::test]
+async fn a_correction_is_reviewed_with_both_values_and_reaches_only_its_registrar() {
+    let harness = Harness::new();
+    let path = "/invoices/2026-000001/correct";
+    assert_has(&harness.get("finance", "/invoices/2026-000001").await, &[path]);
+    let abroad = harness.post("finance", path, &[("country", "US"), ("reason", "asked")]).await;
+    assert_has(&abroad, &["would change how invoice 2026-000001 is taxed"]);
+
+    let review = harness.post("finance", path, &[("name", "Alpha Holding"), ("reason", "asked")]).await;
+    assert_has(&review, &["Names of alpha", "Alpha Holding"]);
+    confirm(&harness, "finance", &review).await;
+    assert_has(&harness.get("administrator", "/approvals/1").await, &["Names of alpha", "Alpha Holding"]);
+    harness.operate(Command::ApprovalGrant(ApprovalGrant::new(1)));
+    assert_eq!(open(&harness), [149_375; 2]);
+
+    let [alpha, beta] = ["alpha", "beta"].map(|handle| user_with_role(Role::Owner, Some(handle)));
+    let corrected = harness.get(&alpha, "/invoices/2026-000003").await;
+    assert_has(&corrected, &["Corrected invoice 2026-000003", "Alpha Holding", "1,493.75", "2026 0000 01"]);
+    assert_lacks(&corrected, &[path]);
+    assert_has(&harness.get(&alpha, "/invoices/2026-000001").await, &["/invoices/2026-000003"]);
+    assert_has(&harness.get(&alpha, "/invoices").await, &["Corrects 2026-000001"]);
+    assert_has(&harness.get(&alpha, "/invoices?as=csv").await, &[",0.00,0.00,EUR,2026-000001"]);
+    assert_eq!(harness.get(&beta, "/invoices/2026-000003").await.status, 404);
+}
