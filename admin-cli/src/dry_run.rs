@@ -12,7 +12,7 @@ use crate::{
 };
 use admin::CallError;
 use clap::{Arg, ArgAction, ArgMatches, Command, CommandFactory, error::ErrorKind};
-use operations::{DryRunReport, FieldChangeView};
+use operations::DryRunReport;
 use std::iter::once;
 
 /// The id of the global flag. A command that has a flag with this id does its dry run itself.
@@ -179,7 +179,7 @@ pub fn finish(result: Result<CommandOutput, CliError>) -> Result<CommandOutput, 
 pub fn render(report: &DryRunReport) -> Result<CommandOutput, CliError> {
     let mut changes = Vec::new();
     for object in &report.objects {
-        changes.extend(object.changes.iter().map(|change| render_change(&object.object, change)));
+        changes.extend(object.changes.iter().map(|change| format!("{}: {change}", object.object)));
     }
 
     let mut text = KeyValues::default()
@@ -197,15 +197,4 @@ pub fn render(report: &DryRunReport) -> Result<CommandOutput, CliError> {
         return CommandOutput::new(report, text);
     }
     Ok(CommandOutput::new(report, text + " A second user would have to approve.")?.awaiting_approval())
-}
-
-/// Both values are absent if the field is secret.
-pub fn render_change(object: &str, change: &FieldChangeView) -> String {
-    match (&change.before, &change.after) {
-        (None, None) => format!("{object}: {} changes", change.field),
-        (before, after) => {
-            let [before, after] = [before, after].map(|value| value.as_deref().unwrap_or("none"));
-            format!("{object}: {} {before} -> {after}", change.field)
-        }
-    }
 }

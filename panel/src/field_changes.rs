@@ -1,11 +1,8 @@
 //! Shows the changed fields of histories and reviews in the user's language. The registry describes them in English.
 
-use crate::{
-    components::{Cell, Column, Inline, Table},
-    refusal_messages::capitalize,
-    request_context::RequestContext,
-};
-use registry::{Timestamp, audit::history::FieldChange};
+use crate::{refusal_messages::capitalize, request_context::RequestContext};
+use operations::EmptyMeaning;
+use registry::Timestamp;
 
 /// How the registry's descriptions of a domain's stage and of a transfer begin, and the ids of their texts.
 const STAGES: [(&str, &str); 6] = [
@@ -24,9 +21,21 @@ const TRANSFERS: [(&str, &str); 5] = [
     ("cancelled", "change-transfer-cancelled"),
 ];
 
+/// An English name as part of a text's id: `vat-number` for `VAT number`.
+pub fn text_id(name: &str) -> String {
+    name.to_lowercase().replace([' ', '_'], "-")
+}
+
+pub fn empty_text(ctx: &RequestContext, meaning: EmptyMeaning) -> String {
+    match meaning {
+        EmptyMeaning::Nothing => ctx.t("none"),
+        other => ctx.t(&format!("value-{}", text_id(other.as_str()))),
+    }
+}
+
 /// The label of a field or a policy key.
 pub fn field_label(ctx: &RequestContext, field: &str) -> String {
-    let word = field.to_lowercase().replace([' ', '_'], "-");
+    let word = text_id(field);
     let own =
         ctx.texts.find(&format!("field-{word}"), &[]).or_else(|| ctx.texts.find(&format!("key-{word}"), &[]));
     capitalize(&own.unwrap_or_else(|| field.to_owned()))
@@ -48,39 +57,14 @@ fn value_text(ctx: &RequestContext, field: &str, text: &str) -> String {
             })
         }
         ("maximum data" | "verifies holders", _) => ctx.texts.find(&format!("key-is-{text}"), &[]),
+        ("status tolerance", _) => Some(ctx.t("value-on")),
         _ => None,
     };
     translated.unwrap_or_else(|| format_timestamps(ctx, text))
 }
 
 pub fn value_or_none(ctx: &RequestContext, field: &str, text: Option<&str>) -> String {
-    text.map_or_else(|| ctx.t("none"), |text| value_text(ctx, field, text))
-}
-
-/// The fields that change, with their values before and after.
-pub fn diff_table(ctx: &RequestContext, caption: String, changes: &[FieldChange]) -> Table {
-    if changes.iter().all(|change| change.before.is_none() && change.after.is_some()) {
-        let table =
-            Table::new(caption, vec![Column::key(ctx.t("field")), Column::new(ctx.t("review-new-value"))]);
-        let value =
-            |change: &FieldChange| change.after.as_deref().map(|text| value_text(ctx, change.field, text));
-        let row =
-            |change: &FieldChange| vec![Cell::from(field_label(ctx, change.field)), value(change).into()];
-        return table.with_rows(changes.iter().map(row));
-    }
-    let columns = ["field", "before", "after"].map(|id| ctx.t(id));
-    let [field, before, after] = columns;
-    let table = Table::new(caption, vec![Column::key(field), Column::new(before), Column::new(after)]);
-    let row = |change: &FieldChange| {
-        let name = field_label(ctx, change.field);
-        let value = |value: &Option<String>| value_or_none(ctx, change.field, value.as_deref());
-        let [old, new] = match (&change.before, &change.after) {
-            (None, None) => [Inline::Muted(ctx.t("hidden")), Inline::Strong(ctx.t("changed"))],
-            (old, new) => [Inline::Muted(value(old)), Inline::Strong(value(new))],
-        };
-        vec![Cell::from(name), old.into(), new.into()]
-    };
-    table.with_rows(changes.iter().map(row))
+    text.map_or_else(|| empty_text(ctx, EmptyMeaning::of_history(field)), |text| value_text(ctx, field, text))
 }
 
 /// Formats the timestamps in a text of the journal.

@@ -131,16 +131,45 @@ impl From<history::ChangeKind> for HistoryAction {
 }
 
 /// A field before and after. Both are absent if the field is secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FieldChangeView {
     pub field: String,
     pub before: Option<String>,
     pub after: Option<String>,
+    /// In a dry run or an approval: what the absent value means, such as `any address`, if it is more than "none".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub empty: Option<String>,
+    /// In a dry run or an approval: the new items of a list that keeps three or more.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub added: Vec<String>,
+    /// The items that such a list loses.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub removed: Vec<String>,
 }
 
 impl From<history::FieldChange> for FieldChangeView {
     fn from(change: history::FieldChange) -> FieldChangeView {
         let history::FieldChange { field, before, after } = change;
-        FieldChangeView { field: field.to_owned(), before, after }
+        FieldChangeView { field: field.to_owned(), before, after, ..FieldChangeView::default() }
+    }
+}
+
+/// `allowed from 192.0.2.0/24 -> any address`
+impl std::fmt::Display for FieldChangeView {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let FieldChangeView { field, before, after, empty, added, removed } = self;
+        if before.is_none() && after.is_none() {
+            return write!(f, "{field} changes");
+        }
+
+        // The difference comes first, because an approval's summary cuts long lines.
+        f.write_str(field)?;
+        for (verb, items) in [("added", added), ("removed", removed)] {
+            if !items.is_empty() {
+                write!(f, " ({verb}: {})", items.join(", "))?;
+            }
+        }
+        let [before, after] = [before, after].map(|it| it.as_deref().or(empty.as_deref()).unwrap_or("none"));
+        write!(f, " {before} -> {after}")
     }
 }

@@ -2,13 +2,13 @@
 
 use super::user_removal::credentials_hint;
 use crate::{
-    ApiError, CommandDetails, Context, DateTime, FieldChangeView, Mutation, Open, PolicyChange, Prepared,
-    Query, context::scan,
+    ApiError, CommandDetails, Comparison, Context, DateTime, Mutation, ObjectChange, Open, PolicyChange,
+    Prepared, Query, context::scan,
 };
 use clap::Args;
 use registry::{
     Actor, Command, Feature, Outcome, Refusal, Timestamp,
-    audit::history::{PreviewDraft, field_text, preview_command},
+    audit::history::{CommandPreview, PreviewDraft, field_text, preview_command},
     auth::{
         Permission,
         approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
@@ -79,6 +79,7 @@ impl Query for ShowApproval {
         let at = context.services().backend.now();
         let stored = approval::by_number(&view, number)?;
         let command = stored.planned.clone().filter(|_| stored.is_pending(at));
+        let author = stored.author.clone();
 
         let mut reply = ApprovalDetails {
             summary: stored.summary.clone(),
@@ -92,19 +93,22 @@ impl Query for ShowApproval {
         let Some(command) = command else { return Ok(reply) };
 
         let grant = Command::ApprovalGrant(ApprovalGrant::new(number));
-        let preview =
+        let granted =
             scan(view.clone(), move |view| Ok(preview_command(view, &Actor::System, &grant, at)?)).await?;
-        if let Outcome::Refused(refusal) = preview.outcome {
+        if let Outcome::Refused(refusal) = granted.outcome {
             reply.obstacle = Some(refusal.to_string());
         }
-        reply.objects.extend(preview.objects.into_iter().map(|object| ObjectChange {
-            object: object.name,
-            changes: object.changes.into_iter().map(Into::into).collect(),
-        }));
+
+        // A grant that is refused changes nothing, but the reader still needs to know what was requested.
+        let (preview, mut comparison) = try_approved(&view, author, command.clone(), at).await?;
+        comparison.reveal(context, &view);
 
         let dependents = crate::dependents_warnings(&view, &preview.losses)?;
         let CommandDetails { effects, policy, warnings, caveats } =
             CommandDetails::new(context, view, *command, preview.entries).await?;
+        comparison.omit_planned_labels(&policy);
+        reply.objects = comparison.objects();
+        reply.effects = comparison.effects();
         for effect in effects {
             reply.effects.extend(effect.to_string().lines().map(str::to_owned));
         }
@@ -112,6 +116,22 @@ impl Query for ShowApproval {
         let caveats = Vec::from_iter(caveats.iter().map(ToString::to_string));
         Ok(ApprovalDetails { policy, thoughts: [dependents, warnings, caveats].concat(), ..reply })
     }
+}
+
+/// Tries a command as it will run once it is approved.
+async fn try_approved(
+    view: &View,
+    author: Actor,
+    command: Box<Command>,
+    at: Timestamp,
+) -> Result<(CommandPreview, Comparison), ApiError> {
+    scan(view.clone(), move |view| {
+        let mut draft = PreviewDraft::new(view, at);
+        let preview = draft.preview_approved(&author, &command)?;
+        let comparison = Comparison::on_draft(view, draft.state(), &preview)?;
+        Ok((preview, comparison))
+    })
+    .await
 }
 
 /// Approves a command, which is then executed in its author's name.
@@ -195,11 +215,7 @@ async fn summarize(context: &Context, number: u64) -> Result<Vec<String>, ApiErr
     }
 
     let at = context.services().backend.now();
-    let planned = command.clone();
-    let try_out = move |view: &View| -> Result<_, ApiError> {
-        Ok(PreviewDraft::new(view, at).preview_approved(&author, &planned)?)
-    };
-    let preview = scan(view.clone(), try_out).await?;
+    let (preview, mut comparison) = try_approved(&view, author, command.clone(), at).await?;
     // A request that no longer makes sense must still be possible to reject.
     let details = CommandDetails::new(context, view, *command, preview.entries).await.unwrap_or_default();
 
@@ -211,10 +227,11 @@ async fn summarize(context: &Context, number: u64) -> Result<Vec<String>, ApiErr
         lines.push(format!("{key}: {old} -> {new}"));
         lines.extend(rows.iter().map(|row| format!("{key}: {row}")));
     }
-    for object in &preview.objects {
+    comparison.omit_planned_labels(&details.policy);
+    for object in comparison.objects() {
         let others =
             object.changes.iter().filter(|it| details.policy.iter().all(|shown| shown.key != it.field));
-        lines.extend(others.map(|change| format!("{}: {change}", object.name)));
+        lines.extend(others.map(|change| format!("{}: {change}", object.object)));
     }
     Ok(shortened(lines))
 }
@@ -284,12 +301,6 @@ pub struct ApprovalDetails {
     /// After a decision: what the command was to do, without personal data.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub summary: Vec<String>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ObjectChange {
-    pub object: String,
-    pub changes: Vec<FieldChangeView>,
 }
 
 fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result<ApprovalView, StorageError> {

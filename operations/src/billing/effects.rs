@@ -1,4 +1,4 @@
-//! What the commands about payments, credit limits and monthly reports do, for their review.
+//! What the commands about payments and monthly reports do, for their review.
 
 use crate::ApiError;
 use registry::{
@@ -6,47 +6,26 @@ use registry::{
     billing::{self, BankImport, Money},
     launch::{self, AuctionAllocate},
     registrar,
-    reports::{DisputeCounts, DnsCounts, StaffFiguresChange},
 };
 use std::collections::BTreeMap;
 use storage::View;
 
-/// One value that a command sets or uses.
+/// One value that a command uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BillingEffect {
     /// In English. The panel has a text for each.
     pub label: &'static str,
-    /// The value that it replaces.
-    pub old: Option<String>,
     /// Empty if there is none.
     pub value: String,
 }
 
 fn plain(label: &'static str, value: &dyn ToString) -> BillingEffect {
-    BillingEffect { label, old: None, value: value.to_string() }
+    BillingEffect { label, value: value.to_string() }
 }
 
 pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<BillingEffect>, ApiError> {
     Ok(match command {
         Command::RecordPayment(payment) => vec![plain("bank reference", &payment.reference)],
-        Command::AccountSet(set) => {
-            let id = registrar::by_handle(view, &set.registrar)?.map(|(id, _)| id).unwrap_or_default();
-            let old = billing::account(view, id, set.currency)?;
-
-            let text =
-                |units: Option<i64>| units.map(|units| Money { units, currency: set.currency }.to_string());
-            let change = |label, was: Option<Option<i64>>, new: Option<i64>| BillingEffect {
-                label,
-                old: was.filter(|was| *was != new).map(|was| text(was).unwrap_or_default()),
-                value: text(new).unwrap_or_default(),
-            };
-
-            let (limit, warn) = old.map(|old| (old.limit, old.warn)).unzip();
-            vec![
-                change("credit limit", limit.map(Some), set.limit.or(limit).or(Some(0))),
-                change("low balance warning", warn, set.warn.or(warn).flatten()),
-            ]
-        }
         Command::AuctionAllocate(auction) => auction_results(view, auction)?,
         Command::PaymentReverse(reverse) => {
             let payment = billing::find_entry(view, reverse.payment)?;
@@ -83,26 +62,6 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
             plain("domains requested", &exempt.requested),
             plain("domains exempted", &exempt.granted),
         ],
-        Command::StaffFiguresSet(set) => match &set.change {
-            StaffFiguresChange::Dns { provider, counts } => {
-                let DnsCounts { udp_received, udp_responded, tcp_received, tcp_responded } =
-                    counts.unwrap_or_default();
-                let text = |received: u64, responded: u64| {
-                    counts.map(|_| format!("{received} / {responded}")).unwrap_or_default()
-                };
-                vec![
-                    plain("provider", provider),
-                    plain("udp queries", &text(udp_received, udp_responded)),
-                    plain("tcp queries", &text(tcp_received, tcp_responded)),
-                ]
-            }
-            StaffFiguresChange::Disputes { registrar, counts: DisputeCounts { won, lost, undecided } } => {
-                vec![
-                    plain("registrar", registrar),
-                    plain("disputes", &format!("{won} / {lost} / {undecided}")),
-                ]
-            }
-        },
         Command::ReportsSend(send) => {
             let month = send.month.to_string().replace('-', "");
             let files = [("transactions", &send.transactions), ("activity", &send.activity)].into_iter();

@@ -12,11 +12,12 @@ pub use caveats::Caveat;
 pub use effects::*;
 
 use crate::{
-    ApiError, ApiErrorKind, Context, ObjectChange, OperationKind, Services, can_await_approval, context::scan,
+    ApiError, ApiErrorKind, Comparison, Context, ObjectChange, OperationKind, Services, can_await_approval,
+    context::scan,
 };
 use registry::{
     Actor, Command, Outcome, Refusal, Request,
-    audit::history::{ChangeKind, CommandPreview, PreviewDraft},
+    audit::history::{CommandPreview, PreviewDraft},
     engine::feature_level,
 };
 use schemars::JsonSchema;
@@ -126,6 +127,11 @@ struct Findings {
     refusal: Option<Refusal>,
 }
 
+struct TriedCommand {
+    preview: CommandPreview,
+    comparison: Comparison,
+}
+
 impl DryRunLog {
     pub(crate) fn new(services: &Services, view: View) -> DryRunLog {
         let dry_run = Mutex::new(DryRun::new(services, &view));
@@ -143,10 +149,10 @@ impl DryRunLog {
             command => (command.clone(), false),
         };
         let log = self.clone();
-        let (outcome, preview) = scan(self.view.clone(), move |_| Ok(log.try_request(&request)?)).await?;
+        let (outcome, tried) = scan(self.view.clone(), move |_| Ok(log.try_request(&request)?)).await?;
 
-        let report = match preview {
-            Some(preview) => describe(context, self.view.clone(), command, preview).await,
+        let report = match tried {
+            Some(tried) => describe(context, self.view.clone(), command, tried).await,
             None => DryRunReport::default(),
         };
         let mut findings = self.findings.lock().unwrap_or_else(PoisonError::into_inner);
@@ -160,7 +166,7 @@ impl DryRunLog {
     }
 
     /// Also returns the effects, if it succeeds. Those of a request for approval are the effects of its command.
-    fn try_request(&self, request: &Request) -> Result<(Outcome, Option<CommandPreview>), StorageError> {
+    fn try_request(&self, request: &Request) -> Result<(Outcome, Option<TriedCommand>), StorageError> {
         if let Some(refusal) = feature_level::refusal_for(&self.view, request)? {
             return Ok((Outcome::Refused(refusal), None));
         }
@@ -168,14 +174,15 @@ impl DryRunLog {
         let mut dry_run = self.dry_run.lock().unwrap_or_else(PoisonError::into_inner);
         let preview = dry_run.run_alone(&request.by, &request.command)?;
         let outcome = preview.outcome.clone();
-        let effects = match (&outcome, &request.command) {
+        let preview = match (&outcome, &request.command) {
             (Outcome::Done(_), Command::ApprovalRequest(stored)) => {
-                Some(dry_run.run(&request.by, &stored.command)?.0)
+                dry_run.run(&request.by, &stored.command)?.0
             }
-            (Outcome::Done(_), _) => Some(preview),
-            _ => None,
+            (Outcome::Done(_), _) => preview,
+            _ => return Ok((outcome, None)),
         };
-        Ok((outcome, effects))
+        let comparison = Comparison::on_draft(&self.view, dry_run.draft.state(), &preview)?;
+        Ok((outcome, Some(TriedCommand { preview, comparison })))
     }
 
     /// The verdict on an operation that has ended with `error`, or without one.
@@ -189,18 +196,15 @@ impl DryRunLog {
     }
 }
 
-async fn describe(context: &Context, view: View, command: Command, preview: CommandPreview) -> DryRunReport {
+async fn describe(context: &Context, view: View, command: Command, tried: TriedCommand) -> DryRunReport {
+    let TriedCommand { preview, mut comparison } = tried;
     let mut report = DryRunReport::default();
     // Only a request that the journal records may tell which contacts are a person's.
     let is_about_person = matches!(command, Command::SubjectAccess(_) | Command::SubjectErase(_));
-    for object in preview.objects.into_iter().filter(|_| !is_about_person) {
-        match object.change_kind {
-            ChangeKind::Created => report.effects.push(format!("create {}", object.name)),
-            ChangeKind::Deleted => report.effects.push(format!("remove {}", object.name)),
-            ChangeKind::Changed => {}
-        }
-        let changes = object.changes.into_iter().map(Into::into).collect();
-        report.objects.push(ObjectChange { object: object.name, changes });
+    if !is_about_person {
+        comparison.reveal(context, &view);
+        report.effects = comparison.effects();
+        report.objects = comparison.objects();
     }
 
     // The verdict doesn't depend on whether the command can be described.

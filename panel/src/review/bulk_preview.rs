@@ -7,7 +7,7 @@ use super::{
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal},
     effect_cards,
     original_request::OriginalRequest,
-    preview, summary, warnings,
+    preview, record_cards, summary, warnings,
 };
 use crate::{
     auth::login,
@@ -15,7 +15,6 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Stat, Table,
     },
     csv_export::CsvRow,
-    field_changes,
     forms::{self, Text, form},
     i18n::format_count,
     page_error::PageError,
@@ -28,10 +27,7 @@ use futures_util::future::join_all;
 use operations::approval_request;
 use registry::{
     Command, Freshness, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
-    audit::{
-        history::{CommandPreview, FieldChange},
-        selection::new_bulk_number,
-    },
+    audit::{history::CommandPreview, selection::new_bulk_number},
     auth::approval::exceeds_daily_holds,
     domain::TransferStatus,
 };
@@ -197,7 +193,7 @@ fn preview_page(
 
     page.blocks.extend(warnings::alerts(ctx, included.iter().map(|item| &item.effects))?);
     page.blocks.extend(warnings::remaining(ctx, batch.commands.iter().map(|(_, command)| command))?);
-    page = page.block(included_card(ctx, &included));
+    page = page.block(included_card(ctx, &included)?);
     if needs_approval && !before.is_empty() {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
     }
@@ -278,29 +274,24 @@ fn skipped_card(ctx: &RequestContext, skipped: &[Skipped]) -> Card {
     ))
 }
 
-fn describe_change(ctx: &RequestContext, change: &FieldChange) -> String {
-    let field = field_changes::field_label(ctx, change.field);
-    let value = |value: &Option<String>| field_changes::value_or_none(ctx, change.field, value.as_deref());
-    match (&change.before, &change.after) {
-        (None, None) => field,
-        (None, after) => format!("{field}: {}", value(after)),
-        (before, after) => format!("{field}: {} → {}", value(before), value(after)),
-    }
-}
-
-fn included_card(ctx: &RequestContext, included: &[Included]) -> Card {
+fn included_card(ctx: &RequestContext, included: &[Included]) -> Result<Card, PageError> {
     let title = ctx.t_args("batch-names", &[("n", (included.len() as u64).into())]);
     let mut columns = vec![Column::key(ctx.t("name")), Column::new(ctx.t("what-changes"))];
     if included.iter().any(|item| !summary::cost(ctx, &item.effects).is_empty()) {
         columns.push(Column::number(ctx.t("amount")));
     }
-    let row = |Included { name, effects }: &Included| {
-        let fields = effects.objects.iter().flat_map(|object| &object.changes);
-        let changes = fields.map(|change| describe_change(ctx, change)).collect::<Vec<_>>().join("; ");
-        vec![Cell::from(name.as_str()), Inline::Muted(changes).into(), summary::cost(ctx, effects).into()]
-    };
-    let table = Table::new(title.clone(), columns).with_rows(included.iter().map(row));
-    Card::new("names", title).section(folded(ctx, table, included.len()))
+    let mut rows = Vec::new();
+    for Included { name, effects } in included {
+        let changes =
+            record_cards::in_one_line(ctx, &record_cards::compare(ctx, &ctx.view, effects)?.records);
+        rows.push(vec![
+            Cell::from(name.as_str()),
+            Inline::Muted(changes).into(),
+            summary::cost(ctx, effects).into(),
+        ]);
+    }
+    let table = Table::new(title.clone(), columns).with_rows(rows);
+    Ok(Card::new("names", title).section(folded(ctx, table, included.len())))
 }
 
 /// The outcome for one domain.

@@ -12,5 +12,6 @@ pub(crate) mod effect_cards;
 pub(crate) mod original_request;
 pub(crate) mod policy;
 pub(crate) mod preview;
+pub(crate) mod record_cards;
 mod summary;
 pub(crate) mod warnings;

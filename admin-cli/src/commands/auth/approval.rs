@@ -98,8 +98,7 @@ fn author(pending: &ApprovalView) -> String {
 fn render(pending: &ApprovalDetails) -> String {
     let approval = &pending.approval;
     let lines = |object: &ObjectChange| {
-        let line =
-            |change: &operations::FieldChangeView| crate::dry_run::render_change(&object.object, change);
+        let line = |change: &operations::FieldChangeView| format!("{}: {change}", object.object);
         let is_below = |field: &str| pending.policy.iter().any(|change| change.key == field);
         object.changes.iter().filter(|change| !is_below(&change.field)).map(line).collect::<Vec<_>>()
     };

@@ -11,6 +11,7 @@ use crate::{
         dry_run::Step,
         effect_cards,
         preview::{self, Dialog},
+        record_cards,
     },
     routes::can_open,
 };
@@ -80,11 +81,15 @@ pub async fn describe(
         can_resend = matches!(preview.outcome, Outcome::Done(_));
         blocks = effect_cards::blocks(ctx, ctx.view.clone(), command, &preview).await?;
     } else {
-        // Its values are still true, but a comparison with today's would blame it for the changes of others.
         let details =
             CommandDetails::new(&ctx.operation_context()?, ctx.view.clone(), command.clone(), Vec::new())
                 .await;
-        blocks = effect_cards::effect_blocks(ctx, command, &details.unwrap_or_default().effects);
+        blocks = effect_cards::effect_blocks(ctx, &details.unwrap_or_default().effects);
+
+        let now = ctx.panel.services.backend.now();
+        let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
+        let records = record_cards::compare(ctx, &ctx.view, &preview)?.records;
+        blocks.extend(record_cards::requested_values(ctx, &records));
     }
 
     let cause = match refusal {

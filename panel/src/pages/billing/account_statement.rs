@@ -568,17 +568,15 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, with_reason(&ctx, limits), dialog("account-title"), Some(*page)).await
 }
 
-/// The id of an effect's label, and its value after the one that it replaces.
+/// The id of an effect's label, and its value.
 pub fn effect_row(ctx: &RequestContext, effect: &BillingEffect) -> (&'static str, String) {
-    let text = |value: &String| match value.as_str() {
+    let text = match effect.value.as_str() {
         "" => ctx.t("none"),
         value if Money::parse(value).is_some() => group_digits(value),
         value => value.to_owned(),
     };
     let id = match effect.label {
         "bank reference" => "billing-bank-reference",
-        "credit limit" => "credit-limit",
-        "low balance warning" => "warn-at",
         "amount" => "amount",
         "difference" => "billing-difference",
         "email" => "email",
@@ -586,13 +584,9 @@ pub fn effect_row(ctx: &RequestContext, effect: &BillingEffect) -> (&'static str
         "month" => "billing-month",
         "domains requested" => "reports-requested",
         "domains exempted" => "reports-granted",
-        "provider" => "reports-provider",
-        "udp queries" => "reports-udp",
-        "tcp queries" => "reports-tcp",
         "registrar" => "registrar",
         "winner" => "auction-winner",
-        "disputes" => "reports-disputes-counts",
         _ => "reports-report",
     };
-    (id, effect.old.iter().chain([&effect.value]).map(text).collect::<Vec<_>>().join(" → "))
+    (id, text)
 }

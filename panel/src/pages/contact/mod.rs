@@ -27,7 +27,7 @@ use crate::{
 use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact, find_contacts};
 use registry::{
     Command, ContactId,
-    audit::history::{ObjectDiff, ObjectKind},
+    audit::history::ObjectKind,
     auth::Permission,
     contact::{self, Contact, ContactData},
     crypto::seal::Sealed,
@@ -178,26 +178,29 @@ pub fn display_name(data: &ContactData) -> String {
     name.into_iter().chain(organization).collect::<Vec<_>>().join(", ")
 }
 
-/// The changes to a contact in a review, with the data that the user has just typed. The journal has no personal data.
-pub fn with_personal_data(
+/// Adds the data that the user has just typed to a contact's changes in a review. The comparison has no personal data.
+pub fn add_personal_data(
     ctx: &RequestContext,
     command: &Command,
-    object: &ObjectDiff,
-) -> Result<ObjectDiff, PageError> {
-    let mut object = object.clone();
+    object: &mut operations::RecordDiff,
+) -> Result<(), PageError> {
     let (handle, prepared) = match command {
         Command::ContactCreate(create) => (&create.handle, Some(&create.data)),
         Command::ContactUpdate(update) => (&update.handle, update.data.as_ref().map(|new| &new.data)),
-        _ => return Ok(object),
+        _ => return Ok(()),
     };
     let old = contact::by_handle(&ctx.view, handle)?.map(|(_, contact)| contact);
     let may_see = sees_personal_data(ctx) || old.is_none();
     if let Some(prepared) = prepared.filter(|_| may_see && object.name.eq_ignore_ascii_case(handle)) {
         let old = old.map(|contact| unseal(ctx, &contact)).transpose()?;
-        object.changes.retain(|change| change.before.is_some() || change.after.is_some());
-        object.changes.splice(..0, form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?));
+        let changes = form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?);
+        // If none of these parts differs, the row of the sealed data still says that something changes.
+        if !changes.is_empty() {
+            object.fields.retain(|field| !matches!(field.name, "data" | "waiting data"));
+        }
+        object.fields.splice(..0, changes.into_iter().map(Into::into));
     }
-    Ok(object)
+    Ok(())
 }
 
 /// Sends every contact whose handle begins with the text, with its public part only.

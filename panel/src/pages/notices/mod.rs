@@ -118,14 +118,8 @@ fn reason_label(ctx: &RequestContext, reason: &str) -> String {
 
 /// What a command would announce, for its review.
 pub fn review_card(ctx: &RequestContext, command: &Command) -> Option<Card> {
-    match command {
-        Command::MaintenanceSet(set) => Some(with_plan(ctx, Card::untitled(), &set.plan)),
-        Command::MaintenanceCancel(cancel) => {
-            Some(with_plan(ctx, Card::untitled(), &find(ctx, cancel.id)?.plan))
-        }
-        Command::NoticeSend(send) => Some(with_notice(ctx, Card::untitled(), &send.text, &send.registrars)),
-        _ => None,
-    }
+    let Command::NoticeSend(send) = command else { return None };
+    Some(with_notice(ctx, Card::untitled(), &send.text, &send.registrars))
 }
 
 fn find(ctx: &RequestContext, id: u64) -> Option<Maintenance> {
