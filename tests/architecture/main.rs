@@ -6,6 +6,7 @@
 
 mod cli_io;
 mod command_names;
+mod compared_tables;
 mod counted_work;
 mod doc_links;
 mod layers;

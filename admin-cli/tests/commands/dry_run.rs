@@ -20,7 +20,7 @@ async fn a_dry_run_requests_no_approval_and_prints_no_secret() {
 
     let printed = operator.run("registrar api-token create alpha --name shop --dry-run", 4).await;
     assert!(
-        printed.contains("create an API token") && printed.contains("would have to approve"),
+        printed.contains("create API token shop") && printed.contains("would have to approve"),
         "{printed}"
     );
     assert!(!printed.contains("nmg_"), "{printed}");

@@ -8,6 +8,7 @@ mod billing;
 mod case_lists;
 mod client_certificates;
 mod cluster_file;
+mod comparison;
 mod daily_questions;
 mod domain;
 mod dry_run;

@@ -63,7 +63,10 @@ async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
 
     as_root(&node, "approval approve 1").await;
     assert_has(&as_root(&node, "registrar credentials alpha").await, &["storefront", "operator (operator)"]);
-    assert_has(&as_root(&node, "approval show 1").await, &["approved", "an API token with domain.read"]);
+    assert_has(
+        &as_root(&node, "approval show 1").await,
+        &["approved", "API token storefront (alpha): scopes none -> domain.read"],
+    );
 
     // The revocation doesn't wait with the removal.
     assert_has(

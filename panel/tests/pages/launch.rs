@@ -83,8 +83,11 @@ async fn registrars_apply_and_staff_decide() {
     assert_shows(&review, 200, &["250.00", "24.00"]);
     confirm(&harness, STAFF, &review).await;
     let rejection = harness.post(STAFF, &path(gin[0], "/reject"), &[("reason", "not eligible")]).await;
+    assert_shows(&rejection, 200, &["Changes: Application", "Pending allocation", "Rejected"]);
     confirm(&harness, STAFF, &rejection).await;
-    confirm(&harness, BETA, &harness.post(BETA, &path(gin[1], "/withdraw"), &[]).await).await;
+    let withdrawal = harness.post(BETA, &path(gin[1], "/withdraw"), &[]).await;
+    assert!(!withdrawal.text.contains("id=\"change-"), "only staff see how applications change");
+    confirm(&harness, BETA, &withdrawal).await;
 
     let upload = async |text: &str| {
         harness.post(STAFF, "/applications/auction", &[("file", &STANDARD.encode(text))]).await

@@ -51,7 +51,8 @@ async fn a_maintenance_has_a_banner_from_a_week_before_until_its_end() {
         ("full", "EPP"),
         ("partial", "RDAP"),
     ];
-    complete(&harness, &edit, &moved, "Cables").await;
+    complete(&harness, &edit, &moved, "9 Jan 2026, 06:00").await;
+    assert_shows(&harness, "alpha-reader", "/notices", "Cables", true).await;
     assert_shows(&harness, "alpha-reader", "/domains", "Maintenance of EPP, RDAP is scheduled", true).await;
     assert_shows(&harness, "alpha-reader", "/domains", "00:10 UTC", true).await;
     harness.advance(HOUR_MS / 12);

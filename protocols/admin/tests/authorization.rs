@@ -185,13 +185,11 @@ async fn approver_sees_the_new_threshold() {
     });
     assert_eq!(api_error::<operations::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
     let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
-    assert_eq!(
-        plan.effects[..2],
-        [
-            "let one user post up to 900.00 EUR without approval",
-            "issue invoices as Registry, 1 Quay, Ede, NL"
-        ]
-    );
+    assert_eq!(plan.effects, ["create invoice details"]);
+    let changes = Vec::from_iter(plan.objects[0].changes.iter().map(ToString::to_string));
+    for line in ["approval threshold EUR none -> 900.00 EUR", "address none -> 1 Quay, Ede, NL"] {
+        assert!(changes.iter().any(|change| change == line), "{changes:?}");
+    }
 }
 
 #[tokio::test]

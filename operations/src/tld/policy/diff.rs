@@ -133,7 +133,7 @@ fn discount(promotion: Option<&Promotion>) -> String {
 }
 
 /// `12.00 EUR, 13.00 USD`
-pub(crate) fn format_amounts(all: &[(Currency, i64)]) -> String {
+fn format_amounts(all: &[(Currency, i64)]) -> String {
     let all: Vec<_> = all.iter().map(|&(currency, units)| Money { units, currency }.to_string()).collect();
     all.join(", ")
 }

@@ -23,9 +23,6 @@ use registry::{
 };
 use std::{env, fs, path::Path};
 
-/// Commands whose title has all that is not secret.
-const VALUES_IN_TITLE: [&str; 3] = ["destination_set", "destination_remove", "requester_token"];
-
 fn harness() -> Harness {
     let harness = Harness::with_old_domains(&["old.example"]);
     harness.operate(add_user("second", Role::Administrator, None));
@@ -73,7 +70,7 @@ async fn approve(harness: &Harness, earlier: &[u64]) -> Result<(), String> {
     }
     let has_values =
         ["effects", "change-", "new-rules"].iter().any(|id| pending.contains(&format!("id=\"{id}")));
-    if !has_values && !VALUES_IN_TITLE.contains(&name) {
+    if !has_values {
         return Err(format!("{name} shows no values"));
     }
     if name == "registrar_move_all" && !pending.contains("registrar move-all beta --to alpha") {

@@ -31,7 +31,7 @@ fn tokens(harness: &Harness) -> Vec<api_token::ApiToken> {
 async fn the_registrar_is_told_and_staff_see_who_made_what() {
     let harness = with_token().await;
     assert_has(&harness.get("alpha-owner", "/messages").await, &["created the API token", "storefront"]);
-    assert_has(&harness.get(STAFF, "/approvals/1").await, &["What was requested", "create an API token"]);
+    assert_has(&harness.get(STAFF, "/approvals/1").await, &["What was requested", "API token storefront"]);
     assert_has(
         &harness.get(STAFF, "/registrars/alpha/credentials").await,
         &["EPP password", "storefront", "leaver", "alpha-engineer"],

@@ -1,4 +1,5 @@
 //! The review that precedes a change.
 
 mod amounts;
+mod comparison;
 mod confirmation;

@@ -1,0 +1,127 @@
+//! Authors and approvers see both values of each field that changes, and no other field.
+
+use crate::harness::{Harness, TestResponse, add_user, assert_has, assert_lacks, confirm};
+use operations::{ComparedKind, Comparison, EmptyMeaning};
+use panel::i18n::CATALOG;
+use registry::{
+    Actor, Command,
+    audit::history::preview_command,
+    auth::Role,
+    billing::{AccountSet, Currency, ManualEntry, Money},
+    tld::{LabelBatch, ReservationType},
+};
+use std::{fs, path::Path};
+
+/// The rows of all comparisons, as `label | before | after`.
+fn rows(page: &TestResponse) -> Vec<String> {
+    let tables = page.text.split("<table class=\"pad diff").skip(1);
+    let bodies = tables.map(|rest| rest.split("tbody>").nth(1).unwrap());
+    let cells = |row: &str| {
+        let texts = row.split('<').filter_map(|part| Some(part.split_once('>')?.1.trim()));
+        Vec::from_iter(texts.filter(|text| !text.is_empty())).join(" | ")
+    };
+    bodies.flat_map(|body| body.split("<tr").skip(1)).map(cells).collect()
+}
+
+async fn review(harness: &Harness, path: &str, field: &str, value: &str) -> TestResponse {
+    harness.post("administrator", path, &[(field, value), ("reason", "agreed")]).await
+}
+
+#[tokio::test]
+async fn the_approver_of_a_new_iban_sees_only_the_two_accounts() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    harness.log_in("second", 10);
+    let first = review(&harness, "/seller", "number", "NL91ABNA0417164300").await;
+    let path = confirm(&harness, "administrator", &first).await.location;
+    confirm(&harness, "second", &harness.get("second", &path).await).await;
+
+    let expected = ["Bank account (EUR) | NL91 ABNA 0417 1643 00 (EUR) | DE89 3704 0044 0532 0130 00 (EUR)"];
+    let page = review(&harness, "/seller", "number", "DE89370400440532013000").await;
+    assert_eq!(rows(&page), expected);
+    let path = confirm(&harness, "administrator", &page).await.location;
+    let request = harness.get("second", &path).await;
+    assert_eq!(rows(&request), expected);
+    assert_lacks(&request, &["Amsterdam"]);
+
+    confirm(&harness, "second", &request).await;
+    assert_has(&harness.get("second", &path).await, &["bank account EUR NL91", "DE89"]);
+}
+
+#[tokio::test]
+async fn labels_that_change_alike_share_a_row() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    let labels = (0..200).map(|n| format!("label{n}")).collect();
+    let batch =
+        LabelBatch { tld: "example".into(), labels, kind: ReservationType::Token, note: Some(String::new()) };
+    let request = operations::approval_request(Command::LabelBatch(Box::new(batch)));
+    harness.run_ok(&harness.user("second").actor("agreed"), request);
+
+    let pending = registry::auth::approval::pending(&harness.view(), harness.now()).unwrap();
+    let number = pending.iter().map(|(number, _)| number).max().unwrap();
+    let page = harness.get("administrator", &format!("/approvals/{number}")).await;
+    assert_eq!(rows(&page), ["Reservation | none | requires an allocation token"]);
+    assert_has(&page, &["label0.example", "label199.example"]);
+}
+
+#[tokio::test]
+async fn the_basis_follows_a_limit_but_not_the_balance_or_the_time() {
+    let harness = Harness::new();
+    let currency = Currency::parse("EUR").unwrap();
+    let set_limit = |limit| {
+        Command::AccountSet(AccountSet {
+            registrar: "alpha".into(),
+            currency,
+            limit: Some(limit),
+            warn: None,
+        })
+    };
+    let basis = || {
+        let view = harness.view();
+        let preview =
+            preview_command(&view, &Actor::operator("test"), &set_limit(500), harness.now()).unwrap();
+        Comparison::new(&view, &preview).unwrap().basis()
+    };
+    let account = || registry::billing::account(&harness.view(), harness.registrar("alpha").0, currency);
+    let balance = account().unwrap().unwrap().balance;
+    let first = basis();
+
+    harness.advance(60_000);
+    let entry =
+        ManualEntry { registrar: "alpha".into(), money: Money { units: -100, currency }, corrects: None };
+    harness.run_ok(&Actor::operator("test").with_reason("agreed"), Command::ManualEntry(entry));
+    assert_ne!(account().unwrap().unwrap().balance, balance);
+    assert_eq!(basis(), first);
+
+    harness.operate(set_limit(700));
+    assert_ne!(basis(), first);
+}
+
+#[test]
+fn every_compared_field_and_kind_has_a_text() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let files = test_support::files_below(&root.join("../operations/src/comparison"));
+    let source: String = files.iter().map(|path| fs::read_to_string(path).unwrap()).collect();
+    let labels = fs::read_to_string(root.join("src/review/record_cards.rs")).unwrap();
+    let has_text = |prefix: &str, name: &str| {
+        let id = format!("{prefix}-{}", name.to_lowercase().replace([' ', '_'], "-"));
+        CATALOG.default_language().text(&id).is_some()
+    };
+
+    let arguments =
+        source.split("Field::").skip(1).filter_map(|call| Some(call.split_once('(')?.1.trim_start()));
+    let mut missing = Vec::from_iter(arguments.filter_map(|it| it.strip_prefix('"')?.split('"').next()));
+    assert!(missing.contains(&"bank account"));
+    missing.retain(|name| {
+        !has_text("compared", name) && !has_text("field", name) && !labels.contains(&format!("\"{name}\", "))
+    });
+    assert_eq!(missing, [""; 0]);
+
+    for kind in ComparedKind::ALL {
+        assert!(kind.is_evident_from_name() || has_text("record-kind", kind.as_str()), "{kind}");
+    }
+    for meaning in EmptyMeaning::ALL {
+        assert!(meaning == EmptyMeaning::Nothing || has_text("value", meaning.as_str()), "{meaning}");
+    }
+}
