@@ -41,6 +41,7 @@ struct WrittenFile<'f> {
     path: PathBuf,
     role: &'f str,
     address: &'f str,
+    extra_addresses: &'f [String],
     software: NameServerSoftware,
     follows_catalog: bool,
     /// Makes a running server read the file, without an interruption.
@@ -85,6 +86,7 @@ impl ConfigArgs {
                 path,
                 role: file.role.as_str(),
                 address: &file.address,
+                extra_addresses: &file.extra_addresses,
                 software: file.software,
                 follows_catalog: file.follows_catalog,
                 reload,
@@ -116,7 +118,7 @@ impl ConfigArgs {
             );
         }
         for warning in &configs.warnings {
-            let _ = writeln!(text, "warning: {warning}");
+            let _ = writeln!(text, "warning: {}", config::command_hint::complete(warning));
         }
         CommandOutput::new(&Written { files, warnings: &configs.warnings }, text)
     }

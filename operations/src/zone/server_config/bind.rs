@@ -32,9 +32,8 @@ impl fmt::Display for BindConfig<'_> {
             writeln!(f, "    pid-file \"{own}/named.pid\";")?;
         }
 
-        let (used, unused) = if server.at.is_ipv4() { ("", "-v6") } else { ("-v6", "") };
-        writeln!(f, "    listen-on{used} port {} {{ {}; }};", server.at.port(), server.at.ip())?;
-        writeln!(f, "    listen-on{unused} {{ none; }};\n    session-keyfile none;")?;
+        self.write_listeners(f)?;
+        writeln!(f, "    session-keyfile none;")?;
         writeln!(f, "    recursion no;\n    dnssec-validation no;\n    allow-transfer {{ none; }};")?;
         writeln!(f, "    allow-notify {{ key \"{}\"; }};", server.key.name)?;
         if let Some(catalog) = server.catalog.as_ref().filter(|catalog| catalog.is_followed) {
@@ -68,6 +67,21 @@ impl fmt::Display for BindConfig<'_> {
 }
 
 impl BindConfig<'_> {
+    fn write_listeners(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (v4, v6): (Vec<SocketAddr>, Vec<SocketAddr>) =
+            self.0.addresses.iter().copied().partition(SocketAddr::is_ipv4);
+        for (option, addresses) in [("listen-on", v4), ("listen-on-v6", v6)] {
+            // The default is every address.
+            if addresses.is_empty() {
+                writeln!(f, "    {option} {{ none; }};")?;
+            }
+            for at in addresses {
+                writeln!(f, "    {option} port {} {{ {}; }};", at.port(), at.ip())?;
+            }
+        }
+        Ok(())
+    }
+
     /// Opens a zone's block, and says where it comes from and where it goes.
     fn begin_zone(
         &self,

@@ -1,8 +1,12 @@
 //! The way of a zone: from the registry to the signer, to the validator, to the public servers. Without a
 //! validator, the signer answers the public itself and feeds the other servers.
 
-use registry::DomainName;
-use std::{collections::BTreeMap, net::SocketAddr};
+use super::published_addresses::NameServers;
+use registry::{DomainName, zone::Secondary};
+use std::{
+    collections::BTreeMap,
+    net::{IpAddr, SocketAddr},
+};
 use words::words;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,13 +36,21 @@ pub(super) struct TsigKey {
 
 /// A provider.
 pub(super) struct Party {
+    pub name: String,
     pub key: TsigKey,
     /// Empty: all.
     pub zones: Vec<DomainName>,
     pub behind_signer: Vec<SocketAddr>,
+    pub servers: Vec<Secondary>,
 }
 
 impl Party {
+    /// A server's first address, and then its extra ones.
+    pub fn addresses_of(&self, first: SocketAddr) -> Vec<SocketAddr> {
+        let extra = self.servers.iter().filter(|it| it.at == first).flat_map(|it| &it.extra_addresses);
+        [first].into_iter().chain(extra.copied()).collect()
+    }
+
     fn serves(&self, zone: &DomainName) -> bool {
         self.zones.is_empty() || self.zones.contains(zone)
     }
@@ -50,6 +62,7 @@ pub(super) struct Zone {
     /// Servers of its parent, if another registry has that.
     pub parents: Vec<SocketAddr>,
     pub max_ttl_s: u32,
+    pub name_servers: NameServers,
 }
 
 pub(super) struct Chain {
@@ -85,9 +98,13 @@ words! {
 /// What one configuration file says.
 pub(super) struct Server<'c> {
     pub role: ServerRole,
+    pub party: &'c Party,
+    /// Its first address.
     pub at: SocketAddr,
-    /// A second address on which it listens. Only Knot has one.
-    pub alias: Option<SocketAddr>,
+    /// See [`Chain::signer_alias`].
+    alias: Option<SocketAddr>,
+    /// All on which it listens, beginning with the first.
+    pub addresses: Vec<SocketAddr>,
     /// Whether the chain has a validator.
     has_validator: bool,
     /// For its transfers, and for the NOTIFY messages that it accepts.
@@ -116,6 +133,14 @@ pub(super) struct ServedZone<'c> {
     pub parents: Vec<SocketAddr>,
 }
 
+/// Whether two servers are on one machine, by their addresses. A common extra address doesn't show that: it may be anycast.
+pub(super) fn is_same_machine(one: &[SocketAddr], other: &[SocketAddr]) -> bool {
+    let has_first = |all: &[SocketAddr], of: &[SocketAddr]| {
+        of.first().is_some_and(|first| all.iter().any(|at| at.ip() == first.ip()))
+    };
+    has_first(one, other) || has_first(other, one)
+}
+
 impl Chain {
     pub fn is_signed(&self) -> bool {
         !self.own.behind_signer.is_empty()
@@ -124,8 +149,10 @@ impl Chain {
     pub fn servers<'c>(&'c self, base_directory: Option<&'c str>, short_timings: bool) -> Vec<Server<'c>> {
         let server = |role: ServerRole, at: SocketAddr, party: &'c Party, primaries: &[SocketAddr]| Server {
             role,
+            party,
             at,
-            alias: self.signer_alias.filter(|_| role == ServerRole::Signer),
+            alias: self.alias_of(role),
+            addresses: self.listening_addresses(role, at, party),
             has_validator: self.validator.is_some(),
             key: &party.key,
             primaries: primaries.to_vec(),
@@ -155,21 +182,48 @@ impl Chain {
             .collect();
         servers
             .extend(self.standby.map(|at| server(ServerRole::Standby, at, &self.own, &self.primaries[&at])));
-        let signers: Vec<_> = servers.iter().map(|signer| signer.alias.unwrap_or(signer.at)).collect();
+        let signers: Vec<_> = servers.iter().map(Server::public_address).collect();
 
-        servers.extend(self.validator.map(|at| server(ServerRole::Validator, at, &self.own, &signers)));
+        let behind = |role: ServerRole, at: SocketAddr, party: &'c Party, sources: &[SocketAddr]| {
+            let own = party.addresses_of(at);
+            let primaries: Vec<_> =
+                sources.iter().map(|source| self.reachable_address(*source, &own)).collect();
+            server(role, at, party, &primaries)
+        };
+        servers.extend(self.validator.map(|at| behind(ServerRole::Validator, at, &self.own, &signers)));
         let sources = self.validator.map_or(signers, |validator| vec![validator]);
         servers.extend(
-            self.own_public().into_iter().map(|at| server(ServerRole::Public, at, &self.own, &sources)),
+            self.own_public().into_iter().map(|at| behind(ServerRole::Public, at, &self.own, &sources)),
         );
         for guest in &self.guests {
             servers.extend(
-                guest.behind_signer.iter().map(|at| server(ServerRole::Public, *at, guest, &sources)),
+                guest.behind_signer.iter().map(|at| behind(ServerRole::Public, *at, guest, &sources)),
             );
         }
 
         servers.retain(|server| !server.zones.is_empty());
         servers
+    }
+
+    fn alias_of(&self, role: ServerRole) -> Option<SocketAddr> {
+        if role == ServerRole::Signer { self.signer_alias } else { None }
+    }
+
+    fn listening_addresses(&self, role: ServerRole, at: SocketAddr, party: &Party) -> Vec<SocketAddr> {
+        let mut addresses = party.addresses_of(at);
+        for address in self.alias_of(role).into_iter().flat_map(|alias| party.addresses_of(alias)) {
+            if !addresses.contains(&address) {
+                addresses.push(address);
+            }
+        }
+        addresses
+    }
+
+    /// Where a server with the addresses `from` reaches one of the own provider's. An extra address may be anycast, so it
+    /// is used only if the server lacks the IP version of the first.
+    fn reachable_address(&self, source: SocketAddr, from: &[SocketAddr]) -> SocketAddr {
+        let is_reachable = |at: &SocketAddr| from.iter().any(|own| own.is_ipv4() == at.is_ipv4());
+        self.own.addresses_of(source).into_iter().find(is_reachable).unwrap_or(source)
     }
 
     /// The public servers of the signer's provider.
@@ -239,6 +293,19 @@ impl Server<'_> {
     pub fn name(&self) -> String {
         let port = if self.at.port() == 53 { String::new() } else { format!("-{}", self.at.port()) };
         format!("{}-{}{port}", self.role.as_str(), self.at.ip()).replace(':', "_")
+    }
+
+    /// The first address at which others take the zones from it, or send it queries.
+    pub fn public_address(&self) -> SocketAddr {
+        self.alias.unwrap_or(self.at)
+    }
+
+    pub fn has_ip(&self, ip: IpAddr) -> bool {
+        self.addresses.iter().any(|at| at.ip() == ip)
+    }
+
+    pub fn has_family_of(&self, other: SocketAddr) -> bool {
+        self.addresses.iter().any(|at| at.is_ipv4() == other.is_ipv4())
     }
 
     /// Its own directory; `None`: those of the system.

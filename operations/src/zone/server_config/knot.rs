@@ -39,8 +39,8 @@ impl fmt::Display for KnotConfig<'_> {
 
         // Knot also listens on an address that the machine doesn't have yet.
         writeln!(f, "{}\nserver:", server.heading())?;
-        for at in [server.at].into_iter().chain(server.alias) {
-            writeln!(f, "    listen: {}", address(at))?;
+        for at in &server.addresses {
+            writeln!(f, "    listen: {}", address(*at))?;
         }
         writeln!(f, "    rundir: \"{run}\"")?;
         if own.is_none() {

@@ -7,13 +7,14 @@ mod chain;
 mod knot;
 mod nsd;
 mod primaries;
+mod published_addresses;
 
 pub use chain::ServerRole;
 pub use primaries::ChosenPrimaries;
 
 use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, GeneratedPrimaries, Open, Secret, Workflow};
 use base64::{Engine, prelude::BASE64_STANDARD};
-use chain::{Chain, Party, Server, SigningAlgorithm, TsigKey, Zone};
+use chain::{Chain, Party, Server, SigningAlgorithm, TsigKey, Zone, is_same_machine};
 use clap::{Args, ValueEnum};
 use registry::{
     Command, DomainName,
@@ -22,7 +23,10 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, net::SocketAddr};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::SocketAddr,
+};
 use storage::View;
 
 /// The longest TTL with which timings of seconds are safe.
@@ -91,6 +95,9 @@ pub struct ServerConfigFile {
     /// `signer`, `standby`, `validator` or `public`.
     pub role: Open<ServerRole>,
     pub address: String,
+    /// The other addresses on which the server listens.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub extra_addresses: Vec<String>,
     pub software: NameServerSoftware,
     pub text: Secret,
     /// Whether the server finds new zones by itself.
@@ -143,10 +150,9 @@ impl Workflow for GenerateServerConfig {
                 "{name} has more than one --server, and two signers would make different keys; keep one, and name the other with --standby"
             )));
         }
-        if chain
-            .standby
-            .is_some_and(|at| !chain.is_signed() || provider.secondaries.iter().any(|server| server.at == at))
-        {
+        let is_listed =
+            |at| provider.secondaries.iter().any(|it| it.at == at || it.extra_addresses.contains(&at));
+        if chain.standby.is_some_and(|at| !chain.is_signed() || is_listed(at)) {
             return Err(invalid(
                 "a standby needs a provider with a signer, and an address that the provider doesn't list",
             ));
@@ -159,7 +165,9 @@ impl Workflow for GenerateServerConfig {
 
         // The validator is a Knot too, and a machine has one /etc/knot/knot.conf.
         if signer == NameServerSoftware::Knot && self.directory.is_none() {
-            let is_beside_signer = |at: &mut SocketAddr| chain.signers.iter().any(|it| it.ip() == at.ip());
+            let of_signer: Vec<_> = chain.signers.iter().flat_map(|at| chain.own.addresses_of(*at)).collect();
+            let is_beside_signer =
+                |at: &mut SocketAddr| is_same_machine(&of_signer, &chain.own.addresses_of(*at));
             chain.signer_alias = chain.validator.take_if(is_beside_signer);
         }
         if let Some(at) = chain.signer_alias {
@@ -182,24 +190,36 @@ impl Workflow for GenerateServerConfig {
         let servers = chain.servers(self.directory.as_deref(), self.short_timings);
         let files: Vec<_> = servers.iter().map(|server| self.file(server, signer)).collect();
         if self.directory.is_none() {
-            warnings.extend(collisions(&files));
+            warnings.extend(collisions(&servers, &files));
         }
+        // Zones often have the same name servers.
+        let of_zones =
+            chain.zones.iter().flat_map(|zone| published_addresses::warnings(zone, &servers, &providers));
+        warnings.extend(of_zones.collect::<BTreeSet<_>>());
         Ok(ServerConfigs { files, warnings })
     }
 }
 
-/// Warns of two files for the same program on one machine.
-fn collisions(files: &[ServerConfigFile]) -> Vec<String> {
-    let place =
-        |file: &ServerConfigFile| (file.address.parse().ok().map(|at: SocketAddr| at.ip()), file.software);
+/// Warns of two files for the same program on one machine, and of two programs there that need the same socket.
+fn collisions(servers: &[Server<'_>], files: &[ServerConfigFile]) -> Vec<String> {
     let mut warnings = Vec::new();
-    for (index, file) in files.iter().enumerate() {
-        warnings.extend(files[..index].iter().find(|other| place(other) == place(file)).map(|other| {
-            format!(
-                "{} and {} are for the same program on one machine; choose other software with --public",
-                other.name, file.name
-            )
-        }));
+    for (index, (server, file)) in servers.iter().zip(files).enumerate() {
+        for (other, other_file) in servers[..index].iter().zip(files) {
+            if !is_same_machine(&server.addresses, &other.addresses) {
+                continue;
+            }
+
+            let both = format!("{} and {}", other_file.name, file.name);
+            if other_file.software == file.software {
+                warnings.push(format!(
+                    "{both} are for the same program on one machine; choose other software with --public"
+                ));
+            } else if let Some(at) = server.addresses.iter().find(|at| other.addresses.contains(at)) {
+                warnings.push(format!(
+                    "{both} are for one machine, and both listen on {at}; give one of them another port"
+                ));
+            }
+        }
     }
     warnings
 }
@@ -316,7 +336,8 @@ impl GenerateServerConfig {
             let algorithm =
                 wanted.map_or_else(|| present_algorithm(&name, status), |(_, algorithm)| Ok(*algorithm))?;
             let parents = status.map(|status| status.parent_servers.clone()).unwrap_or_default();
-            zones.push(Zone { name, algorithm, parents, max_ttl_s });
+            let name_servers = published_addresses::read(view, &name, &published)?;
+            zones.push(Zone { name, algorithm, parents, max_ttl_s, name_servers });
         }
 
         let is_unknown = |name: &&DomainName| !zones.iter().any(|zone| zone.name == **name);
@@ -362,6 +383,7 @@ impl GenerateServerConfig {
             name: server.name(),
             role: server.role.into(),
             address,
+            extra_addresses: server.addresses.iter().skip(1).map(ToString::to_string).collect(),
             software,
             text: Secret::new(text),
             follows_catalog: server.follows_catalog(),
@@ -396,6 +418,8 @@ fn party(context: &Context, name: &str, provider: &DnsProvider) -> Result<Party,
         })?;
     let (key, algorithm) = provider.key(name);
     Ok(Party {
+        name: name.to_owned(),
+        servers: provider.secondaries.clone(),
         key: TsigKey {
             name: key.to_owned(),
             algorithm: algorithm.as_str(),

@@ -14,13 +14,10 @@ impl fmt::Display for NsdConfig<'_> {
         let key = self.0.key;
         let own = self.0.directory();
 
-        writeln!(
-            f,
-            "{}\nserver:\n    ip-address: {}@{}",
-            server.heading(),
-            server.at.ip(),
-            server.at.port()
-        )?;
+        writeln!(f, "{}\nserver:", server.heading())?;
+        for at in &server.addresses {
+            writeln!(f, "    ip-address: {}@{}", at.ip(), at.port())?;
+        }
         // Otherwise NSD fails for good if the machine gets its address late.
         writeln!(f, "    ip-freebind: yes")?;
         writeln!(f, "    zonesdir: \"{}\"", own.as_deref().unwrap_or("/var/lib/nsd"))?;
