@@ -196,7 +196,7 @@ fn nsd_finds_a_new_zone_in_the_catalog() {
     registry.provider("quay", &chain[..1], &chain[1..]);
     let wait_signed = |server, query| registry.wait_until(query, || dig(server, query).contains("RRSIG"));
     let files = signed::write_configs(&registry, 1, "--nsd-catalog");
-    let [signer, _validator, nsd] = chain.map(|server| {
+    let [signer, validator, nsd] = chain.map(|server| {
         let daemon = signed::start_server(&files[&server]);
         wait_signed(server, "+tcp xx SOA");
         daemon
@@ -205,6 +205,7 @@ fn nsd_finds_a_new_zone_in_the_catalog() {
     signed::create_tld(&registry, "yy", &[]);
     signed::write_configs(&registry, 1, "--nsd-catalog");
     signer.knotc("reload");
+    validator.knotc("reload");
     wait_signed(chain[2], "+tcp yy SOA");
     assert!(dig(chain[2], "+tcp main.catalog.invalid SOA").contains("REFUSED"));
 

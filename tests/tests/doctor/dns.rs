@@ -32,7 +32,7 @@ fn findings_about_a_zone_go_with_their_remedies() {
     registry.provider("quay", &[at(SIGNER)], &[at(VALIDATOR), at(PUBLIC)]);
     expect(&registry, &["failure serials:xx: zone config", "failure dnssec:xx: the signer"]);
     let files = signed::write_configs(&registry, 1, "--no-catalog");
-    assert!(files.values().all(|(_, path)| !fs::read_to_string(path).unwrap().contains("catalog")));
+    assert!(files.values().all(|(_, path)| !fs::read_to_string(path).unwrap().contains("catalog.invalid")));
     // A server or a resolver that starts before its source would wait long for its second try.
     let _servers = [SIGNER, VALIDATOR, PUBLIC].map(|host| {
         let server = signed::start_server(&files[&at(host)]);

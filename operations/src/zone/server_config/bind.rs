@@ -60,7 +60,12 @@ impl fmt::Display for BindConfig<'_> {
 
         if let Some(catalog) = &server.catalog {
             self.begin_zone(f, catalog.name, &catalog.secondaries)?;
-            writeln!(f, "    allow-query {{ key \"{}\"; }};\n}};", server.key.name)?;
+            // A secondary asks for the serial before it transfers a zone.
+            write!(f, "    allow-query {{ key \"{}\";", server.key.name)?;
+            for (key, _) in catalog.secondaries.iter().filter(|(key, _)| key.name != server.key.name) {
+                write!(f, " key \"{}\";", key.name)?;
+            }
+            writeln!(f, " }};\n}};")?;
         }
         server.listed_zones().iter().try_for_each(|zone| self.write_zone(f, zone))
     }

@@ -260,11 +260,10 @@ impl Chain {
 
         match role {
             // Knot deletes the keys of a zone that leaves its catalog, so a signer never follows one.
-            ServerRole::Signer | ServerRole::Standby => {
+            // A validator couldn't while a guest has fewer zones, and a reload can't switch. Before 3.2.8, Knot also
+            // refuses BIND's UDP queries for a catalog that it follows.
+            ServerRole::Signer | ServerRole::Standby | ServerRole::Validator => {
                 Some(Catalog { name, is_followed: false, secondaries })
-            }
-            ServerRole::Validator => {
-                Some(Catalog { name, is_followed: self.guests.iter().all(has_all), secondaries })
             }
             ServerRole::Public => (self.has_public_consumers
                 && (has_all(party) || party.key.name == self.own.key.name))

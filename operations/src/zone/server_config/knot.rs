@@ -47,7 +47,14 @@ impl fmt::Display for KnotConfig<'_> {
             writeln!(f, "\nlog:\n  - target: syslog\n    any: info")?;
         }
 
-        writeln!(f, "\ndatabase:\n    storage: \"{storage}\"\n\nkey:")?;
+        writeln!(f, "\ndatabase:\n    storage: \"{storage}\"")?;
+        // If the server has ever followed the catalog, the default database still lists its zones as members. The next
+        // reload would purge their journals and keys, and the server would start empty from then on.
+        if !server.follows_catalog() {
+            writeln!(f, "    catalog-db: no-catalog")?;
+        }
+
+        writeln!(f, "\nkey:")?;
         for key in server.keys() {
             writeln!(
                 f,
