@@ -33,7 +33,7 @@ impl fmt::Display for BindConfig<'_> {
         }
 
         self.write_listeners(f)?;
-        writeln!(f, "    session-keyfile none;")?;
+        writeln!(f, "    session-keyfile none;\n    minimal-responses yes;")?;
         writeln!(f, "    recursion no;\n    dnssec-validation no;\n    allow-transfer {{ none; }};")?;
         writeln!(f, "    allow-notify {{ key \"{}\"; }};", server.key.name)?;
         if let Some(catalog) = server.catalog.as_ref().filter(|catalog| catalog.is_followed) {

@@ -20,6 +20,8 @@ impl fmt::Display for NsdConfig<'_> {
         }
         // Otherwise NSD fails for good if the machine gets its address late.
         writeln!(f, "    ip-freebind: yes")?;
+        // Like Knot. ICANN's test dns-zz-consistency compares all sections of the servers' responses.
+        writeln!(f, "    minimal-responses: yes")?;
         writeln!(f, "    zonesdir: \"{}\"", own.as_deref().unwrap_or("/var/lib/nsd"))?;
         writeln!(f, "    database: \"\"\n    xfrd-reload-timeout: 0")?;
         // With a saved transfer state, a restarted NSD believes that it has a version that it never wrote to disk. It
