@@ -9,7 +9,11 @@ use std::{
 /// BIND refuses records with a higher TTL than its policy states, so this leaves room for changes.
 const MAX_TTL_S: u32 = 86_400;
 
-pub(super) struct BindConfig<'s>(pub &'s Server<'s>);
+pub(super) struct BindConfig<'s> {
+    pub server: &'s Server<'s>,
+    /// Whether it reads the operator's files. BIND has no optional include: it also fails on a pattern without a match.
+    pub has_includes: bool,
+}
 
 /// One line for each server.
 fn servers(f: &mut Formatter<'_>, all: &[SocketAddr], key: Option<&str>) -> fmt::Result {
@@ -19,8 +23,8 @@ fn servers(f: &mut Formatter<'_>, all: &[SocketAddr], key: Option<&str>) -> fmt:
 
 impl fmt::Display for BindConfig<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let server = self.0;
-        let own = self.0.directory();
+        let server = self.server;
+        let own = self.server.directory();
 
         writeln!(
             f,
@@ -43,8 +47,10 @@ impl fmt::Display for BindConfig<'_> {
         }
         writeln!(
             f,
-            "    notify explicit;\n    notify-delay 0;\n    notify-rate 1000;\n    serial-query-rate 1000;\n}};"
+            "    notify explicit;\n    notify-delay 0;\n    notify-rate 1000;\n    serial-query-rate 1000;"
         )?;
+        self.write_include(f, "    ", "local-options.conf")?;
+        writeln!(f, "}};")?;
 
         if own.is_some() {
             writeln!(f, "\ncontrols {{ }};")?;
@@ -67,14 +73,23 @@ impl fmt::Display for BindConfig<'_> {
             }
             writeln!(f, " }};\n}};")?;
         }
-        server.listed_zones().iter().try_for_each(|zone| self.write_zone(f, zone))
+        server.listed_zones().iter().try_for_each(|zone| self.write_zone(f, zone))?;
+        self.write_include(f, "\n", "local.conf")
     }
 }
 
 impl BindConfig<'_> {
+    fn write_include(&self, f: &mut Formatter<'_>, indent: &str, name: &str) -> fmt::Result {
+        if !self.has_includes {
+            return Ok(());
+        }
+        let own = self.server.directory();
+        writeln!(f, "{indent}include \"{}/{name}\";", own.as_deref().unwrap_or("/etc/bind"))
+    }
+
     fn write_listeners(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let (v4, v6): (Vec<SocketAddr>, Vec<SocketAddr>) =
-            self.0.addresses.iter().copied().partition(SocketAddr::is_ipv4);
+            self.server.addresses.iter().copied().partition(SocketAddr::is_ipv4);
         for (option, addresses) in [("listen-on", v4), ("listen-on-v6", v6)] {
             // The default is every address.
             if addresses.is_empty() {
@@ -94,7 +109,7 @@ impl BindConfig<'_> {
         name: &str,
         secondaries: &[(&TsigKey, Vec<SocketAddr>)],
     ) -> fmt::Result {
-        let server = self.0;
+        let server = self.server;
         writeln!(f, "\nzone \"{name}\" {{\n    type secondary;\n    file \"{name}.db\";\n    primaries {{")?;
         servers(f, &server.primaries, Some(&server.key.name))?;
         writeln!(f, "    }};")?;
@@ -109,7 +124,7 @@ impl BindConfig<'_> {
     }
 
     fn write_zone(&self, f: &mut Formatter<'_>, served: &ServedZone<'_>) -> fmt::Result {
-        let server = self.0;
+        let server = self.server;
         let name = &served.zone.name;
         let algorithm = served.zone.algorithm.name;
 

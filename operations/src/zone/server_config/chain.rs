@@ -336,6 +336,14 @@ impl Server<'_> {
         keys
     }
 
+    /// The end of a file for Knot or NSD. Both accept a pattern that matches nothing, but NSD needs its directory.
+    pub fn optional_include(&self, system_directory: &str) -> String {
+        let directory = self.directory().unwrap_or_else(|| system_directory.to_owned());
+        format!(
+            "\n# Put your own settings into these files. This one gets replaced.\ninclude: \"{directory}/local*.conf\""
+        )
+    }
+
     /// The comment at the top of its file.
     pub fn heading(&self) -> String {
         let purpose = match self.role {

@@ -73,8 +73,9 @@ impl fmt::Display for KnotConfig<'_> {
             server.zones.iter().try_for_each(|zone| self.write_policy(f, zone))?;
         }
 
+        // The template `default` is the operator's: global modules belong there, and it applies to their own zones.
         writeln!(f, "\ntemplate:")?;
-        self.write_template(f, "default", storage)?;
+        self.write_template(f, "registry", storage)?;
         if let Some(catalog) = server.catalog.as_ref().filter(|catalog| catalog.is_followed) {
             self.write_template(f, "member", storage)?;
             write_secondaries(f, &catalog.secondaries)?;
@@ -82,21 +83,22 @@ impl fmt::Display for KnotConfig<'_> {
 
         writeln!(f, "\nzone:")?;
         if let Some(catalog) = &server.catalog {
-            writeln!(f, "  - domain: {}\n    dnssec-signing: off\n    dnssec-validation: off", catalog.name)?;
+            writeln!(f, "  - domain: {}\n    template: registry", catalog.name)?;
+            writeln!(f, "    dnssec-signing: off\n    dnssec-validation: off")?;
             write_secondaries(f, &catalog.secondaries)?;
             if catalog.is_followed {
                 writeln!(f, "    catalog-role: interpret\n    catalog-template: member")?;
             }
         }
         for served in server.listed_zones() {
-            writeln!(f, "  - domain: {}", served.zone.name)?;
+            writeln!(f, "  - domain: {}\n    template: registry", served.zone.name)?;
             write_secondaries(f, &served.secondaries)?;
             if server.signs() {
                 writeln!(f, "    dnssec-policy: \"{}\"", served.zone.name)?;
             }
         }
 
-        Ok(())
+        writeln!(f, "{}", server.optional_include("/etc/knot"))
     }
 }
 

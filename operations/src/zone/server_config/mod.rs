@@ -73,6 +73,10 @@ pub struct GenerateServerConfig {
     #[arg(long, conflicts_with = "nsd_catalog")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub no_catalog: bool,
+    /// Let BIND read your own settings from local-options.conf and local.conf in /etc/bind. Both must exist
+    #[arg(long)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub bind_includes: bool,
     /// Use timings of seconds, to try rollovers on a test registry
     #[arg(long)]
     pub short_timings: bool,
@@ -375,7 +379,9 @@ impl GenerateServerConfig {
         };
         let text = match software {
             NameServerSoftware::Knot => knot::KnotConfig(server).to_string(),
-            NameServerSoftware::Bind => bind::BindConfig(server).to_string(),
+            NameServerSoftware::Bind => {
+                bind::BindConfig { server, has_includes: self.bind_includes }.to_string()
+            }
             NameServerSoftware::Nsd => nsd::NsdConfig(server).to_string(),
         };
         let address = server.at.to_string();

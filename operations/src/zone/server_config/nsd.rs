@@ -56,6 +56,6 @@ impl fmt::Display for NsdConfig<'_> {
             writeln!(f, "\nzone:\n    name: \"{}\"\n    include-pattern: \"registry\"", served.zone.name)?;
         }
 
-        Ok(())
+        writeln!(f, "{}", server.optional_include("/etc/nsd"))
     }
 }
