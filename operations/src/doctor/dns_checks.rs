@@ -17,7 +17,7 @@ pub(super) const RUN_RESOLVER: &str = "Run a validating resolver, name it as `re
 /// For how long a name server may lack the newest version of a zone.
 const BEHIND_MAX_S: u64 = 300;
 const INSTALL_CONFIGS: &str = "Write the servers' files with `namingo-admin zone config --output DIR`, install them, \
-    and check that the servers run.";
+    and check that the servers run. Restart a server that still fails after a reload.";
 
 pub(super) fn check(
     view: &View,

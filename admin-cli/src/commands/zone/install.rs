@@ -2,13 +2,13 @@
 
 use crate::{input, output::result::CliError};
 use durable::PRIVATE_MODE;
-use operations::{NameServerSoftware, ServerConfigFile};
+use operations::{NameServerSoftware, ServerConfigFile, ServerFileChange};
 use std::{
     fs::{File, Permissions},
     io,
     net::{SocketAddr, UdpSocket},
     os::unix::fs::{PermissionsExt, fchown},
-    path::Path,
+    path::{Path, PathBuf},
 };
 
 /// A name server, as Debian installs it.
@@ -26,37 +26,129 @@ pub fn package(software: NameServerSoftware) -> Package {
     }
 }
 
-/// Installs the files whose addresses this machine has, and returns them.
+impl Package {
+    pub fn restart(&self) -> String {
+        format!("systemctl restart {}", self.service)
+    }
+}
+
+/// A file that is put in its place.
+pub struct Installation<'f> {
+    pub file: &'f ServerConfigFile,
+    /// Where the earlier file is kept, if there was one.
+    pub copy: Option<PathBuf>,
+    pub change: ServerFileChange,
+    /// Whether the same text is installed already.
+    is_repeated: bool,
+}
+
+impl<'f> Installation<'f> {
+    /// Reads what `file` would replace at `path`.
+    fn prepare(file: &'f ServerConfigFile, path: &Path) -> Result<Installation<'f>, CliError> {
+        let text = file.text.expose();
+        let present = read_if_present(path)?;
+        let is_repeated = present.as_deref() == Some(text);
+
+        // After a repeated command, the server may still run with the earlier file.
+        let earlier = if is_repeated { read_if_present(&copy_path(path))? } else { present };
+        let change = ServerFileChange::between(earlier.as_deref().unwrap_or_default(), text, file.software);
+        if let Some(missing) = change.required_files.iter().find(|path| !Path::new(path).exists()) {
+            return Err(refused(&format!(
+                "the server can't start without {missing}, so create that file first"
+            )));
+        }
+        Ok(Installation { file, copy: earlier.map(|_| copy_path(path)), change, is_repeated })
+    }
+
+    /// Where the file is, and how to make the server use it.
+    pub fn describe(&self, reload: &str) -> String {
+        let package = package(self.file.software);
+        let Package { path, service, .. } = package;
+        let mut text = format!("{} is installed as {path}, for the service {service}.\n", self.file.name);
+        if let Some(copy) = &self.copy {
+            text += &format!("  The earlier file is kept as {}.\n", copy.display());
+        }
+        if self.is_repeated {
+            text += "  It was installed already. Skip the next step if you have taken it since then.\n";
+        }
+        text + &match self.change.restart_reason {
+            Some(reason) => format!("  Restart it, because {reason}: {}\n", package.restart()),
+            None => format!("  Reload it: {reload}\n"),
+        }
+    }
+
+    pub fn warnings(&self) -> Vec<String> {
+        if self.is_repeated {
+            return Vec::new();
+        }
+
+        let path = package(self.file.software).path;
+        let addresses = self.change.lost_addresses.iter().map(|at| {
+            format!(
+                "{path} no longer listens on {at}; give the server each address that it needs with \
+                 `zone provider update --extra-address`, and install again before you restart it"
+            )
+        });
+        let remedy = match self.file.software {
+            NameServerSoftware::Bind => "local.conf or local-options.conf, and add --bind-includes",
+            NameServerSoftware::Knot | NameServerSoftware::Nsd => "local.conf",
+        };
+        let includes = self.change.lost_includes.iter().map(|lost| {
+            format!("{path} no longer includes {lost}; keep your settings beside it, in {remedy}")
+        });
+        addresses.chain(includes).collect()
+    }
+}
+
+fn copy_path(path: &Path) -> PathBuf {
+    path.with_extension("conf.old")
+}
+
+fn read_if_present(path: &Path) -> Result<Option<String>, CliError> {
+    if !path.exists() {
+        return Ok(None);
+    }
+    Ok(Some(String::from_utf8_lossy(&input::read_bytes(path, input::FILE_MAX)?).into_owned()))
+}
+
+fn refused(reason: &str) -> CliError {
+    CliError::Failed(format!("{reason}; nothing was installed"))
+}
+
+/// Installs the files whose first addresses this machine has. An extra address may be anycast, and so identifies none.
 ///
 /// # Errors
-/// There is no such file, two have the same place, a program is not installed, or a file can't be written.
-pub fn install_own(files: &[ServerConfigFile]) -> Result<Vec<&ServerConfigFile>, CliError> {
+/// There is no such file, two have the same place, a program or an included file is missing, or a file can't be written.
+pub fn install_own(files: &[ServerConfigFile]) -> Result<Vec<Installation<'_>>, CliError> {
     let is_own = |file: &&ServerConfigFile| {
         file.address.parse().is_ok_and(|at: SocketAddr| UdpSocket::bind((at.ip(), 0)).is_ok())
     };
     let own: Vec<_> = files.iter().filter(is_own).collect();
-    let refused = |reason: String| CliError::Failed(format!("{reason}; nothing was installed"));
     if own.is_empty() {
-        return Err(refused("no server of the provider has an address of this machine".to_owned()));
+        return Err(refused("no server of the provider has an address of this machine"));
     }
 
     let groups = input::read_text(Path::new("/etc/group"), input::SMALL_FILE_MAX)?;
     let mut planned = Vec::new();
-    for file in &own {
+    for &file in &own {
         let Package { path, service, group } = package(file.software);
         if own.iter().filter(|other| other.software == file.software).count() > 1 {
-            return Err(refused(format!("several servers on this machine would need {path}")));
+            return Err(refused(&format!(
+                "several servers on this machine would need {path}; if they are one server, list it once, with --extra-address"
+            )));
         }
         let group =
-            group_id(&groups, group).ok_or_else(|| refused(format!("{service} is not on this machine")))?;
-        planned.push((path, file.text.expose(), group));
+            group_id(&groups, group).ok_or_else(|| refused(&format!("{service} is not on this machine")))?;
+        planned.push((path, Installation::prepare(file, Path::new(path))?, group));
     }
 
-    for (path, text, group) in planned {
-        replace(Path::new(path), text, group)
+    let mut installed = Vec::new();
+    for (path, installation, group) in planned {
+        replace(Path::new(path), installation.file.text.expose(), group)
             .map_err(|error| CliError::Failed(format!("{path}: {error}")))?;
+        installed.push(installation);
     }
-    Ok(own)
+    Ok(installed)
 }
 
 fn group_id(groups: &str, name: &str) -> Option<u32> {
@@ -69,7 +161,7 @@ fn replace(path: &Path, text: &str, group: u32) -> io::Result<()> {
     // Repeating the command must not overwrite the copy of the earlier file.
     if path.exists() && !input::read_text(path, input::FILE_MAX).is_ok_and(|old| old == text) {
         let mut old = File::open(path)?;
-        durable::replace_with(&path.with_extension("conf.old"), "", PRIVATE_MODE, |mut copy| {
+        durable::replace_with(&copy_path(path), "", PRIVATE_MODE, |mut copy| {
             io::copy(&mut old, &mut copy)?;
             copy.set_permissions(old.metadata()?.permissions())
         })?;
@@ -85,6 +177,31 @@ fn replace(path: &Path, text: &str, group: u32) -> io::Result<()> {
 mod tests {
     use super::*;
     use std::{fs, os::unix::fs::MetadataExt};
+
+    #[test]
+    fn an_installation_names_the_copy_the_restart_and_a_lost_address() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("nsd.conf");
+        let text = "# Written by the registry's command `zone config`.\nserver:\n ip-address: 192.0.2.1@53\n";
+        let file = serde_json::json!({
+            "name": "public", "role": "public", "address": "192.0.2.1:53", "software": "nsd", "text": text,
+        });
+        let file: ServerConfigFile = serde_json::from_value(file).unwrap();
+        fs::write(&path, format!("{text} ip-address: 2001:db8::1\n")).unwrap();
+
+        let first = Installation::prepare(&file, &path).unwrap();
+        assert!(first.warnings().concat().contains("no longer listens on [2001:db8::1]:53"));
+        replace(&path, text, fs::metadata(&path).unwrap().gid()).unwrap();
+        let repeated = Installation::prepare(&file, &path).unwrap();
+        assert!(repeated.warnings().is_empty());
+
+        for printed in [first, repeated].map(|it| it.describe("nsd-control reconfig")) {
+            assert!(
+                printed.contains("nsd.conf.old") && printed.contains("systemctl restart nsd"),
+                "{printed}"
+            );
+        }
+    }
 
     #[test]
     fn an_installed_file_is_private_and_the_earlier_one_stays() {

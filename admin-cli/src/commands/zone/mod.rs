@@ -459,7 +459,7 @@ impl ProviderCommand {
                         format!("{} can take the zones with its key {}", add.name, added.key),
                     );
                 }
-                render_new_provider(&added)
+                render_new_provider(&added, &add.servers)
             }
             ProviderCommand::List(options) => list(client, &options).await,
             ProviderCommand::Show { name } => list(client, &ListOptions::only(name)).await,
@@ -469,17 +469,24 @@ impl ProviderCommand {
                 let servers = provider.updated_servers(client).await?;
                 let change = UpdateProvider { servers, name: provider.name, zones };
                 let receipt = client.call(&change).await?;
-                CommandOutput::receipt(&receipt, &format!("{} has these servers now", change.name))
+                let mut output =
+                    CommandOutput::receipt(&receipt, &format!("{} has these servers now", change.name))?;
+                output.text += "Servers with files of `zone config` need new ones for this change.\n";
+                Ok(output)
             }
-            ProviderCommand::Remove(request) => CommandOutput::receipt(
-                &client.call(&request).await?,
-                &format!("{} gets no zones any more", request.name),
-            ),
+            ProviderCommand::Remove(request) => {
+                let receipt = client.call(&request).await?;
+                let mut output =
+                    CommandOutput::receipt(&receipt, &format!("{} gets no zones any more", request.name))?;
+                output.text +=
+                    "A signer or validator accepts its key until you install new files of `zone config`.\n";
+                Ok(output)
+            }
         }
     }
 }
 
-fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError> {
+fn render_new_provider(added: &ProviderAdded, servers: &[ProviderServer]) -> Result<CommandOutput, CliError> {
     let text = KeyValues::default()
         .with("key", &added.key)
         .with("algorithm", &added.algorithm)
@@ -488,11 +495,14 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
         .text();
     // a key that the registry makes has the provider's name
     let name = &added.key;
+    // Servers behind another provider's signer get their files with that provider's.
+    let is_guest = !servers.is_empty() && servers.iter().all(|server| server.behind_signer);
+    let option = if is_guest { String::new() } else { format!(" --provider {name}") };
     let head = format!("{name} can take the zones with this key:");
     Ok(CommandOutput::new(
         added,
         format!(
-            "{head}\n{text}`namingo-admin zone config --provider {name} --output DIR` writes the configuration for its servers."
+            "{head}\n{text}`namingo-admin zone config --output DIR{option}` writes the configuration for its servers."
         ),
     )?.with_warnings(&added.warnings))
 }

@@ -57,7 +57,21 @@ pub fn advice(zone: &ZoneView) -> String {
         }
         text.extend(signer_step(zone, serial));
     }
-    if zone.secondaries.iter().any(|server| server.serial.is_none() && server.error.is_some()) {
+    for server in zone.secondaries.iter().filter(|server| server.error.is_some()) {
+        let Some(first) = &server.extra_address_of else { continue };
+        if zone.secondaries.iter().any(|other| other.address == *first && other.error.is_none()) {
+            text += &format!(
+                "\n{first} serves {shown}, but fails at its extra address {}.\n  \
+                 If that address is new, install the server's file again, and restart the server. Otherwise check the firewall.\n",
+                server.address
+            );
+        }
+    }
+    if zone
+        .secondaries
+        .iter()
+        .any(|it| it.serial.is_none() && it.error.is_some() && it.extra_address_of.is_none())
+    {
         text += &format!(
             "\nSome servers have not served {shown} yet. If the zone is new to them, write their files again, install them and reload:\n  \
              namingo-admin zone config --output dns\n"

@@ -21,6 +21,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
+/// For the files of other machines, which can't be compared with the installed ones.
+const RESTART_RULE: &str =
+    "Then reload each server, which interrupts nothing. Restart it instead, one server at a time, if:
+  - this is its first file, or its last one is from version 0.7.0 or older;
+  - its addresses have changed;
+  - its entry under NEW ZONES has changed.
+";
+
 #[derive(Debug, Args)]
 pub struct ConfigArgs {
     /// The directory for the files. Files of the same name are replaced
@@ -46,9 +54,18 @@ struct WrittenFile<'f> {
     follows_catalog: bool,
     /// Makes a running server read the file, without an interruption.
     reload: String,
+    /// For the changes that a reload doesn't apply. With `--local`, there is no service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    restart: Option<String>,
     /// Where `--install` has put it.
     #[serde(skip_serializing_if = "Option::is_none")]
     installed: Option<&'static str>,
+    /// Where `--install` keeps the earlier file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    copy: Option<&'f Path>,
+    /// Only `--install` can tell.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    needs_restart: Option<bool>,
 }
 
 #[derive(Serialize)]
@@ -71,9 +88,13 @@ impl ConfigArgs {
 
         let mut files = Vec::new();
         let mut rows = Vec::new();
+        let mut steps = String::new();
         for file in &configs.files {
             let path = self.write(file).map_err(failed)?;
             let reload = self.reload(file, &path);
+            let installation = installed.iter().find(|it| it.file == file);
+            steps.extend(installation.map(|it| it.describe(&reload)));
+
             let new_zones = if file.follows_catalog { "from the catalog" } else { "from this file" };
             rows.push([
                 path.display().to_string(),
@@ -90,7 +111,10 @@ impl ConfigArgs {
                 software: file.software,
                 follows_catalog: file.follows_catalog,
                 reload,
-                installed: installed.contains(&file).then(|| install::package(file.software).path),
+                restart: if self.local { None } else { Some(install::package(file.software).restart()) },
+                installed: installation.map(|it| install::package(it.file.software).path),
+                copy: installation.and_then(|it| it.copy.as_deref()),
+                needs_restart: installation.map(|it| it.change.restart_reason.is_some()),
             });
         }
 
@@ -104,23 +128,26 @@ impl ConfigArgs {
             ],
             &rows,
         );
-        for file in &installed {
-            let install::Package { path, service, .. } = install::package(file.software);
-            let _ = write!(text, "\n{} is installed as {path}, for the service {service}.", file.name);
+        text.push('\n');
+        text.push_str(&steps);
+        if installed.len() < files.len() {
+            let which = if installed.is_empty() { "them" } else { "the others" };
+            let _ = writeln!(text, "Install {which} in this order, with mode 640 and the server's group.");
+            text.push_str(RESTART_RULE);
         }
-        let which = if installed.is_empty() { "them" } else { "the others" };
-        let _ = write!(text, "\nInstall {which} in this order, with mode 640 and the server's group.");
-        text.push_str("\nRestart a server for its first file; after that, a reload interrupts nothing.");
-        text.push_str("\nThe files contain TSIG secrets. `namingo-admin zone status` shows the next step once the servers run.\n");
+        text.push_str("The files contain TSIG secrets. `namingo-admin zone status` shows the next step once the servers run.\n");
         if configs.files.iter().any(|file| file.role == ServerRole::Signer) {
             text.push_str(
                 "For a new zone, it shows the DS record, and from when the parent may publish it.\n",
             );
         }
-        for warning in &configs.warnings {
+
+        let mut warnings = configs.warnings.clone();
+        warnings.extend(installed.iter().flat_map(install::Installation::warnings));
+        for warning in &warnings {
             let _ = writeln!(text, "warning: {}", config::command_hint::complete(warning));
         }
-        CommandOutput::new(&Written { files, warnings: &configs.warnings }, text)
+        CommandOutput::new(&Written { files, warnings: &warnings }, text)
     }
 
     fn write(&self, file: &ServerConfigFile) -> io::Result<PathBuf> {

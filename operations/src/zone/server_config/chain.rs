@@ -9,6 +9,9 @@ use std::{
 };
 use words::words;
 
+/// Marks a generated file, also one of an earlier release.
+pub(super) const WRITTEN_BY: &str = "Written by the registry's command `zone config`.";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SigningAlgorithm {
     pub number: u8,
@@ -361,8 +364,6 @@ impl Server<'_> {
             }
             ServerRole::Public => "A public name server.",
         };
-        format!(
-            "# {purpose}\n# Written by the registry's command `zone config`. This file contains TSIG secrets.\n"
-        )
+        format!("# {purpose}\n# {WRITTEN_BY} This file contains TSIG secrets.\n")
     }
 }

@@ -4,12 +4,14 @@
 
 mod bind;
 mod chain;
+mod file_change;
 mod knot;
 mod nsd;
 mod primaries;
 mod published_addresses;
 
 pub use chain::ServerRole;
+pub use file_change::ServerFileChange;
 pub use primaries::ChosenPrimaries;
 
 use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, GeneratedPrimaries, Open, Secret, Workflow};
