@@ -54,7 +54,7 @@ pub struct InitArgs {
     /// The host name or address of an edge's machine
     #[arg(long, value_name = "HOST", value_delimiter = ',')]
     edge: Vec<Host>,
-    /// A name server of the TLD; one inside it needs its addresses [default: ns1.DOMAIN and so on, on the voters]
+    /// A name server of the TLD; one inside it needs its addresses, as in NAME=IPV4=IPV6 [default: ns1.DOMAIN and so on, on the voters]
     #[arg(long, value_name = "NAME[=IP]", value_delimiter = ',', value_parser = name_server)]
     name_server: Vec<NameServer>,
     /// The end of the objects' ids, which never changes: 1 to 8 letters or digits [default: from the TLD]
@@ -234,6 +234,37 @@ impl Setup {
         Err(CliError::Usage(problem))
     }
 
+    /// Says what is reachable over only one IP version.
+    fn address_family_notes(&self) -> String {
+        let options = &self.options;
+        let is_gtld = options.gtld || options.example == Some(operations::PolicyExample::Gtld);
+
+        let mut text = String::new();
+        for (family, is_ipv4) in [("IPv4", true), ("IPv6", false)] {
+            // A name server without addresses here may have any.
+            let has_family = |server: &&NameServer| {
+                server.addresses.is_empty() || server.addresses.iter().any(|ip| ip.is_ipv4() == is_ipv4)
+            };
+            if options.name_server.iter().filter(has_family).count() < 2 {
+                text += &format!(
+                    "A zone needs two name servers with {family} (RFC 10001). Add their addresses to dns.servers in the \
+                     policy or to their own zone, and give them to `zone provider add` with --extra-address.\n"
+                );
+            }
+
+            // A node with a host name listens on all addresses.
+            let lacks_family = |host: &Host| matches!(host, Host::Ip(ip) if ip.is_ipv4() != is_ipv4);
+            if is_gtld && self.machines().all(|(_, host)| lacks_family(host)) {
+                text += &format!(
+                    "A gTLD needs RDAP over {family} too. Let it listen on [::] in cluster.toml, and give rdap.{} an \
+                     {family} address.\n",
+                    self.domain
+                );
+            }
+        }
+        text
+    }
+
     fn next_steps(&self) -> String {
         let Setup { domain, options, .. } = self;
         let mut text = "Give these names their addresses in the DNS:\n".to_owned();
@@ -268,6 +299,7 @@ impl Setup {
             ),
         ];
         text.extend(notes.iter().filter(|(applies, _)| *applies).map(|(_, note)| format!("{note}\n")));
+        text += &self.address_family_notes();
 
         text += &if options.start {
             format!(
