@@ -341,6 +341,16 @@ impl GenerateServerConfig {
             // The present algorithm is the default, so that new files don't start an algorithm rollover.
             let algorithm =
                 wanted.map_or_else(|| present_algorithm(&name, status), |(_, algorithm)| Ok(*algorithm))?;
+            let starts_rollover = status.is_some_and(|status| {
+                !status.keys.is_empty() && status.keys.iter().all(|key| key.ds.algorithm != algorithm.number)
+            });
+            if starts_rollover {
+                warnings.push(format!(
+                    "the signer's file starts an algorithm rollover of {name}, in which Knot before 3.2.9 crashes on a \
+                     large zone; first check `knotd --version` on every Knot, not only the signer"
+                ));
+            }
+
             let parents = status.map(|status| status.parent_servers.clone()).unwrap_or_default();
             let name_servers = published_addresses::read(view, &name, &published)?;
             zones.push(Zone { name, algorithm, parents, max_ttl_s, name_servers });
