@@ -4,6 +4,10 @@ use crate::{
     run_cli::{run_ok, run_on, transcript},
     support::Node,
 };
+use operations::{
+    NameServerSoftware::{Bind, Knot, Nsd},
+    ServerFileChange,
+};
 use registry::{Actor, Command, SvTridGenerator, zone::ZoneFollower};
 use std::fs;
 
@@ -156,4 +160,148 @@ async fn one_machine_gets_one_file_for_knot() {
     }
     let nsd = read("public-192.0.2.54.conf");
     assert!(nsd.contains("request-xfr: 192.0.2.1@53 pier") && nsd.contains("ip-freebind: yes"), "{nsd}");
+}
+
+async fn run_line(node: &Node, line: &str) -> String {
+    run_ok(node, &Vec::from_iter(line.split(' '))).await
+}
+
+/// A node whose zone has one name server, with both IP versions.
+async fn dual_stack_node() -> Node {
+    let node = Node::start().await;
+    run_line(&node, "tld create example --minimum-data").await;
+    serve(&node, "\"ns1.nic.example 192.0.2.21 2001:db8::21\"").await;
+    publish(&node, &SvTridGenerator::new(2, 1));
+    node
+}
+
+const CONFIG: &str = "zone config --provider quay --primary 192.0.2.1:7053";
+
+async fn generated_file(node: &Node, options: &str, name: &str) -> String {
+    run_line(node, &format!("{CONFIG} {options}")).await;
+    fs::read_to_string(node.data_dir().join(format!("dns/{name}.conf"))).unwrap()
+}
+
+#[tokio::test]
+async fn extra_addresses_stay_until_an_update_names_them() {
+    let node = Node::start().await;
+    let add =
+        "zone provider add quay --server 192.0.2.1:5300 --extra-address 192.0.2.1=2001:db8::1,192.0.2.9:53";
+    run_line(&node, add).await;
+    run_line(&node, "zone provider update quay --server 192.0.2.2:53 --server 192.0.2.1:5300").await;
+    run_line(&node, "zone provider update quay --extra-address 192.0.2.2:53=192.0.2.9").await;
+    let listed = run_line(&node, "zone provider list").await;
+    assert!(
+        listed.contains("192.0.2.1:5300 of quay also answers at: 192.0.2.9:53, [2001:db8::1]:5300\n"),
+        "{listed}"
+    );
+    assert!(listed.contains("192.0.2.2:53 of quay also answers at: 192.0.2.9:53\n"), "{listed}");
+
+    let too_many = format!("192.0.2.2=::1{}", ",::1".repeat(8));
+    for (option, error) in [
+        ("2001:db8::2", "name the server too"),
+        ("192.0.2.3=2001:db8::3", "quay has no server 192.0.2.3"),
+        ("192.0.2.2=", "is not an address"),
+        ("192.0.2.2=::", "can't send queries"),
+        ("192.0.2.2=fe80::1", "can't send queries"),
+        ("192.0.2.2=192.0.2.1:5300", "both a server and an extra address"),
+        (too_many.as_str(), "at most 8"),
+    ] {
+        let output = run_on(&node, &["zone", "provider", "update", "quay", "--extra-address", option]).await;
+        assert!(output.status != 0 && output.err.contains(error), "{option}: {}", output.err);
+    }
+    assert_eq!(run_line(&node, "zone provider list").await, listed);
+
+    run_line(&node, "zone provider update quay --extra-address 192.0.2.1=none").await;
+    assert_eq!(run_line(&node, "zone provider list").await.matches("also answers").count(), 1);
+
+    // Without Raft, only a dry run checks the level.
+    let older = Node::at_level(7).await;
+    run_line(&older, "zone provider add quay").await;
+    let update = "zone provider update quay --dry-run --server 192.0.2.1:53";
+    run_line(&older, update).await;
+    let with_extra = format!("{update} --extra-address 192.0.2.1=2001:db8::1");
+    let output = run_on(&older, &Vec::from_iter(with_extra.split(' '))).await;
+    assert!(output.status == 1 && output.err.contains("level 8"), "{}", output.err);
+}
+
+#[tokio::test]
+async fn a_published_address_that_a_file_lacks_gets_a_warning_and_a_command() {
+    let node = dual_stack_node().await;
+    run_line(&node, "zone provider add quay --server 192.0.2.21:53 --server [2001:db8::21]:53").await;
+    let out = run_line(&node, CONFIG).await;
+    assert!(out.contains("ns1.nic.example has the two files"), "{out}");
+
+    run_line(&node, "zone provider update quay --server 192.0.2.21:53 --extra-address 192.0.2.21=192.0.2.9")
+        .await;
+    let out = run_line(&node, CONFIG).await;
+    assert!(out.contains("no file listens on 2001:db8::21 of ns1.nic.example"), "{out}");
+    let command = out[out.find("zone provider update").unwrap()..].split('`').next().unwrap();
+    run_line(&node, &command.replace('\'', "")).await;
+
+    let out = run_line(&node, CONFIG).await;
+    assert!(!out.contains("ns1.nic.example") && out.contains("Restart it instead"), "{out}");
+    let nsd = generated_file(&node, "--public nsd", "public-192.0.2.21").await;
+    assert_eq!(nsd.matches("ip-address:").count(), 3, "{nsd}");
+}
+
+#[tokio::test]
+async fn another_provider_with_only_ipv6_reaches_a_bind_signer_and_its_catalog() {
+    let node = dual_stack_node().await;
+    let servers = "--server 192.0.2.21:53 --secondary 192.0.2.22:53 --extra-address 192.0.2.21=2001:db8::21";
+    run_line(&node, &format!("zone provider add quay {servers}")).await;
+    run_line(&node, "zone provider add pier --secondary [2001:db8::54]:53").await;
+
+    for (name, line) in [
+        ("signer-192.0.2.21", "allow-query { key \"quay\"; key \"pier\"; };"),
+        ("public-192.0.2.22", "request-xfr: 192.0.2.21@53 quay"),
+        ("public-2001_db8__54", "request-xfr: 2001:db8::21@53 pier"),
+    ] {
+        let text = generated_file(&node, "--signer bind", name).await;
+        assert!(text.contains(line), "{line}\n{text}");
+    }
+}
+
+#[tokio::test]
+async fn a_changed_file_tells_whether_it_needs_a_restart_and_what_it_drops() {
+    let node = dual_stack_node().await;
+    run_line(&node, "zone provider add quay --server 192.0.2.21:53").await;
+
+    for (software, name, by_hand) in [
+        (Knot, "knot", "listen: [ 192.0.2.21, 2001:db8::21@53 ] # listen: ::1"),
+        (Nsd, "nsd", "\tip-address: \"2001:DB8:0::21\"\r\n#interface: ::1"),
+        (Bind, "bind", "listen-on-v6 port 53 {\n 2001:db8::21; // ::1;\n};"),
+    ] {
+        let file = generated_file(&node, &format!("--public {name}"), "public-192.0.2.21").await;
+        let from = |old: &str| ServerFileChange::between(old, &file, software);
+        let edited = from(&format!("{file}{by_hand}"));
+        assert_eq!(format!("{:?}", edited.lost_addresses), "[[2001:db8::21]:53]", "{name}");
+        assert!(edited.restart_reason.is_some() && from("").restart_reason.is_some(), "{name}");
+        assert!(edited.required_files.is_empty(), "{name}");
+
+        for (option, restarts, lost_includes) in [
+            ("--primary 192.0.2.2:7053", false, 0),
+            ("--no-catalog", software == Knot, 0),
+            ("--bind-includes", false, if software == Bind { 2 } else { 0 }),
+        ] {
+            let old = generated_file(&node, &format!("--public {name} {option}"), "public-192.0.2.21").await;
+            let change = from(&old);
+            assert_eq!(change.restart_reason.is_some(), restarts, "{name} {option}");
+            assert_eq!(change.lost_includes.len(), lost_includes, "{name} {option}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn init_names_the_missing_ip_version() {
+    let both = "--name-server a.nic.example=192.0.2.1=2001:db8::1,b.nic.example=192.0.2.2=2001:db8::2";
+    for (options, of_zone, of_rdap) in [("--gtld", true, true), (both, false, false)] {
+        let dir = tempfile::tempdir().unwrap();
+        let line = format!("init --tld example --service-domain nic.example --voter 192.0.2.1 {options}");
+        let output = crate::run_cli::run(dir.path(), "", &Vec::from_iter(line.split(' '))).await;
+        assert_eq!(output.status, 0, "{}", output.err);
+        assert_eq!(output.out.contains("two name servers with IPv6"), of_zone, "{}", output.out);
+        assert_eq!(output.out.contains("RDAP over IPv6"), of_rdap, "{}", output.out);
+        assert!(!output.out.contains("IPv4"), "{}", output.out);
+    }
 }

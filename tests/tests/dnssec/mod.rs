@@ -5,5 +5,6 @@ pub mod ds_automation;
 mod ds_lifecycle;
 mod generated_configs;
 mod rollovers;
+mod running_servers;
 pub mod servers;
 pub mod signed_registry;
