@@ -100,6 +100,16 @@ impl From<ApiError> for PageError {
 }
 
 impl PageError {
+    /// A sentence for the node's log.
+    pub(crate) fn cause(&self) -> String {
+        match self {
+            PageError::Invalid(message) | PageError::Internal(message) => message.clone(),
+            PageError::Refused(refusal) => refusal.to_string(),
+            PageError::Unavailable(error) => error.to_string(),
+            other => format!("a page ended with the HTTP status {}", other.status()),
+        }
+    }
+
     pub fn status(&self) -> u16 {
         match self {
             PageError::StepUpRequired(_) => 200,

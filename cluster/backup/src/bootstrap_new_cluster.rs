@@ -286,7 +286,7 @@ impl BootstrapCommands<'_> {
         let name = command.name();
         match self.run(self.by.clone(), command)? {
             Outcome::Done(reply) => Ok(reply),
-            other => Err(BackupError::state(format!("{name} came to {other:?}"))),
+            other => Err(BackupError::state(format!("{name} failed: {other}"))),
         }
     }
 

@@ -35,8 +35,6 @@ pub enum JobError {
     Bootstrap,
     #[error("the repository is not bootstrapped yet")]
     NoRepository,
-    #[error("an account could not be closed for {month}: {result:?}")]
-    MonthEnd { month: String, result: Box<Result<Outcome, Unavailable>> },
     #[error("{0} records can't be decrypted; the log names them")]
     Undecryptable(usize),
     #[error(
@@ -49,6 +47,11 @@ pub enum JobError {
 }
 
 impl JobError {
+    /// The error of a command that didn't succeed.
+    pub fn of_command(result: Result<Outcome, Unavailable>) -> JobError {
+        result.map_or_else(JobError::from, JobError::from)
+    }
+
     pub fn context(self, context: impl fmt::Display) -> JobError {
         JobError::Context { context: context.to_string(), inner: Box::new(self) }
     }

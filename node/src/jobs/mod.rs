@@ -250,7 +250,8 @@ impl Jobs {
         match outcome {
             Ok(Outcome::Done(_) | Outcome::Refused(Refusal::RepositoryExists)) => true,
             other => {
-                tracing::warn!(?other, "the repository could not be bootstrapped yet");
+                let error = JobError::of_command(other);
+                tracing::warn!(%error, "the repository could not be bootstrapped yet");
                 false
             }
         }
@@ -300,7 +301,8 @@ impl Jobs {
         match outcome {
             Ok(Outcome::Done(_) | Outcome::Refused(_)) => true,
             other => {
-                tracing::warn!(?other, "the first administrator could not be added yet");
+                let error = JobError::of_command(other);
+                tracing::warn!(%error, "the first administrator could not be added yet");
                 false
             }
         }

@@ -43,7 +43,8 @@ impl Jobs {
                     if matches!(outcome, Ok(Outcome::Done(_))) {
                         continue;
                     }
-                    tracing::info!(?outcome, "the migrated contacts could not be sealed again yet");
+                    let error = super::JobError::of_command(outcome);
+                    tracing::info!(%error, "the migrated contacts could not be sealed again yet");
                 }
                 Err(RuleError::Storage(error)) => return Err(error.into()),
                 Ok(Some(None)) | Err(_) => {}

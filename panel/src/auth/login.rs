@@ -200,7 +200,7 @@ async fn check_password<T: Send + 'static>(
         let services = &ctx.panel.services;
         let keys = services.keys.for_repository(&services.repository);
         let user = auth::verify_password(&ctx.view, keys, &name, &password, services.backend.now());
-        let user = user.map_err(|error| PageError::Internal(format!("{error:?}")))?;
+        let user = user.map_err(PageError::internal)?;
         let reason = if user.is_some() { "wrong_second_factor" } else { "wrong_password" };
         let verified = user.map_or(Ok(None), |user| more(&ctx, user));
         if matches!(verified, Ok(None)) {

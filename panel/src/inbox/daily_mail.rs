@@ -29,7 +29,7 @@ pub enum DailyMailError {
     Storage(#[from] StorageError),
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
-    #[error("the tasks of {user} could not be mailed: {error:?}")]
+    #[error("the tasks of {user} could not be mailed: {}", .error.cause())]
     User { user: String, error: Box<PageError> },
 }
 

@@ -156,7 +156,7 @@ async fn lookup_in(
     };
     backend.count(&view, Counter::Whois, RegistrarId::NONE, &[name]);
     response::respond(&view, query, context)
-        .inspect_err(|stop| error!(service = "whois", ?stop, "a query failed because the state is damaged"))
+        .inspect_err(|stop| error!(service = "whois", %stop, "a query failed because the state is damaged"))
         .ok()
 }
 

@@ -130,9 +130,11 @@ pub fn reseal(
 }
 
 /// Why a log-in could not be checked.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum LoginError {
+    #[error("{0}")]
     Seal(SealError),
+    #[error("{0}")]
     Storage(StorageError),
 }
 

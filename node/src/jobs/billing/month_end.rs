@@ -49,8 +49,10 @@ impl Jobs {
         let mut result = Ok(());
         for closing in closings {
             let month = closing.month;
-            let failed =
-                |other| Err(JobError::MonthEnd { month: month.to_string(), result: Box::new(other) });
+            let failed = |other| {
+                Err(JobError::of_command(other)
+                    .context(format!("an account could not be closed for {month}")))
+            };
             match self.submit(Command::MonthClose(Box::new(closing)), Actor::System).await {
                 Ok(Outcome::Done(_)) => progress.report(),
                 // A defect of one account must not hold up the invoices of the others.

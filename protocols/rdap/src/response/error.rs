@@ -110,7 +110,7 @@ impl From<Unavailable> for RdapError {
 
 impl From<RuleError> for RdapError {
     fn from(stop: RuleError) -> RdapError {
-        error!(service = "rdap", ?stop, "a query failed because the state is damaged");
+        error!(service = "rdap", %stop, "a query failed because the state is damaged");
         RdapError::Internal
     }
 }
