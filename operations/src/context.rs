@@ -2,7 +2,9 @@
 
 use crate::{
     ApiError, ApiErrorKind, BoxFuture, Prepared, RequestLog, Services, SubmittedCommand,
-    api_error::superseded, approval_request, can_await_approval, dry_run::DryRunLog,
+    api_error::superseded,
+    approval_request, can_await_approval,
+    dry_run::{DryRunLog, overrides::ReplyNotices},
     operation::with_valid_reason,
 };
 use registry::{
@@ -228,7 +230,7 @@ impl Context {
             warnings.push(crate::Caveat::LikelyDuplicate(known).to_string());
         }
         warnings.extend(crate::auth::step_after_approval(&view, &command));
-        drop(view);
+        let notices = Box::pin(ReplyNotices::prepare(self, view, actor, &command)).await;
 
         let (svtrid, reply) = match self.execute(actor, command.clone().if_unchanged(version)).await {
             Err(error)
@@ -238,7 +240,12 @@ impl Context {
             }
             result => result?,
         };
-        Ok(SubmittedCommand { command, svtrid, reply, warnings })
+
+        let mut submitted = SubmittedCommand { command, svtrid, reply, charges: Vec::new(), warnings };
+        if let Some(notices) = notices {
+            Box::pin(notices.add_to(self, &mut submitted)).await;
+        }
+        Ok(submitted)
     }
 
     /// Executes a command, or refuses it if it needs approval.

@@ -121,6 +121,8 @@ pub struct SubmittedCommand {
     pub command: Command,
     pub svtrid: SvTrid,
     pub reply: Reply,
+    /// What it has charged or refunded, or will once it is approved.
+    pub charges: Vec<String>,
     pub warnings: Vec<String>,
 }
 
@@ -137,11 +139,17 @@ impl SubmittedCommand {
             "this needs a second user: it waits as approval {number}, until {until}. To approve it, they run \
              `namingo-admin approval approve {number}`"
         );
-        Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message).with_warnings(&self.warnings))
+        let mut warnings = self.warnings;
+        warnings.extend(self.charges.iter().map(|charge| format!("After the approval: {charge}")));
+        Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message).with_warnings(&warnings))
     }
 
     pub(crate) fn receipt(&self) -> Receipt {
-        Receipt { svtrid: self.svtrid.to_string(), warnings: self.warnings.clone() }
+        Receipt {
+            svtrid: self.svtrid.to_string(),
+            charges: self.charges.clone(),
+            warnings: self.warnings.clone(),
+        }
     }
 
     /// The error for a reply that belongs to another kind of command, which is a bug.
@@ -168,7 +176,10 @@ pub(crate) trait MutationReply: Sized {
 pub struct Receipt {
     /// The command's server transaction ID, under which the journal keeps it.
     pub svtrid: String,
-    /// What it leaves out, such as the TLDs inside the one that it names.
+    /// What it has charged or refunded, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub charges: Vec<String>,
+    /// What it overrides or leaves out, such as the TLDs inside the one that it names.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }

@@ -117,7 +117,8 @@ impl UndoCommand {
         match self {
             UndoCommand::Review { undo, items, skip_groups } => {
                 let review = client.call(&ReviewBulkJob { skip_groups, ..undo.review(items) }).await?;
-                CommandOutput::new(&review, render_review(&review, skip_groups.unwrap_or(0)))
+                let text = render_review(&review, skip_groups.unwrap_or(0));
+                Ok(CommandOutput::new(&review, text)?.with_warnings(&review.warnings))
             }
             UndoCommand::Cancel(request) => {
                 let mut output = CommandOutput::receipt(
@@ -129,21 +130,27 @@ impl UndoCommand {
             }
             UndoCommand::Start { undo, reason, wait } => {
                 let request = undo.review(0);
-                let reviewed = match request.reviewed {
-                    Some(reviewed) => reviewed,
-                    None => client.call(&request).await?.reviewed,
+                // Whoever names a review has read its warnings.
+                let (reviewed, warnings) = match request.reviewed {
+                    Some(reviewed) => (reviewed, Vec::new()),
+                    None => {
+                        let review = client.call(&request).await?;
+                        let fees = review.fees.iter().map(|fee| format!("The undo charges {fee}."));
+                        (review.reviewed, fees.chain(review.warnings).collect())
+                    }
                 };
                 let start =
                     StartBulkJob { work: request.work, waive_fees: request.waive_fees, reviewed, reason };
                 let started = client.call(&start).await?;
                 let number = started.number;
                 if wait {
-                    return show(&client, number, true, true, &ListOptions::default()).await;
+                    let output = show(&client, number, true, true, &ListOptions::default()).await?;
+                    return Ok(output.with_warnings(&warnings));
                 }
                 let text = format!(
                     "undo {number} has started; follow it with `namingo-admin undo show {number} --wait`"
                 );
-                CommandOutput::new(&started, text)
+                Ok(CommandOutput::new(&started, text)?.with_warnings(&warnings))
             }
             UndoCommand::List { options } => {
                 let page = async |from: Option<String>, wanted: usize| -> Result<_, CliError> {

@@ -180,19 +180,26 @@ impl UploadArgs {
         }
 
         let mut progress = Progress::default();
+        let mut warnings = Vec::new();
         for (done, allocation) in checked.allocations.iter().enumerate() {
             let request = AllocateApplication { reason: self.reason.clone(), ..allocation.clone() };
-            if let Err(error) = client.call(&request).await {
-                drop(progress);
-                output::note(&format!(
-                    "Stopped at {} after {done} of {total}. Upload the file again to continue.",
-                    request.name
-                ));
-                return Err(error.into());
+            match client.call(&request).await {
+                Ok(receipt) => {
+                    warnings.extend(receipt.warnings.iter().map(|it| format!("{}: {it}", request.name)));
+                }
+                Err(error) => {
+                    drop(progress);
+                    output::note(&format!(
+                        "Stopped at {} after {done} of {total}. Upload the file again to continue.",
+                        request.name
+                    ));
+                    return Err(error.into());
+                }
             }
             progress.show(&format!("Allocated {} of {total}", done + 1));
         }
-        CommandOutput::new(&checked, format!("Allocated: {total}. Already allocated: {earlier}."))
+        let text = format!("Allocated: {total}. Already allocated: {earlier}.");
+        Ok(CommandOutput::new(&checked, text)?.with_warnings(&warnings))
     }
 }
 

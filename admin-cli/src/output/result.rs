@@ -39,7 +39,14 @@ impl CommandOutput {
     /// The output of a write: what was done, and its svTRID.
     pub fn receipt(receipt: &Receipt, what: &str) -> Result<CommandOutput, CliError> {
         Ok(CommandOutput::new(receipt, format!("{what} (svTRID {})", receipt.svtrid))?
+            .with_lines(&receipt.charges)
             .with_warnings(&receipt.warnings))
+    }
+
+    #[must_use]
+    pub fn with_lines(mut self, lines: &[String]) -> CommandOutput {
+        self.text.extend(lines.iter().map(|line| format!("{line}\n")));
+        self
     }
 
     /// Adds a line for each warning to the text.

@@ -103,6 +103,7 @@ impl Query for ShowApproval {
         let (preview, mut comparison) = try_approved(&view, author, command.clone(), at).await?;
         comparison.reveal(context, &view);
 
+        let overridden = crate::dry_run::overrides::staff_warnings(context, &view, &command, &preview)?;
         let dependents = crate::dependents_warnings(&view, &preview.losses)?;
         let CommandDetails { effects, policy, warnings, caveats } =
             CommandDetails::new(context, view, *command, preview.entries).await?;
@@ -114,7 +115,11 @@ impl Query for ShowApproval {
         }
 
         let caveats = Vec::from_iter(caveats.iter().map(ToString::to_string));
-        Ok(ApprovalDetails { policy, thoughts: [dependents, warnings, caveats].concat(), ..reply })
+        Ok(ApprovalDetails {
+            policy,
+            thoughts: [dependents, overridden, warnings, caveats].concat(),
+            ..reply
+        })
     }
 }
 

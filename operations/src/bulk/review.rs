@@ -1,7 +1,7 @@
 //! What a bulk job would do, for its author and its approver.
 
 use super::BulkWorkSpec;
-use crate::{ApiError, Context, Open, Query, context::scan};
+use crate::{ApiError, Caveat, Context, Open, Query, context::scan, dry_run::overrides::override_caveats};
 use registry::{
     Refusal,
     audit::history::ObjectKind,
@@ -68,6 +68,12 @@ pub struct BulkReview {
     pub undelegated: u64,
     #[serde(default)]
     pub undelegated_examples: Vec<String>,
+    /// What staff would override, and which registrars would exceed their credit limits.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// The same for callers in the same process. It is not sent.
+    #[serde(skip)]
+    pub caveats: Vec<Caveat>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -236,6 +242,7 @@ impl BulkReview {
         // The approver must see what is left out, however small it is.
         plan.groups.sort_by_key(|group| !group.is_excluded);
         plan.items.sort_by_key(|item| item.result.left.is_none());
+        let caveats = override_caveats(context, view, plan.overrides, plan.shortfalls)?;
         Ok(BulkReview {
             kind: order.work.kind().into(),
             reviewed: order.reviewed,
@@ -264,6 +271,8 @@ impl BulkReview {
             signed: plan.signed,
             undelegated: plan.undelegated.len() as u64,
             undelegated_examples: plan.undelegated.iter().take(10).map(ToString::to_string).collect(),
+            warnings: caveats.iter().map(ToString::to_string).collect(),
+            caveats,
         })
     }
 

@@ -3,13 +3,18 @@
 use crate::{ApiError, Context, Query, context::scan};
 use clap::Args;
 use registry::{
-    Actor, RuleError,
-    domain::check,
-    view::{self, DasStatus, ViewCache, pasted_name},
+    Actor, RegistrarId, RuleError,
+    auth::overrides,
+    billing::{
+        self, Money,
+        pricing::fee_check::{self, FeeClient, FeeCommand, FeeQuery},
+    },
+    domain::{Period, check},
+    view::{self, ViewCache, pasted_name},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::View;
+use storage::{StorageError, View};
 
 const NAMES_MAX: usize = 1000;
 
@@ -30,8 +35,14 @@ pub struct CheckDomains {
 pub struct DomainAvailability {
     pub name: String,
     pub available: bool,
-    /// Why it is not available, or that only staff can register it.
+    /// Why it is not available, or why only staff can register it.
     pub reason: Option<String>,
+    /// What the shortest registration costs, with an early access fee or a drop fee.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price: Option<String>,
+    /// Whether the price exceeds the funds of the registrar that the request names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_funds: bool,
 }
 
 impl Query for CheckDomains {
@@ -58,15 +69,16 @@ impl Query for CheckDomains {
             let mut all = Vec::new();
             for name in &self.names {
                 let name = pasted_name(name).into_owned();
-                let own = refusal(&by, &name)?;
-                let available = own.is_none();
-                let reason = match own {
-                    Some(refusal) => Some(refusal.to_string()),
-                    None => {
-                        is_reserved(view, &name)?.then(|| "reserved: only staff can register it".to_owned())
-                    }
-                };
-                all.push(DomainAvailability { name, available, reason });
+                all.push(match refusal(&by, &name)? {
+                    Some(refusal) => DomainAvailability {
+                        name,
+                        available: false,
+                        reason: Some(refusal.to_string()),
+                        price: None,
+                        lacks_funds: false,
+                    },
+                    None => offer(view, by.registrar(), name)?,
+                });
             }
             Ok(all)
         })
@@ -74,6 +86,45 @@ impl Query for CheckDomains {
     }
 }
 
-fn is_reserved(view: &View, name: &str) -> Result<bool, ApiError> {
-    Ok(view::das(view, name)? == DasStatus::Reserved)
+/// The answer for a name that is available. Without a buyer, it is for staff.
+fn offer(view: &View, buyer: Option<RegistrarId>, name: String) -> Result<DomainAvailability, ApiError> {
+    let overridden = match buyer {
+        Some(_) => Vec::new(),
+        None => overrides::of_name(view, &name, view::state_time(view))?,
+    };
+    let reason = overridden.iter().map(ToString::to_string).reduce(|all, next| format!("{all}; {next}"));
+
+    let price = create_price(view, buyer, &name, None);
+    Ok(DomainAvailability {
+        name,
+        available: true,
+        reason,
+        price: price.map(|money| money.to_string()),
+        lacks_funds: lacks_funds(view, buyer, price)?,
+    })
+}
+
+/// The sum of a create's fees. `None`: it has no price.
+pub fn create_price(
+    view: &View,
+    buyer: Option<RegistrarId>,
+    name: &str,
+    period: Option<Period>,
+) -> Option<Money> {
+    let client = FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
+    let query = FeeQuery { command: FeeCommand::Create, period, phase: None };
+    let prices = fee_check::check_fees(view, &client, name, &[query]).ok()?;
+    let units = prices.fees.first()?.lines.iter().map(|line| line.units).reduce(|sum, units| sum + units)?;
+    Some(Money { units, currency: prices.currency? })
+}
+
+/// Whether the buyer and the price are known, and the price exceeds the buyer's funds.
+pub fn lacks_funds(
+    view: &View,
+    buyer: Option<RegistrarId>,
+    price: Option<Money>,
+) -> Result<bool, StorageError> {
+    let Some((buyer, price)) = buyer.zip(price) else { return Ok(false) };
+    let account = billing::account(view, buyer, price.currency)?;
+    Ok(account.is_some_and(|account| price.units > account.available().max(0)))
 }

@@ -157,6 +157,12 @@ pub struct DomainCreated {
     /// Set if the create became an application: its ID. The expiry is provisional then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub application: Option<u64>,
+    /// What it has charged or refunded, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub charges: Vec<String>,
+    /// What would have stopped a registrar.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl MutationReply for DomainCreated {
@@ -190,6 +196,8 @@ impl MutationReply for DomainCreated {
             expiry: DateTime(expiry),
             pending_until: until.map(DateTime),
             application,
+            charges: submitted.charges,
+            warnings: submitted.warnings,
             warning: weak_authinfo.map(|needed| {
                 format!("the authInfo is too easy to guess and was not stored; to set one, {needed}")
             }),

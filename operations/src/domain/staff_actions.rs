@@ -282,6 +282,12 @@ pub struct DomainChanged {
     /// The state of a name that is free, while the zone still has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purged: Option<NameStateView>,
+    /// What it has charged or refunded, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub charges: Vec<String>,
+    /// What would have stopped a registrar.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl MutationReply for DomainChanged {
@@ -293,7 +299,8 @@ impl MutationReply for DomainChanged {
             found => Some(found?),
         };
         let purged = if domain.is_none() { NameStateView::of_purged(&view, &name)? } else { None };
-        Ok(DomainChanged { svtrid: submitted.svtrid.to_string(), domain, purged })
+        let SubmittedCommand { svtrid, charges, warnings, .. } = submitted;
+        Ok(DomainChanged { svtrid: svtrid.to_string(), domain, purged, charges, warnings })
     }
 }
 

@@ -1,7 +1,11 @@
-//! What a command leaves undone, although its author may expect it. The panel translates each caveat.
+//! What a command overrides or leaves undone, although its author may not expect that. The panel translates each caveat.
 
 use crate::{ApiError, DomainsAtRisk, KnownPayment, registrar::at_risk, tld::inner};
-use registry::{Command, DomainName, billing::Currency};
+use registry::{
+    Command, DomainName,
+    auth::overrides::Override,
+    billing::{Currency, Money},
+};
 use std::{
     collections::BTreeSet,
     fmt::{self, Display, Formatter},
@@ -39,6 +43,21 @@ pub enum Caveat {
     LikelyDuplicate(KnownPayment),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
+    Override {
+        rule: Override,
+        objects: BTreeSet<String>,
+    },
+    /// A purchase exceeds the registrar's funds.
+    Shortfall {
+        registrar: String,
+        /// `None`: the user may not read accounts.
+        amount: Option<Money>,
+    },
+    /// The price of an application or a transfer, which is charged later.
+    FundsHeld {
+        registrar: String,
+        amount: Money,
+    },
 }
 
 pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiError> {
@@ -86,6 +105,18 @@ impl Display for Caveat {
                 "{registrar} has no account for .{tld}, so its renewals there are refused. Open one with \
                  `namingo-admin billing account {registrar} {currency} --limit AMOUNT`. Domains that move: {domains}."
             ),
+            Caveat::Override { rule, objects } => {
+                let names = list(&Vec::from_iter(objects.iter().map(String::as_str)), false);
+                write!(f, "This overrides a rule for {names} ({rule}).")
+            }
+            Caveat::Shortfall { registrar, amount } => {
+                write!(f, "This leaves {registrar} over its credit limit")?;
+                amount.iter().try_for_each(|amount| write!(f, " by {amount}"))?;
+                f.write_str(". Its own purchases are refused until it pays.")
+            }
+            Caveat::FundsHeld { registrar, amount } => {
+                write!(f, "This reserves {amount} of the funds of {registrar}.")
+            }
             Caveat::StayExpired(names) => write!(
                 f,
                 "These domains have expired, and the move doesn't renew them: {}. Renew or restore them in time.",

@@ -142,7 +142,10 @@ impl CommandDetails {
                 effects.push(Effect::Post { registrar: registrar::handle_of(view, registrar)?, money, kind });
             }
             let description = plan::describe(&context, view, &command)?;
-            let caveats = caveats::find(view, &command)?;
+            let mut caveats = caveats::find(view, &command)?;
+            if let [Effect::BulkJob(review)] = effects.as_slice() {
+                caveats.extend_from_slice(&review.caveats);
+            }
             Ok(CommandDetails {
                 effects,
                 policy: description.changes,

@@ -7,9 +7,11 @@
 
 mod caveats;
 mod effects;
+pub(crate) mod overrides;
 
 pub use caveats::Caveat;
 pub use effects::*;
+pub use overrides::staff_caveats;
 
 use crate::{
     ApiError, ApiErrorKind, Comparison, Context, ObjectChange, OperationKind, Services, can_await_approval,
@@ -198,6 +200,7 @@ impl DryRunLog {
 
 async fn describe(context: &Context, view: View, command: Command, tried: TriedCommand) -> DryRunReport {
     let TriedCommand { preview, mut comparison } = tried;
+    let overridden = overrides::staff_warnings(context, &view, &command, &preview).unwrap_or_default();
     let mut report = DryRunReport::default();
     // Only a request that the journal records may tell which contacts are a person's.
     let is_about_person = matches!(command, Command::SubjectAccess(_) | Command::SubjectErase(_));
@@ -218,6 +221,7 @@ async fn describe(context: &Context, view: View, command: Command, tried: TriedC
     if report.effects.is_empty() && report.objects.iter().all(|object| object.changes.is_empty()) {
         report.effects.push(title.trim_end().to_owned());
     }
+    report.warnings.extend(overridden);
     report.warnings.extend(details.warnings);
     report.warnings.extend(details.caveats.iter().map(ToString::to_string));
     report

@@ -144,6 +144,9 @@ pub struct HostChanged {
     pub svtrid: String,
     /// The host's new state; `None`: it was deleted.
     pub host: Option<HostView>,
+    /// What would have stopped a registrar.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 impl MutationReply for HostChanged {
@@ -155,7 +158,7 @@ impl MutationReply for HostChanged {
             Err(error) if error.kind == ApiErrorKind::Refused => None,
             found => Some(found?),
         };
-        Ok(HostChanged { svtrid: submitted.svtrid.to_string(), host })
+        Ok(HostChanged { svtrid: submitted.svtrid.to_string(), host, warnings: submitted.warnings })
     }
 }
 

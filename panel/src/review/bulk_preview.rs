@@ -192,6 +192,8 @@ fn preview_page(
     }
 
     page.blocks.extend(warnings::alerts(ctx, included.iter().map(|item| &item.effects))?);
+    let named = included.iter().map(|item| (item.name.clone(), &item.effects));
+    page.blocks.extend(super::caveats::of_staff(ctx, named)?);
     page.blocks.extend(warnings::remaining(ctx, batch.commands.iter().map(|(_, command)| command))?);
     page = page.block(included_card(ctx, &included)?);
     if needs_approval && !before.is_empty() {

@@ -1,13 +1,29 @@
-//! Translates what a command leaves undone.
+//! Translates what a command overrides or leaves undone.
 
 use super::warnings::list;
 use crate::{
     components::{Alert, Block, Severity},
+    i18n::group_digits,
+    page_error::PageError,
     pages::{billing::known_payment, domain::unicode, registrar::at_risk},
     request_context::RequestContext,
 };
 use operations::Caveat;
-use registry::DomainName;
+use registry::{DomainName, audit::history::CommandPreview, auth::overrides::Override};
+
+/// What staff override with some commands, each with the name of its object.
+pub(super) fn of_staff<'p>(
+    ctx: &RequestContext,
+    previews: impl IntoIterator<Item = (String, &'p CommandPreview)>,
+) -> Result<Vec<Block>, PageError> {
+    let caveats = operations::staff_caveats(&ctx.operation_context()?, &ctx.view, previews)?;
+    Ok(caveats.iter().flat_map(|caveat| blocks(ctx, caveat)).collect())
+}
+
+/// The rule that would stop a registrar, as a sentence.
+pub fn override_text(ctx: &RequestContext, rule: &Override) -> String {
+    ctx.t_args(&format!("override-{}", rule.kind), &[("detail", rule.detail.as_str().into())])
+}
 
 pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
     let text = match caveat {
@@ -33,6 +49,25 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
                 ("n", (*domains).into()),
             ];
             ctx.t_args("review-no-account", &args)
+        }
+        Caveat::Override { rule, objects } => {
+            let names = Vec::from_iter(objects.iter().map(String::as_str));
+            let args =
+                [("names", list(ctx, &names, names.len()).into()), ("rule", override_text(ctx, rule).into())];
+            ctx.t_args("review-override", &args)
+        }
+        Caveat::Shortfall { registrar, amount: None } => {
+            ctx.t_args("review-over-limit", &[("name", registrar.as_str().into())])
+        }
+        Caveat::Shortfall { registrar, amount: Some(amount) } => {
+            let args =
+                [("name", registrar.as_str().into()), ("amount", group_digits(&amount.to_string()).into())];
+            ctx.t_args("review-over-limit-by", &args)
+        }
+        Caveat::FundsHeld { registrar, amount } => {
+            let args =
+                [("name", registrar.as_str().into()), ("amount", group_digits(&amount.to_string()).into())];
+            return vec![Alert::new(Severity::Info, ctx.t_args("review-funds-held", &args)).into()];
         }
         Caveat::StayExpired(names) => {
             let names = Vec::from_iter(names.iter().map(DomainName::as_str));

@@ -46,6 +46,7 @@ pub async fn blocks(
     let entries = if ctx.is_staff() && refunds.is_none() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
     let mut blocks = super::warnings::alerts(ctx, [preview])?;
+    blocks.extend(super::caveats::of_staff(ctx, [(command.object(), preview)])?);
     blocks.extend(super::warnings::remaining(ctx, [command])?);
     blocks.extend(detail_blocks(ctx, command, &details)?);
     blocks.extend(refunds.map(Block::Card));

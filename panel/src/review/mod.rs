@@ -3,7 +3,7 @@
 //! It may not work out a command's result itself. The dry run uses the rule that will execute it.
 
 pub(crate) mod bulk_preview;
-mod caveats;
+pub mod caveats;
 pub(crate) mod command_title;
 pub(crate) mod confirmation;
 pub(crate) mod done_notice;

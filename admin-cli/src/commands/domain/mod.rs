@@ -255,7 +255,20 @@ async fn check(client: &Client, request: &CheckDomains) -> Result<CommandOutput,
         let answer = if it.available { "yes" } else { "no" };
         [both_forms(&it.name).into_owned(), answer.to_owned(), or_dash(it.reason.as_ref())]
     };
-    CommandOutput::new(&all, columns(["NAME", "AVAILABLE", "REASON"], &Vec::from_iter(all.iter().map(row))))
+    if all.iter().all(|it| it.price.is_none()) {
+        return CommandOutput::new(
+            &all,
+            columns(["NAME", "AVAILABLE", "REASON"], &Vec::from_iter(all.iter().map(row))),
+        );
+    }
+
+    let priced_row = |it: &DomainAvailability| {
+        let [name, answer, reason] = row(it);
+        let funds = if it.lacks_funds { " (not enough funds)" } else { "" };
+        [name, answer, reason, or_dash(it.price.as_ref()) + funds]
+    };
+    let rows = Vec::from_iter(all.iter().map(priced_row));
+    CommandOutput::new(&all, columns(["NAME", "AVAILABLE", "REASON", "PRICE"], &rows))
 }
 
 async fn list_exemptions(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
@@ -286,7 +299,7 @@ impl CreateDomainArgs {
             (None, None) => format!("is registered for {} until {}", request.sponsor, created.expiry),
         };
         let text = format!("{} {state} (svTRID {}){warning}", both_forms(&created.name), created.svtrid);
-        CommandOutput::new(&created, text)
+        Ok(CommandOutput::new(&created, text)?.with_lines(&created.charges).with_warnings(&created.warnings))
     }
 }
 

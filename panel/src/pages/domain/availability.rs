@@ -7,9 +7,11 @@ use crate::{
     page_error::PageError,
     refusal_messages,
     request_context::RequestContext,
+    review::caveats::override_text,
 };
 use registry::{
     Refusal, RegistrarId, RuleError,
+    auth::overrides,
     billing::{Currency, Money, STANDARD, pricing::fee_check as price},
     domain::{Period, PeriodUnit, check},
     launch::PhaseKind,
@@ -56,19 +58,12 @@ pub fn order_summary(
     years: u16,
 ) -> Result<Vec<Stat>, PageError> {
     let duration = ctx.t_args("years", &[("n", i64::from(years).into())]);
-    let client = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
     let period = Some(Period { number: years, unit: PeriodUnit::Year });
-    let asked = [price::FeeQuery { command: price::FeeCommand::Create, period, phase: None }];
 
     let mut all = Vec::new();
     let mut totals = BTreeMap::<Currency, i64>::new();
     for (name, stored) in names {
-        let prices = price::check_fees(&ctx.view, &client, stored, &asked).ok();
-        let money = prices.and_then(|prices| {
-            let units =
-                prices.fees.first()?.lines.iter().map(|line| line.units).reduce(|sum, units| sum + units)?;
-            Some(Money { units, currency: prices.currency? })
-        });
+        let money = operations::create_price(&ctx.view, buyer, stored, period);
         if let Some(money) = money {
             *totals.entry(money.currency).or_default() += money.units;
         }
@@ -146,12 +141,26 @@ fn check_availability(
         && prices.fees.first().is_none_or(|create| create.lines.len() <= 1);
     let class =
         prices.class.filter(|class| class != STANDARD).map(|class| Inline::Tag(Severity::Neutral, class));
-    let status = Line::from(Inline::ok(ctx.t("available")))
+    let mut status = available_status(ctx, name)?
         .and(class)
         .and(launch_fields::tags(ctx, name)?)
         .and(renewal_note)
         .and(no_price);
+    if ctx.is_staff() && operations::lacks_funds(&ctx.view, buyer, first_year)? {
+        status = status.and(Inline::warning(ctx.t("available-lacks-funds")));
+    }
     Ok(Availability { is_available: true, status, first_year, is_standard })
+}
+
+/// Says why, if only staff can register the name.
+fn available_status(ctx: &RequestContext, name: &str) -> Result<Line, PageError> {
+    let overridden =
+        if ctx.is_staff() { overrides::of_name(&ctx.view, name, ctx.state_time())? } else { Vec::new() };
+    if overridden.is_empty() {
+        return Ok(Inline::ok(ctx.t("available")).into());
+    }
+    let reasons = Vec::from_iter(overridden.iter().map(|rule| override_text(ctx, rule))).join(" ");
+    Ok(Line::from(Inline::warning(ctx.t("available-to-staff"))).and(Inline::Muted(reasons)))
 }
 
 fn availability_table(
