@@ -1,6 +1,10 @@
 //! What a command overrides or leaves undone, although its author may not expect that. The panel translates each caveat.
 
-use crate::{ApiError, DomainsAtRisk, KnownPayment, registrar::at_risk, tld::inner};
+use crate::{
+    ApiError, DomainsAtRisk, KnownPayment,
+    registrar::at_risk,
+    tld::{inner, release_warnings},
+};
 use registry::{
     Command, DomainName,
     auth::overrides::Override,
@@ -43,6 +47,8 @@ pub enum Caveat {
     LikelyDuplicate(KnownPayment),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
+    /// Unreserving doesn't begin their drop fee again.
+    MissedDropFee(Vec<DomainName>),
     Override {
         rule: Override,
         objects: BTreeSet<String>,
@@ -69,7 +75,10 @@ pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiErr
         Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
         Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
         Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
-        _ => Ok(Vec::from_iter(inner::left_out(view, command)?)),
+        _ => {
+            let missed = release_warnings::missed_drop_fees(view, command)?;
+            Ok(inner::left_out(view, command)?.into_iter().chain(missed).collect())
+        }
     }
 }
 
@@ -116,6 +125,10 @@ impl Display for Caveat {
             }
             Caveat::FundsHeld { registrar, amount } => {
                 write!(f, "This reserves {amount} of the funds of {registrar}.")
+            }
+            Caveat::MissedDropFee(names) => {
+                let names = list(&Vec::from_iter(names.iter().map(DomainName::as_str)), false);
+                write!(f, "{}: {names}.", release_warnings::MISSED_DROP_FEE)
             }
             Caveat::StayExpired(names) => write!(
                 f,

@@ -9,7 +9,7 @@ pub mod label_list_columns;
 mod nic_delegation;
 mod pause;
 pub(crate) mod policy;
-mod release_warnings;
+pub(crate) mod release_warnings;
 mod repository_settings;
 mod reserved_names;
 pub(crate) mod show;

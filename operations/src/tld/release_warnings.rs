@@ -1,16 +1,20 @@
-//! What the 90 days of claims for released names need, and a TLD lacks.
+//! What released names lack: their drop fee, or what their 90 days of claims need.
 
+use crate::Caveat;
 use registry::{
     Command, DomainName, Feature, Timestamp,
     clearinghouse::{
         TmchList, list_state,
         lordn::{LordnKind, LordnQueue},
     },
-    launch,
-    tld::{self, Policy},
+    domain, launch,
+    tld::{self, NameLocation, Policy},
+    view::state_time,
 };
 use storage::{StorageError, View};
 
+pub(crate) const MISSED_DROP_FEE: &str =
+    "The drop fee counts from the purge, so these names have missed some or all of it";
 const REQUIRED: &str = "ICANN requires 90 days of claims for released names";
 
 /// For a release of names in the TLD `name`. `new` is the policy that comes with it, if any.
@@ -63,4 +67,30 @@ pub(crate) fn for_command(
         Command::LabelBatch(batch) if batch.note.is_none() => for_tld(view, &batch.tld, None, now),
         _ => Ok(Vec::new()),
     }
+}
+
+/// For a command that releases labels without a policy.
+pub(crate) fn missed_drop_fees(view: &View, command: &Command) -> Result<Option<Caveat>, StorageError> {
+    let (tld, labels) = match command {
+        Command::UnreserveLabel(release) => (&release.tld, std::slice::from_ref(&release.label)),
+        Command::LabelBatch(batch) if batch.note.is_none() => (&batch.tld, batch.labels.as_slice()),
+        _ => return Ok(None),
+    };
+    let mut names = Vec::new();
+    for label in labels {
+        names.extend(name_with_missed_drop_fee(view, tld, label)?);
+    }
+    Ok(if names.is_empty() { None } else { Some(Caveat::MissedDropFee(names)) })
+}
+
+/// The label's name, if a step of its drop fee has ended while it was reserved or blocked.
+pub(crate) fn name_with_missed_drop_fee(
+    view: &View,
+    tld: &str,
+    label: &str,
+) -> Result<Option<DomainName>, StorageError> {
+    let Ok(name) = DomainName::parse(&format!("{label}.{tld}")) else { return Ok(None) };
+    let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(None) };
+    let has_missed = domain::has_missed_drop_fee(view, &tld, &name, state_time(view))?;
+    Ok(if has_missed { Some(name) } else { None })
 }

@@ -117,8 +117,16 @@ impl Mutation for ReleaseLabels {
 impl Workflow for ReleaseLabels {
     async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
         let now = context.services().backend.now();
-        let warnings = release_warnings::for_tld(&context.view().await?, &self.name, None, now)?;
-        match write_batch(context, self.into_batch()).await {
+        let batch = self.into_batch();
+        let command = prepare_batch(batch.clone()).command;
+        let warnings = scan(context.view().await?, move |view| {
+            let mut warnings = release_warnings::for_command(view, &command, now)?;
+            warnings.extend(release_warnings::missed_drop_fees(view, &command)?.map(|it| it.to_string()));
+            Ok(warnings)
+        })
+        .await?;
+
+        match write_batch(context, batch).await {
             Ok(mut changed) if changed.done > 0 => {
                 changed.warnings.extend(warnings);
                 Ok(changed)

@@ -94,6 +94,7 @@ review-sponsor-suspended = { $name } ist gesperrt und kann daher keine Domains v
 review-not-admitted = { $name } ist für .{ $tld } nicht zugelassen und kann dort keine Domains registrieren oder übernehmen. Lassen Sie den Registrar in der Richtlinie der TLD zu. Betroffene Domains: { $n }.
 review-no-account = { $name } hat kein Konto für .{ $tld }, daher werden Verlängerungen dort abgelehnt. Eröffnen Sie eines in { $currency }. Betroffene Domains: { $n }.
 review-stay-expired = Diese Domains sind abgelaufen, und der Umzug verlängert sie nicht: { $names }. Verlängern Sie sie rechtzeitig, oder stellen Sie sie wieder her.
+review-missed-drop-fee = Die Freigabegebühr läuft ab der endgültigen Löschung. Für diese Namen ist sie daher ganz oder teilweise verstrichen: { $names }.
 review-override = Dies übergeht eine Regel für { $names }. { $rule }
 review-over-limit = Danach liegt { $name } über dem Kreditlimit. Eigene Käufe werden bis zur Zahlung abgelehnt.
 review-over-limit-by = Danach liegt { $name } um { $amount } über dem Kreditlimit. Eigene Käufe werden bis zur Zahlung abgelehnt.

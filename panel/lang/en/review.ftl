@@ -94,6 +94,7 @@ review-sponsor-suspended = { $name } is suspended, so it can’t renew domains.
 review-not-admitted = { $name } is not admitted to .{ $tld }, so it can’t register or transfer in domains there. Admit it in the TLD’s policy. Domains that move: { $n }.
 review-no-account = { $name } has no account for .{ $tld }, so its renewals there are refused. Open one in { $currency }. Domains that move: { $n }.
 review-stay-expired = These domains have expired, and the move doesn’t renew them: { $names }. Renew or restore them in time.
+review-missed-drop-fee = The drop fee counts from the purge, so these names have missed some or all of it: { $names }.
 review-override = This overrides a rule for { $names }. { $rule }
 review-over-limit = This leaves { $name } over its credit limit. Its own purchases are refused until it pays.
 review-over-limit-by = This leaves { $name } over its credit limit by { $amount }. Its own purchases are refused until it pays.

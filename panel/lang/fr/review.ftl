@@ -94,6 +94,7 @@ review-sponsor-suspended = { $name } est suspendu et ne peut donc pas renouveler
 review-not-admitted = { $name } n’est pas admis dans .{ $tld } et ne peut donc ni y enregistrer de domaines ni en recevoir par transfert. Admettez-le dans la politique du TLD. Domaines déplacés : { $n }.
 review-no-account = { $name } n’a pas de compte pour .{ $tld }, ses renouvellements y sont donc refusés. Ouvrez-en un en { $currency }. Domaines déplacés : { $n }.
 review-stay-expired = Ces domaines ont expiré, et le déplacement ne les renouvelle pas : { $names }. Renouvelez-les ou restaurez-les à temps.
+review-missed-drop-fee = Les frais de libération courent à partir de la purge. Ils sont donc échus en tout ou en partie pour : { $names }.
 review-override = Cette action déroge à une règle pour { $names }. { $rule }
 review-over-limit = { $name } dépassera sa limite de crédit. Ses propres achats seront refusés jusqu’à son paiement.
 review-over-limit-by = { $name } dépassera sa limite de crédit de { $amount }. Ses propres achats seront refusés jusqu’à son paiement.

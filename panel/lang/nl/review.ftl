@@ -94,6 +94,7 @@ review-sponsor-suspended = { $name } is geschorst en kan dus geen domeinen verle
 review-not-admitted = { $name } is niet toegelaten tot .{ $tld } en kan daar geen domeinen registreren of overnemen. Laat de registrar toe in het beleid van de TLD. Te verplaatsen domeinen: { $n }.
 review-no-account = { $name } heeft geen rekening voor .{ $tld }, dus verlengingen worden daar geweigerd. Open er een in { $currency }. Te verplaatsen domeinen: { $n }.
 review-stay-expired = Deze domeinen zijn verlopen, en de verplaatsing verlengt ze niet: { $names }. Verleng of herstel ze op tijd.
+review-missed-drop-fee = De vrijgavetoeslag loopt vanaf de definitieve verwijdering. Voor deze namen is die dus geheel of deels verstreken: { $names }.
 review-override = Dit wijkt af van een regel voor { $names }. { $rule }
 review-over-limit = Hierna zit { $name } boven de kredietlimiet. Eigen aankopen worden geweigerd tot er is betaald.
 review-over-limit-by = Hierna zit { $name } { $amount } boven de kredietlimiet. Eigen aankopen worden geweigerd tot er is betaald.

@@ -69,6 +69,10 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
                 [("name", registrar.as_str().into()), ("amount", group_digits(&amount.to_string()).into())];
             return vec![Alert::new(Severity::Info, ctx.t_args("review-funds-held", &args)).into()];
         }
+        Caveat::MissedDropFee(names) => {
+            let names = Vec::from_iter(names.iter().map(DomainName::as_str));
+            ctx.t_args("review-missed-drop-fee", &[("names", list(ctx, &names, names.len()).into())])
+        }
         Caveat::StayExpired(names) => {
             let names = Vec::from_iter(names.iter().map(DomainName::as_str));
             ctx.t_args("review-stay-expired", &[("names", list(ctx, &names, names.len()).into())])

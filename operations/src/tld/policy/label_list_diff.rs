@@ -1,7 +1,7 @@
 //! What a command changes in a TLD's lists: how many labels, and the first of them one by one.
 
 use super::diff::pluralize;
-use crate::PolicyChange;
+use crate::{PolicyChange, tld::release_warnings};
 use registry::{
     DomainName, domain,
     tld::{self, ListEntry, PolicyApply},
@@ -95,6 +95,7 @@ pub(crate) struct ListDiff {
     premium: ChangedRows,
     reserved: ChangedRows,
     freed: Sample,
+    missed_drop_fee: Sample,
     registered: Sample,
 }
 
@@ -121,6 +122,9 @@ impl ListDiff {
         self.add_rows(label, was, is);
         if was.kind.is_some() && is.kind.is_none() {
             self.freed.add(NAMED_MAX, || label.to_owned());
+            if let Some(name) = release_warnings::name_with_missed_drop_fee(view, tld, label)? {
+                self.missed_drop_fee.add(NAMED_MAX, || name.to_string());
+            }
         }
         if let Ok(name) = DomainName::parse(&format!("{label}.{tld}"))
             && domain::by_name(view, &name)?.is_some_and(|found| found.class != is.class)
@@ -145,6 +149,7 @@ impl ListDiff {
     pub fn warnings(&self) -> Vec<String> {
         let warnings = [
             self.freed.warning("This frees names that are reserved or blocked now"),
+            self.missed_drop_fee.warning(release_warnings::MISSED_DROP_FEE),
             self.registered.warning("Registered names keep their class"),
         ];
         warnings.into_iter().flatten().collect()
