@@ -5,7 +5,7 @@ use crate::{ApiError, Context, Query, context::scan};
 use escrow::{ObjectRecord, RecordKind, RecordTime};
 use registry::{
     DomainName, Refusal, RegistrarId, contact, domain, host,
-    import::{self, DryRunResult},
+    import::{self, DryRunResult, ImportItem},
     registrar,
     tld::{self, AtExpiry, HostModel},
 };
@@ -61,8 +61,14 @@ impl Query for DryRunImport {
                 match result {
                     DryRunResult::New(stored) => {
                         for (effect, what) in import_warnings::for_item(view, item, stored.as_deref(), at)? {
-                            report.remarks.push((object, what.to_owned()));
-                            report.notes.push(ImportNote { object, effect, what: what.to_owned() });
+                            let mut what = what.to_owned();
+                            if let (ImportEffect::Renewed, ImportItem::Domain(domain), Some(stored)) =
+                                (effect, item, &stored)
+                            {
+                                what += &import_warnings::renewal_cost(view, &domain.name, stored, at)?;
+                            }
+                            report.remarks.push((object, what.clone()));
+                            report.notes.push(ImportNote { object, effect, what });
                         }
                     }
                     DryRunResult::Existing => report.existing.push(object),

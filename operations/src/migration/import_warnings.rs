@@ -1,13 +1,16 @@
-//! What the registry would assume, change or do at once when it imports an object. The texts have no values in them, so
-//! that a client can count objects by text.
+//! What the registry would assume, change or do at once when it imports an object. The texts have no names or dates in
+//! them, so that a client can count objects by text.
 
 use crate::{
     ApiError,
     ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed},
+    tld::policy::diff::pluralize,
 };
 use registry::{
-    DomainName, Feature, Timestamp,
+    CommandField, DomainName, Feature, RuleError, Timestamp,
+    billing::{self, Money, Order},
     domain::{Domain, DomainStage},
+    engine::event::BillableService,
     host, idn,
     import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
@@ -47,6 +50,45 @@ pub(crate) fn for_item(
     })
 }
 
+/// Continues the note about a renewal: ` (58 years, 551.00 EUR for each domain)`. Each year has the price of the
+/// day on which it was due.
+pub(crate) fn renewal_cost(
+    view: &View,
+    name: &str,
+    stored: &Domain,
+    at: Timestamp,
+) -> Result<String, ApiError> {
+    let tld = tld::for_domain(view, &CommandField::Object.parse_name(name)?)?;
+    let expiries = std::iter::successors(Some(stored.expiry), |expiry| Some(expiry.plus_years(1)));
+    let due = Vec::from_iter(expiries.take_while(|expiry| *expiry <= at && *expiry < Timestamp::LAST));
+    let years = pluralize(due.len() as u64, "year");
+
+    // A registrar without an account is charged in the first currency.
+    let own = billing::account_in(view, &tld.policy, stored.sponsor)?.map(|(currency, _)| currency);
+    let Some(currency) = own.or(tld.policy.currencies.first().copied()) else {
+        return Ok(format!(" ({years})"));
+    };
+    let mut units = 0;
+    for at in due {
+        let order = Order {
+            tld: &tld,
+            class: stored.class.as_deref().unwrap_or(billing::STANDARD),
+            registrar: stored.sponsor,
+            service: BillableService::AutoRenew,
+            years: 1,
+            at,
+            phase: None,
+            discount: None,
+        };
+        match order.quote_in(view, currency) {
+            Ok(quote) => units += quote.money.units,
+            Err(RuleError::Refused(_)) => return Ok(format!(" ({years}; a price is missing)")),
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Ok(format!(" ({years}, {} for each domain)", Money { units, currency }))
+}
+
 fn applicable<const N: usize>(all: [(bool, ImportEffect, &'static str); N]) -> Vec<Note> {
     all.into_iter().filter(|(applies, ..)| *applies).map(|(_, effect, what)| (effect, what)).collect()
 }
@@ -79,7 +121,7 @@ fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<No
     let Ok(name) = DomainName::parse(&label.name) else { return Ok(Vec::new()) };
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
     let old = tld::label_entry_by_id(view, tld.id, name.label())?;
-    let class = label.class.as_deref().filter(|class| *class != registry::billing::STANDARD);
+    let class = label.class.as_deref().filter(|class| *class != billing::STANDARD);
     let merges = Feature::ImportMergesLabels.is_on(view)?;
     let conflicts = old.as_ref().is_some_and(|old| {
         let state = label.kind.is_some() && label.kind != old.kind && (old.kind.is_some() || !merges);
