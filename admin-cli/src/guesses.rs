@@ -7,13 +7,19 @@ const EDIT_POLICY: &str =
     "A TLD's policy is a file. To change it, begin with: `namingo-admin tld export TLD`";
 const LIST_LABELS: &str =
     "To list the reserved, blocked and premium names of a TLD: `namingo-admin tld show TLD --names`";
+const EDIT_PRICES: &str =
+    "Prices are part of a TLD's policy. To change them, begin with: `namingo-admin tld export TLD`";
+const UNHOLD: &str =
+    "To put a held domain back into the zone: `namingo-admin domain unhold NAME --reason TEXT`";
+const RESERVE: &str = "To reserve names: `namingo-admin tld reserve TLD LABEL`";
+const UNRESERVE: &str = "To release reserved names: `namingo-admin tld unreserve TLD LABEL`";
 /// How many of the nearest commands are named.
 const NEAREST_MAX: usize = 4;
 /// From this Jaro-Winkler similarity on, a word counts as a misspelling or another form of another.
 const SIMILARITY_MIN: f64 = 0.9;
 
 /// Words that mean something else here, each with what was probably meant.
-const OTHER_MEANINGS: [(&[&str], &str); 16] = [
+const OTHER_MEANINGS: &[(&[&str], &str)] = &[
     (
         &["domain", "transfer", "--to"],
         "`domain transfer` answers a pending transfer. To give a domain to another registrar: \
@@ -33,7 +39,29 @@ const OTHER_MEANINGS: [(&[&str], &str); 16] = [
         &["registrar", "credit"],
         "To credit a registrar, see `namingo-admin billing adjust --help`. `billing account` sets its credit limit.",
     ),
-    (&["reserved", "add"], "To reserve names: `namingo-admin tld reserve TLD LABEL`"),
+    (&["domain", "unsuspend"], UNHOLD),
+    (&["domain", "resume"], UNHOLD),
+    (
+        &["domain", "undelete"],
+        "To restore a deleted domain: `namingo-admin domain restore NAME --reason TEXT`",
+    ),
+    (&["registrar", "unsuspend"], "To end a suspension, see `namingo-admin registrar resume --help`."),
+    (&["user", "unsuspend"], "To end a suspension, see `namingo-admin user resume --help`."),
+    (&["reserved", "add"], RESERVE),
+    (&["domain", "reserve"], RESERVE),
+    (&["reserved", "remove"], UNRESERVE),
+    (&["domain", "unreserve"], UNRESERVE),
+    (
+        &["domain", "block"],
+        "To block free names: `namingo-admin tld block TLD LABEL`. For a registered one, see `domain hold`.",
+    ),
+    (
+        &["domain", "unblock"],
+        "To release blocked names: `namingo-admin tld unblock TLD LABEL`. For a registered one, see `domain unhold`.",
+    ),
+    (&["price", "set"], EDIT_PRICES),
+    (&["price", "add"], EDIT_PRICES),
+    (&["price", "update"], EDIT_PRICES),
     (
         &["node", "logs"],
         "A node logs to its standard error. For the service: `journalctl -u namingo`. Commands are in `namingo-admin audit list`.",
@@ -167,8 +195,11 @@ fn nearest(program: &Command, words: &[&str]) -> Option<String> {
 /// How well a word fits a command. Its names count more than its description, and a noun more than a common verb.
 fn score(word: &str, path: &str, about: &str) -> u32 {
     let has = |text: &str, wanted: &str| {
-        let mut all = text.split(|c: char| !c.is_ascii_alphabetic());
-        all.any(|own| strsim::jaro_winkler(&own.to_ascii_lowercase(), wanted) >= SIMILARITY_MIN)
+        let mut all = text.split(|c: char| !c.is_ascii_alphabetic()).map(str::to_ascii_lowercase);
+        // `unlock` resembles `lock`, but means the opposite.
+        let is_opposite =
+            |own: &str| wanted.strip_prefix("un") == Some(own) || own.strip_prefix("un") == Some(wanted);
+        all.any(|own| !is_opposite(&own) && strsim::jaro_winkler(&own, wanted) >= SIMILARITY_MIN)
     };
     if synonyms(word).next().is_some() {
         return u32::from(has(path, word)) + u32::from(synonyms(word).any(|verb| has(path, verb)));

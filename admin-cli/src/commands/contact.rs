@@ -3,7 +3,7 @@
 use crate::{
     commands::{
         audit::history::{AsOfArgs, ObjectArgs, reveal_as_of},
-        domain::presets::is_measure_unknown,
+        domain::presets::{is_measure_unknown, with_lifting_commands},
     },
     output::{
         columns::{KeyValues, or_dash},
@@ -133,7 +133,7 @@ async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<C
         Err(error) if is_measure_unknown(&error) => {
             client.call(&UpdateContact { measure: None, ..request.clone() }).await?
         }
-        result => result?,
+        result => result.map_err(|error| with_lifting_commands(error, "contact", &request.handle))?,
     };
     CommandOutput::receipt(&receipt, &format!("contact {} is {what}", request.handle))
 }

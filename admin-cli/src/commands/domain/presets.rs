@@ -4,12 +4,34 @@ use super::change_report::render_change;
 use crate::output::result::{CliError, CommandOutput};
 use admin::{CallError, Client};
 use clap::Args;
-use operations::{StatusPreset, UpdateDomain};
-use registry::restriction::CauseKind;
+use operations::{StatusPreset, UpdateDomain, command_hint::quote};
+use registry::restriction::{Cause, CauseKind, StaffMeasure};
 
 /// Whether the node is of a release without measures. It has changed nothing, and takes the plain list of statuses.
 pub fn is_measure_unknown(error: &CallError) -> bool {
     matches!(error, CallError::Failed(error) if error.message.contains("unknown field `measure`"))
+}
+
+/// If other measures of staff keep a status, adds the commands that lift them. `noun` is `domain` or `contact`.
+pub fn with_lifting_commands(mut error: CallError, noun: &str, name: &str) -> CallError {
+    if let CallError::Failed(failure) = &mut error
+        && failure.reason == "status_held"
+    {
+        for measure in StaffMeasure::ALL {
+            let (verb, option) = match measure {
+                StaffMeasure::Update => ("update", " --remove STATUS"),
+                StaffMeasure::Lock => ("unlock", ""),
+                StaffMeasure::Hold => ("unhold", ""),
+            };
+            // The journal stores the text of a cause, so it never changes.
+            let cause = Cause::Measure(measure).to_string();
+            if failure.message.contains(&cause) {
+                let command = format!("{noun} {verb} {}{option} --reason TEXT", quote(name));
+                failure.message += &format!(". To end the {cause}, run `namingo-admin {command}`");
+            }
+        }
+    }
+    error
 }
 
 #[derive(Debug, Args)]
@@ -47,7 +69,7 @@ pub async fn update(client: &Client, request: UpdateDomain, what: &str) -> Resul
         Err(error) if is_measure_unknown(&error) => {
             client.call(&UpdateDomain { measure: None, ..request.clone() }).await?
         }
-        result => result?,
+        result => result.map_err(|error| with_lifting_commands(error, "domain", &request.name))?,
     };
 
     let remaining = changed.domain.iter().flat_map(|domain| &domain.causes);
