@@ -1,12 +1,16 @@
 //! Translations, from the Fluent files in `lang/`, and the format of numbers, dates and amounts.
 
 use registry::{DAY_MS, HOUR_MS, MINUTE_MS, Timestamp};
+use std::collections::BTreeSet;
 use translations::{Catalog, Language};
 
 pub use translations::Arg;
 
 /// The panel's texts. `build.rs` lists the files.
 pub static CATALOG: Catalog = Catalog::new("panel", include!(concat!(env!("OUT_DIR"), "/lang.rs")));
+
+/// Among how many numbers of a text a date is looked for.
+const DATE_NUMBERS_MAX: usize = 12;
 
 tokio::task_local! {
     /// The language of the request that this task answers.
@@ -89,6 +93,39 @@ impl Texts {
     pub fn date_time(self, at: Timestamp) -> String {
         let time = at.to_string().get(11..16).unwrap_or_default().to_owned();
         self.t_args("date-and-time", &[("date", self.date(at).into()), ("time", time.into())])
+    }
+
+    /// Reads a typed date or time, also as this language prints it.
+    pub fn parse_time(self, text: &str) -> Option<Timestamp> {
+        operations::parse_time(&self.with_iso_date(text))
+    }
+
+    /// Replaces a date as [`Texts::date`] prints it with `2026-11-24`. The operator's languages can have any format, so
+    /// this prints each date that the text's numbers allow, and looks for it.
+    pub fn with_iso_date(self, text: &str) -> String {
+        let numbers = text.split(|c: char| !c.is_ascii_digit()).filter(|number| !number.is_empty());
+        let numbers = BTreeSet::from_iter(numbers.take(DATE_NUMBERS_MAX));
+
+        let mut dates = Vec::new();
+        for year in numbers.iter().filter(|number| number.len() == 4) {
+            for day in numbers.iter().filter(|number| number.len() <= 2) {
+                dates.extend(
+                    (1..=12).filter_map(|month| Timestamp::parse(&format!("{year}-{month:02}-{day:0>2}"))),
+                );
+            }
+        }
+
+        let is_digit = |c: char| c.is_ascii_digit();
+        for date in dates {
+            // `25 Nov 2026` contains `5 Nov 2026`.
+            if let Some((before, after)) = text.split_once(&self.date(date))
+                && !before.ends_with(is_digit)
+                && !after.starts_with(is_digit)
+            {
+                return format!("{before}{}{after}", date.date());
+            }
+        }
+        text.to_owned()
     }
 
     /// The start of a period: its day, with the time unless that is midnight.

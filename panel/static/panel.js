@@ -30,6 +30,17 @@
     return fresh;
   }
 
+  // A date picker ignores pasted text. As a text field it takes it, and the server reads the times that we print.
+  document.addEventListener("paste", (event) => {
+    const field = document.activeElement;
+    const text = event.clipboardData.getData("text").trim();
+    if (!text || !field.matches("input[type=date], input[type=datetime-local]") || field.readOnly) return;
+    event.preventDefault();
+    field.type = "text";
+    field.value = text;
+    field.dispatchEvent(new Event("change", { bubbles: true }));
+  });
+
   // Lists answer from the third letter on.
   let timer;
   document.addEventListener("input", (event) => {

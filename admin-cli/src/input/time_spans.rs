@@ -5,7 +5,7 @@
 
 use admin::Client;
 use clap::{Arg, Command};
-use operations::{DateTime, SearchStart, ShowClock};
+use operations::{DateTime, SearchStart, ShowClock, parse_time_of_day};
 use registry::{Timestamp, types::time::TimeSpan};
 use std::{
     any::TypeId,
@@ -18,6 +18,14 @@ use std::{
 const PAST: [&str; 6] = ["since", "as_of", "received", "created", "notice_accepted", "on"];
 /// Other ids are in the past only in these commands.
 const PAST_IN: [(&str, &[&str]); 3] = [("restore", &["at"]), ("export", &["at"]), ("diff", &["from", "to"])];
+
+type ParseError = Box<dyn std::error::Error + Send + Sync>;
+
+#[derive(Debug, thiserror::Error)]
+#[error("a time of day needs its date, as in {example}. Write a span back from now as 1h30m")]
+struct MissingDate {
+    example: Timestamp,
+}
 
 /// The time from which spans count, and those that a parser has resolved.
 #[derive(Clone)]
@@ -76,16 +84,26 @@ impl Spans {
         arg.help(format!("{help} [or a span back from now, such as 1h or 7d]"))
     }
 
-    fn parser<T: FromStr>(&self) -> impl Fn(&str) -> Result<T, T::Err> + Clone + use<T> {
+    fn parser<T: FromStr<Err: Into<ParseError>>>(
+        &self,
+    ) -> impl Fn(&str) -> Result<T, ParseError> + Clone + use<T> {
         let spans = self.clone();
-        move |text| {
-            if text.parse::<DateTime>().is_ok() {
-                return text.parse();
-            }
-            let span = text.parse::<TimeSpan>().ok();
-            let Some(at) = span.and_then(|span| spans.now.before(span)) else { return text.parse() };
-            spans.resolved.lock().unwrap_or_else(PoisonError::into_inner).push(format!("{text} ago is {at}"));
-            at.to_string().parse()
+        move |text| spans.resolve(text)?.parse::<T>().map_err(Into::into)
+    }
+
+    /// The instant that a span stands for. Any other text stays as it is.
+    fn resolve(&self, text: &str) -> Result<String, MissingDate> {
+        if text.parse::<DateTime>().is_ok() {
+            return Ok(text.to_owned());
         }
+        // `14:02:07` would also be a span of 14 hours.
+        if let Some(example) = parse_time_of_day(text, self.now) {
+            return Err(MissingDate { example });
+        }
+
+        let span = text.parse::<TimeSpan>().ok();
+        let Some(at) = span.and_then(|span| self.now.before(span)) else { return Ok(text.to_owned()) };
+        self.resolved.lock().unwrap_or_else(PoisonError::into_inner).push(format!("{text} ago is {at}"));
+        Ok(at.to_string())
     }
 }

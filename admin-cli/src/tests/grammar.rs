@@ -107,3 +107,32 @@ fn a_guess_names_the_right_command() {
         }
     }
 }
+
+#[test]
+fn each_option_for_a_past_time_takes_a_printed_time_and_refuses_a_time_of_day() {
+    let mut commands = vec![command_line()];
+    let mut count = 0;
+    while let Some(command) = commands.pop() {
+        commands.extend(command.get_subcommands().cloned());
+        for option in command.get_arguments() {
+            if !option.get_help().is_some_and(|help| help.to_string().contains("a span back from now")) {
+                assert_ne!(option.get_id(), "since", "{command}");
+                continue;
+            }
+
+            let alone = Command::new("test")
+                .arg(clap::Arg::new("time").value_parser(option.get_value_parser().clone()));
+            let parse =
+                |text| alone.clone().try_get_matches_from(["test", text]).map_err(|it| it.to_string());
+            for text in ["25. März 2027, 14:02:07.000", "25 mars 2027 à 14:02 UTC", "14h"] {
+                assert_eq!(parse(text).err(), None, "{command}");
+            }
+            for text in ["14:02:07", "14:02", "2:02:07.013", "14:02 UTC"] {
+                assert!(parse(text).is_err_and(|it| it.contains("needs its date")), "{command} {text}");
+            }
+            count += 1;
+        }
+    }
+    assert!(count > 20, "{count}");
+    assert!(command_line().try_get_matches_from(["namingo-admin", "clock", "advance", "01:30:00"]).is_ok());
+}

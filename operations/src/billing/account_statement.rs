@@ -83,7 +83,7 @@ impl Query for ShowStatement {
 fn parse_bound(field: &'static str, text: Option<&str>) -> Result<Option<Timestamp>, ApiError> {
     let invalid =
         || ApiError::bad_request(field, format!("{field}: write 2027-03-01 or 2027-03-01T12:00:00Z"));
-    text.map(|text| Timestamp::parse(text).ok_or_else(invalid)).transpose()
+    text.map(|text| crate::parse_time(text).ok_or_else(invalid)).transpose()
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -1,7 +1,7 @@
 //! Compares the columns of a list of applications, where they stayed in an auction's results, with the application.
 
 use super::{ApplicationView, AuctionWinner};
-use crate::{ApiError, parse_time, parse_units};
+use crate::{ApiError, parse_file_time, parse_time, parse_units};
 use registry::{
     Timestamp,
     launch::{Application, ApplicationStatus},
@@ -54,7 +54,7 @@ pub(super) fn contradiction(
                 }
                 None => Some("the application has no price".to_owned()),
             },
-            "submitted" if parse_time(cell).is_some_and(|at| is_same_time(at, stored.submitted.0)) => None,
+            "submitted" if parse_file_time(cell).is_ok_and(|at| is_same_time(at, stored.submitted.0)) => None,
             "submitted" => Some(format!("the application has {}", stored.submitted)),
             _ => Some("a list of applications has no such column".to_owned()),
         };

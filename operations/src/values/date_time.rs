@@ -1,10 +1,27 @@
 //! Instants in requests and responses.
 
 use crate::ParseFieldError;
-use registry::Timestamp;
+use registry::{DAY_MS, Timestamp};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
+
+/// The words in German, French and Dutch dates that don't begin an English month's name. The CLI has no catalog of texts.
+const TRANSLATIONS: [(&str, &[&str]); 13] = [
+    ("jan", &["janv", "janvier", "januari"]),
+    ("feb", &["févr", "février", "februari"]),
+    ("mar", &["märz", "mars", "mrt", "maart"]),
+    ("apr", &["avr", "avril"]),
+    ("may", &["mai", "mei"]),
+    ("jun", &["juni", "juin"]),
+    ("jul", &["juli", "juil", "juillet"]),
+    ("aug", &["août", "augustus"]),
+    ("sep", &["septembre"]),
+    ("oct", &["okt", "oktober", "octobre"]),
+    ("nov", &["novembre"]),
+    ("dec", &["dez", "dezember", "déc", "décembre"]),
+    ("at", &["um", "à", "om"]),
+];
 
 /// An instant as RFC 3339 text in UTC, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,11 +56,38 @@ impl JsonSchema for DateTime {
 impl std::str::FromStr for DateTime {
     type Err = ParseFieldError;
 
-    /// Parses RFC 3339, or a date or time in any form that a table can have. Without an offset it is in UTC.
+    /// Parses RFC 3339, any form that a table can have, or a date or time as the panel and mails print it. Without an
+    /// offset it is in UTC.
     fn from_str(text: &str) -> Result<DateTime, ParseFieldError> {
-        let as_in_table = || spreadsheet::parse_time(text).map(|at| Timestamp(at.as_millisecond()));
-        Timestamp::parse(text).map_or_else(as_in_table, Ok).map(DateTime).map_err(ParseFieldError::DateTime)
+        // The error must quote what was typed.
+        let at = parse_file_time(text).or_else(|error| parse_file_time(&in_english(text)).map_err(|_| error));
+        at.map(DateTime).map_err(ParseFieldError::DateTime)
     }
+}
+
+/// A date or time in a file, where months have only their English names.
+pub(crate) fn parse_file_time(text: &str) -> Result<Timestamp, spreadsheet::ParseTimeError> {
+    let as_in_table = || spreadsheet::parse_time(text).map(|at| Timestamp(at.as_millisecond()));
+    Timestamp::parse(text).map_or_else(as_in_table, Ok)
+}
+
+fn in_english(text: &str) -> String {
+    let text = text.to_lowercase();
+    let words = text.split_whitespace().map(|word| {
+        let known = TRANSLATIONS.iter().find(|(_, others)| others.contains(&word.trim_end_matches('.')));
+        known.map_or(word, |(english, _)| *english)
+    });
+    Vec::from_iter(words).join(" ")
+}
+
+/// The last instant up to `latest` that has a time of day such as `14:02` or `14:02:07 UTC`.
+pub fn parse_time_of_day(text: &str, latest: Timestamp) -> Option<Timestamp> {
+    if !text.contains(':') {
+        return None;
+    }
+    // With an offset, its date can differ from that in UTC.
+    let dates = [1, 0, -1, -2].map(|days| latest.plus_ms(days * DAY_MS).date());
+    dates.iter().map_while(|date| parse_time(&format!("{date} {text}"))).find(|at| *at <= latest)
 }
 
 /// A date or time as [`DateTime`] reads it.

@@ -1,7 +1,7 @@
 //! The types of fields. They have no values: a form's struct holds the plain [`FieldType::Value`].
 
 use super::FieldBuilder;
-use crate::{components::FieldKind, forms::file_upload, request_context::Params};
+use crate::{components::FieldKind, forms::file_upload, i18n::Texts, request_context::Params};
 use registry::{
     Timestamp,
     billing::{Currency, Money},
@@ -99,7 +99,7 @@ field_types! {
     /// A day. The parser also takes a time.
     Date -> Timestamp {
         |field| field.input("date"),
-        |form, name| operations::parse_time(form.get(name)).ok_or(Invalid("date-unreadable")),
+        |form, name| Texts::current().parse_time(form.get(name)).ok_or(Invalid("date-unreadable")),
     }
 
     /// A currency's code, in either case.
@@ -176,7 +176,8 @@ impl FieldType for Time {
     }
 
     fn parse(form: &Params, name: &str) -> Parsed<operations::DateTime> {
-        form.get(name).parse().map_err(|_| Invalid("maintenance-time-invalid"))
+        let at = Texts::current().parse_time(form.get(name));
+        at.map(operations::DateTime).ok_or(Invalid("maintenance-time-invalid"))
     }
 }
 

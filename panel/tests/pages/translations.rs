@@ -124,3 +124,24 @@ async fn pages_speak_the_language_of_the_browser() {
         assert!(page.contains(&format!("<html lang=\"{tag}\"")) && page.contains(word), "{header}: {page}");
     }
 }
+
+#[test]
+fn each_printed_time_can_be_typed() {
+    for texts in panel::i18n::Texts::all() {
+        for month in 1..=12 {
+            let at = registry::Timestamp::parse(&format!("2027-{month:02}-25T14:05:00Z")).unwrap();
+            let printed = format!("{} UTC", texts.date_time(at));
+            assert_eq!(texts.with_iso_date(&printed), format!("{}, 14:05 UTC", at.date()));
+            assert_eq!(texts.parse_time(&printed), Some(at), "{printed}");
+            assert_eq!(operations::parse_time(&printed), Some(at), "in the CLI: {printed}");
+        }
+    }
+
+    for mails in mail::CATALOG.all() {
+        for month in 1..=12 {
+            let printed = format!("25 {} 2027", mails.text(&format!("month-{month}")).unwrap());
+            let date = operations::parse_time(&printed).map(registry::Timestamp::date);
+            assert_eq!(date, Some(format!("2027-{month:02}-25")), "{printed}");
+        }
+    }
+}

@@ -81,8 +81,8 @@ pub async fn reveal(ctx: RequestContext) -> PageResult {
 /// An instant in the future means now.
 fn instant(ctx: &RequestContext, text: &str) -> Result<Timestamp, PageError> {
     let unreadable = || PageError::Invalid(ctx.t_args("journal-unreadable", &[("text", text.into())]));
-    let at = text.parse::<DateTime>().map_err(|_| unreadable())?;
-    Ok(at.0.min(ctx.panel.services.backend.now()))
+    let at = ctx.texts.parse_time(text).ok_or_else(unreadable)?;
+    Ok(at.min(ctx.panel.services.backend.now()))
 }
 
 fn page(

@@ -55,7 +55,8 @@ pub fn selection(ctx: &RequestContext, params: &Params) -> Result<SelectChanges,
     let unreadable =
         |text: String| PageError::Invalid(ctx.t_args("journal-unreadable", &[("text", text.into())]));
     let time = |name: &str| {
-        params.non_empty(name).map(|text| text.parse::<DateTime>().map_err(|_| unreadable(text))).transpose()
+        let Some(text) = params.non_empty(name) else { return Ok(None) };
+        ctx.texts.parse_time(&text).map(|at| Some(DateTime(at))).ok_or_else(|| unreadable(text))
     };
     let bulk = params.non_empty("bulk").map(|text| text.parse::<u64>().map_err(|_| unreadable(text)));
     let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;

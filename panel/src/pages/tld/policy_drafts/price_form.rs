@@ -88,7 +88,7 @@ fn chosen_currency(ctx: &RequestContext, base: &DraftEditor) -> Option<Currency>
 }
 
 fn chosen_day(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
-    operations::parse_time(chosen(ctx, "from")).unwrap_or_else(|| earliest_start(ctx, base))
+    ctx.texts.parse_time(chosen(ctx, "from")).unwrap_or_else(|| earliest_start(ctx, base))
 }
 
 /// The form's price list, and then its day.
