@@ -64,3 +64,11 @@ async fn a_span_counts_back_from_the_time_of_the_registry() {
     );
     assert_eq!(run_on(&node, &["tld", "pause", "example", "--until", "1h", "--reason", "r"]).await.status, 2);
 }
+
+#[tokio::test]
+async fn a_search_of_the_epp_log_says_what_it_understood() {
+    let node = Node::start().await;
+    let out = admin(&node, "epp-log list shop.example 07:02 UTC").await;
+    let period = "for shop.example from 2027-01-15T07:02:00.000Z to 2027-01-15T07:03:00.000Z";
+    assert!(out.contains(period) && out.contains("only by its first name"), "{out}");
+}

@@ -1,6 +1,6 @@
 //! Searches the commands that registrars sent to any node.
 
-use crate::{ApiError, Context, DateTime, Open, Query};
+use crate::{ApiError, Context, DateTime, Open, Query, take_period};
 use clap::Args;
 use command_log::{CommandRecord, CommandSearch, Gap, GapCause, Position};
 use registry::{CommandField, Refusal, RegistrarId, Timestamp, engine::tables::FORMER_NAME, registrar, view};
@@ -46,7 +46,36 @@ pub struct SearchEppLog {
     pub frames: bool,
 }
 
+/// The time among a search's words is outside the period that its fields ask for.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+#[error(
+    "the time among the words means {since} to {until}, which --since or --until excludes; remove one of them"
+)]
+pub struct PeriodConflict {
+    pub since: Timestamp,
+    pub until: Timestamp,
+}
+
 impl SearchEppLog {
+    /// Takes a date or time out of the words, and narrows the period to it. Returns whether there was one. Clients do
+    /// this once, so that `14:02` means the same on each page.
+    pub fn take_typed_period(&mut self, now: Timestamp) -> Result<bool, PeriodConflict> {
+        let mut words = Vec::from_iter(self.words.iter().flat_map(|words| words.split_whitespace()));
+        let latest = self.until.map_or(now, |until| now.min(until.0.plus_ms(-1)));
+        let Some(typed) = take_period(&mut words, latest) else { return Ok(false) };
+
+        let since = self.since.map_or(typed.start, |since| since.0.max(typed.start));
+        let until = self.until.map_or(typed.end, |until| until.0.min(typed.end));
+        if since >= until {
+            return Err(PeriodConflict { since: typed.start, until: typed.end });
+        }
+
+        self.words = words.into_iter().map(str::to_owned).collect();
+        self.since = Some(DateTime(since));
+        self.until = Some(DateTime(until));
+        Ok(true)
+    }
+
     /// What the nodes are asked. The users of the registrar `own` get only its commands.
     ///
     /// # Errors
@@ -75,10 +104,11 @@ impl SearchEppLog {
             sender = Some(registrar::by_handle(view, handle)?.ok_or_else(missing)?.0);
         }
 
-        // EPP carries names as A-labels.
+        // EPP carries names as A-labels, without a final dot. A part such as `shop.` keeps its dot.
         let stored_form = |word: &String| {
             let is_idn = !word.is_ascii() && word.contains('.');
-            if is_idn { view::pasted_name(word).into_owned() } else { word.clone() }
+            let is_absolute = word.strip_suffix('.').is_some_and(|name| name.contains('.'));
+            if is_idn || is_absolute { view::pasted_name(word).into_owned() } else { word.clone() }
         };
         Ok(CommandSearch {
             registrar: sender.map(|id| id.0),

@@ -9,6 +9,7 @@ mod mass_changes;
 mod object_history;
 pub(crate) mod outcome;
 mod request_log;
+mod typed_period;
 
 pub use as_of::*;
 pub use change_selection::*;
@@ -18,3 +19,4 @@ pub use mass_changes::*;
 pub use object_history::*;
 pub use outcome::*;
 pub use request_log::*;
+pub use typed_period::take_period;

@@ -5,8 +5,6 @@
 #[allow(dead_code, reason = "the target needs only the parser")]
 #[path = "../../../node/src/health/serving_query.rs"]
 mod serving_query;
-#[path = "../../../panel/src/pages/registrar/epp_log/typed_period.rs"]
-mod typed_period;
 
 use registry::{
     AddressLine, EmailAddress, PhoneNumber, TimeSpan, Timestamp,
@@ -76,7 +74,7 @@ fn read_as_log_search(text: &str) {
 
     let mut words = Vec::from_iter(text.split_whitespace());
     let count = words.len();
-    let period = typed_period::take_period(&mut words, Timestamp(1_800_000_000_000));
+    let period = operations::take_period(&mut words, Timestamp(1_800_000_000_000));
     assert_eq!(period.is_some(), words.len() < count);
     assert!(period.is_none_or(|period| period.start < period.end));
 }

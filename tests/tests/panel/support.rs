@@ -62,7 +62,7 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
 fn assert_cli_finds_commands_of_node_2(registry: &mut TestCluster, refused: &str) {
     assert!(admin(registry, &format!("epp-log show {refused}")).contains("curExpDate"));
     assert!(admin(registry, "epp-log list --until 2001-01-01").contains("No matching commands"));
-    assert!(admin(registry, "epp-log list example.test 15:49").contains("--since and --until"));
+    assert!(admin(registry, "epp-log list example.test 15:49").contains("Searched for example.test from"));
 
     // More than one reply between nodes holds.
     let mut session = registry.session(2, "alpha");

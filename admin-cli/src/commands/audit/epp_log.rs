@@ -1,6 +1,7 @@
 //! `namingo-admin epp-log`
 
 use crate::{
+    input::time_spans::{local_time, registry_time},
     output::{
         columns::KeyValues,
         list::{List, ListArgs, ListOptions},
@@ -25,6 +26,7 @@ pub enum EppLogCommand {
     /// A table has the latest 50; `--format csv` and `--format jsonl` have every match. Each node uses its own clock,
     /// so only `journal` proves which command took effect first.
     #[command(after_long_help = "Examples:\n  \
+        namingo-admin epp-log list shop.example 14:02\n  \
         namingo-admin epp-log list shop.example --since 2027-03-01T14:02:00Z --until 2027-03-01T14:03:00Z\n  \
         namingo-admin epp-log list --registrar alpha --refused --format csv")]
     List(Box<ListArgs<SearchEppLog>>),
@@ -73,20 +75,22 @@ async fn search<'o>(
 }
 
 async fn list(client: &Client, args: ListArgs<SearchEppLog>) -> Result<CommandOutput, CliError> {
-    let ListArgs { request, options } = args;
+    let ListArgs { mut request, options } = args;
     let default_limit = if options.is_table() { LIMIT_DEFAULT } else { usize::MAX };
-    let has_time = request.words.iter().flat_map(|words| words.split(' ')).any(is_time);
+    let mut notes = take_typed_period(client, &mut request).await?.unwrap_or_default();
+    let empty = if request.words.is_empty() {
+        "No matching commands were found."
+    } else {
+        "No matching commands were found. A check of several names is found only by its first name."
+    };
     let (found, list) = search(client, request, &options, default_limit).await?;
 
-    let mut notes: String = found.searched_to.iter().map(|at| format!("Searched back to {at}.\n")).collect();
+    notes.extend(found.searched_to.map(|at| format!("Searched back to {at}.\n")));
     notes.extend(found.gaps.iter().map(|gap| format!("{}\n", gap.message)));
-    if has_time && found.commands.is_empty() {
-        notes.push_str("To search by time, use --since and --until, such as --since 2027-03-01T14:02:00Z.\n");
-    }
 
     let mut output = list
         .rows(HEADING, &found.commands, |command| row(command, &options))
-        .if_empty("No matching commands were found.")
+        .if_empty(empty)
         .between("", &notes)
         .output(&found)?;
 
@@ -97,10 +101,20 @@ async fn list(client: &Client, args: ListArgs<SearchEppLog>) -> Result<CommandOu
     Ok(output)
 }
 
-/// Whether a word begins like `14:02` or `2027-03-01`, which the control panel's search takes as a time.
-fn is_time(word: &str) -> bool {
-    let shape = word.replace(|c: char| c.is_ascii_digit(), "0");
-    ["0:00", "00:00", "0000-00-00"].into_iter().any(|start| shape.starts_with(start))
+/// Narrows the search to a date or time among its words. Returns a line that says how it was understood.
+async fn take_typed_period(client: &Client, request: &mut SearchEppLog) -> Result<Option<String>, CliError> {
+    let has_clock = request.words.iter().any(|word| word.contains(':'));
+    let now = if has_clock { registry_time(Some(client)).await } else { local_time() };
+    if !request.take_typed_period(now).map_err(|conflict| CliError::Usage(conflict.to_string()))? {
+        return Ok(None);
+    }
+
+    let words =
+        if request.words.is_empty() { String::new() } else { format!(" for {}", request.words.join(", ")) };
+    Ok(request
+        .since
+        .zip(request.until)
+        .map(|(since, until)| format!("Searched{words} from {since} to {until}.\n")))
 }
 
 async fn show(client: &Client, svtrid: String) -> Result<CommandOutput, CliError> {

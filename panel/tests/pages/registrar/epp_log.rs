@@ -107,3 +107,38 @@ async fn a_search_says_how_far_it_got_and_what_it_lacks() {
     );
     assert_has(&harness.get("support", "/search?q=order-7").await, &["Only part of “EPP activity”"]);
 }
+
+#[tokio::test]
+async fn a_search_reads_printed_times_and_says_what_it_understood() {
+    let dir = tempfile::tempdir().unwrap();
+    let (harness, log) = with_log(dir.path());
+    log.append(refused(1, "old-salt.test", RACE - DAY_MS + 6900, 1));
+    log.append(refused(2, "new-salt.test", RACE + 6900, 1));
+    let search = async |query: &str| harness.get("support", &format!("/epp?q={query}")).await;
+
+    for time in [
+        "14:02+UTC",
+        "15:02+%2B01:00+create",
+        // a crDate in the second after the arrival
+        "2025-12-31T14:02:07.300Z",
+        "31+Dec+2025,+14:02:06.900",
+        "2302+31.+Dez.+2025,+14:02+UTC",
+        "31+d%C3%A9c.+2025,+14:02+2302",
+        "2025-12-31",
+    ] {
+        let page = search(&format!("salt.test.+{time}")).await;
+        assert_has(&page, &["new-salt.test", "arrived between 31 Dec 2025", "Search terms: salt.test"]);
+        assert_lacks(&page, &["old-salt.test", "its first name"]);
+    }
+
+    let earlier = search("14:02&until=31+Dec+2025").await;
+    assert_has(&earlier, &["old-salt.test"]);
+    assert_lacks(&earlier, &["new-salt.test"]);
+    let outside = search("2025-12-30+14:02&since=2025-12-31").await;
+    assert_has(&outside, &["which the time filters exclude"]);
+    assert_lacks(&outside, &["salt.test"]);
+
+    let nothing = search("sun.at+2025-12-31+15:02+%2B01:00+renew+20251231").await;
+    assert_has(&nothing, &["Search terms: sun.at, renew, 20251231.", "its first name", "Only refused"]);
+    assert_has(&search("beta&registrar=alpha").await, &["Search terms: beta. Sent by alpha."]);
+}

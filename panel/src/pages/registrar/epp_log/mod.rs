@@ -3,7 +3,6 @@
 mod detail;
 mod export;
 mod filter;
-mod typed_period;
 
 pub use detail::reason;
 
@@ -36,10 +35,16 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let filter = filter::parse(&ctx, &query)?;
     if ctx.query.get("as") == "csv" {
-        return export::stream(ctx, filter.search);
+        return match filter.conflict {
+            Some(reason) => Err(PageError::Invalid(reason)),
+            None => export::stream(ctx, filter.search),
+        };
     }
 
-    let found = ctx.panel.services.control.command_log(filter.search.clone()).await;
+    let found = match filter.conflict {
+        Some(_) => CommandPage::default(),
+        None => ctx.panel.services.control.command_log(filter.search.clone()).await,
+    };
     let selected = ctx.query.non_empty("id").or(is_id.then_some(text));
     let list = commands(&ctx, &query, &filter, &found, selected.as_deref())?;
     let page = Page::new("epp", ctx.t("menu-epp"))
@@ -104,10 +109,18 @@ fn commands(
             _ => list.warn(gap_text(ctx, gap)),
         }
     }
-    if let Some(period) = &filter.typed_period {
-        let since = exact_time(ctx, period.start.0);
-        let until = exact_time(ctx, period.end.0);
-        list.note(ctx.t_args("epp-period", &[("since", since.into()), ("until", until.into())]));
+    if let Some(reason) = &filter.conflict {
+        list.warn(reason.clone());
+        return Ok(list);
+    }
+    if !filter.understood.is_empty() {
+        list.note(filter.understood.join(" "));
+    }
+    if page.records.is_empty() && !query.get("q").is_empty() {
+        if filter.search.refused {
+            list.note(ctx.t("epp-only-refused-hint"));
+        }
+        list.note(ctx.t("epp-first-name-hint"));
     }
     if let Some(next) = &page.next {
         list.note(ctx.t_args("epp-searched-to", &[("time", exact_time(ctx, next.at).into())]));
