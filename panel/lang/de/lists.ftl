@@ -7,6 +7,7 @@ list-cut = Nur ein Teil dieser Liste wird angezeigt.
 list-figures-cut = Diese Zahlen gelten nur für die angezeigten Zeilen.
 list-only-upcoming = In einer so langen Liste lässt die Sortierung nach Ablaufdatum Anträge sowie abgelaufene und gelöschte Domains aus.
 list-term-unreadable = „{ $text }“ ist ungültig. Geben Sie eine Zeitspanne oder ein Datum an, etwa expires<30d oder expires>2030-06-01.
+list-term-conflict = „{ $text }“ widerspricht einem anderen Begriff oder Filter derselben Art. Entfernen Sie einen davon.
 list-too-many = Sie können höchstens { $most } auf einmal auswählen. Gehen Sie zurück und grenzen Sie den Filter ein.
 list-too-large = Diese Änderung ist zu groß für eine Prüfung. Gehen Sie zurück und wählen Sie weniger Domains.
 list-apply = Anwenden

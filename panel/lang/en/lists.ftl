@@ -7,6 +7,7 @@ list-cut = Only part of this list is shown.
 list-figures-cut = These figures cover only the rows shown.
 list-only-upcoming = In a list this long, sorting by expiration date leaves out applications and expired or deleted domains.
 list-term-unreadable = We couldn’t read “{ $text }”. Use a time span or a date, such as expires<30d or expires>2030-06-01.
+list-term-conflict = “{ $text }” conflicts with another term or filter of the same kind. Remove one of them.
 list-too-many = You can select up to { $most } at a time. Go back and narrow the filter.
 list-too-large = This change is too large for one review. Go back and select fewer domains.
 list-apply = Apply

@@ -7,6 +7,7 @@ list-cut = Seule une partie de cette liste est affichée.
 list-figures-cut = Ces chiffres ne portent que sur les lignes affichées.
 list-only-upcoming = Dans une liste aussi longue, le tri par date d’expiration omet les demandes et les domaines expirés ou supprimés.
 list-term-unreadable = « { $text } » n’est pas valide. Indiquez une durée ou une date, comme expires<30d ou expires>2030-06-01.
+list-term-conflict = « { $text } » contredit un autre terme ou filtre du même type. Retirez l’un des deux.
 list-too-many = Vous pouvez en sélectionner { $most } au maximum. Revenez en arrière et affinez le filtre.
 list-too-large = Cette modification est trop volumineuse. Revenez en arrière et sélectionnez moins de domaines.
 list-apply = Appliquer

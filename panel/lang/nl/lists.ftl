@@ -7,6 +7,7 @@ list-cut = Maar een deel van deze lijst wordt getoond.
 list-figures-cut = Deze cijfers gelden alleen voor de getoonde rijen.
 list-only-upcoming = In zo’n lange lijst laat sorteren op vervaldatum aanvragen en verlopen of verwijderde domeinen weg.
 list-term-unreadable = ‘{ $text }’ is ongeldig. Gebruik een periode of datum, zoals expires<30d of expires>2030-06-01.
+list-term-conflict = ‘{ $text }’ botst met een andere term of een ander filter van dezelfde soort. Verwijder een van beide.
 list-too-many = U kunt er maximaal { $most } tegelijk selecteren. Ga terug en verfijn het filter.
 list-too-large = Deze wijziging is te groot voor één controle. Ga terug en selecteer minder domeinen.
 list-apply = Toepassen

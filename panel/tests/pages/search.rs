@@ -135,3 +135,15 @@ async fn a_search_for_people_goes_on_after_its_limit() {
     let list = harness.get("alpha-owner", "/contacts?q=person+many").await.text;
     assert!(list.contains(&format!("from={id}\"")), "{list}");
 }
+
+#[tokio::test]
+async fn the_domain_list_uses_or_refuses_each_term() {
+    let harness = Harness::new();
+    for (query, expected) in [
+        ("alpha+expires%3C25+Mar+2031", "alpha-name.test"),
+        ("beta+alpha", "“beta” conflicts"),
+        ("tld:example&tld=test", "“tld:example” conflicts"),
+    ] {
+        assert_has(&harness.get("support", &format!("/domains?q={query}")).await, &[expected]);
+    }
+}

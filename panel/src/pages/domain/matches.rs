@@ -28,8 +28,8 @@ pub(super) fn visible(ctx: &RequestContext) -> Result<DomainFilter, PageError> {
 pub(super) fn filter(ctx: &RequestContext, query: &ListQuery) -> Result<DomainFilter, PageError> {
     let now = ctx.panel.services.backend.now();
     let chip = |name: &str| query.params.non_empty(name);
-    let text = query.get("q");
-    let text = chip("expires").map_or_else(|| text.to_owned(), |span| format!("{text} expires<{span}"));
+    let mut text = ctx.texts.with_iso_date(query.get("q"));
+    text.extend(chip("expires").map(|span| format!(" expires<{span}")));
 
     // If a term were ignored, "Select all" would take more domains than the user meant.
     let is_unreadable = |word: &&str| parse_filter(word, now) == DomainFilter::default();
@@ -39,12 +39,33 @@ pub(super) fn filter(ctx: &RequestContext, query: &ListQuery) -> Result<DomainFi
 
     let typed = parse_filter(&text, now);
     let statuses = query.params.all("status").collect::<Vec<_>>().join(",");
-    Ok(DomainFilter {
-        registrar: visible(ctx)?.registrar.or_else(|| chip("registrar")).or(typed.registrar),
+    let filter = DomainFilter {
+        registrar: chip("registrar").or(typed.registrar),
         tld: chip("tld").or(typed.tld),
         status: if statuses.is_empty() { typed.status } else { Some(statuses) },
         ..typed
-    })
+    };
+    if let Some(word) = text.split_whitespace().find(|word| is_replaced(&parse_filter(word, now), &filter)) {
+        return Err(PageError::Invalid(ctx.t_args("list-term-conflict", &[("text", word.into())])));
+    }
+    Ok(DomainFilter { registrar: visible(ctx)?.registrar.or(filter.registrar), ..filter })
+}
+
+/// Whether a later term or a chip has taken the place of a term.
+fn is_replaced(term: &DomainFilter, all: &DomainFilter) -> bool {
+    fn differs<T: PartialEq>((term, all): (&Option<T>, &Option<T>)) -> bool {
+        term.is_some() && term != all
+    }
+    let texts = [
+        (&term.name, &all.name),
+        (&term.tld, &all.tld),
+        (&term.registrar, &all.registrar),
+        (&term.status, &all.status),
+        (&term.name_server, &all.name_server),
+        (&term.contact, &all.contact),
+    ];
+    let times = [(&term.expires_from, &all.expires_from), (&term.expires_before, &all.expires_before)];
+    texts.into_iter().any(differs) || times.into_iter().any(differs)
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
