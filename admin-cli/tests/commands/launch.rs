@@ -19,7 +19,7 @@ phases = [
 "#;
 
 /// Runs a command line, and checks its status and parts of its output. Runs of spaces count as one.
-async fn expect(node: &Node, line: &str, status: i32, parts: &[&str]) -> String {
+pub async fn expect(node: &Node, line: &str, status: i32, parts: &[&str]) -> String {
     let output = run_on(node, &Vec::from_iter(line.split(' '))).await;
     let raw = format!("{}{}", output.out, output.err);
     let text = Vec::from_iter(raw.split_whitespace()).join(" ");
@@ -31,15 +31,15 @@ async fn expect(node: &Node, line: &str, status: i32, parts: &[&str]) -> String 
     text
 }
 
-fn write(node: &Node, file: &str, text: &str) {
+pub fn write(node: &Node, file: &str, text: &str) {
     fs::write(node.data_dir().join(file), text).unwrap();
 }
 
-fn word_after<'t>(text: &'t str, before: &str) -> &'t str {
+pub fn word_after<'t>(text: &'t str, before: &str) -> &'t str {
     text.split_once(before).unwrap().1.split(' ').next().unwrap()
 }
 
-fn advance(node: &Node, days: u32) {
+pub fn advance(node: &Node, days: u32) {
     node.advance_ms(i64::from(days) * DAY_MS);
     let svtrid = SvTrid { node: 9, boot: 9, seq: days.into() };
     node.backend.run(Command::Tick { limit: 100 }, Actor::System, svtrid).unwrap();

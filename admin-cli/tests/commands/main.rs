@@ -19,6 +19,7 @@ mod launch;
 mod leaver;
 mod lists;
 mod output_escaping;
+mod overrides;
 mod policy;
 mod policy_list_limits;
 mod price_changes;

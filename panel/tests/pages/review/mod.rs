@@ -3,3 +3,4 @@
 mod amounts;
 mod comparison;
 mod confirmation;
+mod overrides;
