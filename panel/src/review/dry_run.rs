@@ -67,7 +67,9 @@ pub fn first_refusal<'p>(previews: impl IntoIterator<Item = &'p CommandPreview>)
 pub fn fingerprint(preview: &CommandPreview) -> [u8; 32] {
     let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind as u8, &o.name, o.before)).collect();
     let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
-    let encoded = codec::encode(&(objects, &preview.charges, &preview.refunds, money, &preview.reserved));
+    let overrides: Vec<_> = preview.overrides.iter().map(ToString::to_string).collect();
+    let encoded =
+        codec::encode(&(objects, &preview.charges, &preview.refunds, money, &preview.reserved, overrides));
     let mut bytes = [0; 32];
     bytes.copy_from_slice(digest(&SHA256, &encoded).as_ref());
     bytes
