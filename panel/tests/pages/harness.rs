@@ -45,7 +45,7 @@ use std::{
     collections::BTreeMap,
     net::IpAddr,
     sync::{
-        Arc, OnceLock,
+        Arc, Mutex, OnceLock,
         atomic::{AtomicBool, AtomicI64, Ordering},
     },
 };
@@ -71,6 +71,7 @@ pub struct Harness {
     pub clock: Arc<AtomicI64>,
     stale: Arc<OnceLock<View>>,
     responses_left: Arc<AtomicI64>,
+    overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
     pub is_clock_wrong: Arc<AtomicBool>,
 }
 
@@ -80,6 +81,7 @@ struct Replica {
     backend: Standalone,
     stale: Arc<OnceLock<View>>,
     responses_left: Arc<AtomicI64>,
+    overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
     is_clock_wrong: Arc<AtomicBool>,
 }
 
@@ -106,6 +108,11 @@ impl Backend for Replica {
         svtrid: SvTrid,
         client: WriteClient<'_>,
     ) -> Result<Outcome, Unavailable> {
+        let overtaking = self.overtaking.lock().unwrap().take();
+        if let Some((command, svtrid)) = overtaking {
+            Backend::submit(&self.backend, command, Actor::operator("test"), svtrid).await?;
+        }
+
         let is_lost = !matches!(command, Command::SessionTouch(_))
             && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;
         let outcome = Backend::submit_for(&self.backend, command, by, svtrid, client).await;
@@ -218,12 +225,14 @@ impl Harness {
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, KEY)])));
         let trids = Arc::new(SvTridGenerator::new(1, 7));
         let stale = Arc::new(OnceLock::new());
+        let overtaking = Arc::new(Mutex::new(None));
         let responses_left = Arc::new(AtomicI64::new(i64::MAX));
         let is_clock_wrong = Arc::new(AtomicBool::new(false));
         let replica = Replica {
             backend: backend.clone(),
             stale: stale.clone(),
             responses_left: responses_left.clone(),
+            overtaking: overtaking.clone(),
             is_clock_wrong: is_clock_wrong.clone(),
         };
         let mut services =
@@ -251,6 +260,7 @@ impl Harness {
             clock,
             stale,
             responses_left,
+            overtaking,
             is_clock_wrong,
         };
         harness.create_repository(options.is_sandbox);
@@ -267,6 +277,11 @@ impl Harness {
     /// From now on the node's own view stays as it is.
     pub fn fall_behind(&self) {
         self.stale.get_or_init(|| self.view());
+    }
+
+    /// Puts a command into the log right before the panel's next one.
+    pub fn overtake_next_command(&self, command: Command) {
+        *self.overtaking.lock().unwrap() = Some((command, self.trids.next()));
     }
 
     /// After so many commands, the panel's commands are still executed, but it doesn't learn their outcomes.

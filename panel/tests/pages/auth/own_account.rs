@@ -27,7 +27,18 @@ async fn onboard(harness: &Harness) -> (String, String) {
 
     let form = harness.get("", &link).await;
     let secret = hidden_field(&form, "secret");
-    let code = totp(&form);
+    let reloaded = harness.request("", "GET", &link, String::new(), &[("cookie", &cookie(&form))]).await;
+    assert_eq!(code_after(&reloaded, ""), code_after(&form, ""));
+    assert_ne!(
+        code_after(&harness.get("", &link).await, ""),
+        code_after(&form, ""),
+        "the link alone reveals nothing"
+    );
+
+    // Authenticator apps show two groups of digits.
+    let mut code = totp(&form);
+    code.insert(3, ' ');
+    assert!(!form.text.contains("maxlength=\"6\""));
     let send = async |code: &str, password: &str, repeat: &str| {
         harness
             .post(
@@ -84,7 +95,13 @@ async fn own_credentials_need_the_password_and_a_recent_second_factor() {
 
     let form = harness.request("", "GET", "/me/authenticator", String::new(), &[("cookie", &session)]).await;
     let body = format!("secret={}&code={}", hidden_field(&form, "secret"), totp(&form));
+    let cookies = format!("{session}; {}", cookie(&form));
+    let reload = async || {
+        harness.request("", "GET", "/me/authenticator", String::new(), &[("cookie", &cookies)]).await
+    };
+    assert_eq!(code_after(&reload().await, ""), code_after(&form, ""));
     assert_eq!(post(&harness, &session, "/me/authenticator", &body).await.status, 303);
+    assert_ne!(code_after(&reload().await, "").unwrap(), code_after(&form, "").unwrap(), "it is in use now");
 
     harness.advance(6 * 60_000);
     let before = harness.index();

@@ -147,3 +147,15 @@ async fn a_long_restore_report_is_refused_instead_of_cut() {
         assert_eq!(page.text.contains("Enter at most 4"), status == 422);
     }
 }
+
+#[tokio::test]
+async fn browsers_may_restore_all_fields_but_secrets() {
+    let harness = Harness::new();
+    for (path, name, is_secret) in
+        [("/contacts/new", "city", false), ("/domains/alpha-name.test/code", "code", true)]
+    {
+        let page = harness.get("alpha-owner", path).await;
+        let input = page.text.split('<').find(|tag| tag.contains(&format!(" name=\"{name}\""))).unwrap();
+        assert_eq!(input.contains("autocomplete=\"off\""), is_secret, "{input}");
+    }
+}

@@ -3,4 +3,6 @@
 mod amounts;
 mod comparison;
 mod confirmation;
+mod outdated;
 mod overrides;
+mod whole_records;

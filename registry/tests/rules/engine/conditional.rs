@@ -2,7 +2,7 @@
 
 use crate::{engine::determinism::assert_consistent, fixture::*};
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal,
+    Actor, Command, DomainName, Outcome, RecordVersion, Refusal,
     audit::history::ObjectKind,
     domain::{DomainCreate, DomainDelete, NameServers, by_name},
     engine::{
@@ -11,6 +11,7 @@ use registry::{
         tables::{HOST_NAME, IDEMPOTENCY_KEY},
     },
     host,
+    tld::branding::{Branding, BrandingSet},
 };
 use storage::Read;
 
@@ -139,4 +140,19 @@ fn only_external_hosts_are_created_and_only_with_their_domain() {
     assert_eq!(fixture.view().row_keys(&HOST_NAME, ..).count(), 0);
     fixture.done(&ALPHA, order("ns2.example.net"));
     assert_eq!(fixture.view().row_keys(&HOST_NAME, ..).count(), 2);
+}
+
+#[test]
+fn an_edit_names_its_records_version_after_the_upgrade() {
+    let set_name = |name: &str| {
+        let branding = Branding { name: Some(name.into()), ..Branding::default() };
+        Command::BrandingSet(Box::new(BrandingSet { branding }))
+    };
+    assert_eq!(RecordVersion::for_log(&Fixture::at_level(7).view(), &set_name("One")).unwrap(), None);
+
+    let fixture = Fixture::new();
+    let version = RecordVersion::for_log(&fixture.view(), &set_name("One")).unwrap();
+    assert_eq!(fixture.refused(&ALPHA, set_name("One").if_unchanged(version)), Refusal::NotOperator);
+    fixture.done(&Actor::System, set_name("One").if_unchanged(version));
+    assert_eq!(fixture.run(&Actor::System, set_name("Two").if_unchanged(version)), Outcome::Superseded);
 }
