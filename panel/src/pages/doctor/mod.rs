@@ -3,6 +3,7 @@
 //! In the demonstration, the findings that it is known to have are a checklist. They are no task, and raise no alarm.
 
 mod causes;
+mod translation;
 
 use crate::{
     components::{
@@ -22,6 +23,7 @@ use operations::{
 };
 use registry::{auth::Permission, engine::defect};
 use std::{collections::BTreeMap, time::Duration};
+use translation::translate;
 
 const PATH: &str = "/readiness";
 /// The id of the card with the expected findings.
@@ -192,7 +194,7 @@ fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
     let status = if is_quiet { FindingStatus::Unknown } else { first.status };
     let state = badge(status, ctx.t(&format!("doctor-state-{}", first.state())));
 
-    let message = first.message.clone();
+    let message = translate(ctx.texts, &first.message);
     let message = if needs_attention(ctx, first) { Inline::Strong(message) } else { Inline::Text(message) };
     let text = Line::from(message).and(remedy(ctx, first)).and(decision_button(ctx, first));
     let label = ctx.t_args("doctor-same-cause", &[("n", others.len().into())]);
@@ -205,7 +207,7 @@ fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
 fn difference(ctx: &RequestContext, first: &DoctorFinding, other: &DoctorFinding) -> Line {
     let mut line = Line::from(Inline::Code(other.id.clone()));
     if other.message != first.message {
-        line = line.and(other.message.as_str());
+        line = line.and(translate(ctx.texts, &other.message));
     }
     if other.step != first.step || other.command != first.command || other.accepted != first.accepted {
         line = line.and(remedy(ctx, other));
@@ -220,7 +222,8 @@ fn remedy(ctx: &RequestContext, finding: &DoctorFinding) -> Line {
             Line::from(format!("{}, {}: {}", accepted.by, ctx.texts.date(accepted.at.0), accepted.reason))
         }
         None => {
-            Line::from(finding.step.as_deref().map(with_code)).and(finding.command.clone().map(Inline::Code))
+            let step = finding.step.as_deref().map(|step| with_code(&translate(ctx.texts, step)));
+            Line::from(step).and(finding.command.clone().map(Inline::Code))
         }
     }
 }
@@ -251,7 +254,7 @@ fn decision_page(ctx: &RequestContext, finding: &DoctorFinding) -> Page {
     let card = Card::new("finding", finding.id.clone()).hint(ctx.t("doctor-accept-hint"));
     Page::new("readiness", title(ctx, finding))
         .breadcrumb(PATH, ctx.t("menu-readiness"))
-        .block(card.section(with_code(&finding.message)).section(form))
+        .block(card.section(with_code(&translate(ctx.texts, &finding.message))).section(form))
 }
 
 /// If the finding has gone meanwhile, this shows those that remain.
@@ -266,7 +269,8 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
     let Some(finding) = find(&ctx, &id)? else { return show(ctx).await };
     let form = Some(decision_page(&ctx, &finding));
     let button = action(&ctx, finding.accepted.is_some());
-    let dialog = Dialog::new(format!("{button}: {}", finding.id), button, PATH).explain(finding.message);
+    let dialog = Dialog::new(format!("{button}: {}", finding.id), button, PATH)
+        .explain(translate(ctx.texts, &finding.message));
 
     if finding.accepted.is_some() {
         return preview::propose(&ctx, with_reason(&ctx, ReopenFinding { id }), dialog, form).await;
