@@ -165,7 +165,7 @@ fn preview_page(
                 needs_approval |= requires_approval;
 
                 // The svTRID is fixed now, so that a repeated confirmation can recognize a command that is done.
-                planned.push((ctx.panel.services.svtrids.next(), fingerprint(&effects)));
+                planned.push((ctx.panel.services.svtrids.next(), fingerprint(view, &effects)?));
                 commands.push((name.clone(), command));
                 included.push(Included { name, effects });
             }
@@ -418,7 +418,7 @@ fn item_states(
         }
         let (effects, _) = dry_run.run(command)?;
         let has_changed =
-            !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *reviewed;
+            !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(view, &effects)? != *reviewed;
         if has_changed {
             states.push(ItemState::Settled(ItemOutcome::Failed(ctx.t("batch-changed"))));
         } else {

@@ -63,16 +63,17 @@ pub fn first_refusal<'p>(previews: impl IntoIterator<Item = &'p CommandPreview>)
     })
 }
 
-/// A fingerprint that stays equal until somebody changes one of the objects, or the price.
-pub fn fingerprint(preview: &CommandPreview) -> [u8; 32] {
-    let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind as u8, &o.name, o.before)).collect();
+/// A fingerprint that stays equal until somebody changes one of the records, or the price. It has no balance and no
+/// current time, or a busy registrar's review could never be confirmed. The dry run began on `view`.
+pub fn fingerprint(view: &View, preview: &CommandPreview) -> Result<[u8; 32], PageError> {
+    let records = operations::Comparison::new(view, preview)?.basis();
     let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
     let overrides: Vec<_> = preview.overrides.iter().map(ToString::to_string).collect();
     let encoded =
-        codec::encode(&(objects, &preview.charges, &preview.refunds, money, &preview.reserved, overrides));
+        codec::encode(&(records, &preview.charges, &preview.refunds, money, &preview.reserved, overrides));
     let mut bytes = [0; 32];
     bytes.copy_from_slice(digest(&SHA256, &encoded).as_ref());
-    bytes
+    Ok(bytes)
 }
 
 /// A free command that accompanies a change, such as the creation of a new domain's contact.

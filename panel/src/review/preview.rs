@@ -297,7 +297,7 @@ impl Review {
         if needs_approval && let Some(first) = after.first_mut() {
             first.outcome = Outcome::Refused(Refusal::ApprovalRequired);
         }
-        Ok(Review { fingerprint: fingerprint(&main), before, main, after, needs_approval })
+        Ok(Review { fingerprint: fingerprint(view, &main)?, before, main, after, needs_approval })
     }
 
     pub(super) fn of_ticket(

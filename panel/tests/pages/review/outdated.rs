@@ -193,3 +193,16 @@ async fn a_moving_balance_outdates_no_review() {
         assert_eq!(done.status, 303, "{path}: {}", done.text);
     }
 }
+
+#[tokio::test]
+async fn another_credit_limit_outdates_a_review() {
+    let harness = Harness::new();
+    let set_limit = async |limit: &str| {
+        harness
+            .post(STAFF, "/registrars/alpha/account?form=limit", &[("currency", "EUR"), ("limit", limit)])
+            .await
+    };
+    let review = set_limit("700.00").await;
+    apply_and_approve(&harness, STAFF, &set_limit("650.00").await).await;
+    assert_has(&apply(&harness, STAFF, &review).await, &[REBUILT, "650.00", "700.00"]);
+}
