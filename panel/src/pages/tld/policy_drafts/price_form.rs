@@ -99,7 +99,7 @@ fn selection(ctx: &RequestContext, base: &DraftEditor) -> Vec<String> {
 
 /// The prices that apply to the form's currency, class, buyer and day.
 fn price_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
-    let day = chosen_day(ctx, base);
+    let day = chosen_day(ctx, base).max(ctx.state_time());
     let prices = chosen_currency(ctx, base)
         .map(|currency| prices_at(base, currency, class_name(ctx), &parse_scope(chosen(ctx, "whom")), day));
 
@@ -140,13 +140,23 @@ pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
     Ok(page(ctx, &DraftEditor::from_request(ctx)?))
 }
 
+/// When a row for the typed `day` begins. `None`: it has no start.
+fn row_start(base: &DraftEditor, day: Timestamp, now: Timestamp) -> Option<Timestamp> {
+    if day > now {
+        return Some(day);
+    }
+    // The row with the latest start applies, so one without a start would lose against any that has begun.
+    let has_dated_price = base.policy.price.iter().any(|row| row.from.is_some_and(|from| from <= now));
+    if has_dated_price { Some(Timestamp(now.0 - now.0.rem_euclid(1000))) } else { None }
+}
+
 /// The new row, or the text that says what is wrong.
 fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line> {
     let RowForm { currency, from, whom, .. } = RowForm::parse(ctx)?;
     let class = class_name(ctx);
     let scope = parse_scope(&whom);
 
-    let now = prices_at(base, currency, class, &scope, from);
+    let now = prices_at(base, currency, class, &scope, from.max(ctx.state_time()));
     let mut prices = [const { None }; 4];
     for (at, column) in PricedCommand::ALL.into_iter().enumerate() {
         let Some(Money { units, .. }) = forms::read::<Optional<Amount>>(ctx, column.as_str(), "", None)?
@@ -166,7 +176,7 @@ fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line>
     }
 
     let [create, renew, transfer, restore] = prices;
-    let from = Some(from).filter(|from| *from > ctx.state_time());
+    let from = row_start(base, from, ctx.state_time());
     Ok(PriceRow {
         currency,
         class: class.into(),
