@@ -18,7 +18,7 @@ use crate::{
 use operations::{CommandDetails, Mutation, Prepared, RejectApproval};
 use registry::{
     Actor, Command, CommandFamily, Outcome, Refusal,
-    audit::history::{PreviewDraft, field_text},
+    audit::history::{self, ChangeKind, ObjectKind, PreviewDraft, field_text},
     auth::approval::{Approval, ApprovalGrant},
     engine::apply,
 };
@@ -51,6 +51,8 @@ fn form_path(ctx: &RequestContext, command: &Command) -> Option<String> {
     let (route, path) = match command {
         Command::PolicySet(set) => ("/zones/{zone}/rules", format!("/zones/{}/rules", set.tld)),
         Command::SellerSet(_) => ("/seller", "/seller".to_owned()),
+        Command::DomainUpdate(update) => ("/domains/{name}", crate::pages::domain::path(&update.name)),
+        Command::HostUpdate(update) => ("/hosts/{name}", format!("/hosts/{}", update.name)),
         _ if command.kind().family() == CommandFamily::Registrar => {
             registry::registrar::by_handle(&ctx.view, &command.object()).ok()??;
             ("/registrars/{handle}", registrar::path(&command.object()))
@@ -58,6 +60,29 @@ fn form_path(ctx: &RequestContext, command: &Command) -> Option<String> {
         _ => return None,
     };
     can_open(ctx, route).then_some(path)
+}
+
+/// Whether an update is about a field that has changed since the request. Its additions and removals would then give a
+/// list that nobody typed.
+fn has_conflict(ctx: &RequestContext, approval: &Approval, command: &Command) -> Result<bool, PageError> {
+    let kind = match command {
+        Command::DomainUpdate(_) => ObjectKind::Domain,
+        Command::HostUpdate(_) => ObjectKind::Host,
+        _ => return Ok(false),
+    };
+    let now = ctx.panel.services.backend.now();
+    let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
+    let Some(object) = preview.objects.iter().find(|it| it.kind == kind) else { return Ok(false) };
+
+    let page = history::history(&ctx.view, kind, &command.object(), None, history::PAGE_MAX)?;
+    let later: Vec<_> = page.entries.iter().take_while(|entry| entry.at >= approval.requested).collect();
+    // The rest of a longer history may have a conflict.
+    if later.len() == history::PAGE_MAX {
+        return Ok(true);
+    }
+    let edits = later.iter().filter(|entry| entry.change_kind == ChangeKind::Changed);
+    let mut changed = edits.flat_map(|entry| &entry.changes);
+    Ok(changed.any(|theirs| object.changes.iter().any(|own| own.field == theirs.field)))
 }
 
 pub async fn describe(
@@ -78,7 +103,7 @@ pub async fn describe(
     } else if command.kind().can_resend() {
         let now = ctx.panel.services.backend.now();
         let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
-        can_resend = matches!(preview.outcome, Outcome::Done(_));
+        can_resend = matches!(preview.outcome, Outcome::Done(_)) && !has_conflict(ctx, approval, command)?;
         blocks = effect_cards::blocks(ctx, ctx.view.clone(), command, &preview).await?;
     } else {
         let details =
@@ -126,7 +151,9 @@ pub async fn send_again(ctx: &RequestContext, number: u64, approval: &Approval, 
             let Some(rebased) = rebased else { return back };
             rebased.request.prepare(&context).await
         }
-        _ if command.kind().can_resend() => Ok(Prepared::new(command.clone())),
+        _ if command.kind().can_resend() && !has_conflict(ctx, approval, command)? => {
+            Ok(Prepared::new(command.clone()))
+        }
         _ => return back,
     };
 

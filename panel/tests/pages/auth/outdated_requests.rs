@@ -132,3 +132,23 @@ async fn a_change_of_a_domain_is_sent_again() {
     confirm(&harness, AUTHOR, &review).await;
     assert_eq!(confirm(&harness, "support", &harness.get("support", "/approvals/2").await).await.status, 303);
 }
+
+#[tokio::test]
+async fn a_request_for_a_list_that_has_changed_is_not_sent_again() {
+    let harness = Harness::new();
+    for (user, servers) in [
+        ("alpha-owner", "ns.one.net"),
+        ("alpha-owner", ""),
+        (AUTHOR, "ns.one.net"),
+        ("alpha-owner", "ns.other.net"),
+    ] {
+        harness.advance(1000);
+        let fields = [("servers", servers), ("reason", "order 7")];
+        confirm(&harness, user, &harness.post(user, "/domains/alpha-name.test/update", &fields).await).await;
+    }
+
+    let page = harness.get(AUTHOR, "/approvals/1").await;
+    assert_has(&page, &["ns.one.net"]);
+    assert_lacks(&page, &["Review and send again"]);
+    assert_eq!(harness.post(AUTHOR, "/approvals/1", &[("say", "again")]).await.location, "/approvals/1");
+}
