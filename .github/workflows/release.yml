@@ -96,8 +96,22 @@ jobs:
       - run: docker build --tag namingo --file packaging/Containerfile bin
       - run: docker run --rm namingo --version
 
+  compose-guide:
+    needs: files
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v6
+        with:
+          name: release
+      - run: sudo apt-get update && sudo apt-get install --yes bind9-dnsutils buildah debian-archive-keyring mmdebstrap python3-yaml
+      - run: sudo packaging/try-image namingo-*-linux-amd64.tar.gz
+
   draft:
-    needs: [image, earlier-releases, full-size]
+    needs: [image, compose-guide, earlier-releases, full-size]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

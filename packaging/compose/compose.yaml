@@ -1,5 +1,5 @@
-# Three voters and an edge on one machine. This file has never run under a container engine. "Containers" in
-# docs/how-to/install.md says what is tested instead.
+# Three voters and an edge on one machine. This file has never run under a container engine.
+# docs/how-to/containers.md says what is tested instead, and has the steps after these.
 #
 # A release's archive has the programs. In a checkout, run `cargo build --release` first.
 #
@@ -74,7 +74,7 @@ services:
   node-1:
     <<: *node
     command: [join, --run, --token-file, /var/lib/namingo-tokens/node-1.token]
-    ports: ["127.0.0.1:7700:7700", "127.0.0.1:7070:7070"]
+    ports: ["127.0.0.1:7700:7700", "127.0.0.1:7070:7070", "127.0.0.1:7053:7053", "127.0.0.1:7053:7053/udp"]
     volumes:
       - node-1:/var/lib/namingo
       - token-1:/var/lib/namingo-tokens:ro
@@ -83,7 +83,7 @@ services:
   node-2:
     <<: *node
     command: [join, --run, --token-file, /var/lib/namingo-tokens/node-2.token]
-    ports: ["127.0.0.1:7800:7700", "127.0.0.1:7170:7070"]
+    ports: ["127.0.0.1:7800:7700", "127.0.0.1:7170:7070", "127.0.0.1:7153:7053", "127.0.0.1:7153:7053/udp"]
     volumes:
       - node-2:/var/lib/namingo
       - token-2:/var/lib/namingo-tokens:ro
@@ -92,7 +92,7 @@ services:
   node-3:
     <<: *node
     command: [join, --run, --token-file, /var/lib/namingo-tokens/node-3.token]
-    ports: ["127.0.0.1:7900:7700", "127.0.0.1:7270:7070"]
+    ports: ["127.0.0.1:7900:7700", "127.0.0.1:7270:7070", "127.0.0.1:7253:7053", "127.0.0.1:7253:7053/udp"]
     volumes:
       - node-3:/var/lib/namingo
       - token-3:/var/lib/namingo-tokens:ro

@@ -4,6 +4,8 @@
 Each service has its own namespaces, no privileges, and a read-only root with this machine's /usr. Its PATH has only our programs
 and those of the essential packages, as the base image does. Their network has no route out. User, environment, entry point, mount
 points and the last step of the build come from packaging/Containerfile.
+
+With `--image ROOT` instead of the programs, the root is that of a built image. It gets the mount points that an engine would add.
 """
 
 import json
@@ -15,16 +17,19 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+
+from compose_guide import TIMEOUT_S, Guide, publish, wait_for
+
+# A release check must not pass by skipping.
+IS_BUILT_IMAGE = sys.argv[1:2] == ["--image"]
 
 try:
     import yaml
 except ImportError:
     print("SKIPPED: python3-yaml is not installed; run tests/install")
-    sys.exit()
+    sys.exit(IS_BUILT_IMAGE)
 
 PACKAGING = Path(__file__).resolve().parents[2] / "packaging"
 IMAGE = (PACKAGING / "Containerfile").read_text(encoding="utf-8").replace("\\\n", "")
@@ -41,7 +46,6 @@ PROGRAMS = ["namingo-node", "namingo-admin"]
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SERVICES, 1)}
 NODES = [name for name in SERVICES if name != "authority"]
 FS_GROUP = 2000
-TIMEOUT_S = 150
 # When this script ends, the kernel ends all that it has started.
 NEW_PROCESSES = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 # Like an engine's init process, it passes SIGTERM to its child and ends with the child's status. 0 means no time limit.
@@ -56,15 +60,9 @@ def shell(script: str) -> None:
     subprocess.run(["sh", "-ec", script], check=True)
 
 
-def wait_for(what: str, condition: Callable[[], bool]) -> None:
-    until = time.monotonic() + TIMEOUT_S
-    while not condition():
-        assert time.monotonic() < until, f"waited in vain for this: {what}"
-        time.sleep(0.2)
-
-
 def create_network() -> None:
     shell("mount -t tmpfs tmpfs /run; ip link add switch up type bridge")
+    shell("ip link set lo up; ip address add 192.0.2.254/24 dev switch")
     for name, address in ADDRESSES.items():
         shell(f"""
             ip netns add {name}
@@ -72,6 +70,8 @@ def create_network() -> None:
             ip -n {name} address add {address}/24 dev eth0
             ip -n {name} link set eth0 up
             ip -n {name} link set lo up""")
+        for mapping in SERVICES[name].get("ports", []):
+            publish(mapping, address)
 
 
 def essential_commands() -> list[Path]:
@@ -85,13 +85,21 @@ def essential_commands() -> list[Path]:
 def create_image() -> None:
     """The root has no list of users."""
     shell(f"""
-        mkdir -p root/usr root/opt root/proc root/dev root/tmp root/etc/namingo
-        touch root/etc/namingo/cluster.toml root/opt/namingo-node root/opt/namingo-admin root/dev/null root/dev/urandom
+        mkdir -p root/usr root/opt root/tmp
+        touch root/opt/namingo-node root/opt/namingo-admin
         ln -s usr/bin usr/sbin usr/lib usr/lib64 root
         install -d {instruction("RUN install -d").replace(" /", " root/")}""")
-    Path("root/etc/hosts").write_text("".join(f"{address} {name}\n" for name, address in ADDRESSES.items()))
     for name, file in {file.name: file for file in essential_commands()}.items():
         Path("root/opt", name).symlink_to(file)
+
+
+def add_engine_files() -> None:
+    shell("mkdir -p root/proc root/dev root/etc/namingo; touch root/etc/namingo/cluster.toml root/dev/null root/dev/urandom")
+    # In a base image, these may be links that lead out of the root.
+    shell("rm -f root/etc/hosts root/etc/host.conf root/etc/resolv.conf")
+    Path("root/etc/hosts").write_text("".join(f"{address} {name}\n" for name, address in ADDRESSES.items()))
+    Path("root/etc/host.conf").write_text("multi on\n")
+    Path("root/etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
 
 
 def create_volumes() -> None:
@@ -104,14 +112,17 @@ def create_volumes() -> None:
 
 
 def mount_image(programs: Path) -> list[str]:
-    script = ["mount --bind -o ro root root", "mount --bind -o ro /usr root/usr", "mount -t proc proc root/proc"]
+    script = ["mount --bind -o ro root root", "mount -t proc proc root/proc"]
     script += [f"mount --bind /dev/{device} root/dev/{device}" for device in ["null", "urandom"]]
+    if IS_BUILT_IMAGE:
+        return script
+    script.append("mount --bind -o ro /usr root/usr")
     return script + [f"mount --bind {shlex.quote(str(programs / each))} root/opt/{each}" for each in PROGRAMS]
 
 
 def as_user(user: list[str], variables: dict[str, str]) -> list[str]:
     """The words before a command that runs in the image."""
-    environment = dict([instruction("ENV").split("=")], PATH="/opt") | variables
+    environment = dict([instruction("ENV").split("=")], PATH="/usr/sbin:/usr/bin" if IS_BUILT_IMAGE else "/opt") | variables
     return ["setpriv", *user, "--bounding-set=-all", "--no-new-privs", "env", "-i", *map("=".join, environment.items())]
 
 
@@ -183,12 +194,15 @@ class Container:
         assert self.process.poll() is None, f"{self.name} has ended"
         return subprocess.run(["pgrep", "--parent", str(self.process.pid)], capture_output=True, text=True, check=False).stdout.strip()
 
-    def execute(self, command: str) -> subprocess.CompletedProcess[str]:
-        enter = ["nsenter", "--target", self.pid(), "--mount", "--net", "--pid", "--root", "--wd"]
-        return subprocess.run([*enter, *self.user, "sh", "-ec", command], capture_output=True, text=True, check=False)
+    def enter(self) -> list[str]:
+        """The words before a command that runs in the container."""
+        return ["nsenter", "--target", self.pid(), "--mount", "--net", "--pid", "--root", "--wd", *self.user]
 
-    def run(self, command: str) -> str:
-        done = self.execute(command)
+    def execute(self, command: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        return subprocess.run([*self.enter(), "sh", "-ec", command], input=stdin, capture_output=True, text=True, check=False)
+
+    def run(self, command: str, stdin: str = "") -> str:
+        done = self.execute(command, stdin)
         assert done.returncode == 0, f"{self.name}: {command}\n{done.stdout}{done.stderr}"
         return done.stdout
 
@@ -215,6 +229,11 @@ class Container:
     def stop(self, status: int = 0) -> None:
         os.kill(int(self.pid()), signal.SIGTERM)
         assert self.process.wait(TIMEOUT_S) == status, f"{self.name} did not stop cleanly"
+
+    def restart(self) -> None:
+        self.stop()
+        self.process = subprocess.Popen(self.process.args)
+        wait_for(f"{self.name} is healthy again", lambda: self.get(7090, "/readyz") and self.is_healthy())
 
 
 def up(programs: Path, user: list[str], more_volumes: dict[str, list[str]], *, has_init: bool) -> list[Container]:
@@ -246,6 +265,17 @@ def check_health_without_a_leader(nodes: list[Container]) -> None:
     voter.stop()
 
 
+def check_each_address_of_a_node(guide: Guide) -> None:
+    """Node 2 gets two more addresses: one without its services, and one of a family on which it doesn't listen."""
+    hosts = Path("root/etc/hosts")
+    before = hosts.read_text()
+    hosts.write_text(f"{before}{ADDRESSES['authority']} node-2\n2001:db8::2 node-2\n")
+    found = guide.open_findings()
+    hosts.write_text(before)
+    assert found.get("addresses:node-2/epp") == f"The epp port of node 2 does not work at {ADDRESSES['authority']}:7700.", found
+    assert "ports:node-2/epp" not in found and "addresses:ipv6" not in found, found
+
+
 def members(node: Container) -> list[tuple[int, str]]:
     status = json.loads(node.run("namingo-admin cluster status --json"))
     return [(member["id"], member["role"]) for member in status["members"]]
@@ -270,17 +300,23 @@ def imitate_kubernetes() -> dict[str, list[str]]:
 
 
 def play(programs: Path) -> None:
+    """`programs` is their directory, or the root of the built image that has them."""
     create_network()
-    create_image()
+    if IS_BUILT_IMAGE:
+        shell(f"mkdir root; mount --bind {shlex.quote(str(programs))} root")
+    else:
+        create_image()
+    add_engine_files()
     create_volumes()
     expected = [(1, "voter"), (2, "voter"), (3, "voter"), (4, "edge")]
 
     uid, gid = instruction("USER").split(":")
     user = [f"--reuid={uid}", f"--regid={gid}", "--clear-groups"]
 
-    print("== the build refuses programs that can't start")
     check_build_paths()
-    check_build(programs, user)
+    if not IS_BUILT_IMAGE:
+        print("== the build refuses programs that can't start")
+        check_build(programs, user)
 
     print("== a node is stopped while it waits for its token")
     for has_init in [True, False]:
@@ -302,9 +338,17 @@ def play(programs: Path) -> None:
     wait_for("node 1 knows all members", lambda: members(nodes[0]) == expected)
     wait_for("the registry is set up", lambda: '"active"' in nodes[1].execute("namingo-admin keys list --json").stdout)
     assert "Read-only file system" in nodes[0].execute("touch /var/file").stderr
-    nodes[1].run("namingo-admin tld create example --minimum-data")
     assert not Path("volumes/node-4/node-4/keys").exists()
-    assert nodes[0].execute("curl --version").returncode == 127
+    if IS_BUILT_IMAGE:
+        # Escrow needs it, and it refuses a user without a name.
+        nodes[0].run("ssh -V")
+    else:
+        assert nodes[0].execute("curl --version").returncode == 127
+
+    print("== the guide, with the files of a release's archive")
+    guide = Guide(nodes, Path("archive/packaging/compose"))
+    guide.follow(nodes_to_change=NODES if IS_BUILT_IMAGE else ["node-4"])
+    check_each_address_of_a_node(guide)
 
     print("== without a leader, a voter is unhealthy and the edge is healthy")
     check_health_without_a_leader(nodes)
@@ -314,7 +358,9 @@ def play(programs: Path) -> None:
     assert members(nodes[0]) == expected
     assert "example" in nodes[2].run("namingo-admin tld list")
     wait_for("the edge serves RDAP", lambda: nodes[3].get(7080, "/help"))
-    nodes[0].run("namingo-admin keys export /tmp/namingo.keys")
+    nodes[0].run("namingo-admin keys export /tmp/from-secret.keys")
+    nodes[0].run("umask 077; cat > /tmp/namingo.keys", guide.keys.read_text())
+    nodes[0].run("cmp /tmp/namingo.keys /tmp/from-secret.keys")
     wait_for("a backup is made", lambda: nodes[0].execute("namingo-admin backup create").returncode == 0)
     nodes[0].run("namingo-admin backup verify --keys /tmp/namingo.keys")
 
@@ -324,11 +370,12 @@ def main() -> None:
         os.umask(0o022)
         # The PATH of the caller may lack chroot.
         os.environ["PATH"] = "/usr/bin:/usr/sbin"
-        programs = Path(sys.argv[1]).resolve()
-        os.chdir(sys.argv[2])
+        programs = Path(sys.argv[-2]).resolve()
+        os.chdir(sys.argv[-1])
         play(programs)
     elif os.getuid() != 0 or subprocess.run([*NEW_PROCESSES, "--net", "true"], check=False).returncode != 0:
         print("SKIPPED: only root can make the namespaces in which the Compose file is played")
+        sys.exit(IS_BUILT_IMAGE)
     else:
         with tempfile.TemporaryDirectory() as directory:
             subprocess.run([*NEW_PROCESSES, "--net", *sys.argv, directory], check=True)
