@@ -76,11 +76,11 @@ class BootedMachine(Machine):
         # A volatile overlay refuses a second mount, since a crash of the host could have damaged it.
         shutil.rmtree(disk / "work/work/incompat")
 
-        self.configure_network("address flush dev eth0")
+        self.configure_network("address flush dev eth0 scope global")
         self.boot()
         self.wait_for("namingo-node", "journalctl --boot --unit namingo")
         time.sleep(ADDRESS_DELAY_S)
-        self.configure_network(f"address add {self.address}/24 dev eth0")
+        self.add_addresses()
 
     def destroy(self) -> None:
         disk = (self.folder / "disk").resolve()
@@ -102,7 +102,7 @@ class BootedMachine(Machine):
         shutil.copy(package, self.path("."))
 
     def logs(self) -> str:
-        return self.run("for unit in namingo knot nsd unbound; do journalctl --quiet --lines 15 --unit $unit; done | cut -c -300", None)
+        return self.run("for unit in namingo knot named nsd unbound; do journalctl --quiet --lines 15 --unit $unit; done | cut -c -300", None)
 
     def enter(self) -> tuple[str, ...]:
         namespaces = ("--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup")

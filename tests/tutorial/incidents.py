@@ -11,7 +11,7 @@ from machines import TIMEOUT_S, Machine, wait_for
 from world import ask_for_ds
 
 # Zonemaster's errors that are about the test's own addresses.
-ZONEMASTER_EXCEPTIONS = {"NAMESERVER_IP_PRIVATE_NETWORK": "192.0.2.0/24 is reserved for documentation"}
+ZONEMASTER_EXCEPTIONS = {"NAMESERVER_IP_PRIVATE_NETWORK": "192.0.2.0/24 and 2001:db8::/32 are reserved for documentation"}
 
 
 def assert_closed(one: Machine) -> None:
@@ -105,7 +105,7 @@ def apply_policy(one: Machine, file: str) -> None:
 
 
 def add_zone(machines: list[Machine]) -> None:
-    """No server is restarted, and the validator is not touched. One NSD has a former operator's copy of the zone."""
+    """No server is restarted. One NSD has a former operator's copy of the zone."""
     one = machines[0]
     one.run("sed 's/com\\.example/org.example/; s/^roid_suffix.*/roid_suffix = \"ORG\"/' com.example.toml >org.example.toml")
     apply_policy(one, "org.example.toml")
@@ -115,12 +115,10 @@ def add_zone(machines: list[Machine]) -> None:
 
     # That NSD comes first, so that it has loaded its copy before there is another.
     for file in reversed(json.loads(one.run("namingo-admin zone config --output dns --json"))["files"]):
-        assert file["follows_catalog"] == (file["role"] == "validator"), file
-        if not file["follows_catalog"]:
-            machine = next(machine for machine in machines if file["address"].startswith(f"{machine.address}:"))
-            machine.path("/etc/{software}/{software}.conf".format(**file)).write_text(one.path(file["path"]).read_text())
-            machine.run(file["reload"])
-            one.wait_for(str(ahead), "kdig @192.0.2.3 +short org.example SOA")
+        machine = next(machine for machine in machines if file["address"].startswith(f"{machine.address}:"))
+        machine.path("/etc/{software}/{software}.conf".format(**file)).write_text(one.path(file["path"]).read_text())
+        machine.run(file["reload"])
+        one.wait_for(str(ahead), "kdig @192.0.2.3 +short org.example SOA")
 
     status = one.wait_for("ahead of the signer", "namingo-admin zone status")
     one.expect("namingo-admin doctor", 1, "192.0.2.3:53 ignores org.example", "zone status` prints")
@@ -139,10 +137,11 @@ def add_zone(machines: list[Machine]) -> None:
 
 
 def check_with_zonemaster(machine: Machine) -> None:
-    output = machine.run("zonemaster-cli --hints /mnt/root.hints --no-ipv6 --json-stream --level INFO example")
+    output = machine.run("zonemaster-cli --hints /mnt/root.hints --json-stream --level INFO example")
     messages = [json.loads(line) for line in output.splitlines() if line.startswith("{")]
     assert any(message["module"].upper() == "DNSSEC" for message in messages), output
     errors = {message["tag"] for message in messages if message["level"] in ("ERROR", "CRITICAL")}
     assert errors == set(ZONEMASTER_EXCEPTIONS), output
     warnings = sorted({message["tag"] for message in messages if message["level"] == "WARNING"})
+    assert not any(tag.startswith(("CN01", "CN02")) for tag in warnings), f"an address doesn't answer: {output}"
     print(f"Zonemaster: {len(messages)} messages, errors {sorted(errors)}, warnings {warnings}")

@@ -1,4 +1,4 @@
-"""Machines made of namespaces. Each has its own address, /etc, /run, /var/lib, /var/log and /root; all share /mnt.
+"""Machines made of namespaces. Each has its own IPv4 and IPv6 address, /etc, /run, /var/lib, /var/log and /root; all share /mnt.
 
 What a later run needs to find a machine again is in /mnt/NUMBER.
 """
@@ -21,7 +21,6 @@ RESOLVER = """
 server:
     interface: {address}
     access-control: 192.0.2.0/24 allow
-    do-ip6: no
     root-hints: /mnt/root.hints
     cache-max-ttl: 2
     cache-max-negative-ttl: 2
@@ -64,8 +63,9 @@ def create_network() -> None:
         mount -t tmpfs -o mode=755 none /run
         mkdir /mnt/bin /mnt/backup /mnt/offline
         ip link set lo up
-        ip link add name switch type bridge
+        ip link add name switch type bridge mcast_snooping 0
         ip address add 192.0.2.254/24 dev switch
+        ip address add 2001:db8::254/64 dev switch nodad
         ip link set switch up
         ssh-keygen -q -t ed25519 -N '' -f /mnt/ssh-key
     """))
@@ -88,6 +88,8 @@ class Machine:
     def __init__(self, number: int) -> None:
         self.number = number
         self.address = f"192.0.2.{number}"
+        self.ipv6_address = f"2001:db8::{number}"
+        self.addresses = [self.address, self.ipv6_address]
         self.folder = Path(f"/mnt/{number}")
 
     @property
@@ -106,11 +108,13 @@ class Machine:
         assert holder.stdout.readline() == "\n"
         (self.folder / "network").symlink_to(f"/proc/{holder.pid}/ns/net")
         (self.folder / "pid").write_text(str(holder.pid))
+        # The neighbours remember the hardware address of the machine that this one replaces.
         finish(start(f"""
-            ip link add name port{self.number} type veth peer name eth0 netns {holder.pid}
+            ip link add name port{self.number} type veth peer name eth0 address 02:00:00:00:00:{self.number:02x} netns {holder.pid}
             ip link set port{self.number} master switch up
         """))
-        self.configure_network("link set lo up", "link set eth0 up", f"address add {self.address}/24 dev eth0")
+        self.configure_network("link set lo up", "link set eth0 up")
+        self.add_addresses()
 
         self.start_system()
         self.run("""
@@ -151,6 +155,9 @@ class Machine:
 
     def configure_network(self, *commands: str) -> None:
         finish(start("\n".join(f"ip {command}" for command in commands), ("nsenter", f"--net={self.folder}/network")))
+
+    def add_addresses(self) -> None:
+        self.configure_network(f"address add {self.address}/24 dev eth0", f"address add {self.ipv6_address}/64 dev eth0 nodad")
 
     def install(self, command: str) -> None:
         """Does what this `apt install` would."""

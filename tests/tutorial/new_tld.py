@@ -17,7 +17,7 @@ PAGE_SIZE = 4096
 class NewTld(Player):
     def server(self) -> None:
         self.begin(1)
-        self.values["12345 13 2 DIGEST"] = self.world.registrant_ds()
+        self.values["12345 13 2 DIGEST"] = self.world.host_domain("first.example")
         self.play(ONE_SERVER, *FIRST_DAY, "Set a write budget", "Register a name")
         self.store_secrets()
         self.assert_working("server")
@@ -141,11 +141,11 @@ class NewTld(Player):
         secondary.wait_for("RRSIG", f"kdig @{secondary.address} +dnssec example SOA")
 
     def assert_working(self, step: str, cause: str | None = None) -> None:
-        """A new name resolves at both servers. `doctor` has no failure, or one of the check `cause`, with its remedy."""
+        """A new name resolves at all addresses. `doctor` has no failure, or one of the check `cause`, with its remedy."""
         name = self.new_name(step)
         self.register(name)
-        for server in ["ns1", "secondary"]:
-            self.world.resolver.wait_for("a.example.net", f"kdig @{server}.example.net {name} NS")
+        for address in self.one.addresses + Machine(53).addresses:
+            self.world.resolver.wait_for("a.example.net", f"kdig @{address} {name} NS")
         self.world.resolver.wait_for(" ad;", "kdig +dnssec first.example SOA")
 
         for finding in self.findings("failure"):

@@ -41,7 +41,8 @@ class Takeover(Player):
     def nsd(self) -> None:
         machine = self.machines[3]
         machine.reboot_with_late_address()
-        self.one.wait_for("RRSIG", f"kdig @{machine.address} +dnssec example SOA")
+        for address in machine.addresses:
+            self.one.wait_for("RRSIG", f"kdig @{address} +dnssec example SOA")
 
     def add_edge(self) -> None:
         self.world.signal_acme_server("STOP")

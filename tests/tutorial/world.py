@@ -14,13 +14,11 @@ from pathlib import Path
 
 from machines import Machine, start, wait_for
 
-ADDRESSES = {
-    "root": [100], "acme": [100], "sftp": [100], "old": [101], "smtp": [254],
-    "ns1": [1], "ns2": [2], "ns3": [3], "server2": [2], "server3": [3], "secondary": [53], "a": [103], "b": [103],
-}
+IPV4_HOSTS = {"acme": 100, "sftp": 100, "old": 101, "smtp": 254}
+DUAL_STACK_HOSTS = {"root": 100, "ns1": 1, "ns2": 2, "ns3": 3, "server1": 1, "server2": 2, "server3": 3, "secondary": 53, "a": 103, "b": 103}
 SIGNER = """
 server:
-    listen: {address}
+    listen: [{addresses}]
     rundir: /run
 database:
     storage: /root
@@ -42,11 +40,11 @@ class World:
         self.registrant = Machine(103)
 
     def create(self) -> None:
-        start_signer(self.registrant, "first.example", "@ NS a.example.net.\n@ NS b.example.net.\n")
-        records = "".join(f"{name}.example.net. A 192.0.2.{n}\n" for name, numbers in ADDRESSES.items() for n in numbers)
+        records = "".join(f"{name}.example.net. A 192.0.2.{number}\n" for name, number in IPV4_HOSTS.items())
+        records += "".join(address_records(f"{name}.example.net.", number) for name, number in DUAL_STACK_HOSTS.items())
         start_signer(self.machine, ".", f"@ NS root.example.net.\nexample.net. MX 10 smtp.example.net.\n{records}")
         self.machine.run("keymgr -c knot.conf . ds >/mnt/root.ds && cp zone fixed.part")
-        Path("/mnt/root.hints").write_text(". 3600 NS root.example.net.\nroot.example.net. 3600 A 192.0.2.100\n")
+        Path("/mnt/root.hints").write_text(". 3600 NS root.example.net.\n" + address_records("root.example.net.", 100))
         self.resolver.create()
         self.resolver.install("unbound")
         self.resolver.run(f"sed -i s/127.0.0.1/{self.resolver.address}/ /etc/unbound/unbound.conf && systemctl restart unbound")
@@ -92,18 +90,25 @@ class World:
         names = {number: ["rdap", "whois"] + ["epp", "panel"] * (number != 4) for number in numbers}
         self.publish("services", [f"{name}.example.net. A 192.0.2.{number}" for number in numbers for name in names[number]])
 
-    def registrant_ds(self) -> str:
-        return self.registrant.run("keymgr -c knot.conf first.example ds").splitlines()[0].split(" DS ")[1]
+    def host_domain(self, name: str, records: str = "") -> str:
+        """Signs and serves a registrant's zone, in place of the last one. Returns its DS record."""
+        start_signer(self.registrant, name, f"@ NS a.example.net.\n@ NS b.example.net.\n{records}")
+        return self.registrant.run(f"keymgr -c knot.conf {name} ds").splitlines()[0].split(" DS ")[1]
 
     def admit_depositor(self, public_key: str) -> None:
         self.machine.path("/var/lib/escrow/.ssh").mkdir(exist_ok=True)
         self.machine.path("/var/lib/escrow/.ssh/authorized_keys").write_text(public_key)
 
 
+def address_records(name: str, number: int) -> str:
+    machine = Machine(number)
+    return f"{name} 3600 A {machine.address}\n{name} 3600 AAAA {machine.ipv6_address}\n"
+
+
 def start_signer(machine: Machine, zone: str, records: str) -> None:
     machine.create()
     machine.path("zone").write_text(APEX + records)
-    machine.path("knot.conf").write_text(SIGNER.format(address=machine.address, zone=zone))
+    machine.path("knot.conf").write_text(SIGNER.format(addresses=", ".join(machine.addresses), zone=zone))
     machine.serve("knotd -c knot.conf")
     machine.wait_for("257 3", f"kdig @{machine.address} +tcp +short {zone} DNSKEY")
 
