@@ -1,6 +1,5 @@
 """Plays "One server" and "Grow to three servers", and what happens to that registry afterwards."""
 
-import json
 import re
 import time
 from collections.abc import Iterator
@@ -68,9 +67,7 @@ class NewTld(Player):
     def lead(self) -> None:
         """Knot's own refresh comes too late, so each name shows that this leader sends NOTIFY."""
         for voter in reversed(self.voters()):
-            if self.status()["leader"] != voter:
-                self.one.run(f"namingo-admin cluster transfer-leader {voter}")
-            wait_for("True", lambda voter=voter: str(self.status()["leader"] == voter))
+            self.transfer_leadership(voter)
             self.assert_working(f"leader{voter}")
 
     def restore(self) -> None:
@@ -164,15 +161,6 @@ class NewTld(Player):
     def is_archived(self, moment: str) -> bool:
         until = self.ask("backup verify --newest")["until"]
         return datetime.fromisoformat(until) >= datetime.fromisoformat(moment)
-
-    def ask(self, command: str) -> dict:
-        return json.loads(self.one.run(f"namingo-admin {command} --json 2>/dev/null"))
-
-    def status(self) -> dict:
-        return self.ask("cluster status")
-
-    def voters(self) -> list[int]:
-        return [member["id"] for member in self.status()["members"] if member["role"] == "voter"]
 
     @staticmethod
     def new_name(step: str) -> str:

@@ -42,7 +42,7 @@ class Package(Player):
 
     def reinstall(self) -> None:
         for machine in self.machines.values():
-            if machine.exists():
+            if machine.exists() and machine.path("/usr/bin/namingo-node").exists():
                 self.replace_package(machine)
 
     def replace_package(self, machine: BootedMachine) -> None:

@@ -8,6 +8,7 @@ from machines import HERE
 ONE_SERVER = "one-server"
 GROWTH = "production-cluster"
 MOVE = "move-a-tld"
+GTLD = "gtld"
 # From the package to a signed zone, exported keys and an onboarded registrar.
 FIRST_DAY = ["Install", "Start the registry", "Create the TLD", "Sign the zone", "Export the keys", "Onboard a registrar", "Check everything"]
 
@@ -60,6 +61,11 @@ def read_steps(page: str, *titles: str) -> list[Command | Edit]:
         else:
             steps.append(Edit(re.findall(r"`([^`]+)`:$", sentence)[0], content))
     return steps
+
+
+def printed_command(page: str, title: str, verb: str) -> str:
+    """The section's first `namingo-admin VERB`."""
+    return re.findall(rf"^ +(namingo-admin {verb} .+)", read_sections(page)[title], re.MULTILINE)[0]
 
 
 def count(steps: list[Command | Edit], *machines: int) -> tuple[int, int]:

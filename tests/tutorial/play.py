@@ -1,8 +1,8 @@
 #!/usr/bin/env -S python3 -B -u
 """Plays the production tutorials as printed. `packaging/try --help` describes the steps.
 
-Without --work, the installation of packages and systemd have stand-ins, and only server, grow, lead, restore, rotate and
-move can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD that is moved.
+Without --work, the installation of packages and systemd have stand-ins, and only server, grow, lead, restore, rotate, move,
+gtld and icann can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
 """
 
 import argparse
@@ -15,7 +15,9 @@ from functools import partial
 from pathlib import Path
 
 from booted import BootedMachine
+from gtld import Gtld
 from machines import ENVIRONMENT, Machine, create_network, provide_programs
+from name_servers import NameServers
 from new_tld import NewTld
 from package import Package
 from pages import check_counts
@@ -29,6 +31,8 @@ STEPS = {
     **dict.fromkeys(["server", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
     **dict.fromkeys(["move", "nsd"], Takeover),
     **dict.fromkeys(["package", "upgrade", "reinstall"], Package),
+    **dict.fromkeys(["gtld", "icann"], Gtld),
+    **dict.fromkeys(["dns", "chains", "changes"], NameServers),
 }
 
 
@@ -40,8 +44,14 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--image", type=Path)
     parser.add_argument("--package", type=Path)
     parser.add_argument("--old", type=Path)
+    parser.add_argument("--zonemaster", type=Path)
+    parser.add_argument("--icann-policy", type=Path)
+    parser.add_argument("--chains")
     parser.add_argument("steps", nargs="+", choices=STEPS)
-    return parser.parse_args()
+    arguments = parser.parse_args()
+    if "icann" in arguments.steps and not (arguments.zonemaster and arguments.icann_policy):
+        parser.error("the step icann needs --zonemaster and --icann-policy")
+    return arguments
 
 
 def missing_program() -> str | None:
@@ -59,12 +69,18 @@ def isolate() -> None:
         os.execvp("unshare", [*ISOLATED, sys.executable, "-B", "-u", __file__, *sys.argv[1:]])
 
 
-def play(steps: list[str], machine: Callable[[int], Machine], old: Path | None) -> None:
-    for step in steps:
+def play(arguments: argparse.Namespace, machine: Callable[[int], Machine]) -> None:
+    parameters = {
+        "upgrade": [arguments.old],
+        "icann": [arguments.zonemaster, arguments.icann_policy],
+        "chains": [arguments.chains],
+        "changes": [arguments.chains],
+    }
+    for step in arguments.steps:
         print(f"== {step}")
         player = STEPS[step](machine)
         try:
-            getattr(player, step)(*[old] * (step == "upgrade"))
+            getattr(player, step)(*parameters.get(step, []))
         except Exception:
             player.print_logs()
             print(f"== {step} has failed")
@@ -91,7 +107,7 @@ def main() -> None:
         World().create()
     if arguments.programs:
         provide_programs(arguments.programs)
-    play(arguments.steps, machine, arguments.old)
+    play(arguments, machine)
 
 
 if __name__ == "__main__":

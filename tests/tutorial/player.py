@@ -14,7 +14,7 @@ from world import World, ask_for_ds
 class Player:
     def __init__(self, machine: Callable[[int], Machine]) -> None:
         self.world = World()
-        self.machines = {number: machine(number) for number in [1, 2, 3, 4]}
+        self.machines = {number: machine(number) for number in [1, 2, 3, 4, 21, 22, 31, 41]}
         self.one = self.machines[1]
         # what the reader puts in place of the tutorial's examples
         self.values: dict[str, str] = {}
@@ -127,6 +127,20 @@ class Player:
         self.one.wait_for("registered", f"{create} 2>&1 | sed -E 's/^(1000|2302) /registered /'")
         wait_for("no DS", lambda: ask_for_ds(name))
         self.say(f"{name} resolves")
+
+    def ask(self, command: str) -> dict:
+        return json.loads(self.one.run(f"namingo-admin {command} --json 2>/dev/null"))
+
+    def status(self) -> dict:
+        return self.ask("cluster status")
+
+    def voters(self) -> list[int]:
+        return [member["id"] for member in self.status()["members"] if member["role"] == "voter"]
+
+    def transfer_leadership(self, voter: int) -> None:
+        if self.status()["leader"] != voter:
+            self.one.run(f"namingo-admin cluster transfer-leader {voter}")
+        wait_for("True", lambda: str(self.status()["leader"] == voter))
 
     def findings(self, *statuses: str) -> list[dict[str, str]]:
         report = json.loads(self.one.run("namingo-admin doctor --json 2>/dev/null", None))
