@@ -129,10 +129,10 @@ fn change_rows(
         return vec![ChangeRow { label, before, after, applies: ctx.t("at-once") }];
     }
 
-    let listed = (!listed.is_empty()).then_some(Inline::Codes(listed));
+    let codes = |rows: Vec<String>| if rows.is_empty() { None } else { Some(Inline::Codes(rows)) };
     let Some(key) = KEYS.iter().find(|key| key.name == change.key) else {
         // A list of names, or the names that conflict with the policy.
-        let after = Line::from(change.new.clone()).and(listed);
+        let after = Line::from(change.new.clone()).and(codes(listed));
         let label = crate::field_changes::field_label(ctx, &change.key);
         return vec![ChangeRow {
             label,
@@ -157,11 +157,13 @@ fn change_rows(
     let [mut before, mut after] = [old, new].map(|policy| policy_keys::describe_in(ctx, key, policy));
     // The words for a table can leave out what has changed.
     let is_counted = policy_keys::kind(key) == ValueKind::Toml && change.new.starts_with("[{");
-    if listed.is_none() && (is_counted || before.to_string() == after.to_string()) {
+    if listed.is_empty() && (is_counted || before.to_string() == after.to_string()) {
         before = Inline::Code(change.old.clone()).into();
         after = Inline::Code(change.new.clone()).into();
     }
-    vec![ChangeRow { label: policy_keys::label(ctx, key), before, after: after.and(listed), applies }]
+    let (removed, added): (Vec<_>, Vec<_>) = listed.into_iter().partition(|row| row.starts_with('-'));
+    let label = policy_keys::label(ctx, key);
+    vec![ChangeRow { label, before: before.and(codes(removed)), after: after.and(codes(added)), applies }]
 }
 
 /// The id of each part's label, with its value.
