@@ -55,6 +55,9 @@ pub const START: Timestamp = Timestamp(1_767_225_600_000);
 pub const REPOSITORY: &str = "main";
 /// The secret of the verification provider.
 pub const PROVIDER_SECRET: &str = "secret of the service";
+/// The hash of the registrars' password, `alpha-secret`. Computing it would take longer than all the rest of a harness.
+const PASSWORD_HASH: &str =
+    "$argon2id$v=19$m=19456,t=2,p=1$AQEBAQEBAQEBAQEBAQEBAQ$3KfdYh/5+MW+CK144ki2uTT1AilkUaEzWCG04MFFrt4";
 /// The sealing key.
 pub const KEY: [u8; SECRET_LEN] = [7; SECRET_LEN];
 /// Every registrar has an invoice of the month before.
@@ -438,7 +441,7 @@ impl Harness {
     pub fn add_registrar(&self, handle: &str) {
         let operator = Actor::operator("test");
         let sealed =
-            password_hash::seal(&self.keys, REPOSITORY, handle, [1; 16], [2; 12], "alpha-secret").unwrap();
+            password_hash::seal_hash(&self.keys, REPOSITORY, handle, [2; 12], PASSWORD_HASH).unwrap();
         let profile = RegistrarProfile {
             name: format!("Names of {handle}"),
             address: Some(address(&format!("Seat of {handle}"))),
