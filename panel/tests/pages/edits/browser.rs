@@ -53,9 +53,17 @@ impl Browser<'_> {
         Box::pin(self.harness.get(self.user, path)).await
     }
 
-    /// The last form of a page.
+    /// The last form of a page. `PAGE > END` follows the page's first link with that end.
     pub async fn open(self, path: &str) -> Checked<HtmlForm> {
-        let page = self.get(path).await;
+        let page = match path.split_once(" > ") {
+            None => self.get(path).await,
+            Some((first, end)) => {
+                let list = self.get(first).await;
+                let mut links = content(&list).split("<a").filter_map(|tag| html::attribute(tag, "href"));
+                let link = links.find(|link| link.ends_with(end)).ok_or("the page has no such link")?;
+                self.get(&link).await
+            }
+        };
         let form = html::forms(content(&page)).into_iter().rfind(|form| form.is_post);
         form.ok_or_else(|| format!("{path} has no form: {}", describe(&page)))
     }

@@ -17,13 +17,12 @@
 //! | `edit FIELDS` | is tried, and is a colleague's change for the edits above it |
 //! | `colleague FIELDS` | is only a colleague's change |
 //! | `refuse FIELDS` | must be refused |
-//! | `skip FIELD: REASON` | names a field that holds no value of the record |
-//! | `alone REASON` | says why no colleague can change another field |
+//! | `skip FIELD: REASON` | says why a field has no edit |
 //! | `unreviewed REASON` | says why the form saves without a review |
 //!
 //! | option | meaning | default |
 //! |---|---|---|
-//! | `at PAGE` | the page with the form | the sample's, or its route |
+//! | `at PAGE` | the page with the form, or `PAGE > END` for its link with that end | the sample's, or its route |
 //! | `as USER` | who types | the sample's, or `administrator` |
 //! | `shows OLD -> NEW` | one row of the review | the first field's values |
 //! | `stores PAGE TEXT` | a text that the page has only afterwards | the form shows what was typed |
@@ -48,7 +47,6 @@ pub struct Sample {
     pub colleagues: Vec<Edit>,
     pub refusals: Vec<Refusal>,
     pub has_idn_table: bool,
-    pub is_alone: bool,
     pub is_unreviewed: bool,
     always: Fields,
     skipped: Vec<String>,
@@ -116,7 +114,6 @@ impl Sample {
             "always" => self.always = line.fields(line.argument),
             "skip" => self.skipped.push(line.pair(line.argument, ": ").0),
             "idn-table" => self.has_idn_table = true,
-            "alone" => self.is_alone = true,
             "unreviewed" => self.is_unreviewed = true,
             other => panic!("{}: unknown keyword {other}", line.location),
         }

@@ -12,7 +12,7 @@ use test_support::html::{self, HtmlForm};
 const SECOND_OWNER: &str = "alpha-second";
 
 /// What a colleague saves while the user works.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 struct Meanwhile<'s> {
     after_opening: Option<&'s Edit>,
     after_review: Option<&'s Edit>,
@@ -87,7 +87,6 @@ fn schedules(sample: &Sample, position: usize) -> Checked<Vec<Meanwhile<'_>>> {
     }
 
     match chosen[1..] {
-        _ if sample.is_alone => Ok(vec![Meanwhile::default()]),
         [] => Err("add a colleague's change of another field".into()),
         [only] => Ok(vec![
             Meanwhile { after_opening: Some(only), after_review: None },
