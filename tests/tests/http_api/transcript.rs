@@ -15,7 +15,7 @@ use crate::{fixture::*, policy_from_toml, scenario_runner::billing::seller, valu
 use registry::{
     Command,
     auth::{Permission, api_token::SCOPES},
-    billing::{ExchangeRates, SellerSet, prepare_month_end},
+    billing::{self, BilledTo, ExchangeRates, InvoiceCorrect, InvoiceNumber, SellerSet, prepare_month_end},
     cases::{Category, DomainCaseOpen, Measure, MeasureOrder},
     clearinghouse::{self, ListContent, ListEntry, TmchList},
     engine::feature_level::{LevelRaise, NEWEST},
@@ -174,6 +174,14 @@ impl Player {
                 fixture.advance(days.parse::<i64>().unwrap() * DAY);
                 while fixture.tick(500).1 {}
                 Vec::new()
+            }
+            ("correct-invoice", number) => {
+                let number = InvoiceNumber::parse(number).unwrap();
+                let BilledTo { address, vat_id, .. } =
+                    billing::invoice(&fixture.view(), number).unwrap().unwrap().buyer;
+                let correct =
+                    InvoiceCorrect { number, previous: None, name: "Renamed".into(), address, vat_id };
+                vec![Command::InvoiceCorrect(Box::new(correct))]
             }
             ("close", month) => {
                 let all =

@@ -6,11 +6,12 @@
 
 use crate::{
     billing::{
-        corrected_invoices::correct,
-        payments::{assign, statement},
+        corrected_invoices::{correct, shortest_history},
+        payments::{assign, statement, with_two_invoices},
         reversals::reverse,
         scenarios::{policy, seller},
     },
+    engine::defects::tamper,
     fixture::*,
     refusals::domain_lifecycle,
 };
@@ -363,6 +364,33 @@ fn ledger_balances_after_every_command() {
     assert_corrected(&history.fixture);
     assert_counted_once(&history.fixture.view());
     assert_eq!(replica_digest(&history.log, &mut rng), history.fixture.view().header().digest);
+}
+
+/// Stores the newest invoice, a corrected one, with the amounts of its original.
+fn count_twice(fixture: &Fixture) {
+    let old = billing::invoices(&fixture.view(), false, None).next().unwrap().unwrap();
+    let new = old.clone().into_document(&fixture.view()).unwrap();
+    tamper(fixture, |tx| tx.replace(&INVOICE, &old.number.key(), &old, &new).unwrap());
+}
+
+#[test]
+#[should_panic(expected = "revenue\n  left: 3600\n right: 2400")]
+fn revenue_that_counts_twice_is_noticed() {
+    let (fixture, [january, _]) = with_two_invoices();
+    fixture.operate(correct(&fixture.view(), &january, |it| it.name = "A".into()));
+    count_twice(&fixture);
+    assert_counted_once(&fixture.view());
+}
+
+#[test]
+#[should_panic(expected = "VAT\n  left: (20000, 4200)\n right: (10000, 2100)")]
+fn vat_that_counts_twice_is_noticed() {
+    let fixture = Fixture::new();
+    for command in shortest_history() {
+        fixture.operate(command);
+    }
+    count_twice(&fixture);
+    assert_counted_once(&fixture.view());
 }
 
 /// The digest of a node that applies the same log in batches, and restarts now and then.

@@ -38,7 +38,7 @@ fn payment(fixture: &Fixture, reference: &str) -> EventKey {
 
 fn reverse_of_alpha(fixture: &Fixture, reference: &str) {
     fixture.done(&clerk(), reverse("alpha", payment(fixture, reference)));
-    assert_consistent(&fixture.view());
+    assert_eq!(registry::integrity::check_view(&fixture.view()).unwrap().findings, []);
 }
 
 fn state(fixture: &Fixture, transaction: u64) -> BankState {
@@ -205,6 +205,7 @@ fn a_statement_may_repeat_an_approved_payment_but_not_a_reversed_one() {
     for (level, is_reversed, waits) in [(7, false, false), (8, false, true), (8, true, false)] {
         let fixture = with_staff(on_credit(Fixture::at_level(level), seller()));
         fixture.operate(set_approval(None, Some(true)));
+        fixture.set(Timestamp::parse("2026-03-02").unwrap());
         approve(&fixture, record_payment("alpha", euro("500.00"), "B1"));
         if is_reversed {
             reverse_of_alpha(&fixture, "B1");
