@@ -5,11 +5,10 @@ use clap::Args;
 use registry::{
     Actor, RegistrarId, RuleError,
     auth::overrides,
-    billing::{
-        self, Money,
-        pricing::fee_check::{self, FeeClient, FeeCommand, FeeQuery},
-    },
-    domain::{Period, check},
+    billing::{self, Money, Order},
+    domain::{check, drop_fee},
+    engine::event::BillableService,
+    tld,
     view::{self, ViewCache, pasted_name},
 };
 use schemars::JsonSchema;
@@ -94,7 +93,7 @@ fn offer(view: &View, buyer: Option<RegistrarId>, name: String) -> Result<Domain
     };
     let reason = overridden.iter().map(ToString::to_string).reduce(|all, next| format!("{all}; {next}"));
 
-    let price = create_price(view, buyer, &name, None);
+    let price = create_price(view, buyer, &name, None)?;
     Ok(DomainAvailability {
         name,
         available: true,
@@ -104,18 +103,46 @@ fn offer(view: &View, buyer: Option<RegistrarId>, name: String) -> Result<Domain
     })
 }
 
-/// The sum of a create's fees. `None`: it has no price.
+/// What a create by staff costs, with its fees. Unlike a fee check, this also prices a name that registrars can't have.
+/// Without a buyer, it is the price for everybody in the TLD's first currency. `None`: it has no price.
 pub fn create_price(
     view: &View,
     buyer: Option<RegistrarId>,
     name: &str,
-    period: Option<Period>,
-) -> Option<Money> {
-    let client = FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
-    let query = FeeQuery { command: FeeCommand::Create, period, phase: None };
-    let prices = fee_check::check_fees(view, &client, name, &[query]).ok()?;
-    let units = prices.fees.first()?.lines.iter().map(|line| line.units).reduce(|sum, units| sum + units)?;
-    Some(Money { units, currency: prices.currency? })
+    years: Option<u8>,
+) -> Result<Option<Money>, RuleError> {
+    match quote_create(view, buyer, name, years) {
+        Err(RuleError::Refused(_)) => Ok(None),
+        other => other,
+    }
+}
+
+fn quote_create(
+    view: &View,
+    buyer: Option<RegistrarId>,
+    name: &str,
+    years: Option<u8>,
+) -> Result<Option<Money>, RuleError> {
+    let check::RegistrableName { name, tld, .. } = check::parse_registrable(view, name)?;
+    let Some(first_currency) = tld.policy.currencies.first() else { return Ok(None) };
+    let class = tld::label_entry(view, &tld, &name)?.and_then(|entry| entry.class);
+    let at = view::state_time(view);
+    let order = Order {
+        tld: &tld,
+        class: class.as_deref().unwrap_or(billing::STANDARD),
+        registrar: buyer.unwrap_or_default(),
+        service: BillableService::Create,
+        years: years.unwrap_or(tld.policy.create_years.0.max(1)),
+        at,
+        phase: None,
+        discount: None,
+    };
+    let quote = if buyer.is_some() { order.quote(view)? } else { order.quote_in(view, *first_currency)? };
+
+    let drop_fee = drop_fee(view, &tld, &name, at)?;
+    let all_steps = tld.policy.early_access.iter().chain(&drop_fee);
+    let fees: i64 = all_steps.filter_map(|steps| steps.fee(quote.money.currency, at)).sum();
+    Ok(Some(Money { units: quote.money.units + fees, ..quote.money }))
 }
 
 /// Whether the buyer and the price are known, and the price exceeds the buyer's funds.

@@ -58,12 +58,24 @@ pub fn order_summary(
     years: u16,
 ) -> Result<Vec<Stat>, PageError> {
     let duration = ctx.t_args("years", &[("n", i64::from(years).into())]);
+    let client = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
     let period = Some(Period { number: years, unit: PeriodUnit::Year });
+    let asked = [price::FeeQuery { command: price::FeeCommand::Create, period, phase: None }];
 
     let mut all = Vec::new();
     let mut totals = BTreeMap::<Currency, i64>::new();
     for (name, stored) in names {
-        let money = operations::create_price(&ctx.view, buyer, stored, period);
+        let prices = price::check_fees(&ctx.view, &client, stored, &asked).ok();
+        let mut money = prices.and_then(|prices| {
+            let units =
+                prices.fees.first()?.lines.iter().map(|line| line.units).reduce(|sum, units| sum + units)?;
+            Some(Money { units, currency: prices.currency? })
+        });
+        if money.is_none()
+            && let Ok(years) = u8::try_from(years)
+        {
+            money = staff_price(ctx, buyer, stored, Some(years))?;
+        }
         if let Some(money) = money {
             *totals.entry(money.currency).or_default() += money.units;
         }
@@ -130,6 +142,7 @@ fn check_availability(
         (!lines.is_empty()).then(|| Money { units: lines.iter().map(|line| line.units).sum(), currency })
     };
     let [first_year, renewal] = [0, 1].map(|at| prices.currency.and_then(|currency| sum(at, currency)));
+    let first_year = first_year.or(staff_price(ctx, buyer, name, None)?);
 
     let renewal_note = renewal.map(|money| {
         Inline::Muted(ctx.t_args("renewal-costs", &[("amount", group_digits(&money.to_string()).into())]))
@@ -150,6 +163,20 @@ fn check_availability(
         status = status.and(Inline::warning(ctx.t("available-lacks-funds")));
     }
     Ok(Availability { is_available: true, status, first_year, is_standard })
+}
+
+/// The price of a name that only staff can register. A fee check has none for it.
+fn staff_price(
+    ctx: &RequestContext,
+    buyer: Option<RegistrarId>,
+    name: &str,
+    years: Option<u8>,
+) -> Result<Option<Money>, PageError> {
+    if !ctx.is_staff() || buyer.is_none() || overrides::of_name(&ctx.view, name, ctx.state_time())?.is_empty()
+    {
+        return Ok(None);
+    }
+    Ok(operations::create_price(&ctx.view, buyer, name, years)?)
 }
 
 /// Says why, if only staff can register the name.
