@@ -73,7 +73,7 @@ class Gtld(Player):
             self.one.path(f"files/{table}.csv").write_text("\n".join([*rows, ""]))
         for verb in ["import run", "import finish"]:
             print(self.one.run(printed_command("../how-to/migrate", "Import", verb)), end="")
-        self.one.run("namingo-admin registrar update alpha --iana-id 9996 --rdap-url https://rdap.alpha.example.net/")
+        self.play(GTLD, "Complete each registrar")
         self.one.wait_for(f" {count} ", "namingo-admin zone status")
 
     def assert_consistent(self, query: str) -> None:

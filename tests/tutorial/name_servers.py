@@ -13,7 +13,7 @@ from pages import Command, printed_command
 from player import Player
 
 PACKAGES = {SIGNER: ["knot", "bind9"], VALIDATOR: ["knot"], PUBLIC: ["knot", "bind9", "nsd"], GUEST: ["knot", "bind9", "nsd"]}
-CHANGED_CHAINS = "knot-validator-nsd,knot-validator-knot,bind-validator-bind,knot-direct-nsd-catalog"
+CHANGED_CHAINS = "knot-validator-nsd,knot-validator-bind,bind-direct-knot,knot-direct-nsd-catalog"
 POLICY = """
 zone = "{zone}"
 roid_suffix = "{suffix}"
@@ -178,6 +178,10 @@ class NameServers(Player):
         self.install_files()
         self.wait_for_serial("example")
         self.assert_published(f"added a provider {options}".strip())
+        if "--zone" not in options:
+            # A first transfer of the catalog can work where its refresh is refused.
+            self.add_and_remove_zone()
+
         source = VALIDATOR if VALIDATOR.address in self.chain.layout.servers else SIGNER
         transfer = f"kdig @{source.address} -y hmac-sha512:xfr.pier.example:$(cat pier.secret) example AXFR"
         self.one.expect(transfer, 0, "RRSIG")
