@@ -86,6 +86,7 @@ pub(crate) fn invoice_payment(
 
     // A reversal corrects the newest advances first, each at the rate at which it was taxed.
     if paid.units < 0 {
+        let current_buyer = invoice.buyer.clone();
         let mut gross = -paid.units;
         for (key, advance) in list_open(ctx, registrar, paid.currency)?.into_iter().rev().take(REVERSED_MAX) {
             let net = without_tax(gross, advance.rate).min(advance.left);
@@ -95,6 +96,9 @@ pub(crate) fn invoice_payment(
             gross -= net + tax_on(net, advance.rate);
             use_up(ctx, key, advance, net)?;
             (invoice.corrects, invoice.number.is_credit) = (Some(number(key)), true);
+            // A correction of one advance invoice must not reach the credit note of the next.
+            invoice.buyer.clone_from(&current_buyer);
+            invoice.buyer = invoice.recipient(ctx)?;
             invoice.items = InvoiceItems::from([(item(net, advance.rate), 1)]);
             issue(ctx, accounts, &mut invoice)?;
         }

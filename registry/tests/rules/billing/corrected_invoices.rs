@@ -141,3 +141,23 @@ fn an_approval_does_not_undo_a_later_correction() {
     approve(&fixture, correct(&fixture.view(), &january, |it| it.address.city = "Delft".into()));
     assert_eq!(fixture.refused(&staff("bob"), grant(number)).reason(), "approval_invalid");
 }
+
+#[test]
+fn a_returned_payment_credits_each_advance_to_its_own_recipient() {
+    let fixture = on_credit(Fixture::new(), Seller { vat_at: VatAt::Payment, ..seller() });
+    let [first, second] = ["B1", "B2"].map(|reference| {
+        fixture.operate(record_payment("alpha", euro("121.00"), reference));
+        let view = fixture.view();
+        billing::invoices(&view, false, None).next().unwrap().unwrap()
+    });
+    let corrected = BilledTo { name: "Alpha Holding".into(), ..second.buyer.clone() };
+    fixture.operate(correct(&fixture.view(), &second, |it| it.name.clone_from(&corrected.name)));
+
+    fixture.operate(record_payment("alpha", euro("-242.00"), "returned"));
+    let view = fixture.view();
+    let notes = billing::invoices(&view, true, None).map(Result::unwrap);
+    assert_eq!(
+        Vec::from_iter(notes.map(|note| (note.corrects, note.buyer))),
+        [(Some(first.number), first.buyer), (Some(second.number), corrected)]
+    );
+}
