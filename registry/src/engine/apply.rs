@@ -257,6 +257,8 @@ pub(crate) enum ApprovalMode {
     Enforced,
     /// It runs. For previews, which show what a command will do once it is approved.
     Assumed,
+    /// It runs, even if its author may no longer issue it. For previews that show what a stored request asked for.
+    Requested,
 }
 
 /// Executes a command. Overdue tasks of the objects that it touches run first.
@@ -320,7 +322,9 @@ fn run_rule(
     pay: PaymentFn,
     approval_mode: ApprovalMode,
 ) -> Result<Reply, RuleError> {
-    authorize(ctx, command, rule)?;
+    if approval_mode != ApprovalMode::Requested {
+        authorize(ctx, command, rule)?;
+    }
 
     // Whether a command needs approval depends on the state before the rule, and on the rule's effects.
     let approval_check = approval::ApprovalCheck::begin(ctx, command)?;

@@ -117,6 +117,16 @@ impl PreviewDraft {
         self.run(by, command, ApprovalMode::Assumed)
     }
 
+    /// Tries the command of a stored request, whose author may have lost access since. The outcome doesn't tell whether
+    /// the request can be approved, and the caller must check that the reader may see it.
+    pub fn preview_requested(
+        &mut self,
+        author: &Actor,
+        command: &Command,
+    ) -> Result<CommandPreview, StorageError> {
+        self.run(author, command, ApprovalMode::Requested)
+    }
+
     fn run(
         &mut self,
         by: &Actor,
