@@ -9,6 +9,9 @@ mod trial;
 use panel::routes::{self, Method};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// With more edits, only the full size gives each a trial of its own.
+const LONG_FORM_EDITS: usize = 20;
+
 /// Declares a test for each file in `samples/`.
 macro_rules! sample_files {
     ($($name:ident),+) => {
@@ -38,7 +41,9 @@ async fn check_file(name: &str) {
 
     let mut findings = Vec::new();
     for sample in &samples {
-        findings.extend(trial::run_all(sample, &covered[sample.page.as_str()]).await);
+        // The colleague still makes the two edits in between.
+        let step = if sample.edits.len() > LONG_FORM_EDITS { test_support::by_size(3, 1) } else { 1 };
+        findings.extend(trial::run_all(sample, &covered[sample.page.as_str()], step).await);
     }
     assert_none(&findings);
 }

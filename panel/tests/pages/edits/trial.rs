@@ -25,16 +25,22 @@ struct Trial<'s> {
     form: &'s HtmlForm,
 }
 
-/// Everything that is wrong with a sample's form. `covered` has its fields that some sample edits.
-pub async fn run_all(sample: &Sample, covered: &BTreeSet<&str>) -> Vec<String> {
+/// Everything that is wrong with a sample's form. `covered` has its fields that some sample edits. One in `step` edits
+/// gets a trial.
+pub async fn run_all(sample: &Sample, covered: &BTreeSet<&str>, step: usize) -> Vec<String> {
     let mut findings = Vec::new();
-    if let Err(error) = run_trials(sample, covered, &mut findings).await {
+    if let Err(error) = run_trials(sample, covered, step, &mut findings).await {
         findings.push(format!("{} {}: {error}", sample.location, sample.page));
     }
     findings
 }
 
-async fn run_trials(sample: &Sample, covered: &BTreeSet<&str>, findings: &mut Vec<String>) -> Checked {
+async fn run_trials(
+    sample: &Sample,
+    covered: &BTreeSet<&str>,
+    step: usize,
+    findings: &mut Vec<String>,
+) -> Checked {
     let harness = prepare(sample).await?;
     let form = &Browser { harness: &harness, user: &sample.user }.open(&sample.page).await?;
     if !is_route_of(&sample.route, &form.action) || sample.edits.is_empty() {
@@ -53,7 +59,7 @@ async fn run_trials(sample: &Sample, covered: &BTreeSet<&str>, findings: &mut Ve
         let field = edit.fields.first().map_or("", |(name, _)| name.as_str());
         format!("{} {} {field}: {error}", edit.location, edit.page)
     };
-    for (position, edit) in sample.edits.iter().enumerate() {
+    for (position, edit) in sample.edits.iter().enumerate().step_by(step) {
         let mut errors = BTreeSet::new();
         for meanwhile in schedules(sample, position)? {
             let trial = Trial { sample, harness: prepare(sample).await?, form };
