@@ -293,8 +293,6 @@ features! {
     AuthInfoChecksVariants = 8,
         "The registrant's page gives no authInfo for a domain whose variant is disputed, is locked by the registry, or has \
          a new registrant.";
-    DuplicatesOfApprovedPayments = 8,
-        "A bank transaction also waits as a possible duplicate of a payment that was posted by hand with approval.";
     RetirementResendsLinks = 8,
         "When a key is retired, the links that still need an answer are mailed again.";
 }

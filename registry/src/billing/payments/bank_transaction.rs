@@ -6,7 +6,6 @@ use super::{
     open_invoices::apply_payment,
     payment_reference::{INVOICES_MAX, Payer},
     reversal::is_reversed,
-    transaction_payments::transaction_of,
 };
 use crate::{
     CommandKind, Timestamp,
@@ -287,22 +286,16 @@ pub(super) fn posted_by_hand(db: &impl Read, first_day: Timestamp) -> Result<Vec
         let (index, step, n) = key?;
         match find_entry(db, EventKey { row: (index, step), n })? {
             Some(posted) if posted.at() < first_day.plus_ms(-BY_HAND_WINDOW_MS) => break,
-            Some(posted) if !is_reversed(db, posted.key)? && is_by_hand(db, &posted)? => found.push(posted),
+            Some(posted)
+                if posted.row.command_kind() == Some(CommandKind::RecordPayment)
+                    && !is_reversed(db, posted.key)? =>
+            {
+                found.push(posted);
+            }
             _ => {}
         }
     }
     Ok(found)
-}
-
-fn is_by_hand(db: &impl Read, payment: &PostedEntry) -> Result<bool, StorageError> {
-    Ok(match payment.row.command_kind() {
-        Some(CommandKind::RecordPayment) => true,
-        // The row doesn't say which command was approved. A payment by hand is its first event.
-        Some(CommandKind::ApprovalGrant) if Feature::DuplicatesOfApprovedPayments.is_on(db)? => {
-            payment.key.n == 0 && transaction_of(db, payment)?.is_none()
-        }
-        _ => false,
-    })
 }
 
 pub(super) fn is_posted_by_hand(

@@ -202,8 +202,8 @@ fn reversals_count_towards_the_approval_threshold_like_payments() {
 
 #[test]
 fn a_statement_may_repeat_an_approved_payment_but_not_a_reversed_one() {
-    for (level, is_reversed, waits) in [(7, false, false), (8, false, true), (8, true, false)] {
-        let fixture = with_staff(on_credit(Fixture::at_level(level), seller()));
+    for is_reversed in [false, true] {
+        let fixture = with_staff(on_credit(Fixture::new(), seller()));
         fixture.operate(set_approval(None, Some(true)));
         fixture.set(Timestamp::parse("2026-03-02").unwrap());
         approve(&fixture, record_payment("alpha", euro("500.00"), "B1"));
@@ -212,6 +212,6 @@ fn a_statement_may_repeat_an_approved_payment_but_not_a_reversed_one() {
         }
 
         import(&fixture, &[("B1", "500.00", &for_alpha())]);
-        assert_eq!(state(&fixture, 1).is_unassigned(), waits, "level {level}, reversed: {is_reversed}");
+        assert_eq!(state(&fixture, 1).is_unassigned(), !is_reversed);
     }
 }
