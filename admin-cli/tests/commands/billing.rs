@@ -223,6 +223,8 @@ async fn a_transaction_is_reversed_by_its_bank_reference_wherever_it_is_posted()
 
     run_line(&node, "billing pay beta 500.00_EUR --reference by_hand").await;
     assert!(run_line(&node, "billing assign 1 beta").await.contains("by hand is posted as 500.00 EUR"));
+    let again = run_on(&node, &["billing", "pay", "beta", "500.00 EUR", "--reference", "B7001"]).await;
+    assert!(again.err.contains("is posted as 500.00 EUR from beta"), "{}", again.err);
 }
 
 #[tokio::test]

@@ -39,14 +39,24 @@ impl KnownPayment {
         })
     }
 
-    /// The payment that has this reference, in any of its spellings.
+    /// The payment that has this reference, in any of its spellings. If it was reversed and assigned again, the new one.
     pub fn by_reference(
         view: &View,
         currency: Currency,
         reference: &str,
     ) -> Result<Option<KnownPayment>, StorageError> {
         let reference = super::normalize_bank_reference::resolve(view, currency, reference)?;
-        view.get(&PAYMENT, &(currency, reference))?.map(|entry| KnownPayment::load(view, entry)).transpose()
+        let Some(entry) = view.get(&PAYMENT, &(currency, reference.clone()))? else { return Ok(None) };
+        let first = KnownPayment::load(view, entry)?;
+        if first.is_reversed {
+            for entry in payments_with_reference(view, currency, &reference)? {
+                let other = KnownPayment::load(view, entry)?;
+                if !other.is_reversed && other.money == first.money {
+                    return Ok(Some(other));
+                }
+            }
+        }
+        Ok(Some(first))
     }
 
     /// The payment that a command probably repeats. It has the same amount, and is not reversed.

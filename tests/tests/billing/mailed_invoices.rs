@@ -54,11 +54,14 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     assert!(run("billing invoices --unpaid").contains("overdue"));
 
     run("billing correct 2027-000001 --vat-id NL009876543B01");
-    let mail = mail_with(&registry, &server, "2027-000001");
+    let mail = mail_with(&registry, &server, "Subject: Gecorrigeerde factuur");
     let xml = String::from_utf8(attachment(&mail, "2027-000002.xml")).unwrap();
     assert!([">NL009876543B01<", ">121.00<", reference].iter().all(|text| xml.contains(text)), "{xml}");
     run("billing remind 2027-000001");
-    assert_eq!(attachment(&mail_with(&registry, &server, reference), "2027-000002.xml"), xml.as_bytes());
+    assert_eq!(
+        attachment(&mail_with(&registry, &server, "Subject: Herinnering"), "2027-000002.xml"),
+        xml.as_bytes()
+    );
 
     let statement = registry.data_dir.with_extension("csv");
     let rows = format!("2027-05-10,121.00,Alpha,{reference}\n2027-05-10,5.00,Ada Hidden,thanks\n");
