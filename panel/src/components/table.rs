@@ -184,6 +184,12 @@ impl Table {
         self
     }
 
+    /// On a phone, the last cell of a row goes below the others. For a table whose last column has long texts.
+    #[must_use]
+    pub fn stacked(self) -> Table {
+        Table { class: "pad stacked", ..self }
+    }
+
     #[must_use]
     pub fn total(self, row: impl Into<Row>) -> Table {
         Table { total: Some(row.into()), ..self }

@@ -171,7 +171,9 @@ fn table(ctx: &RequestContext, caption: String, findings: &[&DoctorFinding]) -> 
         Column::new(ctx.t("state")),
         Column::new(ctx.t("doctor-finding")),
     ];
-    Table::new(caption, columns).with_rows(causes::group(findings).iter().map(|cause| row(ctx, cause)))
+    Table::new(caption, columns)
+        .stacked()
+        .with_rows(causes::group(findings).iter().map(|cause| row(ctx, cause)))
 }
 
 /// A text whose commands stand between backticks.
