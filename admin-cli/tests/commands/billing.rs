@@ -249,3 +249,45 @@ async fn a_corrected_invoice_has_the_amounts_in_its_document_but_not_in_lists() 
     let replaced = run_on(&node, &["billing", "invoice", "2027-000001"]).await;
     assert!(replaced.out == original && replaced.err.contains("2027-000003"), "{}", replaced.err);
 }
+
+#[tokio::test]
+async fn a_reversed_payment_waits_if_it_comes_again_under_another_reference() {
+    for (is_assigned, day) in [(true, "2027-01-01"), (false, "2026-12-31")] {
+        let node = start().await;
+        let (alpha, _) =
+            registry::registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();
+        let text = registry::billing::PaymentReference::Account(alpha).electronic();
+        let import = async |day: &str, amount: &str, reference: &str| {
+            let statement =
+                format!("date,amount,description,transaction id\n{day},{amount},{text},{reference}");
+            fs::write(node.data_dir().join("bank.csv"), statement).unwrap();
+            run_line(&node, "billing import bank.csv").await
+        };
+        import("2027-01-01", "500.00", "B7001").await;
+        run_line(&node, "billing reverse alpha B7001 --reason mistake").await;
+        if is_assigned {
+            run_line(&node, "billing assign 1 beta").await;
+        }
+
+        let again = import(day, "500.00", "TX-99-0042").await;
+        assert!(again.contains("0 posted"), "{again}");
+        import(day, "70.00", "TX-99-0043").await;
+        let accounts = run_line(&node, "billing accounts alpha").await;
+        assert!(accounts.contains(" 70.00 EUR"), "{accounts}");
+    }
+}
+
+#[tokio::test]
+async fn a_repeated_file_warns_about_its_reversed_payment() {
+    let node = start().await;
+    fs::write(node.data_dir().join("paid.csv"), "alpha,5.00,EUR,B1\nalpha,7.00,EUR,B2\n").unwrap();
+    run_line(&node, "billing pay --file paid.csv").await;
+    run_line(&node, "billing reverse alpha B2 --reason mistake").await;
+
+    for flag in ["--dry-run", "--json"] {
+        let again = run_on(&node, &["billing", "pay", "--file", "paid.csv", flag]).await;
+        assert_eq!((again.status, again.err.matches("Warning").count()), (0, 1), "{}", again.err);
+        assert!(again.err.contains("B2 was reversed") && again.err.contains("another reference"));
+    }
+    assert!(run_line(&node, "billing accounts alpha").await.contains(" 5.00 EUR"));
+}

@@ -81,30 +81,37 @@ impl KnownPayments {
 
     /// The booking of a pending payment, or the pending form of a booked one.
     pub fn other_stage(&self, new: &BankBooking, listed: &BTreeSet<BankKey>) -> Option<&BankTransaction> {
-        self.find_near(new, listed, |known| {
-            is_booked_as(&known.booking, new) || is_booked_as(new, &known.booking)
-        })
+        self.near(new, listed)
+            .find(|known| is_booked_as(&known.booking, new) || is_booked_as(new, &known.booking))
     }
 
     /// The known transaction that a new one probably repeats.
     pub fn original(
         &self,
+        view: &View,
         new: &BankBooking,
         payer: Option<&Payer>,
         listed: &BTreeSet<BankKey>,
-    ) -> Option<&BankBooking> {
-        self.find_near(new, listed, |known| resembles(known, new, payer)).map(|known| &known.booking)
+    ) -> Result<Option<&BankBooking>, StorageError> {
+        for known in self.near(new, listed) {
+            if resembles(known, new, payer) {
+                return Ok(Some(&known.booking));
+            }
+            // After a reversal, only the ledger knows whom the transaction's text named.
+            if let Some(payer) = payer
+                && known.booking.money == new.money
+                && was_moved_from(view, &known.booking, payer)?
+            {
+                return Ok(Some(&known.booking));
+            }
+        }
+        Ok(None)
     }
 
     /// What the new one's file has `listed` too is another payment.
-    fn find_near(
-        &self,
-        new: &BankBooking,
-        listed: &BTreeSet<BankKey>,
-        fits: impl Fn(&BankTransaction) -> bool,
-    ) -> Option<&BankTransaction> {
-        let mut near = days_around(new).flat_map(|day| self.all.range(day.clone()..end_of(&day)));
-        near.find(|(key, known)| fits(known) && !listed.contains(*key)).map(|(_, known)| known)
+    fn near(&self, new: &BankBooking, listed: &BTreeSet<BankKey>) -> impl Iterator<Item = &BankTransaction> {
+        let near = days_around(new).flat_map(move |day| self.all.range(day.clone()..end_of(&day)));
+        near.filter(move |(key, _)| !listed.contains(*key)).map(|(_, known)| known)
     }
 }
 

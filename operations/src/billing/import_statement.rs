@@ -325,7 +325,7 @@ impl ImportPlan {
                 let message = format!("at most {max} payments at a time; export a shorter period");
                 return Err(ApiError::bad_request("statement", message));
             }
-            let original = self.known.original(booking, payer.as_ref(), listed);
+            let original = self.known.original(view, booking, payer.as_ref(), listed)?;
             line.doubt = line.doubt.take().or(original.map(|it| DoubtKind::Duplicate.because(&describe(it))));
             self.known.add(booking.clone(), payer.clone().filter(|_| !line.is_pending()));
         }

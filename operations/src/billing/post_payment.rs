@@ -7,6 +7,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
+const REVERSED_ADVICE: &str =
+    "if it has a bank transaction, assign that, and otherwise use another reference";
+
 /// Posts a payment. Each bank reference is posted only once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -17,6 +20,14 @@ pub struct PostPayment {
     pub amount: String,
     /// The bank's reference for the payment.
     pub reference: String,
+}
+
+impl PostPayment {
+    /// Whether an error says that this payment was posted and then reversed. Its reason stays `exists`, so that older
+    /// clients can repeat their files.
+    pub fn was_reversed(error: &ApiError) -> bool {
+        error.reason == "exists" && error.message.ends_with(REVERSED_ADVICE)
+    }
 }
 
 impl Mutation for PostPayment {
@@ -108,7 +119,7 @@ fn ensure_same_payment(
 
 fn with_advice(known: &KnownPayment) -> String {
     if known.is_reversed {
-        format!("{known}; if it has a bank transaction, assign that, and otherwise use another reference")
+        format!("{known}; {REVERSED_ADVICE}")
     } else {
         format!(
             "{known}; if that is wrong, use `billing reverse`. Only another payment needs another reference"

@@ -151,7 +151,14 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
                 }
             }
             Err(CallError::Previewed(report)) => previews.add(*report),
-            Err(CallError::Failed(failure)) if failure.reason == "exists" => known += 1,
+            Err(CallError::Failed(failure)) if failure.reason == "exists" => {
+                known += 1;
+                if PostPayment::was_reversed(&failure) {
+                    let warning =
+                        format!("skipped: {}. If nothing is left to post, remove this row", failure.message);
+                    output::note(&format!("Warning: {}", located(file, Some(*line), &warning)));
+                }
+            }
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => waiting += 1,
             Err(error) => {
                 let error = located(file, Some(*line), &error);
