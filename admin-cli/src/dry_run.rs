@@ -182,12 +182,13 @@ pub fn render(report: &DryRunReport) -> Result<CommandOutput, CliError> {
         changes.extend(object.changes.iter().map(|change| format!("{}: {change}", object.object)));
     }
 
+    let effects = operations::effects_beyond(&report.effects, &report.objects);
     let mut text = KeyValues::default()
-        .with_each("would", report.effects.iter().take(LINES_MAX))
+        .with_each("would", effects.iter().take(LINES_MAX))
         .with_each("would change", changes.iter().take(LINES_MAX))
         .with_each("warning", &report.warnings)
         .text();
-    let omitted = report.effects.len().saturating_sub(LINES_MAX) + changes.len().saturating_sub(LINES_MAX);
+    let omitted = effects.len().saturating_sub(LINES_MAX) + changes.len().saturating_sub(LINES_MAX);
     if omitted > 0 {
         text += &format!("and {omitted} more; --json lists all\n");
     }

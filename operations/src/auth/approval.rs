@@ -3,7 +3,7 @@
 use super::user_removal::credentials_hint;
 use crate::{
     ApiError, CommandDetails, Comparison, Context, DateTime, Mutation, ObjectChange, Open, PolicyChange,
-    Prepared, Query, context::scan,
+    Prepared, Query, RecordDiff, context::scan,
 };
 use clap::Args;
 use registry::{
@@ -78,7 +78,7 @@ impl Query for ShowApproval {
         let number = self.number;
         let at = context.services().backend.now();
         let stored = approval::by_number(&view, number)?;
-        let command = stored.planned.clone().filter(|_| stored.is_pending(at));
+        let command = stored.planned.clone();
         let author = stored.author.clone();
 
         let mut reply = ApprovalDetails {
@@ -100,16 +100,22 @@ impl Query for ShowApproval {
         }
 
         // A grant that is refused changes nothing, but the reader still needs to know what was requested.
-        let (preview, mut comparison) = try_approved(&view, author, command.clone(), at).await?;
+        let (preview, mut comparison) = try_requested(&view, author, command.clone(), at).await?;
+        let requested = comparison.requested_instead(&view, &command, &preview)?;
         comparison.reveal(context, &view);
 
         let overridden = crate::dry_run::overrides::staff_warnings(context, &view, &command, &preview)?;
         let dependents = crate::dependents_warnings(&view, &preview.losses)?;
         let CommandDetails { effects, policy, warnings, caveats } =
-            CommandDetails::new(context, view, *command, preview.entries).await?;
+            match CommandDetails::new(context, view, *command, preview.entries).await {
+                // A request that no longer makes sense must still be readable.
+                Err(_) if reply.obstacle.is_some() => CommandDetails::default(),
+                details => details?,
+            };
         comparison.omit_planned_labels(&policy);
         reply.objects = comparison.objects();
         reply.effects = comparison.effects();
+        reply.effects.extend(requested.iter().flat_map(RecordDiff::requested_lines));
         for effect in effects {
             reply.effects.extend(effect.to_string().lines().map(str::to_owned));
         }
@@ -123,8 +129,8 @@ impl Query for ShowApproval {
     }
 }
 
-/// Tries a command as it will run once it is approved.
-async fn try_approved(
+/// Tries a command as its author requested it, even if they have lost access since.
+async fn try_requested(
     view: &View,
     author: Actor,
     command: Box<Command>,
@@ -132,7 +138,7 @@ async fn try_approved(
 ) -> Result<(CommandPreview, Comparison), ApiError> {
     scan(view.clone(), move |view| {
         let mut draft = PreviewDraft::new(view, at);
-        let preview = draft.preview_approved(&author, &command)?;
+        let preview = draft.preview_requested(&author, &command)?;
         let comparison = Comparison::on_draft(view, draft.state(), &preview)?;
         Ok((preview, comparison))
     })
@@ -220,11 +226,12 @@ async fn summarize(context: &Context, number: u64) -> Result<Vec<String>, ApiErr
     }
 
     let at = context.services().backend.now();
-    let (preview, mut comparison) = try_approved(&view, author, command.clone(), at).await?;
+    let (preview, mut comparison) = try_requested(&view, author, command.clone(), at).await?;
+    let requested = comparison.requested_instead(&view, &command, &preview)?;
     // A request that no longer makes sense must still be possible to reject.
     let details = CommandDetails::new(context, view, *command, preview.entries).await.unwrap_or_default();
 
-    let mut lines = Vec::new();
+    let mut lines = Vec::from_iter(requested.iter().flat_map(RecordDiff::requested_lines));
     for effect in details.effects.iter().filter(|effect| !effect.has_personal_data()) {
         lines.extend(effect.to_string().lines().map(str::to_owned));
     }

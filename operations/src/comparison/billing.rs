@@ -70,7 +70,7 @@ pub(super) fn compare(all: &mut Collector<'_>) -> Result<(), StorageError> {
     Ok(())
 }
 
-fn seller(seller: &Seller) -> Fields {
+pub(super) fn seller(seller: &Seller) -> Fields {
     let Seller {
         name,
         address,
@@ -104,7 +104,7 @@ fn seller(seller: &Seller) -> Fields {
     Ok(fields)
 }
 
-fn recipient(recipient: &BilledTo) -> Vec<Field> {
+pub(super) fn recipient(recipient: &BilledTo) -> Vec<Field> {
     let BilledTo { handle: _, name, address, vat_id } = recipient;
     vec![
         Field::text("name", name),
@@ -114,7 +114,7 @@ fn recipient(recipient: &BilledTo) -> Vec<Field> {
 }
 
 /// `1 Quay, 6711, Ede, NL`
-fn address_text(address: &PostalAddress) -> String {
+pub(super) fn address_text(address: &PostalAddress) -> String {
     let PostalAddress { street, city, state, postal_code, country } = address;
     let parts = street.iter().chain(postal_code).chain([city]).chain(state).chain([country]);
     Vec::from_iter(parts.map(String::as_str)).join(", ")
@@ -129,16 +129,19 @@ fn account(account: &LedgerAccount, currency: Currency) -> Fields {
 }
 
 fn allocation_token(db: &Tx, token: &AllocationToken) -> Fields {
-    let TokenTerms { labels, classes, from, until, is_for_transfer, discount } = &token.terms;
     let registrars: Vec<_> =
         token.registrars.iter().map(|id| registrar::handle_of(db, *id)).collect::<Result<_, _>>()?;
+    Ok(token_terms(&token.terms, &registrars, token.uses_left))
+}
 
+pub(super) fn token_terms(terms: &TokenTerms, registrars: &[String], uses: u32) -> Vec<Field> {
+    let TokenTerms { labels, classes, from, until, is_for_transfer, discount } = terms;
     let mut fields = vec![
         Field::words("valid for", [if *is_for_transfer { "transfer" } else { "create" }]),
         Field::list("names", labels).if_empty(EmptyMeaning::All),
         Field::list("price classes", classes),
         Field::list("registrars", registrars).if_empty(EmptyMeaning::All),
-        Field::text("uses", token.uses_left),
+        Field::text("uses", uses),
         Field::time("valid from", *from),
         Field::time("expires", *until).if_empty(EmptyMeaning::Never),
     ];
@@ -151,7 +154,7 @@ fn allocation_token(db: &Tx, token: &AllocationToken) -> Fields {
             }
         }
     }
-    Ok(fields)
+    fields
 }
 
 fn transaction(db: &Tx, transaction: &BankTransaction) -> Fields {

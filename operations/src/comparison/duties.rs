@@ -57,15 +57,19 @@ fn destination(
     channel: Channel,
 ) -> Result<Option<Vec<Field>>, StorageError> {
     let Some(found) = db.get(&DESTINATION, &(tld.clone(), channel))? else { return Ok(None) };
-    let mut fields = match &found.endpoint {
+    let mut fields = endpoint(&found.endpoint, channel);
+    fields
+        .push(Field::secret("credentials", &sealed_values::get(db, &duties::credentials_key(tld, channel))?));
+    Ok(Some(fields))
+}
+
+pub(super) fn endpoint(endpoint: &Endpoint, channel: Channel) -> Vec<Field> {
+    match endpoint {
         Endpoint::Api(ApiEndpoint { url, user }) => {
             vec![Field::text("server", url), Field::text("user", user)]
         }
         Endpoint::Sftp(sftp) => sftp_endpoint(sftp, channel),
-    };
-    fields
-        .push(Field::secret("credentials", &sealed_values::get(db, &duties::credentials_key(tld, channel))?));
-    Ok(Some(fields))
+    }
 }
 
 fn sftp_endpoint(endpoint: &SftpEndpoint, channel: Channel) -> Vec<Field> {

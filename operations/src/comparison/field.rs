@@ -108,7 +108,7 @@ impl FieldValue {
 pub(super) struct Field {
     name: &'static str,
     qualifier: String,
-    value: FieldValue,
+    pub value: FieldValue,
     empty: EmptyMeaning,
 }
 
@@ -196,7 +196,7 @@ impl FieldDiff {
             match all.iter_mut().find(|it| it.name == name && it.qualifier == qualifier) {
                 Some(found) => found.before = value,
                 None => {
-                    all.push(FieldDiff { name, qualifier, before: value, after: FieldValue::Empty, empty })
+                    all.push(FieldDiff { name, qualifier, before: value, after: FieldValue::Empty, empty });
                 }
             }
         }

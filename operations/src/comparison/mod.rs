@@ -10,6 +10,7 @@ mod cases;
 mod collector;
 mod duties;
 mod field;
+mod requested;
 mod settings;
 mod tld;
 
@@ -18,11 +19,13 @@ pub use field::{EmptyMeaning, FieldDiff, FieldValue, ListEdit};
 use crate::{Context, PolicyChange};
 use collector::Collector;
 use registry::{
+    Command,
     audit::history::{ChangeKind, CommandPreview},
     auth::Permission,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use storage::{StorageError, Tx, View};
 use words::words;
 
@@ -101,6 +104,15 @@ impl RecordDiff {
         }
         format!("{} {}", self.kind, self.name).trim_end().to_owned()
     }
+
+    /// Only the new values, as `change salt.example: sponsor = beta`.
+    pub(crate) fn requested_lines(&self) -> Vec<String> {
+        let verb = if self.change_kind == ChangeKind::Created { "create" } else { "change" };
+        let line = |it: crate::FieldChangeView| {
+            format!("{verb} {}: {} = {}", self.title(), it.field, it.after.unwrap_or_default())
+        };
+        self.fields.iter().map(FieldDiff::to_view).map(line).collect()
+    }
 }
 
 /// All records that a command would change. Those with a history come first.
@@ -130,6 +142,22 @@ impl Comparison {
         settings::compare(&mut collector)?;
         tld::compare(&mut collector)?;
         Ok(collector.finish())
+    }
+
+    /// The values that a stored request names, if its `preview` shows none. That happens when its rule now refuses it, or
+    /// when somebody else has made the same change.
+    pub fn requested_instead(
+        &self,
+        view: &View,
+        command: &Command,
+        preview: &CommandPreview,
+    ) -> Result<Vec<RecordDiff>, StorageError> {
+        let has_changes =
+            self.records.iter().any(|it| !it.fields.is_empty() || it.change_kind != ChangeKind::Changed);
+        if has_changes || !preview.entries.is_empty() {
+            return Ok(Vec::new());
+        }
+        requested::records(view, command)
     }
 
     /// Bytes that stay equal until somebody else changes what the command would replace. They have no new values,
@@ -171,14 +199,34 @@ impl Comparison {
 
     /// The records' lines among a reply's `effects`. Programs find each edit of a record without a history there.
     pub(crate) fn effects(&self) -> Vec<String> {
-        let line = |record: &RecordDiff| match record.change_kind {
-            ChangeKind::Created => Some(format!("create {}", record.title())),
-            ChangeKind::Deleted => Some(format!("remove {}", record.title())),
-            ChangeKind::Changed if record.kind.has_history() => None,
-            ChangeKind::Changed => Some(format!("change {}", record.title())),
-        };
-        self.records.iter().filter_map(line).collect()
+        let mut lines = Vec::new();
+        for record in &self.records {
+            let title = record.title();
+            match record.change_kind {
+                ChangeKind::Created => lines.push(format!("create {title}")),
+                ChangeKind::Deleted => lines.push(format!("remove {title}")),
+                ChangeKind::Changed => {}
+            }
+            // A user's address is not part of the user's history.
+            let fields =
+                record.fields.iter().filter(|it| !record.kind.has_history() || it.name == "email address");
+            lines.extend(fields.map(|field| change_effect(&title, &field.to_view())));
+        }
+        lines
     }
+}
+
+fn change_effect(object: &str, change: &crate::FieldChangeView) -> String {
+    format!("change {object}: {change}")
+}
+
+/// The `effects` of a reply that don't repeat its `objects`, for a client that shows both.
+pub fn effects_beyond<'e>(effects: &'e [String], objects: &[ObjectChange]) -> Vec<&'e str> {
+    let mut repeated = BTreeSet::new();
+    for ObjectChange { object, changes } in objects {
+        repeated.extend(changes.iter().map(|change| change_effect(object, change)));
+    }
+    effects.iter().filter(|line| !repeated.contains(*line)).map(String::as_str).collect()
 }
 
 /// A user's address. `None`: the reader may not see it, or this node has no keys.

@@ -47,8 +47,14 @@ pub(super) fn compare(all: &mut Collector<'_>) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// The settings have their names in the API.
 fn repository(repository: &Repository) -> Fields {
+    let mut fields = general(&repository.settings);
+    fields.push(Field::switch("restore hold", repository.held_since.is_some()));
+    Ok(fields)
+}
+
+/// The settings have their names in the API.
+pub(super) fn general(settings: &RepositorySettings) -> Vec<Field> {
     let RepositorySettings {
         email_change_hours,
         mails_a_day,
@@ -59,7 +65,7 @@ fn repository(repository: &Repository) -> Fields {
         registrar_api,
         write_budget,
         epp_wait_max_s,
-    } = &repository.settings;
+    } = settings;
 
     let mut fields = vec![
         Field::optional("email_change_hours", NonZero::new(*email_change_hours))
@@ -71,12 +77,11 @@ fn repository(repository: &Repository) -> Fields {
         Field::switch("registrar_api", *registrar_api),
         Field::text("write_budget", write_budget),
         Field::text("max_wait_seconds", epp_wait_max_s.unwrap_or(WriteBudget::WAIT_MAX_S)),
-        Field::switch("restore hold", repository.held_since.is_some()),
     ];
     for (name, days) in retention.by_name() {
         fields.push(Field::optional(name, NonZero::new(days)).if_empty(EmptyMeaning::Off));
     }
-    Ok(fields)
+    fields
 }
 
 fn approval_settings(settings: Option<&ApprovalSettings>) -> Fields {

@@ -185,7 +185,7 @@ async fn approver_sees_the_new_threshold() {
     });
     assert_eq!(api_error::<operations::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
     let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
-    assert_eq!(plan.effects, ["create invoice details"]);
+    assert_eq!(operations::effects_beyond(&plan.effects, &plan.objects), ["create invoice details"]);
     let changes = Vec::from_iter(plan.objects[0].changes.iter().map(ToString::to_string));
     for line in ["approval threshold EUR none -> 900.00 EUR", "address none -> 1 Quay, Ede, NL"] {
         assert!(changes.iter().any(|change| change == line), "{changes:?}");

@@ -113,7 +113,7 @@ fn render(pending: &ApprovalDetails) -> String {
         .with_optional("decided by", approval.decided_by.as_ref())
         .with_optional("decided", approval.decided)
         .with_each("would change", pending.objects.iter().flat_map(lines))
-        .with_each("would", pending.effects.iter())
+        .with_each("would", operations::effects_beyond(&pending.effects, &pending.objects))
         .with_each("summary", pending.summary.iter())
         .with_optional("but", pending.obstacle.as_ref())
         .text();

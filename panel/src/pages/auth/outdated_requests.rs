@@ -85,6 +85,37 @@ fn has_conflict(ctx: &RequestContext, approval: &Approval, command: &Command) ->
     Ok(changed.any(|theirs| object.changes.iter().any(|own| own.field == theirs.field)))
 }
 
+/// What a request asked for, whatever stands in its way now.
+async fn request_blocks(
+    ctx: &RequestContext,
+    approval: &Approval,
+    command: &Command,
+) -> Result<Vec<Block>, PageError> {
+    let now = ctx.panel.services.backend.now();
+    let preview = PreviewDraft::new(&ctx.view, now).preview_requested(&approval.author, command)?;
+    let comparison = record_cards::compare(ctx, &ctx.view, &preview)?;
+    let mut records = comparison.requested_instead(&ctx.view, command, &preview)?;
+    records.retain(|record| ctx.is_staff() || record.kind.is_shown_to_registrars());
+
+    let mut blocks = if command.kind().can_resend() {
+        effect_cards::blocks(ctx, ctx.view.clone(), command, &preview).await?
+    } else {
+        records.extend(comparison.records);
+        let entries = if ctx.is_staff() { preview.entries } else { Vec::new() };
+        let context = ctx.operation_context()?;
+        let details = CommandDetails::new(&context, ctx.view.clone(), command.clone(), entries)
+            .await
+            .unwrap_or_default();
+        if records.is_empty() && !details.policy.is_empty() {
+            effect_cards::detail_blocks(ctx, command, &details)?
+        } else {
+            effect_cards::effect_blocks(ctx, &details.effects)
+        }
+    };
+    blocks.extend(record_cards::requested_values(ctx, &records));
+    Ok(blocks)
+}
+
 pub async fn describe(
     ctx: &RequestContext,
     number: u64,
@@ -100,21 +131,14 @@ pub async fn describe(
             blocks.extend(rebased.conflicts.map(Block::Card));
             blocks.extend(policy_drafts::differences(ctx, &rebased.request).await?);
         }
-    } else if command.kind().can_resend() {
-        let now = ctx.panel.services.backend.now();
-        let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
-        can_resend = matches!(preview.outcome, Outcome::Done(_)) && !has_conflict(ctx, approval, command)?;
-        blocks = effect_cards::blocks(ctx, ctx.view.clone(), command, &preview).await?;
     } else {
-        let details =
-            CommandDetails::new(&ctx.operation_context()?, ctx.view.clone(), command.clone(), Vec::new())
-                .await;
-        blocks = effect_cards::effect_blocks(ctx, &details.unwrap_or_default().effects);
-
-        let now = ctx.panel.services.backend.now();
-        let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
-        let records = record_cards::compare(ctx, &ctx.view, &preview)?.records;
-        blocks.extend(record_cards::requested_values(ctx, &records));
+        blocks = request_blocks(ctx, approval, command).await?;
+        if command.kind().can_resend() {
+            let now = ctx.panel.services.backend.now();
+            let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
+            can_resend =
+                matches!(preview.outcome, Outcome::Done(_)) && !has_conflict(ctx, approval, command)?;
+        }
     }
 
     let cause = match refusal {

@@ -75,3 +75,18 @@ async fn a_correction_is_reviewed_with_both_values_and_reaches_only_its_registra
     assert_has(&harness.get(&alpha, "/invoices?as=csv").await, &[",0.00,0.00,EUR,2026-000001"]);
     assert_eq!(harness.get(&beta, "/invoices/2026-000003").await.status, 404);
 }
+
+#[tokio::test]
+async fn a_correction_that_another_has_outdated_still_names_its_recipient() {
+    let harness = Harness::new();
+    for name in ["Alpha Holding", "Alpha Group"] {
+        let fields = [("name", name), ("reason", "asked")];
+        let review = harness.post("finance", "/invoices/2026-000001/correct", &fields).await;
+        confirm(&harness, "finance", &review).await;
+    }
+    harness.operate(Command::ApprovalGrant(ApprovalGrant::new(2)));
+    assert_has(&harness.get("administrator", "/approvals/1").await, &["Alpha Holding"]);
+
+    harness.post("administrator", "/approvals/1", &[("say", "refuse")]).await;
+    assert_has(&harness.get("administrator", "/approvals/1").await, &["name = Alpha Holding"]);
+}
