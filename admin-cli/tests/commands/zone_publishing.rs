@@ -197,6 +197,10 @@ async fn extra_addresses_stay_until_an_update_names_them() {
     );
     assert!(listed.contains("192.0.2.2:53 of quay also answers at: 192.0.2.9:53\n"), "{listed}");
 
+    // The client of 0.7.0 refuses a server with an unknown field.
+    let providers = node.client.call(&operations::ListProviders {}).await.unwrap();
+    assert!(!serde_json::to_string(&providers[0].servers).unwrap().contains("extra"));
+
     let too_many = format!("192.0.2.2=::1{}", ",::1".repeat(8));
     for (option, error) in [
         ("2001:db8::2", "name the server too"),

@@ -9,11 +9,11 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use clap::Args;
 use registry::{
     Command, DomainName,
-    zone::{self, OwnKey, ProviderSet, TSIG_SECRET_LEN, TsigAlgorithm},
+    zone::{self, OwnKey, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Adds a DNS provider. Unless it brings its own TSIG key, one is generated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -165,6 +165,7 @@ impl Query for ListProviders {
                 zones: found.zones.iter().map(ToString::to_string).collect(),
                 name,
                 created: DateTime(found.created),
+                extra_addresses: extra_addresses(&found.secondaries),
                 servers: found.secondaries.into_iter().map(ProviderServer::from).collect(),
             })
             .collect())
@@ -176,12 +177,22 @@ pub struct ProviderView {
     pub name: String,
     pub created: DateTime,
     pub servers: Vec<ProviderServer>,
+    /// The other addresses of its servers, by their first.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub extra_addresses: BTreeMap<String, Vec<String>>,
     /// The name of its own key, if it brought one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
     /// The zones that it may transfer; none: all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub zones: Vec<String>,
+}
+
+fn extra_addresses(servers: &[Secondary]) -> BTreeMap<String, Vec<String>> {
+    let with_extra = servers.iter().filter(|it| !it.extra_addresses.is_empty());
+    with_extra
+        .map(|it| (it.at.to_string(), it.extra_addresses.iter().map(ToString::to_string).collect()))
+        .collect()
 }
 
 fn parse_zones(names: &[String]) -> Result<Vec<DomainName>, ApiError> {

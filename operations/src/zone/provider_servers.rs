@@ -21,19 +21,19 @@ pub struct ProviderServer {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub public: bool,
     /// The other addresses on which it answers, `[]` for none; default: as before. An address without a port gets the
-    /// server's. They need feature level 8.
+    /// server's. They need feature level 8. A reply has them in the provider instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extra_addresses: Option<Vec<String>>,
 }
 
 impl From<Secondary> for ProviderServer {
     fn from(server: Secondary) -> ProviderServer {
-        let extra: Vec<_> = server.extra_addresses.iter().map(ToString::to_string).collect();
         ProviderServer {
             address: server.at.to_string(),
             behind_signer: server.behind_signer,
             public: server.public,
-            extra_addresses: if extra.is_empty() { None } else { Some(extra) },
+            // Earlier clients refuse a server with an unknown field.
+            extra_addresses: None,
         }
     }
 }

@@ -400,7 +400,7 @@ impl ProviderArgs {
         if servers.is_empty() && !self.extra_address.is_empty() {
             let providers = client.call(&ListProviders {}).await?;
             let present = providers.into_iter().filter(|it| it.name == self.name).flat_map(|it| it.servers);
-            servers.extend(present.map(|server| ProviderServer { extra_addresses: None, ..server }));
+            servers.extend(present);
         }
         self.with_extra_addresses(servers)
     }
@@ -529,16 +529,8 @@ async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, C
     let mut text = String::new();
     for provider in &providers {
         text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
-        for server in &provider.servers {
-            if let Some(extra) = &server.extra_addresses {
-                let _ = writeln!(
-                    text,
-                    "{} of {} also answers at: {}",
-                    server.address,
-                    provider.name,
-                    extra.join(", ")
-                );
-            }
+        for (first, extra) in &provider.extra_addresses {
+            let _ = writeln!(text, "{first} of {} also answers at: {}", provider.name, extra.join(", "));
         }
         if !provider.zones.is_empty() {
             let zones: Vec<_> = provider.zones.iter().map(|zone| both_forms(zone)).collect();
