@@ -285,7 +285,8 @@ async fn a_changed_file_tells_whether_it_needs_a_restart_and_what_it_drops() {
 
         for (option, restarts, lost_includes) in [
             ("--primary 192.0.2.2:7053", false, 0),
-            ("--no-catalog", software == Knot, 0),
+            ("--no-catalog", software != Nsd, 0),
+            ("--nsd-catalog", software == Nsd, 0),
             ("--bind-includes", false, if software == Bind { 2 } else { 0 }),
         ] {
             let old = generated_file(&node, &format!("--public {name} {option}"), "public-192.0.2.21").await;

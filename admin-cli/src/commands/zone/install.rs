@@ -11,6 +11,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
+/// How many copies are kept besides `FILE.old`.
+const OLDER_COPIES: u32 = 9;
+
 /// A name server, as Debian installs it.
 pub struct Package {
     pub path: &'static str,
@@ -73,7 +76,9 @@ impl<'f> Installation<'f> {
         }
         text + &match self.change.restart_reason {
             Some(reason) => format!("  Restart it, because {reason}: {}\n", package.restart()),
-            None => format!("  Reload it: {reload}\n"),
+            None => format!(
+                "  Reload it: {reload}\n  If an earlier installation still waits for its restart, restart it instead.\n"
+            ),
         }
     }
 
@@ -102,6 +107,18 @@ impl<'f> Installation<'f> {
 
 fn copy_path(path: &Path) -> PathBuf {
     path.with_extension("conf.old")
+}
+
+/// Moves `FILE.old` to `FILE.old.1`, and so on. It may be the only copy of the operator's edits.
+fn rotate_copies(path: &Path) -> io::Result<()> {
+    let numbered = |number: u32| path.with_extension(format!("conf.old.{number}"));
+    for number in (0..OLDER_COPIES).rev() {
+        let from = if number == 0 { copy_path(path) } else { numbered(number) };
+        if from.exists() {
+            durable::rename(from, numbered(number + 1))?;
+        }
+    }
+    Ok(())
 }
 
 fn read_if_present(path: &Path) -> Result<Option<String>, CliError> {
@@ -161,6 +178,7 @@ fn replace(path: &Path, text: &str, group: u32) -> io::Result<()> {
     // Repeating the command must not overwrite the copy of the earlier file.
     if path.exists() && !input::read_text(path, input::FILE_MAX).is_ok_and(|old| old == text) {
         let mut old = File::open(path)?;
+        rotate_copies(path)?;
         durable::replace_with(&copy_path(path), "", PRIVATE_MODE, |mut copy| {
             io::copy(&mut old, &mut copy)?;
             copy.set_permissions(old.metadata()?.permissions())
@@ -195,6 +213,10 @@ mod tests {
         let repeated = Installation::prepare(&file, &path).unwrap();
         assert!(repeated.warnings().is_empty());
 
+        fs::write(&path, format!("{text}key:\n name: former\n")).unwrap();
+        let printed = Installation::prepare(&file, &path).unwrap().describe("nsd-control reconfig");
+        assert!(printed.contains("Reload it") && printed.contains("restart it instead"), "{printed}");
+
         for printed in [first, repeated].map(|it| it.describe("nsd-control reconfig")) {
             assert!(
                 printed.contains("nsd.conf.old") && printed.contains("systemctl restart nsd"),
@@ -219,5 +241,13 @@ mod tests {
         assert_eq!((installed.mode() & 0o777, installed.gid()), (0o640, own));
         assert_eq!(fs::read_to_string(&path).unwrap(), "generated");
         assert_eq!(fs::read_to_string(dir.path().join("knot.conf.old")).unwrap(), "packaged");
+
+        replace(&path, "second", own).unwrap();
+        replace(&path, "third", own).unwrap();
+        for (ending, text) in
+            [("conf.old", "second"), ("conf.old.1", "generated"), ("conf.old.2", "packaged")]
+        {
+            assert_eq!(fs::read_to_string(path.with_extension(ending)).unwrap(), text);
+        }
     }
 }

@@ -34,6 +34,8 @@ impl ServerFileChange {
             Some("this is its first generated file")
         } else if old_addresses != new_addresses {
             Some("its addresses have changed")
+        } else if follows_catalog(&old) != follows_catalog(&new) {
+            Some("it now finds new zones in another way")
         } else if software != NameServerSoftware::Bind && startup_settings(&old) != startup_settings(&new) {
             Some("it reads some of the changed settings only at its start")
         } else {
@@ -64,6 +66,10 @@ fn tokens(text: &str) -> Vec<&str> {
 /// A generated file for Knot or NSD has the settings of the process and its databases before the keys.
 fn startup_settings<'t>(tokens: &[&'t str]) -> Vec<&'t str> {
     tokens.iter().copied().take_while(|token| *token != "key:").collect()
+}
+
+fn follows_catalog(tokens: &[&str]) -> bool {
+    tokens.iter().any(|token| matches!(*token, "catalog-role:" | "catalog-zones" | "catalog:"))
 }
 
 fn includes(tokens: &[&str]) -> BTreeSet<String> {
