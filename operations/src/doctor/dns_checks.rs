@@ -134,11 +134,13 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
     }
 
     let stale = servers().filter(|server| server.error.is_some() || server.behind_s > Some(BEHIND_MAX_S));
+    let has_stale_server = stale.clone().any(|server| server.extra_address_of.is_none());
     let stale: BTreeSet<&String> = stale.map(|server| &server.address).collect();
     if !stale.is_empty() {
         let message = format!("The current version of {zone} is not served by {}.", comma_separated(stale));
         let step = format!("{INSTALL_CONFIGS} Without a signer, add `--provider NAME`.");
-        return Some(Serials.failure(zone, message).with_step(step));
+        let status = if has_stale_server { FindingStatus::Failure } else { FindingStatus::Warning };
+        return Some(Serials.finding(status, zone, message).with_step(step));
     }
 
     if all.is_empty() || servers().any(|server| server.serial.is_none()) {

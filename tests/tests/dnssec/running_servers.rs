@@ -150,7 +150,12 @@ fn a_dead_extra_address_is_reported(registry: &TestCluster, server: SocketAddr) 
         let zone = zones.as_array().unwrap().iter().find(|zone| zone["zone"] == "xx").unwrap();
         zone["secondaries"].as_array().unwrap().iter().filter(is_right).count() == 9
     });
+    crate::doctor::expect(registry, &[&format!("warning serials:xx: is not served by {dead}.")]);
+
+    // `zone config` checks the signatures again. A silent server would stop the changes of DS records.
+    signed::write_configs(registry, 1, "");
     let status = admin(registry, "zone status");
+    assert!(!status.contains("does not answer for the zone"), "{status}");
     assert!(
         status.contains(&format!("{server} serves xx, but fails at its extra address {dead}")),
         "{status}"

@@ -123,7 +123,7 @@ impl ZoneWatch {
                 let role = |behind_signer| if behind_signer { Role::BehindSigner } else { direct };
                 for server in &provider.secondaries {
                     servers.push((role(server.behind_signer), server.at));
-                    // A signer isn't down as long as it answers at its first address.
+                    // Only its first address counts as the signer.
                     extra_addresses.extend(server.extra_addresses.iter().map(|at| (role(signs), *at)));
                 }
             }
@@ -190,7 +190,6 @@ impl ZoneWatch {
     /// The providers' servers and the public ones, and whether the resolver has answered for all of those.
     async fn servers(&self, zone: &WatchedZone) -> (BTreeMap<SocketAddr, Role>, bool) {
         let mut servers = zone.servers.clone();
-        servers.extend(zone.extra_addresses.iter().copied());
         let mut is_complete = true;
         // naming a resolver is what allows queries to addresses that no provider lists
         if self.client.settings.resolver.is_some() {
@@ -205,6 +204,9 @@ impl ZoneWatch {
                 }
             }
         }
+
+        // They come last, so that one which an NS record has counts as public.
+        servers.extend(zone.extra_addresses.iter().copied());
 
         let is_public = |at: SocketAddr| servers.contains(&(Role::Public, at));
         let mut unique: BTreeMap<SocketAddr, Role> = BTreeMap::new();
@@ -226,10 +228,13 @@ impl ZoneWatch {
         let mut observations = Vec::new();
         for (result, (at, role)) in join_all(checks).await.into_iter().zip(&unique) {
             let is_signed = result.as_ref().is_ok_and(|check| !check.apex.dnskey.is_empty());
+            let is_only_extra = *role != Role::Public && zone.servers.iter().all(|(_, first)| first != at);
             match (*role, result) {
                 // A missing route from this node says nothing about the server.
                 (_, Err(QueryError::NoRoute)) => {}
                 (Role::Public, Err(QueryError::Local(error))) if is_unroutable(&error) => {}
+                // The server is judged at its first address. The query for the serial reports this one.
+                (_, Err(_)) if is_only_extra => {}
 
                 // A known signer stays one, so that it is still assessed when it stops signing or answering.
                 (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => {
