@@ -64,7 +64,7 @@ pub fn render(status: &JobsStatus) -> String {
     match status.held_since {
         Some(since) => command_hint::complete(&format!(
             "held since the restore ({since}): no zone is published, no mail is sent and no backup is made. \
-             `namingo-admin restore-hold resume` releases them"
+             `namingo-admin restore-hold resume` releases them; never run that on a staging copy"
         )),
         None => "nothing is held".to_owned(),
     }

@@ -52,7 +52,7 @@ pub struct SellerArgs {
     #[arg(long, value_name = "CURRENCY")]
     currency: Option<String>,
     /// The IBAN or account number for payments in a currency, as EUR=NL91ABNA0417164300. Other currencies stay; EUR=
-    /// removes one
+    /// removes one. This also replaces the BIC, so give --bic again
     #[arg(long, value_name = "CURRENCY=NUMBER")]
     bank_account: Option<String>,
     /// The BIC of that account's bank
