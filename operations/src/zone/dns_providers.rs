@@ -125,14 +125,15 @@ pub struct UpdateProvider {
 
 impl Mutation for UpdateProvider {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let providers = zone::providers(&context.view().await?)?;
+        let view = context.view().await?;
+        let providers = zone::providers(&view)?;
         let old = providers.into_iter().find(|(name, _)| *name == self.name);
         let old_servers = old.map(|(_, provider)| provider.secondaries).unwrap_or_default();
 
         let secondaries = parse_servers(&self.servers, &old_servers)?;
         let zones = self.zones.as_deref().map(parse_zones).transpose()?;
         let set = ProviderSet { name: self.name, secondaries, zones, ..ProviderSet::default() };
-        Ok(Prepared::new(Command::ProviderSet(set)))
+        Prepared::based_on(&view, Command::ProviderSet(set))
     }
 }
 

@@ -10,7 +10,7 @@ use crate::{
     domain, duties,
     engine::{
         conditional::Conditional,
-        tables::{BRANDING, DESTINATION, MAINTENANCE, REPOSITORY, SELLER},
+        tables::{BRANDING, DESTINATION, MAINTENANCE, PROVIDER, REPOSITORY, SELLER},
     },
     host, registrar,
 };
@@ -39,6 +39,7 @@ impl RecordVersion {
                 let credentials = sealed_values::get(db, &duties::credentials_key(&set.tld, set.channel))?;
                 hash(&(destination, credentials))
             }
+            Command::ProviderSet(set) => hash(&db.get(&PROVIDER, &set.name)?.map(|it| it.secondaries)),
             Command::RoleChange(change) => hash(&auth::changed_role(db, &change.name)?.map(|it| it.row)),
             Command::RegistrarUpdate(update) => {
                 hash(&registrar::by_handle(db, &update.handle)?.map(|(_, it)| it.row))

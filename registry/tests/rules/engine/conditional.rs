@@ -1,6 +1,6 @@
 //! Tests idempotency keys, revisions and implicit hosts.
 
-use crate::{engine::determinism::assert_consistent, fixture::*};
+use crate::{engine::determinism::assert_consistent, fixture::*, zone::publication};
 use registry::{
     Actor, Command, DomainName, Outcome, RecordVersion, Refusal,
     audit::history::ObjectKind,
@@ -12,6 +12,7 @@ use registry::{
     },
     host,
     tld::branding::{Branding, BrandingSet},
+    zone::{ProviderSet, Secondary},
 };
 use storage::Read;
 
@@ -155,4 +156,26 @@ fn an_edit_names_its_records_version_after_the_upgrade() {
     assert_eq!(fixture.refused(&ALPHA, set_name("One").if_unchanged(version)), Refusal::NotOperator);
     fixture.done(&Actor::System, set_name("One").if_unchanged(version));
     assert_eq!(fixture.run(&Actor::System, set_name("Two").if_unchanged(version)), Outcome::Superseded);
+}
+
+#[test]
+fn the_slower_of_two_updates_of_a_providers_servers_is_superseded() {
+    let set_server = |at: &str| {
+        let at = at.parse().unwrap();
+        let server = Secondary { at, behind_signer: false, public: false, extra_addresses: Vec::new() };
+        Command::ProviderSet(ProviderSet {
+            name: "own".into(),
+            secondaries: vec![server],
+            ..ProviderSet::default()
+        })
+    };
+    let fixture = Fixture::new();
+    fixture.operate(publication::provider("own", Some(publication::secret("own"))));
+    let version = RecordVersion::for_log(&fixture.view(), &set_server("192.0.2.1:53")).unwrap();
+
+    fixture.operate(set_server("192.0.2.1:53").if_unchanged(version));
+    assert_eq!(
+        fixture.run(&operator(), set_server("192.0.2.2:53").if_unchanged(version)),
+        Outcome::Superseded
+    );
 }
