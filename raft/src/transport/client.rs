@@ -162,9 +162,9 @@ impl Network for TlsNetwork {
             round_trip => deadlines::for_distance(limit, round_trip),
         };
         let mut attempt = self.attempt(to, &node.raft, lane, connect_limit);
-        let patience = if lane == TrafficClass::OldAddress { ATTEMPT_TIMEOUT } else { connect_limit };
+        let wait_limit = if lane == TrafficClass::OldAddress { ATTEMPT_TIMEOUT } else { connect_limit };
         let connecting = async { attempt.result.wait_for(Option::is_some).await.ok()?.clone() };
-        let Ok(Some(connected)) = timeout(patience, connecting).await else {
+        let Ok(Some(connected)) = timeout(wait_limit, connecting).await else {
             return Err(attempt.address.timed_out());
         };
 
