@@ -295,6 +295,8 @@ features! {
          a new registrant.";
     RetirementResendsLinks = 8,
         "When a key is retired, the links that still need an answer are mailed again.";
+    AllAdvancesCredited = 8,
+        "A negative payment credits all advance invoices that it takes back, not only the newest 100.";
 }
 
 impl Feature {

@@ -10,7 +10,8 @@ use crate::{
     Feature, RegistrarId,
     billing::{
         AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, PostedEntry, STANDARD,
-        TaxTreatment, VatAt, ledger::account::AccountChanges,
+        TaxTreatment, VatAt,
+        ledger::{account::AccountChanges, payment::invalid},
     },
     engine::{
         event::Event,
@@ -25,8 +26,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::{Read, Record, StorageError};
 
-/// How many advance invoices one reversed payment can correct.
-const REVERSED_MAX: usize = 100;
+/// How many other advance invoices one reversed or returned payment can credit. A bank statement issues as many.
+const CREDITED_MAX: usize = 2_000;
+/// Without [`Feature::AllAdvancesCredited`], the advance invoices beyond this number keep their tax.
+const LEGACY_CREDITED_MAX: usize = 100;
 
 /// What no monthly invoice has deducted yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,16 +87,10 @@ pub(crate) fn invoice_payment(
     };
     let item = |price, rate| InvoiceItem { rate, ..payment_item(price) };
 
-    // A reversal corrects the newest advances first, each at the rate at which it was taxed.
     if paid.units < 0 {
         let current_buyer = invoice.buyer.clone();
-        let mut gross = -paid.units;
-        for (key, advance) in list_open(ctx, registrar, paid.currency)?.into_iter().rev().take(REVERSED_MAX) {
-            let net = without_tax(gross, advance.rate).min(advance.left);
-            if net <= 0 {
-                break;
-            }
-            gross -= net + tax_on(net, advance.rate);
+        let open = list_open(ctx, registrar, paid.currency)?;
+        for (key, advance, net) in plan_credits(ctx, open, -paid.units)? {
             use_up(ctx, key, advance, net)?;
             (invoice.corrects, invoice.number.is_credit) = (Some(number(key)), true);
             // A correction of one advance invoice must not reach the credit note of the next.
@@ -123,7 +120,7 @@ pub(crate) fn credit_reversed_payment(
     ctx: &mut RuleContext<'_>,
     accounts: &mut AccountChanges,
     payment: &PostedEntry,
-) -> Result<(), StorageError> {
+) -> Result<(), RuleError> {
     let registrar = payment.entry.registrar;
     let Money { units: mut gross, currency } = payment.entry.money;
     let mut open = list_open(ctx, registrar, currency)?;
@@ -135,15 +132,39 @@ pub(crate) fn credit_reversed_payment(
 
     let balance = accounts.get_mut(ctx, AccountOwner::Registrar(registrar), currency)?.invoiced_balance();
     let uncovered = open.iter().map(|(_, advance)| advance.left).sum::<i64>() - balance;
-    gross = gross.min(uncovered);
-    for (key, advance) in open.into_iter().rev().take(REVERSED_MAX) {
+    for (key, advance, net) in plan_credits(ctx, open, gross.min(uncovered))? {
+        credit(ctx, accounts, key, advance, net)?;
+    }
+    Ok(())
+}
+
+/// Divides `gross` among the `open` advances, the newest first, each at the rate at which it was taxed. Returns the net
+/// sum to credit of each.
+fn plan_credits(
+    db: &impl Read,
+    open: Vec<(AdvanceKey, AdvancePayment)>,
+    mut gross: i64,
+) -> Result<Vec<(AdvanceKey, AdvancePayment, i64)>, RuleError> {
+    let mut credits = Vec::new();
+    for (key, advance) in open.into_iter().rev() {
         let net = without_tax(gross.max(0), advance.rate).min(advance.left);
         if net <= 0 {
             break;
         }
-        gross -= credit(ctx, accounts, key, advance, net)?;
+        gross -= net + tax_on(net, advance.rate);
+        credits.push((key, advance, net));
     }
-    Ok(())
+
+    if !Feature::AllAdvancesCredited.is_on(db)? {
+        credits.truncate(LEGACY_CREDITED_MAX);
+    }
+    if credits.len() > CREDITED_MAX {
+        let reason = format!(
+            "it would credit more than {CREDITED_MAX} advance invoices; record several smaller negative payments instead"
+        );
+        return Err(invalid("amount", &reason));
+    }
+    Ok(credits)
 }
 
 /// The tax of an advance invoice is posted right after its payment, with the invoice's number as its reference.

@@ -173,6 +173,52 @@ fn another_advance_pays_for_what_the_reversed_one_has_bought() {
     end_month(&fixture);
 }
 
+/// Pays for this many advance invoices, each over 1.00 and 0.21 of tax.
+fn pay_advances(fixture: &Fixture, count: usize) {
+    fixture.operate(set_seller(Seller { vat_at: VatAt::Payment, ..seller() }));
+    for n in 0..count {
+        fixture.operate(record_payment("alpha", euro("1.21"), &format!("advance {n}")));
+    }
+}
+
+#[test]
+fn a_negative_payment_credits_more_than_100_advances_from_level_8_on() {
+    for (level, credited, tax_left) in [(7, 100, 21), (8, 101, 0)] {
+        let fixture = on_credit(Fixture::at_level(level), seller());
+        pay_advances(&fixture, 101);
+
+        pay(&fixture, "-122.21");
+        assert_eq!(credit_notes(&fixture).len(), credited);
+        assert_eq!(balance_of(&fixture, AccountOwner::Tax), tax_left);
+    }
+}
+
+#[test]
+fn a_reversal_credits_more_than_100_other_advances() {
+    let fixture = on_credit(Fixture::new(), seller());
+    pay(&fixture, "122.21");
+    adjust(&fixture, "-101.00", None).unwrap();
+    end_month(&fixture);
+    pay_advances(&fixture, 101);
+
+    // The small payments now pay for the invoice, which has its own tax.
+    reverse_of_alpha(&fixture, "122.21");
+    assert_eq!(credit_notes(&fixture).len(), 101);
+    assert_eq!((balance(&fixture), balance_of(&fixture, AccountOwner::Tax)), (0, 2121));
+}
+
+#[test]
+fn a_negative_payment_that_needs_too_many_credit_notes_is_refused() {
+    let fixture = taxing_payments();
+    pay_advances(&fixture, 2001);
+    let refusal = fixture.refused(&operator(), record_payment("alpha", euro("-2421.21"), "all"));
+    assert!(refusal.to_string().contains("more than 2000 advance invoices"), "{refusal}");
+
+    pay(&fixture, "-2420.00");
+    pay(&fixture, "-1.21");
+    assert_eq!((balance(&fixture), balance_of(&fixture, AccountOwner::Tax)), (0, 0));
+}
+
 #[test]
 fn reversing_an_untaxed_payment_leaves_a_covered_advance_alone() {
     let fixture = on_credit(Fixture::new(), seller());
