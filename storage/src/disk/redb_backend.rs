@@ -1,7 +1,7 @@
 //! Gives redb access to a file. Writes wait while the disk is full.
 //!
-//! The file is synced after a set number of written bytes. Otherwise a flush would end with a flush of hundreds of
-//! megabytes, and the log's fsync would have to wait for it. The flush pauses after each sync.
+//! The file is synced after a number of written bytes, which the flush lowers on a slow disk. Otherwise a flush would end
+//! with a sync of hundreds of megabytes, and the log's sync would have to wait for it. The flush pauses after each sync.
 
 use super::{DiskFile, DiskSpace};
 use crate::flush::throttle::FlushThrottle;
@@ -54,8 +54,10 @@ impl redb::StorageBackend for RedbBackend {
         self.space.retry_while_full(|| self.file.write(offset, data))?;
         let written = data.len() as u64;
         self.throttle.count_bytes(written);
-        if self.unsynced.fetch_add(written, Ordering::Relaxed) + written >= self.sync_every_bytes {
-            self.sync_data()?;
+
+        let unsynced = self.unsynced.fetch_add(written, Ordering::Relaxed) + written;
+        if unsynced >= self.throttle.sync_bytes().unwrap_or(u64::MAX).min(self.sync_every_bytes) {
+            self.throttle.time_sync(unsynced, || self.sync_data())?;
             self.throttle.pause();
         }
         Ok(())
@@ -105,5 +107,26 @@ mod tests {
         backend.sync_data().unwrap();
         backend.write(0, &[1; 90]).unwrap();
         assert_eq!(file.0.load(Ordering::Relaxed), 3, "redb's own syncs start the count again");
+    }
+
+    #[test]
+    fn only_a_flush_beside_other_writes_syncs_small_pieces() {
+        let file = Arc::new(SyncCounter::default());
+        let throttle = Arc::new(FlushThrottle::new(Some(Arc::new(|_| {})), Arc::new(|| Duration::ZERO)));
+        let backend = RedbBackend::new(file.clone(), 4 << 20, throttle.clone(), DiskSpace::default());
+        let syncs_of_write = || {
+            backend.write(0, &vec![1; 1 << 20]).unwrap();
+            let syncs = file.0.load(Ordering::Relaxed);
+            backend.sync_data().unwrap();
+            file.0.store(0, Ordering::Relaxed);
+            syncs
+        };
+        assert_eq!(syncs_of_write(), 0);
+
+        let _flush = throttle.start();
+        throttle.set_stopping(true);
+        assert_eq!(syncs_of_write(), 0);
+        throttle.set_stopping(false);
+        assert_eq!(syncs_of_write(), 1);
     }
 }

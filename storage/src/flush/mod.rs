@@ -9,6 +9,7 @@
 //! - Once the feature level allows it, it converts the file from the plain layout (one redb entry for each row) to
 //!   blocks (one entry for each page of rows).
 
+mod sync_size;
 pub(crate) mod throttle;
 
 use crate::{

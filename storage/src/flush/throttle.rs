@@ -4,6 +4,7 @@
 //! step with the flush's progress. So if writes arrive faster than the flush can handle, they slow down instead of
 //! stopping.
 
+use super::sync_size::SyncSize;
 use crate::{
     lock_ignoring_poison::lock,
     store::{MonotonicClock, SleepFn},
@@ -25,6 +26,11 @@ const WORK_MAX: Duration = Duration::from_millis(200);
 /// A flush stops pausing once the active memtable is this full.
 const UNTHROTTLED_FROM: f64 = 0.5;
 
+/// How long one sync of a flush should take, and so how long it may delay a sync of the log.
+const SYNC_GOAL: Duration = Duration::from_millis(10);
+/// The same for a flush that no longer pauses. Fewer syncs make it end sooner.
+const UNTHROTTLED_SYNC_GOAL: Duration = Duration::from_millis(100);
+
 pub(crate) struct FlushThrottle {
     pause: Option<SleepFn>,
     clock: MonotonicClock,
@@ -37,6 +43,8 @@ pub(crate) struct FlushThrottle {
     /// Size and duration of the previous flush.
     last: FlushSize,
     rows_done: AtomicU64,
+    /// `None` unless a flush runs that may pause.
+    sync_size: Mutex<Option<SyncSize>>,
 }
 
 /// The size of a flush: its rows, and the bytes written. `micros` is the start time of a running flush and the duration
@@ -79,6 +87,7 @@ pub(crate) struct FlushGuard<'a>(&'a FlushThrottle);
 impl Drop for FlushGuard<'_> {
     fn drop(&mut self) {
         *lock(&self.0.since) = None;
+        *lock(&self.0.sync_size) = None;
         let [rows, bytes, begun] = self.0.current.get();
         self.0.last.set([rows, bytes, self.0.micros().saturating_sub(begun)]);
     }
@@ -96,6 +105,7 @@ impl FlushThrottle {
             current: FlushSize::new([0; 3]),
             last: FlushSize::new(INITIAL_ESTIMATE),
             rows_done: AtomicU64::new(0),
+            sync_size: Mutex::default(),
         }
     }
 
@@ -140,7 +150,27 @@ impl FlushThrottle {
 
     pub(crate) fn start(&self) -> FlushGuard<'_> {
         *lock(&self.since) = Some((self.clock)());
+        *lock(&self.sync_size) = self.pause.is_some().then(SyncSize::new);
         FlushGuard(self)
+    }
+
+    /// After how many written bytes the file should be synced. `None` if there are no other writes to leave room for.
+    pub(crate) fn sync_bytes(&self) -> Option<u64> {
+        lock(&self.sync_size).as_ref().filter(|_| !self.is_stopping()).map(SyncSize::bytes)
+    }
+
+    /// Runs and times a sync of `written` bytes.
+    pub(crate) fn time_sync<T>(&self, written: u64, sync: impl FnOnce() -> T) -> T {
+        let began = (self.clock)();
+        let result = sync();
+        let took = (self.clock)().saturating_sub(began);
+
+        let goal =
+            if self.is_unthrottled.load(Ordering::Relaxed) { UNTHROTTLED_SYNC_GOAL } else { SYNC_GOAL };
+        if let Some(size) = lock(&self.sync_size).as_mut() {
+            size.record(written, took, goal);
+        }
+        result
     }
 
     /// Sets whether flushes should stop pausing because the node stops.
