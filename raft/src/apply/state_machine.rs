@@ -339,6 +339,10 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
             let (entry, responder) = item?;
             let ends_chunk = may_write_much(&entry);
             let may_be_large = long_work::may_be_large(&entry);
+            if may_be_large && !chunk.is_empty() {
+                // A chunk is answered at its end, and registrars should not wait for an import's next batch.
+                self.apply_chunk(std::mem::take(&mut chunk))?;
+            }
             chunk.push((entry, responder));
 
             if ends_chunk || chunk.len() == BATCH_MAX {
