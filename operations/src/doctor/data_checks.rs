@@ -179,8 +179,8 @@ fn escrow(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
         if duties::destination(view, &name, Channel::Escrow)?.is_none() {
             let status = if tld.policy.icann { FindingStatus::Failure } else { FindingStatus::Warning };
             let step = format!(
-                "Get an account from an escrow agent. Then run `namingo-admin duty set escrow {zone} --host HOST --user NAME \
-                 --host-key FILE --ssh-key FILE --recipient-key FILE --signing-key FILE`."
+                "Escrow is not set up for .{zone}. Get an account from an escrow agent. Then run `namingo-admin duty set escrow \
+                 {zone} --host HOST --user NAME --host-key FILE --ssh-key FILE --recipient-key FILE --signing-key FILE`."
             );
             found.push(
                 Escrow

@@ -91,6 +91,7 @@ doctor-text-node-finds = Knoten { $id } meldet: { $reason }.
 doctor-text-node-not-read-archived = Knoten { $id } hat das archivierte Log noch nicht gelesen.
 doctor-text-check-again-few-minutes = Prüfen Sie in einigen Minuten erneut: { $reason }.
 doctor-text-node-not-read-newest = Knoten { $id } hat die neueste Sicherung noch nicht gelesen.
+doctor-text-escrow-not-set-up = Für .{ $zone } ist kein Escrow eingerichtet.
 doctor-text-get-account-from-escrow = Beantragen Sie ein Konto bei einem Escrow-Agenten.
 doctor-text-then-run = Führen Sie dann `{ $code }` aus.
 doctor-text-no-deposit-domains = Keine Hinterlegung enthält die Domains von { $zone }.

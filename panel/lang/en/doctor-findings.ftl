@@ -92,6 +92,7 @@ doctor-text-node-finds = Node { $id } finds that { $reason }.
 doctor-text-node-not-read-archived = Node { $id } has not read the archived log yet.
 doctor-text-check-again-few-minutes = Check again in a few minutes: { $reason }.
 doctor-text-node-not-read-newest = Node { $id } has not read the newest backup yet.
+doctor-text-escrow-not-set-up = Escrow is not set up for .{ $zone }.
 doctor-text-get-account-from-escrow = Get an account from an escrow agent.
 doctor-text-then-run = Then run `{ $code }`.
 doctor-text-no-deposit-domains = No deposit has the domains of { $zone }.

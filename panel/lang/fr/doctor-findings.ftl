@@ -91,6 +91,7 @@ doctor-text-node-finds = Le nœud { $id } signale : { $reason }.
 doctor-text-node-not-read-archived = Le nœud { $id } n’a pas encore lu le journal archivé.
 doctor-text-check-again-few-minutes = Vérifiez à nouveau dans quelques minutes : { $reason }.
 doctor-text-node-not-read-newest = Le nœud { $id } n’a pas encore lu la dernière sauvegarde.
+doctor-text-escrow-not-set-up = Le séquestre n’est pas configuré pour .{ $zone }.
 doctor-text-get-account-from-escrow = Ouvrez un compte auprès d’un agent de séquestre.
 doctor-text-then-run = Exécutez ensuite `{ $code }`.
 doctor-text-no-deposit-domains = Aucun dépôt ne contient les domaines de { $zone }.

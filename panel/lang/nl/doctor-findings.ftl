@@ -91,6 +91,7 @@ doctor-text-node-finds = Node { $id } meldt: { $reason }.
 doctor-text-node-not-read-archived = Node { $id } heeft het gearchiveerde log nog niet gelezen.
 doctor-text-check-again-few-minutes = Controleer over enkele minuten opnieuw: { $reason }.
 doctor-text-node-not-read-newest = Node { $id } heeft de nieuwste back-up nog niet gelezen.
+doctor-text-escrow-not-set-up = Voor .{ $zone } is geen escrow ingesteld.
 doctor-text-get-account-from-escrow = Vraag een account aan bij een escrow-agent.
 doctor-text-then-run = Voer daarna `{ $code }` uit.
 doctor-text-no-deposit-domains = Geen deposit bevat de domeinen van { $zone }.

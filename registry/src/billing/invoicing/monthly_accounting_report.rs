@@ -228,7 +228,10 @@ impl MonthReport {
             }
             if key.0 == 0 && closing < 0 {
                 let since = below_zero_since(view, RegistrarId(key.1), key.2, month)?;
-                self.warnings.push(format!("{name}: {} since {}", money(closing), since.date()));
+                let balance = money(closing);
+                let day = since.date();
+                self.warnings
+                    .push(format!("{name}: the balance is {balance}, and has been negative since {day}"));
             }
 
             if opening != 0 || closing != 0 || of(&sums.moved) != 0 {

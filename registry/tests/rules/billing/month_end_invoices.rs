@@ -158,10 +158,8 @@ fn what_the_balance_did_not_cover_is_to_be_paid() {
     let [invoice] = &close(&fixture, "2026-01", &ExchangeRates::new())[..] else { panic!("one invoice") };
     assert_eq!(totals(invoice), ["12.00", "2.52", "14.52"]);
     let reconciliation = reconciled(&fixture, "2026-01");
-    assert!(
-        reconciliation.warnings.iter().any(|line| line.starts_with("alpha: -12.00 EUR since 2026-01-01")),
-        "{reconciliation:?}"
-    );
+    let warning = "alpha: the balance is -12.00 EUR, and has been negative since 2026-01-01";
+    assert!(reconciliation.warnings.iter().any(|line| line == warning), "{reconciliation:?}");
 }
 
 #[test]
