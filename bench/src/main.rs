@@ -31,6 +31,7 @@ mod seed_domains;
 mod sick;
 mod table_sizes;
 mod tld_setup;
+mod volume;
 mod world;
 
 use clap::{Parser, Subcommand};
@@ -111,6 +112,9 @@ enum Benchmark {
     /// The jobs of a large, lopsided registry, with each answer checked; resumes in the same --data-dir
     #[command(after_help = "Example:\n  bench national --names 5000000 --data-dir data/national")]
     National(national::Settings),
+    /// Starts, scrubs and flushes on a slow volume with ext4; prints JSON; needs root
+    #[command(after_help = "Example:\n  bench volume reboot scrub flush --data-dir data/aged")]
+    Volume(volume::Settings),
 }
 
 fn main() -> ExitCode {
@@ -138,6 +142,7 @@ fn main() -> ExitCode {
         Benchmark::WorldNetwork => world::network::serve(),
         Benchmark::Budget(settings) => settings.run(),
         Benchmark::National(settings) => settings.run(),
+        Benchmark::Volume(settings) => settings.run(),
     };
 
     match done {

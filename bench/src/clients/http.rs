@@ -17,7 +17,7 @@ enum Stream {
     Tls(Box<TlsStream<TcpStream>>),
 }
 
-pub(super) struct HttpConnection {
+pub struct HttpConnection {
     stream: Stream,
     buffer: Vec<u8>,
 }

@@ -4,7 +4,7 @@
 pub mod das;
 pub mod epp;
 pub mod etcd;
-mod http;
+pub mod http;
 pub mod insecure_tls;
 pub mod rdap;
 pub mod whois;

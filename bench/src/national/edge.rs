@@ -22,7 +22,6 @@ use std::{
 };
 use tests::test_cluster::{http, is_ready};
 
-const NODE: u16 = 2;
 const PORTS: [(&str, u16); 6] =
     [("raft", 7001), ("admin", 7091), ("metrics", METRICS), ("whois", 7043), ("das", 7044), ("rdap", RDAP)];
 const CATCH_UP_TIMEOUT: Duration = Duration::from_hours(1);
@@ -49,10 +48,12 @@ impl Edge {
         }
 
         let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
-        command.args(["run", "--id", &NODE.to_string(), "--config"]).arg(folder.join("cluster.toml"));
+        command
+            .args(["run", "--id", &edge_id(site).to_string(), "--config"])
+            .arg(folder.join("cluster.toml"));
         let started = Instant::now();
         let mut program = ChildProcess::start(&mut command, &folder.join("log"))?;
-        let metrics = site.dev.endpoints.node(NODE, METRICS)?;
+        let metrics = site.dev.endpoints.node(edge_id(site), METRICS)?;
         while !is_ready(metrics) {
             program.ensure_running()?;
             ensure_equal("the edge has caught up in time", started.elapsed() < CATCH_UP_TIMEOUT, true)?;
@@ -60,7 +61,7 @@ impl Edge {
         }
 
         let is_done = Arc::new(AtomicBool::new(false));
-        let rdap = site.dev.endpoints.node(NODE, RDAP)?;
+        let rdap = site.dev.endpoints.node(edge_id(site), RDAP)?;
         let names = site.population.names;
         let queries = thread::spawn({
             let is_done = is_done.clone();
@@ -91,17 +92,22 @@ impl Edge {
         });
 
         self.program.stop()?;
-        site.admin(&format!("cluster remove-node {NODE}"))?;
+        site.admin(&format!("cluster remove-node {}", edge_id(site)))?;
         fs::remove_dir_all(&self.folder)?;
         Ok(figures)
     }
+}
+
+fn edge_id(site: &Site) -> u16 {
+    site.dev.endpoints.nodes + 1
 }
 
 /// `false` while the edge's digest is unknown. The command succeeds then too, because it insists only on voters.
 fn has_equal_digest(site: &mut Site) -> Result<bool, Box<dyn Error>> {
     let (_, output) = site.try_admin("cluster status --digest --json")?;
     let report: Value = serde_json::from_reader(output).unwrap_or_default();
-    let edge = report["members"].as_array().into_iter().flatten().find(|member| member["id"] == NODE);
+    let edge =
+        report["members"].as_array().into_iter().flatten().find(|member| member["id"] == edge_id(site));
     let digests = edge.and_then(|edge| edge["digest"].as_str()).zip(report["majority"].as_str());
     let Some((found, expected)) = digests else { return Ok(false) };
     ensure_equal("the edge's digest", found, expected)?;
@@ -115,14 +121,14 @@ fn prepare(site: &mut Site, folder: &Path, memory_mib: u32) -> Result<(), Box<dy
     fs::copy(data_dir.join("cluster.toml"), &config)?;
     let mut line = format!("cluster add-node --role edge --config={}", config.display());
     for (service, port) in PORTS {
-        line += &format!(" --{service}={}", site.dev.endpoints.node(NODE, port)?);
+        line += &format!(" --{service}={}", site.dev.endpoints.node(edge_id(site), port)?);
     }
     site.admin(&line)?;
 
     fs::create_dir(folder)?;
-    let text = super::site::with_memory(&fs::read_to_string(config)?, NODE, memory_mib);
+    let text = super::site::with_memory(&fs::read_to_string(config)?, edge_id(site), memory_mib);
     fs::write(folder.join("cluster.toml"), text)?;
-    let bundle = format!("node-{NODE}");
+    let bundle = format!("node-{}", edge_id(site));
     Ok(fs::rename(data_dir.join(&bundle), folder.join(bundle))?)
 }
 

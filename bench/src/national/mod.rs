@@ -1,11 +1,11 @@
 //! Builds a lopsided registry of a country's size, and does an operator's and a registrar's jobs in it while another
 //! registrar writes. Each answer is checked against what was built.
 
-mod edge;
-mod jobs;
+pub mod edge;
+pub mod jobs;
 mod pages;
-mod population;
-mod site;
+pub mod population;
+pub mod site;
 
 use crate::{
     dev_cluster::DevClusterArgs,
@@ -97,7 +97,7 @@ impl Settings {
         };
         ensure_equal("the options of the earlier run", report["population"].as_str(), Some(shape.as_str()))?;
 
-        let mut site = Site::start(folder, self.home.port_offset, self.population)?;
+        let mut site = Site::start(folder, 1, self.home.port_offset, self.population)?;
         if let Some(memory_mib) = self.memory_mib {
             site = site.restart(|config| site::with_memory(&config, 1, memory_mib))?;
         }
@@ -169,11 +169,12 @@ impl Settings {
     }
 }
 
-fn with_backups(config: String) -> String {
+pub fn with_backups(config: String) -> String {
     if config.contains("\n[backup]") { config } else { config + "\n[backup]\nto = \"backups\"\n" }
 }
 
-fn measure(site: &mut Site, job: Job) -> Result<Value, Box<dyn Error>> {
+/// Times a job, and the creates of another registrar during it.
+pub fn measure(site: &mut Site, job: impl FnOnce(&mut Site) -> BenchResult) -> Result<Value, Box<dyn Error>> {
     site.begin_step()?;
     let session = site.session("gamma")?;
     let is_done = AtomicBool::new(false);

@@ -29,9 +29,17 @@ pub struct Population {
     /// The share of the largest registrar, whose names share one technical contact and two hosts
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..100))]
     large_percent: u64,
+    /// Whether the names expire at random times, instead of on one day of each month.
+    #[arg(skip)]
+    is_scattered: bool,
 }
 
 impl Population {
+    /// Nearly all names belong to the large registrar, and their renewals come in random order.
+    pub fn scattered(names: u64) -> Population {
+        Population { names, registrars: 3, large_percent: 90, is_scattered: true }
+    }
+
     pub fn validate(self) -> BenchResult {
         if self.large_names() < 2 || self.names < SMALL_NAMES + self.large_names() + self.registrars {
             return Err("--names: too few to give each registrar its share".into());
@@ -63,8 +71,22 @@ impl Population {
         }
         let is_large = n < SMALL_NAMES + self.large_names();
         let registrar = if is_large { LARGE.into() } else { format!("r-{}", n % (self.registrars - 2)) };
-        let month = if n & 1 == 0 { 10 } else { n / 2 % 10 };
-        (registrar, format!("c-{n}"), format!("{}-10", MONTHS[month as usize]))
+        (registrar, format!("c-{n}"), self.expiry(n))
+    }
+
+    /// The imported expiry of a name that is not the small registrar's. It begins with the date.
+    pub fn expiry(self, n: u64) -> String {
+        if !self.is_scattered {
+            let month = if n & 1 == 0 { 10 } else { n / 2 % 10 };
+            return format!("{}-10", MONTHS[month as usize]);
+        }
+
+        // Fibonacci hashing: the high bits of the product are well mixed.
+        let random = n.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+        let month = MONTHS[(random % 11) as usize];
+        let day = 1 + random / 11 % 28;
+        let minute = random / (11 * 28) % (24 * 60);
+        format!("{month}-{day:02}T{:02}:{:02}:00Z", minute / 60, minute % 60)
     }
 
     /// Writes the files of an import. They also have one contact that no domain uses.

@@ -4,7 +4,7 @@ use super::population::Population;
 use crate::{
     child_process::{self, ChildProcess},
     dev_cluster::DevCluster,
-    endpoints::EPP,
+    endpoints::{EPP, Endpoints},
     latency_percentiles::Percentiles,
     load_subcommands::BenchResult,
     process_stats::Processes,
@@ -55,11 +55,16 @@ pub fn with_memory(config: &str, node: u16, memory_mib: u32) -> String {
 }
 
 impl Site {
-    pub fn start(folder: PathBuf, port_offset: u16, population: Population) -> Result<Site, Box<dyn Error>> {
+    pub fn start(
+        folder: PathBuf,
+        voters: u16,
+        port_offset: u16,
+        population: Population,
+    ) -> Result<Site, Box<dyn Error>> {
         let is_new = !folder.join("cluster.toml").exists();
         let clock = is_new.then(|| format!("--clock={START}"));
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let dev = runtime.block_on(DevCluster::start_with(&folder, 1, port_offset, clock))?;
+        let dev = runtime.block_on(DevCluster::start_with(&folder, voters, port_offset, clock))?;
 
         let mut files = folder;
         files.set_extension("files");
@@ -69,12 +74,12 @@ impl Site {
     /// Stops the node, changes the text of its `cluster.toml`, and starts it.
     pub fn restart(self, edit: impl FnOnce(String) -> String) -> Result<Site, Box<dyn Error>> {
         let folder = self.dev.data_dir.clone();
-        let port_offset = self.dev.endpoints.port_offset;
+        let Endpoints { port_offset, nodes, .. } = self.dev.endpoints;
         self.dev.stop()?;
 
         let path = folder.join("cluster.toml");
         fs::write(&path, edit(fs::read_to_string(&path)?))?;
-        Site::start(folder, port_offset, self.population)
+        Site::start(folder, nodes, port_offset, self.population)
     }
 
     /// Makes sure that the log has lost its beginning. Otherwise a new node would replay it, and get no snapshot.
@@ -95,17 +100,17 @@ impl Site {
     fn is_log_purged(&self) -> Result<bool, Box<dyn Error>> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let purged = runtime.block_on(self.dev.endpoints.metric("namingo_raft_purged_index"))?;
-        Ok(purged.iter().any(|index| *index > 0.0))
+        Ok(!purged.is_empty() && purged.iter().all(|index| *index > 0.0))
     }
 
     /// Kills the node and starts it. Also returns the time from that start until it is ready.
     pub fn crash(self) -> Result<(Site, Duration), Box<dyn Error>> {
         let folder = self.dev.data_dir.clone();
-        let port_offset = self.dev.endpoints.port_offset;
+        let Endpoints { port_offset, nodes, .. } = self.dev.endpoints;
         self.dev.kill()?;
 
         let started = Instant::now();
-        let site = Site::start(folder, port_offset, self.population)?;
+        let site = Site::start(folder, nodes, port_offset, self.population)?;
         Ok((site, started.elapsed()))
     }
 

@@ -72,6 +72,13 @@ pub fn info(tld: &str) -> Frame {
     ))
 }
 
+/// A renewal of a domain that expires on the date `expiry`.
+pub fn renew(name: &str, expiry: &str) -> Vec<u8> {
+    frame(&format!(
+        r#"<renew><domain:renew xmlns:domain="{DOMAIN}"><domain:name>{name}</domain:name><domain:curExpDate>{expiry}</domain:curExpDate></domain:renew></renew>"#
+    ))
+}
+
 /// A create without contacts and name servers.
 pub fn create_thin(tld: &str) -> Frame {
     Frame::new(&create(tld, "", ""))

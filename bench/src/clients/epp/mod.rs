@@ -4,7 +4,7 @@ mod frames;
 mod real_creates;
 mod session;
 
-pub use frames::{Frame, create_own};
+pub use frames::{Frame, create_own, renew};
 pub use real_creates::{REAL_TLD, RealCreates, SharedObjects};
 pub use session::{Account, Session};
 
