@@ -12,5 +12,5 @@ fn main() -> ExitCode {
             feature_level::FIRST
         }
     });
-    namingo_node::main()
+    namingo_node::main(&[])
 }

@@ -31,5 +31,6 @@ mod weekly_expiry_counts;
 
 pub use auth::demo_login_link::login_link;
 pub use inbox::daily_mail::{DailyMailError, send_daily_mails};
+pub use pages::help::{Manual, install_manual};
 pub use server::{app, serve};
 pub use shared_context::{PanelContext, PanelMemory};

@@ -41,6 +41,11 @@ pub enum PageResponse {
         name: String,
         bytes: Vec<u8>,
     },
+    /// A file of the manual that is not a page.
+    File {
+        media_type: &'static str,
+        bytes: &'static [u8],
+    },
     /// A response for API clients.
     Json {
         status: u16,

@@ -15,7 +15,7 @@ use crate::{
         contact, developers,
         disclosure::{self, requester_accounts},
         domain::{self, pending_creates, transfers},
-        host, launch, notices, poll, privacy,
+        help, host, launch, notices, poll, privacy,
         registrar::{self, epp_log},
         registry_lock,
         reports::{self, activity},
@@ -183,6 +183,9 @@ fn routes() -> Vec<Route> {
         get("/waiting", AnyStaff, crate::inbox::page::waiting),
         get("/activity", DomainRead, activity::show),
         get("/search", LoggedIn, search::show),
+        get("/help", LoggedIn, help::show),
+        get("/help/", LoggedIn, help::show),
+        get("/help/{*path}", LoggedIn, help::show),
 
         get("/domains", DomainRead, domain::list),
         get("/domains/new", DomainWrite, domain::new),

@@ -400,6 +400,9 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
             cookie.iter().fold(response, |response, cookie| with_cookie(response, cookie))
         }
         Ok(PageResponse::Attachment { name, bytes }) => attachment(&name, bytes),
+        Ok(PageResponse::File { media_type, bytes }) => {
+            ([(header::CONTENT_TYPE, media_type)], bytes).into_response()
+        }
         Ok(PageResponse::Json { status, text }) => {
             let mut response = Response::new(Body::from(text));
             *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);

@@ -71,15 +71,16 @@ enum Command {
     Completion(manual::CompletionArgs),
 }
 
-/// Runs the program with the arguments of this process.
+/// Runs the program with the arguments of this process. The control panel serves `manual`.
 // An inline function is compiled only where it is called, so the unit tests don't optimize the whole node again.
 #[cfg_attr(test, inline)]
-pub fn main() -> ExitCode {
+pub fn main(manual: panel::Manual) -> ExitCode {
     let command = Cli::parse().command;
 
     logging::start(command.node_in_log(), &logging::filter(command.is_quiet()));
     panic_hook::install();
     tls_provider::install_default();
+    panel::install_manual(manual);
 
     let result = command.run();
 

@@ -26,3 +26,5 @@ search-suggestions = { $n ->
 search-indexing = Noch keine Ergebnisse. Die ROIDs werden gerade indexiert. Das dauert einige Sekunden.
 search-again = Erneut suchen
 menu-summary = Übersicht
+help = Hilfe
+help-manual = Hilfe und Handbuch (auf Englisch)

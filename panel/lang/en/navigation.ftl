@@ -26,3 +26,5 @@ search-suggestions = { $n ->
 search-indexing = No results yet. ROIDs are still being indexed, which takes a few seconds.
 search-again = Search again
 menu-summary = Overview
+help = Help
+help-manual = Help and manual

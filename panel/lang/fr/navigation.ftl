@@ -26,3 +26,5 @@ search-suggestions = { $n ->
 search-indexing = Pas encore de résultat. L’indexation des ROID est en cours et prend quelques secondes.
 search-again = Relancer la recherche
 menu-summary = Aperçu
+help = Aide
+help-manual = Aide et manuel (en anglais)

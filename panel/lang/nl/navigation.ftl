@@ -26,3 +26,5 @@ search-suggestions = { $n ->
 search-indexing = Nog geen resultaten. De ROID’s worden nog geïndexeerd. Dat duurt enkele seconden.
 search-again = Opnieuw zoeken
 menu-summary = Overzicht
+help = Help
+help-manual = Help en handleiding (in het Engels)

@@ -153,6 +153,8 @@ pub enum Block {
         form: Form,
     },
     Passkey(super::PasskeyForm),
+    /// A page of the manual, as HTML that is escaped already.
+    Article(String),
     /// Blocks that scripts refresh every few seconds.
     Live(Vec<Block>),
 }

@@ -208,7 +208,9 @@ fn page_route(url: &str) -> Option<(&'static Route, Params)> {
                 None => return None,
             }
         }
-        (own.len() == given.len()).then_some(Params(all))
+        // A parameter such as `{*path}` takes all remaining segments.
+        let takes_rest = route.path.contains("{*") && own.len() < given.len();
+        (own.len() == given.len() || takes_rest).then_some(Params(all))
     };
 
     // As in the router, a fixed segment wins over a parameter, whatever the method.

@@ -3,7 +3,7 @@
 use crate::{
     components::Page,
     inbox::counts::{self, Count},
-    pages::{doctor, domain::pending_creates, duties, launch, verification, zone::delegations},
+    pages::{doctor, domain::pending_creates, duties, help, launch, verification, zone::delegations},
     request_context::RequestContext,
     routes,
 };
@@ -12,63 +12,169 @@ use crate::{
 struct Entry {
     key: &'static str,
     icon: &'static str,
-    tabs: &'static [&'static str],
+    tabs: &'static [Tab],
+}
+
+struct Tab {
+    key: &'static str,
+    /// Where the Help link of its pages leads, below `docs/`.
+    guide: &'static str,
+}
+
+const fn tab(key: &'static str, guide: &'static str) -> Tab {
+    Tab { key, guide }
 }
 
 const STAFF_MENU: &[Entry] = &[
-    Entry { key: "inbox", icon: "inbox", tabs: &["tasks", "approvals", "waiting"] },
+    Entry {
+        key: "inbox",
+        icon: "inbox",
+        tabs: &[
+            tab("tasks", "how-to/control-panel.md#work-through-the-inbox"),
+            tab("approvals", "how-to/users.md#approve-or-reject-a-request"),
+            tab("waiting", "how-to/control-panel.md#work-through-the-inbox"),
+        ],
+    },
     Entry {
         key: "domains",
         icon: "globe",
         tabs: &[
-            "domains",
-            "contacts",
-            "hosts",
-            "transfers",
-            "pending-creates",
-            "applications",
-            "exemptions",
-            "bulk-actions",
-            "activity",
+            tab("domains", "how-to/domains.md"),
+            tab("contacts", "how-to/control-panel.md#find-something"),
+            tab("hosts", "how-to/domains.md#domains-that-others-depend-on"),
+            tab("transfers", "how-to/control-panel.md#transfer-a-domain"),
+            tab("pending-creates", "how-to/registration-rules.md#approve-each-registration"),
+            tab("applications", "how-to/launch.md"),
+            tab("exemptions", "how-to/domains.md#exempt-a-domain-from-expiry"),
+            tab("bulk-actions", "how-to/control-panel.md#change-a-portfolio-or-undo"),
+            tab("activity", "how-to/monthly-reports.md#read-the-figures"),
         ],
     },
-    Entry { key: "registrars", icon: "users", tabs: &["registrars", "epp", "notices", "sandbox"] },
+    Entry {
+        key: "registrars",
+        icon: "users",
+        tabs: &[
+            tab("registrars", "how-to/registrars.md"),
+            tab("epp", "how-to/epp-log.md"),
+            tab("notices", "how-to/notices.md"),
+            tab("sandbox", "how-to/run-a-sandbox.md"),
+        ],
+    },
     Entry {
         key: "compliance",
         icon: "shield",
-        tabs: &["cases", "verification", "locks", "disclosure", "privacy", "duties"],
+        tabs: &[
+            tab("cases", "how-to/cases.md"),
+            tab("verification", "how-to/verification.md"),
+            tab("locks", "how-to/registry-lock.md"),
+            tab("disclosure", "how-to/disclosure.md"),
+            tab("privacy", "how-to/personal-data.md"),
+            tab("duties", "how-to/escrow.md"),
+        ],
     },
-    Entry { key: "billing", icon: "card", tabs: &["balances", "invoices", "payments", "reports"] },
-    Entry { key: "zones", icon: "zone", tabs: &["zones", "prices", "promotions", "reserved", "drafts"] },
-    Entry { key: "system", icon: "host", tabs: &["cluster", "usage", "dns", "delegations", "readiness"] },
-    Entry { key: "settings", icon: "gear", tabs: &["people", "journal"] },
+    Entry {
+        key: "billing",
+        icon: "card",
+        tabs: &[
+            tab("balances", "how-to/payments.md#see-who-owes-what"),
+            tab("invoices", "how-to/billing.md"),
+            tab("payments", "how-to/payments.md"),
+            tab("reports", "how-to/monthly-reports.md"),
+        ],
+    },
+    Entry {
+        key: "zones",
+        icon: "zone",
+        tabs: &[
+            tab("zones", "how-to/policy.md"),
+            tab("prices", "how-to/billing.md#set-prices"),
+            tab("promotions", "how-to/billing.md#run-a-promotion"),
+            tab("reserved", "how-to/policy.md#change-premium-and-reserved-names"),
+            tab("drafts", "how-to/control-panel.md#change-a-policy-or-prices"),
+        ],
+    },
+    Entry {
+        key: "system",
+        icon: "host",
+        tabs: &[
+            tab("cluster", "how-to/nodes.md"),
+            tab("usage", "how-to/write-budgets.md#see-who-causes-the-load"),
+            tab("dns", "how-to/dns.md"),
+            tab("delegations", "how-to/delegations.md"),
+            tab("readiness", "how-to/doctor.md"),
+        ],
+    },
+    Entry {
+        key: "settings",
+        icon: "gear",
+        tabs: &[tab("people", "how-to/users.md"), tab("journal", "how-to/domains.md#look-into-the-past")],
+    },
 ];
 
 const REGISTRAR_MENU: &[Entry] = &[
-    Entry { key: "inbox", icon: "inbox", tabs: &["tasks", "messages", "notices"] },
+    Entry {
+        key: "inbox",
+        icon: "inbox",
+        tabs: &[
+            tab("tasks", "how-to/control-panel.md#work-through-the-inbox"),
+            tab("messages", "how-to/control-panel.md#work-with-a-list"),
+            tab("notices", "reference/epp.md#maintenance"),
+        ],
+    },
     Entry {
         key: "domains",
         icon: "globe",
         tabs: &[
-            "domains",
-            "contacts",
-            "hosts",
-            "transfers",
-            "pending-creates",
-            "applications",
-            "delegations",
-            "bulk-actions",
-            "activity",
+            tab("domains", "how-to/control-panel.md#register-a-domain"),
+            tab("contacts", "how-to/control-panel.md#find-something"),
+            tab("hosts", "how-to/control-panel.md#register-a-domain"),
+            tab("transfers", "how-to/control-panel.md#transfer-a-domain"),
+            tab("pending-creates", "reference/epp.md#pending-creates"),
+            tab("applications", "reference/launch.md#applications"),
+            tab("delegations", "how-to/delegations.md#see-the-results"),
+            tab("bulk-actions", "how-to/control-panel.md#change-a-portfolio-or-undo"),
+            tab("activity", "how-to/control-panel.md#what-registrars-see"),
         ],
     },
-    Entry { key: "compliance", icon: "shield", tabs: &["cases", "verification", "locks"] },
-    Entry { key: "billing", icon: "card", tabs: &["account", "invoices", "prices"] },
+    Entry {
+        key: "compliance",
+        icon: "shield",
+        tabs: &[
+            tab("cases", "how-to/cases.md#what-registrars-see"),
+            tab("verification", "reference/epp.md#verified-registrants"),
+            tab("locks", "how-to/registry-lock.md"),
+        ],
+    },
+    Entry {
+        key: "billing",
+        icon: "card",
+        tabs: &[
+            tab("account", "how-to/control-panel.md#what-registrars-see"),
+            tab("invoices", "how-to/control-panel.md#what-registrars-see"),
+            tab("prices", "reference/epp.md#fees"),
+        ],
+    },
     Entry {
         key: "developers",
         icon: "code",
-        tabs: &["developers", "api-tokens", "webhooks", "access", "epp", "zones", "sandbox"],
+        tabs: &[
+            tab("developers", "tutorial/first-api-call.md"),
+            tab("api-tokens", "how-to/api-tokens.md"),
+            tab("webhooks", "how-to/webhooks.md"),
+            tab("access", "how-to/connect-epp-client.md"),
+            tab("epp", "how-to/epp-log.md"),
+            tab("zones", "reference/policy.md"),
+            tab("sandbox", "how-to/sandbox.md"),
+        ],
     },
-    Entry { key: "settings", icon: "gear", tabs: &["people", "journal"] },
+    Entry {
+        key: "settings",
+        icon: "gear",
+        tabs: &[
+            tab("people", "how-to/users.md#invite-a-user"),
+            tab("journal", "how-to/control-panel.md#work-with-a-list"),
+        ],
+    },
 ];
 
 pub struct NavLink {
@@ -87,6 +193,7 @@ pub struct Navigation {
     pub label: String,
     /// Its tabs, if the page is one of them.
     pub tabs: Vec<NavLink>,
+    pub help_url: String,
 }
 
 fn menu(ctx: &RequestContext) -> &'static [Entry] {
@@ -114,9 +221,19 @@ fn is_visible(ctx: &RequestContext, tab: &str) -> bool {
         }
 }
 
+fn visible_tabs(ctx: &RequestContext, entry: &Entry) -> Vec<&'static str> {
+    entry.tabs.iter().map(|tab| tab.key).filter(|key| is_visible(ctx, key)).collect()
+}
+
+/// The guide of a page's tab. A page outside the menu gets the manual's contents.
+fn help_url(ctx: &RequestContext, page: &Page) -> String {
+    let own = menu(ctx).iter().flat_map(|entry| entry.tabs).find(|tab| tab.key == page.menu_key);
+    own.map_or_else(|| help::PATH.into(), |tab| format!("{}docs/{}", help::PATH, tab.guide))
+}
+
 /// The path and label of every tab that the user sees.
 pub fn pages(ctx: &RequestContext) -> Vec<(String, String)> {
-    let tabs = menu(ctx).iter().flat_map(|entry| entry.tabs).filter(|tab| is_visible(ctx, tab));
+    let tabs = menu(ctx).iter().flat_map(|entry| visible_tabs(ctx, entry));
     tabs.map(|tab| (path(tab), ctx.t(&format!("menu-{tab}")))).collect()
 }
 
@@ -146,9 +263,9 @@ impl Navigation {
         };
 
         let here = ctx.url.split('?').next().unwrap_or_default();
-        let mut navigation = Navigation::default();
+        let mut navigation = Navigation { help_url: help_url(ctx, page), ..Navigation::default() };
         for entry in menu(ctx) {
-            let tabs: Vec<&str> = entry.tabs.iter().copied().filter(|tab| is_visible(ctx, tab)).collect();
+            let tabs = visible_tabs(ctx, entry);
             if tabs.is_empty() {
                 continue;
             }

@@ -13,6 +13,7 @@ pub mod disclosure;
 pub mod doctor;
 pub mod domain;
 pub mod duties;
+pub mod help;
 pub mod host;
 pub mod launch;
 pub mod notices;

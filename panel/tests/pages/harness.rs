@@ -252,6 +252,7 @@ impl Harness {
             provider: Some(provider()),
             stripe: None,
         };
+        panel::install_manual(crate::help::MANUAL);
         let app = TowerToHyperService::new(panel::app(Arc::new(context)));
         let harness = Harness {
             backend,

@@ -16,6 +16,7 @@ mod duties;
 mod edits;
 mod forms;
 mod harness;
+mod help;
 mod inbox;
 mod launch;
 mod layout;

@@ -80,6 +80,8 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/policy/test",
             "/me",
             "/search?q=demo",
+            "/help/",
+            "/help/docs/how-to/control-panel.md",
             "/no-such-page",
         ],
     ),
@@ -113,8 +115,9 @@ const PAGES: [(&str, &[&str]); 2] = [
         ],
     ),
 ];
-/// The inbox, a list, an object, a history, a short and a long form, a wizard, charts, a statement, an invoice, an error.
-const ONE_OF_EACH_KIND: [&str; 11] = [
+/// The inbox, a list, an object, a history, a short and a long form, a wizard, charts, a statement, an invoice, a guide,
+/// an error.
+const ONE_OF_EACH_KIND: [&str; 12] = [
     "/",
     "/domains?status=inactive&sort=-expiry",
     "/domains/example.test",
@@ -125,6 +128,7 @@ const ONE_OF_EACH_KIND: [&str; 11] = [
     "/cluster",
     "/account",
     "/invoices/2027-000001",
+    "/help/docs/how-to/control-panel.md",
     "/no-such-page",
 ];
 const SIZES: [(&str, u32, bool); 2] = [("desktop", 1440, false), ("phone", 390, true)];

@@ -356,7 +356,8 @@ fn first_of_each_kind(links: Vec<String>, samples: usize) -> Vec<String> {
         *count += 1;
         *count <= samples || link.starts_with("/domains?status=") && !link.contains('&')
     };
-    links.into_iter().filter(is_early).collect()
+    // The manual has its own test, and its pages can quote the ID of a text.
+    links.into_iter().filter(|link| !link.starts_with("/help/")).filter(is_early).collect()
 }
 
 /// Forms are of one kind if they go to the same route with the same fields. A review belongs to its page.

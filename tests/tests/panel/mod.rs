@@ -15,6 +15,7 @@ mod demo_checklist;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
+mod help;
 pub mod http_client;
 mod inbox_mail;
 mod lookup_page;

@@ -8,7 +8,7 @@ use crate::{
         self,
         auth::approvals,
         billing::{format_money, status_label},
-        cases as case_pages, contact, domain, launch,
+        cases as case_pages, contact, domain, help, launch,
     },
     request_context::RequestContext,
     routes::can_open,
@@ -120,6 +120,10 @@ pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<Results,
     }
     let pages =
         navigation::pages(ctx).into_iter().filter(|(_, label)| !text.is_empty() && search.is_in(label));
+    // The manual is in English, so its English name finds it in every language.
+    let label = ctx.t("help-manual");
+    let wants_help = search.lowercase == "help" || search.is_in_reference(&label);
+    let pages = pages.chain(wants_help.then(|| (help::PATH.to_owned(), label)));
     let hits = pages.take(limits.hits).map(|(path, label)| Hit::new(path, label)).collect();
     groups.push(HitGroup { title: ctx.t("search-pages"), icon: "arrow", hits });
     groups.retain(|group| !group.hits.is_empty());
