@@ -7,7 +7,7 @@ use crate::{
     },
     billing::{
         card_payments::top_up,
-        month_end_invoices::{buy, end_month, euro, on_credit, pay},
+        month_end_invoices::{adjust, buy, end_month, euro, on_credit, pay},
         payments::{assign, balance, import, reference, statuses, with_two_invoices},
         scenarios::seller,
     },
