@@ -160,7 +160,8 @@ fn plan_credits(
     }
     if credits.len() > CREDITED_MAX {
         let reason = format!(
-            "it would credit more than {CREDITED_MAX} advance invoices; record several smaller negative payments instead"
+            "it would credit more than {CREDITED_MAX} advance invoices; record it as several smaller negative payments, \
+             and then don't reverse, import or assign it again"
         );
         return Err(invalid("amount", &reason));
     }
