@@ -34,8 +34,8 @@ pub struct Settings {
     cases: Vec<Case>,
     #[command(flatten)]
     home: DevClusterArgs,
-    /// Domains, each with a registrant of its own
-    #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(10_000..))]
+    /// Domains, each with a registrant of its own. A load renews each at most once, so it needs 100,000
+    #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(100_000..))]
     names: u64,
     #[command(flatten)]
     limits: Limits,
