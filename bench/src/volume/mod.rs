@@ -24,7 +24,7 @@ enum Case {
     Scrub,
     /// The latency of 300 renewals a second through three flushes
     Flush,
-    /// Three voters take an import, the reboot of a follower, a backup and a new edge
+    /// Three voters take an import, a backup, a new edge and the reboot of a follower
     Cluster,
 }
 

@@ -2,7 +2,7 @@
 
 use super::{Settings, block_on, device::Volume};
 use crate::{
-    child_process,
+    child_process::{self, ChildProcess},
     endpoints::METRICS,
     load_subcommands::BenchResult,
     national::{self, edge::Edge, jobs, site::Site},
@@ -14,6 +14,7 @@ use std::{
     error::Error,
     fs,
     os::unix::fs::symlink,
+    process::Command,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -21,8 +22,7 @@ use tests::test_cluster::is_ready;
 
 const VOTERS: u16 = 3;
 const EDGE_MEMORY_MIB: u32 = 512;
-/// `dev` starts a killed node again after five seconds.
-const UNMOUNT_TIMEOUT: Duration = Duration::from_secs(4);
+const UNMOUNT_TIMEOUT: Duration = Duration::from_secs(30);
 const READY_TIMEOUT: Duration = Duration::from_mins(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -47,19 +47,24 @@ pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
     let mut site = start()?;
     site.begin_step()?;
     jobs::set_up(&mut site)?;
-    let mut step = |site: &mut Site, name: &str, job: &dyn Fn(&mut Site) -> BenchResult| -> BenchResult {
-        eprintln!("{name}");
-        report[name] = measure(site, &volumes, job)?;
-        Ok(())
-    };
-    step(&mut site, "import", &jobs::import)?;
-    step(&mut site, "zone", &jobs::zone)?;
-    step(&mut site, "reboot", &|site| reboot_follower(site, &volumes))?;
+    report["import"] = measure(&mut site, &volumes, "import", jobs::import)?;
+    report["zone"] = measure(&mut site, &volumes, "zone", jobs::zone)?;
 
     site = site.restart(national::with_backups)?;
-    step(&mut site, "backup", &jobs::backup)?;
+    report["backup"] = measure(&mut site, &volumes, "backup", jobs::backup)?;
+
     site = site.purge_log()?;
-    step(&mut site, "edge", &|site| Edge::join(site, EDGE_MEMORY_MIB)?.finish(site).map(drop))?;
+    let join_edge = |site: &mut Site| Edge::join(site, EDGE_MEMORY_MIB)?.finish(site).map(drop);
+    report["edge"] = measure(&mut site, &volumes, "edge", join_edge)?;
+
+    // The follower must outlive its step, at whose end every voter is asked for its term.
+    let mut follower = None;
+    report["reboot"] = measure(&mut site, &volumes, "reboot", |site| {
+        follower = Some(reboot_follower(site, &volumes)?);
+        Ok(())
+    })?;
+    drop(follower);
+
     site.stop()?;
     Ok(report)
 }
@@ -68,8 +73,10 @@ pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
 fn measure(
     site: &mut Site,
     volumes: &[Volume],
-    job: &dyn Fn(&mut Site) -> BenchResult,
+    name: &str,
+    job: impl FnOnce(&mut Site) -> BenchResult,
 ) -> Result<Value, Box<dyn Error>> {
+    eprintln!("{name}");
     let term = block_on(site.dev.endpoints.term())?;
     for volume in volumes {
         volume.take_counts();
@@ -85,7 +92,7 @@ fn measure(
 }
 
 /// The registrar's session is at the first node, so that one keeps running.
-fn reboot_follower(site: &Site, volumes: &[Volume]) -> BenchResult {
+fn reboot_follower(site: &Site, volumes: &[Volume]) -> Result<ChildProcess, Box<dyn Error>> {
     let follower = if block_on(site.dev.endpoints.leader())? == 2 { 3 } else { 2 };
     let metrics = site.dev.endpoints.node(follower, METRICS)?;
     child_process::signal(listener(metrics.port()).ok_or("the follower doesn't run")?, Signal::KILL);
@@ -99,11 +106,16 @@ fn reboot_follower(site: &Site, volumes: &[Volume]) -> BenchResult {
         sleep(POLL_INTERVAL);
     }
 
+    let data_dir = &site.dev.data_dir;
+    let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
+    command.args(["run", "--id", &follower.to_string(), "--config"]).arg(data_dir.join("cluster.toml"));
+    let mut program = ChildProcess::start(&mut command, &data_dir.with_extension("follower.log"))?;
     while !is_ready(metrics) {
+        program.ensure_running()?;
         if killed.elapsed() > READY_TIMEOUT {
             return Err("the follower is not ready after ten minutes".into());
         }
         sleep(POLL_INTERVAL);
     }
-    Ok(())
+    Ok(program)
 }
