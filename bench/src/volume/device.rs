@@ -86,8 +86,9 @@ impl Volume {
         Ok(copy)
     }
 
-    pub fn limit(&self, limits: Limits) {
-        lock(&self.queue).limits = Some(limits);
+    /// `None` lifts the limits.
+    pub fn limit(&self, limits: Option<Limits>) {
+        lock(&self.queue).limits = limits;
     }
 
     /// Mounts it again, so that nothing is cached. Unlike a real crash, this keeps the writes that were not synced.

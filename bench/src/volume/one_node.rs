@@ -54,7 +54,7 @@ impl OneNode<'_> {
             let config = data_dir.join("cluster.toml");
             fs::write(&config, site::with_memory(&fs::read_to_string(&config)?, 1, memory_mib))?;
         }
-        volume.limit(settings.limits);
+        volume.limit(Some(settings.limits));
 
         let endpoints = Endpoints::new(settings.home.port_offset, 1, TargetNodes::All);
         let log = aged.with_extension("log");

@@ -39,21 +39,33 @@ pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
         let copy = volume.copy_in(&node_dir)?;
         fs::remove_dir_all(&node_dir)?;
         symlink(copy, node_dir)?;
-        volume.limit(settings.limits);
         volumes.push(volume);
     }
+
+    // The restarts between the steps are not measured, and on a very slow volume a stop would time out.
+    let limit_all = |limits| {
+        for volume in &volumes {
+            volume.limit(limits);
+        }
+    };
+    let limits = Some(settings.limits);
 
     let mut report = json!({});
     let mut site = start()?;
     site.begin_step()?;
     jobs::set_up(&mut site)?;
+    limit_all(limits);
     report["import"] = measure(&mut site, &volumes, "import", jobs::import)?;
     report["zone"] = measure(&mut site, &volumes, "zone", jobs::zone)?;
 
+    limit_all(None);
     site = site.restart(national::with_backups)?;
+    limit_all(limits);
     report["backup"] = measure(&mut site, &volumes, "backup", jobs::backup)?;
 
+    limit_all(None);
     site = site.purge_log()?;
+    limit_all(limits);
     let join_edge = |site: &mut Site| Edge::join(site, EDGE_MEMORY_MIB)?.finish(site).map(drop);
     report["edge"] = measure(&mut site, &volumes, "edge", join_edge)?;
 
@@ -63,8 +75,9 @@ pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
         follower = Some(reboot_follower(site, &volumes)?);
         Ok(())
     })?;
-    drop(follower);
 
+    limit_all(None);
+    drop(follower);
     site.stop()?;
     Ok(report)
 }
