@@ -202,10 +202,15 @@ async fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Result<Pa
     }
 
     let case = path(number);
+    let mut form = review_form(ctx, &format!("{case}/act"), &case, fields);
+    if word == "deadline" {
+        // This action has no review.
+        form.button = label(ctx, "do", word);
+    }
     let page = subpage(ctx, label(ctx, "do", word))
         .breadcrumb(&case, title(ctx, number))
         .subtitle(label(ctx, "about", word))
-        .form(review_form(ctx, &format!("{case}/act"), &case, fields));
+        .form(form);
 
     // A transfer's new registrant is a contact of the new registrar, once that is chosen.
     let sponsor = registry::registrar::by_handle(&ctx.view, ctx.form.get("to"))?.map(|(id, _)| id);

@@ -89,6 +89,8 @@ async fn a_registrar_sees_only_its_own_part_of_a_case() {
         assert_eq!(harness.get(&staff, &format!("/cases/1/act?do={action}")).await.status, 200, "{action}");
     }
     assert!(all.contains("do=lift") && all.contains("do=hold"));
+    let form = harness.get(&staff, "/cases/1/act?do=deadline").await.text;
+    assert!(form.contains(">Set deadline</button>") && !form.contains(">Review</button>"), "{form}");
     let deadline = [("do", "deadline"), ("due", "2099-03-01T14:00")];
     assert_eq!(harness.post(&staff, "/cases/1/act", &deadline).await.status, 303);
 }
