@@ -57,7 +57,7 @@ mod tests {
         assert_eq!(settled_pages(&mut size, 1000, 333), 27, "3,000 operations a second");
         assert_eq!(settled_pages(&mut size, 200_000, 5), 1024, "every sync is slow");
         assert_eq!(settled_pages(&mut size, 200, 5), 1024, "a local SSD again");
-        assert!(settled_pages(&mut size, 1000, 333) < 30, "the slow syncs are forgotten");
+        assert_eq!(settled_pages(&mut size, 1000, 333), 29, "the slow syncs are forgotten");
     }
 
     #[test]

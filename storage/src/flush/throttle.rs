@@ -156,7 +156,10 @@ impl FlushThrottle {
 
     /// After how many written bytes the file should be synced. `None` if there are no other writes to leave room for.
     pub(crate) fn sync_bytes(&self) -> Option<u64> {
-        lock(&self.sync_size).as_ref().filter(|_| !self.is_stopping()).map(SyncSize::bytes)
+        if self.is_stopping() {
+            return None;
+        }
+        lock(&self.sync_size).as_ref().map(SyncSize::bytes)
     }
 
     /// Runs and times a sync of `written` bytes.
