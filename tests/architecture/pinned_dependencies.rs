@@ -6,6 +6,9 @@ use std::fs;
 /// The only external crates of `registry` and `storage` that decide neither a rule's result nor stored bytes.
 const NOT_PINNED: [&str; 6] = ["arc-swap", "foldhash", "rustix", "smallvec", "thiserror", "tracing"];
 
+/// pgp needs these, and they have no stable release that it accepts.
+const PRE_RELEASES: [&str; 3] = ["ed448-goldilocks", "sha1-checked", "x448"];
+
 #[test]
 fn libraries_of_the_rules_and_the_storage_have_exact_versions() {
     let metadata = cargo_metadata();
@@ -26,15 +29,15 @@ fn libraries_of_the_rules_and_the_storage_have_exact_versions() {
 }
 
 #[test]
-fn no_dependency_is_a_pre_release() {
+fn only_the_listed_dependencies_are_pre_releases() {
     let lock: toml::Table = fs::read_to_string(root().join("Cargo.lock")).unwrap().parse().unwrap();
     let mut found = Vec::new();
     for package in lock["package"].as_array().unwrap() {
         // What follows a `+` is build metadata, as in `1.2.3+spec-1.1.0`.
         let version = package["version"].as_str().unwrap().split('+').next().unwrap();
         if package.get("source").is_some() && version.contains('-') {
-            found.push(format!("{} {version}", package["name"].as_str().unwrap()));
+            found.push(package["name"].as_str().unwrap());
         }
     }
-    assert_none(&found, "use stable releases");
+    assert_eq!(found, PRE_RELEASES, "use stable releases, and remove an exception once it has one");
 }

@@ -143,7 +143,7 @@ impl PublicKey {
             |algorithm: String| Err(OpenPgpError::Unsupported { fingerprint: self.fingerprint(), algorithm });
         let curve = match part.public_params() {
             PublicParams::ECDSA(params) => params.curve(),
-            PublicParams::ECDH(params) => params.curve(),
+            PublicParams::ECDH(params) => params.curve_params.curve(),
             PublicParams::EdDSALegacy(params) => params.curve(),
             PublicParams::Elgamal(_) => return unsupported("ElGamal".into()),
             PublicParams::Unknown { .. } => {

@@ -15,7 +15,7 @@ use pgp::{
     ser::Serialize,
     types::{CompressionAlgorithm, KeyDetails, Password, Seipdv1ReadMode, SigningKey},
 };
-use rand::rngs::OsRng;
+use rand::{rand_core::UnwrapErr, rngs::SysRng};
 use std::{
     fmt,
     io::{self, BufReader, Read, Write},
@@ -66,14 +66,15 @@ impl PublicKey {
     /// # Errors
     /// The key can't encrypt, or reading or writing failed.
     pub fn encrypt(&self, name: &str, data: &mut dyn Read, out: &mut dyn Write) -> Result<(), OpenPgpError> {
+        let random = &mut UnwrapErr(SysRng);
         let cipher = SymmetricKeyAlgorithm::AES256;
-        let session_key = cipher.new_session_key(OsRng);
+        let session_key = cipher.new_session_key(random);
         let for_recipient = match self.choose(KeyPurpose::Encrypt)? {
             Some(key) => {
-                PublicKeyEncryptedSessionKey::from_session_key_v3(OsRng, &session_key, cipher, key, false)?
+                PublicKeyEncryptedSessionKey::from_session_key_v3(random, &session_key, cipher, key, false)?
             }
             None => PublicKeyEncryptedSessionKey::from_session_key_v3(
-                OsRng,
+                random,
                 &session_key,
                 cipher,
                 &self.0,
@@ -94,7 +95,7 @@ impl PublicKey {
         let compressed = PacketStream::new(COMPRESSED_DATA, algorithm.as_slice().chain(deflated));
 
         let version = [1_u8];
-        let encrypted = cipher.stream_encryptor(OsRng, session_key.as_ref(), compressed)?;
+        let encrypted = cipher.stream_encryptor(random, session_key.as_ref(), compressed)?;
         io::copy(&mut PacketStream::new(ENCRYPTED_DATA, version.as_slice().chain(encrypted)), out)?;
         Ok(())
     }
@@ -140,14 +141,15 @@ impl SecretKey {
     /// # Errors
     /// The key can't sign, or reading failed.
     pub fn sign(&self, data: &mut dyn Read, is_armored: bool) -> Result<Vec<u8>, OpenPgpError> {
+        let random = &mut UnwrapErr(SysRng);
         let public = self.public();
         let none = Password::empty();
         let chosen = public.choose(KeyPurpose::Sign)?.map(KeyDetails::fingerprint);
         let subkey =
             self.0.secret_subkeys.iter().map(|it| &it.key).find(|key| Some(key.fingerprint()) == chosen);
         let signature = match (subkey, &self.0.primary_key) {
-            (Some(key), _) => DetachedSignature::sign_binary_data(OsRng, key, &none, key.hash_alg(), data)?,
-            (None, key) => DetachedSignature::sign_binary_data(OsRng, key, &none, key.hash_alg(), data)?,
+            (Some(key), _) => DetachedSignature::sign_binary_data(random, key, &none, key.hash_alg(), data)?,
+            (None, key) => DetachedSignature::sign_binary_data(random, key, &none, key.hash_alg(), data)?,
         };
         Ok(if is_armored {
             signature.to_armored_bytes(ArmorOptions::default())?

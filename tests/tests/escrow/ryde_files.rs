@@ -131,7 +131,7 @@ fn long_paths_and_the_files_of_macos_are_read(registry: &TestCluster, agent: &Es
 
 fn unsupported_keys_are_named(registry: &TestCluster, agent: &EscrowAgent) {
     for (primary, subkey, expected) in [
-        ("brainpoolP256r1", "brainpoolP256r1", "uses the curve brainpoolP256r1, which is not supported"),
+        ("brainpoolP512r1", "brainpoolP512r1", "uses the curve brainpoolP512r1, which is not supported"),
         ("ed25519", "elg1024", "uses ElGamal, which is not supported"),
     ] {
         agent.shell(&format!(
@@ -149,6 +149,14 @@ fn unsupported_keys_are_named(registry: &TestCluster, agent: &EscrowAgent) {
         );
         assert!(set.contains(expected) && read.contains(expected), "{set}\n{read}");
     }
+
+    // The library has this curve, but the nodes of earlier releases could make no deposit with it.
+    agent.shell(
+        "gpg --batch --passphrase '' --quick-generate-key small@other.example brainpoolP256r1 cert never
+        gpg --export small@ >odd.gpg",
+    );
+    let set = refused(registry, "duty set escrow moved --recipient-key", &[&agent.path("odd.gpg")]);
+    assert!(set.contains("uses the curve brainpoolP256r1, which is not supported"), "{set}");
 }
 
 /// With the header of 11 bytes, these sizes end before, at and after the end of a packet's part.
