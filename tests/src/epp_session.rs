@@ -155,7 +155,7 @@ fn server(address: SocketAddr, identity: Option<ClientIdentity>) -> io::Result<S
 pub fn insecure_tls_config(identity: Option<ClientIdentity>) -> io::Result<Arc<ClientConfig>> {
     let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
-        .expect("ring supports the default versions")
+        .expect("the provider supports the default versions")
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(test_support::AcceptAnyCertificate));
     let config = match identity {

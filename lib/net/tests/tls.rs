@@ -7,7 +7,7 @@ use net::{
     tls::{ServerIdentity, provider},
 };
 use rustls::{
-    CipherSuite, ClientConfig, ProtocolVersion, SupportedProtocolVersion,
+    CipherSuite, ClientConfig, NamedGroup, ProtocolVersion, ServerConfig, SupportedProtocolVersion,
     pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName},
     version,
 };
@@ -16,7 +16,7 @@ use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpListener, TcpStream},
 };
-use tokio_rustls::TlsConnector;
+use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 struct Pem {
     dir: TempDir,
@@ -91,6 +91,35 @@ async fn both_versions_are_offered_and_a_certificate_is_not_demanded() {
         assert_eq!(spoken, expected);
         assert_eq!(shown.certificate, None);
     }
+}
+
+async fn key_exchange(server: Arc<ServerConfig>) -> NamedGroup {
+    let (near, far) = tokio::io::duplex(1 << 16);
+    let name = ServerName::try_from("localhost").unwrap();
+    let connect = TlsConnector::from(client(None, &version::TLS13, None)).connect(name, near);
+    let (connected, accepted) = tokio::join!(connect, TlsAcceptor::from(server).accept(far));
+    accepted.unwrap();
+
+    connected.unwrap().get_ref().1.negotiated_key_exchange_group().unwrap().name()
+}
+
+#[tokio::test]
+async fn the_key_exchange_is_post_quantum() {
+    let server = Pem::new().identity().server_config().unwrap();
+    assert_eq!(key_exchange(server).await, NamedGroup::X25519MLKEM768);
+}
+
+#[tokio::test]
+async fn a_server_without_post_quantum_key_exchange_is_still_reached() {
+    let mut classical = provider();
+    classical.kx_groups.retain(|group| group.name() != NamedGroup::X25519MLKEM768);
+    let certificates = Pem::new().identity().server_config().unwrap().cert_resolver.clone();
+    let server = ServerConfig::builder_with_provider(Arc::new(classical))
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth()
+        .with_cert_resolver(certificates);
+    assert_eq!(key_exchange(Arc::new(server)).await, NamedGroup::secp384r1);
 }
 
 #[tokio::test]

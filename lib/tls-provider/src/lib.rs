@@ -6,10 +6,9 @@ mod version_1;
 
 pub use version_1::with_version;
 
-/// The algorithms of ring.
-#[expect(deprecated, reason = "ring has no post-quantum key exchange, which the decision accepts")]
+/// The algorithms of aws-lc-rs.
 pub fn default_provider() -> rustls::crypto::CryptoProvider {
-    rustls::crypto::ring::default_provider()
+    rustls::crypto::aws_lc_rs::default_provider()
 }
 
 /// Sets the provider for libraries that take the default of the process. Calling it again changes nothing.

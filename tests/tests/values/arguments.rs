@@ -113,9 +113,13 @@ fn a_certificate_is_accepted_only_if_it_can_log_in() {
     let create =
         |key: &str| openssl(&format!("req -x509 -subj /CN=beta -nodes -keyout key -out crt -newkey {key}"));
 
-    for key in
-        ["rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-384", "ed25519"]
-    {
+    for key in [
+        "rsa:2048",
+        "ec -pkeyopt ec_paramgen_curve:P-256",
+        "ec -pkeyopt ec_paramgen_curve:P-384",
+        "ec -pkeyopt ec_paramgen_curve:P-521",
+        "ed25519",
+    ] {
         create(key);
         run(&registry, 1, "registrar update beta --certificate", &[file.to_str().unwrap()]);
         let private = openssl("pkcs8 -topk8 -nocrypt -in key -outform DER");
@@ -123,7 +127,7 @@ fn a_certificate_is_accepted_only_if_it_can_log_in() {
             .unwrap()
             .login("beta", "beta-secret");
     }
-    for key in ["rsa:1024", "rsa-pss", "ec -pkeyopt ec_paramgen_curve:P-521", "ed448"] {
+    for key in ["rsa:1024", "rsa-pss", "ec -pkeyopt ec_paramgen_curve:secp256k1", "ed448"] {
         create(key);
         assert!(refusal().contains("its key is not supported"), "{key}: {}", refusal());
     }

@@ -24,7 +24,7 @@ pub enum CertificateError {
 
     #[error(
         "this certificate can't log in, because its key is not supported; use RSA with 2048 to 8192 bits (not RSA-PSS), \
-             ECDSA with P-256 or P-384 (not P-521), or Ed25519"
+             ECDSA with P-256, P-384 or P-521, or Ed25519"
     )]
     Key,
     #[error(

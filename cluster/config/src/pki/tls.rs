@@ -1,7 +1,7 @@
 //! Mutual TLS 1.3 inside a cluster: between nodes, and from administrators to nodes.
 //!
 //! Both sides present a certificate from the cluster's authority. The client checks that it reached the right node. The
-//! server learns from [`identity_of`] who the client is. The crypto provider (ring) is passed explicitly, so that
+//! server learns from [`identity_of`] who the client is. The crypto provider is passed explicitly, so that
 //! nothing depends on a process-wide default.
 
 use crate::{CertificateSubject, NodeBundle, PeerIdentity, TlsCredentials};
