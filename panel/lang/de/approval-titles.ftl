@@ -57,6 +57,7 @@ will-data-repair = Befunde der Datenprüfung reparieren
 will-token-create = Allocation-Token für .{ $name } erstellen
 will-unmark-name = { $name } zur Registrierung freigeben
 will-user-email-set = E-Mail-Adresse von { $name } ändern
+will-reset-sign-in = Anmeldung von { $name } zurücksetzen
 will-user-invite = { $name } einladen, neue Zugangsdaten einzurichten
 will-api-access-set = API-Zugang eines Registrars ändern ({ $name })
 will-domain-exempt = Ändern, ob { $name } abläuft

@@ -57,6 +57,7 @@ will-data-repair = Repair what the data check has found
 will-token-create = Create an allocation token for .{ $name }
 will-unmark-name = Release { $name } for registration
 will-user-email-set = Change the email address of { $name }
+will-reset-sign-in = Reset the sign-in of { $name }
 will-user-invite = Invite { $name } to set up new credentials
 will-api-access-set = Change a registrar’s API access ({ $name })
 will-domain-exempt = Change whether { $name } expires

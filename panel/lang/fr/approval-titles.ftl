@@ -57,6 +57,7 @@ will-data-repair = Réparer les constats de la vérification des données
 will-token-create = Créer un jeton d’allocation pour .{ $name }
 will-unmark-name = Ouvrir { $name } à l’enregistrement
 will-user-email-set = Modifier l’adresse e-mail de { $name }
+will-reset-sign-in = Réinitialiser la connexion de { $name }
 will-user-invite = Inviter { $name } à définir de nouveaux identifiants
 will-api-access-set = Modifier l’accès d’un bureau à l’API ({ $name })
 will-domain-exempt = Modifier l’exemption d’expiration de { $name }

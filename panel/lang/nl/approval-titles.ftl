@@ -57,6 +57,7 @@ will-data-repair = Bevindingen van de gegevenscontrole herstellen
 will-token-create = Allocatietoken voor .{ $name } aanmaken
 will-unmark-name = { $name } vrijgeven voor registratie
 will-user-email-set = E-mailadres van { $name } wijzigen
+will-reset-sign-in = Inloggegevens van { $name } resetten
 will-user-invite = { $name } uitnodigen om nieuwe inloggegevens in te stellen
 will-api-access-set = API-toegang van een registrar wijzigen ({ $name })
 will-domain-exempt = Wijzigen of { $name } verloopt

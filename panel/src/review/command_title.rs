@@ -5,11 +5,12 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Command, CommandFamily, CommandKind,
+    Command, CommandFamily, CommandKind, auth,
     billing::{Money, Purchase},
     cases::{self, CaseAction, Measure, MeasureOrder},
     domain::{DomainUpdate, TransferOp},
     registry_lock::LockAction,
+    restriction::StaffMeasure,
     tld::NewPolicy,
     view::unicode_name,
 };
@@ -46,6 +47,11 @@ pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<Strin
         }
         Command::RegistryLockAct(act) if matches!(act.action, LockAction::Override { .. }) => {
             "will-override-lock"
+        }
+        Command::UserInvite(it) if it.add.is_none() => {
+            // A user without a password has not accepted the first invitation, and loses nothing.
+            auth::user_by_name(&ctx.view, &it.name).ok()??.password?;
+            "will-reset-sign-in"
         }
         Command::DomainExempt(it) if it.is_exempt => "expiry-exempt-title",
         Command::DomainExempt(_) => "expiry-unexempt-title",
@@ -143,9 +149,16 @@ fn with_value(ctx: &RequestContext, command: &Command, name: &str) -> Option<Str
 /// A title names one change only if the update has no other.
 fn update_id(update: &DomainUpdate) -> &'static str {
     let DomainUpdate { add, rem, .. } = update;
+    let statuses_id = match (update.measure, rem.statuses.is_empty()) {
+        (StaffMeasure::Lock, true) => "act-lock-title",
+        (StaffMeasure::Lock, false) => "act-unlock-title",
+        (StaffMeasure::Hold, true) => "act-hold-title",
+        (StaffMeasure::Hold, false) => "act-release-title",
+        (StaffMeasure::Update, _) => "act-statuses-title",
+    };
     let parts = [
         (update.authinfo.is_some(), "act-code-title"),
-        (!add.statuses.is_empty() || !rem.statuses.is_empty(), "act-statuses-title"),
+        (!add.statuses.is_empty() || !rem.statuses.is_empty(), statuses_id),
         (
             update.registrant.is_some() || !add.contacts.is_empty() || !rem.contacts.is_empty(),
             "will-change-contacts",

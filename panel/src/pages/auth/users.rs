@@ -383,7 +383,12 @@ pub async fn change_role(mut ctx: RequestContext) -> PageResult {
 
 pub async fn invite_again(ctx: RequestContext) -> PageResult {
     let user = find(&ctx)?;
-    let dialog = invite_dialog(&ctx, &user.name).destructive(user.password.is_some());
+    let dialog = if user.password.is_some() {
+        let title = ctx.t_args("will-reset-sign-in", &[("name", user.name.as_str().into())]);
+        Dialog::new(title, ctx.t("accounts-reset-sign-in"), path(&user.name)).destructive(true)
+    } else {
+        invite_dialog(&ctx, &user.name)
+    };
     let InviteAgainForm { email } = InviteAgainForm::parse(&ctx)?;
     let invite = InviteUser { name: user.name, email, ..InviteUser::default() };
     preview::propose(&ctx, with_reason(&ctx, invite), dialog, None).await

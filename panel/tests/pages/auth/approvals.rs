@@ -1,5 +1,6 @@
 //! What needs four-eyes approval, and what the approver sees.
 
+use super::login::with_password;
 use crate::harness::{Harness, TestResponse, add_user, assert_has, confirm};
 use registry::{
     Actor, Command,
@@ -59,6 +60,26 @@ async fn overruling_a_registrar_needs_approval() {
             .location
             .starts_with("/domains/")
     );
+}
+
+#[tokio::test]
+async fn a_request_has_the_title_of_the_action_that_its_author_chose() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    harness.operate(add_user("invited", Role::Support, None));
+    with_password(&harness, "support");
+
+    for (path, title) in [
+        ("/domains/alpha-name.test/lock", "Lock alpha-name.test"),
+        ("/people/support/secrets", "Reset the sign-in of support"),
+        ("/people/invited/secrets", "Invite invited"),
+    ] {
+        let review = harness.post("administrator", path, &[REASON]).await;
+        assert_has(&review, &[title]);
+        let sent = confirm(&harness, "administrator", &review).await;
+        assert!(sent.location.starts_with("/approvals/"), "{path}: {}", sent.text);
+        assert_has(&harness.get("administrator", &sent.location).await, &[title]);
+    }
 }
 
 #[tokio::test]
