@@ -14,7 +14,7 @@ use registry::{
     Command, Feature, Reply,
     contact::ContactRole,
     engine::feature_level,
-    tld::{DraftKey, Policy},
+    tld::{DRAFT_TITLE_MAX, DraftKey, Policy},
 };
 
 const MODELS: [ContactModel; 3] = [ContactModel::Maximum, ContactModel::Minimum, ContactModel::Registrar];
@@ -90,6 +90,15 @@ pub async fn create(ctx: RequestContext) -> PageResult {
 }
 
 async fn save_draft(ctx: &RequestContext, request: CreateTld, title: String, form: Page) -> PageResult {
+    // The reason becomes the draft's title, but the form has no field of that name.
+    if title.is_empty() {
+        return Err(form.error_at("reason", ctx.t("input-required")));
+    }
+    if title.chars().count() > DRAFT_TITLE_MAX {
+        let message = ctx.t_args("input-too-long", &[("max", DRAFT_TITLE_MAX.into())]);
+        return Err(form.error_at("reason", message));
+    }
+
     let example = request.example;
     let command = request.prepare(&ctx.operation_context()?).await?.command;
     match preview::check(ctx, &command) {

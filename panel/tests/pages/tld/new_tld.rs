@@ -111,3 +111,14 @@ async fn the_launch_form_adds_moves_and_removes_phases() {
     assert_has(&review, &["1 Feb 2026 to 4 Mar 2026"]);
     assert_lacks(&review, &["Landrush"]);
 }
+
+#[tokio::test]
+async fn a_new_tld_with_an_unusable_reason_is_refused_at_that_field() {
+    let harness = Harness::new();
+    let too_long = "x".repeat(101);
+    for (reason, expected) in [(" ", "This field is required"), (&too_long, "Enter at most 100 characters")] {
+        let fields = [("name", "fresh"), ("data", "minimum"), ("reason", reason)];
+        let refused = harness.post(STAFF, "/new-tld", &fields).await;
+        assert!(refused.status == 422 && refused.text.contains(expected), "{}", refused.text);
+    }
+}

@@ -24,7 +24,7 @@ const KEPT_MS: i64 = 180 * DAY_MS;
 /// How long a draft may be altogether, in bytes.
 const SIZE_MAX: usize = 128 << 10;
 /// How long a draft's title may be, in characters.
-const TITLE_MAX: usize = 100;
+pub const DRAFT_TITLE_MAX: usize = 100;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PolicyDraft {
@@ -105,8 +105,8 @@ impl Rule for DraftSave {
         }
 
         let invalid = |reason: String| Refusal::DraftInvalid { reason };
-        if self.title.trim().is_empty() || self.title.chars().count() > TITLE_MAX {
-            return Err(invalid(format!("needs a title of 1 to {TITLE_MAX} characters")).into());
+        if self.title.trim().is_empty() || self.title.chars().count() > DRAFT_TITLE_MAX {
+            return Err(invalid(format!("needs a title of 1 to {DRAFT_TITLE_MAX} characters")).into());
         }
         let size: usize = self.keys.iter().map(|key| key.key.len() + key.was.len() + key.value.len()).sum();
         if size > SIZE_MAX {
