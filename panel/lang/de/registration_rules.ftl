@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Anträge
+menu-pending-creates = Offene Registrierungen
 pending-create-waiting = Warten auf Genehmigung
 pending-create-hint = Diese Domains sind noch nicht im DNS. Ihr Preis ist reserviert.
 pending-create-none = Keine Domain wartet auf eine Genehmigung.

@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Applications
+menu-pending-creates = Pending registrations
 pending-create-waiting = Waiting for approval
 pending-create-hint = These domains are not in the DNS yet. Their price is reserved.
 pending-create-none = No domain is waiting for approval.

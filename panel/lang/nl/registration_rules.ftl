@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Aanvragen
+menu-pending-creates = Openstaande registraties
 pending-create-waiting = Wachten op goedkeuring
 pending-create-hint = Deze domeinen staan nog niet in het DNS. Hun prijs is gereserveerd.
 pending-create-none = Er wacht geen domein op goedkeuring.
