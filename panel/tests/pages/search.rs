@@ -134,6 +134,8 @@ async fn a_search_for_people_goes_on_after_its_limit() {
     }
     let list = harness.get("alpha-owner", "/contacts?q=person+many").await.text;
     assert!(list.contains(&format!("from={id}\"")), "{list}");
+    assert!(!list.contains("as=csv"), "an export would not have the contacts that were found by name");
+    assert!(harness.get("alpha-owner", "/contacts?q=many").await.text.contains("as=csv"));
 }
 
 #[tokio::test]

@@ -77,8 +77,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let query = ListQuery::new("/contacts", &["q"], &ctx.query);
     let mut found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), query.rows())?;
-    // The journal keeps the filter of an export, so it must not be a personal name.
-    let export_filter = if found.items.is_empty() { "" } else { text.as_str() };
+    // An export finds only handles. The journal keeps its filter, which must not be a personal name.
+    let can_export = text.is_empty() || !found.items.is_empty();
 
     // Matches by personal data don't follow the cursor, so they would repeat on later pages.
     let searches_people = from.is_none() && sees_personal_data(&ctx);
@@ -134,8 +134,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     list.search("q", ctx.t("contacts-filter"));
     list.note(hint);
 
-    let to = format!("/contacts?q={}&as=csv", percent_encode(export_filter));
-    let mut page = Page::new("contacts", ctx.t("menu-contacts")).button(Button::export(to));
+    let export = can_export.then(|| Button::export(format!("/contacts?q={}&as=csv", percent_encode(&text))));
+    let mut page = Page::new("contacts", ctx.t("menu-contacts")).button(export);
     if crate::routes::can_open(&ctx, "/contacts/new") {
         page = page.button(Button::new("/contacts/new", ctx.t("new-contact")).icon("plus").primary());
     }
