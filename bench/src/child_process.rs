@@ -1,11 +1,13 @@
 //! Programs that this one starts: the registry, reference servers, etcd. Each one is ended by its process id, at the
 //! latest when its handle is dropped.
 
+use ::tests::test_cluster::is_ready;
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     env,
     error::Error,
     fs::{self, File},
+    net::SocketAddr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     sync::OnceLock,
@@ -16,6 +18,9 @@ use std::{
 /// How long a program may take to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// A new edge of a large registry must first get its snapshot.
+const READY_TIMEOUT: Duration = Duration::from_hours(1);
+const READY_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The directory of `--programs`.
 pub static PROGRAMS: OnceLock<PathBuf> = OnceLock::new();
@@ -51,6 +56,34 @@ impl ChildProcess {
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
         let child = command.spawn().map_err(|e| format!("{}: {e}", command.get_program().display()))?;
         Ok(ChildProcess { child, log: log.to_owned() })
+    }
+
+    /// Runs the node `id` of the `cluster.toml` in `folder`, and waits until it is ready. `wrapper` is a command to start
+    /// it through, or empty.
+    ///
+    /// # Errors
+    /// It can't be started, ends, or doesn't become ready.
+    pub fn start_node(
+        wrapper: &str,
+        folder: &Path,
+        id: u16,
+        metrics: SocketAddr,
+        log: &Path,
+    ) -> Result<ChildProcess, Box<dyn Error>> {
+        let mut command = Command::new("env");
+        command.args(wrapper.split_whitespace()).arg(sibling_binary("namingo-node")?);
+        command.args(["run", "--id", &id.to_string(), "--config"]).arg(folder.join("cluster.toml"));
+
+        let began = Instant::now();
+        let mut node = ChildProcess::start(&mut command, log)?;
+        while !is_ready(metrics) {
+            node.ensure_running()?;
+            if began.elapsed() > READY_TIMEOUT {
+                return Err(format!("node {id} is not ready after an hour; see {}", log.display()).into());
+            }
+            sleep(READY_POLL_INTERVAL);
+        }
+        Ok(node)
     }
 
     pub fn id(&self) -> u32 {

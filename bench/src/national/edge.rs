@@ -2,7 +2,7 @@
 
 use super::{ensure_equal, site::Site};
 use crate::{
-    child_process::{self, ChildProcess},
+    child_process::ChildProcess,
     endpoints::{METRICS, RDAP},
     process_stats::Processes,
 };
@@ -12,7 +12,6 @@ use std::{
     fs,
     net::SocketAddr,
     path::{Path, PathBuf},
-    process::Command,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -20,7 +19,7 @@ use std::{
     thread::{self, JoinHandle, sleep},
     time::{Duration, Instant},
 };
-use tests::test_cluster::{http, is_ready};
+use tests::test_cluster::http;
 
 const PORTS: [(&str, u16); 6] =
     [("raft", 7001), ("admin", 7091), ("metrics", METRICS), ("whois", 7043), ("das", 7044), ("rdap", RDAP)];
@@ -47,18 +46,9 @@ impl Edge {
             prepare(site, &folder, memory_mib)?;
         }
 
-        let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
-        command
-            .args(["run", "--id", &edge_id(site).to_string(), "--config"])
-            .arg(folder.join("cluster.toml"));
         let started = Instant::now();
-        let mut program = ChildProcess::start(&mut command, &folder.join("log"))?;
         let metrics = site.dev.endpoints.node(edge_id(site), METRICS)?;
-        while !is_ready(metrics) {
-            program.ensure_running()?;
-            ensure_equal("the edge has caught up in time", started.elapsed() < CATCH_UP_TIMEOUT, true)?;
-            sleep(POLL_INTERVAL);
-        }
+        let program = ChildProcess::start_node("", &folder, edge_id(site), metrics, &folder.join("log"))?;
 
         let is_done = Arc::new(AtomicBool::new(false));
         let rdap = site.dev.endpoints.node(edge_id(site), RDAP)?;

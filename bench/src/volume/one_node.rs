@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     child_process::{self, ChildProcess},
-    endpoints::{EPP, Endpoints, RDAP, TargetNodes},
+    endpoints::{EPP, Endpoints, METRICS, RDAP, TargetNodes},
     load::{self, LoadPlan, Target},
     national::site,
     process_stats::Processes,
@@ -21,7 +21,6 @@ use std::{
     io::{self, BufReader},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
-    process::Command,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -33,7 +32,7 @@ const BEFORE_CRASH_S: f64 = 55.0;
 /// Three flushes begin and end in this time.
 const THREE_FLUSHES_S: f64 = 220.0;
 const QUERIES_S: f64 = 10.0;
-const WAIT_MAX: Duration = Duration::from_mins(30);
+const SCRUB_TIMEOUT: Duration = Duration::from_mins(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub struct OneNode<'s> {
@@ -63,7 +62,7 @@ impl OneNode<'_> {
 
     /// Starts with a cached file, after a crash and a reboot, and after a stop and a reboot.
     pub async fn reboot(&self) -> Result<Value, Box<dyn Error>> {
-        let (node, cached) = self.start().await?;
+        let (node, cached) = self.start()?;
         let cached_queries = [self.query(&node).await?, self.query(&node).await?];
         self.renew(&node, BEFORE_CRASH_S).await?;
         child_process::signal(node.id(), Signal::KILL);
@@ -72,13 +71,13 @@ impl OneNode<'_> {
         self.volume.reboot()?;
         let sequential_read = self.read_state_file()?;
         self.volume.reboot()?;
-        let (node, after_crash) = self.start().await?;
+        let (node, after_crash) = self.start()?;
         let queries = [self.query(&node).await?, self.query(&node).await?];
         let peak_mib = Processes::of([node.id()]).peak_memory() >> 20;
         node.stop()?;
 
         self.volume.reboot()?;
-        let (node, after_stop) = self.start().await?;
+        let (node, after_stop) = self.start()?;
         node.stop()?;
 
         Ok(json!({
@@ -94,10 +93,14 @@ impl OneNode<'_> {
 
     /// The file is cached and the node idle, so the volume's reads are those of the scrub.
     pub async fn scrub(&self) -> Result<Value, Box<dyn Error>> {
-        let (mut node, start) = self.start().await?;
+        let (mut node, start) = self.start()?;
         let began = Instant::now();
         while self.metric("namingo_state_scrub_completed_timestamp_seconds").await? == 0.0 {
-            keep_waiting(&mut node, began).await?;
+            node.ensure_running()?;
+            if began.elapsed() > SCRUB_TIMEOUT {
+                return Err("the node has not finished its scrub in 30 minutes".into());
+            }
+            sleep(POLL_INTERVAL).await;
         }
         let scrub = json!({"seconds": began.elapsed().as_secs_f64(), "disk": self.volume.take_counts()});
         node.stop()?;
@@ -105,7 +108,7 @@ impl OneNode<'_> {
     }
 
     pub async fn flush(&self) -> Result<Value, Box<dyn Error>> {
-        let (node, _) = self.start().await?;
+        let (node, _) = self.start()?;
         let renewals = self.renew(&node, THREE_FLUSHES_S).await?;
         let flushes = self.metric("namingo_drain_seconds_count").await?;
         let flushes_s = self.metric("namingo_drain_seconds_sum").await?;
@@ -114,18 +117,11 @@ impl OneNode<'_> {
     }
 
     /// Waits until the node is ready, and returns what that took.
-    async fn start(&self) -> Result<(ChildProcess, Value), Box<dyn Error>> {
-        let mut command = Command::new("env");
-        command.args(self.settings.wrapper.split_whitespace());
-        command.arg(child_process::sibling_binary("namingo-node")?);
-        command.args(["run", "--id", "1", "--config"]).arg(self.data_dir.join("cluster.toml"));
-
+    fn start(&self) -> Result<(ChildProcess, Value), Box<dyn Error>> {
+        let metrics = self.endpoints.node(1, METRICS)?;
         self.volume.take_counts();
         let began = Instant::now();
-        let mut node = ChildProcess::start(&mut command, &self.log)?;
-        while !self.endpoints.is_ready().await {
-            keep_waiting(&mut node, began).await?;
-        }
+        let node = ChildProcess::start_node(&self.settings.wrapper, &self.data_dir, 1, metrics, &self.log)?;
         Ok((node, json!({"seconds": began.elapsed().as_secs_f64(), "disk": self.volume.take_counts()})))
     }
 
@@ -182,13 +178,4 @@ impl OneNode<'_> {
             "disk": self.volume.take_counts(),
         }))
     }
-}
-
-async fn keep_waiting(node: &mut ChildProcess, began: Instant) -> Result<(), Box<dyn Error>> {
-    node.ensure_running()?;
-    if began.elapsed() > WAIT_MAX {
-        return Err("the node has not finished its start or its scrub in 30 minutes".into());
-    }
-    sleep(POLL_INTERVAL).await;
-    Ok(())
 }

@@ -1,6 +1,6 @@
 //! Three voters, each on a volume of its own, do the jobs that use a disk most, while a registrar writes.
 
-use super::{Settings, block_on, device::Volume};
+use super::{Settings, block_on, device::Volume, fuse::Limits};
 use crate::{
     child_process::{self, ChildProcess},
     endpoints::METRICS,
@@ -14,16 +14,13 @@ use std::{
     error::Error,
     fs,
     os::unix::fs::symlink,
-    process::Command,
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::test_cluster::is_ready;
 
 const VOTERS: u16 = 3;
 const EDGE_MEMORY_MIB: u32 = 512;
 const UNMOUNT_TIMEOUT: Duration = Duration::from_secs(30);
-const READY_TIMEOUT: Duration = Duration::from_mins(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
@@ -42,41 +39,28 @@ pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
         volumes.push(volume);
     }
 
-    // The restarts between the steps are not measured, and on a very slow volume a stop would time out.
-    let limit_all = |limits| {
-        for volume in &volumes {
-            volume.limit(limits);
-        }
-    };
-    let limits = Some(settings.limits);
-
+    let limits = settings.limits;
     let mut report = json!({});
     let mut site = start()?;
     site.begin_step()?;
     jobs::set_up(&mut site)?;
-    limit_all(limits);
-    report["import"] = measure(&mut site, &volumes, "import", jobs::import)?;
-    report["zone"] = measure(&mut site, &volumes, "zone", jobs::zone)?;
+    report["import"] = measure(&mut site, &volumes, limits, "import", jobs::import)?;
+    report["zone"] = measure(&mut site, &volumes, limits, "zone", jobs::zone)?;
 
-    limit_all(None);
     site = site.restart(national::with_backups)?;
-    limit_all(limits);
-    report["backup"] = measure(&mut site, &volumes, "backup", jobs::backup)?;
+    report["backup"] = measure(&mut site, &volumes, limits, "backup", jobs::backup)?;
 
-    limit_all(None);
     site = site.purge_log()?;
-    limit_all(limits);
     let join_edge = |site: &mut Site| Edge::join(site, EDGE_MEMORY_MIB)?.finish(site).map(drop);
-    report["edge"] = measure(&mut site, &volumes, "edge", join_edge)?;
+    report["edge"] = measure(&mut site, &volumes, limits, "edge", join_edge)?;
 
     // The follower must outlive its step, at whose end every voter is asked for its term.
     let mut follower = None;
-    report["reboot"] = measure(&mut site, &volumes, "reboot", |site| {
+    report["reboot"] = measure(&mut site, &volumes, limits, "reboot", |site| {
         follower = Some(reboot_follower(site, &volumes)?);
         Ok(())
     })?;
 
-    limit_all(None);
     drop(follower);
     site.stop()?;
     Ok(report)
@@ -86,6 +70,7 @@ pub fn run(settings: &Settings) -> Result<Value, Box<dyn Error>> {
 fn measure(
     site: &mut Site,
     volumes: &[Volume],
+    limits: Limits,
     name: &str,
     job: impl FnOnce(&mut Site) -> BenchResult,
 ) -> Result<Value, Box<dyn Error>> {
@@ -93,6 +78,7 @@ fn measure(
     let term = block_on(site.dev.endpoints.term())?;
     for volume in volumes {
         volume.take_counts();
+        volume.limit(Some(limits));
     }
 
     let mut figures = match national::measure(site, job) {
@@ -101,6 +87,11 @@ fn measure(
     };
     figures["elections"] = json!(block_on(site.dev.endpoints.term())? - term);
     figures["disks"] = json!(volumes.iter().map(Volume::take_counts).collect::<Vec<_>>());
+
+    // The restarts between the steps are not measured, and on a very slow volume a stop would time out.
+    for volume in volumes {
+        volume.limit(None);
+    }
     Ok(figures)
 }
 
@@ -120,15 +111,5 @@ fn reboot_follower(site: &Site, volumes: &[Volume]) -> Result<ChildProcess, Box<
     }
 
     let data_dir = &site.dev.data_dir;
-    let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
-    command.args(["run", "--id", &follower.to_string(), "--config"]).arg(data_dir.join("cluster.toml"));
-    let mut program = ChildProcess::start(&mut command, &data_dir.with_extension("follower.log"))?;
-    while !is_ready(metrics) {
-        program.ensure_running()?;
-        if killed.elapsed() > READY_TIMEOUT {
-            return Err("the follower is not ready after ten minutes".into());
-        }
-        sleep(POLL_INTERVAL);
-    }
-    Ok(program)
+    ChildProcess::start_node("", data_dir, follower, metrics, &data_dir.with_extension("follower.log"))
 }
