@@ -22,6 +22,12 @@ form! {
         state: Edited = "state-or-province" => values(&buyer.address.state),
         country: Edited => value(&buyer.address.country).kind(countries()).required(),
         vat_id: Edited = "vat-number" => values(&buyer.vat_id),
+    }
+}
+
+form! {
+    /// Apart from the recipient, whose fields are dropped unless they differ from a stored value.
+    struct AuditForm {
         reason: Reason => hint("reason-audit-hint"),
     }
 }
@@ -40,7 +46,8 @@ fn find(ctx: &RequestContext) -> Result<(InvoiceNumber, BilledTo), PageError> {
 
 pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let (number, buyer) = find(ctx)?;
-    let fields = forms::edit::fields(ctx, RecipientForm::fields(ctx, &buyer));
+    let mut fields = forms::edit::fields(ctx, RecipientForm::fields(ctx, &buyer));
+    fields.extend(AuditForm::fields(ctx));
     let form = Form::new(path(number), fields, ctx.t("billing-review")).hint(ctx.t("invoice-correct-text"));
     Ok(Page::new("invoices", ctx.t_args("will-invoice-correct", &[("name", number.to_string().into())]))
         .breadcrumb("/invoices", ctx.t("menu-invoices"))
@@ -56,8 +63,9 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
         return forms::edit::unchanged(&ctx, page);
     }
 
-    let RecipientForm { name, street, postal_code, city, state, country, vat_id, reason } =
+    let RecipientForm { name, street, postal_code, city, state, country, vat_id } =
         RecipientForm::parse(&ctx).or_show(&page)?;
+    let AuditForm { reason } = AuditForm::parse(&ctx)?;
     let request = CorrectInvoice {
         number: number.to_string(),
         name,

@@ -11,6 +11,7 @@ pub const SECOND_STAFF: &str = "second";
 
 /// The fields that say why a change is made. A draft's reason is its title.
 pub const REASONS: [&str; 2] = ["reason", "title"];
+pub const REASON_TEXT: &str = "agreed";
 
 /// The error says what went wrong.
 pub type Checked<T = ()> = Result<T, String>;
@@ -70,7 +71,7 @@ impl Browser<'_> {
 
     /// Sends fields with a reason. The review of a policy is on the page of its draft.
     pub async fn post(self, path: &str, fields: &[(String, String)]) -> TestResponse {
-        let mut pairs = REASONS.map(|name| (name, "agreed")).to_vec();
+        let mut pairs = REASONS.map(|name| (name, REASON_TEXT)).to_vec();
         let others = fields.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         pairs.extend(others.filter(|(name, _)| !REASONS.contains(name)));
 

@@ -1,7 +1,10 @@
 //! Tries each edit of a sample on a registry of its own, while a colleague changes other fields.
 
 use super::{
-    browser::{self, Browser, Checked, REASONS, SECOND_STAFF, STAFF, content, describe, is_review, values},
+    browser::{
+        self, Browser, Checked, REASON_TEXT, REASONS, SECOND_STAFF, STAFF, content, describe, is_review,
+        values,
+    },
     sample::{Edit, Refusal, Sample},
 };
 use crate::harness::{Harness, TestResponse, add_user};
@@ -142,6 +145,10 @@ impl Trial<'_> {
         }
         let mut shown = if is_review(&review) { check_shown("review", &review, edit, &form) } else { Ok(()) };
         errors.extend(shown.clone().err());
+        let asks_for_reason = form.fields.iter().any(|field| field.name == "reason");
+        if asks_for_reason && is_review(&review) && !content(&review).contains(REASON_TEXT) {
+            errors.insert("the review lacks the reason".into());
+        }
 
         self.save_as_colleague(meanwhile.after_review).await?;
         let mut done = user.confirm(review).await?;
