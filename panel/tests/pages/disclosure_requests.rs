@@ -139,6 +139,8 @@ async fn request_goes_from_form_to_disclosure() {
     assert_eq!(decide(&harness, "desk", "propose", &give).await.status, 303);
     assert_eq!(decide(&harness, "desk", "approve", &[]).await.status, 422, "nobody decides alone");
     assert!(!harness.get("", &link).await.text.contains("trademark is registered"), "there is no answer yet");
+    assert_has(&harness.get("administrator", &page).await, &["trademark is registered"]);
+    assert_lacks(&harness.get("auditor", &page).await, &["trademark is registered"]);
     assert_eq!(decide(&harness, "administrator", "approve", &[]).await.status, 303);
 
     let answer = harness.get("", &link).await;

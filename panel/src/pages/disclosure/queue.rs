@@ -263,6 +263,13 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
         };
         let line = Line::from(what).and(Inline::Muted(proposal.by.to_string()));
         properties.push(Property::new(ctx.t("desk-proposed"), line));
+
+        // The requester will get this text, so it is part of what the second user approves.
+        if request.decision.is_none() && ctx.has_permission(Permission::DisclosureApprove) {
+            let reason: Option<String> =
+                open_document(ctx, request, Paper::Reason, request.documents.reason.as_ref())?;
+            properties.extend(reason.map(|text| Property::new(ctx.t("reason"), text)));
+        }
     }
 
     if let Some(answer) = &request.decision {
