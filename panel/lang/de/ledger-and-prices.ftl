@@ -121,4 +121,5 @@ price-period = { $years ->
    *[other] { $amount } für { $years } Jahre
 }
 price-only-added-years = Kostenlos, mit Verlängerung { $price }
+price-unchanged = unverändert
 price-as-standard = wie Standard

@@ -121,4 +121,5 @@ price-period = { $amount } for { $years ->
    *[other] { $years } years
 }
 price-only-added-years = Free, or with a renewal { $price }
+price-unchanged = unchanged
 price-as-standard = same as standard

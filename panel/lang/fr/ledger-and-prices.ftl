@@ -121,4 +121,5 @@ price-period = { $years ->
    *[other] { $amount } pour { $years } ans
 }
 price-only-added-years = Gratuit, ou avec renouvellement { $price }
+price-unchanged = inchangé
 price-as-standard = identique au standard

@@ -118,4 +118,5 @@ price-group = groep { $name }
 price-registrar = alleen { $name }
 price-period = { $amount } voor { $years } jaar
 price-only-added-years = Gratis, of met verlenging { $price }
+price-unchanged = ongewijzigd
 price-as-standard = gelijk aan standaard

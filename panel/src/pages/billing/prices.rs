@@ -66,15 +66,20 @@ pub fn price_card(
         let class = if *row.class == *STANDARD { ctx.t("price-standard") } else { row.class.to_string() };
         let phase = row.phase.as_ref().map(|phase| Inline::Tag(Severity::Neutral, phase.to_string()));
         let name = Line::from(Inline::Strong(class)).and(Inline::Muted(row.currency.to_string())).and(phase);
-        let cell = |price: &Option<Price>| {
-            Cell::from(price.as_ref().map(|price| format_price(ctx, row.currency, price)))
+        // An empty cell could be read as free.
+        let or_unchanged = |text: Option<String>, price: PriceOf| match text {
+            None if is_inherited(&rows, row, price) => Cell::from(Inline::Muted(ctx.t("price-unchanged"))),
+            text => Cell::from(text),
+        };
+        let cell = |price: PriceOf| {
+            or_unchanged(price(row).map(|price| format_price(ctx, row.currency, price)), price)
         };
         vec![
             Cell::from(name.and(scope_label(ctx, &row.whom))),
-            cell(&row.create),
-            cell(&row.renew),
-            Cell::from(transfer_price(ctx, policy, row)),
-            cell(&row.restore),
+            cell(|row| row.create.as_ref()),
+            cell(|row| row.renew.as_ref()),
+            or_unchanged(transfer_price(ctx, policy, row), |row| row.transfer.as_ref()),
+            cell(|row| row.restore.as_ref()),
             validity(ctx, row).into(),
         ]
     };
@@ -89,6 +94,19 @@ pub fn price_card(
     }
     let tables = [table].into_iter().chain(promotions_table(ctx, policy, buyer.as_ref()));
     Ok(Some(tables.fold(card, Card::section)))
+}
+
+/// Selects one of a row's prices.
+type PriceOf = fn(&PriceRow) -> Option<&Price>;
+
+/// Whether an earlier row for the same thing has a price that still applies when `row` begins.
+fn is_inherited(rows: &[PriceRow], row: &PriceRow, price: PriceOf) -> bool {
+    let same = rows.iter().filter(|other| {
+        (other.currency, &other.class, &other.whom, &other.phase)
+            == (row.currency, &row.class, &row.whom, &row.phase)
+    });
+    same.filter(|other| other.from < row.from && price(other).is_some())
+        .any(|earlier| earlier.until.is_none() || earlier.until > row.from)
 }
 
 /// Of the rows for the same thing that have begun, the newest is in force, with the prices that it lacks from older ones.

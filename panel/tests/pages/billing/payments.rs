@@ -329,8 +329,24 @@ price = [
 ]"#,
     );
     harness.create_tld("shop", file.policy);
-    assert_has(&harness.get("finance", "/prices").await, &["12.34", "10.11"]);
+    assert_has(&harness.get("finance", "/prices").await, &["12.34", "10.11", ">unchanged<"]);
     advance_days(&harness, 2);
     let page = harness.get("finance", "/prices").await.text;
     assert_eq!(["12.34", "10.11", "60.00"].map(|price| page.matches(price).count()), [0, 1, 1], "{page}");
+}
+
+#[tokio::test]
+async fn a_future_price_without_a_predecessor_leaves_nothing_unchanged() {
+    let harness = Harness::new();
+    let file = operations::read_policy(
+        r#"zone = "shop"
+currencies = ["EUR"]
+price = [
+  { currency = "EUR", create = "12.34", renew = "9.50", transfer = "9.50", restore = "60.00" },
+  { currency = "EUR", registrar = "alpha", from = 2026-01-02T00:00:00Z, create = "99.00" },
+]"#,
+    );
+    harness.create_tld("shop", file.policy);
+    let page = harness.get("finance", "/prices").await.text;
+    assert!(page.contains("99.00") && !page.contains(">unchanged<"), "{page}");
 }
