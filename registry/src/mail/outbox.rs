@@ -398,21 +398,28 @@ impl MailBacklog {
         let untried = load_cursor(view)?.next;
         self.mails.retain(|(key, _)| *key >= untried);
         self.next = self.next.max(untried);
-        let last_index = self.next.0 + ROWS_MAX as u64;
-        while self.mails.len() < LISTED_MAX {
-            if self.next.0 > last_index {
-                return Ok(false);
-            }
-            self.next = match next_in_journal(view, self.next)? {
-                Ok(mail) => {
-                    self.mails.push((mail.key, mail.at));
-                    after(mail.key)
-                }
-                Err(end) if end == self.next => break,
-                Err(end) => end,
-            };
+        if self.mails.len() == LISTED_MAX {
+            return Ok(true);
         }
-        Ok(true)
+
+        // The limit is in rows, because one entry of the log can have thousands.
+        let mut rows = view.range(&JOURNAL, (self.next.0, self.next.1)..);
+        for item in rows.by_ref().take(ROWS_MAX) {
+            let ((index, step), row) = item?;
+            for (event, number) in row.events.iter().zip(0u16..) {
+                let key = (index, step, number);
+                if key < self.next || OutboxItem::from_event(event).is_none() {
+                    continue;
+                }
+                self.mails.push((key, written_at(&row)));
+                self.next = after(key);
+                if self.mails.len() == LISTED_MAX {
+                    return Ok(true);
+                }
+            }
+            self.next = self.next.max((index, step.saturating_add(1), 0));
+        }
+        Ok(rows.next().is_none())
     }
 
     /// The queue, with the new mails that were found so far.

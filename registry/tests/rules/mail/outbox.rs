@@ -150,3 +150,19 @@ fn a_backlog_reads_a_long_journal_in_parts_and_only_once() {
     fixture.done(&Actor::System, done(next(&fixture).unwrap().key, DeliveryResult::Sent, None));
     assert_eq!(follow(), (true, 1));
 }
+
+#[test]
+fn a_backlog_reads_a_mass_renewal_in_parts_although_it_has_few_entries() {
+    let fixture = Fixture::new();
+    for number in 0..2100 {
+        fixture.done(&ALPHA, create(domain(&format!("name{number}.example"))));
+    }
+    let mut backlog = outbox::MailBacklog::default();
+    assert!(backlog.catch_up(&fixture.view()).unwrap());
+
+    // Ten renewals of each name are over 20,000 rows.
+    fixture.advance(11 * 365 * 24 * HOUR_MS);
+    while fixture.tick(1000).1 {}
+    assert!(!backlog.catch_up(&fixture.view()).unwrap());
+    while !backlog.catch_up(&fixture.view()).unwrap() {}
+}
