@@ -37,9 +37,8 @@ impl Collector for MailCollector {
         let view = self.store.view();
         let now = Timestamp(view.header().state_time);
         let mut backlog = self.backlog.lock().unwrap_or_else(PoisonError::into_inner);
-        let Ok(queue) = backlog.catch_up(&view).and_then(|_| backlog.queue(&view, now)) else {
-            return Ok(());
-        };
+        let Ok(is_up_to_date) = backlog.catch_up(&view) else { return Ok(()) };
+        let Ok(queue) = backlog.queue(&view, now) else { return Ok(()) };
 
         let since = |at: Option<Timestamp>| at.map_or(0, |at| (now.0 - at.0).max(0) / 1000);
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
@@ -59,6 +58,12 @@ impl Collector for MailCollector {
             ),
             ("namingo_mail_oldest", "Age of the oldest of them", seconds, since(queue.oldest)),
             (
+                "namingo_mail_count_partial",
+                "Whether some of them may be missing (1), because a scrape reads a limited part of the journal",
+                None,
+                (!is_up_to_date).into(),
+            ),
+            (
                 "namingo_mail_refused",
                 "Mails that the server refused and that are tried again; 1000 means that many or more",
                 None,
@@ -77,5 +82,41 @@ impl Collector for MailCollector {
             gauge.encode(encoder.encode_descriptor(name, help, unit, MetricType::Gauge)?)?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use prometheus_client::registry::Registry;
+    use registry::{
+        Actor, Command, Standalone, SvTridGenerator, engine::tables::JOURNAL, mail::outbox::MailQueueAction,
+    };
+
+    #[test]
+    fn a_count_is_marked_as_partial_until_the_last_row_is_read() {
+        let standalone = Standalone::memory(Arc::new(|| Timestamp(1_800_000_000_000)));
+        let svtrids = SvTridGenerator::new(1, 7);
+        let add_row = || {
+            let command = Command::MailQueueAction(MailQueueAction::Retry);
+            standalone.run(command, Actor::operator("test"), svtrids.next()).unwrap();
+        };
+        let start_metrics = || {
+            let mut registry = Registry::default();
+            registry.register_collector(Box::new(MailCollector::new(standalone.store().clone(), false)));
+            registry
+        };
+        let scrape = |registry: &Registry| net::metrics::exposition(registry).unwrap();
+
+        for _ in 0..outbox::ROWS_MAX {
+            add_row();
+        }
+        assert_eq!(standalone.store().view().range(&JOURNAL, ..).count(), outbox::ROWS_MAX);
+        assert!(scrape(&start_metrics()).contains("\nnamingo_mail_count_partial 0\n"));
+
+        add_row();
+        let registry = start_metrics();
+        assert!(scrape(&registry).contains("\nnamingo_mail_count_partial 1\n"));
+        assert!(scrape(&registry).contains("\nnamingo_mail_count_partial 0\n"));
     }
 }

@@ -42,7 +42,7 @@ const SILENCE_MS: i64 = 24 * 60 * MINUTE_MS;
 /// How many refused mails one call of [`due`] examines, and one [`MailQueueAction::Drop`] drops.
 const PAGE_ROWS: usize = 10_000;
 /// How many journal rows one scan examines.
-const ROWS_MAX: usize = 20_000;
+pub const ROWS_MAX: usize = 20_000;
 /// The longest text about an error, in characters.
 const ERROR_MAX: usize = 200;
 /// Bytes of the digest in a `Message-ID`.
