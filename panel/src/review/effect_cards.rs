@@ -50,6 +50,7 @@ pub async fn blocks(
     blocks.extend(super::warnings::remaining(ctx, [command])?);
     blocks.extend(detail_blocks(ctx, command, &details)?);
     blocks.extend(refunds.map(Block::Card));
+    blocks.extend(crate::pages::disclosure::queue::review_blocks(ctx, command)?);
     if let Command::UserRemove(it) = command
         && let Some(warning) = crate::pages::developers::tokens::removal_warning(ctx, &it.name)?
     {

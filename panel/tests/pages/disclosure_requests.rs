@@ -1,6 +1,6 @@
 //! A disclosure request, from the form to the response: two users decide, and only what they granted is shown.
 
-use crate::harness::{Harness, REPOSITORY, TestResponse, assert_has, assert_lacks, hidden_field};
+use crate::harness::{Harness, REPOSITORY, TestResponse, assert_has, assert_lacks, confirm, hidden_field};
 use registry::{
     Actor, Command, DisclosureId, auth,
     crypto::seal::{Keys, SECRET_LEN},
@@ -166,6 +166,26 @@ async fn request_goes_from_form_to_disclosure() {
     crate::privacy::registrant_page::turn_on(&harness);
     let own = harness.get("", &crate::privacy::registrant_page::link(&harness)).await;
     assert!(own.text.contains("Rita Rights") && !own.text.contains(JUSTIFICATION), "{}", own.text);
+}
+
+#[tokio::test]
+async fn reviews_and_the_inbox_say_that_a_decision_needs_approval() {
+    let harness = setup();
+    harness.post("", &link_of(&harness).await, &[("say", "confirm")]).await;
+    let page = format!("/disclosure/{}", newest(&harness).0);
+    let needs_approval = "A colleague must approve your decision.";
+    let reason = "no trademark was named";
+
+    let review = harness.post("desk", &format!("{page}/propose"), &[("reason", reason)]).await;
+    assert_has(&review, &[needs_approval, reason]);
+    assert_eq!(confirm(&harness, "desk", &review).await.status, 303);
+
+    let inbox = harness.get("administrator", "/").await;
+    assert_has(&inbox, &["Approve the decision on the disclosure request", "Deny request"]);
+    assert_lacks(&inbox, &["Respond to the disclosure request"]);
+    let review = harness.post("administrator", &format!("{page}/approve"), &[]).await;
+    assert_has(&review, &[reason]);
+    assert_lacks(&review, &[needs_approval]);
 }
 
 #[tokio::test]

@@ -22,7 +22,7 @@ use crate::{
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
-    DisclosureId, HOUR_MS,
+    Command, DisclosureId, HOUR_MS,
     auth::Permission,
     contact,
     disclosure::{
@@ -256,12 +256,8 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
     }
 
     if let Some(proposal) = &request.proposal {
-        let what = if proposal.fields.is_empty() {
-            ctx.t("desk-refuse")
-        } else {
-            claim_labels(ctx, proposal.fields)
-        };
-        let line = Line::from(what).and(Inline::Muted(proposal.by.to_string()));
+        let line =
+            Line::from(decision_label(ctx, proposal.fields)).and(Inline::Muted(proposal.by.to_string()));
         properties.push(Property::new(ctx.t("desk-proposed"), line));
 
         // The requester will get this text, so it is part of what the second user approves.
@@ -333,6 +329,27 @@ pub async fn approve(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, approval, decision_dialog(&ctx, number, &request, proposal.fields), None).await
 }
 
+/// What the review of a decision adds: that a second user must approve it, and the reason that the requester gets.
+pub fn review_blocks(ctx: &RequestContext, command: &Command) -> Result<Vec<Block>, PageError> {
+    let (number, proposed) = match command {
+        Command::DisclosurePropose(it) => (it.number, Some(&it.reason)),
+        Command::DisclosureApprove(it) => (it.number, None),
+        _ => return Ok(Vec::new()),
+    };
+    let request = disclosure::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?;
+
+    let mut blocks: Vec<Block> = Vec::new();
+    if proposed.is_some() && request.requires_approval() {
+        blocks.push(Alert::new(Severity::Info, ctx.t("desk-awaits-colleague")).into());
+    }
+    let sealed = proposed.or(request.documents.reason.as_ref());
+    if let Some(reason) = open_document::<String>(ctx, &request, Paper::Reason, sealed)? {
+        let card = Card::new("decision-reason", ctx.t("reason")).hint(ctx.t("desk-reason-hint"));
+        blocks.push(card.section(Line::from(reason)).into());
+    }
+    Ok(blocks)
+}
+
 fn decision_dialog(
     ctx: &RequestContext,
     number: DisclosureId,
@@ -341,6 +358,10 @@ fn decision_dialog(
 ) -> Dialog {
     Dialog::new(decision_title(ctx, request, disclosed), ctx.t("desk-confirm"), path(number))
         .destructive(disclosed.is_empty())
+}
+
+fn decision_label(ctx: &RequestContext, disclosed: Claims) -> String {
+    if disclosed.is_empty() { ctx.t("desk-refuse") } else { claim_labels(ctx, disclosed) }
 }
 
 fn decision_title(ctx: &RequestContext, request: &DisclosureRequest, disclosed: Claims) -> String {
@@ -366,15 +387,20 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
         Some(proposal) => &*proposal.by != name && ctx.has_permission(Permission::DisclosureApprove),
         None => ctx.has_permission(Permission::DisclosurePropose),
     });
-    let kind = TaskKind { key: "disclosure", icon: "eye", tab: "disclosure", list: "/disclosure" };
-    inbox.add(kind, open.iter().filter_map(|it| Some((Due::At(it.1.due()?), it))), |(number, request)| {
-        let details = format!(
-            "{} · {}",
-            ctx.t_args("inbox-request", &[("number", number.to_string().into())]),
-            claim_labels(ctx, request.fields)
-        );
-        Ok(Task::new(unicode(&request.name), path(*number), details))
-    })
+    for (key, is_proposed) in [("disclosure", false), ("disclosure-approval", true)] {
+        let kind = TaskKind { key, icon: "eye", tab: "disclosure", list: "/disclosure" };
+        let all = open.iter().filter(|(_, request)| request.proposal.is_some() == is_proposed);
+        inbox.add(kind, all.filter_map(|it| Some((Due::At(it.1.due()?), it))), |(number, request)| {
+            let fields = request.proposal.as_ref().map_or(request.fields, |proposal| proposal.fields);
+            let label = if is_proposed { decision_label(ctx, fields) } else { claim_labels(ctx, fields) };
+            let details = format!(
+                "{} · {label}",
+                ctx.t_args("inbox-request", &[("number", number.to_string().into())])
+            );
+            Ok(Task::new(unicode(&request.name), path(*number), details))
+        })?;
+    }
+    Ok(())
 }
 
 /// The requests to which the registrant may still object, and those that the user has passed to a colleague.

@@ -205,7 +205,8 @@ async fn a_deadline_passes_to_whoever_acts_next() {
 
     let (kind, path) = items(&harness.get("desk", "/").await).remove(0);
     complete(&harness, "desk", &kind, &path).await;
-    assert_eq!(kinds("administrator").await, by_deadline, "the second user decides");
+    let proposed = by_deadline.map(|kind| if kind == "disclosure" { "disclosure-approval" } else { kind });
+    assert_eq!(kinds("administrator").await, proposed, "the second user decides");
     assert_eq!(items(&harness.get("desk", "/waiting").await), [("undecided".to_owned(), path)]);
     assert_eq!(
         items(&harness.get("abuse", "/waiting").await),
