@@ -89,5 +89,5 @@ did-verify-brake = Sperrung wegen des Tageslimits verschoben
 did-verify-delete = Gelöscht, weil der Inhaber nicht verifiziert ist
 did-verify-end = Verifizierung beendet
 did-verify-hold = Gesperrt, weil der Inhaber nicht verifiziert ist
-did-verify-reminder = Erinnerung an die Verifizierung gesendet
+did-verify-reminder = Erinnerung an die Verifizierung vorgemerkt
 did-distrust = Widerrufene Bestätigungen entfernt

@@ -89,5 +89,5 @@ did-verify-brake = Suspension delayed by the daily limit
 did-verify-delete = Deleted because the registrant is not verified
 did-verify-end = Verification closed
 did-verify-hold = Suspended because the registrant is not verified
-did-verify-reminder = Verification reminder sent
+did-verify-reminder = Verification reminder queued
 did-distrust = Revoked attestations removed

@@ -89,5 +89,5 @@ did-verify-brake = Suspension retardée par la limite quotidienne
 did-verify-delete = Supprimé car le titulaire n’est pas vérifié
 did-verify-end = Vérification close
 did-verify-hold = Suspendu car le titulaire n’est pas vérifié
-did-verify-reminder = Rappel de vérification envoyé
+did-verify-reminder = Rappel de vérification mis en file
 did-distrust = Attestations révoquées retirées

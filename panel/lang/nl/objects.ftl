@@ -89,5 +89,5 @@ did-verify-brake = Opschorting uitgesteld door de daglimiet
 did-verify-delete = Verwijderd omdat de houder niet is geverifieerd
 did-verify-end = Verificatie gesloten
 did-verify-hold = Opgeschort omdat de houder niet is geverifieerd
-did-verify-reminder = Verificatieherinnering verstuurd
+did-verify-reminder = Verificatieherinnering klaargezet
 did-distrust = Ingetrokken verklaringen verwijderd

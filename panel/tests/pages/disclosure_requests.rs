@@ -143,6 +143,8 @@ async fn request_goes_from_form_to_disclosure() {
     assert_lacks(&harness.get("auditor", &page).await, &["trademark is registered"]);
     assert_eq!(decide(&harness, "administrator", "approve", &[]).await.status, 303);
 
+    assert_has(&harness.get("desk", &page).await, &["Email to the registrant due"]);
+
     let answer = harness.get("", &link).await;
     assert_has(&answer, &["trademark is registered"]);
     assert_lacks(&answer, &[NAME]);

@@ -159,8 +159,8 @@ async fn reports_are_merged_and_closed_in_bulk() {
     let page = harness.get("abuse", "/cases/1").await.text;
     assert!(
         page.contains("Second report")
-            && page.contains("Reporter notified")
-            && !page.contains("Registrant notified"),
+            && page.contains("Email to the reporter queued")
+            && !page.contains("Email to the registrant queued"),
         "{page}"
     );
     assert_eq!(cases::queued(&harness.view(), cases::CaseQueue::Staff).count(), 0);
