@@ -180,6 +180,34 @@ fn split(
     Ok((tld, labels.into_iter().collect()))
 }
 
+/// The error for a release of reserved names that has a blocked one, or the reverse. `word` is the chosen type.
+fn other_kind_error(
+    ctx: &RequestContext,
+    zone: &str,
+    labels: &[String],
+    word: &str,
+) -> Result<Option<Line>, PageError> {
+    let other = match word {
+        "free-reserved" => ReservationType::Blocked,
+        "free-blocked" => ReservationType::Reserved,
+        _ => return Ok(None),
+    };
+    let all = tld::all(&ctx.view)?;
+    let Some((_, found)) = all.iter().find(|(name, _)| name.as_str() == zone) else { return Ok(None) };
+    for label in labels {
+        if tld::label_entry_by_id(&ctx.view, found.id, label)?.is_some_and(|it| it.kind == Some(other)) {
+            let name = unicode_name(&format!("{label}.{zone}")).into_owned();
+            let args = [
+                ("name", name.into()),
+                ("kind", ctx.t(&format!("mark-{other}")).into()),
+                ("choice", ctx.t(&format!("mark-free-{other}")).into()),
+            ];
+            return Ok(Some(field_errors::at("kind", ctx.t_args("reserved-other-kind", &args))));
+        }
+    }
+    Ok(None)
+}
+
 pub async fn change(ctx: RequestContext) -> PageResult {
     let input = ReservationForm::parse(&ctx)?;
     let form = page(&ctx)?;
@@ -191,6 +219,9 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     };
 
     let ReservationForm { kind: word, note, .. } = input;
+    if let Some(error) = other_kind_error(&ctx, &name, &labels, &word)? {
+        return Ok(PageResponse::form_error(form, error));
+    }
     let kind = match word.trim_start_matches("free-") {
         "reserved" => ReservationKind::Reserved,
         "blocked" => ReservationKind::Blocked,

@@ -47,6 +47,20 @@ async fn uploaded_names_are_reserved_found_and_released() {
 }
 
 #[tokio::test]
+async fn a_release_of_the_wrong_type_names_the_right_one() {
+    let harness = with_shop();
+    for (name, kind, wrong) in
+        [("one.shop", "blocked", "free-reserved"), ("two.shop", "reserved", "free-blocked")]
+    {
+        let review = harness.post(STAFF, "/reserved", &[("name", name), ("kind", kind)]).await;
+        send_and_approve(&harness, &review).await;
+        let refused = harness.post(STAFF, "/reserved", &[("name", name), ("kind", wrong)]).await;
+        assert_eq!(refused.status, 422);
+        assert_has(&refused, &[&format!("{name} is {kind}. To release it, choose “no longer {kind}”.")]);
+    }
+}
+
+#[tokio::test]
 async fn selected_promotions_end_together() {
     let harness = with_shop();
     let read = operations::read_policy(
