@@ -65,6 +65,7 @@ reserved-file-hint = Textdatei, CSV oder Excel-Arbeitsmappe mit höchstens 1 MiB
 reserved-file-too-large = Die Datei ist größer als 1 MiB. Für eine längere Liste verwenden Sie: { $command }
 reserved-too-many = Sie haben { $n } Namen eingegeben. Möglich sind { $most } auf einmal. Für eine längere Liste verwenden Sie: { $command }
 reserved-zone-hint = Für Namen, die Sie ohne ihre TLD eingeben.
+reserved-note-hint = Der Grund für die Änderung. Pflicht, wenn Sie Namen freigeben.
 reserved-other-kind = { $name } ist { $kind }. Wählen Sie „{ $choice }“, um den Namen freizugeben.
 mark-reserved = reserviert
 mark-blocked = blockiert

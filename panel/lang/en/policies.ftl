@@ -65,6 +65,7 @@ reserved-file-hint = A text file, CSV or Excel workbook of up to 1 MiB.
 reserved-file-too-large = The file is larger than 1 MiB. For a longer list, run: { $command }
 reserved-too-many = You entered { $n } names. The limit is { $most } at a time. For a longer list, run: { $command }
 reserved-zone-hint = For names that you enter without their TLD.
+reserved-note-hint = The reason for the change. Required to release names.
 reserved-other-kind = { $name } is { $kind }. To release it, choose “{ $choice }”.
 mark-reserved = reserved
 mark-blocked = blocked

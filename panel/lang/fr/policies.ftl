@@ -65,6 +65,7 @@ reserved-file-hint = Fichier texte, CSV ou classeur Excel de 1 Mio au plus.
 reserved-file-too-large = Le fichier dépasse 1 Mio. Pour une liste plus longue, exécutez : { $command }
 reserved-too-many = Vous avez saisi { $n } noms. La limite est de { $most } à la fois. Pour une liste plus longue, exécutez : { $command }
 reserved-zone-hint = Pour les noms saisis sans leur TLD.
+reserved-note-hint = Le motif de la modification. Obligatoire pour libérer des noms.
 reserved-other-kind = { $name } est { $kind }. Pour le libérer, choisissez « { $choice } ».
 mark-reserved = réservé
 mark-blocked = bloqué

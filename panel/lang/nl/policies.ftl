@@ -65,6 +65,7 @@ reserved-file-hint = Een tekstbestand, CSV of Excel-werkmap van hoogstens 1 MiB.
 reserved-file-too-large = Het bestand is groter dan 1 MiB. Gebruik voor een langere lijst: { $command }
 reserved-too-many = U hebt { $n } namen ingevoerd. De limiet is { $most } tegelijk. Gebruik voor een langere lijst: { $command }
 reserved-zone-hint = Voor namen die u zonder TLD invoert.
+reserved-note-hint = De reden voor de wijziging. Verplicht om namen vrij te geven.
 reserved-other-kind = { $name } is { $kind }. Kies “{ $choice }” om de naam vrij te geven.
 mark-reserved = gereserveerd
 mark-blocked = geblokkeerd

@@ -36,7 +36,7 @@ form! {
         file as "names-file": File = "reserved-file" => hint("reserved-file-hint"),
         zone: Text => select(tlds).or_query().hint("reserved-zone-hint"),
         kind: Text => select_words("mark-{}", ["reserved", "blocked", "free-reserved", "free-blocked"]),
-        note: Text,
+        note: Text => hint("reserved-note-hint"),
     }
 }
 
@@ -221,6 +221,9 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     let ReservationForm { kind: word, note, .. } = input;
     if let Some(error) = other_kind_error(&ctx, &name, &labels, &word)? {
         return Ok(PageResponse::form_error(form, error));
+    }
+    if word.starts_with("free-") && note.is_empty() {
+        return Ok(PageResponse::form_error(form, field_errors::at("note", ctx.t("refusal-reason-missing"))));
     }
     let kind = match word.trim_start_matches("free-") {
         "reserved" => ReservationKind::Reserved,

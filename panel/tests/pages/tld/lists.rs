@@ -35,8 +35,16 @@ async fn uploaded_names_are_reserved_found_and_released() {
     assert_lacks(&harness.get(STAFF, "/reserved?q=typ").await, &["books.shop"]);
     assert_lacks(&harness.get(STAFF, "/reserved?kind=blocked").await, &["books.shop"]);
 
-    let release =
-        async |names| harness.post(STAFF, "/reserved", &[("name", names), ("kind", "free-reserved")]).await;
+    let unexplained =
+        harness.post(STAFF, "/reserved", &[("name", "typed.shop"), ("kind", "free-reserved")]).await;
+    assert_eq!(unexplained.status, 422);
+    assert_has(&unexplained, &["Enter a reason."]);
+
+    let release = async |names| {
+        harness
+            .post(STAFF, "/reserved", &[("name", names), ("kind", "free-reserved"), ("note", "unsold")])
+            .await
+    };
     let mixed = release("typed.shop\ntyped.test").await;
     assert!(mixed.status == 422 && mixed.text.contains("both .shop and .test"), "{}", mixed.text);
     let again =
