@@ -21,6 +21,9 @@ const TRANSFERS: [(&str, &str); 5] = [
     ("cancelled", "change-transfer-cancelled"),
 ];
 
+/// A counter that rises when a registrar's EPP sessions are ended. Its value means nothing to users.
+pub const SESSION_RESETS: &str = "session resets";
+
 /// An English name as part of a text's id: `vat-number` for `VAT number`.
 pub fn text_id(name: &str) -> String {
     name.to_lowercase().replace([' ', '_'], "-")
@@ -57,6 +60,7 @@ fn value_text(ctx: &RequestContext, field: &str, text: &str) -> String {
             })
         }
         ("maximum data" | "verifies holders", _) => ctx.texts.find(&format!("key-is-{text}"), &[]),
+        (SESSION_RESETS, _) => Some(ctx.t("sessions-ended")),
         ("status tolerance", _) => Some(ctx.t("value-on")),
         _ => None,
     };

@@ -105,6 +105,7 @@ fn change(ctx: &RequestContext, change: &FieldChange) -> Change {
         Some(text) => field_changes::value_or_none(ctx, change.field, Some(text.as_str())),
         None => String::new(),
     });
+    let before = if change.field == field_changes::SESSION_RESETS { String::new() } else { before };
     let is_secret = before.is_empty() && after.is_empty();
     Change {
         label: field_changes::field_label(ctx, change.field),

@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
-    field_changes::{empty_text, field_label, format_timestamps, text_id, value_or_none},
+    field_changes::{SESSION_RESETS, empty_text, field_label, format_timestamps, text_id, value_or_none},
     i18n::group_digits,
     page_error::PageError,
     pages::cases,
@@ -191,6 +191,9 @@ fn label(ctx: &RequestContext, kind: ComparedKind, field: &FieldDiff) -> String 
 
 /// The old and the new value.
 fn values_of(ctx: &RequestContext, kind: ComparedKind, field: &FieldDiff) -> [String; 2] {
+    if field.name == SESSION_RESETS {
+        return [ctx.t("sessions-open"), ctx.t("sessions-ended")];
+    }
     if field.before.is_hidden() && field.after.is_hidden() {
         return [ctx.t("hidden"), ctx.t("changed")];
     }

@@ -179,7 +179,11 @@ fn properties(ctx: &RequestContext, state: &PastState) -> Vec<Property> {
         Property::new(ctx.t("change-created"), ctx.texts.date_time(state.created)),
         Property::new(ctx.t("as-of-changed"), ctx.texts.date_time(state.changed)),
     ];
-    for (field, value) in state.fields.iter().filter(|(_, value)| value.is_some()) {
+    for (field, value) in state
+        .fields
+        .iter()
+        .filter(|(field, value)| value.is_some() && *field != field_changes::SESSION_RESETS)
+    {
         let text = field_changes::value_or_none(ctx, field, value.as_deref());
         all.push(Property::new(field_changes::field_label(ctx, field), text));
     }

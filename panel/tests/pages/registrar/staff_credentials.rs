@@ -78,7 +78,7 @@ async fn a_password_from_staff_ends_sessions_unless_they_clear_the_box() {
         let before = harness.registrar("alpha").1.password;
         let review = harness.post(STAFF, PATH, sent).await;
         assert_eq!(
-            review.text.contains("EPP sessions were ended"),
+            review.text.contains("EPP sessions") && review.text.contains("all ended"),
             session_resets.is_some(),
             "{}",
             review.text
