@@ -9,6 +9,7 @@ use crate::{
         Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Table,
     },
+    field_changes::{SESSION_RESETS, field_label, format_timestamps},
     forms::{Checkbox, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
@@ -28,7 +29,7 @@ use crate::{
     routes,
     row_limit::RowLimit,
 };
-use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
+use operations::{Effect, GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
     Command, CommandFamily, CommandKind,
     audit::history::{self, field_text},
@@ -70,12 +71,52 @@ pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
     let planned = approval.planned.as_deref();
     let detailed = planned.and_then(|command| command_title::of(ctx, command, &approval.object));
     let by_kind = || command_title::by_kind(ctx, approval.command_kind()?, &approval.object);
-    if let Some(title) = detailed.or_else(by_kind) {
+    if let Some(title) = detailed.or_else(|| decided_invitation_title(ctx, approval)).or_else(by_kind) {
         return title;
     }
     let id = format!("did-{}", approval.command_name.replace('_', "-"));
     let command = ctx.texts.find(&id, &[]).unwrap_or_else(|| approval.command_name.clone());
     format!("{command}: {}", approval.object)
+}
+
+/// One kind of command adds a user, repeats an invitation or resets a sign-in. After the decision, only the summary
+/// tells them apart.
+fn decided_invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<String> {
+    approval.command_kind().filter(|kind| *kind == CommandKind::UserInvite)?;
+    let name = approval.object.as_str();
+    let added = Effect::Invite { user: name.into(), is_reset: false }.to_string();
+    let password = format!("{name}: password");
+    let id = if approval.summary.contains(&added) {
+        "will-person-add"
+    } else if approval.summary.iter().any(|line| line.starts_with(&password)) {
+        "will-reset-sign-in"
+    } else {
+        return None;
+    };
+    Some(ctx.t_args(id, &[("name", name.into())]))
+}
+
+/// A line of a decided request, which is stored in English, as close to the words of its review as the text allows.
+fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String {
+    let name = approval.object.as_str();
+    for (is_reset, id) in [(false, "accounts-effect-invite"), (true, "accounts-effect-reset")] {
+        let effect = Effect::Invite { user: name.into(), is_reset }.to_string();
+        if line == effect {
+            return ctx.t_args(id, &[("name", name.into())]);
+        }
+    }
+    if let Some(text) = review::policy::summary_line(ctx, line) {
+        return text;
+    }
+    if let Some((object, change)) = line.split_once(": ") {
+        if change.starts_with(SESSION_RESETS) {
+            return format!("{object}, {}: {}", field_label(ctx, SESSION_RESETS), ctx.t("sessions-ended"));
+        }
+        if let Some(field) = change.strip_suffix(" changes").filter(|_| !change.contains(" -> ")) {
+            return format!("{object}, {}: {}", field_label(ctx, field), ctx.t("changed"));
+        }
+    }
+    format_timestamps(ctx, line).replace(" -> ", " → ")
 }
 
 /// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
@@ -209,9 +250,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
 
     if !approval.summary.is_empty() {
-        let in_words =
-            |line: &String| review::policy::summary_line(&ctx, line).unwrap_or_else(|| line.clone());
-        let lines = approval.summary.iter().map(in_words).map(Line::from).collect();
+        let lines =
+            approval.summary.iter().map(|line| Line::from(summary_line(&ctx, &approval, line))).collect();
         page =
             page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
     }

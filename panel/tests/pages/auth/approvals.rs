@@ -1,7 +1,7 @@
 //! What needs four-eyes approval, and what the approver sees.
 
 use super::login::with_password;
-use crate::harness::{Harness, TestResponse, add_user, assert_has, confirm};
+use crate::harness::{Harness, TestResponse, add_user, assert_has, assert_lacks, confirm};
 use registry::{
     Actor, Command,
     auth::{
@@ -80,6 +80,20 @@ async fn a_request_has_the_title_of_the_action_that_its_author_chose() {
         assert!(sent.location.starts_with("/approvals/"), "{path}: {}", sent.text);
         assert_has(&harness.get("administrator", &sent.location).await, &[title]);
     }
+}
+
+#[tokio::test]
+async fn an_approved_reset_keeps_its_title_and_its_words() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    harness.log_in("second", 10);
+    with_password(&harness, "support");
+    submit_and_confirm(&harness, "administrator", "/people/support/secrets", &[]).await;
+    confirm(&harness, "second", &harness.get("second", "/approvals/1").await).await;
+
+    let page = harness.get("second", "/approvals/1").await;
+    assert_has(&page, &["What was requested", "Reset the sign-in of support", "support loses password"]);
+    assert_lacks(&page, &["Invite support", "password changes"]);
 }
 
 #[tokio::test]
