@@ -326,3 +326,13 @@ async fn the_policy_is_published_with_its_earlier_versions() {
     let later = harness.get("", "/policy/test").await;
     assert!(later.text.contains("Requests in 2026") && later.text.contains("fewer than 5"), "{}", later.text);
 }
+
+#[tokio::test]
+async fn hints_say_what_not_to_enter_in_unencrypted_fields() {
+    let harness = setup();
+    for path in ["/requesters/new", "/cases/new"] {
+        let form = harness.get("administrator", path).await;
+        assert_has(&form, &["stored confidentially, so enter no personal data"]);
+        assert_lacks(&form, &["Edge nodes"]);
+    }
+}
