@@ -99,12 +99,14 @@ pub fn price_card(
 /// Selects one of a row's prices.
 type PriceOf = fn(&PriceRow) -> Option<&Price>;
 
+/// Equal for rows that price the same thing. The standard class sorts first.
+fn key(row: &PriceRow) -> (Currency, bool, Box<str>, PriceScope, Option<Box<str>>) {
+    (row.currency, *row.class != *STANDARD, row.class.clone(), row.whom.clone(), row.phase.clone())
+}
+
 /// Whether an earlier row for the same thing has a price that still applies when `row` begins.
 fn is_inherited(rows: &[PriceRow], row: &PriceRow, price: PriceOf) -> bool {
-    let same = rows.iter().filter(|other| {
-        (other.currency, &other.class, &other.whom, &other.phase)
-            == (row.currency, &row.class, &row.whom, &row.phase)
-    });
+    let same = rows.iter().filter(|other| key(other) == key(row));
     same.filter(|other| other.from < row.from && price(other).is_some())
         .any(|earlier| earlier.until.is_none() || earlier.until > row.from)
 }
@@ -115,9 +117,6 @@ fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
     let (later, mut begun): (Vec<_>, Vec<_>) =
         rows.into_iter().partition(|row| row.from.is_some_and(|from| from > now));
     begun.sort_by_key(|row| row.from);
-    let key = |row: &PriceRow| {
-        (row.currency, *row.class != *STANDARD, row.class.clone(), row.whom.clone(), row.phase.clone())
-    };
 
     let mut shown: Vec<PriceRow> = Vec::new();
     for row in begun.into_iter().rev() {
