@@ -59,6 +59,10 @@ fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
         Reply::DomainRestored { report_until: Some(until) } => {
             ("done-restore-requested".to_owned(), Some(until))
         }
+        Reply::Invoiced { numbers } if command == "invoice-correct" => {
+            let args = [("new", numbers.first()?.to_string().into()), ("old", row.object.to_string().into())];
+            return Some(ctx.t_args("invoice-correction-issued", &args));
+        }
         Reply::ApplicationCreated { .. } => ("done-application-create".to_owned(), None),
         Reply::ContactUpdatePending => ("done-contact-update-pending".to_owned(), None),
         _ => (format!("done-{command}"), None),

@@ -48,7 +48,7 @@ pub fn of_staff(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageE
             let details = format!("{} · {}", buyer.profile.name, format_money(invoice.currency, open));
             overdue.push((
                 Due::At(deadline(&invoice)),
-                Task::new(invoice.number.to_string(), invoice::path(invoice.number), details)
+                Task::new(invoice::number_label(ctx, &invoice)?, invoice::path(invoice.number), details)
                     .action("remind"),
             ));
         }
@@ -96,6 +96,6 @@ pub fn of_registrar(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), P
     inbox.add(INVOICE, unpaid, |(invoice, open)| {
         let details =
             format!("{} · {}", month_name(ctx, invoice.month), format_money(invoice.currency, *open));
-        Ok(Task::new(invoice.number.to_string(), invoice::path(invoice.number), details))
+        Ok(Task::new(invoice::number_label(ctx, invoice)?, invoice::path(invoice.number), details))
     })
 }

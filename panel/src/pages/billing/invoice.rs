@@ -25,6 +25,23 @@ pub fn correction_label(ctx: &RequestContext, correction: &Invoice) -> Inline {
     )
 }
 
+/// Links to the corrected invoice that is valid instead of this one.
+pub fn replacement_link(ctx: &RequestContext, invoice: &Invoice) -> Result<Option<Inline>, PageError> {
+    Ok(invoice.replaced_by(&ctx.view)?.map(|newer| Inline::link(path(newer), replacement_text(ctx, newer))))
+}
+
+/// `2026-000001 (Replaced by 2026-000003)`, or only the number.
+pub fn number_label(ctx: &RequestContext, invoice: &Invoice) -> Result<String, PageError> {
+    Ok(match invoice.replaced_by(&ctx.view)? {
+        Some(newer) => format!("{} ({})", invoice.number, replacement_text(ctx, newer)),
+        None => invoice.number.to_string(),
+    })
+}
+
+fn replacement_text(ctx: &RequestContext, newer: InvoiceNumber) -> String {
+    ctx.t_args("invoice-replaced-by", &[("number", newer.to_string().into())])
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let number = InvoiceNumber::parse(ctx.path.get("id")).ok_or(PageError::NotFound)?;
     let tenant = ctx.tenant()?;

@@ -2,11 +2,11 @@
 
 use super::{
     account_statement, format_money,
-    invoice::{correction_label, path},
+    invoice::{correction_label, path, replacement_link},
     status_label,
 };
 use crate::{
-    components::{Button, Cell, Column, Inline, List, ListAction, Page, Table},
+    components::{Button, Cell, Column, Inline, Line, List, ListAction, Page, Table},
     csv_export,
     list_query::ListQuery,
     page_error::PageError,
@@ -118,8 +118,8 @@ impl<'c> Documents<'c> {
             "credit" => "credit-notes-none",
             _ => "invoices-none",
         };
-        let table = Table::new(ctx.t("menu-invoices"), self.columns(is_short))
-            .with_rows(found.items.iter().map(|invoice| self.row(invoice)));
+        let rows = found.items.iter().map(|invoice| self.row(invoice)).collect::<Result<Vec<_>, _>>()?;
+        let table = Table::new(ctx.t("menu-invoices"), self.columns(is_short)).with_rows(rows);
         let mut list = List::new(query, &found, table, ctx.t(empty));
         for sum in sums {
             list.note(sum);
@@ -186,13 +186,12 @@ impl<'c> Documents<'c> {
     }
 
     /// A table of credit notes has no columns for the last cells.
-    fn row(&self, invoice: &Invoice) -> Vec<Cell> {
+    fn row(&self, invoice: &Invoice) -> Result<Vec<Cell>, PageError> {
         let ctx = self.ctx;
         let buyer = ctx.is_staff().then_some(invoice.buyer.name.as_str());
         let open = self.open(invoice);
-        let mut cells = vec![
-            Cell::from(Inline::object_link(path(invoice.number), invoice.number.to_string())).sub(buyer),
-        ];
+        let number = Line::from(Inline::object_link(path(invoice.number), invoice.number.to_string()));
+        let mut cells = vec![Cell::from(number.and(replacement_link(ctx, invoice)?)).sub(buyer)];
         cells.extend(buyer.map(Cell::from));
         cells.push(account_statement::month_name(ctx, invoice.month).into());
         if invoice.is_correction() {
@@ -203,7 +202,7 @@ impl<'c> Documents<'c> {
                 Cell::default(),
                 correction_label(ctx, invoice).into(),
             ]);
-            return cells;
+            return Ok(cells);
         }
         cells.extend([
             Cell::from(format_money(invoice.currency, gross(invoice))),
@@ -211,7 +210,7 @@ impl<'c> Documents<'c> {
             ctx.texts.date(invoice.due()).into(),
             status_label(ctx, self.status(invoice)).into(),
         ]);
-        cells
+        Ok(cells)
     }
 }
 

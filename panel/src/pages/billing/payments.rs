@@ -251,7 +251,8 @@ fn targets(ctx: &RequestContext, money: Money) -> Result<Options, PageError> {
         let Some(found) = registrar::by_id(&ctx.view, one.registrar)? else { continue };
         let name = &found.profile.name;
         for (invoice, open) in &one.invoices {
-            let text = format!("{name}: {}, {}", invoice.number, format_money(one.currency, *open));
+            let number = invoice::number_label(ctx, invoice)?;
+            let text = format!("{name}: {number}, {}", format_money(one.currency, *open));
             invoices.push((*open != money.units, text, format!("{} {}", found.handle, invoice.number)));
         }
         accounts.push((ctx.t_args("billing-account-of", &[("name", name.as_str().into())]), found.handle));

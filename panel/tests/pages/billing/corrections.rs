@@ -90,3 +90,25 @@ async fn a_correction_that_another_has_outdated_still_names_its_recipient() {
     harness.post("administrator", "/approvals/1", &[("say", "refuse")]).await;
     assert_has(&harness.get("administrator", "/approvals/1").await, &["name = Alpha Holding"]);
 }
+
+#[tokio::test]
+async fn the_new_number_of_a_corrected_invoice_is_shown_wherever_the_old_one_is_unpaid() {
+    let harness = Harness::new();
+    let fields = [("name", "Alpha Holding"), ("reason", "asked")];
+    let review = harness.post("finance", "/invoices/2026-000001/correct", &fields).await;
+    confirm(&harness, "finance", &review).await;
+    let review = harness.post("administrator", "/approvals/1", &[("say", "grant")]).await;
+    let granted = confirm(&harness, "administrator", &review).await;
+    assert_has(
+        &harness.get("administrator", &granted.location).await,
+        &["Corrected invoice 2026-000003 was issued. It replaces invoice 2026-000001."],
+    );
+
+    let unpaid = harness.get("finance", "/invoices?kind=unpaid").await;
+    assert_has(&unpaid, &["Replaced by 2026-000003", "href=\"/invoices/2026-000003\""]);
+
+    let label = "2026-000001 (Replaced by 2026-000003)";
+    assert_has(&harness.get(&user_with_role(Role::Owner, Some("alpha")), "/").await, &[label]);
+    import(&harness, "date,amount,description,transaction id\n2026-01-01,100.00,thanks,B7002").await;
+    assert_has(&harness.get("finance", "/payments/1?form=assign").await, &[label]);
+}
