@@ -97,7 +97,11 @@ pub fn stats(
             about.push(registrar::handle_of(&ctx.view, *only)?);
         }
         let amount = group_digits(&currency.format_amount(units));
-        let stat = Stat::new(ctx.t(&format!("review-{key}")), amount, about.join(" · "));
+        let label = match movement {
+            Movement::Posted => ctx.t("billing-to-post"),
+            _ => ctx.t(&format!("review-{key}")),
+        };
+        let stat = Stat::new(label, amount, about.join(" · "));
         all.push(Stat { unit: currency.to_string(), key, ..stat });
     }
 

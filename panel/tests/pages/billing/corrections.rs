@@ -112,3 +112,12 @@ async fn the_new_number_of_a_corrected_invoice_is_shown_wherever_the_old_one_is_
     import(&harness, "date,amount,description,transaction id\n2026-01-01,100.00,thanks,B7002").await;
     assert_has(&harness.get("finance", "/payments/1?form=assign").await, &[label]);
 }
+
+#[tokio::test]
+async fn the_review_of_a_payment_does_not_call_it_posted() {
+    let harness = Harness::new();
+    let fields = [("amount", "100.00"), ("currency", "EUR"), ("reference", "B7001"), ("reason", "paid")];
+    let review = harness.post("finance", "/registrars/alpha/account", &fields).await;
+    assert_has(&review, &["To be posted", "100.00"]);
+    assert_lacks(&review, &["Posted"]);
+}
