@@ -128,3 +128,13 @@ async fn the_price_form_asks_for_the_price_of_one_restore() {
     let harness = with_shop();
     assert_has(&harness.get(STAFF, "/zones/shop/prices").await, &["Per year.", "Per restore."]);
 }
+
+#[tokio::test]
+async fn the_price_form_names_the_first_day_of_each_kind_of_increase() {
+    let harness = with_shop();
+    assert_has(
+        &harness.get(STAFF, "/zones/shop/prices").await,
+        &["restore prices can rise from 1 Feb 2026, renewal and transfer prices from 1 Jul 2026."],
+    );
+    assert_has(&harness.get(STAFF, "/zones/example/prices").await, &["need no notice"]);
+}

@@ -18,14 +18,14 @@ use registry::{
 const GROUP_PREFIX: &str = "group:";
 
 form! {
-    struct RowForm(ctx, currencies: &[Currency], classes: &str, earliest: Timestamp) {
+    struct RowForm(ctx, currencies: &[Currency], classes: &str, earliest: Timestamp, notice: &str) {
         currency: CurrencyCode => or_query()
             .or(currencies.first().map(ToString::to_string).unwrap_or_default())
             .with(|field| offer_currencies(ctx, field, currencies)),
         class: Text = "price-class" => or_query().or(STANDARD).required()
             .hint_text(ctx.t_args("price-classes", &[("all", classes.into())])),
         from: Date = "price-from" => or_query().or(earliest.date()).required()
-            .hint_text(ctx.t_args("price-from-hint", &[("date", ctx.texts.date(earliest).into())])),
+            .hint_text(notice.to_owned()),
         whom: Text = "price-whom" => or_query().hint("price-whom-hint"),
     }
 }
@@ -78,9 +78,23 @@ fn earliest_start(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
     if !base.tld.policy.is_priced() {
         return Timestamp(ctx.state_time().0.div_euclid(DAY_MS) * DAY_MS);
     }
-    let days = base.policy.notice_days;
-    let notice = i64::from(days.create.max(days.renew)) + 1;
-    Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + notice) * DAY_MS)
+    let days = base.tld.policy.notice_days;
+    day_after_notice(ctx, days.create.max(days.renew))
+}
+
+/// Today is not a full day, so it doesn't count.
+fn day_after_notice(ctx: &RequestContext, days: u16) -> Timestamp {
+    Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + i64::from(days) + 1) * DAY_MS)
+}
+
+/// The notice periods in force apply, even if the draft changes them.
+fn notice_hint(ctx: &RequestContext, base: &DraftEditor) -> String {
+    if !base.tld.policy.is_priced() {
+        return ctx.t("price-from-first-hint");
+    }
+    let days = base.tld.policy.notice_days;
+    let [create, renew] = [days.create, days.renew].map(|days| ctx.texts.date(day_after_notice(ctx, days)));
+    ctx.t_args("price-from-hint", &[("create", create.into()), ("renew", renew.into())])
 }
 
 fn chosen_currency(ctx: &RequestContext, base: &DraftEditor) -> Option<Currency> {
@@ -120,8 +134,14 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
     classes.sort_unstable();
     classes.dedup();
 
-    let mut fields =
-        RowForm::fields(ctx, &base.policy.currencies, &classes.join(", "), earliest_start(ctx, base));
+    let notice = notice_hint(ctx, base);
+    let mut fields = RowForm::fields(
+        ctx,
+        &base.policy.currencies,
+        &classes.join(", "),
+        earliest_start(ctx, base),
+        &notice,
+    );
     fields.extend(forms::edit::selected_fields(ctx, price_fields(ctx, base), selection(ctx, base)));
     Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld.name.to_string().into())]))
         .breadcrumb("/prices", ctx.t("menu-prices"))
