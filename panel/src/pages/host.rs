@@ -3,7 +3,8 @@
 use super::{registrar_link, status_switches};
 use crate::{
     components::{
-        Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section, Table,
+        Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section,
+        Severity, Table,
     },
     csv_export,
     forms::{self, Name, OrShow, Words, form},
@@ -12,13 +13,14 @@ use crate::{
     list_query::ListQuery,
     page_error::PageError,
     page_response::PageResult,
+    refusal_messages::refusal_message,
     request_context::RequestContext,
     review::preview::{self, Dialog, ReasonForm},
     server::percent_encode,
 };
-use operations::{CreateHost, DeleteHost, UpdateHost};
+use operations::{CreateHost, DeleteHost, Mutation, UpdateHost};
 use registry::{
-    DomainName, HostId,
+    DomainName, HostId, Refusal,
     audit::history::ObjectKind,
     host::{Host, info},
     registrar,
@@ -180,8 +182,18 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let mut probe = UpdateHost { name: name.clone(), ..UpdateHost::default() };
     let switched = if host.statuses.has(lock) { &mut probe.remove } else { &mut probe.add };
     switched.push(lock.as_str().into());
-    if preview::would_succeed(&ctx, probe).await {
-        page = page.button(Button::new(format!("{to}/update"), ctx.t("act-update")).icon("edit").primary());
+    let context = ctx.operation_context()?;
+    match probe.prepare(&context).await.map(|prepared| preview::check(&ctx, &prepared.command)) {
+        Ok(Ok(())) => {
+            page =
+                page.button(Button::new(format!("{to}/update"), ctx.t("act-update")).icon("edit").primary());
+        }
+        Ok(Err(PageError::Refused(
+            refusal @ (Refusal::ObjectCovered { .. } | Refusal::StatusProhibits { .. }),
+        ))) => {
+            page = page.alert(Alert::new(Severity::Info, refusal_message(ctx.texts, &refusal)));
+        }
+        _ => {}
     }
     let mut object = ObjectPage::new(&ctx, page, to);
     if preview::would_succeed(&ctx, DeleteHost { name, reason: String::new() }).await {

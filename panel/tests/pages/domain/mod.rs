@@ -2,4 +2,5 @@
 
 mod authinfo;
 mod dependents;
+mod locked_hosts;
 pub mod registration_rules;
