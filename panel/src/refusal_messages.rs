@@ -3,7 +3,7 @@
 use crate::i18n::{Arg, Texts, group_digits};
 use registry::{
     Refusal, Unavailable,
-    billing::Money,
+    billing::{Money, STANDARD},
     idn::TableError,
     launch::NoticeError,
     types::value_limits::{ValueField, ValueLimit},
@@ -39,6 +39,21 @@ pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
         plain.chain(formatted_fields(texts, refusal)).map(|(name, text)| (name, text.into())).collect();
     let text = texts.find(&id, &args).filter(|text| !text.contains("{$"));
     text.unwrap_or_else(|| english_sentence(refusal))
+}
+
+/// Translates `create, class gold, 3 years`, which the replicated refusal holds only as text.
+fn price_label(texts: Texts, what: &str) -> String {
+    let translate = |part: &str| {
+        if let Some(class) = part.strip_prefix("class ") {
+            return format!("{} {class}", texts.t("price-class"));
+        }
+        if let Some(years) = part.strip_suffix(" years").and_then(|years| years.parse::<i64>().ok()) {
+            return texts.t_args("years", &[("n", years.into())]);
+        }
+        texts.find(&format!("price-{part}"), &[]).unwrap_or_else(|| part.to_owned())
+    };
+    let parts = what.split(", ").filter(|part| part.strip_prefix("class ") != Some(STANDARD));
+    parts.map(translate).collect::<Vec<_>>().join(", ")
 }
 
 /// Names the field by its label in the forms.
@@ -111,7 +126,6 @@ const VARIABLES: &[&str] = &[
     "status",
     "table",
     "variant",
-    "what",
 ];
 
 /// Amounts, times and characters, in the user's language.
@@ -121,8 +135,13 @@ fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, Strin
         Refusal::InsufficientFunds { available, total, .. } => {
             vec![("available", money(available)), ("total", money(total))]
         }
-        Refusal::PriceNotice { was, is, first, .. } => {
-            vec![("was", money(was)), ("is", money(is)), ("first", texts.date_time(*first))]
+        Refusal::PriceNotice { what, was, is, first, .. } => {
+            vec![
+                ("price", price_label(texts, what)),
+                ("was", money(was)),
+                ("is", money(is)),
+                ("first", texts.date_time(*first)),
+            ]
         }
         // the names of a table's rules have no translation
         Refusal::NotInIdnTable { fault: TableError::NotListed(c), .. } => {

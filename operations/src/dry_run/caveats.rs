@@ -6,7 +6,7 @@ use crate::{
     tld::{inner, release_warnings},
 };
 use registry::{
-    Command, DomainName,
+    Command, DomainName, Refusal,
     auth::overrides::Override,
     billing::{Currency, Money},
 };
@@ -64,6 +64,25 @@ pub enum Caveat {
         registrar: String,
         amount: Money,
     },
+    ShortNotice(ShortNotice),
+}
+
+/// How a policy makes registrars pay more before the notice period is over.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ShortNotice {
+    /// Holds the refusal that the change would get without a reason.
+    Increase(Box<Refusal>),
+    /// `fee_over` falls to this amount.
+    FeeThreshold(Money),
+}
+
+impl Display for ShortNotice {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            ShortNotice::Increase(refusal) => write!(f, "{refusal}"),
+            ShortNotice::FeeThreshold(sum) => write!(f, "fee_over falls to {sum} without notice"),
+        }
+    }
 }
 
 pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiError> {
@@ -123,6 +142,7 @@ impl Display for Caveat {
                 amount.iter().try_for_each(|amount| write!(f, " by {amount}"))?;
                 f.write_str(". Its own purchases are refused until it pays.")
             }
+            Caveat::ShortNotice(early) => write!(f, "This waives the notice period: {early}."),
             Caveat::FundsHeld { registrar, amount } => {
                 write!(f, "This reserves {amount} of the funds of {registrar}.")
             }

@@ -9,7 +9,7 @@ mod caveats;
 mod effects;
 pub(crate) mod overrides;
 
-pub use caveats::Caveat;
+pub use caveats::{Caveat, ShortNotice};
 pub use effects::*;
 pub use overrides::staff_caveats;
 

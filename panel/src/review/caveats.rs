@@ -6,9 +6,10 @@ use crate::{
     i18n::group_digits,
     page_error::PageError,
     pages::{billing::known_payment, domain::unicode, registrar::at_risk},
+    refusal_messages::refusal_message,
     request_context::RequestContext,
 };
-use operations::Caveat;
+use operations::{Caveat, ShortNotice};
 use registry::{DomainName, audit::history::CommandPreview, auth::overrides::Override};
 
 /// What staff override with some commands, each with the name of its object.
@@ -68,6 +69,15 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
             let args =
                 [("name", registrar.as_str().into()), ("amount", group_digits(&amount.to_string()).into())];
             return vec![Alert::new(Severity::Info, ctx.t_args("review-funds-held", &args)).into()];
+        }
+        Caveat::ShortNotice(early) => {
+            let cause = match early {
+                ShortNotice::Increase(refusal) => refusal_message(ctx.texts, refusal),
+                ShortNotice::FeeThreshold(sum) => {
+                    ctx.t_args("price-threshold-falls", &[("amount", group_digits(&sum.to_string()).into())])
+                }
+            };
+            format!("{} {cause}", ctx.t("price-notice-waived"))
         }
         Caveat::MissedDropFee(names) => {
             let names = Vec::from_iter(names.iter().map(DomainName::as_str));

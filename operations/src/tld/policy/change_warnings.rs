@@ -1,7 +1,7 @@
 //! Warnings about a policy change: consequences that are easy to miss, who is notified, and what the change needs.
 
 use super::diff::pluralize;
-use crate::Context;
+use crate::{Context, ShortNotice};
 use registry::{
     DomainName, RegistrarId, Timestamp,
     billing::{Currency, PriceScope, Promotion, SUNRISE},
@@ -238,7 +238,7 @@ pub(crate) fn price_notices(
     view: &View,
     old: &Policy,
     new: &Policy,
-) -> Result<(u64, Option<String>), StorageError> {
+) -> Result<(u64, Option<ShortNotice>), StorageError> {
     let now = Timestamp(view.header().state_time);
     let mut comparison = PriceComparison::new(old, new, now);
     let error = |stop| match stop {
@@ -252,12 +252,12 @@ pub(crate) fn price_notices(
     })?;
     let mut changes: Vec<_> = all.iter().flat_map(|(_, changes)| changes).collect();
     changes.sort_by_key(|change| (Reverse(change.notice_days(old)), change.years));
-    let early = early_rise(old, now, changes);
+    let early = early_rise(old, now, changes).map(|refusal| ShortNotice::Increase(Box::new(refusal)));
     let lowered = tld::fee_over_notices(view, old, new)?;
     let notified: BTreeSet<_> = notices.values().chain(lowered.iter().map(|(_, to)| to)).flatten().collect();
-    let falls = lowered.first().map(|(sum, _)| format!("fee_over falls to {sum} without notice"));
+    let falls = lowered.first().map(|(sum, _)| ShortNotice::FeeThreshold(*sum));
     let is_sandbox = registry::sandbox::is_sandbox(view)?;
-    Ok((notified.len() as u64, early.map(|early| early.to_string()).or(falls).filter(|_| !is_sandbox)))
+    Ok((notified.len() as u64, early.or(falls).filter(|_| !is_sandbox)))
 }
 
 /// Warns of a policy that writes to registrants, on a node that can't.

@@ -11,7 +11,8 @@ use super::{
     stage_long_lists, state_conflicts,
 };
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
+    ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, ShortNotice,
+    Workflow,
     context::scan,
     migration::import_dry_run::adoption_hint,
     read_policy,
@@ -166,6 +167,7 @@ pub struct PolicyPlan {
 pub(crate) struct PolicyDescription {
     pub changes: Vec<PolicyChange>,
     pub warnings: Vec<String>,
+    pub short_notice: Option<ShortNotice>,
 }
 
 /// A file without errors, ready to be applied.
@@ -276,7 +278,7 @@ fn compare(
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
     let (tld_name, new) = policy.parts();
-    let PolicyDescription { changes, warnings } =
+    let PolicyDescription { changes, warnings, .. } =
         describe_policy(view, tld_name, new, labels, &tables.set, at)?;
     let idn_tables = tables.counts(before);
     let failed_tests = icann_test_warnings::warnings(view, tld_name, new, new_roid_suffix(&command), at)?;
@@ -345,7 +347,7 @@ pub(crate) fn describe(
         Command::PolicyApply(apply) => (apply.policy.parts(), ListDiff::for_command(view, apply)?),
         other => {
             let warnings = release_warnings::for_command(view, other, at)?;
-            return Ok(PolicyDescription { changes: Vec::new(), warnings });
+            return Ok(PolicyDescription { warnings, ..PolicyDescription::default() });
         }
     };
     // a draft may name a table that was never uploaded
@@ -364,7 +366,7 @@ pub(crate) fn describe(
         DomainName::parse(name).ok().map(|name| tld::by_name(view, &name)).transpose()?.flatten()
     {
         let (_, early) = change_warnings::price_notices(view, &old.policy, policy)?;
-        description.warnings.extend(early.map(|early| format!("This waives the notice period: {early}.")));
+        description.short_notice = early;
     }
     let defaults = Policy::for_new_tld(feature_level::current(view)?);
     description.warnings.extend(change_warnings::lasting_authinfo(policy, &defaults));
@@ -422,7 +424,7 @@ fn describe_policy(
         conflicts.unwrap_or_default(),
     ];
 
-    Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat() })
+    Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat(), short_notice: None })
 }
 
 /// Checks the ROID suffix. That of an existing TLD can't change, and a new TLD needs one.

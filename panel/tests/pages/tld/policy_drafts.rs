@@ -2,7 +2,7 @@
 
 use crate::{
     billing::charges::with_shop,
-    harness::{Harness, assert_has, confirm},
+    harness::{Harness, assert_has, assert_lacks, confirm},
 };
 
 const STAFF: &str = "administrator";
@@ -137,4 +137,19 @@ async fn the_price_form_names_the_first_day_of_each_kind_of_increase() {
         &["restore prices can rise from 1 Feb 2026, renewal and transfer prices from 1 Jul 2026."],
     );
     assert_has(&harness.get(STAFF, "/zones/example/prices").await, &["need no notice"]);
+}
+
+#[tokio::test]
+async fn the_warning_of_a_short_notice_is_translated() {
+    let harness = with_shop();
+    let fields = [("currency", "EUR"), ("from", "2026-03-01"), ("renew", "14.00")];
+    let path = draft(&harness, "prices", &fields).await;
+    assert_has(
+        &harness.get(STAFF, &path).await,
+        &["This waives the notice period.", "14.00 EUR (Renewal)", "The earliest start is 30 Jun 2026"],
+    );
+
+    let german = harness.request(STAFF, "GET", &path, String::new(), &[("accept-language", "de")]).await;
+    assert_has(&german, &["Die Ankündigungsfrist wird nicht eingehalten.", "(Verlängerung)"]);
+    assert_lacks(&german, &["waives", "rises from"]);
 }
