@@ -53,7 +53,6 @@ billing-all-invoices = Alle Rechnungen
 billing-unpaid = Unbezahlt
 billing-all-paid = Alle Rechnungen sind bezahlt.
 billing-to-pay = Zu zahlen
-billing-to-post = Zu buchen
 billing-due = Fällig
 billing-pdf = PDF herunterladen
 billing-is-due = { $amount } sind bis zum { $date } zu zahlen.

@@ -1,10 +1,10 @@
-review-charged = Belastung
-review-reserved = Jetzt reserviert
+review-charged = Zu belasten
+review-reserved = Zu reservieren
 review-reserved-text = Wird belastet, sobald der Transfer abgeschlossen ist
-review-refunded = Erstattung
-review-released = Freigegeben
+review-refunded = Zu erstatten
+review-released = Freizugeben
 review-released-text = Nicht mehr reserviert
-review-posted = Buchung
+review-posted = Zu buchen
 review-available = Danach verfügbar
 review-new-value = Wert
 review-new-contact = Neuer Kontakt { $name }

@@ -53,7 +53,6 @@ billing-all-invoices = All invoices
 billing-unpaid = Unpaid
 billing-all-paid = All invoices are paid.
 billing-to-pay = Amount due
-billing-to-post = To be posted
 billing-due = Due
 billing-pdf = Download PDF
 billing-is-due = { $amount } is due by { $date }.

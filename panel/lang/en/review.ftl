@@ -1,10 +1,10 @@
-review-charged = Charged
-review-reserved = Reserved now
+review-charged = To be charged
+review-reserved = To be reserved
 review-reserved-text = Charged when the transfer completes
-review-refunded = Refunded
-review-released = Released
+review-refunded = To be refunded
+review-released = To be released
 review-released-text = No longer reserved
-review-posted = Posted
+review-posted = To be posted
 review-available = Available afterwards
 review-new-value = Value
 review-new-contact = New contact { $name }

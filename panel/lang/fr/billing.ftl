@@ -53,7 +53,6 @@ billing-all-invoices = Toutes les factures
 billing-unpaid = Impayées
 billing-all-paid = Toutes les factures sont payées.
 billing-to-pay = Reste à payer
-billing-to-post = À comptabiliser
 billing-due = Échéance
 billing-pdf = Télécharger le PDF
 billing-is-due = { $amount } à payer au plus tard le { $date }.

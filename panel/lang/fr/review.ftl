@@ -1,10 +1,10 @@
-review-charged = Débité
-review-reserved = Réservé maintenant
+review-charged = À débiter
+review-reserved = À réserver
 review-reserved-text = Débité une fois le transfert terminé
-review-refunded = Remboursé
-review-released = Libéré
+review-refunded = À rembourser
+review-released = À libérer
 review-released-text = N’est plus réservé
-review-posted = Comptabilisé
+review-posted = À comptabiliser
 review-available = Disponible ensuite
 review-new-value = Valeur
 review-new-contact = Nouveau contact { $name }

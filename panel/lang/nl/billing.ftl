@@ -53,7 +53,6 @@ billing-all-invoices = Alle facturen
 billing-unpaid = Onbetaald
 billing-all-paid = Alle facturen zijn betaald.
 billing-to-pay = Te betalen
-billing-to-post = Te boeken
 billing-due = Vervaldatum
 billing-pdf = Pdf downloaden
 billing-is-due = { $amount } moet uiterlijk op { $date } zijn betaald.

@@ -1,10 +1,10 @@
-review-charged = In rekening gebracht
-review-reserved = Nu gereserveerd
+review-charged = In rekening te brengen
+review-reserved = Te reserveren
 review-reserved-text = Wordt afgeschreven zodra de verhuizing is voltooid
-review-refunded = Terugbetaald
-review-released = Vrijgegeven
+review-refunded = Terug te betalen
+review-released = Vrij te geven
 review-released-text = Niet langer gereserveerd
-review-posted = Geboekt
+review-posted = Te boeken
 review-available = Daarna beschikbaar
 review-new-value = Waarde
 review-new-contact = Nieuw contact { $name }

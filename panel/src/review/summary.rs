@@ -97,11 +97,7 @@ pub fn stats(
             about.push(registrar::handle_of(&ctx.view, *only)?);
         }
         let amount = group_digits(&currency.format_amount(units));
-        let label = match movement {
-            Movement::Posted => ctx.t("billing-to-post"),
-            _ => ctx.t(&format!("review-{key}")),
-        };
-        let stat = Stat::new(label, amount, about.join(" · "));
+        let stat = Stat::new(ctx.t(&format!("review-{key}")), amount, about.join(" · "));
         all.push(Stat { unit: currency.to_string(), key, ..stat });
     }
 
