@@ -138,6 +138,12 @@ const QUERIES: &str = "
     tld export drop
     domain check free.drop
     tld show co.ke
+    billing statement beta EUR
+    billing invoices --credit-notes
+    billing invoice 2027-000002
+    zone provider show quay
+    registrar show delta
+    duty destinations
 ";
 
 fn lines(text: &str) -> impl Iterator<Item = &str> {
@@ -289,12 +295,28 @@ const COMMANDS: &str = r#"
     domain create taken.drop --registrar alpha
     epp --as alpha delete taken.drop
     domain create taken.drop --registrar alpha
+    billing seller --currency EUR --vat-at-payment true
+    registrar update beta --street Lane --postal-code 1013 --city Delft --country NL
+    billing pay beta 121.00|EUR --reference bank-2
+    billing correct 2027-000001 --name Beta|BV --vat-id NL009876543B01 --reason renamed
+    billing reverse beta bank-2 --reason mistaken
+    user add max --role administrator
+    user suspend max --reason stolen
+    user add sam --role administrator
+    user suspend sam --reason stolen
+    user resume sam
+    zone provider update quay --extra-address 127.0.0.1=[::1]:5353
+    registrar set-password delta --end-sessions
+    registrar write-budget --max-wait-seconds 3
+    disclosure account token police-nl --reason lost
+    duty set icann-api isle --url https://127.0.0.1:1 --password-file DIR/icann.password
+    duty set icann-api isle --url https://127.0.0.1:1 --user isle --password-file DIR/icann.password
     restore-hold raise-number 2027-000124
     approval settings --registrar-access true --payments true
     keys rotate
 "#;
 
-const FILES: [(&str, &str); 8] = [
+const FILES: [(&str, &str); 9] = [
     (
         "drop.toml",
         "zone = 'drop'\nadd_grace_days = 0\nredemption_days = 0\nrestore_report_days = 0\npending_delete_days = 0\n\
@@ -321,6 +343,7 @@ const FILES: [(&str, &str); 8] = [
         "zone = 'shop'\nidn = ['fr.txt']\npending_create_days = 14\npatterns = [{ match = '..', status = 'reserved' }]",
     ),
     ("fr.txt", "a-z 0-9 - é"),
+    ("icann.password", "secret\n"),
     ("smdrl.csv", "1,2027-01-01T00:00:00Z\nsmd-id,insertion-datetime\n1-2,2027-01-01T00:00:00Z\n"),
     ("statement.csv", "date,amount,payer,description\n2027-01-09,7.00,Ada Example,thanks\n"),
 ];
