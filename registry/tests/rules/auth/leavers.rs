@@ -17,9 +17,11 @@ use registry::{
         self, Role, UserSecrets, UserUpdate, api_token, known_credentials,
         sign_in::{LinkChannel, UserLinkKind, open_link},
     },
-    engine::event::Event,
+    engine::{event::Event, tables::USER_SIGN_IN},
+    mail::awaited_links::{AwaitedLink, LinksResend},
     registrar::AcceptedCertificate,
 };
+use storage::Read;
 
 fn set_role(name: &str, role: Role) -> Command {
     update(name, UserUpdate { role: Some(role), ..UserUpdate::default() })
@@ -80,6 +82,18 @@ fn an_invitation_during_a_suspension_is_mailed_afterwards() {
     {
         fixture.operate(command);
     }
+    assert!(fixture.last_row().events.iter().any(|event| matches!(event, Event::Mail(_))));
+}
+
+#[test]
+fn an_open_invitation_is_mailed_again() {
+    let fixture = Fixture::new();
+    fixture.operate(invite_new("max", Role::Support));
+    let name = "max".to_owned();
+    let serial = fixture.view().get(&USER_SIGN_IN, &name).unwrap().unwrap().links[0].serial;
+
+    let links = vec![AwaitedLink::User { name, serial }];
+    fixture.done(&Actor::System, Command::LinksResend(LinksResend { links }));
     assert!(fixture.last_row().events.iter().any(|event| matches!(event, Event::Mail(_))));
 }
 
