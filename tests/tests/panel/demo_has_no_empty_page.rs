@@ -50,6 +50,14 @@ const ROLES: [(&str, usize, &[Screenshot]); 2] = [
             ("/domains", "domains"),
             ("/domains/fair-bank-login.town", "domain"),
             ("/approvals", "approval"),
+            ("/cases/5", "case"),
+            ("/disclosure", "disclosure"),
+            ("/verification", "verification"),
+            ("/people/colleague", "user"),
+            ("/registrars/tulip/access", "epp-access"),
+            ("/epp?only=all", "epp-activity"),
+            ("/zones/demo/prices", "prices"),
+            ("/payments", "payments"),
         ],
     ),
     ("as registrar", 6, &[("/account", "account")]),
@@ -129,7 +137,8 @@ async fn take_pictures(browser: &Browser, pictures: &[(&str, &str)]) {
         let size = json!({ "width": 1366, "height": height, "deviceScaleFactor": 1, "mobile": false });
         browser.devtools("Emulation.setDeviceMetricsOverride", &size).await;
         browser.open(path).await;
-        if *path == "/approvals" {
+        // These pictures show the list's first item.
+        if matches!(*path, "/approvals" | "/disclosure") {
             browser.open(&browser.hrefs("main a.name").await[0]).await;
         }
         browser.save_screenshot(&folder.join(format!("{name}.png")), &json!({})).await;
