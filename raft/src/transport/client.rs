@@ -4,6 +4,7 @@ use super::{
     CertificateStatusFn, PeerCertificateStatus, certificate_recheck,
     connection::Connection,
     peer_address::{CONNECT_TIMEOUT, PeerAddress},
+    peer_socket::PeerSocket,
     round_trip::RoundTrip,
     socket_options,
 };
@@ -128,12 +129,12 @@ impl TlsNetwork {
 
         // Unlike TCP's handshake, this one reaches the peer through a proxy too.
         let began = Instant::now();
-        let stream = timeout(HANDSHAKE_TIMEOUT, TlsConnector::from(config).connect(name, tcp))
-            .await
-            .map_err(late)??;
-        let (tcp, tls) = stream.get_ref();
+        let handshake = TlsConnector::from(config).connect(name, PeerSocket::new(tcp));
+        let mut stream = timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(late)??;
+        let (socket, tls) = stream.get_mut();
+        socket.end_handshake();
         round_trip.record(began.elapsed(), Instant::now());
-        socket_options::allow_for_distance(tcp, began.elapsed())?;
+        socket_options::allow_for_distance(socket.tcp(), began.elapsed())?;
 
         let status = self.certificate_status.clone();
         let certificate = tls.peer_certificates().and_then(|chain| chain.first());

@@ -9,6 +9,7 @@ mod client;
 mod connection;
 mod frame;
 mod peer_address;
+mod peer_socket;
 mod round_trip;
 mod server;
 mod socket_options;

@@ -3,6 +3,7 @@
 use super::{
     CertificateStatusFn, PeerCertificateStatus, certificate_recheck,
     frame::{self, Frame},
+    peer_socket::PeerSocket,
     socket_options,
 };
 use crate::network::PeerService;
@@ -179,7 +180,7 @@ async fn serve_registered<S: PeerService>(
     id: u64,
     peer: SocketAddr,
     lost: impl Future<Output = PeerCertificateStatus>,
-    stream: TlsStream<TcpStream>,
+    stream: TlsStream<PeerSocket>,
     service: S,
 ) {
     let Some(guard) = connections.register(id) else {
@@ -202,16 +203,18 @@ impl PeerAcceptor {
     async fn admit(
         &self,
         tcp: TcpStream,
-    ) -> io::Result<(u64, CertificateDer<'static>, TlsStream<TcpStream>)> {
+    ) -> io::Result<(u64, CertificateDer<'static>, TlsStream<PeerSocket>)> {
         socket_options::prepare(&tcp)?;
         let mut address: SocketAddr = tcp.peer_addr()?;
         address.set_ip(address.ip().to_canonical());
-        let handshake = TlsAcceptor::from(self.tls.clone()).accept(tcp);
+        let handshake = TlsAcceptor::from(self.tls.clone()).accept(PeerSocket::new(tcp));
         let began = Instant::now();
-        let stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;
-        socket_options::allow_for_distance(stream.get_ref().0, began.elapsed())?;
+        let mut stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;
+        let (socket, tls) = stream.get_mut();
+        socket.end_handshake();
+        socket_options::allow_for_distance(socket.tcp(), began.elapsed())?;
 
-        let certificate = stream.get_ref().1.peer_certificates().and_then(|c| c.first());
+        let certificate = tls.peer_certificates().and_then(|c| c.first());
         let certificate = certificate.map(|c| c.clone().into_owned());
         let known = certificate.and_then(|certificate| Some(((self.node_id)(&certificate)?, certificate)));
         match known {
@@ -251,7 +254,7 @@ impl<S: PeerService> Drop for OpenConnection<'_, S> {
 
 async fn serve_connection<S: PeerService>(
     peer: u64,
-    stream: TlsStream<TcpStream>,
+    stream: TlsStream<PeerSocket>,
     service: S,
     byte_budget: Arc<Semaphore>,
 ) -> io::Result<()> {
