@@ -1,7 +1,10 @@
 //! A rolling upgrade from the real programs of the last release, under writes, with a distant standby and edge.
+//! Its backups then restore the states before and after the new feature level.
 
-use registry::engine::feature_level::NEWEST;
-use std::time::Duration;
+use registry::{Timestamp, engine::feature_level::NEWEST};
+use serde_json::Value;
+use std::time::{Duration, UNIX_EPOCH};
+use test_support::Deadline;
 use tests::{
     example_cluster::{LAST_RELEASE, earlier_release, is_built, this_release},
     test_cluster::das,
@@ -12,11 +15,20 @@ use tests::{
 const ROLES: [&str; 5] = ["voter", "voter", "voter", "standby", "edge"];
 const STANDBY: u64 = 4;
 const EDGE: u64 = 5;
+const BACKUP_SETTINGS: &str = "[backup]\nto = \"backup\"\nlog_every_s = 1\n";
 
-/// A registrar that stays with one node, so that its progress shows that this node accepts writes.
-fn start_load(wan: &SimulatedWan, node: u64) -> WriteLoad {
-    let at = [wan.at(node, EPP)];
-    wan.inside(node, || WriteLoad::at(&at, 1, &format!("at{node}-"), Duration::from_millis(100)))
+/// Each load stays with one node, so that its progress shows that this node accepts writes.
+fn start_loads(wan: &SimulatedWan, prefix: &str) -> Vec<WriteLoad> {
+    let start = |node| {
+        let at = [wan.at(node, EPP)];
+        wan.inside(node, || WriteLoad::at(&at, 1, &format!("{prefix}{node}-"), Duration::from_millis(100)))
+    };
+    (1..=STANDBY).map(start).collect()
+}
+
+/// Returns the names that were registered.
+fn stop_loads(loads: Vec<WriteLoad>) -> Vec<String> {
+    loads.into_iter().flat_map(|load| load.stop().into_keys()).collect()
 }
 
 /// Each node but the edge accepts writes, and all have the same state.
@@ -37,6 +49,37 @@ fn feature_level(cluster: &WanCluster) -> u64 {
     cluster.admin_json(1, "cluster upgrade")["level"].as_u64().unwrap()
 }
 
+/// An instant, with the digest of the state then. The loads must have stopped.
+fn restore_point(cluster: &WanCluster) -> (String, Value) {
+    let digest = || cluster.admin_json(1, "cluster status --digest")["majority"].clone();
+    let deadline = Deadline::start();
+    loop {
+        deadline.check("two digests in a row are equal");
+        let before = digest();
+        let now = UNIX_EPOCH.elapsed().unwrap().as_millis();
+        assert!(before.is_string());
+        // Background work may change the state too.
+        if digest() == before {
+            return (Timestamp(i64::try_from(now).unwrap()).to_string(), before);
+        }
+    }
+}
+
+fn assert_restores(cluster: &mut WanCluster, (instant, digest): &(String, Value)) {
+    cluster.wait_until("the log is archived and verified", |cluster| {
+        let (is_sound, output) =
+            cluster.try_admin(1, "backup verify --from backup --keys exported.keys --json");
+        is_sound && serde_json::from_str::<Value>(&output).unwrap()["until"].as_str() > Some(instant)
+    });
+
+    let restore = format!(
+        "sh -ec 'dir=$(mktemp -d restored.XXXXXX); cp cluster.toml $dir; namingo-admin backup restore --from backup \
+         --keys exported.keys --config $dir/cluster.toml --at {instant} --json'"
+    );
+    let restored: Value = serde_json::from_str(&cluster.run(1, &restore)).unwrap();
+    assert_eq!(restored["digest"], *digest, "{restored}");
+}
+
 #[test]
 fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
     if !is_built(LAST_RELEASE) {
@@ -46,10 +89,16 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
     for machine in [STANDBY, EDGE] {
         wan.set_link(machine, Link::away(150));
     }
-    let mut cluster = WanCluster::bootstrap(wan, &earlier_release(LAST_RELEASE), &ROLES);
-    let loads = Vec::from_iter((1..=STANDBY).map(|node| start_load(&cluster.wan, node)));
+    let released = earlier_release(LAST_RELEASE);
+    let mut cluster = WanCluster::bootstrap_with(wan, &released, &ROLES, |text| text + BACKUP_SETTINGS);
+    let loads = start_loads(&cluster.wan, "early");
     assert_works(&mut cluster, &loads);
     let released_level = feature_level(&cluster);
+
+    cluster.admin(1, "keys export exported.keys");
+    cluster.admin(1, "backup create");
+    let list_backups = "find backup -name backup.json";
+    let released_backups = cluster.run(1, list_backups);
 
     // In the order of the guide: the edge first, and the leader last.
     cluster.programs = this_release();
@@ -62,6 +111,11 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
     }
 
     assert_eq!(feature_level(&cluster), released_level, "only an operator raises the level");
+    let mut names = stop_loads(loads);
+    let before_new_level = restore_point(&cluster);
+    assert_eq!(cluster.run(1, list_backups), released_backups, "a restore must replay the whole upgrade");
+
+    let loads = start_loads(&cluster.wan, "late");
     if released_level < u64::from(NEWEST) {
         let newest = format!("uses feature level {NEWEST}");
         cluster.wait_until("the level is raised", |cluster| {
@@ -70,7 +124,7 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
         assert_works(&mut cluster, &loads);
     }
 
-    let names = Vec::from_iter(loads.into_iter().flat_map(|load| load.stop().into_keys()));
+    names.extend(stop_loads(loads));
     cluster.session(STANDBY).register("last.example");
     for node in 1..=EDGE {
         cluster.wait_for_name(node, "last.example");
@@ -80,4 +134,8 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
             assert_eq!(status, "registered", "{name} at node {node}");
         }
     }
+
+    let at_the_end = restore_point(&cluster);
+    assert_restores(&mut cluster, &before_new_level);
+    assert_restores(&mut cluster, &at_the_end);
 }

@@ -3,7 +3,10 @@
 //!
 //! Nodes 1 and 2 run one release, and node 3 the other. So node 3 needs a peer of the other release for everything.
 
-use crate::disk::{damaged_state_file::SCRUBBED, self_repair::damage_domains};
+use crate::{
+    disk::{damaged_state_file::SCRUBBED, self_repair::damage_domains},
+    escrow,
+};
 use std::{
     path::{Path, PathBuf},
     process::Command,
@@ -11,6 +14,7 @@ use std::{
 };
 use tests::{
     epp_session::Session,
+    escrow_agent::EscrowAgent,
     example_cluster::{LAST_RELEASE, earlier_release, is_built},
     test_cluster::{THIS_RELEASE, TestCluster, program},
     write_load::{WriteLoad, verify},
@@ -308,4 +312,32 @@ fn the_epp_log_of_an_old_node_is_searched_by_time() {
         registry.try_admin(3, &export("--since")).1.matches("contested").count() == 300
     });
     assert!(!registry.admin(3, &export("--until")).contains("contested"));
+}
+
+#[test]
+fn a_deposit_and_the_openpgp_keys_of_the_last_release_still_work() {
+    if !is_built(LAST_RELEASE) {
+        return;
+    }
+    let Some(agent) = EscrowAgent::start("default") else { return };
+    let mut registry = TestCluster::start_released(old_program(), 1);
+    registry.session(1, "alpha").register("deposited.example");
+    escrow::set_destination(&registry, &agent, "escrow example");
+    let first_file = |registry: &TestCluster| {
+        let deposit = escrow::wait_for(registry, 1, "deposit example", "delivered");
+        deposit["files"][0]["name"].as_str().unwrap().trim_end_matches(".ryde").to_owned()
+    };
+    let released = first_file(&registry);
+
+    registry.change_release(1, THIS_RELEASE);
+    let file = agent.path(&format!("in box/{released}.ryde"));
+    let secret = agent.path("agent-secret.asc");
+    let signer = agent.path("registry.gpg");
+    let options = [file.as_str(), "--decryption-key", &secret, "--signer-key", &signer];
+    escrow::run(&registry, 1, "import compare --reason test", &options);
+
+    escrow::run(&registry, 1, "duty resend deposit example --reason test", &[]);
+    registry.wait_until("the next revision is delivered", || first_file(&registry) != released);
+    let xml = std::fs::read_to_string(agent.open(&first_file(&registry))).unwrap();
+    assert!(xml.contains("deposited.example"), "{xml}");
 }
