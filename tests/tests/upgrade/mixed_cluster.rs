@@ -329,7 +329,10 @@ fn a_deposit_and_the_openpgp_keys_of_the_last_release_still_work() {
     };
     let released = first_file(&registry);
 
-    registry.change_release(1, THIS_RELEASE);
+    assert!(registry.stop());
+    registry.set_program(1, program(THIS_RELEASE));
+    registry.start_node(1);
+
     let file = agent.path(&format!("in box/{released}.ryde"));
     let secret = agent.path("agent-secret.asc");
     let signer = agent.path("registry.gpg");
