@@ -257,7 +257,8 @@ pub(crate) fn price_notices(
     let notified: BTreeSet<_> = notices.values().chain(lowered.iter().map(|(_, to)| to)).flatten().collect();
     let falls = lowered.first().map(|(sum, _)| ShortNotice::FeeThreshold(*sum));
     let is_sandbox = registry::sandbox::is_sandbox(view)?;
-    Ok((notified.len() as u64, early.or(falls).filter(|_| !is_sandbox)))
+    let short_notice = if is_sandbox { None } else { early.or(falls) };
+    Ok((notified.len() as u64, short_notice))
 }
 
 /// Warns of a policy that writes to registrants, on a node that can't.

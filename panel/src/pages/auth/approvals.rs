@@ -82,7 +82,10 @@ pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
 /// One kind of command adds a user, repeats an invitation or resets a sign-in. After the decision, only the summary
 /// tells them apart.
 fn decided_invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<String> {
-    approval.command_kind().filter(|kind| *kind == CommandKind::UserInvite)?;
+    if approval.command_kind() != Some(CommandKind::UserInvite) {
+        return None;
+    }
+
     let name = approval.object.as_str();
     let added = Effect::Invite { user: name.into(), is_reset: false }.to_string();
     let password = format!("{name}: password");
@@ -112,7 +115,9 @@ fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String
         if change.starts_with(SESSION_RESETS) {
             return format!("{object}, {}: {}", field_label(ctx, SESSION_RESETS), ctx.t("sessions-ended"));
         }
-        if let Some(field) = change.strip_suffix(" changes").filter(|_| !change.contains(" -> ")) {
+        if !change.contains(" -> ")
+            && let Some(field) = change.strip_suffix(" changes")
+        {
             return format!("{object}, {}: {}", field_label(ctx, field), ctx.t("changed"));
         }
     }
