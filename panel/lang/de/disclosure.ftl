@@ -21,7 +21,7 @@ ask-fields-none = Wählen Sie die benötigten Daten aus.
 ask-free = Diese Domain ist nicht registriert, daher gibt es keine Daten.
 ask-registrar = Wir haben die Daten dieses Inhabers nicht. Wenden Sie sich an den Registrar der Domain.
 ask-sent-title = Bestätigen Sie Ihren Antrag
-ask-sent = Wir haben einen Link an { $address } gesendet. Öffnen Sie ihn innerhalb von 24 Stunden, sonst verfällt der Antrag.
+ask-sent = Ein Link ist unterwegs an { $address }. Öffnen Sie ihn innerhalb von 24 Stunden, sonst verfällt der Antrag.
 ask-code = Ihr Zugangscode
 ask-code-text = Speichern Sie diesen Code jetzt. Er wird nicht noch einmal angezeigt, und Sie brauchen ihn, um die Daten einzusehen.
 domain-name = Domainname
@@ -186,7 +186,7 @@ policy-count-end-empty = Fälle ohne verbleibende Domains
 policy-count-names-out = Deaktivierte Domains
 policy-count-names-deleted = Gelöschte Domains
 policy-count-names-restored = Wiederhergestellte Domains
-policy-count-mails = Gesendete Verifizierungs-E-Mails
+policy-count-mails = Vorgemerkte Verifizierungs-E-Mails
 fewer-than-5 = weniger als 5
 
 ## What a registrant sees

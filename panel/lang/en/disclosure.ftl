@@ -21,7 +21,7 @@ ask-fields-none = Select the data you need.
 ask-free = This domain isn’t registered, so there is no data.
 ask-registrar = We don’t hold this registrant’s data. Contact the domain’s registrar.
 ask-sent-title = Confirm your request
-ask-sent = We sent a link to { $address }. Open it within 24 hours, or the request expires.
+ask-sent = A link is on its way to { $address }. Open it within 24 hours, or the request expires.
 ask-code = Your access code
 ask-code-text = Save this code now. It won’t be shown again, and you need it to view the data if your request is granted.
 domain-name = Domain name
@@ -195,7 +195,7 @@ policy-count-end-empty = Cases with no domains left
 policy-count-names-out = Domains suspended
 policy-count-names-deleted = Domains deleted
 policy-count-names-restored = Domains restored
-policy-count-mails = Verification emails sent
+policy-count-mails = Verification emails queued
 fewer-than-5 = fewer than 5
 
 ## What a registrant sees

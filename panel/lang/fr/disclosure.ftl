@@ -21,7 +21,7 @@ ask-fields-none = Sélectionnez les données souhaitées.
 ask-free = Ce domaine n’est pas enregistré : il n’y a pas de données.
 ask-registrar = Nous ne détenons pas les données de ce titulaire. Contactez le bureau d’enregistrement du domaine.
 ask-sent-title = Confirmez votre demande
-ask-sent = Nous avons envoyé un lien à { $address }. Ouvrez-le sous 24 heures, sinon la demande expirera.
+ask-sent = Un lien va être envoyé à { $address }. Ouvrez-le sous 24 heures, sinon la demande expirera.
 ask-code = Votre code d’accès
 ask-code-text = Conservez ce code. Il ne sera plus affiché et il sera nécessaire pour consulter les données.
 domain-name = Nom de domaine
@@ -186,7 +186,7 @@ policy-count-end-empty = Dossiers sans domaine restant
 policy-count-names-out = Domaines suspendus
 policy-count-names-deleted = Domaines supprimés
 policy-count-names-restored = Domaines restaurés
-policy-count-mails = E-mails de vérification envoyés
+policy-count-mails = E-mails de vérification mis en file d’attente
 fewer-than-5 = moins de 5
 
 ## What a registrant sees

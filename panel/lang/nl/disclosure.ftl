@@ -21,7 +21,7 @@ ask-fields-none = Selecteer de gegevens die u nodig hebt.
 ask-free = Dit domein is niet geregistreerd, dus er zijn geen gegevens.
 ask-registrar = We hebben de gegevens van deze houder niet. Neem contact op met de registrar van het domein.
 ask-sent-title = Bevestig uw verzoek
-ask-sent = We hebben een link gestuurd naar { $address }. Open die binnen 24 uur, anders vervalt het verzoek.
+ask-sent = Er is een link onderweg naar { $address }. Open die binnen 24 uur, anders vervalt het verzoek.
 ask-code = Uw toegangscode
 ask-code-text = Bewaar deze code nu. Ze wordt niet opnieuw getoond en u hebt ze nodig om de gegevens in te zien.
 domain-name = Domeinnaam
@@ -186,7 +186,7 @@ policy-count-end-empty = Dossiers zonder resterende domeinen
 policy-count-names-out = Opgeschorte domeinen
 policy-count-names-deleted = Verwijderde domeinen
 policy-count-names-restored = Herstelde domeinen
-policy-count-mails = Verzonden verificatiemails
+policy-count-mails = Verificatiemails in de wachtrij gezet
 fewer-than-5 = minder dan 5
 
 ## What a registrant sees
