@@ -192,8 +192,8 @@ fn other_kind_error(
         "free-blocked" => ReservationType::Reserved,
         _ => return Ok(None),
     };
-    let all = tld::all(&ctx.view)?;
-    let Some((_, found)) = all.iter().find(|(name, _)| name.as_str() == zone) else { return Ok(None) };
+    let Ok(tld_name) = DomainName::parse(zone) else { return Ok(None) };
+    let Some(found) = tld::by_name(&ctx.view, &tld_name)? else { return Ok(None) };
     for label in labels {
         if tld::label_entry_by_id(&ctx.view, found.id, label)?.is_some_and(|it| it.kind == Some(other)) {
             let name = unicode_name(&format!("{label}.{zone}")).into_owned();
