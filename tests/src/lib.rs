@@ -19,6 +19,7 @@ pub mod mail_server;
 pub mod name_servers;
 pub mod permit;
 pub mod process;
+pub mod restore_point;
 mod set_tld_policy;
 pub mod sync_trace;
 pub mod test_cluster;

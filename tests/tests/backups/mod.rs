@@ -17,10 +17,10 @@ mod two_restores;
 
 use serde_json::Value;
 use std::{fs, process::Command};
-use test_support::Deadline;
 use tests::{
     admin_cli::admin,
     process::printed,
+    restore_point::restore_point,
     test_cluster::{TestCluster, program},
 };
 
@@ -99,15 +99,5 @@ fn change(registry: &TestCluster, node: u64, name: &str) -> (String, Value) {
         let (_, output) = registry.try_admin(node, &["cluster", "status", "--digest", "--json"]);
         serde_json::from_str::<Value>(&output).unwrap_or_else(|e| panic!("{e}: {output}"))["majority"].clone()
     };
-    let deadline = Deadline::start();
-    loop {
-        deadline.check("two digests in a row are equal");
-        let before = digest();
-        let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis();
-        assert!(before.is_string());
-        // Background work may change the state too.
-        if digest() == before {
-            return (registry::Timestamp(i64::try_from(now).unwrap()).to_string(), before);
-        }
-    }
+    restore_point(digest)
 }

@@ -1,12 +1,12 @@
 //! A rolling upgrade from the real programs of the last release, under writes, with a distant standby and edge.
 //! Its backups then restore the states before and after the new feature level.
 
-use registry::{Timestamp, engine::feature_level::NEWEST};
+use registry::engine::feature_level::NEWEST;
 use serde_json::Value;
-use std::time::{Duration, UNIX_EPOCH};
-use test_support::Deadline;
+use std::time::Duration;
 use tests::{
     example_cluster::{LAST_RELEASE, earlier_release, is_built, this_release},
+    restore_point::restore_point,
     test_cluster::das,
     wan::{DAS, EPP, Link, SimulatedWan, WanCluster},
     write_load::WriteLoad,
@@ -49,20 +49,9 @@ fn feature_level(cluster: &WanCluster) -> u64 {
     cluster.admin_json(1, "cluster upgrade")["level"].as_u64().unwrap()
 }
 
-/// An instant, with the digest of the state then. The loads must have stopped.
-fn restore_point(cluster: &WanCluster) -> (String, Value) {
-    let digest = || cluster.admin_json(1, "cluster status --digest")["majority"].clone();
-    let deadline = Deadline::start();
-    loop {
-        deadline.check("two digests in a row are equal");
-        let before = digest();
-        let now = UNIX_EPOCH.elapsed().unwrap().as_millis();
-        assert!(before.is_string());
-        // Background work may change the state too.
-        if digest() == before {
-            return (Timestamp(i64::try_from(now).unwrap()).to_string(), before);
-        }
-    }
+/// The loads must have stopped.
+fn digest(cluster: &WanCluster) -> Value {
+    cluster.admin_json(1, "cluster status --digest")["majority"].clone()
 }
 
 fn assert_restores(cluster: &mut WanCluster, (instant, digest): &(String, Value)) {
@@ -112,7 +101,7 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
 
     assert_eq!(feature_level(&cluster), released_level, "only an operator raises the level");
     let mut names = stop_loads(loads);
-    let before_new_level = restore_point(&cluster);
+    let before_new_level = restore_point(|| digest(&cluster));
     assert_eq!(cluster.run(1, list_backups), released_backups, "a restore must replay the whole upgrade");
 
     let loads = start_loads(&cluster.wan, "late");
@@ -135,7 +124,8 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
         }
     }
 
-    let at_the_end = restore_point(&cluster);
+    let at_the_end = restore_point(|| digest(&cluster));
+    assert_ne!(before_new_level.1, at_the_end.1, "the digests must tell the two restores apart");
     assert_restores(&mut cluster, &before_new_level);
     assert_restores(&mut cluster, &at_the_end);
 }
