@@ -88,7 +88,10 @@ fn invalid_key_files_are_refused_and_change_nothing() {
     let before = SealingKeys::load_for_node(&node).unwrap();
 
     refused(import_keys(&edge, 2, &file), "must not have sealing keys");
-    refused(import_keys(&node, 1, &dir.path().join("missing")), "missing");
+    refused(
+        import_keys(&node, 1, &dir.path().join("missing")),
+        "is missing; name the file that `keys export` wrote",
+    );
     write_private(&other, &text.replace("cluster_id = \"", "cluster_id = \"0"));
     refused(import_keys(&node, 1, &other), "has keys of cluster 0");
     write_private(&other, &text.replacen(&secret[..4], "zzzz", 1));

@@ -128,6 +128,11 @@ pub fn load_keys(file: &Path) -> Result<SealingKeys, BundleError> {
 }
 
 fn read(file: &Path) -> Result<KeyFile, BundleError> {
+    // The usual advice is about a node's directory, where an export never is.
+    if matches!(file.try_exists(), Ok(false)) {
+        return Err(BundleError::new(file, "is missing; name the file that `keys export` wrote"));
+    }
+
     ensure_private(file)?;
     let text = crate::bounded_read::read_text(file).map(Zeroizing::new);
     let text = text.map_err(|e| BundleError::new(file, format!("cannot be read: {e}")))?;
