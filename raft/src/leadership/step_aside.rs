@@ -177,8 +177,10 @@ struct Term<C: TypeConfig> {
     last_stall: InstantOf<C>,
     /// Since when [`has_unstable_links`] holds.
     unstable_since: InstantOf<C>,
-    /// While it steps aside: when it resumes.
-    aside_until: Option<InstantOf<C>>,
+    /// Since when it steps aside, while it does.
+    aside_since: Option<InstantOf<C>>,
+    /// How long the syncs of the others took when they last reported. An outage of this node's links erases their reports.
+    others_sync: Duration,
     /// It has stepped aside for want of answers, and has had too few ever since.
     is_unanswered: bool,
 }
@@ -215,7 +217,8 @@ impl<C: TypeConfig> Watcher<C> {
                 replaceable_since: now,
                 last_stall: now,
                 unstable_since: now,
-                aside_until: None,
+                aside_since: None,
+                others_sync: Duration::ZERO,
                 is_unanswered: false,
             });
             self.check_as_leader(node, &mut term, &reports, others);
@@ -226,7 +229,7 @@ impl<C: TypeConfig> Watcher<C> {
         }
 
         let findings = &mut self.findings;
-        findings.is_aside = self.term.as_ref().is_some_and(|term| term.aside_until.is_some());
+        findings.is_aside = self.term.as_ref().is_some_and(|term| term.aside_since.is_some());
         findings.is_settled = self.term.as_ref().is_some_and(|term| now - term.last_stall >= SETTLED_AFTER);
         if findings.is_settled || reports.values().any(|report| report.is_settled) {
             findings.in_vain = 0;
@@ -247,15 +250,18 @@ impl<C: TypeConfig> Watcher<C> {
         }
 
         term.is_unanswered &= others == Others::Unknown;
+        if let Others::Could { sync } = others {
+            term.others_sync = sync;
+        }
 
         let Delays { mut by_voter, by_cause } = term.stalls.measure(node, self.findings.apply_wait);
         by_voter.remove(&node.id);
         self.findings.overdue = by_voter;
 
         // While it is silent, no majority answers. So the cause that was found before stays.
-        if let Some(until) = term.aside_until {
+        if let Some(since) = term.aside_since {
             term.last_stall = now;
-            if now >= until || others == Others::CouldNot {
+            if now - since >= election_time(self.profile, term.others_sync) || others == Others::CouldNot {
                 resume(node, term);
             } else {
                 notify_voters(node, term.vote);
@@ -316,8 +322,7 @@ impl<C: TypeConfig> Watcher<C> {
         }
         term.is_unanswered = others == Others::Unknown;
 
-        let election_timeout = Duration::from_millis(self.profile.election_max_ms);
-        term.aside_until = Some(now + ELECTION_WAIT + 4 * election_timeout + 6 * others.sync());
+        term.aside_since = Some(now);
         term.last_stall = now;
 
         // If it loses the term, it must not win the next one with its longer log.
@@ -355,7 +360,7 @@ fn resume<C: TypeConfig, N: Network>(node: &Node<C, N>, term: &mut Term<C>) {
     if !term.is_unanswered {
         tracing::info!("no other voter has taken over, so this node leads again");
     }
-    term.aside_until = None;
+    term.aside_since = None;
     term.replaceable_since = C::now();
     node.leader_state.set_aside(None);
 }
@@ -383,6 +388,11 @@ fn wait(cause: StallCause, sync: Duration, in_vain: u32) -> Duration {
     };
     let backoff = BACKOFF_STEP.saturating_mul(2u32.saturating_pow(in_vain) - 1);
     base + backoff.min(BACKOFF_MAX)
+}
+
+/// How long the leader stays aside. If it resumed during an election, its heartbeats would make the voters refuse their votes.
+fn election_time(profile: TimingProfile, sync: Duration) -> Duration {
+    ELECTION_WAIT + 4 * Duration::from_millis(profile.election_max_ms) + 6 * sync
 }
 
 #[cfg(test)]

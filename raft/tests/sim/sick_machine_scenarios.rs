@@ -190,6 +190,30 @@ fn a_leader_that_stepped_aside_in_vain_resumes_but_is_unfit() {
     });
 }
 
+/// The outage erases the reports, from which the leader knows how long an election takes.
+#[test]
+fn a_leader_that_steps_aside_during_an_outage_still_allows_for_slow_disks() {
+    simulate(15, async |world: &Arc<World>, leader, followers| {
+        let events = followers.map(|id| (0, Event::Fault(id, Fault::SlowSyncs { ms: 1_000 })));
+        play(world, &Plan { length_ms: 10_000, ..healthy(&VOTERS, events.into()) }).await;
+        let (node, _) = world.node(leader).unwrap();
+        assert!(node.is_leader());
+
+        let links = VOTERS.into_iter().flat_map(|id| world.shape.links_of(id));
+        world.lock().network.cut.extend(links);
+        let mut was_aside = Vec::new();
+        for _ in 0..20 {
+            sleep_ms(1_000).await;
+            was_aside.push(node.health().is_stepping_aside);
+        }
+
+        // With quick disks, it resumes after 3.6 s. Six syncs come on top.
+        let first_spell =
+            was_aside.iter().skip_while(|is_aside| !**is_aside).take_while(|is_aside| **is_aside);
+        assert!(matches!(first_spell.count(), 9..=10), "{was_aside:?}");
+    });
+}
+
 /// Of two voters with the same log, a fast failover would choose the one with the higher number.
 #[test]
 fn a_killed_leader_is_followed_by_the_voter_with_the_quick_disk() {
