@@ -11,11 +11,11 @@ pub fn restore_point(digest: impl Fn() -> Value) -> (String, Value) {
     loop {
         deadline.check("two digests in a row are equal");
         let before = digest();
-        let now = UNIX_EPOCH.elapsed().unwrap().as_millis();
+        let now = UNIX_EPOCH.elapsed().expect("the clock is after 1970").as_millis();
         assert!(before.is_string());
         // Background work may change the state too.
         if digest() == before {
-            return (Timestamp(i64::try_from(now).unwrap()).to_string(), before);
+            return (Timestamp(i64::try_from(now).expect("the time fits")).to_string(), before);
         }
     }
 }
