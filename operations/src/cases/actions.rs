@@ -227,7 +227,7 @@ pub struct MergeDomainCases {
     /// The numbers of the reports
     #[arg(value_name = "NUMBER", required = true)]
     pub numbers: Vec<u64>,
-    /// The case that gets their domains, evidence, files and reporters
+    /// The case that gets their domains, evidence and files
     #[arg(long, value_name = "NUMBER")]
     pub into: u64,
 }

@@ -14,7 +14,7 @@ remind-impossible = Für eine Erinnerung braucht das Profil des Registrars eine 
 close-cases = Fälle schließen
 merge-cases = Fälle zusammenführen
 merge-cases-into = Zusammenführen in
-merge-cases-text = Dieser Fall erhält Domains, Belege, Dateien und Meldende. Die anderen werden als Duplikate geschlossen.
+merge-cases-text = Dieser Fall erhält Domains, Belege und Dateien. Die anderen werden als Duplikate geschlossen und behalten ihre Meldenden.
 abuse-selected = Fälle
 abuse-selected-count = { $n ->
         [one] { $n } Fall ausgewählt

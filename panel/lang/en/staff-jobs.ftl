@@ -14,7 +14,7 @@ remind-impossible = A reminder needs an email address in the registrar’s profi
 close-cases = Close cases
 merge-cases = Merge cases
 merge-cases-into = Merge into
-merge-cases-text = This case gets the domains, evidence, files and reporters. The others are closed as duplicates.
+merge-cases-text = This case gets the domains, evidence and files. The others are closed as duplicates, and keep their reporters.
 abuse-selected = Cases
 abuse-selected-count = { $n ->
         [one] { $n } case selected

@@ -14,7 +14,7 @@ remind-impossible = Un rappel nécessite une adresse e-mail dans le profil du bu
 close-cases = Clore les dossiers
 merge-cases = Fusionner les dossiers
 merge-cases-into = Fusionner dans
-merge-cases-text = Ce dossier reçoit les domaines, preuves, fichiers et déclarants. Les autres sont clos comme doublons.
+merge-cases-text = Ce dossier reçoit les domaines, preuves et fichiers. Les autres sont clos comme doublons et gardent leurs déclarants.
 abuse-selected = Dossiers
 abuse-selected-count = { $n ->
         [one] { $n } dossier sélectionné

@@ -14,7 +14,7 @@ remind-impossible = Voor een herinnering is een e-mailadres in het profiel van d
 close-cases = Zaken sluiten
 merge-cases = Zaken samenvoegen
 merge-cases-into = Samenvoegen in
-merge-cases-text = Deze zaak krijgt de domeinen, het bewijs, de bestanden en de melders. De andere worden als duplicaat gesloten.
+merge-cases-text = Deze zaak krijgt de domeinen, het bewijs en de bestanden. De andere worden als duplicaat gesloten en houden hun melders.
 abuse-selected = Zaken
 abuse-selected-count = { $n ->
         [one] { $n } zaak geselecteerd
