@@ -138,7 +138,11 @@ class NameServers(Player):
         name = self.assert_published("added a zone", zone)
         self.assert_published("added a zone")
 
+        # A TLD can't be deleted while its published zone has the delegation.
         self.one.run(f"namingo-admin domain delete {name} --reason test")
+        for address in self.public_addresses():
+            self.world.resolver.wait_for("status: NXDOMAIN", f"kdig @{address} {name} NS")
+
         self.one.run(printed_command("../how-to/policy", "Delete an empty TLD", "tld delete").replace("exmaple", zone))
         self.install_files(only_zones_changed=True)
         for address in self.public_addresses():
