@@ -46,6 +46,8 @@ fn accepts(frame: &[u8]) -> Option<bool> {
             None
         }
         Err(_) => Some(false),
+        // XML Schema allows white space between elements, however it is written. libxml2 refuses every CDATA section there.
+        Ok(_) if has_blank_cdata(frame) => None,
         Ok(EppRequest::Hello) => Some(true),
         Ok(EppRequest::Command(command)) => match &command.body {
             CommandBody::Foreign(_) => None,
@@ -63,6 +65,11 @@ fn accepts(frame: &[u8]) -> Option<bool> {
             _ => Some(true),
         },
     }
+}
+
+fn has_blank_cdata(frame: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(frame);
+    text.split("<![CDATA[").skip(1).any(|rest| rest.trim_ascii_start().starts_with("]]>"))
 }
 
 fn has_empty_contact_part(element: &Element<'_>) -> bool {
