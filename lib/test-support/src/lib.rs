@@ -2,8 +2,6 @@
 
 #![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 
-#[cfg(feature = "tls")]
-mod accept_any_certificate;
 mod deadline;
 mod files_below;
 mod forged_snapshot;
@@ -15,8 +13,6 @@ mod seed;
 mod size;
 mod test_files;
 
-#[cfg(feature = "tls")]
-pub use accept_any_certificate::AcceptAnyCertificate;
 pub use deadline::{Deadline, TIMEOUT};
 pub use files_below::files_below;
 pub use forged_snapshot::forge_snapshot;
@@ -26,3 +22,5 @@ pub use schemas::{csv_escrow_schema, epp_schema, escrow_schema, schema_path};
 pub use seed::{assert_reached, seed, seeds};
 pub use size::{by_size, is_full_size};
 pub use test_files::{data, not_installed, shared, unpacked};
+#[cfg(feature = "tls")]
+pub use tls_provider::AcceptAnyCertificate;

@@ -2,8 +2,10 @@
 //!
 //! `docs/explanation/decisions/0011-tls-provider.md` explains the choice.
 
+mod accept_any_certificate;
 mod version_1;
 
+pub use accept_any_certificate::AcceptAnyCertificate;
 pub use version_1::with_version;
 
 /// The algorithms of aws-lc-rs.

@@ -1,11 +1,11 @@
-//! A verifier for clients that connect only to servers under test.
+//! A verifier for clients that send no secret, and only ask whether a server answers: drills, tests and benchmarks.
 
+use crate::default_provider;
 use rustls::{
     DigitallySignedStruct, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     pki_types::{CertificateDer, ServerName, UnixTime},
 };
-use tls_provider::default_provider;
 
 /// Accepts every certificate and signature of a server.
 #[derive(Debug)]
