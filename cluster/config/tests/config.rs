@@ -95,6 +95,7 @@ fn voter_and_edge() -> BTreeMap<u64, NodeSection> {
             prefer_leader: true,
             behind_nat: false,
             memory_mib: Some(512),
+            simulated_delay_ms: Some(186),
         },
         https: config::HttpsConfig {
             rdap_https: vec!["192.0.2.1:443".parse().unwrap(), "[2001:db8::1]:443".parse().unwrap()],

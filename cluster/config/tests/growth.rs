@@ -71,6 +71,7 @@ fn nodes_share_an_anycast_address_but_not_their_own_or_their_placement() {
         |text: String| ClusterFile::parse(Path::new("x"), &format!("{HEAD}{text}")).unwrap_err().to_string();
     assert!(error(node(1, "192.0.2.1") + &node(2, "192.0.2.1")).contains("already used"));
     assert!(error(node(1, "192.0.2.1") + "prefer_leader = true").contains("only a voter"));
+    assert!(error(node(1, "192.0.2.1") + "simulated_delay_ms = 5").contains("drills = true"));
     assert!(error(node(1, "192.0.2.1") + "label = ''").contains("1 to 40"));
 
     let sections = node(1, "203.0.113.1") + &node(2, "203.0.113.1") + "label = 'Sydney'\nbehind_nat = true";

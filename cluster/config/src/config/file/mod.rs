@@ -127,12 +127,21 @@ pub struct Placement {
     pub behind_nat: bool,
     /// The limit for the node's caches, buffers and connections together.
     pub memory_mib: Option<u32>,
+    /// What this node adds to each round trip between it and another node, to simulate a distance on one machine.
+    pub simulated_delay_ms: Option<u32>,
 }
 
 /// The most characters in a node's label.
 pub const LABEL_MAX: usize = 40;
 
 impl ClusterFile {
+    /// The simulated part of a round trip between two nodes: the sum of their `simulated_delay_ms`.
+    pub fn simulated_round_trip(&self, one: u64, other: u64) -> std::time::Duration {
+        let delay_ms = |id: u64| self.nodes.get(&id).and_then(|node| node.placement.simulated_delay_ms);
+        let sum_ms = delay_ms(one).unwrap_or(0) + delay_ms(other).unwrap_or(0);
+        std::time::Duration::from_millis(sum_ms.into())
+    }
+
     /// Compares `repository.sandbox` with what the cluster was bootstrapped as.
     ///
     /// # Errors

@@ -81,6 +81,7 @@ const NODE: &[&str] = &[
     "prefer_leader",
     "behind_nat",
     "memory_mib",
+    "simulated_delay_ms",
 ];
 
 /// The line of every key, for errors that are found after parsing.
@@ -230,6 +231,7 @@ fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
             prefer_leader: section.flag("prefer_leader")?.unwrap_or(false),
             behind_nat: section.flag("behind_nat")?.unwrap_or(false),
             memory_mib: section.integer_in("memory_mib", &crate::config::memory::MEMORY_MIB)?,
+            simulated_delay_ms: section.integer_in("simulated_delay_ms", &(1..=600))?,
         },
     };
     node.apply_nat();

@@ -25,6 +25,11 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
         validate_epp(*id, node, lines)?;
         validate_reachable(*id, node, lines)?;
         validate_placement(*id, node, lines)?;
+        if node.placement.simulated_delay_ms.is_some() && !file.drills {
+            let reason =
+                "this slows the cluster down on purpose; remove it, or set drills = true in [cluster]";
+            return Err(lines.error(&format!("node.{id}.simulated_delay_ms"), reason));
+        }
     }
     super::https_keys::validate(file, lines)?;
     validate_addresses(file, lines)

@@ -127,6 +127,9 @@ fn section(f: &mut Formatter<'_>, id: u64, node: &NodeSection) -> fmt::Result {
     if let Some(memory_mib) = node.placement.memory_mib {
         key(f, "memory_mib", &memory_mib.to_string(), "the most memory that this node takes")?;
     }
+    if let Some(delay_ms) = node.placement.simulated_delay_ms {
+        key(f, "simulated_delay_ms", &delay_ms.to_string(), "added to each round trip with another node")?;
+    }
     for (name, address) in node.addresses.named() {
         key(f, name, &quoted(&address.to_string()), purpose(name))?;
     }
