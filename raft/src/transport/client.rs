@@ -6,6 +6,7 @@ use super::{
     peer_address::{CONNECT_TIMEOUT, PeerAddress},
     peer_socket::PeerSocket,
     round_trip::RoundTrip,
+    simulated_distance::{self, SimulatedRoundTripFn},
     socket_options,
 };
 use crate::{
@@ -24,7 +25,7 @@ use std::{
 use tokio::{
     net::TcpStream,
     sync::watch,
-    time::{Instant, timeout},
+    time::{Instant, sleep, timeout},
 };
 use tokio_rustls::TlsConnector;
 
@@ -43,6 +44,7 @@ pub struct TlsNetwork {
     tls: PeerTlsFn,
     certificate_status: CertificateStatusFn,
     resolver: Resolver,
+    simulated_round_trip: SimulatedRoundTripFn,
     peers: Arc<Mutex<BTreeMap<u64, Peer>>>,
 }
 
@@ -76,7 +78,19 @@ impl Attempt {
 
 impl TlsNetwork {
     pub fn new(tls: PeerTlsFn, certificate_status: CertificateStatusFn) -> TlsNetwork {
-        TlsNetwork { tls, certificate_status, resolver: Resolver::system(), peers: Arc::default() }
+        TlsNetwork {
+            tls,
+            certificate_status,
+            resolver: Resolver::system(),
+            simulated_round_trip: Arc::new(|_| Duration::ZERO),
+            peers: Arc::default(),
+        }
+    }
+
+    /// Makes each peer seem farther away than it is.
+    #[must_use]
+    pub fn with_simulated_distance(self, simulated_round_trip: SimulatedRoundTripFn) -> TlsNetwork {
+        TlsNetwork { simulated_round_trip, ..self }
     }
 
     /// Looks names up with this resolver instead of the system's.
@@ -131,6 +145,10 @@ impl TlsNetwork {
         let began = Instant::now();
         let handshake = TlsConnector::from(config).connect(name, PeerSocket::new(tcp));
         let mut stream = timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(late)??;
+        let simulated = (self.simulated_round_trip)(to);
+        if !simulated.is_zero() {
+            sleep(simulated).await;
+        }
         let (socket, tls) = stream.get_mut();
         socket.end_handshake();
         round_trip.record(began.elapsed(), Instant::now());
@@ -144,7 +162,10 @@ impl TlsNetwork {
         };
         let certificate = certificate.clone().into_owned();
         let lost = async move { certificate_recheck::wait_until_revoked(&status, to, &certificate).await };
-        Ok(Connection::run(stream, lane, round_trip, lost))
+        if simulated.is_zero() {
+            return Ok(Connection::run(stream, lane, round_trip, lost));
+        }
+        Ok(Connection::run(simulated_distance::delay(stream, simulated), lane, round_trip, lost))
     }
 }
 

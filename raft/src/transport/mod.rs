@@ -12,8 +12,10 @@ mod peer_address;
 mod peer_socket;
 mod round_trip;
 mod server;
+mod simulated_distance;
 mod socket_options;
 
 pub use certificate_recheck::{CertificateStatusFn, PeerCertificateStatus};
 pub use client::TlsNetwork;
 pub use server::{HandshakePermitFn, NodeIdFn, PeerAcceptor, RejectedPeerCallback, serve};
+pub use simulated_distance::SimulatedRoundTripFn;
