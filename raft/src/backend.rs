@@ -5,7 +5,7 @@
 //! apply recognizes its svTRID, and answers with the first outcome.
 
 use crate::{
-    apply::progress::OutcomeWatch,
+    apply::{checkpoint_times::CheckpointStep, progress::OutcomeWatch},
     backpressure::{Overload, PERMIT_TIMEOUT},
     budget_wait::{over_budget, wait_for_turn},
     clock_trust::ahead_ms,
@@ -570,6 +570,10 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             && let Some(throttled) = self.throttle(&request)
         {
             return throttled;
+        }
+
+        if matches!(request.command, Command::Checkpoint) {
+            self.node.progress.checkpoint_times.record(request.svtrid, CheckpointStep::Proposed);
         }
 
         // The write owns its data, so that it can outlive this call.

@@ -2,6 +2,7 @@
 
 use crate::{
     apply::{
+        checkpoint_times::CheckpointTimes,
         midnight_view::MidnightView,
         state_machine::{rebuild_outcomes, wait_until_flushed},
     },
@@ -199,6 +200,15 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// The state before the last midnight, if this node has kept it for deposits.
     pub fn midnight(&self) -> &MidnightView {
         &self.inner.node.progress.midnight
+    }
+
+    pub fn checkpoint_times(&self) -> &CheckpointTimes {
+        &self.inner.node.progress.checkpoint_times
+    }
+
+    /// Waits at most `limit` until this node has applied an entry. Returns whether it has.
+    pub async fn wait_until_applied(&self, index: u64, limit: Duration) -> bool {
+        matches!(C::timeout(limit, self.inner.node.progress.wait(index)).await, Ok(Ok(())))
     }
 
     pub fn store(&self) -> &Arc<Store> {

@@ -49,6 +49,7 @@ mod type_config;
 mod write_budgets;
 
 pub use apply::{
+    checkpoint_times::{CheckpointStep, CheckpointTimes},
     flusher::{FlushCallback, FlushErrorCallback, Flusher},
     midnight_view::MidnightView,
     progress::ApplyProgress,
@@ -81,7 +82,7 @@ pub use repair::{
     digest_offset::OffsetVerdict,
     download::{RepairError, StateDownload},
     rebuild::{LogExtent, StateRebuild},
-    recovery::{RecoveredLog, bootstrap_from_state, flush_store, stored_members},
+    recovery::{RecoveredLog, bootstrap_from_copy, bootstrap_from_state, flush_store, stored_members},
 };
 pub use replication::log_retention::BackupRetention;
 pub use startup_checks::StartError;

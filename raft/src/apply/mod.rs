@@ -2,6 +2,7 @@
 //!
 //! It may not know other nodes, or who leads.
 
+pub(crate) mod checkpoint_times;
 pub(crate) mod flusher;
 pub(crate) mod midnight_view;
 pub(crate) mod progress;

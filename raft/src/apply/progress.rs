@@ -2,7 +2,10 @@
 //!
 //! It uses ordered maps and wakes in order of arrival, so that a simulation can be repeated exactly.
 
-use super::midnight_view::MidnightView;
+use super::{
+    checkpoint_times::{CheckpointStep, CheckpointTimes},
+    midnight_view::MidnightView,
+};
 use futures_util::future::{Fuse, FutureExt};
 use registry::{Outcome, Reply, SvTrid};
 use std::{
@@ -27,6 +30,7 @@ pub struct ApplyProgress {
     /// The cluster uses a feature level that this node can't read. Says so.
     unsupported_level: OnceLock<String>,
     pub(crate) midnight: MidnightView,
+    pub(crate) checkpoint_times: CheckpointTimes,
 }
 
 /// Whether the state may still be changed or frozen.
@@ -140,6 +144,7 @@ impl ApplyProgress {
         let mut waiting = self.lock();
         let watcher = waiting.outcomes.remove(svtrid);
         if let Outcome::Done(Reply::Checkpoint { index, digest }) = outcome {
+            self.checkpoint_times.record(*svtrid, CheckpointStep::Applied);
             waiting.checkpoints.insert(*index, *digest);
             if waiting.checkpoints.len() > CHECKPOINTS_MAX {
                 waiting.checkpoints.pop_first();

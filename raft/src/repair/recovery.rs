@@ -33,14 +33,50 @@ pub fn bootstrap_from_state(
     raft: String,
     incarnation: u128,
 ) -> Result<(), StorageError> {
-    let index = store.view().header().index;
-    let last = LogId::new(Leader { term: TERM, node_id: id }, index);
     let members = BTreeMap::from([(id, NodeInfo { role: RaftRole::Voter, incarnation, raft })]);
-    let membership = openraft::Membership::new(vec![BTreeSet::from([id])], members)
-        .map_err(|e| StorageError::Misuse(format!("no cluster of node {id}: {e}")))?;
+    begin_cluster(store, log, id, members, Vote::new(TERM, id))
+}
+
+/// The same for one of several `members`. Each must begin with a copy of the same state, and the same arguments but for
+/// `id`. They begin as if they had just elected the voter `leader`.
+///
+/// # Errors
+/// An error of the state or the log, or `id` or `leader` is no member.
+pub fn bootstrap_from_copy(
+    store: &Store,
+    log: &Log,
+    id: u64,
+    members: BTreeMap<u64, NodeInfo>,
+    leader: u64,
+) -> Result<(), StorageError> {
+    begin_cluster(store, log, id, members, Vote::new_committed(TERM + 1, leader))
+}
+
+fn begin_cluster(
+    store: &Store,
+    log: &Log,
+    id: u64,
+    members: BTreeMap<u64, NodeInfo>,
+    vote: Vote,
+) -> Result<(), StorageError> {
+    let first = vote.leader_id.node_id;
+    let incarnation_of = |id: u64| {
+        let member = members.get(&id).ok_or_else(|| StorageError::Misuse(format!("node {id} is no member")));
+        member.map(|member| member.incarnation)
+    };
+    let incarnation = incarnation_of(id)?;
+
     // The new cluster has a history of its own. Its log lacks the entry that would begin the hash.
     let has_identity = Feature::HistoryIdentity.is_on(&store.view())?;
-    let history = if has_identity { HistoryHash::new(incarnation as u64 | 1) } else { HistoryHash::NONE };
+    let history =
+        if has_identity { HistoryHash::new(incarnation_of(first)? as u64 | 1) } else { HistoryHash::NONE };
+
+    let index = store.view().header().index;
+    let last = LogId::new(Leader { term: TERM, node_id: first }, index);
+    let voters: BTreeSet<u64> =
+        members.iter().filter(|(_, member)| member.role == RaftRole::Voter).map(|(id, _)| *id).collect();
+    let membership = openraft::Membership::new(vec![voters], members)
+        .map_err(|e| StorageError::Misuse(format!("no cluster of node {id}: {e}")))?;
     let head = ReplicationMeta {
         last_log_id: Some(last),
         membership: Membership::new(Some(last), membership),
@@ -48,9 +84,10 @@ pub fn bootstrap_from_state(
     };
     store.begin().commit(index, codec::encode_record(&head).into());
     flush_store(store)?;
+
     let record = |value: Vec<u8>| -> Arc<[u8]> { value.into() };
     log.put_meta(LogMetaKey::Incarnation, record(codec::encode_record(&incarnation)), Box::new(drop));
-    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&Vote::new(TERM, id))), Box::new(drop));
+    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&vote)), Box::new(drop));
     log.purge(index, record(codec::encode_record(&last)), Box::new(drop));
     log.flush().map_err(StorageError::Io)
 }

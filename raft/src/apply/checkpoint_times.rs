@@ -1,0 +1,41 @@
+//! When this node proposed and applied the newest checkpoints. A trace asks each node for that afterwards.
+//!
+//! The times are only reported, and decide nothing. So they can come from the real clock in a simulation too.
+
+use registry::SvTrid;
+use std::{
+    collections::VecDeque,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::Instant,
+};
+
+const STEPS_MAX: usize = 128;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CheckpointStep {
+    /// Only on the leader.
+    Proposed,
+    Applied,
+}
+
+#[derive(Debug, Default)]
+pub struct CheckpointTimes(Mutex<VecDeque<(SvTrid, CheckpointStep, Instant)>>);
+
+impl CheckpointTimes {
+    fn lock(&self) -> MutexGuard<'_, VecDeque<(SvTrid, CheckpointStep, Instant)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn record(&self, svtrid: SvTrid, step: CheckpointStep) {
+        let mut steps = self.lock();
+        steps.push_back((svtrid, step, Instant::now()));
+        if steps.len() > STEPS_MAX {
+            steps.pop_front();
+        }
+    }
+
+    /// When a step last happened here. `None` also if the checkpoint has arrived with a snapshot.
+    pub fn get(&self, svtrid: SvTrid, step: CheckpointStep) -> Option<Instant> {
+        self.lock().iter().rfind(|it| (it.0, it.1) == (svtrid, step)).map(|it| it.2)
+    }
+}
