@@ -116,6 +116,7 @@ impl DrillReport {
             failed_writes: self.failed_writes,
             write_rate: self.pace.clone(),
             problems: self.problems.clone(),
+            details: Default::default(),
         }
     }
 }

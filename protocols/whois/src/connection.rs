@@ -166,7 +166,7 @@ impl WhoisResponse {
     }
 
     fn limited(seconds: u64) -> WhoisResponse {
-        let reason = format!("too many queries from your network; try again in {seconds} s");
+        let reason = format!("{}; try again in {seconds} s", crate::RATE_LIMITED);
         WhoisResponse { text: text_format::error(&reason), label: "limited" }
     }
 

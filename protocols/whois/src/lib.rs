@@ -15,6 +15,9 @@ use std::sync::Arc;
 use net::{Listener, Metrics, Partitions, Peer, PlainTcp, ResponseMetrics, Service, Shutdown};
 use registry::{Backend, view::ViewCache};
 
+/// How the error begins that a client gets for too many queries. WHOIS has no status codes.
+pub const RATE_LIMITED: &str = "too many queries from your network";
+
 /// What the responses need besides the registry's state.
 pub struct WhoisContext {
     /// By the number of the partition.

@@ -282,6 +282,9 @@ pub(super) fn required_permissions(
     {
         return Ok(vec![Permission::MailBounce]);
     }
+    if matches!(requested, Command::DrillRecord(_)) && Feature::DrillDetails.is_on(db)? {
+        return Ok(vec![Permission::ClusterDrill]);
+    }
     if let Command::RegistrarOnboard(onboard) = requested {
         let mut all = vec![Permission::RegistrarManage, Permission::RegistrarAccess, Permission::UserManage];
         all.extend((!onboard.accounts.is_empty()).then_some(Permission::AccountCredit));

@@ -35,6 +35,36 @@ pub struct Drill {
     /// Writes in each tenth of a second.
     pub write_rate: Vec<u32>,
     pub problems: Vec<String>,
+    #[serde(with = "storage::Since::<9>")]
+    pub details: DrillDetails,
+}
+
+/// Which nodes a drill has affected, and what users would have noticed at each.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrillDetails {
+    /// The nodes that got the fault.
+    pub affected: Vec<u64>,
+    /// The node that led after the fault, if that is another one than before.
+    pub successor: Option<u64>,
+    /// Acknowledged writes that the cluster's log lacks. `None` until they are counted.
+    pub lost_writes: Option<u64>,
+    pub nodes: Vec<DrillNode>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrillNode {
+    pub id: u64,
+    /// Whether the drill has stopped its process.
+    pub was_stopped: bool,
+    /// Whether it has every acknowledged write. `None`: it was not checked.
+    pub has_all_writes: Option<bool>,
+    /// Queries to its WHOIS, RDAP and DAS.
+    pub answered: u64,
+    pub unanswered: u64,
+    /// The services whose port could not be asked, as `whois`.
+    pub not_asked: Vec<String>,
+    /// From when until when queries went unanswered, in ms.
+    pub outages: Vec<(u64, u64)>,
 }
 
 impl Record for Drill {}
@@ -57,6 +87,7 @@ impl Rule for DrillRecord {
         new.milestones.truncate(ROWS_MAX);
         new.write_rate.truncate(ROWS_MAX);
         new.problems.truncate(ROWS_MAX);
+        new.details.nodes.truncate(ROWS_MAX);
         match ctx.get(&DRILL, &self.began.0)? {
             Some(old) => ctx.replace(&DRILL, &self.began.0, &old, &new)?,
             None => ctx.insert(&DRILL, &self.began.0, &new)?,

@@ -297,6 +297,10 @@ features! {
         "When a key is retired, the links that still need an answer are mailed again.";
     AllAdvancesCredited = 8,
         "A negative payment credits all advance invoices that it takes back, not only the newest 100.";
+
+    DrillDetails = 9,
+        "Every node keeps which nodes a drill has affected, and what each has answered. Storing a drill in a user's name \
+         needs `cluster.drill` instead of `cluster.operate`.";
 }
 
 impl Feature {
