@@ -12,7 +12,7 @@ const COMMON: &[(&str, &[&str])] = &[
     ("Every year", &["tld export", "tld plan", "tld apply", "keys rotate", "keys export", "user list"]),
     ("On request", &["registrar onboard", "user invite", "domain show", "domain restore", "tld reserve"]),
     ("In an emergency", &["status", "zone status", "registrar freeze"]),
-    ("Setup", &["init", "cluster", "move", "epp"]),
+    ("Setup", &["init", "cluster", "drill", "move", "epp"]),
 ];
 const COMMON_FOOTER: &str =
     "`namingo-admin --help` lists all commands. docs/how-to/small-tld.md explains the routine.";

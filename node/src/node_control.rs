@@ -251,11 +251,12 @@ impl NodeControl for NodeController {
     }
 
     fn allows_drills(&self) -> bool {
-        self.drills.allowed
+        self.drills.is_allowed()
     }
 
-    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
-        Ok(self.drills.start(kind).await?)
+    async fn start_drill(&self, kind: DrillKind, by: registry::Actor) -> Result<DrillReport, ControlError> {
+        let status = self.cluster_status().await;
+        Ok(self.drills.start(kind, by, &status).await?)
     }
 
     fn last_drill(&self) -> Option<DrillReport> {

@@ -199,8 +199,8 @@ pub trait NodeControl: Send + Sync {
         false
     }
 
-    /// Starts a drill that this node watches.
-    async fn start_drill(&self, _kind: DrillKind) -> Result<DrillReport, ControlError> {
+    /// Starts a drill that this node watches. The audit log names `by`.
+    async fn start_drill(&self, _kind: DrillKind, _by: registry::Actor) -> Result<DrillReport, ControlError> {
         Err("this node runs no drills".into())
     }
 

@@ -39,6 +39,32 @@ pub enum DrillError {
     WriteFailed(registry::Unavailable),
     #[error("the acknowledged write {0} is lost; report this with the logs of all voters")]
     WriteLost(registry::SvTrid),
+    #[error("{0} acknowledged writes are lost; report this with the logs of all voters")]
+    WritesLost(u64),
+    #[error(
+        "node {node} lacks acknowledged writes: it has applied entry {applied} of {index}; look at its log"
+    )]
+    WritesMissing { node: u64, applied: u64, index: u64 },
+    #[error("node {0} was ready at the start, but doesn't say which writes it has; look at its log")]
+    WritesUnknown(u64),
+    #[error("node {node} has another history at entry {index}; run `namingo-admin cluster status --digest`")]
+    HistoryDiffers { node: u64, index: u64 },
+    #[error("the lost writes can't be counted: {0}")]
+    NotCounted(registry::Unavailable),
+    #[error(
+        "the writes can't be checked, because this node's log no longer has entry {0}; run the drill again"
+    )]
+    LogPurged(u64),
+    #[error("a write was acknowledged without a majority; report this with the logs of all voters")]
+    WrittenWithoutMajority,
+    #[error(
+        "node {node} left {count} queries of WHOIS, RDAP or DAS unanswered while it ran; look at its log"
+    )]
+    Unanswered { node: u64, count: u64 },
+    #[error(
+        "the cluster has no edge that is ready; `namingo-admin cluster invite HOST --role edge` adds one"
+    )]
+    NoEdge,
     #[error("the digests can't be compared: {0}")]
     Compare(registry::Unavailable),
     #[error(transparent)]

@@ -2,7 +2,7 @@
 
 use super::{DrillError, DrillRunner};
 use crate::{fault_injection::FAULT_DURATION_MAX, process};
-use raft::{AppRequestError, DiskCondition, RaftRole, network::PeerCallError};
+use raft::{AppRequestError, DiskCondition, HistoryHash, RaftRole, network::PeerCallError};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::time::Duration;
 use storage::codec;
@@ -53,6 +53,15 @@ pub(super) enum DrillRequest {
     StickLink {
         ms: u64,
     },
+    /// Only asks for the node's [`HistoryPosition`]. Releases up to 0.8.0 don't know it.
+    Position,
+}
+
+/// The last entry that a node has applied, and the hash of its history there. The order is the wire format.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) struct HistoryPosition {
+    pub(super) index: u64,
+    pub(super) hash: HistoryHash,
 }
 
 /// The status of a node.
@@ -99,6 +108,21 @@ impl DrillRunner {
         self.call(node, DrillRequest::Examine).await
     }
 
+    /// Asks a member, which may be this node. One of an older release tells no hash.
+    pub(super) async fn position_of(&self, node: u64) -> Result<HistoryPosition, DrillError> {
+        if node == self.cluster.id() {
+            return self.own_position();
+        }
+        match self.call(node, DrillRequest::Position).await {
+            Err(error) if is_unknown_request(&error) => {
+                let status = self.cluster.status_of(node, RESPONSE_TIMEOUT).await;
+                let index = status.map_err(AppRequestError::from)?.applied;
+                Ok(HistoryPosition { index, hash: HistoryHash::NONE })
+            }
+            result => result,
+        }
+    }
+
     fn own_symptoms(&self) -> Symptoms {
         let health = self.cluster.health();
         Symptoms {
@@ -137,7 +161,10 @@ impl DrillRunner {
             return Err(DrillError::FromEdge);
         }
         let order = codec::decode_record(&request[1..]).map_err(|_| DrillError::MalformedRequest)?;
-        if order != DrillRequest::Tell && !self.allowed {
+        if order == DrillRequest::Position {
+            return Ok(codec::encode_record(&self.own_position()?));
+        }
+        if order != DrillRequest::Tell && !self.is_allowed() {
             return Err(DrillError::Forbidden);
         }
         if order == DrillRequest::Examine {
@@ -159,7 +186,7 @@ impl DrillRunner {
     async fn execute(&self, order: DrillRequest) -> Result<(), DrillError> {
         let ms = |ms| Duration::from_millis(ms).min(FAULT_DURATION_MAX);
         match order {
-            DrillRequest::Tell | DrillRequest::Examine => {}
+            DrillRequest::Tell | DrillRequest::Examine | DrillRequest::Position => {}
             DrillRequest::CheckRepairable => self.state.ensure_repairable()?,
             DrillRequest::Scrub => self.state.scrub().await?,
             DrillRequest::DamageState => drop(tokio::spawn(self.state.clone().inject(self.faults.clone()))),
@@ -188,4 +215,10 @@ impl DrillRunner {
         }
         Ok(())
     }
+}
+
+/// Whether a peer could not decode a request. Only the message of its error travels, and 0.6.0 has the same one.
+pub(super) fn is_unknown_request(error: &DrillError) -> bool {
+    let DrillError::Request(AppRequestError::Remote(refusal)) = error else { return false };
+    refusal.to_string() == DrillError::MalformedRequest.to_string()
 }

@@ -16,7 +16,12 @@ pub(super) const DISKS_RECOVERED: &str = "the disks are well again";
 pub(super) const LINK_REPORTED: &str = "the leader reports a stuck link";
 pub(super) const STEPPED_ASIDE: &str = "the leader steps aside";
 pub(super) const NOTHING_LOST: &str = "every voter has the acknowledged writes";
+pub(super) const WRITES_WAIT: &str = "writes wait for a majority";
+pub(super) const EDGE_ANSWERS: &str = "the edge answers from its own copy, while writes go on";
+pub(super) const RECONNECTED: &str = "the nodes can reach each other again";
+pub(super) const CAUGHT_UP: &str = "the edge has caught up";
 
+pub(super) const OF_LOSE_MAJORITY: [&str; 4] = [FAULT, WRITES_WAIT, RECONNECTED, WRITTEN];
 pub(super) const OF_SLOW_DISK: [&str; 8] =
     [FAULT, SLOW_REPORTED, HANDOVER, ELECTED, WRITTEN, STILL_READY, DISKS_RECOVERED, NOTHING_LOST];
 pub(super) const OF_STUCK_LINK: [&str; 7] =

@@ -1,15 +1,23 @@
-//! Drills: a node causes a fault in other nodes, and observes the effects while it writes continuously.
+//! Drills: a node causes a fault in other nodes, and observes what users would notice.
 //!
-//! `fault_requests` has the messages between nodes, `write_probe` the writes, and `scenarios` the steps of each drill, except
-//! for the two in `sick_machines`. [`crate::fault_injection`] has the faults themselves. Every fault ends automatically.
-//! All nodes keep the result.
+//! `plan` comes first. Then `probes` write and query, while the steps of `scenarios`, `edge_scenarios` or
+//! `sick_machines` cause the fault with `fault_requests`. `write_check` comes last. [`crate::fault_injection`] has the
+//! faults themselves, which all end automatically. All nodes keep the result.
 
+mod edge_scenarios;
 mod error;
 mod fault_requests;
 mod milestones;
+mod plan;
+mod probes;
+mod public_client;
+mod public_ports;
+mod query_probe;
+mod report;
 mod scenarios;
 mod sick_machines;
 mod state_damage;
+mod write_check;
 mod write_probe;
 
 use crate::{
@@ -24,23 +32,26 @@ use crate::{
 use config::{ClusterFile, NodeBundle};
 pub use error::DrillError;
 pub use fault_requests::DRILL_REQUEST;
-use fault_requests::DrillRequest;
 use futures_util::future::join_all;
-use operations::{DateTime, DrillKind, DrillReport, Milestone};
-use raft::RaftRole;
-use registry::{Actor, Backend, Command, SvTrid, SvTridGenerator, cluster::drill_results::DrillRecord};
+use operations::{ClusterStatus, DateTime, DrillKind, DrillNodeReport, DrillReport};
+use plan::DrillPlan;
+use probes::Probes;
+use query_probe::QueryTargets;
+use registry::{Actor, Backend, Freshness, SvTridGenerator};
 use state_damage::StateDamage;
 use std::{
+    convert::Infallible,
     fs, io,
     path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use tokio::{sync::mpsc, time::sleep};
-use write_probe::WriteProbe;
 
 /// How long the writes continue after the last event, for the chart.
 const COOL_DOWN: Duration = Duration::from_secs(1);
+/// How often the report of a running drill is brought up to date.
+const REPORT_INTERVAL: Duration = Duration::from_millis(250);
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(20);
 const HANDOVER_INTERVAL: Duration = Duration::from_millis(250);
 /// The folder for a test backup, inside the node's own. Each drill creates and removes it.
@@ -55,13 +66,14 @@ pub struct DrillRunner {
     backups: Arc<BackupService>,
     folder: PathBuf,
     state: StateDamage,
-    /// Whether `cluster.toml` allows drills.
-    pub allowed: bool,
+    file: ClusterFile,
     /// A random number that changes with each start.
     boot_id: u64,
     /// Asks the node to stop gracefully and start again.
     restart: mpsc::UnboundedSender<()>,
     last: Mutex<Option<DrillReport>>,
+    /// Who has started the last drill.
+    started_by: Mutex<Actor>,
 }
 
 impl DrillRunner {
@@ -85,10 +97,11 @@ impl DrillRunner {
             backups: backups.clone(),
             folder: bundle.dir.join(FOLDER),
             state: StateDamage::new(bundle, &jobs.cluster),
-            allowed: file.drills,
+            file: file.clone(),
             boot_id: random_u64(),
             restart,
             last: Mutex::default(),
+            started_by: Mutex::new(Actor::System),
         });
         drills.clean_up()?;
         Ok((drills, restarts))
@@ -116,70 +129,84 @@ impl DrillRunner {
         self.report().as_ref().is_some_and(|report| report.running)
     }
 
-    /// Starts a drill and observes it from this node.
+    /// Whether `cluster.toml` allows drills.
+    pub fn is_allowed(&self) -> bool {
+        self.file.drills
+    }
+
+    /// Starts a drill and observes it from this node. `status` is the cluster's present one.
     ///
     /// # Errors
     /// Drills are not allowed, one is in progress, or the cluster already has a problem.
-    pub async fn start(self: &Arc<DrillRunner>, kind: DrillKind) -> Result<DrillReport, DrillError> {
-        if !self.allowed {
+    pub async fn start(
+        self: &Arc<DrillRunner>,
+        kind: DrillKind,
+        by: Actor,
+        status: &ClusterStatus,
+    ) -> Result<DrillReport, DrillError> {
+        if !self.is_allowed() {
             return Err(DrillError::Forbidden);
         }
-        self.ensure_cluster_healthy().await?;
-        if kind == DrillKind::DamagedDisk {
-            self.repairable_follower().await?;
+        if self.is_running() {
+            return Err(DrillError::InProgress);
         }
-        if matches!(kind, DrillKind::SlowDisk | DrillKind::StuckLink) {
-            self.ensure_voters_well().await?;
-        }
+        let (plan, targets) = Box::pin(self.plan(kind, status)).await?;
 
-        let skipped = if kind == DrillKind::RollingRestart { self.unready_edges().await } else { Vec::new() };
         let report = DrillReport {
             kind,
             began: Some(DateTime(self.cluster.now())),
             watched_by: self.cluster.id(),
             running: true,
-            moments: self.expected_milestones(kind, &skipped),
+            moments: self.expected_milestones(&plan),
+            nodes: status.members.iter().map(DrillNodeReport::of).collect(),
             ..DrillReport::default()
         };
         {
+            // Another drill may have begun during the plan.
             let mut last = self.report();
             if last.as_ref().is_some_and(|last| last.running) {
                 return Err(DrillError::InProgress);
             }
             *last = Some(report.clone());
+            *self.started_by() = by;
         }
 
+        // The task begins before any wait, so that a caller who leaves can't strand a running report.
         tracing::warn!(%kind, "a drill begins, and is watched from here");
-        self.replicate_report().await;
-        tokio::spawn(self.clone().run(kind, skipped));
+        tokio::spawn(Box::pin(self.clone().run(plan, targets)));
         Ok(report)
     }
 
-    /// Checks that the other voters and standbys are ready, because a drill would make an existing problem worse.
-    async fn ensure_cluster_healthy(&self) -> Result<(), DrillError> {
-        let status = self.cluster.status();
-        if status.voters.len() < 3 {
-            return Err(DrillError::TooFewVoters);
+    async fn run(self: Arc<DrillRunner>, plan: DrillPlan, targets: QueryTargets) {
+        // Whatever happens below, the drill ends and has a result.
+        let guard = FinishGuard(&self);
+        self.replicate_report().await;
+
+        let mut probe = Probes::start(&self.cluster, &self.svtrids, targets);
+        let result = tokio::select! {
+            biased;
+            result = self.cause_fault_and_recover(&plan, &probe) => result,
+            never = self.follow_probes(&probe) => match never {},
+        };
+        probe.finish().await;
+
+        let mut problems = Vec::from_iter(result.err());
+        match self.check_nodes(&plan, &probe).await {
+            Ok(found) => problems.extend(found),
+            Err(error) => problems.push(error),
         }
-        for (id, _) in
-            status.members.iter().filter(|(id, node)| **id != status.id && node.role != RaftRole::Edge)
-        {
-            match self.send_request(*id, DrillRequest::Tell).await {
-                Ok(state) if state.ready => {}
-                Ok(_) => return Err(DrillError::NotReady(*id)),
-                Err(reason) => return Err(DrillError::Unreachable { node: *id, cause: Box::new(reason) }),
-            }
-        }
-        Ok(())
+        self.record_verdict(&probe, &problems);
+
+        drop(guard);
+        self.replicate_report().await;
     }
 
-    async fn unready_edges(&self) -> Vec<u64> {
-        let edges = self.cluster.status().members.into_iter().filter(|(_, node)| node.role == RaftRole::Edge);
-        let checks = edges.map(|(id, _)| async move {
-            let is_ready = self.send_request(id, DrillRequest::Tell).await.is_ok_and(|state| state.ready);
-            (!is_ready).then_some(id)
-        });
-        join_all(checks).await.into_iter().flatten().collect()
+    async fn cause_fault_and_recover(&self, plan: &DrillPlan, probe: &Probes) -> Result<(), DrillError> {
+        let leader = self.cluster.leader();
+        let result = self.run_scenario(plan, probe).await;
+        let result = result.and(self.hand_back(leader).await);
+        sleep(COOL_DOWN).await;
+        result
     }
 
     async fn hand_back(&self, leader: Option<u64>) -> Result<(), DrillError> {
@@ -188,58 +215,43 @@ impl DrillRunner {
         handed.map_err(|cause| DrillError::NotHandedBack { node: leader, cause })
     }
 
-    /// `skipped`: the edges that a rolling restart leaves out.
-    async fn run(self: Arc<DrillRunner>, kind: DrillKind, skipped: Vec<u64>) {
-        // Whatever happens below, the drill ends and has a result.
-        let guard = FinishGuard(&self);
-        let probe = WriteProbe::start(&self.cluster, &self.svtrids);
-        let leader = self.cluster.leader();
-        let result = self.run_scenario(kind, &skipped, &probe).await;
-        let result = result.and(self.hand_back(leader).await);
-        sleep(COOL_DOWN).await;
-        if let Some(report) = &mut *self.report() {
-            probe.fill_report(report);
-            report.problems.extend(result.err().map(|error| error.to_string()));
-            let all_reached = report.moments.iter().all(|milestone| milestone.at_ms.is_some());
-            report.passed = all_reached && report.failed_writes == 0 && report.problems.is_empty();
-            tracing::warn!(%kind, passed = report.passed, write_gap_ms = report.write_gap_ms, "the drill is over");
-        }
-        drop(guard);
-        self.replicate_report().await;
-    }
-
-    /// Gives the report to all nodes. The drill itself doesn't depend on it.
-    async fn replicate_report(&self) {
-        if let Err(reason) = self.store_report(0).await {
-            tracing::warn!(%reason, "other nodes don't have the report of this drill");
+    /// Keeps the report current for the panel, and reads the log before it can be purged.
+    async fn follow_probes(&self, probe: &Probes) -> Infallible {
+        loop {
+            sleep(REPORT_INTERVAL).await;
+            self.update_report(|report| probe.fill_report(report));
+            // Ignore errors: the last reading meets them again.
+            drop(probe.writes.ledger.read_log().await);
         }
     }
 
-    /// Stores the report as it is now, in a write that is larger by `padding_bytes`. Unlike the writes of the probe, this
-    /// one leaves a trace, which can be looked up by the returned svTRID.
-    async fn store_report(&self, padding_bytes: usize) -> Result<SvTrid, DrillError> {
-        let report = self.last().unwrap_or_default();
-        let began = report.began.map_or_else(|| self.cluster.now(), |DateTime(began)| began);
-        let mut drill = report.to_record();
-        // A zero is encoded as one byte.
-        drill.write_rate.resize(drill.write_rate.len() + padding_bytes, 0);
+    /// Returns the lost writes and the unanswered queries of the nodes that were ready at the start.
+    async fn check_nodes(&self, plan: &DrillPlan, probe: &Probes) -> Result<Vec<DrillError>, DrillError> {
+        // This node first applies all that a leader has acknowledged.
+        self.cluster.view(Freshness::Linearizable).await.map_err(DrillError::NotCounted)?;
+        let index = probe.writes.ledger.read_log().await?;
+        let lost = probe.writes.ledger.missing();
+        self.update_report(|report| report.lost_writes = Some(lost));
 
-        let svtrid = self.svtrids.next();
-        let command = Command::DrillRecord(Box::new(DrillRecord { began, drill }));
-        self.cluster.submit(command, Actor::System, svtrid).await.map_err(DrillError::WriteFailed)?;
-        Ok(svtrid)
-    }
-
-    /// Records an event.
-    fn record_milestone(&self, what: &str, probe: &WriteProbe) {
-        if let Some(report) = &mut *self.report() {
-            probe.fill_report(report);
-            let at_ms = Some(probe.now_ms());
-            match report.moments.iter_mut().find(|milestone| milestone.what == what) {
-                Some(milestone) => milestone.at_ms = at_ms,
-                None => report.moments.push(Milestone { what: what.to_owned(), at_ms }),
-            }
+        let mut problems = Vec::new();
+        if lost > 0 {
+            problems.push(DrillError::WritesLost(lost));
         }
+
+        let nodes = self.last().unwrap_or_default().nodes;
+        let checked = nodes.iter().map(|node| node.id).filter(|id| !plan.unready_edges.contains(id));
+        let checks = checked.map(|id| async move { (id, self.ensure_has_writes(id, index).await) });
+        for (id, result) in join_all(checks).await {
+            let has_all_writes = match &result {
+                Ok(()) => Some(lost == 0),
+                Err(DrillError::WritesMissing { .. } | DrillError::HistoryDiffers { .. }) => Some(false),
+                Err(_) => None,
+            };
+            self.record_write_check(id, has_all_writes);
+            problems.extend(result.err());
+            problems.extend(probe.queries.ensure_answered(id).err());
+        }
+        Ok(problems)
     }
 }
 
@@ -247,9 +259,7 @@ struct FinishGuard<'a>(&'a DrillRunner);
 
 impl Drop for FinishGuard<'_> {
     fn drop(&mut self) {
-        if let Some(report) = &mut *self.0.report() {
-            report.running = false;
-        }
+        self.0.update_report(|report| report.running = false);
     }
 }
 

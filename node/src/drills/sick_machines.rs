@@ -5,17 +5,16 @@
 
 use super::{
     DrillError, DrillRunner,
-    fault_requests::{DrillRequest, Symptoms},
+    fault_requests::{DrillRequest, Symptoms, is_unknown_request},
     milestones::{
         DISKS_RECOVERED, FAULT, HANDOVER, LINK_REPORTED, NOTHING_LOST, RECOVERED, SLOW_REPORTED,
         STEPPED_ASIDE, STILL_READY,
     },
+    probes::Probes,
     retry_handover,
-    write_probe::WriteProbe,
 };
 use crate::fault_injection::{FAULT_DURATION_MAX, SMALL_MESSAGE_BYTES_MAX};
 use futures_util::future::join_all;
-use raft::AppRequestError;
 use registry::{Backend, Freshness, SvTrid, engine::journal};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
@@ -52,7 +51,7 @@ impl DrillRunner {
     }
 
     /// Slows the disks of all voters, this one included: with a fast majority, an election would wait for no slow sync.
-    pub(super) async fn slow_down_disks(&self, probe: &WriteProbe) -> Result<(), DrillError> {
+    pub(super) async fn slow_down_disks(&self, probe: &Probes) -> Result<(), DrillError> {
         let voters = Vec::from_iter(self.cluster.voters());
         let coped = self.change_leader_on_slow_disks(&voters, probe).await;
         self.end_fault(&voters, DrillRequest::SlowDisk { ms: 0 }).await;
@@ -67,12 +66,12 @@ impl DrillRunner {
     async fn change_leader_on_slow_disks(
         &self,
         voters: &[u64],
-        probe: &WriteProbe,
+        probe: &Probes,
     ) -> Result<[SvTrid; 2], DrillError> {
         for voter in voters {
             self.inject(*voter, DrillRequest::SlowDisk { ms: FAULT_MS }).await?;
         }
-        self.record_milestone(FAULT, probe);
+        self.record_fault(voters, FAULT, probe);
         let is_slow_but_ready = |it: &Symptoms| it.has_slow_disk && it.is_ready;
         self.wait_for_symptoms(SLOW_REPORTED, voters, probe, is_slow_but_ready).await?;
         let before = self.store_report(0).await?;
@@ -89,7 +88,7 @@ impl DrillRunner {
     }
 
     /// Lets the leader's large messages vanish, and waits until the cluster has replaced it without help.
-    pub(super) async fn block_large_messages(&self, probe: &WriteProbe) -> Result<(), DrillError> {
+    pub(super) async fn block_large_messages(&self, probe: &Probes) -> Result<(), DrillError> {
         let victim = retry_handover(|| self.ensure_remote_leader()).await?;
         let coped = self.outlast_stuck_link(victim, probe).await;
         self.end_fault(&[victim], DrillRequest::StickLink { ms: 0 }).await;
@@ -100,11 +99,11 @@ impl DrillRunner {
     }
 
     /// Returns a write that the victim has acknowledged, and the large one that got stuck there.
-    async fn outlast_stuck_link(&self, victim: u64, probe: &WriteProbe) -> Result<[SvTrid; 2], DrillError> {
+    async fn outlast_stuck_link(&self, victim: u64, probe: &Probes) -> Result<[SvTrid; 2], DrillError> {
         let before = self.store_report(0).await?;
         let step_asides = self.symptoms_of(victim).await?.step_asides;
         self.inject(victim, DrillRequest::StickLink { ms: FAULT_MS }).await?;
-        self.record_milestone(FAULT, probe);
+        self.record_fault(&[victim], FAULT, probe);
 
         // The writes of the probe are small. They stop only behind a large one in the leader's log.
         let large_write = async {
@@ -129,11 +128,7 @@ impl DrillRunner {
     }
 
     /// Checks that the writes are in the state, and that all voters have the same state.
-    async fn ensure_nothing_lost(
-        &self,
-        acknowledged: &[SvTrid],
-        probe: &WriteProbe,
-    ) -> Result<(), DrillError> {
+    async fn ensure_nothing_lost(&self, acknowledged: &[SvTrid], probe: &Probes) -> Result<(), DrillError> {
         if let Some(node) = self.voter_with_other_digest().await? {
             return Err(DrillError::StateDiffers(node));
         }
@@ -158,7 +153,7 @@ impl DrillRunner {
         &self,
         what: &str,
         nodes: &[u64],
-        probe: &WriteProbe,
+        probe: &Probes,
         is_expected: impl Fn(&Symptoms) -> bool,
     ) -> Result<(), DrillError> {
         let until = Instant::now() + STEP_TIMEOUT;
@@ -174,10 +169,4 @@ impl DrillRunner {
             sleep(POLL_INTERVAL).await;
         }
     }
-}
-
-/// Whether a peer could not decode a request. Only the message of its error travels, and 0.6.0 has the same one.
-fn is_unknown_request(error: &DrillError) -> bool {
-    let DrillError::Request(AppRequestError::Remote(refusal)) = error else { return false };
-    refusal.to_string() == DrillError::MalformedRequest.to_string()
 }

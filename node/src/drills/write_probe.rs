@@ -1,8 +1,10 @@
-//! Writes continuously during a drill. The writes change nothing. They go through the node that observes the drill.
+//! Writes continuously during a drill, through the node that observes it. The writes are heartbeats: they take the way
+//! of every write, and change no object. Registrations would reach bills, alarms, deposits and webhooks.
 
+use super::write_check::WriteLedger;
 use crate::consensus::RaftNode;
 use operations::DrillReport;
-use registry::{Actor, Backend, Command, SvTridGenerator};
+use registry::{Actor, Backend, Command, Outcome, SvTridGenerator};
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
@@ -13,11 +15,12 @@ use tokio::{task::JoinSet, time::sleep};
 const WRITERS: usize = 8;
 const PAUSE: Duration = Duration::from_millis(10);
 
-/// Writes until it is dropped.
+/// Writes until it is finished or dropped.
 pub(super) struct WriteProbe {
-    pub(super) began: Instant,
+    began: Instant,
     stats: Arc<Mutex<WriteStats>>,
-    _writers: JoinSet<()>,
+    pub(super) ledger: Arc<WriteLedger>,
+    writers: JoinSet<()>,
 }
 
 #[derive(Default)]
@@ -28,6 +31,8 @@ struct WriteStats {
     writes: u64,
     failed: u64,
     writes_per_tick: Vec<u32>,
+    /// When the writers were stopped.
+    ended_ms: Option<u64>,
 }
 
 fn lock(stats: &Mutex<WriteStats>) -> MutexGuard<'_, WriteStats> {
@@ -35,26 +40,33 @@ fn lock(stats: &Mutex<WriteStats>) -> MutexGuard<'_, WriteStats> {
 }
 
 impl WriteProbe {
-    pub(super) fn start(cluster: &RaftNode, svtrids: &Arc<SvTridGenerator>) -> WriteProbe {
-        let began = Instant::now();
+    /// Times count from `began`.
+    pub(super) fn start(cluster: &RaftNode, svtrids: &Arc<SvTridGenerator>, began: Instant) -> WriteProbe {
         let stats = Arc::<Mutex<WriteStats>>::default();
+        let ledger = Arc::new(WriteLedger::new(cluster));
         let mut writers = JoinSet::new();
         for _ in 0..WRITERS {
             let cluster = cluster.clone();
             let svtrids = svtrids.clone();
             let stats = stats.clone();
+            let ledger = ledger.clone();
             writers.spawn(async move {
                 loop {
-                    let written = cluster.submit(Command::Heartbeat, Actor::System, svtrids.next()).await;
-                    lock(&stats).record(began.elapsed().as_millis() as u64, written.is_ok());
+                    let svtrid = svtrids.next();
+                    let outcome = cluster.submit(Command::Heartbeat, Actor::System, svtrid).await;
+                    let is_done = matches!(outcome, Ok(Outcome::Done(_)));
+                    if is_done {
+                        ledger.acknowledge(svtrid);
+                    }
+                    lock(&stats).record(began.elapsed().as_millis() as u64, is_done);
                     sleep(PAUSE).await;
                 }
             });
         }
-        WriteProbe { began, stats, _writers: writers }
+        WriteProbe { began, stats, ledger, writers }
     }
 
-    pub(super) fn now_ms(&self) -> u64 {
+    fn now_ms(&self) -> u64 {
         self.began.elapsed().as_millis() as u64
     }
 
@@ -64,11 +76,22 @@ impl WriteProbe {
         (stats.writes > 0).then_some(stats.last_ms)
     }
 
+    /// Stops the writers. A write that is still in progress was not acknowledged, and doesn't count.
+    pub(super) async fn finish(&mut self) {
+        self.writers.shutdown().await;
+        lock(&self.stats).ended_ms = Some(self.now_ms());
+    }
+
     pub(super) fn fill_report(&self, report: &mut DrillReport) {
         let stats = lock(&self.stats);
-        report.write_gap_ms = stats.gap_ms.max(self.now_ms().saturating_sub(stats.last_ms));
-        (report.writes, report.failed_writes) = (stats.writes, stats.failed);
+        let end_ms = stats.ended_ms.unwrap_or_else(|| self.now_ms());
+        report.write_gap_ms = stats.gap_ms.max(end_ms.saturating_sub(stats.last_ms));
+        report.writes = stats.writes;
+        report.failed_writes = stats.failed;
+
+        // A pause that lasts shows in the chart too.
         report.pace.clone_from(&stats.writes_per_tick);
+        report.pace.resize(report.pace.len().max((end_ms / 100) as usize), 0);
     }
 }
 

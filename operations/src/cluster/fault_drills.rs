@@ -1,7 +1,12 @@
 //! Drills: deliberate faults, and how the cluster coped.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, Workflow};
-use registry::cluster::drill_results::Drill;
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, MemberStatus, Open, ParseFieldError, Query, Workflow,
+};
+use registry::cluster::{
+    drill_results::{Drill, DrillDetails, DrillNode},
+    node::NodeRole,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
@@ -30,6 +35,10 @@ words::words! {
         SlowDisk = "slow-disk",
         /// The leader's large messages vanish while its small ones arrive, and it steps aside.
         StuckLink = "stuck-link",
+        /// A majority of the voters is disconnected. All writes wait, and every node answers the public.
+        LoseMajority = "lose-majority",
+        /// An edge is disconnected. It answers from its own copy, and then catches up.
+        CutOffEdge = "cut-off-edge",
     }
 }
 
@@ -43,7 +52,8 @@ impl FromStr for DrillKind {
 }
 
 /// Starts a drill: a deliberate fault, to see how the cluster copes. The node that gets this request watches, and is
-/// affected only by `slow-disk`. Poll `drill/status` for progress.
+/// affected only by `slow-disk`. It writes without changing an object, and queries the public ports of all nodes.
+/// `lose-majority` stops all writes for five seconds. Poll `drill/status` for progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StartDrill {
@@ -53,7 +63,7 @@ pub struct StartDrill {
 
 impl Workflow for StartDrill {
     async fn execute(self, context: &Context) -> Result<DrillReport, ApiError> {
-        let started = context.services().control.start_drill(self.kind).await;
+        let started = context.services().control.start_drill(self.kind, context.actor().clone()).await;
         started.map_err(|error| ApiError::new(ApiErrorKind::Refused, "no_drill", error.to_string()))
     }
 }
@@ -84,7 +94,7 @@ pub struct DrillReport {
     /// The watching node.
     pub watched_by: u64,
     pub running: bool,
-    /// Whether every milestone was reached and no write failed; false while the drill is running.
+    /// Whether every milestone was reached, no write failed, and there is no problem; false while the drill is running.
     pub passed: bool,
     /// In the expected order.
     pub moments: Vec<Milestone>,
@@ -96,6 +106,67 @@ pub struct DrillReport {
     pub pace: Vec<u32>,
     /// What went wrong, as sentences.
     pub problems: Vec<String>,
+    /// The nodes that got the fault.
+    #[serde(default)]
+    pub affected_nodes: Vec<u64>,
+    /// The node that took over as the leader.
+    #[serde(default)]
+    pub successor: Option<u64>,
+    /// The acknowledged writes that the cluster's log lacks; `None` if they were not counted.
+    #[serde(default)]
+    pub lost_writes: Option<u64>,
+    /// Empty if the watching node runs 0.8.0.
+    #[serde(default)]
+    pub nodes: Vec<DrillNodeReport>,
+}
+
+/// What users would have noticed at one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DrillNodeReport {
+    pub id: u64,
+    pub label: Option<String>,
+    pub role: Open<NodeRole>,
+    /// Whether the drill has stopped its process. It is expected to be silent meanwhile.
+    pub was_stopped: bool,
+    /// Whether it has every acknowledged write; `None` if it was not ready at the start, or is silent at the end.
+    pub has_all_writes: Option<bool>,
+    /// Queries to its WHOIS, RDAP and DAS.
+    pub answered: u64,
+    pub unanswered: u64,
+    /// Those of `whois`, `rdap` and `das` that did not answer the watching node before the fault, and fail nothing.
+    pub not_asked: Vec<String>,
+    pub outages: Vec<DrillOutage>,
+}
+
+/// A time in which queries went unanswered, in milliseconds since the start.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DrillOutage {
+    pub from_ms: u64,
+    pub to_ms: u64,
+}
+
+impl DrillNodeReport {
+    /// Before the first query.
+    pub fn of(member: &MemberStatus) -> DrillNodeReport {
+        DrillNodeReport {
+            id: member.id,
+            label: member.label.clone(),
+            role: member.role.clone(),
+            ..DrillNodeReport::default()
+        }
+    }
+
+    fn to_record(&self) -> DrillNode {
+        DrillNode {
+            id: self.id,
+            was_stopped: self.was_stopped,
+            has_all_writes: self.has_all_writes,
+            answered: self.answered,
+            unanswered: self.unanswered,
+            not_asked: self.not_asked.clone(),
+            outages: self.outages.iter().map(|outage| (outage.from_ms, outage.to_ms)).collect(),
+        }
+    }
 }
 
 impl DrillReport {
@@ -116,7 +187,12 @@ impl DrillReport {
             failed_writes: self.failed_writes,
             write_rate: self.pace.clone(),
             problems: self.problems.clone(),
-            details: Default::default(),
+            details: DrillDetails {
+                affected: self.affected_nodes.clone(),
+                successor: self.successor,
+                lost_writes: self.lost_writes,
+                nodes: self.nodes.iter().map(DrillNodeReport::to_record).collect(),
+            },
         }
     }
 }

@@ -180,7 +180,7 @@ impl NodeControl for FakeNode {
     }
 
     /// A drill passes at once if all members answer. Otherwise only that of the leader starts, and it never ends.
-    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
+    async fn start_drill(&self, kind: DrillKind, _by: registry::Actor) -> Result<DrillReport, ControlError> {
         if let Some(absent) = self.members().iter().find(|member| !member.reachable) {
             return match kind {
                 DrillKind::KillLeader => Ok(DrillReport { running: true, ..DrillReport::default() }),
@@ -194,6 +194,7 @@ impl NodeControl for FakeNode {
             passed: true,
             moments: vec![Milestone { what: "the fault begins".into(), at_ms: Some(1012) }],
             pace: vec![7, 0, 9],
+            nodes: self.members().iter().map(operations::DrillNodeReport::of).collect(),
             ..DrillReport::default()
         };
         *self.last_drill.lock().expect("no panic under the lock") = Some(report.clone());

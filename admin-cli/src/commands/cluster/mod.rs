@@ -197,6 +197,11 @@ impl ClusterCommand {
     }
 }
 
+/// A node's number, and its label if it has one.
+pub fn node_name(id: u64, label: Option<&str>) -> String {
+    label.map_or_else(|| id.to_string(), |label| format!("{id} {label}"))
+}
+
 fn init(config: &std::path::Path) -> Result<CommandOutput, CliError> {
     let file = ClusterFile::load(config).map_err(|e| CliError::Failed(e.to_string()))?;
     let created = config::init(&file).map_err(|e| CliError::Failed(e.to_string()))?;

@@ -1,5 +1,6 @@
 //! Renders the result of a drill as one self-contained HTML page.
 
+use super::summary;
 use operations::{DrillReport, Milestone};
 use std::fmt::{self, Write};
 
@@ -52,6 +53,16 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
         "</table><p>Longest time without a write: <strong>{} ms</strong>. Writes: {}, failed: {}.</p>",
         report.write_gap_ms, report.writes, report.failed_writes
     )?;
+    for finding in summary::findings(report) {
+        write!(page, "<p>{}</p>", escape(&finding))?;
+    }
+    if !report.nodes.is_empty() {
+        write!(page, "<table><tr><th>{}", summary::NODE_COLUMNS.join("<th>"))?;
+        for node in &report.nodes {
+            writeln!(page, "<tr><td>{}", summary::node_row(node).map(|cell| escape(&cell)).join("<td>"))?;
+        }
+        write!(page, "</table><p>{}</p>", summary::METHOD)?;
+    }
     report
         .problems
         .iter()

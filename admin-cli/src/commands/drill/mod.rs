@@ -1,9 +1,12 @@
 //! `namingo-admin drill …`
 
 mod html_report;
+mod summary;
 
 use crate::{
+    input,
     output::{
+        self,
         columns::columns,
         result::{CliError, CommandOutput},
     },
@@ -12,21 +15,31 @@ use crate::{
 use admin::CallError;
 use clap::Args;
 use operations::{DrillKind, DrillReport, ShowDrill, StartDrill};
-use std::{fmt::Write, path::PathBuf, time::Duration};
+use std::{
+    fmt::Write,
+    io::{self, IsTerminal},
+    path::PathBuf,
+    time::Duration,
+};
 
 /// How often to ask the node for progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Inject a fault, and measure how the cluster copes while domains are registered.
+/// Run a failover drill: cause a fault, and check what registrars and the public would notice.
 ///
-/// Needs drills = true in cluster.toml. The node you ask observes. The others inject the fault themselves and
-/// end it, even if this command is interrupted. Then `drill status` has the result.
+/// The node you ask observes. It writes throughout, without changing any object, and queries the WHOIS, RDAP and DAS
+/// of every node. The drill fails if a write fails or is lost, or if a running node leaves a query unanswered.
+///
+/// Needs drills = true in cluster.toml. Each fault ends by itself, even if this command is interrupted. Then
+/// `drill status` has the result.
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \
     namingo-admin drill kill-leader --html drill.html\n  \
     namingo-admin drill status\n\n\
     Drills:\n  \
     kill-leader      the leader's process ends at once, and starts again after five seconds\n  \
+    lose-majority    most voters are disconnected for five seconds; all writes wait, and queries go on\n  \
+    cut-off-edge     an edge is disconnected for five seconds, answers from its copy, and catches up\n  \
     partition        the leader and the other nodes can't reach each other for five seconds\n  \
     full-disk        the leader's disk takes nothing for five seconds\n  \
     slow-disk        each sync takes 200 ms longer on all voters, and the leader hands over\n  \
@@ -36,13 +49,16 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
     rolling-restart  every node but the one that is asked is stopped and started, one after the other\n  \
     restore          the newest backup is restored beside the registry, and its digest compared")]
 pub struct DrillArgs {
-    /// kill-leader, partition, full-disk, slow-disk, stuck-link, damaged-disk, clock-jump, rolling-restart or restore;
-    /// status shows the last drill
+    /// kill-leader, lose-majority, cut-off-edge, partition, full-disk, slow-disk, stuck-link, damaged-disk, clock-jump,
+    /// rolling-restart or restore; status shows the last drill
     #[arg(value_name = "DRILL")]
     what: String,
     /// Also write the result as an HTML page with a chart
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
+    /// Start lose-majority without asking
+    #[arg(long)]
+    yes: bool,
 }
 
 impl DrillArgs {
@@ -52,7 +68,14 @@ impl DrillArgs {
             client.call(&ShowDrill {}).await?
         } else {
             let kind = self.what.parse::<DrillKind>().map_err(|e| CliError::Usage(e.to_string()))?;
+            if kind == DrillKind::LoseMajority && !self.yes {
+                confirm_write_pause()?;
+            }
+
             let mut report = client.call(&StartDrill { kind }).await?;
+            if output::is_interactive() {
+                output::aside("The drill is running. The panel's cluster page shows it live.");
+            }
             while report.running {
                 tokio::time::sleep(POLL_INTERVAL).await;
                 report = match client.call(&ShowDrill {}).await {
@@ -78,6 +101,20 @@ impl DrillArgs {
     }
 }
 
+fn confirm_write_pause() -> Result<(), CliError> {
+    const EFFECT: &str = "lose-majority stops all writes and EPP logins for about six seconds";
+    if !io::stdin().is_terminal() {
+        return Err(CliError::Usage(format!("{EFFECT}; add --yes to start it")));
+    }
+
+    output::prompt(&format!("{EFFECT}. Start it? [y/N] "));
+    let answer = input::read_line()?.unwrap_or_default();
+    match answer.trim().to_lowercase().as_str() {
+        "y" | "yes" => Ok(()),
+        _ => Err(CliError::Failed("the drill was not started".into())),
+    }
+}
+
 fn render(report: &DrillReport) -> String {
     let verdict = match (report.running, report.passed) {
         (true, _) => "still running",
@@ -96,11 +133,20 @@ fn render(report: &DrillReport) -> String {
         .collect();
     text.push_str(&columns(["AFTER", "WHAT"], &rows));
 
+    text.push('\n');
+    for finding in summary::findings(report) {
+        let _ = writeln!(text, "{finding}");
+    }
     let _ = writeln!(
         text,
-        "\nlongest time without a write: {} ms; writes: {}, failed: {}",
+        "longest time without a write: {} ms; writes: {}, failed: {}",
         report.write_gap_ms, report.writes, report.failed_writes
     );
+
+    if !report.nodes.is_empty() {
+        let rows: Vec<_> = report.nodes.iter().map(summary::node_row).collect();
+        let _ = writeln!(text, "\n{}\n{}", columns(summary::NODE_COLUMNS, &rows), summary::METHOD);
+    }
     for problem in &report.problems {
         let _ = writeln!(text, "{problem}");
     }

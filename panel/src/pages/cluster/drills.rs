@@ -99,7 +99,8 @@ pub async fn start(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::Redirect("/cluster".into()));
     };
     login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))?;
-    match ctx.log.action(ctx.panel.services.control.start_drill(kind)).await {
+    let by = ctx.operation_context()?.actor().clone();
+    match ctx.log.action(ctx.panel.services.control.start_drill(kind, by)).await {
         Ok(_) => {
             tracing::warn!(%kind, by = %ctx.current_user()?.user.name, "a drill was started from the panel");
             Ok(PageResponse::Redirect("/cluster#drill".into()))
