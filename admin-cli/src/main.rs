@@ -80,7 +80,7 @@ enum Command {
     /// Show who the node takes you for, and your permissions.
     #[command(after_long_help = "Example:\n  namingo-admin whoami")]
     Whoami,
-    /// Nodes: create a cluster, see its state, change its leader.
+    /// Nodes: create a cluster, see its state, trace a write, change its leader.
     #[command(subcommand)]
     Cluster(crate::commands::cluster::ClusterCommand),
     /// Check whether the registry is ready, and show how to correct what is not.

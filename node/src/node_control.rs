@@ -101,6 +101,10 @@ impl NodeControl for NodeController {
         })
     }
 
+    async fn trace_write(&self) -> Result<operations::WriteTrace, operations::ApiError> {
+        self.fleet.trace_write(self.svtrids.next()).await
+    }
+
     async fn accept_clock(&self) -> Result<String, ControlError> {
         // This reads the clock again, which the operator may have set since the last probe.
         self.cluster.accept_own_clock();

@@ -13,6 +13,7 @@ use registry::auth::Permission;
 catalog! {
     Query "cluster/status" => ShowClusterStatus -> ClusterStatus, [ClusterRead];
     Query "cluster/digest" => CompareDigests -> DigestReport, [ClusterRead];
+    Query "cluster/trace" => TraceWrite -> WriteTrace, [ClusterRead];
     Query "doctor/run" => RunDoctor -> DoctorReport, [ClusterRead];
     Mutation "doctor/accept" => AcceptFinding -> Receipt, [ClusterOperate];
     Mutation "doctor/reopen" => ReopenFinding -> Receipt, [ClusterOperate];

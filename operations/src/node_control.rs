@@ -110,6 +110,11 @@ pub trait NodeControl: Send + Sync {
         Err(Unavailable::NoLeader)
     }
 
+    /// Sends a write that changes no object, and follows it to every node.
+    async fn trace_write(&self) -> Result<crate::WriteTrace, crate::ApiError> {
+        Err(Unavailable::NoLeader.into())
+    }
+
     /// Accepts the present clocks of this node and of the leader. Returns the new status of this node's clock.
     async fn accept_clock(&self) -> Result<String, ControlError> {
         Err(Unavailable::NoLeader.into())

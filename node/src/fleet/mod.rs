@@ -1,4 +1,4 @@
-//! This node among the others: their health, drains, and which voter should lead.
+//! This node among the others: their health, drains, the way of a write, and which voter should lead.
 
 mod leader_preference;
 mod metrics;
@@ -6,10 +6,12 @@ mod orders;
 mod registrar_load;
 mod reports;
 mod status;
+mod trace;
 
 pub use metrics::FleetCollector;
 pub use orders::ORDER_REQUEST;
 pub use registrar_load::LOAD_REQUEST;
+pub use trace::TRACE_REQUEST;
 
 use crate::{
     consensus::RaftNode,

@@ -59,6 +59,7 @@ impl Fleet {
             index_build: IndexBuildStatus::of(&self.cluster.store().view()).unwrap_or_default(),
             voter_sets: self.cluster.voter_sets(leader),
             awaited: self.awaited(&own).unwrap_or_default(),
+            has_simulated_distances: self.file.has_simulated_distances(),
             members,
         };
         status.assessed()

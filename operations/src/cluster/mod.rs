@@ -15,6 +15,7 @@ mod quorum;
 mod raise_feature_level;
 mod sealing_key_rotation;
 mod status;
+mod trace;
 mod transfer_leader;
 
 pub use background_job_status::*;
@@ -31,4 +32,5 @@ pub use problems::*;
 pub use raise_feature_level::*;
 pub use sealing_key_rotation::*;
 pub use status::*;
+pub use trace::*;
 pub use transfer_leader::*;

@@ -42,6 +42,9 @@ pub struct ClusterStatus {
     /// The nodes that have a number, but have not joined.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub awaited: Vec<AwaitedNode>,
+    /// Whether a node has `simulated_delay_ms`, which the round trips then include.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_simulated_distances: bool,
 }
 
 /// How far the indexes are. The build reads one table after the other.

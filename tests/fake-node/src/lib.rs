@@ -72,6 +72,7 @@ pub fn cluster_status(name: &str, term: u64, members: Vec<MemberStatus>) -> Clus
         index_build: None,
         voter_sets: Vec::new(),
         awaited: Vec::new(),
+        has_simulated_distances: false,
         members,
     }
 }

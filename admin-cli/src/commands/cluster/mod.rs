@@ -10,7 +10,8 @@ pub(crate) mod recover;
 pub(crate) mod rejoin_steps;
 pub(crate) mod replace_node;
 pub(crate) mod sealing_keys;
-mod status;
+pub(crate) mod status;
+mod trace;
 pub(crate) mod upgrade;
 
 use crate::{
@@ -67,6 +68,14 @@ pub enum ClusterCommand {
         #[arg(long, requires = "digest")]
         recompute: bool,
     },
+    /// Show the way of a write: the node that takes it, the leader, and when each node has it.
+    ///
+    /// The write changes no object, so this suits production. Ask a voter or a standby. A node that doesn't respond is
+    /// listed as silent.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster trace\n  \
+        namingo-admin --node 3 cluster trace --json")]
+    Trace,
     /// Check that the other voters would elect a leader and commit without a node.
     ///
     /// Exits with 1 if stopping the node would stop writes. It changes nothing.
@@ -175,6 +184,7 @@ impl ClusterCommand {
                 status::compare_digests(target, recompute).await
             }
             ClusterCommand::Status { .. } => status::show(target).await,
+            ClusterCommand::Trace => trace::run(target).await,
             ClusterCommand::CanStop { id } => maintenance::can_stop(target, id).await,
             ClusterCommand::Drain(request) => {
                 maintenance::render_drain(&target.client()?.call(&request).await?)

@@ -135,6 +135,10 @@ pub struct Placement {
 pub const LABEL_MAX: usize = 40;
 
 impl ClusterFile {
+    pub fn has_simulated_distances(&self) -> bool {
+        self.nodes.values().any(|node| node.placement.simulated_delay_ms.is_some())
+    }
+
     /// The simulated part of a round trip between two nodes: the sum of their `simulated_delay_ms`.
     pub fn simulated_round_trip(&self, one: u64, other: u64) -> std::time::Duration {
         let delay_ms = |id: u64| self.nodes.get(&id).and_then(|node| node.placement.simulated_delay_ms);
