@@ -74,7 +74,9 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     Init(Box<commands::init::InitArgs>),
-    /// Show the nodes and their leader, like `cluster status`. `doctor` checks the rest.
+    /// Show the nodes and their leader. `doctor` checks the rest.
+    ///
+    /// A terminal gets each node's place, role, state, round trip and lag. A pipe gets the table of `cluster status`.
     #[command(after_long_help = "Example:\n  namingo-admin status")]
     Status,
     /// Show who the node takes you for, and your permissions.
@@ -334,9 +336,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
     match cli.command {
         Command::Init(init) => Box::pin(init.run()).await,
         Command::Cluster(command) => command.run(target).await,
-        Command::Status => {
-            commands::cluster::ClusterCommand::Status { digest: false, recompute: false }.run(target).await
-        }
+        Command::Status => commands::cluster::status::show_overview(target).await,
         Command::Whoami => commands::auth::user::whoami(target).await,
         Command::Promotion(command) => command.run(target).await,
         Command::Transfer(command) => command.run(target).await,

@@ -22,9 +22,13 @@ pub struct TargetNode {
     #[arg(long, value_name = "DIR", global = true)]
     data_dir: Option<PathBuf>,
 
-    /// The node of this machine to ask, through its socket [env: NAMINGO_NODE]
-    /// [default: the first one in the directory that runs]
-    #[arg(long, value_name = "N", global = true, conflicts_with = "endpoint")]
+    /// The node of this machine to ask, through its socket: its number, or its label in cluster.toml
+    /// [env: NAMINGO_NODE, a number] [default: the first one in the directory that runs]
+    #[arg(id = "node", long = "node", value_name = "N", global = true, conflicts_with = "endpoint")]
+    node_argument: Option<String>,
+
+    /// The number of that node.
+    #[arg(skip)]
     node: Option<u64>,
 
     /// The --socket-dir of the node, for users who may not enter the data directory [env: NAMINGO_SOCKET_DIR]
@@ -70,17 +74,48 @@ impl TargetNode {
     /// one in another way, so that a command for a local copy never reaches a remote registry.
     pub fn with_environment(mut self) -> Result<TargetNode, CliError> {
         if self.data_dir.is_none() && self.socket_dir.is_none() && self.endpoint.is_none() {
-            self.endpoint = environment::text(environment::ENDPOINT).filter(|_| self.node.is_none());
+            self.endpoint = environment::text(environment::ENDPOINT).filter(|_| self.node_argument.is_none());
             self.socket_dir = environment::path(environment::SOCKET_DIR).filter(|_| self.endpoint.is_none());
         }
-        if self.node.is_none() && self.endpoint.is_none() {
+        if self.node_argument.is_none() && self.endpoint.is_none() {
             self.node = environment::node().map_err(|e| CliError::Usage(e.to_string()))?;
         }
         self.data_dir = self.data_dir.or_else(|| environment::path(environment::DATA_DIR));
         self.admin_cert_dir = self.admin_cert_dir.or_else(|| environment::path(environment::ADMIN_CERT_DIR));
         let beside_socket = self.socket_dir.as_deref().and_then(InstalledService::running_in);
         self.service = beside_socket.or_else(InstalledService::find);
+
+        // This comes last, because a label is in the file that the other options lead to.
+        if let Some(text) = &self.node_argument {
+            self.node = Some(text.parse().or_else(|_| self.node_with_label(text))?);
+        }
         Ok(self)
+    }
+
+    fn node_with_label(&self, label: &str) -> Result<u64, CliError> {
+        let error = |reason: String| CliError::Usage(format!("--node {label}: {reason}"));
+        let path = self.cluster_file(None);
+        let file = ClusterFile::load(&path).map_err(|cause| {
+            error(format!("the labels can't be read, so give the node's number: {cause}"))
+        })?;
+
+        let labels: Vec<(u64, &str)> = file
+            .nodes
+            .iter()
+            .filter_map(|(id, node)| Some((*id, node.placement.label.as_deref()?)))
+            .collect();
+        let mut found = labels.iter().filter(|(_, own)| own.to_lowercase() == label.to_lowercase());
+        match (found.next(), found.next()) {
+            (Some((id, _)), None) => Ok(*id),
+            (Some(_), Some(_)) => Err(error("several nodes have this label; give the node's number".into())),
+            (None, _) if labels.is_empty() => {
+                Err(error(format!("{} has no labels; give the node's number", path.display())))
+            }
+            (None, _) => {
+                let known: Vec<String> = labels.iter().map(|(id, own)| format!("{id} ({own})")).collect();
+                Err(error(format!("no node has this label; {} has {}", path.display(), known.join(", "))))
+            }
+        }
     }
 
     /// The options for the commands that this program prints.

@@ -119,6 +119,11 @@ pub fn text_of_child(child: &std::process::Output) -> String {
     String::from_utf8_lossy(&[child.stdout.as_slice(), child.stderr.as_slice()].concat()).into_owned()
 }
 
+/// Whether standard output is a terminal.
+pub fn is_terminal() -> bool {
+    io::stdout().is_terminal()
+}
+
 /// Whether standard error is a terminal.
 pub fn is_interactive() -> bool {
     io::stderr().is_terminal()

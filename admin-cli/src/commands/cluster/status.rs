@@ -1,7 +1,8 @@
-//! `namingo-admin cluster status`
+//! `namingo-admin status` and `cluster status`
 
 use crate::{
     output::{
+        self,
         columns::{columns, or_dash},
         result::{CliError, CommandOutput},
     },
@@ -22,6 +23,15 @@ pub async fn fetch(target: &TargetNode) -> Result<ClusterStatus, CliError> {
 pub async fn show(target: &TargetNode) -> Result<CommandOutput, CliError> {
     let status = fetch(target).await?;
     CommandOutput::new(&status, render_status(&status))
+}
+
+/// A terminal gets a short table. Programs may read the text in a pipe, so that stays as it is.
+pub async fn show_overview(target: &TargetNode) -> Result<CommandOutput, CliError> {
+    if !output::is_terminal() {
+        return show(target).await;
+    }
+    let status = fetch(target).await?;
+    CommandOutput::new(&status, render_overview(&status))
 }
 
 pub async fn compare_digests(target: &TargetNode, recompute: bool) -> Result<CommandOutput, CliError> {
@@ -73,6 +83,39 @@ fn digest_row(report: &DigestReport, member: &MemberDigest) -> [String; 4] {
     ]
 }
 
+fn render_overview(status: &ClusterStatus) -> String {
+    let rows: Vec<_> = status.members.iter().map(|member| overview_row(status, member)).collect();
+    let mut out = columns(["NODE", "PLACE", "ROLE", "STATE", "ROUND TRIP", "LAG"], &rows);
+    out.push('\n');
+
+    if status.leader.is_none() {
+        out.push_str(
+            "there is no leader: writes wait, and the nodes answer the public from their own copies\n",
+        );
+    }
+    out.push_str(&render_problems(status));
+
+    let simulated = if status.has_simulated_distances { ", and simulated" } else { "" };
+    let _ = writeln!(
+        out,
+        "Round trips are from node {}{simulated}. `cluster status` has addresses and log positions.",
+        status.node
+    );
+    out
+}
+
+fn overview_row(status: &ClusterStatus, member: &MemberStatus) -> [String; 6] {
+    let role = if status.leader == Some(member.id) { "leader" } else { member.role.as_str() };
+    [
+        member.id.to_string(),
+        or_dash(member.label.as_deref()),
+        role.to_owned(),
+        member.state().to_string(),
+        or_dash(member.round_trip_ms.map(|ms| format!("{ms} ms"))),
+        or_dash(member.behind_s.map(|seconds| format!("{seconds} s"))),
+    ]
+}
+
 fn render_status(status: &ClusterStatus) -> String {
     let leader = match status.leader {
         Some(id) => format!("node {id} leads"),
@@ -113,7 +156,12 @@ fn render_status(status: &ClusterStatus) -> String {
         let label = member.label.as_ref().map(|label| format!(" ({label})")).unwrap_or_default();
         let _ = writeln!(out, "node {}{label}: {}", member.id, addresses.join(", "));
     }
+    out + &render_problems(status)
+}
 
+/// A line for each thing that needs an operator's attention.
+fn render_problems(status: &ClusterStatus) -> String {
+    let mut out = String::new();
     for member in &status.members {
         if let Some(problem) = problem(member.state()) {
             let _ = writeln!(out, "node {} {problem}", member.id);
@@ -221,6 +269,30 @@ mod tests {
                 .contains("building indexes: reading table 4 of 8 (host), 7000 rows so far")
         );
         assert!(!render_status(&ClusterStatus { index_build: None, ..status }).contains("indexes"));
+    }
+
+    #[test]
+    fn the_overview_has_places_and_problems_but_no_addresses() {
+        let edge = |id: u64, label: &str, round_trip_ms: Option<u64>| MemberStatus {
+            id,
+            role: registry::cluster::node::NodeRole::Edge.into(),
+            label: Some(label.into()),
+            addresses: [("raft".to_owned(), "192.0.2.1:7001".to_owned())].into(),
+            reachable: round_trip_ms.is_some(),
+            state: MemberState::Serving.into(),
+            round_trip_ms,
+            ..MemberStatus::default()
+        };
+        let members = vec![edge(4, "São Paulo", Some(190)), edge(5, "Sydney", None)];
+        let status = ClusterStatus { members, has_simulated_distances: true, ..ClusterStatus::default() };
+
+        let text = render_overview(&status);
+        for part in
+            ["São Paulo  edge  serving  190 ms", "there is no leader", "node 5 is silent", "simulated"]
+        {
+            assert!(text.contains(part), "no {part} in\n{text}");
+        }
+        assert!(!text.contains("192.0.2.1"), "{text}");
     }
 
     #[test]
