@@ -32,8 +32,21 @@ struct PeerState {
 /// A change to log.
 #[derive(Debug, PartialEq, Eq)]
 enum PeerEvent {
-    LeaderElected { leader: u64, term: u64 },
-    LeaderLost { before: u64, term: u64 },
+    LeaderElected {
+        leader: u64,
+        term: u64,
+    },
+    /// Another leader follows `before` at once.
+    LeaderReplaced {
+        before: u64,
+        leader: u64,
+        term: u64,
+        is_same_term: bool,
+    },
+    LeaderLost {
+        before: u64,
+        term: u64,
+    },
     Unreachable(u64),
     Reachable(u64),
 }
@@ -91,6 +104,10 @@ impl PeerState {
         let term = self.term;
         match (before.leader, self.leader) {
             (_, Some(leader)) if (before.leader, before.term) != (self.leader, term) => {
+                if let Some(old) = before.leader.filter(|old| *old != leader) {
+                    let is_same_term = before.term == term;
+                    event.push(PeerEvent::LeaderReplaced { before: old, leader, term, is_same_term });
+                }
                 event.push(PeerEvent::LeaderElected { leader, term });
             }
             (Some(before), None) => event.push(PeerEvent::LeaderLost { before, term }),
@@ -104,7 +121,22 @@ impl PeerEvent {
     fn log(&self, own: u64) {
         match self {
             PeerEvent::LeaderElected { leader, term } if *leader == own => {
-                tracing::info!(leader, term, "this node leads: a majority of the voters elected it");
+                tracing::info!(
+                    leader,
+                    term,
+                    "this node leads: a majority of the voters elected it, and no longer follows any earlier leader"
+                );
+            }
+            // openraft orders votes by term and then by node. So two voters that stand at once, as those of a new cluster
+            // do, can win one after the other in one term. The first can't commit anything after that.
+            PeerEvent::LeaderReplaced { before, leader, term, is_same_term: true } => {
+                tracing::info!(
+                    term,
+                    "node {before} no longer leads: node {leader} stood in the same term, where the higher number wins"
+                );
+            }
+            PeerEvent::LeaderReplaced { before, leader, term, .. } => {
+                tracing::info!(term, "node {before} no longer leads: node {leader} has replaced it");
             }
             PeerEvent::LeaderElected { leader, term } => {
                 tracing::info!(leader, term, "node {leader} leads: this node hears from it as the leader");
@@ -141,6 +173,13 @@ mod tests {
             (known(Some(2), 5, &[]), vec![PeerEvent::Reachable(1)]),
             // Elected again between two checks.
             (known(Some(2), 6, &[]), vec![PeerEvent::LeaderElected { leader: 2, term: 6 }]),
+            (
+                known(Some(3), 6, &[]),
+                vec![
+                    PeerEvent::LeaderReplaced { before: 2, leader: 3, term: 6, is_same_term: true },
+                    PeerEvent::LeaderElected { leader: 3, term: 6 },
+                ],
+            ),
         ];
         let mut before = PeerState::default();
         for (now, event) in steps {
