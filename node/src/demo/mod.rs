@@ -13,6 +13,7 @@ mod incident;
 mod locked_domain;
 mod minimal_data;
 mod pending_work;
+mod query_counts;
 mod refused_logins;
 mod restricted_tlds;
 mod sandbox;

@@ -7,7 +7,7 @@
 //! are only seven histories of domains, and the tests can be run on all of them.
 
 use super::{
-    Seeder, bank_statements, commands, fake_names,
+    Seeder, bank_statements, commands, fake_names, query_counts,
     setup::{self, REGISTRARS},
 };
 use crate::{jobs::JobError, random::random, registry_clock};
@@ -110,6 +110,9 @@ impl History<'_> {
         let tick = Command::Tick { limit: scheduler::TICK_MAX };
         while let Reply::Ticked { more: true, .. } = seeder.execute(tick.clone(), Actor::System).await? {}
         self.bill(now).await?;
+        if days_ago % EARLIER_STEP_DAYS == 0 {
+            query_counts::count(seeder, now, known).await?;
+        }
 
         let mut orders = std::mem::take(&mut self.next_step);
         self.busy = self.transfers.iter().map(|(name, ..)| name.clone()).collect();
