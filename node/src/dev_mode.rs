@@ -4,6 +4,7 @@
 //! another environment by mistake, and it closes however `dev` ends. It stays open when a node replaces its process.
 
 use crate::fatal_error::FatalError;
+use config::{ClusterFile, NodeBundle};
 use registry::Timestamp;
 use rustix::process::{Signal, getpid, kill_process};
 use std::{
@@ -38,6 +39,8 @@ pub struct DevSettings {
     pub clock: Option<Timestamp>,
     /// Whether the directory is new, and gets a year of history.
     pub history: bool,
+    /// Whether the node plays that history as a cluster of one, and then ends without opening its ports.
+    pub is_alone: bool,
     /// Whether that history ends with the theft of a registrar's password.
     pub incident: bool,
     /// The secret of the control panel's login links. Each start of `dev` has a new one.
@@ -55,6 +58,7 @@ pub const VERIFYING_TLD: &str = "town";
 const PARENT_VAR: &str = "NAMINGO_DEV_PARENT";
 const CLOCK_VAR: &str = "NAMINGO_DEV_CLOCK";
 const HISTORY_VAR: &str = "NAMINGO_DEV_HISTORY";
+const ALONE_VAR: &str = "NAMINGO_DEV_ALONE";
 const INCIDENT_VAR: &str = "NAMINGO_DEV_INCIDENT";
 const LOGIN_KEY_VAR: &str = "NAMINGO_DEV_LOGIN_KEY";
 
@@ -65,6 +69,7 @@ impl DevSettings {
             (PARENT_VAR, pipe_identity(process::id(), pipe)?),
             (CLOCK_VAR, self.clock.map_or_else(String::new, |at| at.0.to_string())),
             (HISTORY_VAR, self.history.to_string()),
+            (ALONE_VAR, self.is_alone.to_string()),
             (INCIDENT_VAR, self.incident.to_string()),
             (LOGIN_KEY_VAR, self.login_key.map_or_else(String::new, |key| key.to_string())),
         ]);
@@ -85,6 +90,20 @@ fn pipe_identity(parent: u32, pipe: impl AsFd) -> io::Result<String> {
 fn exit_with_parent() {
     drop(io::copy(&mut io::stdin(), &mut io::sink()));
     let _ = kill_process(getpid(), Signal::KILL);
+}
+
+/// Stops this node as an operator would, which flushes its state.
+pub fn request_stop() {
+    let _ = kill_process(getpid(), Signal::TERM);
+}
+
+/// Makes a node a cluster of its own, which nothing outside can see: it has no status port, and makes no backups.
+pub fn isolate(file: &mut ClusterFile, bundle: &mut NodeBundle) {
+    let own = bundle.node;
+    bundle.manifest.node.retain(|id, _| *id == own);
+    file.nodes.retain(|id, _| *id == own);
+    file.nodes.values_mut().for_each(|node| node.addresses.metrics = None);
+    file.backup = None;
 }
 
 fn variable<T: FromStr>(name: &str) -> Option<T> {
@@ -113,6 +132,7 @@ impl DevMode {
         Ok(DevMode::Child(DevSettings {
             clock: variable(CLOCK_VAR).map(Timestamp),
             history: variable(HISTORY_VAR).unwrap_or(false),
+            is_alone: variable(ALONE_VAR).unwrap_or(false),
             incident: variable(INCIDENT_VAR).unwrap_or(false),
             login_key: variable(LOGIN_KEY_VAR),
         }))
@@ -131,6 +151,10 @@ impl DevMode {
 
     pub fn has_history(self) -> bool {
         self.settings().history
+    }
+
+    pub fn is_alone(self) -> bool {
+        self.settings().is_alone
     }
 
     pub fn has_incident(self) -> bool {

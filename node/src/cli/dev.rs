@@ -1,7 +1,7 @@
 //! `dev`: its arguments, and the options that they imply.
 
 use crate::{
-    dev::{self, DevOptions},
+    dev::{self, DevOptions, Shape},
     fatal_error::NodeResult,
 };
 use clap::Args;
@@ -11,19 +11,25 @@ use std::path::PathBuf;
 
 #[derive(Args)]
 pub struct DevArgs {
-    /// Number of voters, each in its own process: 1, 3 or 5.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_voter_count)]
-    nodes: u64,
-    /// Number of edges. They serve WHOIS, RDAP and DAS, and have no keys.
-    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=5))]
-    edges: u64,
-    /// Number of clusters, each with its own TLDs: 1 to 3. It implies an edge, which answers for all.
+    /// Start three voters in Europe and two edges on other continents, with simulated distances.
+    ///
+    /// The voters are in Frankfurt, Amsterdam and London, the edges in São Paulo and Sydney. Only the messages between
+    /// nodes are delayed, so each node answers you as if you were in its city.
+    #[arg(long, conflicts_with_all = ["nodes", "edges", "partitions"])]
+    world: bool,
+    /// Number of voters, each in its own process: 1, 3 or 5 [default: 1]
+    #[arg(long, value_name = "N", value_parser = parse_voter_count)]
+    nodes: Option<u64>,
+    /// Number of edges. They serve WHOIS, RDAP and DAS, and have no keys [default: 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(0..=5))]
+    edges: Option<u64>,
+    /// Number of clusters, each with its own TLDs: 1 to 3. It implies an edge, which answers for all [default: 1]
     ///
     /// The second has the TLDs test2 and example2, its data in DIR/partition-2, and all ports plus 3.
     ///
     /// The first edge shows its partitions on port 7399, at /partitions.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=3))]
-    partitions: u16,
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=3))]
+    partitions: Option<u16>,
     /// Directory for the data [env: NAMINGO_DATA_DIR] [default: data/dev]
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
@@ -54,9 +60,7 @@ pub struct DevArgs {
 impl DevArgs {
     pub fn run(&self) -> NodeResult {
         dev::run(&DevOptions {
-            voters: self.nodes,
-            edges: self.edges(),
-            partitions: self.partitions,
+            shape: self.shape(),
             data_dir: self.data_dir(),
             port_offset: self.port_offset,
             clock: self.clock,
@@ -72,9 +76,18 @@ impl DevArgs {
         self.minimal || self.sandbox || self.clock.is_some()
     }
 
-    fn edges(&self) -> u64 {
+    fn shape(&self) -> Shape {
+        if self.world {
+            return Shape::WORLD;
+        }
+        if self.nodes.is_none() && self.edges.is_none() && self.partitions.is_none() {
+            return Shape::in_dir(&self.data_dir()).unwrap_or(Shape::ONE_NODE);
+        }
+
+        let partitions = self.partitions.unwrap_or(1);
         // Only an edge can answer for several clusters.
-        if self.partitions > 1 { self.edges.max(1) } else { self.edges }
+        let edges = self.edges.unwrap_or(0).max(u64::from(partitions > 1));
+        Shape { voters: self.nodes.unwrap_or(1), edges, partitions, is_world: false }
     }
 
     fn data_dir(&self) -> PathBuf {

@@ -37,7 +37,7 @@ enum Command {
     /// Ports on loopback: EPP 7700, WHOIS 7043, DAS 7044, RDAP 7080 (HTTPS: 7081), zones 7053,
     /// metrics 7090, administration 7091, peers 7001, control panel 7070.
     /// A second node uses these ports plus 100, a third plus 200. Edges start at plus 300.
-    /// The next start uses the same data again.
+    /// The next start uses the same data again, and without options the same nodes.
     #[command(verbatim_doc_comment, after_long_help = crate::dev::logins_help())]
     Dev(dev::DevArgs),
     /// Run one node of a cluster that `namingo-admin cluster init` has prepared.

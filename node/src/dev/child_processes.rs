@@ -41,11 +41,9 @@ pub struct Node {
     has_login_links: bool,
 }
 
-/// The processes of all clusters. If there are `edges`, they replace those of each cluster. Only the first cluster's own
-/// processes play the history.
+/// The processes of all clusters. If there are `edges`, they replace those of each cluster.
 pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSettings) -> Vec<Node> {
     let mut nodes = Vec::new();
-    let in_present = DevSettings { history: false, ..settings };
     for (index, file) in clusters.iter().enumerate() {
         for (id, _) in
             file.nodes.iter().filter(|(_, node)| edges.is_empty() || node.role != ConfiguredRole::Edge)
@@ -56,13 +54,8 @@ pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSe
                 } else {
                     format!("node {id} of partition {}", index + 1)
                 },
-                arguments: vec![
-                    "--config".into(),
-                    file.path.clone().into(),
-                    "--id".into(),
-                    id.to_string().into(),
-                ],
-                settings: if index == 0 { settings } else { in_present },
+                arguments: arguments(file, *id),
+                settings,
                 has_login_links: index == 0 && *id == 1,
             });
         }
@@ -71,10 +64,31 @@ pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSe
     nodes.extend(edges.iter().map(|edge| Node {
         name: format!("node {}", edge.partitions[0].node),
         arguments: vec!["--partitions".into(), edge.path.clone().into()],
-        settings: in_present,
+        settings,
         has_login_links: false,
     }));
     nodes
+}
+
+fn arguments(file: &ClusterFile, id: u64) -> Vec<OsString> {
+    vec!["--config".into(), file.path.clone().into(), "--id".into(), id.to_string().into()]
+}
+
+/// Runs node 1, and waits until it has ended by itself.
+///
+/// # Errors
+/// It can't be started, or has failed.
+pub fn run_to_end(file: &ClusterFile, settings: DevSettings, log_filter: &str) -> NodeResult {
+    let program = current_program()?;
+    let node =
+        Node { name: "node 1".into(), arguments: arguments(file, 1), settings, has_login_links: false };
+    let (pipe, _writer) = io::pipe().map_err(|e| FatalError::with_context("a pipe can't be opened", e))?;
+
+    let status = start(&node, &program, log_filter, &pipe).and_then(|mut child| child.wait());
+    match status.map_err(|e| FatalError::with_context(program.display(), e))? {
+        status if status.success() => Ok(()),
+        status => Err(FatalError::new(format!("{} ended ({status}); the next start tries again", node.name))),
+    }
 }
 
 /// Starts every node and reports those that end. Stops all of them when interrupted.

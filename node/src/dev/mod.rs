@@ -10,11 +10,15 @@ macro_rules! say {
 
 mod child_processes;
 mod find_admin_program;
+mod node_table;
 mod partitions;
 mod prepare_data_dir;
+mod shape;
+mod shared_history;
 mod signed_zones;
 mod startup_banner;
 
+pub use shape::Shape;
 pub use startup_banner::logins_help;
 
 use crate::{
@@ -30,10 +34,7 @@ use std::{io::Write, path::PathBuf};
 /// The options of the command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DevOptions {
-    pub voters: u64,
-    pub edges: u64,
-    /// The number of clusters. Each has these voters, and each edge follows all of them.
-    pub partitions: u16,
+    pub shape: Shape,
     pub data_dir: PathBuf,
     pub port_offset: u16,
     /// The time at which the clock of a new registry is frozen.
@@ -50,6 +51,7 @@ pub struct DevOptions {
 /// Prepares the directory and runs the registry until it is interrupted.
 pub fn run(options: &DevOptions) -> NodeResult {
     let (file, is_new) = prepare_data_dir::prepare(options, 1)?;
+    let is_new = is_new || shared_history::is_unfinished(&options.data_dir);
     if options.has_incident && !is_new {
         return Err(FatalError::new(
             "--incident needs a new registry: name another directory with --data-dir",
@@ -58,13 +60,24 @@ pub fn run(options: &DevOptions) -> NodeResult {
     let clusters = [vec![file.clone()], partitions::prepare_clusters(options)?].concat();
     let edges = if clusters.len() > 1 { partitions::write_files(options, &clusters)? } else { Vec::new() };
 
-    let history = is_new && !options.is_minimal;
-    let settings = DevSettings {
+    // An unfinished history is completed even with --minimal, because its nodes have no other data.
+    let history = (is_new && !options.is_minimal) || shared_history::is_unfinished(&options.data_dir);
+    let mut settings = DevSettings {
         clock: options.clock,
         history,
+        is_alone: false,
         incident: options.has_incident,
         login_key: Some(random_u128()),
     };
+    let log_filter = logging::filter(!options.is_minimal);
+    if history {
+        say!("Creating a registry with a year of history. This takes a few seconds.");
+    }
+    if history && options.shape.nodes() > 1 {
+        shared_history::create(&file, options, settings, &log_filter)?;
+        settings.history = false;
+    }
+
     let mode = DevMode::InProcess(settings);
     let screen = {
         let file = file.clone();
@@ -77,21 +90,11 @@ pub fn run(options: &DevOptions) -> NodeResult {
                 + &signed.unwrap_or_default()
         }
     };
+    startup_banner::print_when_ready(&file, partitions::readiness_urls(&edges), screen);
 
-    if history {
-        say!("Creating a registry with a year of history. This takes a few seconds.");
-    }
-    if let Some(status) = file.nodes.values().next().and_then(|node| node.addresses.metrics) {
-        let urls = [vec![(status, "/readyz".to_owned())], partitions::readiness_urls(&edges)].concat();
-        startup_banner::print_when_ready(urls, screen);
-    } else {
-        say!("{}", screen());
-    }
-
-    if options.voters == 1 && options.edges == 0 {
+    if options.shape.nodes() == 1 {
         return start::run(&file.path, 1, None, mode);
     }
-    let log_filter = logging::filter(!options.is_minimal);
     let nodes = child_processes::nodes(&clusters, &edges, settings);
     child_processes::supervise(nodes, &child_processes::current_program()?, &log_filter)
 }

@@ -3,25 +3,33 @@
 use super::{DevOptions, prepare_data_dir};
 use crate::{demo, dev_mode::PARTITION_PREFIX, fatal_error::FatalError};
 use config::{ClusterFile, ConfiguredRole, PartitionSection, PartitionsFile, command_hint::quote, paths};
-use std::net::SocketAddr;
+use std::{
+    net::SocketAddr,
+    path::{Path, PathBuf},
+};
 
 /// Difference between the ports of two partitions.
 const PORT_STEP: u16 = 3;
 /// An edge's status port is this far above that of its node in the first partition.
 const STATUS_PORT_STEP: u16 = 9;
 
+/// The directory of a partition after the first, which has `first`.
+pub fn data_dir(first: &Path, number: u16) -> PathBuf {
+    first.join(format!("partition-{number}"))
+}
+
 /// Loads or creates the clusters after the first. They have no history.
 pub fn prepare_clusters(options: &DevOptions) -> Result<Vec<ClusterFile>, FatalError> {
     let prepare = |number: u16| {
         let own = DevOptions {
-            data_dir: options.data_dir.join(format!("partition-{number}")),
+            data_dir: data_dir(&options.data_dir, number),
             port_offset: options.port_offset.saturating_add(PORT_STEP * (number - 1)),
             is_minimal: true,
             ..options.clone()
         };
         Ok(prepare_data_dir::prepare(&own, number)?.0)
     };
-    (2..=options.partitions).map(prepare).collect()
+    (2..=options.shape.partitions).map(prepare).collect()
 }
 
 /// Writes the file of each edge. The TLDs of an existing file are kept, because the user may have added some.

@@ -1,6 +1,6 @@
 //! The data directory of `dev`: a `cluster.toml` and the files of `cluster init`. The next start uses them again.
 
-use super::DevOptions;
+use super::{DevOptions, Shape};
 use crate::{
     data_dir,
     demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, REGISTRARS},
@@ -61,23 +61,7 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
             "holds a registry that is not a sandbox, and can't become one; name another --data-dir",
         ));
     }
-    let roles = |file: &ClusterFile| file.nodes.values().map(|n| n.role).collect::<Vec<_>>();
-    if roles(&found) != roles(&requested) {
-        let count = |role| roles(&found).iter().filter(|r| **r == role).count();
-        return Err(FatalError::with_context(
-            options.data_dir.display(),
-            format!(
-                "holds a registry of {} voters and {} edges, but you requested {} and {}; start it with \
-                 --nodes {} --edges {}, or name another --data-dir",
-                count(ConfiguredRole::Voter),
-                count(ConfiguredRole::Edge),
-                options.voters,
-                options.edges,
-                count(ConfiguredRole::Voter),
-                count(ConfiguredRole::Edge),
-            ),
-        ));
-    }
+    ensure_same_nodes(&found, &requested, &options.data_dir)?;
 
     migrate_all(&found, &options.data_dir)?;
     if found
@@ -95,6 +79,27 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
     }
 
     Ok((found, false))
+}
+
+fn ensure_same_nodes(
+    found: &ClusterFile,
+    requested: &ClusterFile,
+    data_dir: &Path,
+) -> Result<(), FatalError> {
+    let roles = |file: &ClusterFile| file.nodes.values().map(|node| node.role).collect::<Vec<_>>();
+    let has_distances = found.has_simulated_distances() || !requested.has_simulated_distances();
+    if roles(found) == roles(requested) && has_distances {
+        return Ok(());
+    }
+
+    let shape = Shape::of(found);
+    let reason = format!(
+        "holds a registry of {shape}, but you requested {}; start it with {}, name another --data-dir, or delete \
+         this directory",
+        Shape::of(requested),
+        shape.options(),
+    );
+    Err(FatalError::with_context(data_dir.display(), reason))
 }
 
 /// Checks the data of all nodes before it changes any, then migrates what needs it. Until that has succeeded, the
@@ -157,14 +162,11 @@ fn ensure_dir_empty(options: &DevOptions) -> Result<(), FatalError> {
 
 fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
     let mut nodes = BTreeMap::new();
-    for id in 1..=options.voters + options.edges {
-        let role = if id <= options.voters { ConfiguredRole::Voter } else { ConfiguredRole::Edge };
+    let Shape { voters, .. } = options.shape;
+    for id in 1..=options.shape.nodes() {
+        let role = if id <= voters { ConfiguredRole::Voter } else { ConfiguredRole::Edge };
         // Edges always start at +300, even with a single voter, so that their ports are easy to remember.
-        let slot = if role == ConfiguredRole::Edge {
-            (id - options.voters - 1) + options.voters.max(3)
-        } else {
-            id - 1
-        };
+        let slot = if role == ConfiguredRole::Edge { (id - voters - 1) + voters.max(3) } else { id - 1 };
         let addresses = addresses(role, slot, options.port_offset)
             .ok_or_else(|| FatalError::new("--port-offset: a port would be above 65535"))?;
         let https = https(role, &addresses);
@@ -176,7 +178,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
                 epp_certificate: None,
                 epp_key: None,
                 local_checks_ms: None,
-                placement: config::Placement::default(),
+                placement: options.shape.placement(id),
                 https,
             },
         );
@@ -265,9 +267,7 @@ mod tests {
 
     fn options(voters: u64, edges: u64, port_offset: u16) -> DevOptions {
         DevOptions {
-            voters,
-            edges,
-            partitions: 1,
+            shape: Shape { voters, edges, ..Shape::ONE_NODE },
             data_dir: "dev".into(),
             port_offset,
             clock: None,

@@ -1,17 +1,21 @@
-//! What `dev` prints: where to click, and three commands to try.
+//! What `dev` prints: its nodes, where to click, and some commands to try.
 
-use super::{DevOptions, find_admin_program};
+use super::{DevOptions, find_admin_program, node_table};
 use crate::demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use config::{ClusterFile, command_hint::quote, paths};
+use config::{ClusterFile, ConfiguredRole, NodeAddresses, command_hint::quote, paths};
 use registry::auth::TotpSecret;
 use std::{
     fmt::Write as _,
-    io::{self, Read, Write},
+    io::{Read, Write},
     net::{SocketAddr, TcpStream},
     thread,
-    time::Duration,
+    time::{Duration, Instant},
 };
+
+/// How long the greeting waits for the other nodes once the first is ready. One may be drained, or may have failed.
+const OTHER_NODES_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The text for the terminal. `login_key` opens the login links.
 pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String {
@@ -33,6 +37,10 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     let admin = format!("{admin} --data-dir {}", quote(&options.data_dir));
     if let Some(clock) = options.clock {
         lines.push(format!("The clock is frozen at {clock}; it is moved by: {admin} clock advance 45d"));
+    }
+
+    if file.nodes.len() > 1 {
+        lines.push(node_table::text(file, find_leader(file)));
     }
 
     let Some(at) = file.nodes.values().next().map(|node| &node.addresses) else { return lines.join("\n") };
@@ -59,43 +67,81 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     lines.extend(https.map(|address| format!("The public looks up domains at https://{address}/")));
 
     lines.push("\nTry in another terminal:".into());
+    lines.extend(commands(file, at, &admin, has_history).iter().map(|command| format!("  {command}")));
+    lines.push("\n`dev --help` lists ports and logins. Ctrl-C stops the registry.".into());
+    lines.join("\n")
+}
+
+/// Commands that register a domain and look it up. `first` has the addresses of node 1.
+fn commands(file: &ClusterFile, first: &NodeAddresses, admin: &str, has_history: bool) -> Vec<String> {
     let (domain, create) = match has_history {
         true => {
             ("tour.demo", format!("--as {MAIN_REGISTRAR} create tour.demo --ns ns1.{MAIN_REGISTRAR}.demo"))
         }
         false => ("tour.example", "--as alpha create tour.example".to_owned()),
     };
-    lines.push(format!("  {admin} epp {create}"));
-    lines.extend(at.whois.map(|whois| format!("  whois -h {} -p {} {domain}", whois.ip(), whois.port())));
-    match at.dns.filter(|_| has_history) {
+    let whois = |at: SocketAddr| format!("whois -h {} -p {} {domain}", at.ip(), at.port());
+    let mut commands = vec![format!("{admin} epp {create}")];
+
+    if file.has_simulated_distances() {
+        // The trace ends when every node has all earlier writes, so the last edge then finds the domain.
+        commands.push(format!("{admin} cluster trace"));
+        commands.extend(file.nodes.values().last().and_then(|edge| edge.addresses.whois).map(whois));
+        commands.push(format!("{admin} drill kill-leader"));
+        return commands;
+    }
+
+    commands.extend(first.whois.map(whois));
+    match first.dns.filter(|_| has_history) {
         Some(dns) => {
             let (name, secret) = ZONE_TRANSFER_KEY;
             let key = format!("hmac-sha256:{name}:{}", STANDARD.encode(secret));
-            lines.push(format!("  dig @{} -p {} -y {key} demo AXFR | grep ^tour", dns.ip(), dns.port()));
+            commands.push(format!("dig @{} -p {} -y {key} demo AXFR | grep ^tour", dns.ip(), dns.port()));
         }
-        None => lines.extend(at.rdap.map(|rdap| format!("  curl http://{rdap}/domain/{domain}"))),
+        None => commands.extend(first.rdap.map(|rdap| format!("curl http://{rdap}/domain/{domain}"))),
     }
-
-    lines.push("\n`dev --help` lists ports and logins. Ctrl-C stops the registry.".into());
-    lines.join("\n")
+    commands
 }
 
-/// Prints the result of `text` as soon as each of these status ports answers its path with 200.
-pub fn print_when_ready(urls: Vec<(SocketAddr, String)>, text: impl FnOnce() -> String + Send + 'static) {
-    let is_ready = |(status, path): &(SocketAddr, String)| -> io::Result<bool> {
-        let mut stream = TcpStream::connect(status)?;
-        let mut response = String::new();
-        stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-        stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes())?;
-        stream.read_to_string(&mut response)?;
-        Ok(response.split(' ').nth(1) == Some("200"))
-    };
+/// Prints the result of `text` as soon as the nodes are ready. `partitions` has further status ports, each with the
+/// path that must answer with 200.
+pub fn print_when_ready(
+    file: &ClusterFile,
+    partitions: Vec<(SocketAddr, String)>,
+    text: impl FnOnce() -> String + Send + 'static,
+) {
+    let mut ports = file.nodes.values().filter_map(|node| node.addresses.metrics);
+    let mut required = partitions;
+    required.extend(ports.next().map(|first| (first, "/readyz".to_owned())));
+    let others: Vec<SocketAddr> = ports.collect();
+
     thread::spawn(move || {
-        while !urls.iter().all(|url| is_ready(url).unwrap_or(false)) {
-            thread::sleep(Duration::from_millis(100));
+        while !required.iter().all(|(port, path)| get(*port, path).is_some()) {
+            thread::sleep(POLL_INTERVAL);
+        }
+        let until = Instant::now() + OTHER_NODES_TIMEOUT;
+        while Instant::now() < until && !others.iter().all(|port| get(*port, "/readyz").is_some()) {
+            thread::sleep(POLL_INTERVAL);
         }
         say!("{}", text());
     });
+}
+
+fn find_leader(file: &ClusterFile) -> Option<u64> {
+    let leads =
+        |port| get(port, "/metrics").is_some_and(|text| text.contains("\nnamingo_raft_is_leader 1\n"));
+    let mut voters = file.nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Voter);
+    voters.find(|(_, node)| node.addresses.metrics.is_some_and(leads)).map(|(id, _)| *id)
+}
+
+/// The response of a status port, if it has the status 200.
+fn get(port: SocketAddr, path: &str) -> Option<String> {
+    let mut stream = TcpStream::connect(port).ok()?;
+    let mut response = String::new();
+    stream.set_read_timeout(Some(Duration::from_secs(1))).ok()?;
+    stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes()).ok()?;
+    stream.read_to_string(&mut response).ok()?;
+    (response.split(' ').nth(1) == Some("200")).then_some(response)
 }
 
 /// The end of `dev --help`.

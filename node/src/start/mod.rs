@@ -25,7 +25,7 @@ use crate::{
     certificates,
     consensus::RaftNode,
     data_dir::NodeData,
-    dev_mode::DevMode,
+    dev_mode::{self, DevMode},
     doctor,
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
@@ -59,7 +59,7 @@ use tokio::{signal::unix::Signal, sync::mpsc, task::JoinSet};
 /// # Errors
 /// Why it could not start, or why it stopped.
 pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, dev_mode: DevMode) -> NodeResult {
-    let file = ClusterFile::load(config)?;
+    let mut file = ClusterFile::load(config)?;
     // This comes first, because the errors below may already suggest a command.
     hint_options(&file, id).install();
 
@@ -67,7 +67,10 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, dev_mode: DevMode)
     load_translations(&file)?;
     finance::load_fallback_fonts(&file.invoice_fonts())
         .map_err(|error| FatalError::with_context("cluster.invoice_fonts", error))?;
-    let bundle = repair_and_load_bundle(&file, id)?;
+    let mut bundle = repair_and_load_bundle(&file, id)?;
+    if dev_mode.is_alone() {
+        dev_mode::isolate(&mut file, &mut bundle);
+    }
 
     settings::prepare(&file.limits);
     let serve_runtime = runtimes::serve()?;

@@ -32,7 +32,10 @@ pub async fn start(
     }
 
     let config = raft_config(context, data, faults, metrics);
-    let peers = peer_network(context.bundle, certificate_check(&data.store));
+    let file = context.file.clone();
+    let own = context.bundle.node;
+    let peers = peer_network(context.bundle, certificate_check(&data.store))
+        .with_simulated_distance(Arc::new(move |peer| file.simulated_round_trip(own, peer)));
     let network = FaultyNet { peers, faults: faults.clone() };
 
     // The tasks of consensus run on the runtime that starts it.

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     demo,
-    dev_mode::DevMode,
+    dev_mode::{self, DevMode},
     fatal_error::{FatalError, NodeResult},
     jobs::Jobs,
     process::systemd,
@@ -30,6 +30,10 @@ pub async fn join_and_serve(
     let ready = become_ready(context, jobs).await;
     if let Err(error) = ready {
         return error;
+    }
+    if context.dev_mode.is_alone() {
+        dev_mode::request_stop();
+        return std::future::pending().await;
     }
 
     let opened = Servers::open(context.file, context.bundle.node, jobs, dependencies, shutdown).await;
