@@ -22,7 +22,9 @@
     // The field in which somebody types keeps its text, its cursor and the focus.
     const focused = document.activeElement;
     const twin = old.contains(focused) && focused.id && page.getElementById(focused.id);
+    if (old.matches("[data-live]")) keepLiveState(old, page);
     old.replaceWith(fresh);
+    fresh.querySelector("summary[data-focus]")?.focus({ preventScroll: true });
     if (twin) {
       twin.replaceWith(focused);
       focused.focus({ preventScroll: true });
@@ -108,13 +110,32 @@
     head.checked = rows.every((row) => row.checked);
   });
 
+  // The subtitle sums up the live part, so they change together. What the reader has unfolded stays unfolded.
+  function keepLiveState(old, page) {
+    const subtitle = page.querySelector(".head .lede");
+    if (subtitle) document.querySelector(".head .lede")?.replaceWith(subtitle);
+    for (const details of old.querySelectorAll("section details")) {
+      const card = details.closest("section");
+      const twins = page.getElementById(card.getAttribute("aria-labelledby"))?.closest("section").querySelectorAll("details");
+      const twin = twins?.[[...card.querySelectorAll("details")].indexOf(details)];
+      if (!twin) continue;
+      twin.open = details.open;
+      if (details.querySelector("summary") === document.activeElement) twin.querySelector("summary").dataset.focus = "";
+    }
+  }
+
   // Live parts are asked for again every few seconds, while somebody looks and has not paused them.
-  setInterval(() => {
-    const live = document.querySelector("[data-live]");
-    const isOpen = document.querySelector("[data-live] details[open], [data-live] :focus:not([data-pause])");
-    if (!live || isOpen || document.hidden || document.documentElement.dataset.paused) return;
-    swap(live.id, location.href).catch(() => {});
-  }, 5000);
+  (async () => {
+    const live = () => document.querySelector("[data-live]");
+    for (;;) {
+      await new Promise((wake) => setTimeout(wake, 1000 * (live()?.dataset.live ?? 5)));
+      const isInUse = document.querySelector("[data-live] :focus:not([data-pause], summary)");
+      if (!live() || isInUse || document.hidden || document.documentElement.dataset.paused) continue;
+      // A request that hangs is given up, and the next one aborts it.
+      const timeout = new Promise((wake) => setTimeout(wake, 10000));
+      await Promise.race([swap(live().id, live().dataset.url ?? location.href).catch(() => {}), timeout]);
+    }
+  })();
   document.addEventListener("click", (event) => {
     const pause = event.target.closest("[data-pause]");
     if (!pause) return;

@@ -19,6 +19,16 @@ pub enum ChartElement {
         class: &'static str,
         y: f64,
     },
+    Line {
+        class: &'static str,
+        from: (f64, f64),
+        to: (f64, f64),
+    },
+    Dot {
+        class: &'static str,
+        x: f64,
+        y: f64,
+    },
     Text {
         class: &'static str,
         x: f64,
@@ -65,6 +75,23 @@ const PLOT_LEFT: f64 = 5.0;
 const PLOT_HEIGHT: f64 = 130.0;
 
 impl Chart {
+    /// A picture that its page lays out.
+    pub fn new(
+        label: String,
+        height: f64,
+        elements: Vec<ChartElement>,
+        summary: String,
+        numbers: Table,
+    ) -> Chart {
+        Chart { label, height: height as u16, elements, legend: Vec::new(), summary, numbers }
+    }
+
+    /// The class and name of each colour.
+    #[must_use]
+    pub fn with_legend(self, legend: Vec<(&'static str, String)>) -> Chart {
+        Chart { legend, ..self }
+    }
+
     /// Stacked bars, one for each category. Only some categories are labelled.
     pub fn bars(
         label: String,
@@ -249,7 +276,7 @@ fn grid(max: u64, baseline: f64, scale: f64) -> Vec<ChartElement> {
 }
 
 /// The smallest of 1, 2, 5, 10, … that needs at most three grid lines.
-fn grid_step(max: u64) -> u64 {
+pub fn grid_step(max: u64) -> u64 {
     let powers = (0..19).map(|power| 10_u64.pow(power));
     powers.flat_map(|unit| [unit, 2 * unit, 5 * unit]).find(|step| max / step <= 3).unwrap_or(u64::MAX)
 }

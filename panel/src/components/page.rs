@@ -155,8 +155,19 @@ pub enum Block {
     Passkey(super::PasskeyForm),
     /// A page of the manual, as HTML that is escaped already.
     Article(String),
+    /// Blocks that scripts refresh, together with the page's subtitle. `url` has a page with both; empty means this one.
+    Live {
+        blocks: Vec<Block>,
+        every_s: u8,
+        url: &'static str,
+    },
+}
+
+impl Block {
     /// Blocks that scripts refresh every few seconds.
-    Live(Vec<Block>),
+    pub fn live(blocks: Vec<Block>) -> Block {
+        Block::Live { blocks, every_s: 5, url: "" }
+    }
 }
 
 impl From<Card> for Block {

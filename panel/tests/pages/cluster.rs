@@ -12,7 +12,7 @@ async fn drill_needs_preview_and_step_up() {
     let preview = harness.get("operator", "/cluster/drill?kind=kill-leader").await;
     assert!(preview.text.contains("Automatic"), "{}", preview.text);
     assert!(!harness.get("operator", "/cluster").await.text.contains("Last drill:"), "a plan does nothing");
-    assert_eq!(harness.post("operator", "/cluster/drill", &kind).await.location, "/cluster#drill");
+    assert_eq!(harness.post("operator", "/cluster/drill", &kind).await.location, "/cluster");
     let result = harness.get("operator", "/cluster").await;
     for text in ["Last drill:", "the fault begins", "1.012 s", "passed"] {
         assert!(result.text.contains(text), "no {text} in {}", result.text);

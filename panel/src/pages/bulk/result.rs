@@ -58,7 +58,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let mut page = Page::new("bulk-actions", title(&ctx, &job))
         .subtitle(review::title(&ctx, &order.work))
         .breadcrumb(PATH, ctx.t("menu-bulk-actions"))
-        .block(Block::Live(blocks));
+        .block(Block::live(blocks));
     page.blocks.extend(review::selection_card(&ctx, &order).map(Block::Card));
     Ok(page.into())
 }

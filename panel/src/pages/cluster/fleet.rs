@@ -1,7 +1,7 @@
 //! The nodes and their recent warnings, on the cluster's page.
 
 use crate::{
-    components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
+    components::{Card, Cell, Column, Inline, Line, Section, Severity, Shape, Table},
     i18n::format_count,
     request_context::RequestContext,
 };
@@ -34,8 +34,22 @@ pub fn name(ctx: &RequestContext, id: u64, label: Option<&str>) -> Line {
     Line::from(number).and(label.map(|label| Inline::Text(label.to_owned())))
 }
 
+/// The number and the label as one text.
+pub fn short_name(ctx: &RequestContext, id: u64, label: Option<&str>) -> String {
+    label.map_or_else(|| ctx.t_args("node-number", &[("node", id.into())]), |label| format!("{id} {label}"))
+}
+
 pub fn state(ctx: &RequestContext, member: &MemberStatus) -> Inline {
-    let (severity, shape, text) = match member.state() {
+    let (severity, shape, text) = state_style(member);
+    Inline::Status(severity, shape, ctx.t(text))
+}
+
+pub fn state_text_id(member: &MemberStatus) -> &'static str {
+    state_style(member).2
+}
+
+fn state_style(member: &MemberStatus) -> (Severity, Shape, &'static str) {
+    match member.state() {
         MemberState::Serving => (Severity::Ok, Shape::Dot, "node-serving"),
         MemberState::Starting => (Severity::Info, Shape::Half, "node-starting"),
         MemberState::Drained => (Severity::Idle, Shape::Ring, "node-drained"),
@@ -45,8 +59,7 @@ pub fn state(ctx: &RequestContext, member: &MemberStatus) -> Inline {
         MemberState::DiskStalled => (Severity::Error, Shape::Square, "node-disk-stalled"),
         MemberState::Silent => (Severity::Error, Shape::Square, "no-answer"),
         MemberState::Unknown => (Severity::Idle, Shape::Ring, "not-known"),
-    };
-    Inline::Status(severity, shape, ctx.t(text))
+    }
 }
 
 fn member_row(ctx: &RequestContext, cluster: &ClusterStatus, member: &MemberStatus) -> Vec<Cell> {
@@ -112,6 +125,7 @@ pub fn warnings_card(ctx: &RequestContext, cluster: &ClusterStatus) -> Option<Ca
 
     let columns =
         vec![Column::key(ctx.t("node")), Column::new(ctx.t("time")), Column::new(ctx.t("node-warning"))];
+    let summary = ctx.t_args("node-warnings-show", &[("n", warnings.len().into())]);
     let rows = warnings.into_iter().map(|(member, warning)| {
         vec![
             Cell::from(name(ctx, member.id, member.label.as_deref())),
@@ -120,5 +134,6 @@ pub fn warnings_card(ctx: &RequestContext, cluster: &ClusterStatus) -> Option<Ca
         ]
     });
     let table = Table::new(ctx.t("node-warnings"), columns).with_rows(rows);
-    Some(Card::new("warnings", ctx.t("node-warnings")).hint(ctx.t("node-warnings-hint")).section(table))
+    let card = Card::new("warnings", ctx.t("node-warnings")).hint(ctx.t("node-warnings-hint"));
+    Some(card.section(Section::Folded(summary, table)))
 }

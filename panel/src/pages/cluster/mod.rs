@@ -2,8 +2,11 @@
 //!
 //! These pages may not use the crate `raft`. They show what `registry` and `operations` return.
 
+mod drill_chart;
+mod drill_result;
 pub mod drills;
 pub(crate) mod fleet;
 mod jobs;
+mod picture;
 mod problems;
 pub mod status;

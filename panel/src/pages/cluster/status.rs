@@ -1,6 +1,6 @@
 //! The cluster: whether it can write, what it can lose, and the state of each node.
 
-use super::{drills, fleet, problems};
+use super::{drill_result, drills, fleet, picture, problems};
 use crate::{
     auth::login,
     components::{
@@ -15,7 +15,13 @@ use crate::{
 };
 use operations::{ClusterStatus, ElectionRecord, MemberState, NodeProblem};
 use registry::{
-    DAY_MS, auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld,
+    DAY_MS, Timestamp,
+    auth::Permission,
+    billing,
+    cluster::{drill_results::Drill, restore_hold},
+    engine::scheduler,
+    mail::outbox,
+    tld,
 };
 
 /// Scheduled tasks that are this far behind are shown as late.
@@ -191,47 +197,84 @@ async fn backup_status(ctx: &RequestContext) -> Line {
     }
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let health = ctx.panel.services.control.prompt_cluster_status().await;
-    let voters = health.voters().count() as u64;
-    let spare = fault_tolerance(&health) as u64;
-    let applied = health.members.iter().filter_map(|m| m.applied).max();
+/// The picture of the nodes. `in_drill` are those in which a running drill has caused its fault.
+fn nodes_card(ctx: &RequestContext, health: &ClusterStatus, in_drill: &[u64]) -> Card {
+    let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
+    let mut card = Card::new("nodes", ctx.t("nodes")).hint(ctx.t("nodes-hint")).header_end(pause);
+    card = card.section(picture::draw(ctx, health, in_drill));
+
+    for node in &health.awaited {
+        let name = fleet::short_name(ctx, node.id, node.label.as_deref());
+        card = card.footer(Inline::warning(format!("{name}: {}", ctx.t("node-awaited"))));
+    }
+    if health.members.len() > 1 {
+        let text = if health.has_simulated_distances { "picture-simulated" } else { "picture-round-trips" };
+        card = card.footer(ctx.t_args(text, &[("node", health.node.into())]));
+    }
+    card
+}
+
+fn stats(ctx: &RequestContext, health: &ClusterStatus) -> Vec<Stat> {
+    let voters = health.voters().count();
+    let spare = ctx.t_args("any-nodes", &[("n", fault_tolerance(health).into())]);
+    let needed = ctx.t_args("voters-needed", &[("n", health.majority().into()), ("all", voters.into())]);
+    let applied = health.members.iter().filter_map(|member| member.applied).max();
+    vec![
+        Stat::new(ctx.t("keeps-working"), spare, needed),
+        Stat::new(ctx.t("changes-so-far"), format_count(applied.unwrap_or(0)), ctx.t("changes-so-far-text")),
+        Stat::new(ctx.t("nodes"), format_count(health.members.len() as u64), ctx.t("nodes-text")),
+    ]
+}
+
+/// The header and the blocks that scripts refresh.
+fn live_page(ctx: &RequestContext, health: &ClusterStatus, drill: Option<&(Timestamp, Drill)>) -> Page {
+    let running = drill.map(|(_, drill)| drill).filter(|drill| drill.is_running);
+    let in_drill = running.map_or(&[][..], |drill| &drill.details.affected);
+    let result = drill.map(|(began, drill)| Block::from(drill_result::last_card(ctx, health, *began, drill)));
+    let alerts = health_alerts(ctx, health).into_iter().chain(problems::alerts(ctx, health));
+
+    // The alerts that a drill causes come and go, and would move its chart.
+    let mut blocks = vec![Block::from(nodes_card(ctx, health, in_drill))];
+    if running.is_some() {
+        blocks.extend(result.into_iter().chain(alerts));
+    } else {
+        blocks.extend(alerts.chain(result));
+    }
+    blocks.push(Block::Stats(stats(ctx, health)));
+    blocks.extend(fleet::warnings_card(ctx, health).map(Block::Card));
+
     let leader = match health.leader {
         Some(leader) => ctx.t_args("leader-is", &[("node", leader.into()), ("term", health.term.into())]),
         None => ctx.t("leader-none"),
     };
-    let needed = ctx.t_args("voters-needed", &[("n", (voters / 2 + 1).into()), ("all", voters.into())]);
-    let stats = vec![
-        Stat::new(ctx.t("keeps-working"), ctx.t_args("any-nodes", &[("n", spare.into())]), needed),
-        Stat::new(ctx.t("changes-so-far"), format_count(applied.unwrap_or(0)), ctx.t("changes-so-far-text")),
-        Stat::new(ctx.t("nodes"), format_count(health.members.len() as u64), ctx.t("nodes-text")),
-    ];
-
-    let mut live = health_alerts(&ctx, &health);
-    live.extend(problems::alerts(&ctx, &health));
-    live.push(Block::Stats(stats));
-    let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
-    let card = Card::new("nodes", ctx.t("nodes")).hint(ctx.t("nodes-hint")).header_end(pause);
-    live.push(card.section(fleet::nodes_table(&ctx, &health)).into());
-    live.extend(fleet::warnings_card(&ctx, &health).map(Block::Card));
-    live.extend(drills::result_cards(&ctx)?.into_iter().map(Block::Card));
-
-    let mut page = Page::new("cluster", ctx.t("menu-cluster"))
-        .subtitle(summary(&ctx, &health))
+    let every_s = if running.is_some() { 1 } else { 2 };
+    Page::new("cluster", ctx.t("menu-cluster"))
+        .subtitle(summary(ctx, health))
         .subtitle(leader)
         .subtitle(ctx.t_args("cluster-name", &[("name", health.cluster_name.as_str().into())]))
-        .block(Block::Live(live))
-        .block(services_card(&ctx).await?)
-        .block(super::jobs::card(&ctx, &health).await);
+        .block(Block::Live { blocks, every_s, url: "/cluster?part=live" })
+}
 
-    // This is outside the live part, which isn't refreshed while a section in it is unfolded.
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let health = ctx.panel.services.control.prompt_cluster_status().await;
+    let drills = drill_result::newest(&ctx)?;
+    let mut page = live_page(&ctx, &health, drills.first());
+    // The rest asks every node for its jobs, and the backup location for its newest backup.
+    if ctx.query.get("part") == "live" {
+        return Ok(page.into());
+    }
+
+    let voters = health.voters().count() as u64;
+    let drill_cards = [
+        drills::start_form(&ctx, voters),
+        drill_result::earlier_card(&ctx, drills.get(1..).unwrap_or_default()),
+    ];
+    page.blocks.extend(drill_cards.into_iter().flatten().map(Block::Card));
+    page = page.block(services_card(&ctx).await?).block(super::jobs::card(&ctx, &health).await);
+
     let elections = ctx.panel.services.control.elections();
     if !elections.is_empty() {
         page = page.block(elections_card(&ctx, &health, &elections));
-    }
-
-    if let Some(card) = drills::start_form(&ctx, voters) {
-        page = page.block(card);
     }
     if ctx.has_permission(Permission::ClusterOperate) && voters > 1 {
         page = page.button(Button::new("/cluster/leader", ctx.t("move-leader-open")).icon("swap"));

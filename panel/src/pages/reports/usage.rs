@@ -28,7 +28,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         cards.push(load::card_of_all(&ctx).await?.into());
     }
 
-    let live = Block::Live(cards);
+    let live = Block::live(cards);
     Ok(Page::new("usage", ctx.t("menu-usage")).block(live).block(ctx.blocking(months_card).await?).into())
 }
 

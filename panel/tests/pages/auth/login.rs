@@ -77,7 +77,7 @@ async fn step_up_returns_to_the_protected_page() {
         post(&old, "/prove", format!("code={}&to={to}", secret.code(wall_clock().plus_ms(30_000)))).await;
     assert_eq!((back.status, &*back.location), (303, "/cluster/drill?kind=restore"), "{}", back.text);
     let begun = post(&cookie(&back), "/cluster/drill", "kind=restore".into()).await;
-    assert_eq!(begun.location, "/cluster#drill", "{}", begun.text);
+    assert_eq!(begun.location, "/cluster", "{}", begun.text);
 }
 
 #[tokio::test]
