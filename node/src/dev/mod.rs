@@ -12,6 +12,7 @@ mod child_processes;
 mod find_admin_program;
 mod node_table;
 mod partitions;
+mod preferred_leader;
 mod prepare_data_dir;
 mod shape;
 mod shared_history;
@@ -84,6 +85,9 @@ pub fn run(options: &DevOptions) -> NodeResult {
         let options = options.clone();
         let partitions = partitions::banner(&clusters, &edges);
         move || {
+            if file.has_simulated_distances() {
+                preferred_leader::hand_over(&file);
+            }
             let signed = options.is_signed.then(|| format!("\n\n{}", signed_zones::start(&options)));
             startup_banner::text(&file, &options, &mode.login_key().unwrap_or_default())
                 + &partitions

@@ -9,8 +9,8 @@ use crate::{
 };
 use config::{
     CertificateSource, ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB,
-    DEFAULT_STATE_CACHE_MIB, ElectionProfile, HttpsConfig, LimitsConfig, NodeAddresses, NodeBundle,
-    NodeSection, RepositoryConfig, TermsOfUse, paths,
+    DEFAULT_STATE_CACHE_MIB, HttpsConfig, LimitsConfig, NodeAddresses, NodeBundle, NodeSection,
+    RepositoryConfig, TermsOfUse, paths,
 };
 use std::{collections::BTreeMap, fs, io, net::SocketAddr, path::Path};
 
@@ -188,7 +188,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         path: options.data_dir.join("cluster.toml"),
         name: CLUSTER_NAME.into(),
         data_dir: ".".into(),
-        profile: ElectionProfile::Region,
+        profile: options.shape.profile(),
         log_keep_mib: DEFAULT_LOG_KEEP_MIB,
         das_memory_mib: DEFAULT_DAS_MEMORY_MIB,
         das_single_digit: false,

@@ -1,7 +1,7 @@
 //! The nodes of a `dev` registry, and the places of `--world`.
 
 use super::partitions;
-use config::{ClusterFile, ConfiguredRole, Placement};
+use config::{ClusterFile, ConfiguredRole, ElectionProfile, Placement};
 use std::{fmt, path::Path};
 
 /// The places of `--world` by node, each with its `simulated_delay_ms`. Three voters come first, then two edges. From
@@ -47,9 +47,9 @@ impl Shape {
         self.voters + self.edges
     }
 
-    /// The voter that leads first in a registry with a history.
-    pub fn first_leader(self) -> u64 {
-        if self.is_world { WORLD_LEADER } else { 1 }
+    /// Five nodes on one machine need fewer heartbeats to idle, and longer timeouts to stay calm beside a compiler.
+    pub fn profile(self) -> ElectionProfile {
+        if self.is_world { ElectionProfile::Continent } else { ElectionProfile::Region }
     }
 
     pub fn placement(self, id: u64) -> Placement {

@@ -72,7 +72,7 @@ pub fn create(
         let disk = Arc::new(DirDisk::open(&dir)?);
         let log = Log::open(disk.clone())?;
         let store = Store::open(disk, tables::ALL, StoreOptions::default())?;
-        raft::bootstrap_from_copy(&store, &log, bundle.node, members.clone(), options.shape.first_leader())?;
+        raft::bootstrap_from_copy(&store, &log, bundle.node, members.clone())?;
     }
     fs::remove_dir_all(&scratch).and_then(|()| durable::sync_name(&scratch)).map_err(in_data_dir)
 }

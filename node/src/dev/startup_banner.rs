@@ -130,6 +130,8 @@ pub fn print_when_ready(
 fn find_leader(file: &ClusterFile) -> Option<u64> {
     let leads =
         |port| get(port, "/metrics").is_some_and(|text| text.contains("\nnamingo_raft_is_leader 1\n"));
+    // The metric follows a handover after a moment.
+    thread::sleep(2 * POLL_INTERVAL);
     let mut voters = file.nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Voter);
     voters.find(|(_, node)| node.addresses.metrics.is_some_and(leads)).map(|(id, _)| *id)
 }

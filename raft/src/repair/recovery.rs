@@ -34,32 +34,21 @@ pub fn bootstrap_from_state(
     incarnation: u128,
 ) -> Result<(), StorageError> {
     let members = BTreeMap::from([(id, NodeInfo { role: RaftRole::Voter, incarnation, raft })]);
-    begin_cluster(store, log, id, members, Vote::new(TERM, id))
+    bootstrap_from_copy(store, log, id, members)
 }
 
-/// The same for one of several `members`. Each must begin with a copy of the same state, and the same arguments but for
-/// `id`. They begin as if they had just elected the voter `leader`.
+/// The same for one of several `members`. Each must begin with a copy of the same state, and with the same `members`.
 ///
 /// # Errors
-/// An error of the state or the log, or `id` or `leader` is no member.
+/// An error of the state or the log, or `id` is no member.
 pub fn bootstrap_from_copy(
     store: &Store,
     log: &Log,
     id: u64,
     members: BTreeMap<u64, NodeInfo>,
-    leader: u64,
 ) -> Result<(), StorageError> {
-    begin_cluster(store, log, id, members, Vote::new_committed(TERM + 1, leader))
-}
-
-fn begin_cluster(
-    store: &Store,
-    log: &Log,
-    id: u64,
-    members: BTreeMap<u64, NodeInfo>,
-    vote: Vote,
-) -> Result<(), StorageError> {
-    let first = vote.leader_id.node_id;
+    // All copies must name the same leader of their last entry.
+    let first = members.keys().next().copied().unwrap_or(id);
     let incarnation_of = |id: u64| {
         let member = members.get(&id).ok_or_else(|| StorageError::Misuse(format!("node {id} is no member")));
         member.map(|member| member.incarnation)
@@ -87,7 +76,7 @@ fn begin_cluster(
 
     let record = |value: Vec<u8>| -> Arc<[u8]> { value.into() };
     log.put_meta(LogMetaKey::Incarnation, record(codec::encode_record(&incarnation)), Box::new(drop));
-    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&vote)), Box::new(drop));
+    log.put_meta(LogMetaKey::Vote, record(codec::encode_record(&Vote::new(TERM, first))), Box::new(drop));
     log.purge(index, record(codec::encode_record(&last)), Box::new(drop));
     log.flush().map_err(StorageError::Io)
 }
