@@ -16,6 +16,8 @@ use tokio::sync::watch;
 const SPEC: JobSpec = JobSpec { every: Duration::from_millis(100), ..JobSpec::DEFAULT };
 /// After a start, members have this long to respond before they are reported as unreachable.
 const STARTUP_GRACE: Duration = Duration::from_secs(5);
+/// A handover has no leader for a moment too, which is no reason for a warning.
+const HANDOVER_GRACE: Duration = Duration::from_millis(500);
 /// How many elections are remembered.
 const ELECTIONS_MAX: usize = 10;
 
@@ -57,6 +59,7 @@ impl Jobs {
         let mut job = self.job_registry.register("peers", SPEC);
         let mut known = PeerState::default();
         let started = Instant::now();
+        let mut led_at = started;
 
         loop {
             let work = async {
@@ -64,6 +67,12 @@ impl Jobs {
                 let own = status.id;
                 let now = PeerState::from_status(status, started.elapsed() >= STARTUP_GRACE);
                 self.metrics.set_leader(now.leader == Some(own));
+
+                if now.leader.is_some() {
+                    led_at = Instant::now();
+                } else if known.leader.is_some() && led_at.elapsed() < HANDOVER_GRACE {
+                    return Ok(());
+                }
 
                 for event in now.changes_since(&known) {
                     event.log(own);
