@@ -7,6 +7,8 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 
 /// How often a job that waits or runs checks whether it is still active.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// Most nodes never lead, so a leader's frequent job must not keep waking them.
+const INACTIVE_PAUSE_MIN: Duration = Duration::from_millis(100);
 
 /// The timing of a job.
 #[derive(Clone, Copy, Debug)]
@@ -100,7 +102,7 @@ impl Job {
             }
             // The back-off ends with the activity.
             if !is_active && (now >= until || until > now + self.spec.every) {
-                until = now + self.spec.every.max(Duration::from_millis(1));
+                until = now + self.spec.every.max(INACTIVE_PAUSE_MIN);
             }
         }
     }

@@ -32,6 +32,8 @@ use udp_sockets::Sockets;
 
 /// How often to check which messages are due.
 const TICK: Duration = Duration::from_millis(20);
+/// The same while no provider has a server, so that an idle node wakes less often.
+const IDLE_TICK: Duration = Duration::from_millis(250);
 /// Time limit for an answer.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -311,7 +313,8 @@ impl Notifier {
 
     /// Receives responses for one tick.
     async fn listen(&mut self) {
-        let until = Instant::now() + TICK;
+        let tick = if self.monitor.states().is_empty() { IDLE_TICK } else { TICK };
+        let until = Instant::now() + tick;
         while let Some(left) = until.checked_duration_since(Instant::now()).filter(|left| !left.is_zero()) {
             let Ok(received) = timeout(left, self.sockets.receive()).await else { break };
             let Ok((bytes, from)) = received else { continue };
