@@ -89,6 +89,7 @@ plan-title = Prüfen
 drills-title = Ausfallübungen
 drills-off = Übungen sind deaktiviert. Setzen Sie drills = true unter [cluster] in cluster.toml und starten Sie die Knoten neu.
 drills-few = Übungen brauchen mindestens drei Voter, denn ein kleinerer Cluster übersteht keinen Ausfall.
+drill-open = Übung starten
 drill-choice = Szenario
 drill-happens = Ablauf
 drill-noticed = Auswirkung
@@ -138,7 +139,7 @@ drill-restore-noticed = Keine. Auf diesem Knoten wird freier Speicherplatz benö
 drill-restore-ends = Die Kopie wird nach der Prüfung gelöscht.
 drill-lose-majority = Verlust der Mehrheit
 drill-lose-majority-happens = Die meisten Voter, auch der Leader, werden fünf Sekunden lang von allen anderen Knoten getrennt. So lange kann kein Leader gewählt werden.
-drill-lose-majority-noticed = Alle Schreibzugriffe und EPP-Anmeldungen warten etwa sechs Sekunden. Jeder Knoten beantwortet weiter WHOIS, RDAP und DAS.
+drill-lose-majority-noticed = Alle Schreibzugriffe und EPP-Anmeldungen warten fünf bis zehn Sekunden. Jeder Knoten beantwortet weiter WHOIS, RDAP und DAS.
 drill-lose-majority-ends = Automatisch nach fünf Sekunden, auch wenn Sie diese Seite schließen.
 drill-cut-off-edge = Getrennter Edge-Knoten
 drill-cut-off-edge-happens = Der fernste Edge-Knoten wird fünf Sekunden lang von allen anderen Knoten getrennt. Er antwortet aus seiner eigenen Kopie und holt danach auf.

@@ -89,6 +89,7 @@ plan-title = Vérification
 drills-title = Exercices de panne
 drills-off = Les exercices sont désactivés. Définissez drills = true sous [cluster] dans cluster.toml et redémarrez les nœuds.
 drills-few = Les exercices exigent au moins trois votants, car un cluster plus petit ne survit pas à une panne.
+drill-open = Lancer un exercice
 drill-choice = Scénario
 drill-happens = Déroulement
 drill-noticed = Impact
@@ -138,7 +139,7 @@ drill-restore-noticed = Aucun. Il faut de l’espace disque libre sur ce nœud.
 drill-restore-ends = La copie est supprimée après vérification.
 drill-lose-majority = Perte de la majorité
 drill-lose-majority-happens = La plupart des votants, dont le leader, sont coupés de tous les autres nœuds pendant cinq secondes. Aucun leader ne peut être élu entre-temps.
-drill-lose-majority-noticed = Toutes les écritures et les connexions EPP attendent environ six secondes. Chaque nœud continue de répondre à WHOIS, RDAP et DAS.
+drill-lose-majority-noticed = Toutes les écritures et les connexions EPP attendent cinq à dix secondes. Chaque nœud continue de répondre à WHOIS, RDAP et DAS.
 drill-lose-majority-ends = Automatique après cinq secondes, même si vous fermez cette page.
 drill-cut-off-edge = Nœud edge isolé
 drill-cut-off-edge-happens = Le nœud edge le plus éloigné est coupé de tous les autres pendant cinq secondes. Il répond à partir de sa propre copie, puis rattrape son retard.

@@ -89,6 +89,7 @@ plan-title = Controleren
 drills-title = Storingsoefeningen
 drills-off = Oefeningen staan uit. Zet drills = true onder [cluster] in cluster.toml en herstart de nodes.
 drills-few = Oefeningen vereisen minstens drie voters, want een kleiner cluster overleeft geen storing.
+drill-open = Oefening uitvoeren
 drill-choice = Scenario
 drill-happens = Wat er gebeurt
 drill-noticed = Impact
@@ -138,7 +139,7 @@ drill-restore-noticed = Geen. Er is vrije schijfruimte op deze node nodig.
 drill-restore-ends = De kopie wordt na de controle verwijderd.
 drill-lose-majority = Verlies van de meerderheid
 drill-lose-majority-happens = De meeste voters, ook de leader, worden vijf seconden van alle andere nodes gescheiden. Intussen kan geen leader worden gekozen.
-drill-lose-majority-noticed = Alle schrijfacties en EPP-aanmeldingen wachten ongeveer zes seconden. Elke node blijft WHOIS, RDAP en DAS beantwoorden.
+drill-lose-majority-noticed = Alle schrijfacties en EPP-aanmeldingen wachten vijf tot tien seconden. Elke node blijft WHOIS, RDAP en DAS beantwoorden.
 drill-lose-majority-ends = Automatisch na vijf seconden, ook als u deze pagina sluit.
 drill-cut-off-edge = Losgekoppelde edge
 drill-cut-off-edge-happens = De verste edge wordt vijf seconden van alle andere nodes gescheiden. Hij antwoordt uit zijn eigen kopie en haalt daarna zijn achterstand in.

@@ -102,7 +102,7 @@ impl DrillArgs {
 }
 
 fn confirm_write_pause() -> Result<(), CliError> {
-    const EFFECT: &str = "lose-majority stops all writes and EPP logins for about six seconds";
+    const EFFECT: &str = "lose-majority stops all writes and EPP logins for five to ten seconds";
     if !io::stdin().is_terminal() {
         return Err(CliError::Usage(format!("{EFFECT}; add --yes to start it")));
     }

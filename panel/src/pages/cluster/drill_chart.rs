@@ -21,6 +21,8 @@ const BAND_HEIGHT: f64 = 8.0;
 const ROW_GAP: f64 = 6.0;
 /// An outage is at least this wide, in percent, so that one query shows.
 const OUTAGE_WIDTH_MIN: f64 = 0.5;
+/// An outage that reaches this close to the present has not been seen to end.
+const QUERY_PAUSE_MS: u64 = 400;
 /// A running drill's axis is at least this long, so that it doesn't shrink with every refresh.
 const RUNNING_AXIS_MS: u64 = 10_000;
 
@@ -86,7 +88,8 @@ fn band(node: &DrillNode, axis: Axis, y: f64) -> Vec<ChartElement> {
     let mut elements = vec![ChartElement::Box { class: "mok", x: 0.0, y, width, height: BAND_HEIGHT }];
     for (from_ms, to_ms) in &node.outages {
         let x = axis.x(*from_ms).min(100.0 - OUTAGE_WIDTH_MIN);
-        let width = (axis.x(*to_ms) - x).max(OUTAGE_WIDTH_MIN);
+        let to_ms = if to_ms + QUERY_PAUSE_MS >= axis.now_ms { axis.now_ms } else { *to_ms };
+        let width = (axis.x(to_ms) - x).max(OUTAGE_WIDTH_MIN);
         elements.push(ChartElement::Box { class: "mbad", x, y: y - 3.0, width, height: BAND_HEIGHT + 6.0 });
     }
     elements

@@ -86,12 +86,12 @@ pub fn last_card(ctx: &RequestContext, cluster: &ClusterStatus, began: Timestamp
 
 fn properties(ctx: &RequestContext, cluster: &ClusterStatus, report: &Drill) -> Vec<Property> {
     let details = &report.details;
-    let name = |id: &u64| node_name(ctx, cluster, *id);
+    let name = |id: &u64| place(ctx, cluster, *id);
 
     let mut properties = Vec::new();
     if !details.affected.is_empty() {
         let names: Vec<String> = details.affected.iter().map(name).collect();
-        properties.push(Property::new(ctx.t("drill-affected"), names.join("; ")));
+        properties.push(Property::new(ctx.t("drill-affected"), names.join(", ")));
     }
     properties
         .extend(details.successor.map(|id| Property::new(ctx.t("drill-successor"), place(ctx, cluster, id))));

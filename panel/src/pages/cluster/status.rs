@@ -276,6 +276,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if !elections.is_empty() {
         page = page.block(elections_card(&ctx, &health, &elections));
     }
+    if ctx.has_permission(Permission::ClusterDrill) && voters > 1 {
+        page = page.button(Button::new("#drills", ctx.t("drill-open")));
+    }
     if ctx.has_permission(Permission::ClusterOperate) && voters > 1 {
         page = page.button(Button::new("/cluster/leader", ctx.t("move-leader-open")).icon("swap"));
     }
