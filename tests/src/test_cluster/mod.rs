@@ -137,6 +137,15 @@ impl TestCluster {
         registry
     }
 
+    /// Starts `dev --world` with these further arguments. Waits until it has printed its first screen.
+    pub fn world(more: &[&str]) -> TestCluster {
+        let mut registry = TestCluster::new(3, 2, "");
+        registry.spawn_dev(&[&["--world"], more].concat());
+        registry.wait_logged("Ctrl-C");
+        registry.wait_ready();
+        registry
+    }
+
     /// Starts the demonstration with `--incident`.
     pub fn demo_with_incident() -> TestCluster {
         TestCluster::launch(1, 0, "", &["--incident"])
@@ -241,6 +250,11 @@ impl TestCluster {
     }
 
     fn dev(&mut self, voters: u64, edges: u64, more: &[&str]) {
+        self.spawn_dev(&[&["--nodes", &voters.to_string(), "--edges", &edges.to_string()], more].concat());
+    }
+
+    /// Starts `dev` with this registry's directory and ports, and a new log. Doesn't wait for it.
+    pub fn spawn_dev(&mut self, arguments: &[&str]) {
         let path = self.data_dir.with_extension("log");
         drop(fs::File::create(&path).expect("a log file"));
         // Append, because nodes that are started by hand write to this file too.
@@ -250,11 +264,11 @@ impl TestCluster {
             command.env("RUST_LOG", self.logging);
         }
         command
-            .args(["dev", "--nodes", &voters.to_string(), "--edges", &edges.to_string()])
+            .arg("dev")
             .arg("--data-dir")
             .arg(&self.data_dir)
             .args(["--port-offset", &self.ports.offset.to_string()])
-            .args(more)
+            .args(arguments)
             .env("NAMINGO_JOB_SPEEDUP", self.speedup)
             .stdin(Stdio::null())
             .stdout(log.try_clone().expect("the log file"))

@@ -11,8 +11,16 @@ use std::{
 };
 use tests::wait::TIMEOUT;
 
-const PAGES: [&str; 7] =
-    ["backup.md", "break-in.md", "disaster-recovery.md", "nodes.md", "runbooks.md", "undo.md", "upgrade.md"];
+const PAGES: [&str; 8] = [
+    "backup.md",
+    "break-in.md",
+    "disaster-recovery.md",
+    "drills.md",
+    "nodes.md",
+    "runbooks.md",
+    "undo.md",
+    "upgrade.md",
+];
 
 /// The pages whose samples the tests get from [`shown`].
 const ROUTINE_PAGES: [&str; 10] = [

@@ -44,7 +44,7 @@ fn runbooks_for_stolen_key_frozen_zone_drill_and_node_replacement() {
     deployment.follow("A node's state differs");
     sick_machines::follow_runbooks_during_drills(&deployment);
     deployment.follow("A zone is broken");
-    deployment.follow("Drills");
+    deployment.follow("Run a drill");
     let page = fs::read_to_string(deployment.path("drill.html")).unwrap();
     assert!(page.contains("another node leads (") && page.contains("<svg"), "{page}");
     let report = deployment.json("namingo-admin --data-dir data/cluster drill status");
