@@ -112,3 +112,34 @@ async fn cluster_page_names_what_keeps_nodes_from_working() {
         ],
     );
 }
+
+#[tokio::test]
+async fn the_picture_has_every_node_and_says_when_distances_are_simulated() {
+    let edge = |id: u64| MemberStatus {
+        role: registry::cluster::node::NodeRole::Edge.into(),
+        label: Some(format!("<b>Edge {id} on a long street")),
+        round_trip_ms: Some(600 - 20 * id),
+        ..fake_node::voter(id)
+    };
+    let members = (1..=5).map(fake_node::voter).chain((6..=25).map(edge)).collect();
+    let mut status = fake_node::cluster_status("test", 2, members);
+    status.has_simulated_distances = true;
+
+    let page = Harness::with_cluster(&status).get("operator", "/cluster").await;
+    assert_eq!(page.text.matches("<rect class=\"voter").count(), 5);
+    assert_eq!(page.text.matches("<rect class=\"voter leads").count(), 1);
+    assert_eq!(page.text.matches("<circle class=\"m").count(), 20);
+    assert!(page.text.find("Edge 25 on") < page.text.find("Edge 6 on"), "the nearest edge comes first");
+    assert_has(&page, &["Distances are simulated round trips"]);
+    assert_lacks(&page, &["<b>Edge"]);
+}
+
+#[tokio::test]
+async fn the_live_part_has_the_header_and_no_leader_that_is_gone() {
+    let mut status = fake_node::cluster_status("test", 2, (1..=3).map(fake_node::voter).collect());
+    status.leader = None;
+
+    let page = Harness::with_cluster(&status).get("operator", "/cluster?part=live").await;
+    assert_has(&page, &["class=\"lede meta\"", "Writes are unavailable", "The cluster has no leader"]);
+    assert_lacks(&page, &["leader: node", "voter leads", "class=\"link\"", "Background jobs"]);
+}

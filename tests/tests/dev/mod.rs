@@ -4,3 +4,4 @@ mod command_hints;
 mod frozen_clock;
 mod history;
 mod pipe;
+mod world;

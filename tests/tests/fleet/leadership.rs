@@ -81,7 +81,10 @@ fn a_dead_edge_blocks_no_drill_and_the_upgrade_says_how_to_go_on() {
     registry.kill(4);
     for kind in ["kill-leader", "rolling-restart"] {
         let leader = registry.leader();
-        let report = admin_json(&registry, &format!("drill {kind}")).to_string();
+        let report = admin_json(&registry, &format!("drill {kind}"));
+        let edge = &report["nodes"][3];
+        assert!(edge["has_all_writes"].is_null() && edge["not_asked"][0] == "whois", "{report}");
+        let report = report.to_string();
         assert_eq!(report.contains("edge 4 is not ready"), kind == "rolling-restart", "{report}");
         assert_eq!(registry.leader(), leader);
     }

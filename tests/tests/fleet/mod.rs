@@ -1,7 +1,8 @@
-//! Health checks, drains, anycast, leader preference, and how nodes come back.
+//! Health checks, drains, anycast, drills, leader preference, and how nodes come back.
 
 mod anycast;
 mod anycast_damping;
+mod drills;
 mod leadership;
 mod primaries;
 mod rejoining;

@@ -3,6 +3,7 @@
 //! In CI, staff work without scripts, and the registrar with them. At full size, both tests do every task.
 
 use crate::panel::browser_driver::Browser;
+use serde_json::json;
 use std::time::{Duration, Instant};
 use tests::test_cluster::TestCluster;
 
@@ -33,6 +34,16 @@ async fn runs_a_drill() {
         browser.contains("Last drill").await
     };
     browser.wait_until("a drill that begins", has_begun).await;
+
+    // The page isn't loaded again: its script brings the result, and the header with it.
+    let mark = json!({ "expression": "document.querySelector('.head .lede').classList.add('stale')" });
+    browser.devtools("Runtime.evaluate", &mark).await;
+    browser.wait_for_text("Lost writes").await;
+    let is_stale = json!({ "expression": "!!document.querySelector('.stale')" });
+    assert_eq!(browser.devtools("Runtime.evaluate", &is_stale).await["result"]["value"], false);
+
+    let rows = tests::admin_cli::admin_json(&registry, "journal --command drill_keep")["rows"].to_string();
+    assert!(rows.contains("staff"), "the audit log names the user: {rows}");
 }
 
 async fn run_tasks(has_scripts: bool) {

@@ -21,3 +21,10 @@ fn the_last_hundred_drills_are_kept() {
     assert_eq!((all.len(), all[0].0.0, all[99].0.0), (100, 104, 5));
     assert!(all.iter().all(|(_, drill)| !drill.is_running));
 }
+
+#[test]
+fn the_details_of_a_drill_need_level_9() {
+    let details = drill_results::DrillDetails { lost_writes: Some(0), ..Default::default() };
+    assert_eq!(storage::codec::level_of(&Drill::default()), 1);
+    assert_eq!(storage::codec::level_of(&Drill { details, ..Drill::default() }), 9);
+}

@@ -1,0 +1,76 @@
+//! What a drill finds at the edges: one that answers, one that stops, and one that it can't ask.
+
+use serde_json::{Value, json};
+use tests::{admin_cli::admin_json, test_cluster::TestCluster};
+
+/// Runs a drill, which may fail.
+fn drill(registry: &TestCluster, kind: &str) -> Value {
+    let (has_passed, output) = registry.try_admin(1, &["drill", kind, "--json"]);
+    let report: Value = serde_json::from_str(&output).expect(&output);
+    assert_eq!(report["passed"], has_passed, "{report}");
+    report
+}
+
+fn status(registry: &TestCluster) -> Value {
+    serde_json::from_str(&registry.try_admin(1, &["drill", "status", "--json"]).1).unwrap_or_default()
+}
+
+#[test]
+fn an_edge_that_stops_answering_fails_the_drill_and_one_behind_a_proxy_does_not() {
+    let mut registry = TestCluster::start(3, 2);
+    let refusal = registry.admin_refused(1, &["drill", "lose-majority"]);
+    assert!(refusal.contains("stops all writes") && refusal.contains("--yes"), "{refusal}");
+
+    // Only node 5 reads the file again, and then expects a PROXY header from this machine.
+    registry.terminate_node(5);
+    registry.configure("[repository]", "[access]\nproxies = [\"127.0.0.0/8\"]\n\n[repository]");
+    registry.spawn_node(5);
+    registry.wait_until("node 5 is ready", || {
+        admin_json(&registry, "cluster status")["members"][4]["health"]["ready"] == true
+    });
+
+    let report = drill(&registry, "cut-off-edge");
+    assert_eq!((&report["passed"], &report["lost_writes"]), (&json!(true), &json!(0)), "{report}");
+    assert_eq!(report["affected_nodes"], json!([4]), "{report}");
+    let nodes = report["nodes"].as_array().unwrap();
+    assert!(nodes.iter().all(|node| node["has_all_writes"] == true && node["unanswered"] == 0), "{report}");
+    assert!(
+        nodes[..4].iter().all(|node| node["not_asked"] == json!([]) && node["answered"] != 0),
+        "{report}"
+    );
+    assert_eq!(nodes[4]["not_asked"], json!(["whois", "rdap", "das"]), "{report}");
+
+    let rows = admin_json(&registry, "journal --command drill_keep")["rows"].to_string();
+    assert!(rows.contains("owner of node 1"), "{rows}");
+
+    let report = std::thread::scope(|scope| {
+        let running = scope.spawn(|| drill(&registry, "cut-off-edge"));
+        registry.wait_until("the drill runs", || status(&registry)["running"] == true);
+        registry.pause(4);
+        registry.wait_until("the drill notices", || {
+            let report = status(&registry);
+            report["nodes"][3]["unanswered"] != 0 || report["running"] == false
+        });
+        registry.resume(4);
+        running.join().unwrap()
+    });
+    assert_eq!(report["passed"], false, "{report}");
+    assert!(report["problems"].to_string().contains("queries of WHOIS, RDAP or DAS unanswered"), "{report}");
+    assert_ne!(report["nodes"][3]["outages"], json!([]), "{report}");
+}
+
+#[test]
+#[ignore = "full size"]
+fn twenty_leader_kills_in_the_world_lose_nothing() {
+    let registry = TestCluster::world(&[]);
+    for run in 1..=20 {
+        registry.wait_ready();
+        let report = drill(&registry, "kill-leader");
+        println!("run {run}: writes paused for {} ms", report["write_gap_ms"]);
+        assert_eq!((&report["passed"], &report["lost_writes"]), (&json!(true), &json!(0)), "{report}");
+        assert!(
+            report["successor"].is_u64() && report["successor"] != report["affected_nodes"][0],
+            "{report}"
+        );
+    }
+}
