@@ -49,6 +49,8 @@ pub enum DrillError {
     WritesUnknown(u64),
     #[error("node {node} has another history at entry {index}; run `namingo-admin cluster status --digest`")]
     HistoryDiffers { node: u64, index: u64 },
+    #[error("node {node} reports entry {index}, which this node doesn't have, so they can't be compared")]
+    NotCompared { node: u64, index: u64 },
     #[error("the lost writes can't be counted: {0}")]
     NotCounted(registry::Unavailable),
     #[error(

@@ -1,6 +1,6 @@
 //! Asks one port of WHOIS, RDAP or DAS, as the public does.
 
-use http_client::{Addresses, Client, ClientOptions, Method};
+use http_client::{Addresses, Client, ClientOptions, Method, header};
 use registry::DomainName;
 use std::{error::Error, net::SocketAddr, sync::Arc, time::Duration};
 use tls_provider::AcceptAnyCertificate;
@@ -98,10 +98,15 @@ impl PublicClient {
         let url = format!("{scheme}://{}/domain/{name}", self.address);
         let response = self.http.request(Method::GET, &url).send(RESPONSE_BYTES_MAX).await?;
         let status = response.status().as_u16();
+        let media_type = response.headers().get(header::CONTENT_TYPE);
+        let is_rdap = media_type.is_some_and(|it| it.as_bytes().starts_with(b"application/rdap+json"));
         response.body().await?;
+
         Ok(match status {
-            200 => QueryResult::Found,
             429 => QueryResult::RateLimited,
+            // A router or a proxy may have a web server of its own on that port.
+            _ if !is_rdap => QueryResult::NoResponse,
+            200 => QueryResult::Found,
             _ => QueryResult::Other,
         })
     }

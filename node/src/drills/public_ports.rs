@@ -23,7 +23,13 @@ pub(super) struct PublicPort {
     pub(super) addresses: Vec<(Protocol, String)>,
 }
 
-pub(super) fn ports_of(member: &MemberStatus, status: &ClusterStatus, file: &ClusterFile) -> Vec<PublicPort> {
+/// `raft` is where this node reaches the member. What the member itself says about that can't be trusted.
+pub(super) fn ports_of(
+    member: &MemberStatus,
+    raft: &str,
+    status: &ClusterStatus,
+    file: &ClusterFile,
+) -> Vec<PublicPort> {
     let configured = configured_addresses(file, member.id);
     let listeners = if member.reachable { &member.addresses } else { &configured };
 
@@ -38,7 +44,8 @@ pub(super) fn ports_of(member: &MemberStatus, status: &ClusterStatus, file: &Clu
         for (key, protocol) in keys {
             let Some(listener) = listeners.get(*key) else { continue };
             let is_configured = configured.get(*key) == Some(listener);
-            addresses.extend(address_of(member, status, listener, is_configured).map(|at| (*protocol, at)));
+            addresses
+                .extend(address_of(member, raft, status, listener, is_configured).map(|at| (*protocol, at)));
         }
         ports.push(PublicPort { service, addresses });
     }
@@ -53,12 +60,12 @@ fn configured_addresses(file: &ClusterFile, id: u64) -> BTreeMap<String, String>
 /// Where to connect for one of a member's listeners.
 fn address_of(
     member: &MemberStatus,
+    raft: &str,
     status: &ClusterStatus,
     listener: &str,
     is_configured: bool,
 ) -> Option<String> {
     let at: SocketAddr = listener.parse().ok()?;
-    let raft = member.addresses.get("raft")?;
     let machine_ip = raft.parse::<NodeAddress>().ok()?.ip();
 
     if at.ip().is_unspecified() {
@@ -117,9 +124,14 @@ mod tests {
         let status = ClusterStatus { node: 1, members, ..ClusterStatus::default() };
 
         for (member, expected) in &cases {
-            let address = address_of(member, &status, &member.addresses["whois"], false);
+            let address =
+                address_of(member, &member.addresses["raft"], &status, &member.addresses["whois"], false);
             assert_eq!(address.as_deref(), *expected, "node {}", member.id);
         }
+
+        let liar = member(9, NodeRole::Edge, "10.0.0.1:7001", "0.0.0.0:25");
+        let address = address_of(&liar, "192.0.2.9:7001", &status, "0.0.0.0:25", false);
+        assert_eq!(address.as_deref(), Some("192.0.2.9:25"));
     }
 
     #[test]

@@ -71,7 +71,7 @@ fn lock(nodes: &SharedQueries) -> MutexGuard<'_, BTreeMap<u64, NodeQueries>> {
     nodes.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The ports that have answered before the drill. The others may be behind a firewall or a proxy, and fail nothing.
+/// The ports that have responded before the drill. The others may be behind a firewall or a proxy, and fail nothing.
 pub(super) struct QueryTargets {
     /// `None` in a registry without domains.
     domain: Option<DomainName>,
@@ -91,7 +91,8 @@ impl QueryTargets {
 
         let mut attempts = Vec::new();
         for member in &status.members {
-            for port in ports_of(member, status, file) {
+            let raft = cluster.address_of(member.id).unwrap_or_default();
+            for port in ports_of(member, &raft, status, file) {
                 let domain = domain.as_ref();
                 attempts.push(async move { (member.id, port.service, connect(member, &port, domain).await) });
             }
@@ -110,20 +111,24 @@ impl QueryTargets {
         QueryTargets { domain, open, nodes }
     }
 
+    /// Whether a node is asked often enough to get several queries during a fault of five seconds.
     pub(super) fn includes(&self, node: u64) -> bool {
-        self.open.iter().any(|port| port.node == node)
+        self.open.iter().any(|port| port.node == node && port.pause <= Duration::from_secs(1))
     }
 }
 
+/// The oldest of the first domains, because an edge may not have a new one yet.
 fn public_domain(view: &View) -> Option<DomainName> {
-    view.row_keys(&DOMAIN, ..).take(CANDIDATES_MAX).flatten().find(|name| is_public(view, name))
+    let candidates = view.range(&DOMAIN, ..).take(CANDIDATES_MAX).flatten();
+    let public = candidates.filter(|(name, _)| is_public(view, name));
+    public.min_by_key(|(_, domain)| domain.created).map(|(name, _)| name)
 }
 
 fn is_public(view: &View, name: &DomainName) -> bool {
     matches!(registry::view::domain(view, &ViewCache::default(), name), Ok(Some(_)))
 }
 
-/// A client for the first address of a port that answers.
+/// A client for the first address of a port that responds. A wrong response counts too: it is no firewall.
 async fn connect(
     member: &MemberStatus,
     port: &PublicPort,
@@ -133,8 +138,7 @@ async fn connect(
     for (protocol, host) in &port.addresses {
         for address in dial::look_up(host).addresses().await.unwrap_or_default() {
             let client = PublicClient::new(*protocol, address, limit).ok()?;
-            let result = client.query(domain).await;
-            if result == QueryResult::Found || (result == QueryResult::Other && domain.is_none()) {
+            if matches!(client.query(domain).await, QueryResult::Found | QueryResult::Other) {
                 return Some((*protocol, client));
             }
         }

@@ -19,6 +19,8 @@ use tokio::{task::spawn_blocking, time::sleep};
 const READ_BYTES: usize = 1 << 20;
 /// How long a node may go without applying an entry that it lacks.
 const PROGRESS_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long it may take in all. Its position is only its own word.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Matches acknowledgements with the entries of the observer's log. It forgets each pair, so it stays small.
@@ -113,7 +115,10 @@ impl DrillRunner {
         if theirs.hash.is_none() {
             return Ok(());
         }
-        if self.own_hash_at(theirs.index).await? != Some(theirs.hash) {
+        if !self.cluster.wait_until_applied(theirs.index, PROGRESS_TIMEOUT).await {
+            return Err(DrillError::NotCompared { node, index: theirs.index });
+        }
+        if self.own_hash_at(theirs.index).await? != theirs.hash {
             return Err(DrillError::HistoryDiffers { node, index: theirs.index });
         }
         Ok(())
@@ -122,8 +127,9 @@ impl DrillRunner {
     /// Waits until a node has applied an entry, as long as it makes progress.
     pub(super) async fn wait_for_entry(&self, node: u64, index: u64) -> Result<HistoryPosition, DrillError> {
         let mut applied = None;
+        let latest = Instant::now() + CATCH_UP_TIMEOUT;
         let mut until = Instant::now() + PROGRESS_TIMEOUT;
-        while Instant::now() < until {
+        while Instant::now() < until.min(latest) {
             match self.position_of(node).await {
                 Ok(position) if position.index >= index => return Ok(position),
                 Ok(position) if Some(position.index) > applied => {
@@ -141,12 +147,8 @@ impl DrillRunner {
         }
     }
 
-    /// `None` if this node doesn't get that far.
-    async fn own_hash_at(&self, index: u64) -> Result<Option<HistoryHash>, DrillError> {
-        if !self.cluster.wait_until_applied(index, PROGRESS_TIMEOUT).await {
-            return Ok(None);
-        }
-
+    /// This node must have applied that entry.
+    async fn own_hash_at(&self, index: u64) -> Result<HistoryHash, DrillError> {
         // The hash is a sum, so the later entries can be taken out in any order.
         let HistoryPosition { index: last, mut hash } = self.own_position()?;
         let mut removed_to = index;
@@ -157,7 +159,7 @@ impl DrillRunner {
                 removed_to = at;
             }
         }
-        Ok(Some(hash))
+        Ok(hash)
     }
 
     pub(super) fn own_position(&self) -> Result<HistoryPosition, DrillError> {

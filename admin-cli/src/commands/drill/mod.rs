@@ -74,7 +74,7 @@ impl DrillArgs {
 
             let mut report = client.call(&StartDrill { kind }).await?;
             if output::is_interactive() {
-                output::aside("The drill is running. The panel's cluster page shows it live.");
+                output::aside("The drill is running. The cluster page of this node's panel shows it live.");
             }
             while report.running {
                 tokio::time::sleep(POLL_INTERVAL).await;
