@@ -1,6 +1,7 @@
 //! The nodes of a `dev` registry, and the places of `--world`.
 
 use super::partitions;
+use crate::dev_mode::CLUSTER_NAME;
 use config::{ClusterFile, ConfiguredRole, ElectionProfile, Placement};
 use std::{fmt, path::Path};
 
@@ -25,11 +26,19 @@ impl Shape {
     pub const ONE_NODE: Shape = Shape { voters: 1, edges: 0, partitions: 1, is_world: false };
     pub const WORLD: Shape = Shape { voters: 3, edges: 2, partitions: 1, is_world: true };
 
-    /// That of the registry in a directory. `None` if it has none that can be read.
+    /// That of the registry in a directory. `None` unless `dev` has made it with these nodes: `dev` rewrites the
+    /// addresses, which must never happen to a real cluster by accident.
     pub fn in_dir(data_dir: &Path) -> Option<Shape> {
         let file = ClusterFile::load(&data_dir.join("cluster.toml")).ok()?;
+        let shape = Shape::of(&file);
+        let has_own_nodes =
+            file.nodes.keys().copied().eq(1..=shape.nodes()) && [1, 3, 5].contains(&shape.voters);
+        if file.name != CLUSTER_NAME || !has_own_nodes {
+            return None;
+        }
+
         let further = (2..).take_while(|number| partitions::data_dir(data_dir, *number).is_dir());
-        Some(Shape { partitions: further.last().unwrap_or(1), ..Shape::of(&file) })
+        Some(Shape { partitions: further.last().unwrap_or(1), ..shape })
     }
 
     /// That of one cluster.

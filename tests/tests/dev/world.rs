@@ -88,3 +88,16 @@ fn a_trace_follows_a_write_to_every_node_and_changes_nothing() {
     assert!(run(&["--node", "Sydney", "cluster", "trace"]).contains("an edge takes no writes"));
     assert!(run(&["--node", "Oslo", "status"]).contains("no node has this label"));
 }
+
+#[test]
+fn dev_without_options_leaves_a_real_cluster_alone() {
+    let mut registry = TestCluster::start(1, 1);
+    registry.stop();
+    registry.configure("name = \"dev\"", "name = \"production\"");
+    let path = registry.data_dir.join("cluster.toml");
+    let before = std::fs::read(&path).unwrap();
+
+    registry.spawn_dev(&[]);
+    registry.wait_logged("holds a registry of 1 voter and 1 edge");
+    assert_eq!(std::fs::read(&path).unwrap(), before);
+}
