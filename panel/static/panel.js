@@ -23,7 +23,9 @@
     const focused = document.activeElement;
     const twin = old.contains(focused) && focused.id && page.getElementById(focused.id);
     if (old.matches("[data-live]")) keepLiveState(old, page);
+    const scrolled = [...old.querySelectorAll("[data-live] table")].map((table) => table.parentElement.scrollLeft);
     old.replaceWith(fresh);
+    fresh.querySelectorAll("[data-live] table").forEach((table, n) => { table.parentElement.scrollLeft = scrolled[n] ?? 0; });
     fresh.querySelector("summary[data-focus]")?.focus({ preventScroll: true });
     if (twin) {
       twin.replaceWith(focused);
@@ -129,7 +131,8 @@
     const live = () => document.querySelector("[data-live]");
     for (;;) {
       await new Promise((wake) => setTimeout(wake, 1000 * (live()?.dataset.live ?? 5)));
-      const isInUse = document.querySelector("[data-live] :focus:not([data-pause], summary)");
+      const hasSelection = !getSelection().isCollapsed && live()?.contains(getSelection().anchorNode);
+      const isInUse = hasSelection || document.querySelector("[data-live] :focus:not([data-pause], summary)");
       if (!live() || isInUse || document.hidden || document.documentElement.dataset.paused) continue;
       // A request that hangs is given up, and the next one aborts it.
       const timeout = new Promise((wake) => setTimeout(wake, 10000));

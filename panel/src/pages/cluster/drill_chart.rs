@@ -71,11 +71,29 @@ pub fn draw(ctx: &RequestContext, cluster: &ClusterStatus, drill: &Drill) -> Cha
     elements.extend(time_labels(ctx, axis, y + 18.0));
 
     let mut legend = vec![("m1", ctx.t("drill-writes"))];
+    if let Some(shade) = fault_shade(drill, axis, y + ROW_GAP) {
+        elements.insert(0, shade);
+        legend.push(("shade", ctx.t("drill-fault-time")));
+    }
     if !asked.is_empty() {
         legend.extend([("mok", ctx.t("drill-answered")), ("mbad", ctx.t("drill-unanswered"))]);
     }
     Chart::new(ctx.t("drill-pace"), y + 24.0, elements, ctx.t("show-numbers"), numbers(ctx, &bars))
         .with_legend(legend)
+}
+
+/// The time from the drill's first step to its last. Without it, a fault that nobody notices wouldn't show.
+fn fault_shade(drill: &Drill, axis: Axis, height: f64) -> Option<ChartElement> {
+    if drill.details.affected.is_empty() {
+        return None;
+    }
+
+    // A note about a node that is left out has the time 0, and a step that is still to come has none.
+    let times =
+        drill.milestones.iter().map(|(_, at_ms)| at_ms.unwrap_or(axis.now_ms)).filter(|at_ms| *at_ms > 0);
+    let x = axis.x(times.clone().min()?);
+    let width = axis.x(times.max()?) - x;
+    Some(ChartElement::Box { class: "shade", x, y: 0.0, width, height })
 }
 
 fn row_name(top: f64, text: String) -> ChartElement {

@@ -78,9 +78,12 @@ pub fn last_card(ctx: &RequestContext, cluster: &ClusterStatus, began: Timestamp
     }
     card = card.section(Section::Properties(properties(ctx, cluster, report)));
     card = card.section(Section::Folded(ctx.t("drill-steps"), milestones_table(ctx, title, report)));
-    if !report.details.nodes.is_empty() {
-        card = card.section(Section::Folded(ctx.t("drill-nodes"), nodes_table(ctx, cluster, report)));
+
+    // A drill of 0.8.0 made no queries, and a cluster below level 9 doesn't keep them.
+    if report.details.nodes.is_empty() {
+        return card;
     }
+    card = card.section(Section::Folded(ctx.t("drill-nodes"), nodes_table(ctx, cluster, report)));
     card.footer(ctx.t("drill-method"))
 }
 

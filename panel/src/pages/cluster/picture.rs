@@ -24,7 +24,7 @@ const EDGE_HEIGHT: f64 = 42.0;
 const NEAREST_X: f64 = 6.0;
 const FARTHEST_X: f64 = 97.5;
 /// The whole width stands for at least this round trip, so that near edges look near.
-const SCALE_MIN_MS: u64 = 100;
+const SCALE_MIN_MS: u64 = 300;
 /// The characters of a name that a phone and a wide screen have room for.
 const NARROW_CHARS: usize = 13;
 const WIDE_CHARS: usize = 26;
@@ -144,14 +144,22 @@ impl Picture<'_> {
     fn facts(&self, member: &MemberStatus) -> Vec<(&'static str, String)> {
         let ctx = self.ctx;
         let mut facts = Vec::new();
-        if member.state() != MemberState::Serving {
-            facts.push((if member.reachable { "warn" } else { "bad" }, ctx.t(fleet::state_text_id(member))));
+        // A node that is cut off from this one may still answer the public.
+        if !member.reachable {
+            facts.push(("bad", ctx.t("picture-unreachable")));
+        } else if member.state() != MemberState::Serving {
+            facts.push(("warn", ctx.t(fleet::state_text_id(member))));
         }
         if self.in_drill.contains(&member.id) {
             facts.push(("warn", ctx.t("picture-drill")));
         }
 
-        let lag = member.behind_s.map(|seconds| ("", ctx.t_args("picture-lag", &[("n", seconds.into())])));
+        // Without a leader, no node is behind another, but the data of all gets old.
+        let (lag_text, lag_s) = match self.cluster.leader {
+            Some(_) => ("picture-lag", member.behind_s),
+            None => ("picture-age", member.health.as_ref().and_then(|it| it.age_ms).map(|ms| ms / 1000)),
+        };
+        let lag = lag_s.map(|seconds| ("", ctx.t_args(lag_text, &[("n", seconds.into())])));
         let distance = match member.round_trip_ms {
             _ if member.id == self.cluster.node => Some(("", ctx.t("you-are-here"))),
             round_trip_ms => round_trip_ms.map(|ms| ("", ctx.t_args("in-milliseconds", &[("n", ms.into())]))),
