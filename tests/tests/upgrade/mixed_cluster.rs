@@ -297,6 +297,26 @@ fn the_last_release_opens_and_scrubs_todays_state_file_after_a_stop_and_after_a_
 }
 
 #[test]
+fn a_trace_and_a_drill_show_what_old_nodes_tell() {
+    if !is_built(LAST_RELEASE) {
+        return;
+    }
+    let registry = start(&Mix { majority: old_program(), minority: program(THIS_RELEASE) });
+    registry
+        .wait_until("an old node leads", || registry.try_admin(3, &["cluster", "transfer-leader", "1"]).0);
+
+    let trace = registry.admin(3, &["cluster", "trace"]);
+    let has_bound = |what: &str| trace.lines().any(|line| line.starts_with('<') && line.contains(what));
+    assert!(has_bound("commits it") && has_bound("serves it"), "{trace}");
+
+    let result = registry.admin(3, &["drill", "lose-majority", "--yes"]);
+    assert_eq!(result.matches("voter  yes").count(), 3, "{result}");
+    // The old nodes could read the report that the drill has stored.
+    registry.wait_until("three equal states", || registry.equal_members(3).0 == 3);
+    assert!(registry.admin(1, &["journal", "--command", "drill_keep"]).contains("owner of node 3"));
+}
+
+#[test]
 fn the_epp_log_of_an_old_node_is_searched_by_time() {
     if !is_built(LAST_RELEASE) {
         return;

@@ -1,6 +1,6 @@
 //! Pauses beside the real programs of the last release.
 
-use super::{assert_leads_and_writes, pause_machine, pause_until_accepted, restart_pausable};
+use super::{pause_machine, pause_until_accepted, restart_pausable};
 use tests::{
     example_cluster::{LAST_RELEASE, earlier_release, is_built},
     test_cluster::{THIS_RELEASE, TestCluster, program},
@@ -21,15 +21,6 @@ fn a_voter_of_the_last_release_is_a_witness() {
     // With a silent voter, only a witness helps.
     registry.kill(3);
     pause_until_accepted(&registry, 1);
-
-    // 0.7.0 needs the operator for its own pause. Remove the rest when the last release doesn't.
-    pause_machine(&registry, 2);
-    registry.wait_logged("does not lead until the operator confirms the clock");
-    assert_leads_and_writes(&registry, 1);
-    let refusal = registry.admin_refused(1, &["cluster", "transfer-leader", "2"]);
-    assert!(refusal.contains("can't lead"), "{refusal}");
-    registry.wait_until("node 2 accepts its clock", || registry.try_admin(2, &["clock", "accept"]).0);
-    assert_leads_and_writes(&registry, 2);
 }
 
 /// Voters of 0.7.0 don't lead after a pause, although their clocks are right.
