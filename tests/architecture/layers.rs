@@ -17,6 +17,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("net", &["tls-provider"]),
     ("dial", &[]),
     ("durable", &[]),
+    ("path-permits", &[]),
     ("job", &[]),
     ("test-support", &["tls-provider"]),
     ("fake-node", &["command-log", "operations", "registry", "storage"]),
@@ -36,7 +37,10 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("rdap", &["net", "registry", "security-log", "storage", "translations"]),
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
-    ("backup", &["http-client", "tls-provider", "config", "upgrade", "raft", "registry", "storage"]),
+    (
+        "backup",
+        &["http-client", "path-permits", "tls-provider", "config", "upgrade", "raft", "registry", "storage"],
+    ),
     (
         "panel",
         &[
@@ -73,7 +77,20 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "tmch",
         ],
     ),
-    ("admin", &["config", "dial", "escrow", "net", "operations", "registry", "security-log", "storage"]),
+    (
+        "admin",
+        &[
+            "config",
+            "dial",
+            "escrow",
+            "net",
+            "operations",
+            "path-permits",
+            "registry",
+            "security-log",
+            "storage",
+        ],
+    ),
     ("spreadsheet", &[]),
     ("finance", &["bounded-xml", "registry", "spreadsheet", "translations"]),
     ("lgr", &["bounded-xml", "registry", "storage"]),
@@ -81,7 +98,10 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("escrow", &["registry", "spreadsheet"]),
     ("openpgp", &[]),
     ("delivery", &["bounded-xml", "escrow", "http-client", "openpgp"]),
-    ("mail", &["dial", "finance", "http-client", "job", "registry", "storage", "translations"]),
+    (
+        "mail",
+        &["dial", "finance", "http-client", "job", "path-permits", "registry", "storage", "translations"],
+    ),
     ("stripe", &["http-client", "registry", "storage"]),
     ("epp-client", &["bounded-xml", "dial", "tls-provider"]),
     ("rst", &["delivery", "escrow", "openpgp", "epp-client"]),

@@ -98,7 +98,7 @@ impl BackupCatalog {
     /// # Errors
     /// The location doesn't exist, or can't be read.
     pub async fn open(name: String, cluster_id: &str) -> Result<BackupCatalog, BackupError> {
-        let location = tokio::task::spawn_blocking(move || BackupLocation::open(&name)).await??;
+        let location = BackupLocation::connect(&name).await?;
         BackupCatalog::load(location.for_cluster(cluster_id)).await
     }
 

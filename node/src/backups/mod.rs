@@ -26,7 +26,7 @@ use std::{
     time::Duration,
 };
 use tokio::{
-    task::{JoinSet, spawn_blocking},
+    task::JoinSet,
     time::{Instant, sleep, timeout},
 };
 
@@ -244,10 +244,9 @@ impl BackupService {
             return Ok(bucket.clone());
         }
         let (name, config) = self.config.clone().ok_or(BackupServiceError::NotConfigured)?;
-        let opened =
-            timeout(LIST_TIMEOUT, spawn_blocking(move || BackupLocation::open_or_create(&name))).await;
+        let opened = timeout(LIST_TIMEOUT, BackupLocation::connect_or_create(&name)).await;
         let location = opened
-            .map_err(|_| BackupServiceError::OpenTimeout(config.to.clone()))???
+            .map_err(|_| BackupServiceError::OpenTimeout(config.to.clone()))??
             .for_cluster(&self.owner.cluster_id);
         Ok(if config.is_directory() { location } else { self.bucket.get_or_init(|| location).clone() })
     }

@@ -87,9 +87,8 @@ async fn compare(context: &StartContext<'_>, data: &NodeData) -> Result<Option<W
 
     let responses = Arc::new(Notify::new());
     let comparison = async {
-        let name = name.clone();
         let responses = responses.clone();
-        let root = spawn_blocking(move || BackupLocation::open_or_create(&name)).await??;
+        let root = BackupLocation::connect_or_create(&name).await?;
         let location = root.for_cluster(bundle.cluster_id()).with_progress(move || responses.notify_one());
         let goes_on = backup::lists_entries_after(&location, end).await?;
         if !goes_on && !end.is_legacy() {

@@ -245,7 +245,7 @@ impl BackupCommand {
 
 impl RestoreBackupArgs {
     async fn run(self) -> Result<CommandOutput, CliError> {
-        let location = open_location(&self.from, &self.config)?;
+        let location = open_location(&self.from, &self.config).await?;
         let at = self.at.map(|at| at.0);
         let selector = ClusterSelector { cluster: self.cluster.as_deref(), configured: None, at };
         let mut selected = backup::select(&location, selector).await?;
@@ -300,7 +300,7 @@ impl BackupSourceArgs {
         };
         let selector =
             ClusterSelector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
-        let selected = backup::select(&open_location(&location, &config)?, selector).await?;
+        let selected = backup::select(&open_location(&location, &config).await?, selector).await?;
         Ok((selected, configured))
     }
 }
@@ -462,7 +462,7 @@ pub fn render_bootstrap(
 }
 
 /// Opens a backup location, and shows progress while it is used.
-fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> {
+async fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> {
     match ClusterFile::load(config) {
         Ok(file) => file.install_http_proxy(),
         Err(error) if name.starts_with("s3://") && config.exists() => {
@@ -477,7 +477,7 @@ fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> 
     }
 
     let state = Mutex::new((Progress::default(), 0_u64));
-    Ok(BackupLocation::open(name)?.with_progress(move || {
+    Ok(BackupLocation::connect(name).await?.with_progress(move || {
         let (progress, count) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);
         *count += 1;
         if count.is_multiple_of(PROGRESS_FILES) {
@@ -540,12 +540,12 @@ fn to_view(backup: &BackupManifest) -> BackupView {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_broken_file_with_a_proxy_opens_no_bucket() {
+    #[tokio::test]
+    async fn a_broken_file_with_a_proxy_opens_no_bucket() {
         let file = tempfile::NamedTempFile::new().unwrap();
         durable::write(file.path(), "[http_proxy]\nno_proxy = ['*'").unwrap();
         let expected = ClusterFile::load(file.path()).unwrap_err().to_string();
-        let error = open_location("s3://b/p", file.path()).err();
+        let error = open_location("s3://b/p", file.path()).await.err();
         assert_eq!(error.map(|error| error.to_string()), Some(expected));
 
         assert!(!has_http_proxy("broken\n# [http_proxy]\n"));

@@ -1,5 +1,6 @@
 //! Where backups are stored: a directory, or a bucket in a store that speaks S3.
 
+mod call;
 mod credentials;
 mod s3;
 
@@ -8,23 +9,25 @@ pub use s3::S3Settings;
 
 use crate::BackupError;
 use bytes::Bytes;
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::{StreamExt, TryStreamExt, future::try_join_all, stream};
 use object_store::{
     Error, ObjectStore, ObjectStoreExt, PutMode, PutPayload, local::LocalFileSystem, path::Path,
 };
+use path_permits::PathPermits;
 use std::{
     fmt,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::Duration,
 };
 
 /// The prefix of a bucket's URL.
 const S3_SCHEME: &str = "s3://";
-/// The deadline of a call with all its retries. It also covers directories, which may be on a network file system.
-const DEADLINE: Duration = Duration::from_secs(300);
+/// How many files of a directory are deleted at once.
+const DELETES_AT_ONCE: usize = 10;
+/// How many files a bucket deletes in one request.
+const DELETES_PER_REQUEST: usize = 1000;
 
 /// A location for backups, or one cluster's folder in it. File names are relative to it. Files are never overwritten.
 #[derive(Clone)]
@@ -33,6 +36,8 @@ pub struct BackupLocation {
     /// The name for messages.
     name: String,
     folder: Path,
+    /// `None` unless it is a directory.
+    directory: Option<PathPermits>,
     /// Whether the bucket has answered that it doesn't implement `If-None-Match`.
     lacks_conditional_put: Arc<AtomicBool>,
     progress: Arc<dyn Fn() + Send + Sync>,
@@ -52,7 +57,7 @@ impl fmt::Display for BackupLocation {
 
 impl BackupLocation {
     /// Opens an existing directory, or `s3://BUCKET/PREFIX` with the settings of this process. Clones share one HTTP
-    /// client.
+    /// client. It may block without a limit, so async code uses [`BackupLocation::connect`].
     ///
     /// # Errors
     /// There is no such directory, or the bucket's settings are incomplete.
@@ -63,7 +68,35 @@ impl BackupLocation {
         }
         let store = LocalFileSystem::new_with_prefix(name)
             .map_err(|e| BackupError::location(name, root_cause(&e)))?;
-        Ok(BackupLocation::new(Arc::new(store.with_fsync(true).with_automatic_cleanup(true)), name, ""))
+        let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
+        let directory = Some(PathPermits::of(name.as_ref()));
+        Ok(BackupLocation { directory, ..BackupLocation::new(store, name, "") })
+    }
+
+    /// [`BackupLocation::open`] within the deadline of a call.
+    ///
+    /// # Errors
+    /// As that, or the file system doesn't respond.
+    pub async fn connect(name: &str) -> Result<BackupLocation, BackupError> {
+        BackupLocation::connect_with(name, BackupLocation::open).await
+    }
+
+    /// [`BackupLocation::open_or_create`] within the deadline of a call.
+    ///
+    /// # Errors
+    /// As that, or the file system doesn't respond.
+    pub async fn connect_or_create(name: &str) -> Result<BackupLocation, BackupError> {
+        BackupLocation::connect_with(name, BackupLocation::open_or_create).await
+    }
+
+    /// A bucket needs permits too, because its credentials and root certificates are files.
+    async fn connect_with(
+        name: &str,
+        open: fn(&str) -> Result<BackupLocation, BackupError>,
+    ) -> Result<BackupLocation, BackupError> {
+        let owned = name.to_owned();
+        let opened = call::blocking(&PathPermits::of(name.as_ref()), move || open(&owned)).await;
+        opened.map_err(|e| BackupError::location(name, root_cause(&e)))?
     }
 
     /// Opens `s3://BUCKET/PREFIX`. No request is sent yet.
@@ -84,6 +117,7 @@ impl BackupLocation {
             store,
             name,
             folder,
+            directory: None,
             lacks_conditional_put: Arc::default(),
             progress: Arc::new(|| ()),
         }
@@ -130,23 +164,11 @@ impl BackupLocation {
         BackupError::location(&self.name, root_cause(e))
     }
 
-    async fn call<T>(&self, call: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
-        let timed_out = |_| {
-            let source = format!("no response within {} s", DEADLINE.as_secs()).into();
-            Error::Generic { store: "backup", source }
-        };
-        let value = tokio::time::timeout(DEADLINE, call).await.map_err(timed_out)??;
-        (self.progress)();
-        Ok(value)
-    }
-
     /// Writes a new file, completely or not at all. Returns false, and writes nothing, if the name is taken.
     pub(crate) async fn create(&self, file: &str, bytes: Bytes) -> Result<bool, BackupError> {
-        let path = self.path(file);
-        let payload = PutPayload::from_bytes(bytes);
         if !self.lacks_conditional_put.load(Ordering::Relaxed) {
-            match self.call(self.store.put_opts(&path, payload.clone(), PutMode::Create.into())).await {
-                Ok(_) => return Ok(true),
+            match self.upload(file, bytes.clone(), PutMode::Create).await {
+                Ok(()) => return Ok(true),
                 Err(Error::AlreadyExists { .. }) if self.exists(file).await? => return Ok(false),
                 // In a directory this needs a hard link, which some file systems lack.
                 Err(_) if !self.name.starts_with(S3_SCHEME) => {}
@@ -159,8 +181,15 @@ impl BackupLocation {
         if self.exists(file).await? {
             return Ok(false);
         }
-        self.call(self.store.put(&path, payload)).await.map_err(|e| self.failed(&e))?;
+        self.upload(file, bytes, PutMode::Overwrite).await.map_err(|e| self.failed(&e))?;
         Ok(true)
+    }
+
+    async fn upload(&self, file: &str, bytes: Bytes, mode: PutMode) -> Result<(), Error> {
+        let store = self.store.clone();
+        let path = self.path(file);
+        let payload = PutPayload::from_bytes(bytes);
+        self.call(async move { store.put_opts(&path, payload, mode.into()).await.map(drop) }).await
     }
 
     /// Like [`BackupLocation::create`], but an existing file must have the same content.
@@ -173,7 +202,9 @@ impl BackupLocation {
     }
 
     pub(crate) async fn exists(&self, file: &str) -> Result<bool, BackupError> {
-        match self.call(self.store.head(&self.path(file))).await {
+        let store = self.store.clone();
+        let path = self.path(file);
+        match self.call(async move { store.head(&path).await }).await {
             Ok(_) => Ok(true),
             Err(Error::NotFound { .. }) => Ok(false),
             Err(e) => Err(self.failed(&e)),
@@ -182,40 +213,68 @@ impl BackupLocation {
 
     /// Reads a file that must exist.
     pub(crate) async fn get(&self, file: &str) -> Result<Bytes, BackupError> {
-        let read = async { self.store.get(&self.path(file)).await?.bytes().await };
+        let store = self.store.clone();
+        let path = self.path(file);
+        let read = async move { store.get(&path).await?.bytes().await };
         self.call(read).await.map_err(|e| match e {
             Error::NotFound { .. } => BackupError::damaged(&format!("{}/{file}", self.name), "it is missing"),
             e => self.failed(&e),
         })
     }
 
-    /// Deletes files, many in one request.
+    /// Deletes files, roughly in their order.
     pub(crate) async fn remove(&self, files: &[String]) -> Result<(), BackupError> {
+        let removed = if self.directory.is_some() {
+            self.remove_in_calls(files, 1, DELETES_AT_ONCE).await
+        } else {
+            self.remove_in_calls(files, DELETES_PER_REQUEST, 1).await
+        };
+        removed.map_err(|e| {
+            BackupError::location(&self.name, format!("cannot delete old files: {}", root_cause(&e)))
+        })
+    }
+
+    async fn remove_in_calls(&self, files: &[String], per_call: usize, at_once: usize) -> Result<(), Error> {
+        for round in files.chunks(per_call * at_once) {
+            let mut calls = Vec::new();
+            for batch in round.chunks(per_call) {
+                calls.push(self.remove_batch(batch));
+            }
+            try_join_all(calls).await?;
+        }
+        Ok(())
+    }
+
+    async fn remove_batch(&self, files: &[String]) -> Result<(), Error> {
+        let store = self.store.clone();
         let paths: Vec<Result<Path, Error>> = files.iter().map(|file| Ok(self.path(file))).collect();
-        let mut deleted = self.store.delete_stream(stream::iter(paths).boxed());
-        loop {
-            match self.call(deleted.try_next()).await {
-                Ok(None) => return Ok(()),
-                Ok(Some(_)) | Err(Error::NotFound { .. }) => {}
-                Err(e) => {
-                    let reason = format!("cannot delete old files: {}", root_cause(&e));
-                    return Err(BackupError::location(&self.name, reason));
+        let request = async move {
+            let mut deleted = store.delete_stream(stream::iter(paths).boxed());
+            loop {
+                match deleted.try_next().await {
+                    Ok(None) => return Ok(()),
+                    Ok(Some(_)) | Err(Error::NotFound { .. }) => {}
+                    Err(e) => return Err(e),
                 }
             }
-        }
+        };
+        self.call(request).await
     }
 
     /// The names of the files in a folder and its subfolders, sorted. With `after`, only those that sort after it.
     pub(crate) async fn files(&self, folder: &str, after: Option<&str>) -> Result<Vec<String>, BackupError> {
         let below = self.path(folder);
-        let mut listed = match after {
-            Some(after) => self.store.list_with_offset(Some(&below), &below.clone().join(after)),
-            None => self.store.list(Some(&below)),
+        let store = self.store.clone();
+        let prefix = below.clone();
+        let offset = after.map(|after| below.clone().join(after));
+        let begin = move || match offset {
+            Some(offset) => store.list_with_offset(Some(&prefix), &offset),
+            None => store.list(Some(&prefix)),
         };
+
         let mut found = Vec::new();
-        while let Some(meta) = self.call(listed.try_next()).await.map_err(|e| self.failed(&e))? {
-            found.push(name_below(&below, &meta.location));
-        }
+        let listed = self.list(begin, |file| found.push(name_below(&below, &file.location))).await;
+        listed.map_err(|e| self.failed(&e))?;
         found.sort();
         Ok(found)
     }
@@ -223,8 +282,10 @@ impl BackupLocation {
     /// The names of the folders directly in a folder, sorted. An empty name means the location itself.
     pub(crate) async fn folders(&self, folder: &str) -> Result<Vec<String>, BackupError> {
         let below = self.path(folder);
-        let prefix = (!below.as_ref().is_empty()).then_some(&below);
-        let listed = self.call(self.store.list_with_delimiter(prefix)).await.map_err(|e| self.failed(&e))?;
+        let prefix = (!below.as_ref().is_empty()).then(|| below.clone());
+        let store = self.store.clone();
+        let request = async move { store.list_with_delimiter(prefix.as_ref()).await };
+        let listed = self.call(request).await.map_err(|e| self.failed(&e))?;
         let mut names: Vec<String> =
             listed.common_prefixes.iter().map(|path| name_below(&below, path)).collect();
         names.sort();
