@@ -59,16 +59,18 @@ pub async fn cluster_sessions(
 
 /// The address of `cluster.toml`, or else the first name of the node's certificate with its own port. Reads files, since the
 /// certificate can be replaced while the node runs.
-pub fn endpoint(file: &ClusterFile, node: u64) -> Option<EppEndpoint> {
+pub async fn endpoint(file: &ClusterFile, node: u64) -> Option<EppEndpoint> {
     let section = file.nodes.get(&node)?;
     let listen = section.addresses.epp?;
     let chain = match file.certificate_source(node, TlsService::Epp)? {
-        CertificateSource::Files(chain, _) => fs::read(chain).ok().and_then(|pem| ServerChain::parse(&pem)),
+        CertificateSource::Files(chain, _) => {
+            read_file(&chain).await.and_then(|pem| ServerChain::parse(pem.as_bytes()))
+        }
         CertificateSource::Acme(names) => Some(ServerChain { names, ..ServerChain::default() }),
     };
     let chain = chain.unwrap_or_default();
     let is_built_in = section.epp_certificate.is_none() && section.https.epp_acme.is_none();
-    let cluster_ca = || fs::read_to_string(file.node_dir(node).join(paths::CA_CERTIFICATE)).ok();
+    let cluster_ca = file.node_dir(node).join(paths::CA_CERTIFICATE);
     let own_address = (!listen.ip().is_unspecified()).then(|| listen.ip().to_string());
     let (host, port) = match &file.epp_public_address {
         Some(config::NodeAddress::Name(host, port)) => (Some(host.clone()), *port),
@@ -77,6 +79,11 @@ pub fn endpoint(file: &ClusterFile, node: u64) -> Option<EppEndpoint> {
         None if is_built_in => (own_address, listen.port()),
         None => (chain.names.into_iter().next().or(own_address), listen.port()),
     };
-    let authority = if is_built_in { cluster_ca() } else { chain.authority };
+    let authority = if is_built_in { read_file(&cluster_ca).await } else { chain.authority };
     Some(EppEndpoint { host: host.unwrap_or_default(), port, issuer: chain.issuer, authority })
+}
+
+async fn read_file(path: &std::path::Path) -> Option<String> {
+    let bytes = path_permits::read(path, |path| fs::read(path)).await.ok()?.ok()?;
+    Some(String::from_utf8_lossy(&bytes).into_owned())
 }

@@ -49,5 +49,6 @@ mod self_repair;
 mod servers;
 mod start;
 mod translation_files;
+mod trusted_authorities;
 
 pub use cli::main;

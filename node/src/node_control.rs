@@ -176,9 +176,7 @@ impl NodeControl for NodeController {
     }
 
     async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
-        let file = self.file.clone();
-        let node = self.cluster.id();
-        net::blocking(move || crate::epp_connections::endpoint(&file, node)).await.ok()?
+        crate::epp_connections::endpoint(&self.file, self.cluster.id()).await
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {

@@ -39,7 +39,17 @@ impl Reloader {
                 () = shutdown.requested() => return,
                 received = hangups.recv() => if received.is_none() { return },
             }
-            self.reload();
+
+            // The files may be on a mount that hangs. Then this costs one thread, and none that serves clients.
+            let reloading = tokio::task::spawn_blocking(move || {
+                self.reload();
+                self
+            });
+            self = tokio::select! {
+                biased;
+                () = shutdown.requested() => return,
+                Ok(reloaded) = reloading => reloaded,
+            };
         }
     }
 

@@ -1,9 +1,9 @@
 //! Connects to this node's own services as a client that trusts the system's authorities.
 
 use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, host_of};
+use crate::trusted_authorities;
 use config::{CertificateSource, NodeAddress, ServerChain, TlsService, expiry_of};
 use futures_util::future::join_all;
-use http_client::trust;
 use operations::Probe;
 use registry::Timestamp;
 use rustls::{CertificateError, pki_types::ServerName};
@@ -58,8 +58,10 @@ impl Observer {
         let source = self.source(service);
         let days =
             if matches!(source, Some(CertificateSource::Acme(_))) { ACME_RENEW_DAYS } else { RENEW_DAYS };
-        let name =
-            self.public_name(service).or_else(|| first_name(source?)).unwrap_or_else(|| at.ip().to_string());
+        let name = match self.public_name(service) {
+            Some(name) => name,
+            None => first_name(source).await.unwrap_or_else(|| at.ip().to_string()),
+        };
 
         // Certificates don't follow the registry's test clock.
         let soon_s = dns::checks::now_s().cast_signed() + days * 86_400;
@@ -90,17 +92,20 @@ impl Observer {
     }
 }
 
-fn first_name(source: CertificateSource) -> Option<String> {
-    let names = match source {
+async fn first_name(source: Option<CertificateSource>) -> Option<String> {
+    let names = match source? {
         CertificateSource::Acme(names) => names,
-        CertificateSource::Files(chain, _) => ServerChain::parse(&fs::read(chain).ok()?)?.names,
+        CertificateSource::Files(chain, _) => {
+            let pem = path_permits::read(&chain, |chain| fs::read(chain)).await.ok()?.ok()?;
+            ServerChain::parse(&pem)?.names
+        }
     };
     names.into_iter().next()
 }
 
 /// Returns when the server's certificate expires, as Unix time.
 async fn handshake(at: SocketAddr, name: &str) -> io::Result<Option<i64>> {
-    let config = tokio::task::spawn_blocking(trust::client_config).await?.map_err(io::Error::other)?;
+    let config = trusted_authorities::client_config(None).await?;
     let name = ServerName::try_from(name.to_owned()).map_err(io::Error::other)?;
     let tcp = TcpStream::connect(at).await?;
     net::note_own_probe(tcp.local_addr()?);

@@ -2,7 +2,7 @@
 
 use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, certificates::rejection, host_of, is_loopback};
 use futures_util::{FutureExt, future::join_all};
-use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, Url, header, trust};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, Url, header};
 use operations::{AddressProbe, AddressProbes, ClusterStatus, ControlError, NodeObservation, Probe};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -169,7 +169,7 @@ async fn get(url: &str, address: IpAddr) -> Result<Response, ControlError> {
     let client = Client::new(ClientOptions {
         deadline: PROBE_TIMEOUT,
         addresses: Addresses::Only(vec![address]),
-        tls: Some(tokio::task::spawn_blocking(trust::client_config).await??),
+        tls: Some(crate::trusted_authorities::client_config(None).await?),
         user_agent: Some("namingo"),
     })?;
     // The body is never read.

@@ -4,7 +4,7 @@
 use super::{JobError, Jobs};
 use crate::random::random;
 use config::{ClusterFile, FeedConfig};
-use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, StatusCode, trust};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, StatusCode};
 use job::{JobProgress, JobSpec};
 use operations::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{
@@ -170,16 +170,18 @@ impl Jobs {
 }
 
 async fn request(config: &FeedConfig) -> Result<Response, FeedError> {
+    let tls = crate::trusted_authorities::client_config(None).await;
     let client = Client::new(ClientOptions {
         deadline: DOWNLOAD_TIMEOUT,
         addresses: Addresses::Any,
-        tls: Some(trust::client_config().map_err(|error| FeedError::Http(error.to_string()))?),
+        tls: Some(tls.map_err(|error| FeedError::Http(error.to_string()))?),
         user_agent: Some("namingo"),
     })?;
 
     let mut request = client.request(Method::GET, &config.url);
     if let Some(file) = &config.header_file {
-        let line = mail::smtp::read_password(file).map_err(|_| FeedError::HeaderFile(file.clone()))?;
+        let line =
+            mail::smtp::reread_password(file).await.map_err(|_| FeedError::HeaderFile(file.clone()))?;
         let (name, value) = line.split_once(':').ok_or_else(|| FeedError::HeaderFile(file.clone()))?;
         request = request.header(name.trim(), value.trim());
     }

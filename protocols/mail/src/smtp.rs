@@ -150,7 +150,7 @@ impl SmtpServer {
 
         if let Some((user, file)) = &self.login {
             // The file is read for each connection, so that a new password needs no restart.
-            let credentials = Credentials::new(user.clone(), read_password(file)?);
+            let credentials = Credentials::new(user.clone(), reread_password(file).await?);
             let mechanisms = [Mechanism::Plain, Mechanism::Login];
             if let Err(error) = stream.auth(&mechanisms, &credentials).await {
                 stream.abort().await;
@@ -171,6 +171,15 @@ pub fn read_password(file: &Path) -> Result<String, PasswordFileError> {
         fs::read_to_string(file).map_err(|cause| PasswordFileError::Io { path: file.into(), cause })?;
     let password = text.lines().next().unwrap_or_default().trim_end();
     if password.is_empty() { Err(PasswordFileError::Empty(file.into())) } else { Ok(password.into()) }
+}
+
+/// [`read_password`] for a node that runs. The file may be on a mount that hangs.
+///
+/// # Errors
+/// As that, or the file is not read in time.
+pub async fn reread_password(file: &Path) -> Result<String, PasswordFileError> {
+    let read = path_permits::read(file, read_password).await;
+    read.map_err(|cause| PasswordFileError::Io { path: file.into(), cause })?
 }
 
 impl SmtpConnection {

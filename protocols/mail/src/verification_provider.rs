@@ -4,7 +4,7 @@
 //! Both sides sign: `Namingo-Time` is the Unix time in seconds, and `Namingo-Signature` the HMAC-SHA256 over that text, a
 //! point, and the bytes of the body, in hexadecimal digits. A message that is older than five minutes is refused.
 
-use crate::{PasswordFileError, smtp::read_password};
+use crate::{PasswordFileError, smtp::reread_password};
 use data_encoding::HEXLOWER;
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Request, StatusCode, Url, trust};
 use registry::{
@@ -207,14 +207,14 @@ impl VerificationProvider {
     }
 
     /// Whether a message is from the service, and new.
-    pub fn verify_signature(
+    pub async fn verify_signature(
         &self,
         time: &str,
         signature: &str,
         body: &[u8],
         now: Timestamp,
     ) -> Result<(), SignatureError> {
-        let secret = read_password(&self.secret)?;
+        let secret = reread_password(&self.secret).await?;
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
         let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(signature.as_bytes()).ok();
         let signed = [time.as_bytes(), b".", body].concat();
@@ -243,7 +243,7 @@ impl VerificationProvider {
         query: &ProviderRequest,
         now: Timestamp,
     ) -> Result<ProviderLink, ProviderError> {
-        let secret = read_password(&self.secret)?;
+        let secret = reread_password(&self.secret).await?;
         let body = serde_json::to_vec(query)?;
         let time = now.0.div_euclid(1000).to_string();
         let signature = sign(&secret, &time, &body);
@@ -287,8 +287,8 @@ async fn exchange(request: Request<'_>) -> Result<ProviderLink, ProviderCallErro
 mod tests {
     use super::*;
 
-    #[test]
-    fn accepts_only_fresh_signed_messages() {
+    #[tokio::test]
+    async fn accepts_only_fresh_signed_messages() {
         let dir = std::env::temp_dir().join(format!("namingo-service-{}", std::process::id()));
         std::fs::write(&dir, "secret\n").unwrap();
         let service =
@@ -297,15 +297,15 @@ mod tests {
         let time = "1800000000";
         let body = b"{ \"case\": \"1-2\" }";
         let signature = sign("secret", time, body);
-        service.verify_signature(time, &signature, body, now).unwrap();
-        service.verify_signature(time, &signature, body, now.plus_ms(300_000)).unwrap();
-        let too_old = service.verify_signature(time, &signature, body, now.plus_ms(301_000));
+        service.verify_signature(time, &signature, body, now).await.unwrap();
+        service.verify_signature(time, &signature, body, now.plus_ms(300_000)).await.unwrap();
+        let too_old = service.verify_signature(time, &signature, body, now.plus_ms(301_000)).await;
         assert!(matches!(too_old, Err(SignatureError::Stale)), "{too_old:?}");
-        assert!(service.verify_signature("1800000001", &signature, body, now).is_err(), "another time");
+        assert!(service.verify_signature("1800000001", &signature, body, now).await.is_err(), "another time");
         // the raw bytes count, not what they mean
-        assert!(service.verify_signature(time, &signature, b"{\"case\":\"1-2\"}", now).is_err());
+        assert!(service.verify_signature(time, &signature, b"{\"case\":\"1-2\"}", now).await.is_err());
         for forged in [sign("other", time, body), String::new(), "é".into(), signature[2..].into()] {
-            assert!(service.verify_signature(time, &forged, body, now).is_err(), "{forged}");
+            assert!(service.verify_signature(time, &forged, body, now).await.is_err(), "{forged}");
         }
         std::fs::remove_file(dir).unwrap();
     }

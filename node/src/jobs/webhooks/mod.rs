@@ -7,10 +7,9 @@ mod seal_urls;
 mod send_batch;
 
 use super::{JobError, Jobs};
-use crate::registry_clock;
+use crate::{registry_clock, trusted_authorities};
 use config::{ClusterFile, WebhooksConfig};
 use find_batches::Progress;
-use http_client::trust;
 use job::JobSpec;
 use probes::FailedProbe;
 use std::{sync::Arc, time::Duration};
@@ -27,7 +26,7 @@ enum WebhookError {
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
     #[error(transparent)]
-    Trust(#[from] trust::TrustError),
+    Trust(#[from] std::io::Error),
 }
 
 /// What the tasks share.
@@ -90,7 +89,7 @@ impl Dispatcher {
         self.progress = progress;
 
         for batch in batches {
-            let sender = self.sender(jobs, config)?;
+            let sender = self.sender(jobs, config).await?;
             let id = batch.endpoint.id;
             self.progress.busy.insert(id);
             self.tasks.spawn(async move { (id, Box::pin(sender.send_batch(&batch)).await) });
@@ -98,11 +97,11 @@ impl Dispatcher {
         Ok(Box::pin(jobs.seal_next_webhook_url()).await?)
     }
 
-    fn sender(&mut self, jobs: &Jobs, config: &WebhooksConfig) -> Result<Arc<Sender>, WebhookError> {
+    async fn sender(&mut self, jobs: &Jobs, config: &WebhooksConfig) -> Result<Arc<Sender>, WebhookError> {
         if let Some(sender) = &self.sender {
             return Ok(sender.clone());
         }
-        let tls = trust::client_config_with(config.ca_file.as_deref())?;
+        let tls = trusted_authorities::client_config(config.ca_file.as_deref()).await?;
         Ok(self.sender.insert(Arc::new(Sender { jobs: jobs.clone(), config: config.clone(), tls })).clone())
     }
 }

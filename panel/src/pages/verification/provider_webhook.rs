@@ -71,6 +71,7 @@ async fn process(
     let sign_in = client.event(EventKind::SignIn, "POST /service/answer");
     provider
         .verify_signature(header(TIME_HEADER), header(SIGNATURE_HEADER), body, panel.services.backend.now())
+        .await
         .map_err(|message| {
             panel.memory.link_throttle.record_failure(peer);
             sign_in.clone().failed("invalid_signature").record();
