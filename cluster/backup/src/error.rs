@@ -5,7 +5,7 @@ use storage::{SnapshotError, StorageError};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BackupError {
-    /// A file is missing, was cut or was changed.
+    /// A file is missing, was cut or was changed, or it can't be read although others can.
     #[error("{file} is damaged: {reason}")]
     Damaged { file: String, reason: String },
     /// The location can't be read or written.

@@ -36,6 +36,11 @@ async fn folders(location: &BackupLocation) -> Result<Vec<String>, BackupError> 
     Ok(all)
 }
 
+fn damaged_index(damage: &BackupError) -> Option<u64> {
+    let BackupError::Damaged { file, .. } = damage else { return None };
+    manifest::index_of(file.rsplit_once('/')?.0)
+}
+
 impl BackupCatalog {
     /// Reads the catalog of one cluster, which may be empty.
     ///
@@ -83,11 +88,13 @@ impl BackupCatalog {
     /// Whether a cluster has a complete backup. This needs far fewer requests than the catalog.
     ///
     /// # Errors
-    /// The location can't be read, or the newest manifest is damaged.
+    /// The location can't be read.
     pub async fn has_backup(location: &BackupLocation) -> Result<bool, BackupError> {
         for folder in folders(location).await?.iter().rev() {
-            if BackupManifest::read(location, folder).await?.is_some() {
-                return Ok(true);
+            match BackupManifest::read(location, folder).await {
+                Ok(Some(_)) => return Ok(true),
+                Ok(None) | Err(BackupError::Damaged { .. }) => {}
+                Err(other) => return Err(other),
             }
         }
         Ok(false)
@@ -105,9 +112,13 @@ impl BackupCatalog {
     /// Leaves out all backups but the newest. The damage of newer manifests stays.
     pub fn keep_newest(&mut self) {
         let Some(newest) = self.backups.pop() else { return };
-        let index_of = |file: &str| manifest::index_of(file.rsplit_once('/')?.0);
-        self.damaged.retain(|damage| matches!(damage, BackupError::Damaged { file, .. } if index_of(file) > Some(newest.index)));
+        self.damaged.retain(|damage| damaged_index(damage) > Some(newest.index));
         self.backups = vec![newest];
+    }
+
+    /// The last entry of each backup whose manifest is damaged.
+    pub(crate) fn damaged_indexes(&self) -> impl Iterator<Item = u64> {
+        self.damaged.iter().filter_map(damaged_index)
     }
 
     /// Reads all parts of a backup, and compares them with their checksums.
@@ -130,11 +141,10 @@ impl BackupCatalog {
         self.backups.iter().rfind(early_enough).ok_or_else(|| {
             let oldest = self.backups.first().map(|oldest| format!("; the oldest is of {}", oldest.time));
             let when = at.map(|at| format!(" of {at} or before")).unwrap_or_default();
-            BackupError::Refused(format!(
-                "{} has no backup{when}{}",
-                self.location,
-                oldest.unwrap_or_default()
-            ))
+            let mut reasons =
+                vec![format!("{} has no backup{when}{}", self.location, oldest.unwrap_or_default())];
+            reasons.extend(self.damaged.iter().map(ToString::to_string));
+            BackupError::Refused(reasons.join("; "))
         })
     }
 }

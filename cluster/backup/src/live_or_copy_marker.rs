@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use storage::{Read, View};
 
-const LIVE: &str = "live.json";
-const HELD: &str = "held.json";
+pub(crate) const LIVE: &str = "live.json";
+pub(crate) const HELD: &str = "held.json";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClusterMarker {
@@ -61,11 +61,11 @@ impl ClusterMarker {
         Ok(location.exists(LIVE).await? || location.exists(HELD).await?)
     }
 
-    /// `None` if there is none, or it is damaged.
+    /// `None` if there is none, or its content is damaged. One that can't be read is an error.
     pub(crate) async fn read(location: &BackupLocation) -> Result<Option<ClusterMarker>, BackupError> {
         for (file, is_held) in [(LIVE, false), (HELD, true)] {
-            if location.exists(file).await? {
-                let marker: Option<ClusterMarker> = serde_json::from_slice(&location.get(file).await?).ok();
+            if let Some(text) = location.get_if_present(file).await? {
+                let marker: Option<ClusterMarker> = serde_json::from_slice(&text).ok();
                 return Ok(marker.map(|marker| ClusterMarker { is_held, ..marker }));
             }
         }

@@ -156,10 +156,7 @@ impl BackupManifest {
     ) -> Result<Option<BackupManifest>, BackupError> {
         let file = format!("{folder}/{FILE}");
         let named = format!("{location}/{file}");
-        if !location.exists(&file).await? {
-            return Ok(None);
-        }
-        let text = location.get(&file).await?;
+        let Some(text) = location.get_if_present(&file).await? else { return Ok(None) };
         let signed: ManifestFile =
             serde_json::from_slice(&text).map_err(|e| BackupError::damaged(&named, e))?;
         let ManifestFile { sha256, backup } = signed;

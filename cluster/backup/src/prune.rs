@@ -41,7 +41,9 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     if catalog.backups.is_empty() {
         return Ok(report);
     }
-    let survey = Survey::run(catalog, 0).await?;
+    // A log file that can't be read may be the one that shows a fork, or how long a history went on.
+    let strict = BackupCatalog { location: location.clone().strict(), ..catalog.clone() };
+    let survey = Survey::run(&strict, 0).await?;
     let chosen = survey.select(None).await?;
     let backups = &survey.histories[chosen].backups;
 
@@ -56,9 +58,15 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
 
     // All histories are cut at the same entry. Otherwise one could look like the part of another before a gap.
     let mut cut = oldest.index;
+    let has_damage = !catalog.damaged.is_empty();
+    // The window may begin with a backup whose manifest can't be read for now, so its log stays.
+    if oldest.at() > start || survey.histories.len() > 1 {
+        cut = catalog.damaged_indexes().fold(cut, u64::min);
+    }
     let mut staying = Vec::new();
     for (position, history) in survey.histories.iter().enumerate() {
-        if position == chosen || !has_expired(catalog, &survey, history, start).await? {
+        // A damaged manifest may be the newest of any history.
+        if position == chosen || has_damage || !has_expired(&strict, &survey, history, start).await? {
             let needed = history.backups.get(last_before(&history.backups, start));
             cut = cut.min(needed.map_or(history.start.index, |backup| backup.index));
             staying.push(history);

@@ -107,6 +107,9 @@ impl Rebuild<'_> {
 
         let mut cause =
             BackupError::Refused(format!("{gone}, and {} has no backup of its history", catalog.location));
+        if let Some(damage) = catalog.damaged.last() {
+            cause = damage.clone();
+        }
         let histories = Survey::run(&catalog, 0).await?.histories;
         let catalogs = Vec::from_iter(histories.into_iter().map(|history| catalog.with_history(history)));
         let mut candidates = Vec::new();

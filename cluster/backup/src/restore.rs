@@ -70,16 +70,20 @@ pub async fn restore_with(
             }
             loaded => loaded?,
         }
-        match replay_archive(catalog, backup, at, &target.store).await {
+        let has_reached_instant = match replay_archive(catalog, backup, at, &target.store).await {
             // Every older backup needs this part of the log too.
             Err(found @ BackupError::Damaged { .. }) => {
                 damage.push(found);
                 break;
             }
             replayed => replayed?,
-        }
+        };
 
-        let mut warnings = fallback_warnings(&damage, backup, newest, target.store.applied());
+        let reached = target.store.applied();
+        let mut warnings = fallback_warnings(&damage, backup, newest, reached);
+        if !has_reached_instant {
+            warnings.extend(loss_before_damaged_manifest(catalog, reached));
+        }
         let predecessor = examine(catalog, newest, &target, options, &mut warnings).await?;
         let restored = tokio::task::spawn_blocking(move || target.bootstrap(&keys, predecessor)).await??;
         warnings.extend_from_slice(&restored.warnings);
@@ -172,7 +176,17 @@ fn fallback_warnings(
     warnings
 }
 
-/// Applies the archived log up to an instant to `store`, which has the state of `backup`.
+/// Only the name of its folder shows how far such a backup went.
+fn loss_before_damaged_manifest(catalog: &BackupCatalog, reached: u64) -> Option<String> {
+    let index = catalog.damaged_indexes().max().filter(|index| *index > reached)?;
+    Some(format!(
+        "The archived log ends at entry {reached}, before the damaged backup of entry {index}. Changes between them \
+         are lost."
+    ))
+}
+
+/// Applies the archived log up to an instant to `store`, which has the state of `backup`. Returns whether the log goes
+/// on beyond that instant.
 ///
 /// # Errors
 /// Something is damaged or missing.
@@ -181,16 +195,16 @@ pub(crate) async fn replay_archive(
     backup: &BackupManifest,
     at: Option<Timestamp>,
     store: &Arc<Store>,
-) -> Result<(), BackupError> {
+) -> Result<bool, BackupError> {
     let mut reader = ArchiveReader::after(catalog, backup).await?;
     loop {
         let entries = reader.read().await?;
         if entries.is_empty() {
-            return Ok(());
+            return Ok(false);
         }
         let store = store.clone();
         if tokio::task::spawn_blocking(move || replay(&store, entries, at)).await?? {
-            return Ok(());
+            return Ok(true);
         }
     }
 }

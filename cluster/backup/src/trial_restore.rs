@@ -41,7 +41,7 @@ pub async fn load_state(
     let catalog = catalog.follow(None).await?;
     let backup = catalog.newest(at)?;
     read_state::into_store(&catalog.location, backup, store).await?;
-    replay_archive(&catalog, backup, at, store).await
+    replay_archive(&catalog, backup, at, store).await.map(drop)
 }
 
 /// A restore reads and writes nearly everything in the order of the keys, so a node's large cache would only take memory.

@@ -26,6 +26,7 @@ impl BackupService {
 
         // The task outlives a check that stops waiting, and notes a fork for the next one.
         let last = all.backups.last().map(|backup| (backup.index, backup.at()));
+        let damage = all.damaged.last().map(ToString::to_string);
         let backups = self.clone();
         let search = tokio::spawn(async move { backups.own_archive(&all).await });
         let searched = timeout_at(deadline, search).await;
@@ -41,6 +42,7 @@ impl BackupService {
                 verified,
                 log: None,
                 fork,
+                damage,
             })));
         }
         let catalog = match searched {
@@ -50,7 +52,9 @@ impl BackupService {
         };
 
         let catalog = Arc::new(catalog);
-        let Some(newest) = catalog.backups.last().cloned() else { return Some(Probe::Passed(None)) };
+        let Some(newest) = catalog.backups.last().cloned() else {
+            return Some(damage.map_or(Probe::Passed(None), Probe::Failed));
+        };
         let index = newest.index;
         let at = newest.at();
 
@@ -68,6 +72,7 @@ impl BackupService {
             verified: result(verified),
             log: Some(result(log)),
             fork,
+            damage,
         };
         Some(Probe::Passed(Some(observation)))
     }

@@ -134,7 +134,22 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
             ),
         });
     }
+    found.extend(damaged_backup(seen));
     found
+}
+
+/// What the voters have seen, by node.
+fn observed_backups(seen: &Observations) -> impl Iterator<Item = (u64, &BackupObservation)> {
+    seen.nodes.iter().filter_map(|(id, node)| match &node.backup {
+        Some(Probe::Passed(Some(backup))) => Some((*id, backup)),
+        _ => None,
+    })
+}
+
+fn damaged_backup(seen: &Observations) -> Option<DoctorFinding> {
+    let damage = observed_backups(seen).find_map(|(_, backup)| backup.damage.as_ref())?;
+    let finding = Backup.warning("damaged", format!("One of the backups can't be restored: {damage}."));
+    Some(finding.with_step("Put that file back, or delete its folder."))
 }
 
 fn newest_backup(id: u64, backup: &BackupObservation, now: Timestamp) -> Option<DoctorFinding> {

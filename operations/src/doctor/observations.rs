@@ -189,6 +189,9 @@ pub struct BackupObservation {
     /// A sentence about the other histories in the location, unless the node's own is chosen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fork: Option<String>,
+    /// What is wrong with the newest manifest that is damaged.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub damage: Option<String>,
 }
 
 /// Name servers in lower case, each with its glue.

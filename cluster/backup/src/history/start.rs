@@ -94,6 +94,8 @@ async fn first_write(catalog: &BackupCatalog, from: u64) -> Result<Option<String
     let mut reader = ArchiveReader::open(catalog, from).await?;
     loop {
         let entries = match reader.read().await {
+            // A later file may have a write too.
+            Err(BackupError::Damaged { .. }) if reader.skip_file() => continue,
             // The node's periodic check reports that.
             Err(BackupError::Damaged { .. }) => return Ok(None),
             read => read?,

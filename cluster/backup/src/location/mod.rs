@@ -2,6 +2,7 @@
 
 mod call;
 mod credentials;
+mod read;
 mod s3;
 
 pub use credentials::{CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError};
@@ -10,9 +11,7 @@ pub use s3::S3Settings;
 use crate::BackupError;
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt, future::try_join_all, stream};
-use object_store::{
-    Error, ObjectStore, ObjectStoreExt, PutMode, PutPayload, local::LocalFileSystem, path::Path,
-};
+use object_store::{Error, ObjectStore, PutMode, PutPayload, local::LocalFileSystem, path::Path};
 use path_permits::PathPermits;
 use std::{
     fmt,
@@ -38,6 +37,8 @@ pub struct BackupLocation {
     folder: Path,
     /// `None` unless it is a directory.
     directory: Option<PathPermits>,
+    /// See [`BackupLocation::strict`].
+    is_strict: bool,
     /// Whether the bucket has answered that it doesn't implement `If-None-Match`.
     lacks_conditional_put: Arc<AtomicBool>,
     progress: Arc<dyn Fn() + Send + Sync>,
@@ -118,6 +119,7 @@ impl BackupLocation {
             name,
             folder,
             directory: None,
+            is_strict: false,
             lacks_conditional_put: Arc::default(),
             progress: Arc::new(|| ()),
         }
@@ -199,27 +201,6 @@ impl BackupLocation {
             return Ok(());
         }
         Err(BackupError::Refused(format!("{self}/{file} already exists with other content; try again")))
-    }
-
-    pub(crate) async fn exists(&self, file: &str) -> Result<bool, BackupError> {
-        let store = self.store.clone();
-        let path = self.path(file);
-        match self.call(async move { store.head(&path).await }).await {
-            Ok(_) => Ok(true),
-            Err(Error::NotFound { .. }) => Ok(false),
-            Err(e) => Err(self.failed(&e)),
-        }
-    }
-
-    /// Reads a file that must exist.
-    pub(crate) async fn get(&self, file: &str) -> Result<Bytes, BackupError> {
-        let store = self.store.clone();
-        let path = self.path(file);
-        let read = async move { store.get(&path).await?.bytes().await };
-        self.call(read).await.map_err(|e| match e {
-            Error::NotFound { .. } => BackupError::damaged(&format!("{}/{file}", self.name), "it is missing"),
-            e => self.failed(&e),
-        })
     }
 
     /// Deletes files, roughly in their order.

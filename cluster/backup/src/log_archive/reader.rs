@@ -88,6 +88,19 @@ impl<'a> ArchiveReader<'a> {
         damage.or(gap).map_or(Ok(Vec::new()), Err)
     }
 
+    /// Moves past the file that has the next entry, after it has turned out to be damaged. Returns false if no name
+    /// shows that it has that entry.
+    pub(crate) fn skip_file(&mut self) -> bool {
+        let has_next =
+            |file: &&LogFile| file.name.span.is_some() && (file.name.first..=file.until).contains(&self.next);
+        let Some(last) = self.files.iter().filter(has_next).map(|file| file.until).min() else {
+            return false;
+        };
+        self.next = last + 1;
+        self.hash = None;
+        true
+    }
+
     /// Returns the entries of a file that come next, and moves past them.
     fn advance(&mut self, file: LogFile, bytes: &[u8]) -> Result<Vec<LoggedEntry>, BackupError> {
         let mut earlier = file_format::parse(self.location, file.name, bytes)?;

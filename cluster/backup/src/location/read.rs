@@ -1,0 +1,107 @@
+//! Reads files, and tells a file that fails from a location that does.
+
+use super::{BackupLocation, root_cause};
+use crate::{BackupError, history::older_tools, live_or_copy_marker, manifest};
+use bytes::Bytes;
+use object_store::{Error, ObjectStoreExt};
+use std::io;
+
+impl BackupLocation {
+    /// Makes a file that can't be read an error of the location, and no damage to go around.
+    #[must_use]
+    pub(crate) fn strict(self) -> BackupLocation {
+        BackupLocation { is_strict: true, ..self }
+    }
+
+    pub(crate) async fn exists(&self, file: &str) -> Result<bool, BackupError> {
+        let store = self.store.clone();
+        let path = self.path(file);
+        let error = match self.call(async move { store.head(&path).await }).await {
+            Ok(_) => return Ok(true),
+            Err(Error::NotFound { .. }) => return Ok(false),
+            Err(error) => error,
+        };
+
+        // A file that can't be opened is still listed.
+        if !is_timeout(&error) && self.is_listed(file).await {
+            return Ok(true);
+        }
+        Err(self.failed_at(file, &error))
+    }
+
+    async fn is_listed(&self, file: &str) -> bool {
+        let store = self.store.clone();
+        let folder = self.path(file.rsplit_once('/').map_or("", |(folder, _)| folder));
+        let listed = self.call(async move { store.list_with_delimiter(Some(&folder)).await }).await;
+        let path = self.path(file);
+        listed.is_ok_and(|listed| listed.objects.iter().any(|object| object.location == path))
+    }
+
+    /// Reads a file that must exist.
+    pub(crate) async fn get(&self, file: &str) -> Result<Bytes, BackupError> {
+        let read = self.get_if_present(file).await?;
+        read.ok_or_else(|| BackupError::damaged(&format!("{self}/{file}"), "it is missing"))
+    }
+
+    /// # Errors
+    /// `Damaged` if the file stays unreadable while another can be read.
+    pub(crate) async fn get_if_present(&self, file: &str) -> Result<Option<Bytes>, BackupError> {
+        let error = match self.download(file).await {
+            Ok(read) => return Ok(read),
+            Err(error) => error,
+        };
+        // A large file may only need more time.
+        if self.is_strict || is_timeout(&error) || !self.can_read_other_file(file).await {
+            return Err(self.failed_at(file, &error));
+        }
+
+        // The first try may have met the end of an outage.
+        self.download(file).await.map_err(|error| {
+            if is_timeout(&error) {
+                return self.failed_at(file, &error);
+            }
+            BackupError::damaged(
+                &format!("{self}/{file}"),
+                format!("it can't be read: {}", root_cause(&error)),
+            )
+        })
+    }
+
+    /// Tries the small files that pruning leaves in a cluster's folder. A listing would prove too little, because a
+    /// bucket may allow that and refuse every download.
+    async fn can_read_other_file(&self, failed: &str) -> bool {
+        let guard = format!("{}/{}", older_tools::GUARD_FOLDER, manifest::FILE);
+        for file in [live_or_copy_marker::LIVE, live_or_copy_marker::HELD, &guard] {
+            if file == failed {
+                continue;
+            }
+            match self.download(file).await {
+                Ok(Some(_)) => return true,
+                Ok(None) => {}
+                Err(_) => return false,
+            }
+        }
+        false
+    }
+
+    async fn download(&self, file: &str) -> Result<Option<Bytes>, Error> {
+        let store = self.store.clone();
+        let path = self.path(file);
+        match self.call(async move { store.get(&path).await?.bytes().await }).await {
+            Err(Error::NotFound { .. }) => Ok(None),
+            read => read.map(Some),
+        }
+    }
+
+    fn failed_at(&self, file: &str, error: &Error) -> BackupError {
+        BackupError::location(&format!("{self}/{file}"), root_cause(error))
+    }
+}
+
+fn is_timeout(error: &Error) -> bool {
+    let first: &(dyn std::error::Error + 'static) = error;
+    std::iter::successors(Some(first), |cause| (*cause).source()).any(|cause| {
+        cause.downcast_ref::<reqwest::Error>().is_some_and(reqwest::Error::is_timeout)
+            || cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::TimedOut)
+    })
+}
