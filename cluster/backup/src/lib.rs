@@ -15,6 +15,7 @@
 //! bootstrap a new cluster on a state. The node decides when to make backups.
 
 mod bootstrap_new_cluster;
+mod catalog_cache;
 mod checksum;
 mod compression;
 mod create;
@@ -39,6 +40,7 @@ mod trial_restore;
 mod verify;
 
 pub use bootstrap_new_cluster::RestoredCluster;
+pub use catalog_cache::CatalogCache;
 pub use create::{BackupSource, create};
 pub use error::BackupError;
 pub use history::{

@@ -1,7 +1,7 @@
 //! Lists the backups of a cluster. The archived log has far more files, so it is listed only where it is read.
 
 use crate::{
-    BackupError, BackupLocation, BackupManifest, HistoryPoint,
+    BackupError, BackupLocation, BackupManifest, CatalogCache, HistoryPoint,
     history::{History, Survey, older_tools},
     manifest::{self, LEGACY_STATES, STATES},
     read_state,
@@ -25,7 +25,7 @@ pub struct BackupCatalog {
 }
 
 /// The folders of a cluster's backups, by their last entry.
-async fn folders(location: &BackupLocation) -> Result<Vec<String>, BackupError> {
+pub(crate) async fn folders(location: &BackupLocation) -> Result<Vec<String>, BackupError> {
     let mut all = Vec::new();
     for parent in [LEGACY_STATES, STATES] {
         let names = location.folders(parent).await?;
@@ -47,18 +47,18 @@ impl BackupCatalog {
     /// # Errors
     /// The location can't be read.
     pub async fn load(location: BackupLocation) -> Result<BackupCatalog, BackupError> {
-        let mut backups = Vec::new();
-        let mut unfinished = Vec::new();
-        let mut damaged = Vec::new();
-        for folder in folders(&location).await? {
-            match BackupManifest::read(&location, &folder).await {
-                Ok(Some(manifest)) => backups.push(manifest),
-                Ok(None) => unfinished.push(folder),
-                Err(damage @ BackupError::Damaged { .. }) => damaged.push(damage),
-                Err(other) => return Err(other),
-            }
+        CatalogCache::default().load(location).await
+    }
+
+    pub(crate) fn empty(location: BackupLocation) -> BackupCatalog {
+        BackupCatalog {
+            location,
+            backups: Vec::new(),
+            unfinished: Vec::new(),
+            damaged: Vec::new(),
+            history: None,
+            history_id: None,
         }
-        Ok(BackupCatalog { location, backups, unfinished, damaged, history: None, history_id: None })
     }
 
     /// The catalog of the history with the point `wanted`, or else of the only or the chosen one. It has the log as it

@@ -1,7 +1,7 @@
 //! The manifest of a backup: `backup.json`, beside its parts. It is written last, so a backup that has one is
 //! complete.
 
-use crate::{BackupError, BackupLocation, HistoryPoint, checksum};
+use crate::{BackupError, BackupLocation, HistoryPoint, checksum, location::FileVersion};
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -154,9 +154,16 @@ impl BackupManifest {
         location: &BackupLocation,
         folder: &str,
     ) -> Result<Option<BackupManifest>, BackupError> {
+        Ok(BackupManifest::read_with_version(location, folder).await?.map(|(_, manifest)| manifest))
+    }
+
+    pub(crate) async fn read_with_version(
+        location: &BackupLocation,
+        folder: &str,
+    ) -> Result<Option<(FileVersion, BackupManifest)>, BackupError> {
         let file = format!("{folder}/{FILE}");
         let named = format!("{location}/{file}");
-        let Some(text) = location.get_if_present(&file).await? else { return Ok(None) };
+        let Some((version, text)) = location.get_with_version(&file).await? else { return Ok(None) };
         let signed: ManifestFile =
             serde_json::from_slice(&text).map_err(|e| BackupError::damaged(&named, e))?;
         let ManifestFile { sha256, backup } = signed;
@@ -169,6 +176,6 @@ impl BackupManifest {
         if checksum::sha256_hex(&own) != sha256 || backup.folder() != folder {
             return Err(BackupError::damaged(&named, "it was changed"));
         }
-        Ok(Some(backup))
+        Ok(Some((version, backup)))
     }
 }

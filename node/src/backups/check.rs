@@ -50,7 +50,7 @@ impl BackupService {
             return Ok(());
         }
 
-        let catalog = self.own_archive(&BackupCatalog::load(location).await?).await?.catalog;
+        let catalog = self.list_own(location).await?;
         self.state().may_be_forked = false;
         let mut read = self.archive_check.lock().await;
         self.check_log(&mut read, &catalog).await

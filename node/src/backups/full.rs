@@ -2,7 +2,7 @@
 
 use super::{BackupService, BackupServiceError};
 use crate::confirmed_time;
-use backup::{BackupCatalog, BackupManifest, HistoryPoint};
+use backup::{BackupManifest, HistoryPoint};
 use job::{Job, JobProgress};
 use registry::HOUR_MS;
 use std::sync::Arc;
@@ -46,7 +46,7 @@ impl BackupService {
         }
 
         let location = self.location_with_progress(progress).await?;
-        *newest = self.newest_own(BackupCatalog::load(location.clone()).await?).await?;
+        *newest = self.newest_own(self.catalogs.load(location.clone()).await?).await?;
         if let Some(at) = newest.as_ref().map(BackupManifest::at) {
             self.metrics.set_backup_time("state", at);
         }

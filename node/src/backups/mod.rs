@@ -10,11 +10,12 @@ mod full;
 mod log_archive;
 mod newest;
 mod prune;
+mod recent;
 
 use crate::{consensus::RaftNode, jobs::Jobs, local_log, metrics::NodeMetrics};
 use backup::{
     ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,
-    ClusterMarker, ForkCheck, HistoryPoint, LocalLog, LogArchiver,
+    CatalogCache, ClusterMarker, ForkCheck, HistoryPoint, LocalLog, LogArchiver,
 };
 use config::{BackupConfig, ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress, JobSpec};
@@ -87,6 +88,8 @@ pub struct BackupService {
     bucket: OnceLock<BackupLocation>,
     metrics: NodeMetrics,
     state: Mutex<BackupState>,
+    catalogs: CatalogCache,
+    recent: recent::RecentObservation,
     /// The index of the backup that this node read last, and the result. Locked while it reads one.
     last_verified: Arc<tokio::sync::Mutex<Option<(u64, Probe)>>>,
     /// How far this node has read the archived log. Locked while it reads.
@@ -179,6 +182,8 @@ impl BackupService {
             bucket: OnceLock::new(),
             metrics: jobs.metrics.clone(),
             state: Mutex::default(),
+            catalogs: CatalogCache::default(),
+            recent: recent::RecentObservation::new(&jobs.job_registry),
             last_verified: Arc::default(),
             archive_check: Arc::default(),
             fork_check: tokio::sync::Mutex::default(),
@@ -291,7 +296,7 @@ impl BackupService {
     /// Lists the backups of this cluster.
     pub async fn catalog(&self) -> Result<BackupCatalog, BackupServiceError> {
         let location = self.open_location().await?;
-        Ok(BackupCatalog::load(location).await?)
+        Ok(self.catalogs.load(location).await?)
     }
 
     /// `None` if a backup is in progress.

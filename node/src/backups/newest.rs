@@ -1,8 +1,9 @@
 //! Finds out whether this node can read the newest backup, and the archived log after it.
 
 use super::{BackupService, BackupServiceError};
-use backup::{BackupCatalog, BackupError, BackupManifest};
+use backup::{BackupCatalog, BackupError, BackupLocation, BackupManifest};
 use operations::{BackupObservation, Probe};
+use registry::Timestamp;
 use std::{sync::Arc, time::Duration};
 use tokio::time::{Instant, error::Elapsed, timeout, timeout_at};
 
@@ -13,47 +14,58 @@ pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(4 * 3600);
 /// A backup up to this size is read again whenever a user asks. A larger one is read once.
 const REREAD_BYTES_MAX: u64 = 64 << 20;
 
+/// `Passed(None)`: the location has no backup.
+pub type Observed = Probe<Option<BackupObservation>>;
+
 impl BackupService {
     /// `None` if no backups are configured.
-    pub async fn observe(self: &Arc<Self>, is_requested: bool) -> Option<Probe<Option<BackupObservation>>> {
+    pub async fn observe(self: &Arc<Self>, is_requested: bool) -> Option<Observed> {
         let every_h = self.config.as_ref()?.1.every_h;
+        if is_requested {
+            self.catalogs.expire_if_small();
+        }
+        let observed = Box::pin(self.inspect(every_h, is_requested)).await;
+        self.recent.record(observed.clone());
+        Some(observed)
+    }
+
+    async fn inspect(self: &Arc<Self>, every_h: u32, is_requested: bool) -> Observed {
         let deadline = Instant::now() + WAIT;
-        let all = match timeout_at(deadline, self.own_catalog()).await {
-            Ok(Ok(catalog)) => catalog,
-            Ok(Err(error)) => return Some(Probe::Failed(error.to_string())),
-            Err(_) => return Some(Probe::Failed("the location does not respond".into())),
+        let location = match timeout_at(deadline, self.own_location()).await {
+            Ok(Ok(location)) => location,
+            Ok(Err(error)) => return Probe::Failed(error.to_string()),
+            Err(_) => return Probe::Failed("the location does not respond".into()),
         };
 
-        // The task outlives a check that stops waiting, and notes a fork for the next one.
-        let last = all.backups.last().map(|backup| (backup.index, backup.at()));
-        let damage = all.damaged.last().map(ToString::to_string);
+        // The task outlives a check that stops waiting, and leaves the manifests and a fork for the next one.
         let backups = self.clone();
-        let search = tokio::spawn(async move { backups.own_archive(&all).await });
+        let search = tokio::spawn(async move { backups.list_own(location).await });
         let searched = timeout_at(deadline, search).await;
 
         let fork = self.state().fork.clone();
-        if fork.is_some() {
-            let (index, at) = last.unwrap_or_default();
-            let verified = Probe::Unknown("the backups have forked".into());
-            return Some(Probe::Passed(Some(BackupObservation {
-                index,
-                at,
-                every_h,
-                verified,
-                log: None,
-                fork,
-                damage,
-            })));
-        }
-        let catalog = match searched {
-            Ok(Ok(Ok(archive))) => archive.catalog,
-            Ok(Ok(Err(error))) => return Some(Probe::Failed(error.to_string())),
-            _ => return Some(Probe::Unknown("it is still listing the archived log".into())),
+        let unverified = BackupObservation {
+            index: 0,
+            at: Timestamp::default(),
+            every_h,
+            verified: Probe::Unknown("the backups have forked".into()),
+            log: None,
+            fork,
+            damage: None,
         };
+        let catalog = match searched {
+            Ok(Ok(Ok(catalog))) => catalog,
+            _ if unverified.fork.is_some() => return Probe::Passed(Some(unverified)),
+            Ok(Ok(Err(error))) => return Probe::Failed(error.to_string()),
+            _ => return Probe::Unknown("it is still listing the backups and the archived log".into()),
+        };
+        if unverified.fork.is_some() {
+            return Probe::Passed(Some(unverified));
+        }
 
         let catalog = Arc::new(catalog);
+        let damage = catalog.damaged.last().map(ToString::to_string);
         let Some(newest) = catalog.backups.last().cloned() else {
-            return Some(damage.map_or(Probe::Passed(None), Probe::Failed));
+            return damage.map_or(Probe::Passed(None), Probe::Failed);
         };
         let index = newest.index;
         let at = newest.at();
@@ -65,25 +77,27 @@ impl BackupService {
         let result = |waited: Result<Option<Probe>, Elapsed>| {
             waited.ok().flatten().unwrap_or_else(|| Probe::Unknown("it is still reading".into()))
         };
-        let observation = BackupObservation {
-            index,
-            at,
-            every_h,
-            verified: result(verified),
-            log: Some(result(log)),
-            fork,
-            damage,
-        };
-        Some(Probe::Passed(Some(observation)))
+        let verified = result(verified);
+        let log = Some(result(log));
+        Probe::Passed(Some(BackupObservation { index, at, verified, log, damage, ..unverified }))
     }
 
-    /// The backups, unless the location has lost the earlier ones.
-    async fn own_catalog(&self) -> Result<BackupCatalog, BackupServiceError> {
+    /// The location, unless it has lost the earlier backups.
+    async fn own_location(&self) -> Result<BackupLocation, BackupServiceError> {
         let location = self.open_location().await?;
         if self.has_lost_files(&location).await? {
             return Err(BackupServiceError::LostFiles(location.to_string()));
         }
-        Ok(BackupCatalog::load(location).await?)
+        Ok(location)
+    }
+
+    /// The backups of this node's history.
+    pub(super) async fn list_own(
+        &self,
+        location: BackupLocation,
+    ) -> Result<BackupCatalog, BackupServiceError> {
+        let all = self.catalogs.load(location).await?;
+        Ok(self.own_archive(&all).await?.catalog)
     }
 
     async fn read_parts(

@@ -23,7 +23,8 @@ use operations::{
 use raft::{ClockState, RaftRole};
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc, time::Duration};
 
-/// The first byte of a request for a node's observation. The second is 1 if a user waits for it.
+/// The first byte of a request for a node's observation. The second is 1 if a user waits for it, and the
+/// third is 1 if a recent observation of the backups will do.
 pub const OBSERVATION_REQUEST: u8 = 0xBD;
 /// How long a node may take for its observation. The mail server can need a look-up, a probe, and 5 s for its QUIT.
 /// That makes 28 s. The rest is for a far and thin link.
@@ -33,6 +34,14 @@ const ZONES_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long one server may take, after the look-up of its name.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(8);
 const ONLY_LOOPBACK: &str = "a dev cluster contacts only loopback addresses";
+
+/// How a node is asked for its observation.
+#[derive(Clone, Copy)]
+struct ObservationRequest {
+    /// A user waits for it.
+    is_requested: bool,
+    may_reuse_backups: bool,
+}
 
 pub struct Observer {
     file: ClusterFile,
@@ -84,33 +93,52 @@ impl Observer {
 
     /// The response to [`OBSERVATION_REQUEST`].
     pub async fn handle_request(&self, request: &[u8]) -> serde_json::Result<Vec<u8>> {
-        serde_json::to_vec(&Box::pin(self.own_node(request.get(1) == Some(&1))).await)
+        let request = ObservationRequest {
+            is_requested: request.get(1) == Some(&1),
+            may_reuse_backups: request.get(2) == Some(&1),
+        };
+        serde_json::to_vec(&Box::pin(self.own_node(request)).await)
     }
 
     async fn all_nodes(&self, cluster: &ClusterStatus, is_requested: bool) -> BTreeMap<u64, NodeObservation> {
+        let request = ObservationRequest { is_requested, may_reuse_backups: !is_requested };
+        let nodes = self.ask_nodes(cluster, request).await;
+        if !request.may_reuse_backups || agree_on_newest_backup(&nodes) {
+            return nodes;
+        }
+        // One of them may only have looked before that backup was made.
+        self.ask_nodes(cluster, ObservationRequest { may_reuse_backups: false, ..request }).await
+    }
+
+    async fn ask_nodes(
+        &self,
+        cluster: &ClusterStatus,
+        request: ObservationRequest,
+    ) -> BTreeMap<u64, NodeObservation> {
         // An observation is large. If it were lost, it would also hold up the writes that share its connection.
         let reachable =
             cluster.members.iter().filter(|member| member.reachable && !member.has_stuck_link(cluster.node));
-        let requests: Vec<_> = reachable.map(|member| self.node(member.id, is_requested)).collect();
+        let requests: Vec<_> = reachable.map(|member| self.node(member.id, request)).collect();
         join_all(requests).await.into_iter().flatten().collect()
     }
 
-    async fn node(&self, id: u64, is_requested: bool) -> Option<(u64, NodeObservation)> {
+    async fn node(&self, id: u64, request: ObservationRequest) -> Option<(u64, NodeObservation)> {
         if id == self.jobs.cluster.id() {
-            return Some((id, Box::pin(self.own_node(is_requested)).await));
+            return Some((id, Box::pin(self.own_node(request)).await));
         }
-        let request = vec![OBSERVATION_REQUEST, u8::from(is_requested)];
+        let request =
+            vec![OBSERVATION_REQUEST, u8::from(request.is_requested), u8::from(request.may_reuse_backups)];
         let response = self.jobs.cluster.request(id, request, OBSERVE_TIMEOUT).await.ok()?;
         Some((id, serde_json::from_slice(&response).ok()?))
     }
 
-    async fn own_node(&self, is_requested: bool) -> NodeObservation {
+    async fn own_node(&self, request: ObservationRequest) -> NodeObservation {
         let cluster = &self.jobs.cluster;
         let is_voter =
             cluster.status().members.get(&cluster.id()).is_some_and(|own| own.role == RaftRole::Voter);
         let (round_trips_ms, backup, mail, certificates, primaries) = tokio::join!(
             async { if is_voter { self.round_trips_ms().await } else { BTreeMap::new() } },
-            async { if is_voter { Box::pin(self.newest_backup(is_requested)).await } else { None } },
+            async { if is_voter { Box::pin(self.newest_backup(request)).await } else { None } },
             async { if is_voter { Box::pin(self.mail_session()).await } else { None } },
             self.certificates(),
             self.checked_primaries(),
@@ -158,12 +186,15 @@ impl Observer {
         join_all(others.map(measure)).await.into_iter().flatten().collect()
     }
 
-    async fn newest_backup(&self, is_requested: bool) -> Option<Probe<Option<BackupObservation>>> {
+    async fn newest_backup(&self, request: ObservationRequest) -> Option<Probe<Option<BackupObservation>>> {
         // The environment chooses a bucket's server and the source of its keys, so `cluster.toml` shows neither.
         if self.file.name == CLUSTER_NAME && !self.file.backup.as_ref()?.is_directory() {
             return Some(Probe::Unknown("the checks of a dev cluster read no bucket".into()));
         }
-        self.backups.observe(is_requested).await
+        if request.may_reuse_backups {
+            return self.backups.observe_recent().await;
+        }
+        self.backups.observe(request.is_requested).await
     }
 
     /// Connects to the mail server and logs in. It sends no mail.
@@ -188,6 +219,15 @@ impl Observer {
     fn may_contact(&self, host: &str) -> bool {
         may_contact(&self.file.name, host)
     }
+}
+
+fn agree_on_newest_backup(nodes: &BTreeMap<u64, NodeObservation>) -> bool {
+    let mut indexes = nodes.values().filter_map(|node| match &node.backup {
+        Some(Probe::Passed(Some(backup))) => Some(backup.index),
+        _ => None,
+    });
+    let first = indexes.next();
+    indexes.all(|index| Some(index) == first)
 }
 
 /// `None` if the node fits this machine, or if the system doesn't tell its memory.

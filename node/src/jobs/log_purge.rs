@@ -3,7 +3,9 @@
 
 use super::Jobs;
 use crate::{consensus::RaftNode, local_log};
-use backup::{BackupCatalog, BackupManifest, HistoryPoint, LocalLog};
+use backup::{
+    BackupCatalog, BackupError, BackupLocation, BackupManifest, CatalogCache, HistoryPoint, LocalLog,
+};
 use config::{ClusterFile, ConfiguredRole, NodeBundle};
 use job::JobSpec;
 use raft::BackupRetention;
@@ -36,6 +38,8 @@ pub(super) struct LogRetention {
 struct NewestBackup {
     location: String,
     cluster_id: String,
+    /// A listing that runs out of time leaves its manifests here, so the next one gets further.
+    catalogs: CatalogCache,
     /// Its last entry; 0 while none is known.
     point: HistoryPoint,
     log: Arc<dyn LocalLog>,
@@ -49,6 +53,7 @@ impl LogRetention {
         let backups = location.map(|location| NewestBackup {
             location,
             cluster_id: bundle.cluster_id().to_owned(),
+            catalogs: CatalogCache::default(),
             point: HistoryPoint::default(),
             log: local_log::of_running(cluster, file),
             next_listing: Instant::now(),
@@ -58,12 +63,18 @@ impl LogRetention {
 }
 
 impl NewestBackup {
+    async fn list(&self) -> Result<BackupCatalog, BackupError> {
+        let location = BackupLocation::connect(&self.location).await?;
+        self.catalogs.load(location.for_cluster(&self.cluster_id)).await
+    }
+
     /// A location that fails is the concern of the backup jobs. Here it only makes the log longer.
     async fn refresh(&mut self) {
         if Instant::now() < self.next_listing {
             return;
         }
-        match timeout(LIST_TIMEOUT, BackupCatalog::open(self.location.clone(), &self.cluster_id)).await {
+        let listed = timeout(LIST_TIMEOUT, self.list()).await;
+        match listed {
             // A rebuild can't use the backup of another history.
             Ok(Ok(mut catalog)) => match catalog.end_with_own(&self.log, Some(self.point)).await {
                 Ok(()) => self.point = catalog.backups.last().map(BackupManifest::point).unwrap_or_default(),

@@ -22,10 +22,13 @@ impl Survey {
     /// Surveys the archive from shortly before the entry `from` on. Only 0 finds every fork.
     pub(crate) async fn run(catalog: &BackupCatalog, from: u64) -> Result<Survey, BackupError> {
         let location = &catalog.location;
-        let mut parts = chains(&log_archive::names_from(location, from).await?);
+        let names = log_archive::names_from(location, from).await?;
+        let mut parts = chains(&names);
+        let mut backup_indexes = Vec::new();
         for backup in &catalog.backups {
             let point = backup.point();
             if !point.is_legacy() && point.index >= from {
+                backup_indexes.push(point.index);
                 parts.push(History {
                     backups: vec![backup.clone()],
                     start: point,
@@ -35,6 +38,7 @@ impl Survey {
             }
         }
         parts.sort_by_key(|part| part.start.index);
+        log_archive::read_hashes_ahead(location, &names, &backup_indexes).await?;
 
         let mut survey = Survey {
             location: location.clone(),

@@ -6,12 +6,13 @@ mod read;
 mod s3;
 
 pub use credentials::{CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError};
+pub(crate) use read::FileVersion;
 pub use s3::S3Settings;
 
-use crate::BackupError;
+use crate::{BackupError, log_archive::KnownHashes};
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt, future::try_join_all, stream};
-use object_store::{Error, ObjectStore, PutMode, PutPayload, local::LocalFileSystem, path::Path};
+use object_store::{Error, ObjectMeta, ObjectStore, PutMode, PutPayload, local::LocalFileSystem, path::Path};
 use path_permits::PathPermits;
 use std::{
     fmt,
@@ -42,6 +43,7 @@ pub struct BackupLocation {
     /// Whether the bucket has answered that it doesn't implement `If-None-Match`.
     lacks_conditional_put: Arc<AtomicBool>,
     progress: Arc<dyn Fn() + Send + Sync>,
+    pub(crate) known_hashes: KnownHashes,
 }
 
 impl fmt::Debug for BackupLocation {
@@ -122,6 +124,7 @@ impl BackupLocation {
             is_strict: false,
             lacks_conditional_put: Arc::default(),
             progress: Arc::new(|| ()),
+            known_hashes: KnownHashes::default(),
         }
     }
 
@@ -156,6 +159,11 @@ impl BackupLocation {
     #[must_use]
     pub fn with_progress(self, progress: impl Fn() + Send + Sync + 'static) -> BackupLocation {
         BackupLocation { progress: Arc::new(progress), ..self }
+    }
+
+    #[must_use]
+    pub(crate) fn with_known_hashes(self, known_hashes: KnownHashes) -> BackupLocation {
+        BackupLocation { known_hashes, ..self }
     }
 
     fn path(&self, file: &str) -> Path {
@@ -257,6 +265,26 @@ impl BackupLocation {
         let listed = self.list(begin, |file| found.push(name_below(&below, &file.location))).await;
         listed.map_err(|e| self.failed(&e))?;
         found.sort();
+        Ok(found)
+    }
+
+    /// The files with this name in a folder's subfolders, each with its path from there.
+    pub(crate) async fn versions(
+        &self,
+        folder: &str,
+        name: &str,
+    ) -> Result<Vec<(String, FileVersion)>, BackupError> {
+        let below = self.path(folder);
+        let store = self.store.clone();
+        let prefix = below.clone();
+
+        let mut found = Vec::new();
+        let visit = |file: ObjectMeta| {
+            if file.location.filename() == Some(name) {
+                found.push((name_below(&below, &file.location), FileVersion::of(&file)));
+            }
+        };
+        self.list(move || store.list(Some(&prefix)), visit).await.map_err(|e| self.failed(&e))?;
         Ok(found)
     }
 

@@ -3,8 +3,22 @@
 use super::{BackupLocation, root_cause};
 use crate::{BackupError, history::older_tools, live_or_copy_marker, manifest};
 use bytes::Bytes;
-use object_store::{Error, ObjectStoreExt};
+use object_store::{Error, ObjectMeta, ObjectStoreExt};
 use std::io;
+
+/// Differs once a file was written again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FileVersion {
+    bytes: u64,
+    tag: Option<String>,
+}
+
+impl FileVersion {
+    pub(super) fn of(file: &ObjectMeta) -> FileVersion {
+        // A store may quote the tag in a header, and not in a listing.
+        FileVersion { bytes: file.size, tag: file.e_tag.as_ref().map(|tag| tag.trim_matches('"').to_owned()) }
+    }
+}
 
 impl BackupLocation {
     /// Makes a file that can't be read an error of the location, and no damage to go around.
@@ -43,9 +57,18 @@ impl BackupLocation {
         read.ok_or_else(|| BackupError::damaged(&format!("{self}/{file}"), "it is missing"))
     }
 
+    pub(crate) async fn get_if_present(&self, file: &str) -> Result<Option<Bytes>, BackupError> {
+        Ok(self.get_with_version(file).await?.map(|(_, bytes)| bytes))
+    }
+
+    /// `None` if there is no such file.
+    ///
     /// # Errors
     /// `Damaged` if the file stays unreadable while another can be read.
-    pub(crate) async fn get_if_present(&self, file: &str) -> Result<Option<Bytes>, BackupError> {
+    pub(crate) async fn get_with_version(
+        &self,
+        file: &str,
+    ) -> Result<Option<(FileVersion, Bytes)>, BackupError> {
         let error = match self.download(file).await {
             Ok(read) => return Ok(read),
             Err(error) => error,
@@ -84,10 +107,15 @@ impl BackupLocation {
         false
     }
 
-    async fn download(&self, file: &str) -> Result<Option<Bytes>, Error> {
+    async fn download(&self, file: &str) -> Result<Option<(FileVersion, Bytes)>, Error> {
         let store = self.store.clone();
         let path = self.path(file);
-        match self.call(async move { store.get(&path).await?.bytes().await }).await {
+        let request = async move {
+            let response = store.get(&path).await?;
+            let version = FileVersion::of(&response.meta);
+            Ok((version, response.bytes().await?))
+        };
+        match self.call(request).await {
             Err(Error::NotFound { .. }) => Ok(None),
             read => read.map(Some),
         }

@@ -3,6 +3,7 @@
 
 mod check;
 mod file_format;
+mod known_hashes;
 mod name;
 mod reader;
 mod resume;
@@ -11,6 +12,7 @@ mod writer;
 pub use check::ArchiveCheck;
 pub use file_format::read_any_file;
 pub(crate) use file_format::{guard_content, read_if_sound};
+pub(crate) use known_hashes::{KnownHashes, read_hashes_ahead};
 pub(crate) use name::{GUARD_NODE, LogFile, LogFileName};
 pub(crate) use reader::ArchiveReader;
 pub use resume::ArchiveFindings;
@@ -121,9 +123,15 @@ pub(crate) async fn hash_at(
     if let Some(point) = [span.start, span.end].iter().find(|point| point.index == index) {
         return Ok(Some(point.hash));
     }
+    if let Some(hash) = location.known_hashes.get(name, index) {
+        return Ok(Some(hash));
+    }
+
     let Some(mut content) = read_if_sound(location, name).await? else { return Ok(None) };
     content.entries.retain(|(own, _)| *own <= index);
-    Ok(Some(span.start.after(&content.entries).hash))
+    let hash = span.start.after(&content.entries).hash;
+    location.known_hashes.insert(name, index, hash);
+    Ok(Some(hash))
 }
 
 /// The index and the time of the last command that can be read. It may miss one before the entry `near`.
