@@ -18,8 +18,8 @@ pub fn of_running(cluster: &RaftNode, file: &ClusterFile) -> Arc<dyn LocalLog> {
     Arc::new(RunningLog { cluster: cluster.clone(), address })
 }
 
-/// The whole log of a cluster's only voter, before consensus starts. It will commit all of that.
-pub fn of_only_voter(node: u64, data: &NodeData) -> io::Result<Arc<dyn LocalLog>> {
+/// The whole log of a voter, before consensus starts. A cluster's only voter will commit all of that.
+pub fn of_opened(node: u64, data: &NodeData) -> io::Result<Arc<dyn LocalLog>> {
     let header = data.store.view().header().clone();
     Ok(Arc::new(OpenedLog { node, header, extent: LogExtent::of(&data.log)?, log: data.log.clone() }))
 }

@@ -4,7 +4,7 @@
 //! first gets a state, and the node neither serves nor votes. The marker goes last, so a crash repeats the repair.
 
 use crate::{
-    consensus,
+    backups, consensus,
     data_dir::store_options,
     fatal_error::{DamageCause, FatalError, NodeResult},
     quarantine, servers,
@@ -218,6 +218,7 @@ impl<'a> SelfRepair<'a> {
         let rebuild = Rebuild {
             log: log.clone(),
             location: self.file.backup_location(),
+            is_location_known: backups::has_seen_location(self.file, self.bundle),
             cluster_id: self.bundle.cluster_id(),
             nodes: self.file.nodes.keys().copied().chain(self.members().node.into_keys()).collect(),
             staging: &staging,

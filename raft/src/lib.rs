@@ -67,7 +67,7 @@ pub use health::{
     disk::{DiskCondition, DiskHealth},
 };
 pub use history_hash::HistoryHash;
-pub use leadership::{handover::LeaderTransferError, status::RaftStatus};
+pub use leadership::{handover::LeaderTransferError, peer_leads::peer_leads, status::RaftStatus};
 pub use log::store::{LogStore, LoggedEntry};
 pub use log_conflict::guard::LogConflict;
 pub use membership::{members::MembershipError, revocation::check_certificate};

@@ -2,7 +2,7 @@
 //! restore, this keeps the node in its cluster, and loses nothing.
 
 use crate::{
-    BackupCatalog, BackupError, BackupManifest,
+    BackupCatalog, BackupError, BackupManifest, ClusterMarker,
     history::{Agreement, Survey},
     log_archive::ArchiveReader,
     read_state,
@@ -21,6 +21,8 @@ pub struct Rebuild<'a> {
     pub log: Arc<Log>,
     /// Where its cluster's backups are, as `BackupLocation::open` takes it.
     pub location: Option<String>,
+    /// Whether the node has seen its cluster's files there.
+    pub is_location_known: bool,
     pub cluster_id: &'a str,
     /// The numbers of the nodes in its configuration.
     pub nodes: Vec<u64>,
@@ -104,6 +106,16 @@ impl Rebuild<'_> {
             return Err(RebuildError { cause, loss: RestoreLoss::Everything });
         };
         let catalog = BackupCatalog::open(location, self.cluster_id).await?;
+        if self.is_location_known
+            && !ClusterMarker::exists(&catalog.location).await?
+            && catalog.backups.is_empty()
+        {
+            let lost = format!(
+                "{gone}, and {} lacks this cluster's earlier files; mount its disk",
+                catalog.location
+            );
+            return Err(BackupError::Refused(lost).into());
+        }
 
         let mut cause =
             BackupError::Refused(format!("{gone}, and {} has no backup of its history", catalog.location));

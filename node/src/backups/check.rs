@@ -3,6 +3,7 @@
 
 use super::{BackupService, BackupServiceError, newest::READ_TIMEOUT};
 use backup::{ArchiveCheck, BackupCatalog, BackupError, BackupLocation, ClusterMarker};
+use config::{ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress};
 use registry::{Timestamp, view};
 use std::{path, sync::Arc, time::Duration};
@@ -17,6 +18,26 @@ pub(super) const LOG_EVERY: Duration = Duration::from_secs(300);
 const DELAY_MAX: Duration = Duration::from_secs(60);
 /// The longest wait for the leader's next upload, before a change counts as missing.
 const UPLOAD_WAIT_MAX: Duration = Duration::from_secs(6);
+
+/// Whether this node has seen its cluster's files in the location that is configured now.
+pub fn has_seen_location(file: &ClusterFile, bundle: &NodeBundle) -> bool {
+    let remembered = config::bounded_read::read_text(&bundle.dir.join(paths::BACKUP_LOCATION)).ok();
+    remembered.is_some() && remembered == folder_name(file, bundle)
+}
+
+/// The name of the cluster's folder in the configured location.
+pub(super) fn folder_name(file: &ClusterFile, bundle: &NodeBundle) -> Option<String> {
+    let name = format!("{}/{}", file.backup_location()?, bundle.cluster_id());
+    Some(absolute_name(name, file.backup.as_ref()?.is_directory()))
+}
+
+/// The node may be started in another working directory next time.
+fn absolute_name(name: String, is_directory: bool) -> String {
+    if is_directory && let Ok(absolute) = path::absolute(&name) {
+        return absolute.display().to_string();
+    }
+    name
+}
 
 impl BackupService {
     /// Runs until the task is dropped.
@@ -59,12 +80,7 @@ impl BackupService {
     /// Whether the cluster's marker is missing from a location in which this node has seen it. An empty directory
     /// looks like a first start, so the node remembers that in its own directory.
     pub(super) async fn has_lost_files(&self, location: &BackupLocation) -> Result<bool, BackupError> {
-        let mut name = location.to_string();
-        if self.is_directory()
-            && let Ok(absolute) = path::absolute(&name)
-        {
-            name = absolute.display().to_string();
-        }
+        let name = absolute_name(location.to_string(), self.is_directory());
         let file = self.location_file.clone();
         let remembered = spawn_blocking(move || config::bounded_read::read_text(&file)).await?;
         let is_known = remembered.is_ok_and(|known| known == name);

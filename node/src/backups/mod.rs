@@ -12,6 +12,8 @@ mod newest;
 mod prune;
 mod recent;
 
+pub use check::has_seen_location;
+
 use crate::{consensus::RaftNode, jobs::Jobs, local_log, metrics::NodeMetrics};
 use backup::{
     ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,

@@ -3,31 +3,34 @@
 //! The wait comes before consensus, so nothing is appended, published or sent. The node's files are closed meanwhile,
 //! so that `cluster recover` can use them. A marker keeps the wait across restarts, even if the archive is out of reach.
 
-use super::context::StartContext;
+use super::{context::StartContext, fellow_voters};
 use crate::{
+    backups,
     data_dir::NodeData,
     fatal_error::{FatalError, NodeResult},
-    local_log,
+    fault_injection, local_log,
     process::systemd,
     servers::status,
 };
-use backup::{BackupCatalog, BackupError, BackupLocation, MissingWrites};
+use backup::{
+    BackupCatalog, BackupError, BackupLocation, ClusterMarker, HistoryPoint, LocalLog, MissingWrites,
+};
 use config::{
-    ConfiguredRole, KnownMembers,
     command_hint::{self, quote},
     paths,
 };
+use job::JobRegistry;
 use registry::{Actor, Outcome, billing, view};
 use std::{fs, future::pending, io, path, sync::Arc, time::Duration};
 use storage::{StorageError, View};
 use tokio::{
     sync::Notify,
     task::spawn_blocking,
-    time::{sleep, timeout},
+    time::{Instant, sleep, timeout},
 };
 
 /// How long a backup location that never answers can delay a start. It allows for two dead resolvers of 5 s each, and
-/// for the handshakes with a distant store.
+/// for the handshakes with a distant store. One that has had this cluster's files gets as long to show them again.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
 /// The limit once it has answered. On a thin link, a single file takes longer than the first limit.
 const COMPARISON_MAX: Duration = Duration::from_secs(120);
@@ -67,46 +70,111 @@ pub async fn check(context: &StartContext<'_>, data: &NodeData) -> Result<Option
         return Ok(None);
     }
 
-    let found = compare(context, data).await.unwrap_or_else(|error| {
+    let mount_timeout =
+        JobRegistry::new(fault_injection::job_speedup(context.file)?).scale("late-mount", SILENCE_MAX);
+    let compared = tokio::select! {
+        biased;
+        compared = Box::pin(compare(context, data, mount_timeout)) => compared,
+        () = fellow_voters::wait_for_leader(context) => Ok(None),
+    };
+    let found = compared.unwrap_or_else(|error| {
         tracing::warn!(%error, "this node's log could not be compared with its backups");
         None
     });
     Ok(found.or(is_marked.then_some(Wait::Marked)))
 }
 
-async fn compare(context: &StartContext<'_>, data: &NodeData) -> Result<Option<Wait>, BackupError> {
+async fn compare(
+    context: &StartContext<'_>,
+    data: &NodeData,
+    mount_timeout: Duration,
+) -> Result<Option<Wait>, BackupError> {
     let StartContext { file, bundle, .. } = *context;
-    let Some(name) = file.backup_location().filter(|_| is_only_voter(context)) else { return Ok(None) };
+    let voters = fellow_voters::voters(context);
+    let Some(name) = file.backup_location().filter(|_| voters.contains_key(&bundle.node)) else {
+        return Ok(None);
+    };
     let log =
-        local_log::of_only_voter(bundle.node, data).map_err(|error| BackupError::State(error.to_string()))?;
+        local_log::of_opened(bundle.node, data).map_err(|error| BackupError::State(error.to_string()))?;
     // The state is lost or old. The node repairs it, and then starts again.
     if log.first() > log.header().index + 1 {
         return Ok(None);
     }
-    let end = backup::log_end(&log).await?;
+    // Other voters may have entries that this one lacks.
+    let end = if voters.len() == 1 { Some(backup::log_end(&log).await?) } else { None };
 
     let responses = Arc::new(Notify::new());
     let comparison = async {
-        let responses = responses.clone();
-        let root = BackupLocation::connect_or_create(&name).await?;
-        let location = root.for_cluster(bundle.cluster_id()).with_progress(move || responses.notify_one());
-        let goes_on = backup::lists_entries_after(&location, end).await?;
-        if !goes_on && !end.is_legacy() {
-            return Ok(None);
-        }
-
-        let mut missing = backup::missing_writes(&location, &log, end).await;
-        for _ in 0..RETRIES {
-            if missing.is_err() {
-                sleep(POLL_INTERVAL).await;
-                missing = backup::missing_writes(&location, &log, end).await;
-            }
-        }
-        Ok::<_, BackupError>(missing?.map(|missing| Wait::Found { location, missing }))
+        let location = reach(context, &name, mount_timeout, &responses).await?;
+        let Some(end) = end else { return Ok(None) };
+        let missing = with_retries(|| find_missing(&location, &log, end)).await?;
+        Ok::<_, BackupError>(missing.map(|missing| Wait::Found { location, missing }))
     };
     let late =
         || Err(BackupError::Location { location: name.clone(), reason: "no response in time".to_owned() });
     within_limits(Box::pin(comparison), &responses).await.unwrap_or_else(late)
+}
+
+/// Opens the cluster's folder. An empty or missing one may be a mount that is late, if it has had files before.
+async fn reach(
+    context: &StartContext<'_>,
+    name: &str,
+    mount_timeout: Duration,
+    responses: &Arc<Notify>,
+) -> Result<BackupLocation, BackupError> {
+    let StartContext { file, bundle, .. } = *context;
+    let is_known = backups::has_seen_location(file, bundle);
+    let until = Instant::now() + mount_timeout;
+    let open = || async {
+        let root = if is_known {
+            BackupLocation::connect(name).await?
+        } else {
+            BackupLocation::connect_or_create(name).await?
+        };
+        let progress = responses.clone();
+        let location = root.for_cluster(bundle.cluster_id()).with_progress(move || progress.notify_one());
+        let has_marker = ClusterMarker::exists(&location).await?;
+        // The limit for silence must not end the wait for a mount, nor what follows it.
+        if is_known {
+            responses.notify_one();
+        }
+        Ok::<_, BackupError>((location, has_marker))
+    };
+
+    loop {
+        match open().await {
+            Ok((location, has_marker)) if has_marker || !is_known => return Ok(location),
+            _ if is_known && Instant::now() < until => sleep(POLL_INTERVAL).await,
+            Ok((location, _)) => {
+                tracing::warn!(%location, "this cluster's earlier backups are not there, so the log can't be compared with them");
+                return Ok(location);
+            }
+            Err(error) => return Err(error),
+        }
+    }
+}
+
+async fn find_missing(
+    location: &BackupLocation,
+    log: &Arc<dyn LocalLog>,
+    end: HistoryPoint,
+) -> Result<Option<MissingWrites>, BackupError> {
+    if !backup::lists_entries_after(location, end).await? && !end.is_legacy() {
+        return Ok(None);
+    }
+    Box::pin(backup::missing_writes(location, log, end)).await
+}
+
+async fn with_retries<T, F: Future<Output = Result<T, BackupError>>>(
+    read: impl Fn() -> F,
+) -> Result<T, BackupError> {
+    for _ in 0..RETRIES {
+        if let Ok(value) = read().await {
+            return Ok(value);
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+    read().await
 }
 
 /// `None` if the first response or the whole comparison takes too long.
@@ -116,18 +184,6 @@ async fn within_limits<T>(comparison: impl Future<Output = T>, responses: &Notif
         result = timeout(COMPARISON_MAX, comparison) => result.ok(),
         Err(_) = timeout(SILENCE_MAX, responses.notified()) => None,
     }
-}
-
-/// The node's own list of members is newer than `cluster.toml`, but early releases kept none.
-fn is_only_voter(context: &StartContext<'_>) -> bool {
-    let StartContext { file, bundle, .. } = *context;
-    let known = KnownMembers::load(&bundle.dir.join(&bundle.manifest.repository.name), bundle.cluster_id());
-    let mut roles = Vec::from_iter(known.node.iter().map(|(id, member)| (*id, member.role)));
-    if roles.is_empty() {
-        roles.extend(file.nodes.iter().map(|(id, node)| (*id, node.role)));
-    }
-    roles.retain(|(_, role)| *role == ConfiguredRole::Voter);
-    roles == [(bundle.node, ConfiguredRole::Voter)]
 }
 
 impl Wait {

@@ -6,6 +6,7 @@
 mod behind_archive;
 mod bundle;
 mod context;
+mod fellow_voters;
 mod join;
 mod metrics;
 mod parts;

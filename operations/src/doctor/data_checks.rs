@@ -93,6 +93,10 @@ fn import_problem(number: u64, import: &Import) -> Option<DoctorFinding> {
 
 fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
     let voters = || seen.nodes.iter().filter(|(_, node)| node.is_voter);
+    // The checks of the cluster list this as unknown then.
+    if voters().next().is_none() {
+        return Vec::new();
+    }
     if voters().all(|(_, node)| node.backup.is_none()) {
         return vec![Backup.failure("", "No backups are configured.").with_step(SHARE_LOCATION)];
     }
@@ -213,4 +217,21 @@ fn escrow(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
         }
     }
     Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::NodeObservation;
+
+    #[test]
+    fn backups_are_unconfigured_only_if_a_voter_says_so() {
+        let findings_of = |is_voter| {
+            let node = NodeObservation { is_voter, ..NodeObservation::default() };
+            let seen = Observations { nodes: [(4, node)].into(), ..Observations::default() };
+            Vec::from_iter(backups(&seen, Timestamp(0)).into_iter().map(|finding| finding.message))
+        };
+        assert_eq!(findings_of(true), ["No backups are configured."]);
+        assert!(findings_of(false).is_empty());
+    }
 }

@@ -98,6 +98,10 @@ fn rdap(seen: &Observations) -> Vec<DoctorFinding> {
 
 fn mail(seen: &Observations) -> Vec<DoctorFinding> {
     let voters = || seen.nodes.iter().filter(|(_, node)| node.is_voter);
+    // The checks of the cluster list this as unknown then.
+    if voters().next().is_none() {
+        return Vec::new();
+    }
     if voters().all(|(_, node)| node.mail.is_none()) {
         let message = "No mail server is configured, so invitations, invoices and notices are not mailed.";
         return vec![Mail.warning("", message).with_step(ADD_MAIL)];

@@ -5,6 +5,7 @@
 pub(crate) mod eligibility;
 pub(crate) mod fast_failover;
 pub(crate) mod handover;
+pub(crate) mod peer_leads;
 pub(crate) mod probes;
 mod reachability;
 mod stall;
