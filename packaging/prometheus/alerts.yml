@@ -471,7 +471,7 @@ groups:
         expr: max by (job) (namingo_backup_forked) == 1
         labels: { severity: page }
         annotations:
-          summary: The backups have a second history, because a machine was copied or rolled back. `namingo-admin doctor` says more.
+          summary: The backups have a second history or cluster, because a machine was copied, was rolled back or has returned. `namingo-admin doctor` says more.
           docs: The backups have forked
 
       - alert: FullBackupOld

@@ -6,6 +6,7 @@
 //!   PLACE/CLUSTER/history/choices/, discontinuities/                    what operators and nodes know about forks
 //!   PLACE/CLUSTER/state/INDEX/, log/FIRST-NODE                          legacy files, which name no history
 //!   PLACE/CLUSTER/live.json, held.json                                  since when it is a live registry, or a held copy
+//!   PLACE/CLUSTER/relatives/, PLACE/choices/                            what is known about clusters that overlap
 //! ```
 //! A state is written from a snapshot that pins the state file, so the registry doesn't have to wait. Together with the
 //! archived log, any second can be restored. Contacts and passwords stay sealed in a backup, so a restore needs the
@@ -36,6 +37,7 @@ mod recover_from_disk;
 mod restore;
 mod restore_loss;
 mod select_cluster;
+mod succession;
 mod trial_restore;
 mod verify;
 
@@ -62,5 +64,6 @@ pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
 pub use restore::{RestoreOptions, restore, restore_with};
 pub use restore_loss::{Repetition, TakenBack};
 pub use select_cluster::{ClusterSelector, SelectedCluster, select};
+pub use succession::{Rival, RivalCheck, Successor, choose_cluster, is_settled, settle, successors};
 pub use trial_restore::{load_state, newest_state, test_restore};
 pub use verify::{BackupVerification, verify};

@@ -61,6 +61,10 @@ impl ClusterMarker {
         Ok(location.exists(LIVE).await? || location.exists(HELD).await?)
     }
 
+    pub(crate) async fn is_live(location: &BackupLocation) -> Result<bool, BackupError> {
+        location.exists(LIVE).await
+    }
+
     /// `None` if there is none, or its content is damaged. One that can't be read is an error.
     pub(crate) async fn read(location: &BackupLocation) -> Result<Option<ClusterMarker>, BackupError> {
         for (file, is_held) in [(LIVE, false), (HELD, true)] {

@@ -9,12 +9,19 @@
 //!         B ──┤                        a copy: A went on
 //!                          C ───────   the successor
 //! ```
+//! [`crate::succession`] decides about two clusters whose archives overlap. An operator's choice overrides it.
 
 use crate::{
-    BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker, history::Choice, log_archive,
+    BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker,
+    history::Choice,
+    log_archive,
+    succession::{self, ClusterChoice, LiveCluster, Relation},
 };
 use registry::{MINUTE_MS, Timestamp};
-use std::{collections::BTreeSet, fmt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
 /// The archives of two running clusters end at most this far apart, because an idle one uploads rarely.
 const RUNNING_MS: i64 = 15 * MINUTE_MS;
@@ -35,7 +42,8 @@ pub struct SelectedCluster {
     pub catalog: BackupCatalog,
     /// Lines for the operator, if there were other clusters to choose from. Otherwise empty.
     pub notice: String,
-    /// Names the clusters that could not be chosen for lack of a backup. One of them may be the registry.
+    /// Names the clusters that could not be chosen for lack of a backup. One of them may be the registry. Also names
+    /// two that have both taken writes.
     pub warning: Option<String>,
 }
 
@@ -47,6 +55,10 @@ struct Candidate {
     since: Timestamp,
     until: Timestamp,
     keys: BTreeSet<String>,
+    /// Whether an operator has chosen another cluster instead.
+    is_rejected: bool,
+    /// What it is to each live cluster that began before it, by that one's ID.
+    relations: BTreeMap<String, Relation>,
 }
 
 /// Reads the catalog of the wanted cluster.
@@ -89,27 +101,68 @@ pub async fn select(
         (None, true) => format!("{location} holds no backup"),
         (Some(id), true) => format!("{location} holds no backup of cluster {id}"),
         (Some(id), false) => format!("{location} holds no backup of cluster {id}. It has:{}", list(&all)),
-        (None, false) => match choose(&all, selector) {
-            Some(at) => return Ok(selected(all, at, &without_backup)),
-            None => {
-                format!(
-                    "{location} holds backups of several clusters, name one with --cluster:{}",
-                    list(&all)
-                )
+        (None, false) => {
+            Box::pin(relate(location, &mut all)).await?;
+            if let Some(at) = choose(&all, selector) {
+                return Ok(selected(all, at, &without_backup));
             }
-        },
+            let rivalry = rivalry(&all).map(|text| format!("\nAlso, {text}")).unwrap_or_default();
+            format!(
+                "{location} holds backups of several clusters, name one with --cluster:{}{rivalry}",
+                list(&all)
+            )
+        }
     };
     Err(BackupError::Refused(refusal))
 }
 
+/// When the archive in a cluster's folder ends; `None` if it has no backup.
+pub(crate) async fn archive_end(location: &BackupLocation) -> Result<Option<Timestamp>, BackupError> {
+    let candidate = Box::pin(Candidate::read(&location.parent(), location.cluster_id().to_owned())).await?;
+    Ok(candidate.map(|candidate| candidate.until))
+}
+
+/// Finds the relations of the live clusters. `all` is sorted by `since`.
+async fn relate(location: &BackupLocation, all: &mut [Candidate]) -> Result<(), BackupError> {
+    let choice = ClusterChoice::read(location).await?;
+    for candidate in all.iter_mut() {
+        candidate.is_rejected = choice.rejects(&candidate.id);
+    }
+
+    for count in 1..=all.len() {
+        let Some((later, earlier)) = all[..count].split_last_mut() else { continue };
+        for earlier in earlier {
+            if !earlier.is_held() && !later.is_held() {
+                let relation = later.relation_to(earlier).await?;
+                later.relations.insert(earlier.id.clone(), relation);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// A sentence about the last two clusters that have both taken writes.
+fn rivalry(all: &[Candidate]) -> Option<String> {
+    all.iter().rev().find_map(|later| {
+        let (earlier, _) = later.relations.iter().find(|(_, relation)| **relation == Relation::Rivals)?;
+        Some(format!(
+            "registrars or staff have written in both cluster {earlier} and cluster {} since {}. Stop one of them, and \
+             name the registry with `backup choose --cluster ID`",
+            later.id, later.since
+        ))
+    })
+}
+
 fn selected(mut all: Vec<Candidate>, at: usize, without_backup: &[String]) -> SelectedCluster {
+    let warnings = warning(without_backup).into_iter().chain(rivalry(&all));
+    let warning = warnings.reduce(|first, second| format!("{first}; {second}"));
     let chosen = all.remove(at);
     let notice = if all.is_empty() {
         String::new()
     } else {
         format!("Using the backups of cluster {}. There are others:{}\n\n", chosen.id, list(&all))
     };
-    SelectedCluster { catalog: chosen.catalog, notice, warning: warning(without_backup) }
+    SelectedCluster { catalog: chosen.catalog, notice, warning }
 }
 
 fn warning(without_backup: &[String]) -> Option<String> {
@@ -152,15 +205,20 @@ fn choose(all: &[Candidate], selector: ClusterSelector<'_>) -> Option<usize> {
 
 /// The first cluster and its successors. `None` if it is not certain that the last of them is the registry.
 fn succession<'a>(live: &[&'a Candidate]) -> Option<Vec<&'a Candidate>> {
-    let is_successor = |at: &usize| live[..*at].iter().all(|earlier| earlier.until <= live[*at].since);
+    let is_successor = |at: &usize| {
+        live[..*at].iter().all(|earlier| live[*at].relations.get(&earlier.id) == Some(&Relation::Successor))
+    };
     let line: Vec<&Candidate> = (0..live.len()).filter(is_successor).map(|at| live[at]).collect();
     let last = line.last()?;
     // A copy that outlived the registry may have taken its place.
     let outlives =
         |other: &Candidate| other.since > last.until || other.until > last.until.plus_ms(RUNNING_MS);
+    let is_no_copy =
+        |other: &Candidate| other.relations.get(&last.id).is_some_and(|it| *it != Relation::Copy);
     let is_in_doubt = |other: &&Candidate| {
-        other.catalog.backups.is_empty()
-            || other.id != last.id && (!other.is_related(last) || outlives(other))
+        let may_be_registry =
+            other.id != last.id && (!other.is_related(last) || outlives(other) || is_no_copy(other));
+        !other.is_rejected && (other.catalog.backups.is_empty() || may_be_registry)
     };
     // Without a marker, a later cluster may be a copy that was never released.
     let is_known = line.len() == 1 || last.marker.is_some();
@@ -199,7 +257,33 @@ impl Candidate {
         }
         let since = since.unwrap_or_default();
         let until = until.unwrap_or_default();
-        Ok(Some(Candidate { id, catalog, marker, since, until, keys }))
+        Ok(Some(Candidate {
+            id,
+            catalog,
+            marker,
+            since,
+            until,
+            keys,
+            is_rejected: false,
+            relations: BTreeMap::new(),
+        }))
+    }
+
+    async fn relation_to(&self, earlier: &Candidate) -> Result<Relation, BackupError> {
+        if earlier.is_rejected != self.is_rejected {
+            return Ok(if self.is_rejected { Relation::Copy } else { Relation::Successor });
+        }
+        if earlier.until <= self.since {
+            return Ok(Relation::Successor);
+        }
+        if self.is_rejected || !self.is_related(earlier) {
+            return Ok(Relation::Copy);
+        }
+        succession::of_overlapping(earlier.as_live(), self.as_live()).await
+    }
+
+    fn as_live(&self) -> LiveCluster<'_> {
+        LiveCluster { location: &self.catalog.location, since: self.since }
     }
 
     fn is_held(&self) -> bool {
@@ -223,9 +307,10 @@ impl fmt::Display for Candidate {
         let repository = &newest.owner.repository;
         let mib = newest.bytes() as f64 / f64::from(1 << 20);
         let held = if self.is_held() { ", a restored copy that was never released" } else { "" };
+        let rejected = if self.is_rejected { ", rejected by `backup choose`" } else { "" };
         write!(
             f,
-            "--cluster {id}  {name}/{repository}, {} to {until}, newest backup {mib:.1} MiB{held}",
+            "--cluster {id}  {name}/{repository}, {} to {until}, newest backup {mib:.1} MiB{held}{rejected}",
             oldest.time
         )
     }

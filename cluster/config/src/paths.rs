@@ -39,10 +39,14 @@ pub const DEPOSITS: &str = "deposits";
 pub const COMMAND_LOG: &str = "activity";
 /// Names the backup location in which the node has seen its cluster's files.
 pub const BACKUP_LOCATION: &str = "backup-location.txt";
-/// Says why a single voter waits: its backups have writes that it lacks.
+/// Says why a voter waits: its backups have writes that it lacks, or its cluster was replaced.
 pub const BEHIND_ARCHIVE_MARKER: &str = "behind-archive.txt";
 /// Ends that wait. The node deletes both files.
 pub const CONTINUE_MARKER: &str = "continue-here";
+/// The IDs of the clusters that have replaced this node's, while it waits for that reason.
+pub const SUCCESSORS: &str = "successors.txt";
+/// Those for which an operator has ended the wait.
+pub const SETTLED_SUCCESSORS: &str = "settled-successors.txt";
 /// In the data directory of a restored cluster: a file for each registrar with the events that were taken back.
 pub const LOST_EVENTS: &str = "lost-events";
 pub const ADMIN_SOCKET: &str = "admin.sock";

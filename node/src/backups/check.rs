@@ -71,6 +71,7 @@ impl BackupService {
             return Ok(());
         }
 
+        self.check_rivals(&location).await;
         let catalog = self.list_own(location).await?;
         self.state().may_be_forked = false;
         let mut read = self.archive_check.lock().await;

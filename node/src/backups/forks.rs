@@ -21,8 +21,8 @@ impl BackupService {
     }
 
     pub(super) fn note_fork(&self, fork: Option<&str>) {
-        self.metrics.set_backup_forked(fork.is_some());
         let mut state = self.state();
+        self.metrics.set_backup_forked(fork.is_some() || state.has_rival());
         let was_forked = mem::replace(&mut state.fork, fork.map(str::to_owned)).is_some();
         match fork {
             Some(fork) if !was_forked => {

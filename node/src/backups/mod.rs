@@ -11,13 +11,14 @@ mod log_archive;
 mod newest;
 mod prune;
 mod recent;
+mod rivals;
 
 pub use check::has_seen_location;
 
 use crate::{consensus::RaftNode, jobs::Jobs, local_log, metrics::NodeMetrics};
 use backup::{
     ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,
-    CatalogCache, ClusterMarker, ForkCheck, HistoryPoint, LocalLog, LogArchiver,
+    CatalogCache, ClusterMarker, ForkCheck, HistoryPoint, LocalLog, LogArchiver, RivalCheck,
 };
 use config::{BackupConfig, ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress, JobSpec};
@@ -98,6 +99,8 @@ pub struct BackupService {
     archive_check: Arc<tokio::sync::Mutex<ArchiveCheck>>,
     /// Locked while this node looks for forks.
     fork_check: tokio::sync::Mutex<ForkCheck>,
+    /// Locked while it looks for other clusters of this registry.
+    rival_check: tokio::sync::Mutex<RivalCheck>,
     /// Names the location in which this node has seen the cluster's files.
     location_file: PathBuf,
 }
@@ -127,6 +130,14 @@ struct BackupState {
     needs_backup: bool,
     /// The last backup that was found to be of this node's history.
     newest_own: Option<HistoryPoint>,
+    /// Whether no other cluster acts as this registry; `None` until the first check has ended.
+    rival: Option<Probe>,
+}
+
+impl BackupState {
+    fn has_rival(&self) -> bool {
+        matches!(self.rival, Some(Probe::Failed(_)))
+    }
 }
 
 /// The one backup that a node makes at a time. It ends with this value, even if its job is cancelled.
@@ -189,6 +200,7 @@ impl BackupService {
             last_verified: Arc::default(),
             archive_check: Arc::default(),
             fork_check: tokio::sync::Mutex::default(),
+            rival_check: tokio::sync::Mutex::default(),
             location_file: bundle.dir.join(paths::BACKUP_LOCATION),
         });
 

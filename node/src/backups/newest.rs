@@ -37,12 +37,18 @@ impl BackupService {
             Err(_) => return Probe::Failed("the location does not respond".into()),
         };
 
-        // The task outlives a check that stops waiting, and leaves the manifests and a fork for the next one.
+        // The tasks outlive a check that stops waiting, and leave what they find for the next one.
+        let backups = self.clone();
+        let own = location.clone();
+        let rivals = tokio::spawn(async move { backups.check_rivals(&own).await });
         let backups = self.clone();
         let search = tokio::spawn(async move { backups.list_own(location).await });
         let searched = timeout_at(deadline, search).await;
+        drop(timeout_at(deadline, rivals).await);
 
         let fork = self.state().fork.clone();
+        let rival =
+            self.state().rival.clone().unwrap_or_else(|| Probe::Unknown("it is still reading".into()));
         let unverified = BackupObservation {
             index: 0,
             at: Timestamp::default(),
@@ -51,6 +57,7 @@ impl BackupService {
             log: None,
             fork,
             damage: None,
+            rival: Some(rival),
         };
         let catalog = match searched {
             Ok(Ok(Ok(catalog))) => catalog,

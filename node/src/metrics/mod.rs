@@ -173,7 +173,7 @@ impl NodeMetrics {
         );
         registry.register(
             "namingo_backup_forked",
-            "Whether the backups have another history than this node's, and its own is not chosen (1) or not (0)",
+            "Whether another history or cluster competes with this node's, and its own is not chosen (1) or not (0)",
             self.backup_forked.clone(),
         );
 

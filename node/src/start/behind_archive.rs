@@ -1,9 +1,10 @@
-//! Makes a single voter wait if its own archive has writes that it lacks. Serving would sell those names again.
+//! Makes a single voter wait if its own archive has writes that it lacks, and any voter if its cluster was
+//! [replaced](super::replaced). Serving would sell names a second time.
 //!
 //! The wait comes before consensus, so nothing is appended, published or sent. The node's files are closed meanwhile,
 //! so that `cluster recover` can use them. A marker keeps the wait across restarts, even if the archive is out of reach.
 
-use super::{context::StartContext, fellow_voters};
+use super::{context::StartContext, fellow_voters, replaced};
 use crate::{
     backups,
     data_dir::NodeData,
@@ -14,6 +15,7 @@ use crate::{
 };
 use backup::{
     BackupCatalog, BackupError, BackupLocation, ClusterMarker, HistoryPoint, LocalLog, MissingWrites,
+    Successor,
 };
 use config::{
     command_hint::{self, quote},
@@ -48,6 +50,7 @@ pub enum Wait {
         location: BackupLocation,
         missing: MissingWrites,
     },
+    Replaced(Vec<Successor>),
     /// Only the marker of an earlier start says so.
     Marked,
 }
@@ -56,19 +59,23 @@ pub enum Wait {
 pub async fn check(context: &StartContext<'_>, data: &NodeData) -> Result<Option<Wait>, FatalError> {
     let dir = &context.bundle.dir;
     let failed = |error: io::Error| FatalError::with_context(dir.display(), error);
-    let marker = dir.join(paths::BEHIND_ARCHIVE_MARKER);
-    let is_marked = marker.try_exists().map_err(failed)?;
-
     let release = dir.join(paths::CONTINUE_MARKER);
     if release.exists() {
-        tracing::warn!("an operator lets this node continue without the later writes in its backups");
-        drop(fs::remove_dir_all(dir.join(SCRATCH)));
-        if is_marked {
-            fs::remove_file(&marker).map_err(failed)?;
+        let successors = replaced::awaited(dir);
+        if successors.is_empty() {
+            tracing::warn!("an operator lets this node continue without the later writes in its backups");
+        } else {
+            tracing::warn!(?successors, "an operator lets this cluster continue, although it was replaced");
+            replaced::settle(context, &successors).await.map_err(failed)?;
         }
-        fs::remove_file(&release).and_then(|()| durable::sync(dir)).map_err(failed)?;
-        return Ok(None);
+        // The order goes first. A crash then makes the node wait again, and never applies the order to another wait.
+        fs::remove_file(&release).and_then(|()| unmark(dir)).map_err(failed)?;
+        // A cluster that was replaced may have been rolled back too.
+        if successors.is_empty() {
+            return Ok(None);
+        }
     }
+    let is_marked = dir.join(paths::BEHIND_ARCHIVE_MARKER).try_exists().map_err(failed)?;
 
     let mount_timeout =
         JobRegistry::new(fault_injection::job_speedup(context.file)?).scale("late-mount", SILENCE_MAX);
@@ -81,7 +88,24 @@ pub async fn check(context: &StartContext<'_>, data: &NodeData) -> Result<Option
         tracing::warn!(%error, "this node's log could not be compared with its backups");
         None
     });
-    Ok(found.or(is_marked.then_some(Wait::Marked)))
+    let wait = found.or(is_marked.then_some(Wait::Marked));
+
+    // Files in the location are not signed. Whoever can write there must not be able to halt a cluster node by node.
+    if wait.is_some() && fellow_voters::have_leader(context).await {
+        unmark(dir).map_err(failed)?;
+        return Ok(None);
+    }
+    Ok(wait)
+}
+
+fn unmark(dir: &path::Path) -> io::Result<()> {
+    drop(fs::remove_dir_all(dir.join(SCRATCH)));
+    let marker = dir.join(paths::BEHIND_ARCHIVE_MARKER);
+    if marker.try_exists()? {
+        fs::remove_file(marker)?;
+    }
+    replaced::set_awaited(dir, &[])?;
+    durable::sync(dir)
 }
 
 async fn compare(
@@ -103,9 +127,19 @@ async fn compare(
     // Other voters may have entries that this one lacks.
     let end = if voters.len() == 1 { Some(backup::log_end(&log).await?) } else { None };
 
+    let keys = Vec::from_iter(bundle.keys.fingerprints().into_values());
+    let own = ClusterMarker::new(&data.store.view(), &keys)?;
+
     let responses = Arc::new(Notify::new());
     let comparison = async {
         let location = reach(context, &name, mount_timeout, &responses).await?;
+        match with_retries(|| replaced::find(context, &location, &own, &log)).await {
+            Ok(successors) if successors.is_empty() => {}
+            Ok(successors) => return Ok(Some(Wait::Replaced(successors))),
+            // The cluster's own folder may be readable all the same.
+            Err(error) => tracing::warn!(%error, "it is not known whether this cluster was replaced"),
+        }
+
         let Some(end) = end else { return Ok(None) };
         let missing = with_retries(|| find_missing(&location, &log, end)).await?;
         Ok::<_, BackupError>(missing.map(|missing| Wait::Found { location, missing }))
@@ -187,16 +221,19 @@ async fn within_limits<T>(comparison: impl Future<Output = T>, responses: &Notif
 }
 
 impl Wait {
-    /// Returns once an operator has run `backup continue-here`.
+    /// Returns once an operator has run `backup continue-here`, or the other voters go on.
     pub async fn run(self, context: &StartContext<'_>) -> NodeResult {
         let dir = &context.bundle.dir;
         let text = match &self {
-            Wait::Found { missing, .. } => mark(context, &explain(context, missing))?,
+            Wait::Found { missing, .. } => mark(context, &explain(context, missing), &[])?,
+            Wait::Replaced(successors) => mark(context, &replaced::explain(context, successors), successors)?,
             Wait::Marked => fs::read_to_string(dir.join(paths::BEHIND_ARCHIVE_MARKER)).unwrap_or_default(),
         };
         log_lines(&text);
-        let _status = status::serve_unavailable(context.file, context.bundle.node, STATUS).await?;
-        systemd::report_started(STATUS.trim_end());
+        let successors = replaced::awaited(dir);
+        let reason = if successors.is_empty() { STATUS } else { replaced::STATUS };
+        let _status = status::serve_unavailable(context.file, context.bundle.node, reason).await?;
+        systemd::report_started(reason.trim_end());
 
         // This restores a whole state, so the operator need not wait for it.
         let add_details = async {
@@ -205,7 +242,7 @@ impl Wait {
                 drop(fs::remove_dir_all(dir.join(SCRATCH)));
                 let details =
                     details.unwrap_or_else(|error| format!("The missing writes can't be counted: {error}\n"));
-                if let Err(error) = mark(context, &format!("{text}{details}")) {
+                if let Err(error) = mark(context, &format!("{text}{details}"), &[]) {
                     tracing::warn!(%error, "the details could not be saved");
                 }
                 log_lines(&details);
@@ -221,16 +258,18 @@ impl Wait {
             biased;
             () = release => {}
             () = add_details => {}
+            () = replaced::wait_for_other_voters(context, &successors) => {}
         }
         Ok(())
     }
 }
 
 /// Writes the marker, and returns its text.
-fn mark(context: &StartContext<'_>, text: &str) -> Result<String, FatalError> {
+fn mark(context: &StartContext<'_>, text: &str, successors: &[Successor]) -> Result<String, FatalError> {
     let marker = context.bundle.dir.join(paths::BEHIND_ARCHIVE_MARKER);
     let text = command_hint::complete(text);
-    match durable::replace(&marker, &text, durable::DEFAULT_MODE) {
+    let noted = replaced::set_awaited(&context.bundle.dir, successors);
+    match noted.and_then(|()| durable::replace(&marker, &text, durable::DEFAULT_MODE)) {
         Ok(()) => Ok(text),
         Err(error) => {
             Err(FatalError::with_context(format!("{text}{} can't be written", marker.display()), error))

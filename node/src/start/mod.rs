@@ -14,6 +14,7 @@ mod peer_server;
 mod raft_startup;
 #[cfg(target_os = "linux")]
 mod read_ahead;
+mod replaced;
 mod serving;
 mod stop;
 

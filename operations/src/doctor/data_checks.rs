@@ -21,6 +21,8 @@ const IMPORTS_MAX: usize = 1000;
 const CREATE_BACKUP: &str = "namingo-admin backup create";
 const RESOLVE_FORK: &str = "A machine was copied or rolled back. Stop any copy. If `namingo-admin backup list` shows \
     several histories, name the registry's with `backup choose --history ID`.";
+const RESOLVE_RIVALRY: &str = "Stop the cluster that is not the registry. Unless you have done so, name the \
+    registry with `namingo-admin backup choose --cluster ID`.";
 const SHARE_LOCATION: &str = "In [backup] of cluster.toml, set `to` to a bucket or a directory that all voters share. \
     Then restart them one after the other.";
 
@@ -138,6 +140,7 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
             ),
         });
     }
+    found.extend(rival(seen));
     found.extend(damaged_backup(seen));
     found
 }
@@ -148,6 +151,25 @@ fn observed_backups(seen: &Observations) -> impl Iterator<Item = (u64, &BackupOb
         Some(Probe::Passed(Some(backup))) => Some((*id, backup)),
         _ => None,
     })
+}
+
+fn rival(seen: &Observations) -> Option<DoctorFinding> {
+    let mut unknown = None;
+    for (id, backup) in observed_backups(seen) {
+        match &backup.rival {
+            Some(Probe::Failed(rival)) => {
+                let message = format!("This registry has a second cluster: {rival}.");
+                return Some(Backup.failure("second-cluster", message).with_step(RESOLVE_RIVALRY));
+            }
+            Some(Probe::Unknown(reason)) => {
+                let message = format!("Node {id} has not compared the clusters in the backup location.");
+                let step = format!("Check again in a few minutes: {reason}.");
+                unknown = Some(Backup.unknown("second-cluster", message).with_step(step));
+            }
+            Some(Probe::Passed(())) | None => {}
+        }
+    }
+    unknown
 }
 
 fn damaged_backup(seen: &Observations) -> Option<DoctorFinding> {

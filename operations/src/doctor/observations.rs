@@ -192,6 +192,9 @@ pub struct BackupObservation {
     /// What is wrong with the newest manifest that is damaged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<String>,
+    /// It fails if another cluster in the location acts as the same registry.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rival: Option<Probe>,
 }
 
 /// Name servers in lower case, each with its glue.

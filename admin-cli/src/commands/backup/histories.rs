@@ -1,4 +1,4 @@
-//! The commands for a cluster whose machine was copied or rolled back.
+//! The commands for a cluster whose machine was copied or rolled back, or has returned after a restore.
 
 use super::BackupSourceArgs;
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     output::result::{CliError, CommandOutput},
     target_node::TargetNode,
 };
-use backup::{BackupError, HistoryPoint, HistorySummary, SelectedCluster};
+use backup::{BackupError, BackupLocation, HistoryPoint, HistorySummary, SelectedCluster};
 use config::paths;
 use serde_json::json;
 
@@ -28,6 +28,12 @@ pub(super) async fn choose(
     target: &TargetNode,
     source: &BackupSourceArgs,
 ) -> Result<CommandOutput, CliError> {
+    if source.history.is_none()
+        && let Some(id) = &source.cluster
+    {
+        return choose_cluster(&source.location(target).await?, id).await;
+    }
+
     let missing =
         || CliError::Usage("name the registry's history with --history; `backup list` shows them".into());
     let wanted = source.history.ok_or_else(missing)?;
@@ -41,6 +47,17 @@ pub(super) async fn choose(
     CommandOutput::new(&all, text)
 }
 
+async fn choose_cluster(location: &BackupLocation, id: &str) -> Result<CommandOutput, CliError> {
+    let rejected = Box::pin(backup::choose_cluster(location, id, time_spans::local_time())).await?;
+    let mut text = format!("Restores now follow cluster {id}.\n");
+    text.extend(rejected.iter().map(|other| {
+        format!(
+            "Stop cluster {other}, if it runs. Its backups stay, and you can restore them with --cluster.\n"
+        )
+    }));
+    CommandOutput::new(&json!({ "chosen": id, "rejected": rejected }), text)
+}
+
 pub(super) fn continue_here(target: &TargetNode) -> Result<CommandOutput, CliError> {
     let (dir, node) = target.directory()?;
     let failed = |error: std::io::Error| CliError::Failed(format!("{}: {error}", dir.display()));
@@ -51,10 +68,17 @@ pub(super) fn continue_here(target: &TargetNode) -> Result<CommandOutput, CliErr
         )));
     }
 
+    // The node deletes this file once it sees the order.
+    let is_replaced = dir.join(paths::SUCCESSORS).try_exists().map_err(failed)?;
     durable::write(dir.join(paths::CONTINUE_MARKER), "").map_err(failed)?;
+    let consequence = if is_replaced {
+        "The other voters follow it. If both clusters take writes, you must choose one"
+    } else {
+        "Its backups then have a fork"
+    };
     let text = format!(
-        "Node {node} continues from its own log, now or at its next start. Its backups then have a fork, and this \
-         shows how to resolve it:\n  namingo-admin doctor"
+        "Node {node} continues from its own log, now or at its next start. {consequence}, and this shows how to \
+         resolve it:\n  namingo-admin doctor"
     );
     CommandOutput::new(&json!({ "node": node }), text)
 }

@@ -99,19 +99,23 @@ pub enum BackupCommand {
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
         --at 2027-03-01T12:00:00Z")]
     Restore(RestoreBackupArgs),
-    /// Record which history is the registry's, after a machine was copied or rolled back (works without a node).
+    /// Record which history or cluster is the registry's, if the backups have several (works without a node).
     ///
-    /// `backup list` shows the histories. Restores then follow the chosen one, and pruning goes on. It deletes the
-    /// others after keep_days. This changes no node's data.
+    /// `backup list` shows them. With --history, restores then follow the chosen history, and pruning goes on. It
+    /// deletes the others after keep_days. With --cluster alone, restores follow the chosen cluster, and the voters of
+    /// the others wait at their next start. This changes no node's data.
     #[command(
-        after_long_help = "Example:\n  namingo-admin backup choose --history 1913-5f0c2e9a71d3b846",
-        mut_arg("history", |arg| arg.required(true).help("The registry's history"))
+        after_long_help = "Examples:\n  \
+            namingo-admin backup choose --history 1913-5f0c2e9a71d3b846\n  \
+            namingo-admin backup choose --cluster 8011c25f097de659b897a6c6869a260f",
+        mut_arg("history", |arg| arg.required_unless_present("cluster").help("The registry's history")),
+        mut_arg("cluster", |arg| arg.help("The registry's cluster, or the one whose history is chosen"))
     )]
     Choose(BackupSourceArgs),
-    /// Let a single voter that waits behind its backups start without their later writes (on its machine).
+    /// Let a voter start that waits behind its backups, or because its cluster was replaced (on its machine).
     ///
-    /// Use it only if a copy of the machine made those writes. If the machine was rolled back, it would sell names and
-    /// issue invoice numbers a second time: use `backup restore` then.
+    /// Use it only if a copy made the later writes, or if the other cluster is not the registry. Otherwise the node
+    /// would sell names and issue invoice numbers a second time. If the machine was rolled back, use `backup restore`.
     #[command(after_long_help = "Example:\n  namingo-admin backup continue-here")]
     ContinueHere,
 }
@@ -286,22 +290,25 @@ impl BackupSourceArgs {
         &self,
         target: &TargetNode,
     ) -> Result<(SelectedCluster, Option<String>), CliError> {
-        let config = target.cluster_file(self.config.as_deref());
-        let file = ClusterFile::load(&config);
+        let file = ClusterFile::load(&target.cluster_file(self.config.as_deref()));
         let configured = file.as_ref().ok().and_then(cluster_id);
-        let location = match &self.from {
-            Some(location) => location.clone(),
-            None => {
-                let missing = || format!("{} has no [backup]; name a location with --from", config.display());
-                file.map_err(|e| CliError::Usage(e.to_string()))?
-                    .backup_location()
-                    .ok_or_else(|| CliError::Usage(missing()))?
-            }
-        };
         let selector =
             ClusterSelector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
-        let selected = backup::select(&open_location(&location, &config).await?, selector).await?;
+        let selected = backup::select(&self.location(target).await?, selector).await?;
         Ok((selected, configured))
+    }
+
+    async fn location(&self, target: &TargetNode) -> Result<BackupLocation, CliError> {
+        let config = target.cluster_file(self.config.as_deref());
+        let name = match &self.from {
+            Some(name) => name.clone(),
+            None => {
+                let missing = || format!("{} has no [backup]; name a location with --from", config.display());
+                let file = ClusterFile::load(&config).map_err(|e| CliError::Usage(e.to_string()))?;
+                file.backup_location().ok_or_else(|| CliError::Usage(missing()))?
+            }
+        };
+        open_location(&name, &config).await
     }
 }
 

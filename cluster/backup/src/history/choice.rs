@@ -20,7 +20,7 @@ pub(crate) struct Choice {
 impl Choice {
     /// A damaged file counts as no choice, so the operator is asked again.
     pub(crate) async fn read(location: &BackupLocation) -> Result<Option<Choice>, BackupError> {
-        let Some(number) = last_number(location).await? else { return Ok(None) };
+        let Some(number) = last_number(location, FOLDER).await? else { return Ok(None) };
         Ok(serde_json::from_slice(&location.get(&file(number)).await?).ok())
     }
 }
@@ -29,8 +29,9 @@ fn file(number: u32) -> String {
     format!("{FOLDER}/{number}.json")
 }
 
-async fn last_number(location: &BackupLocation) -> Result<Option<u32>, BackupError> {
-    let names = location.files(FOLDER, None).await?;
+/// The highest number among the files `NUMBER.json` of a folder.
+pub(crate) async fn last_number(location: &BackupLocation, folder: &str) -> Result<Option<u32>, BackupError> {
+    let names = location.files(folder, None).await?;
     Ok(names.iter().filter_map(|name| name.strip_suffix(".json")?.parse::<u32>().ok()).max())
 }
 
@@ -62,7 +63,7 @@ pub async fn choose(
         }
     }
     let choice = Choice { at_ms: now.0, chosen: wanted, rejected };
-    let number = last_number(location).await?.unwrap_or(0).saturating_add(1);
+    let number = last_number(location, FOLDER).await?.unwrap_or(0).saturating_add(1);
     let text = serde_json::to_vec_pretty(&choice).map_err(BackupError::state)?;
     location.put(&file(number), text).await?;
 

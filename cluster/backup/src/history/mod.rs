@@ -17,8 +17,8 @@ mod start;
 mod summary;
 mod survey;
 
-pub(crate) use choice::Choice;
 pub use choice::choose;
+pub(crate) use choice::{Choice, last_number};
 pub(crate) use discontinuity::Discontinuity;
 pub use fork_check::{ForkCheck, OwnArchive};
 pub use local::LocalLog;
@@ -26,6 +26,7 @@ pub(crate) use local::{Agreement, LocalHistory};
 pub use point::{HistoryPoint, ParseHistoryError};
 pub use start::{MissingWrites, lists_entries_after, log_end, missing_writes};
 pub use summary::HistorySummary;
+pub(crate) use summary::describe_write;
 pub(crate) use survey::Survey;
 
 use crate::{

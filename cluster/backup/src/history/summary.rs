@@ -31,7 +31,7 @@ pub struct HistorySummary {
 }
 
 /// Describes an entry if it is a write of a registrar or of staff.
-pub(super) fn describe_write(logged: &LoggedEntry) -> Option<String> {
+pub(crate) fn describe_write(logged: &LoggedEntry) -> Option<String> {
     let entry = logged.1.as_ref()?;
     let command = &entry.request.command;
     let is_write = entry.request.by != Actor::System && command.is_journalled();

@@ -147,6 +147,11 @@ impl BackupLocation {
         BackupLocation { name: format!("{}/{cluster_id}", self.name), folder, ..self.clone() }
     }
 
+    /// The ID of the cluster whose folder this is.
+    pub(crate) fn cluster_id(&self) -> &str {
+        self.folder.filename().unwrap_or_default()
+    }
+
     /// The location that has this cluster's folder.
     pub(crate) fn parent(&self) -> BackupLocation {
         let depth = self.folder.parts().count().saturating_sub(1);
