@@ -6,6 +6,7 @@
 //!   PLACE/CLUSTER/history/choices/, discontinuities/                    what operators and nodes know about forks
 //!   PLACE/CLUSTER/state/INDEX/, log/FIRST-NODE                          legacy files, which name no history
 //!   PLACE/CLUSTER/live.json, held.json                                  since when it is a live registry, or a held copy
+//!   PLACE/CLUSTER/pruned/INDEX                                          how far pruning has gone
 //!   PLACE/CLUSTER/relatives/, PLACE/choices/                            what is known about clusters that overlap
 //! ```
 //! A state is written from a snapshot that pins the state file, so the registry doesn't have to wait. Together with the
@@ -24,6 +25,7 @@ mod error;
 mod former_members;
 mod fresh_identifiers;
 mod history;
+mod known_backups;
 mod list_backups;
 mod live_or_copy_marker;
 mod location;
@@ -49,6 +51,7 @@ pub use history::{
     ForkCheck, HistoryPoint, HistorySummary, LocalLog, MissingWrites, OwnArchive, ParseHistoryError, choose,
     lists_entries_after, log_end, missing_writes,
 };
+pub use known_backups::{KnownBackups, MissingBackups};
 pub use list_backups::BackupCatalog;
 pub use live_or_copy_marker::ClusterMarker;
 pub use location::{

@@ -3,6 +3,7 @@
 use crate::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, ForkCheck, LocalLog,
     history::{Discontinuity, History, Survey},
+    known_backups::record_pruning,
     log_archive::{self, LogFile, LogFileName},
     manifest, read_state,
 };
@@ -77,6 +78,9 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     }
 
     keep_apart(&survey).await?;
+    // A location that is full takes the record only afterwards.
+    let needs_record = catalog.backups.iter().any(|backup| backup.index < cut);
+    let is_unrecorded = needs_record && record_pruning(location, cut).await.is_err();
     for backup in &catalog.backups {
         if backup.index < cut || !staying.iter().any(|history| history.backups.contains(backup)) {
             // delete the manifest first, so that a partly deleted backup doesn't look complete
@@ -88,6 +92,9 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
         }
     }
     report.log_files = remove_log(&survey, &staying, cut).await?;
+    if is_unrecorded {
+        record_pruning(location, cut).await?;
+    }
 
     if let Some(limit) = abandoned_before(kept) {
         for folder in &catalog.unfinished {

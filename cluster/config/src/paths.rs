@@ -39,6 +39,8 @@ pub const DEPOSITS: &str = "deposits";
 pub const COMMAND_LOG: &str = "activity";
 /// Names the backup location in which the node has seen its cluster's files.
 pub const BACKUP_LOCATION: &str = "backup-location.txt";
+/// The backups that it has seen there.
+pub const KNOWN_BACKUPS: &str = "known-backups.json";
 /// Says why a voter waits: its backups have writes that it lacks, or its cluster was replaced.
 pub const BEHIND_ARCHIVE_MARKER: &str = "behind-archive.txt";
 /// Ends that wait. The node deletes both files.

@@ -5,6 +5,7 @@
 //! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
 
 mod check;
+mod deleted;
 mod forks;
 mod full;
 mod log_archive;
@@ -92,6 +93,7 @@ pub struct BackupService {
     metrics: NodeMetrics,
     state: Mutex<BackupState>,
     catalogs: CatalogCache,
+    seen: deleted::SeenBackups,
     recent: recent::RecentObservation,
     /// The index of the backup that this node read last, and the result. Locked while it reads one.
     last_verified: Arc<tokio::sync::Mutex<Option<(u64, Probe)>>>,
@@ -132,6 +134,8 @@ struct BackupState {
     newest_own: Option<HistoryPoint>,
     /// Whether no other cluster acts as this registry; `None` until the first check has ended.
     rival: Option<Probe>,
+    /// The time of the newest backup that is gone although it was not pruned.
+    newest_deleted: Option<Timestamp>,
 }
 
 impl BackupState {
@@ -196,6 +200,7 @@ impl BackupService {
             metrics: jobs.metrics.clone(),
             state: Mutex::default(),
             catalogs: CatalogCache::default(),
+            seen: deleted::SeenBackups::load(file, bundle),
             recent: recent::RecentObservation::new(&jobs.job_registry),
             last_verified: Arc::default(),
             archive_check: Arc::default(),
@@ -356,6 +361,10 @@ impl BackupService {
         LogArchiver::prepare_backup(location, &self.log).await?;
         let created = backup::create(location, subject).await?;
         tracing::info!(index = created.index, octets = created.bytes(), %location, "a backup was made");
+        // What is written below an absent mount disappears once that comes.
+        if self.has_lost_files(location).await == Ok(false) {
+            self.seen.change(|known| known.add(std::slice::from_ref(&created))).await;
+        }
         Ok(created)
     }
 }

@@ -49,6 +49,7 @@ impl BackupService {
         let fork = self.state().fork.clone();
         let rival =
             self.state().rival.clone().unwrap_or_else(|| Probe::Unknown("it is still reading".into()));
+        let newest_deleted = self.state().newest_deleted;
         let unverified = BackupObservation {
             index: 0,
             at: Timestamp::default(),
@@ -58,6 +59,7 @@ impl BackupService {
             fork,
             damage: None,
             rival: Some(rival),
+            newest_deleted,
         };
         let catalog = match searched {
             Ok(Ok(Ok(catalog))) => catalog,
@@ -103,8 +105,14 @@ impl BackupService {
         &self,
         location: BackupLocation,
     ) -> Result<BackupCatalog, BackupServiceError> {
+        let seen = self.seen.get().await;
         let all = self.catalogs.load(location).await?;
-        Ok(self.own_archive(&all).await?.catalog)
+        let own = self.own_archive(&all).await?;
+        // Until a fork is resolved, it may be unknown which backups are this node's.
+        if own.fork.is_none() {
+            self.check_deleted(&seen, &all, &own.catalog).await?;
+        }
+        Ok(own.catalog)
     }
 
     async fn read_parts(

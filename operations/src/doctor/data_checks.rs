@@ -142,6 +142,7 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
     }
     found.extend(rival(seen));
     found.extend(damaged_backup(seen));
+    found.extend(deleted_backups(seen));
     found
 }
 
@@ -170,6 +171,15 @@ fn rival(seen: &Observations) -> Option<DoctorFinding> {
         }
     }
     unknown
+}
+
+/// The message names only the newest, so that it stays the same while the older ones expire.
+fn deleted_backups(seen: &Observations) -> Option<DoctorFinding> {
+    let newest = observed_backups(seen).filter_map(|(_, backup)| backup.newest_deleted).max()?;
+    let message = format!("Backups are gone that were not pruned, the newest of them from {newest}.");
+    let step = "Find out what deleted them. A bucket with versioning can give them back until its lifecycle rule \
+                erases them.";
+    Some(Backup.warning("deleted", message).with_step(step))
 }
 
 fn damaged_backup(seen: &Observations) -> Option<DoctorFinding> {

@@ -195,6 +195,9 @@ pub struct BackupObservation {
     /// It fails if another cluster in the location acts as the same registry.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rival: Option<Probe>,
+    /// The time of the newest backup that is gone although it was not pruned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub newest_deleted: Option<Timestamp>,
 }
 
 /// Name servers in lower case, each with its glue.
