@@ -4,9 +4,6 @@ use http_client::trust;
 use rustls::ClientConfig;
 use std::{io, path::Path};
 
-/// Stands for the system's files, wherever `SSL_CERT_FILE` says that they are.
-const SYSTEM: &str = "the system's root certificates";
-
 /// Trusts the system's authorities, and those in `ca_file`.
 ///
 /// # Errors
@@ -14,7 +11,7 @@ const SYSTEM: &str = "the system's root certificates";
 pub async fn client_config(ca_file: Option<&Path>) -> io::Result<ClientConfig> {
     let read = match ca_file {
         Some(path) => path_permits::read(path, |path| trust::client_config_with(Some(path))).await?,
-        None => path_permits::read(Path::new(SYSTEM), |_| trust::client_config_with(None)).await?,
+        None => path_permits::read(path_permits::SYSTEM_ROOTS, |_| trust::client_config_with(None)).await?,
     };
     read.map_err(io::Error::other)
 }

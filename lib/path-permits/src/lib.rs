@@ -22,6 +22,9 @@ pub const PERMITS: usize = 16;
 /// How long [`read`] waits for a permit and for the file.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// The path for the system's root certificates, wherever `SSL_CERT_FILE` says that they are.
+pub const SYSTEM_ROOTS: &str = "the system's root certificates";
+
 /// The configuration names few paths, so none is ever removed.
 static ALL: Mutex<BTreeMap<PathBuf, PathPermits>> = Mutex::new(BTreeMap::new());
 
@@ -57,9 +60,10 @@ impl PathPermits {
 /// # Errors
 /// `TimedOut` if it doesn't return in time; otherwise as [`PathPermits::run`].
 pub async fn read<T: Send + 'static>(
-    path: &Path,
+    path: &(impl AsRef<Path> + Sync + ?Sized),
     read: impl FnOnce(&Path) -> T + Send + 'static,
 ) -> io::Result<T> {
+    let path = path.as_ref();
     let permits = PathPermits::of(path);
     let owned = path.to_owned();
     timeout(READ_TIMEOUT, permits.run(move || read(&owned))).await.map_err(|_| {

@@ -20,7 +20,9 @@ pub(crate) struct ImplicitTls(TlsStream<TcpStream>);
 impl ImplicitTls {
     /// Trusts the machine's authorities, as STARTTLS does.
     pub(crate) async fn handshake(host: &str, tcp: TcpStream) -> io::Result<ImplicitTls> {
-        let config = http_client::trust::client_config().map_err(io::Error::other)?;
+        let config =
+            path_permits::read(path_permits::SYSTEM_ROOTS, |_| http_client::trust::client_config()).await?;
+        let config = config.map_err(io::Error::other)?;
         let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
         Ok(ImplicitTls(TlsConnector::from(Arc::new(config)).connect(name, tcp).await?))
     }

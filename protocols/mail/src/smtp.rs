@@ -144,7 +144,12 @@ impl SmtpServer {
                 stream.abort().await;
                 return Err(SmtpConnectError::NoStartTls { server: format!("{self:?}") });
             }
-            let tls = TlsParameters::new(self.host.clone()).map_err(|e| failed("TLS", e))?;
+            let host = self.host.clone();
+            let read =
+                path_permits::read(path_permits::SYSTEM_ROOTS, move |_| TlsParameters::new(host)).await;
+            let tls =
+                read.map_err(|cause| SmtpConnectError::Connect { server: format!("{self:?}"), cause })?;
+            let tls = tls.map_err(|e| failed("TLS", e))?;
             stream.starttls(tls, &helo_name).await.map_err(|e| failed("STARTTLS", e))?;
         }
 

@@ -253,7 +253,7 @@ impl VerificationProvider {
             ProviderCallError::Http(error) if error.is_timeout() => ProviderError::Timeout(self.url.clone()),
             cause => ProviderError::Call { url: self.url.clone(), cause },
         };
-        let client = client(&url, deadline).map_err(failed)?;
+        let client = client(&url, deadline).await.map_err(failed)?;
         let request = client
             .request(Method::POST, url.as_str())
             .header("content-type", "application/json")
@@ -263,10 +263,14 @@ impl VerificationProvider {
     }
 }
 
-fn client(url: &Url, deadline: Duration) -> Result<Client, ProviderCallError> {
+async fn client(url: &Url, deadline: Duration) -> Result<Client, ProviderCallError> {
     // Plain HTTP need not read the authorities from disk.
-    let tls =
-        if url.scheme() == "http" { trust::client_config_only(Vec::new()) } else { trust::client_config() };
+    let tls = if url.scheme() == "http" {
+        trust::client_config_only(Vec::new())
+    } else {
+        let read = path_permits::read(path_permits::SYSTEM_ROOTS, |_| trust::client_config()).await;
+        read.map_err(ProviderCallError::Tls)?
+    };
     let tls = Some(tls.map_err(|error| ProviderCallError::Tls(std::io::Error::other(error)))?);
     Ok(Client::new(ClientOptions { deadline, addresses: Addresses::Any, tls, user_agent: None })?)
 }

@@ -90,9 +90,9 @@ impl Authenticate<UnixStream, UnixStream> for PeerCredentials {
         if user.is_root() || user == geteuid() {
             return Ok((stream, Caller::Owner));
         }
-        // looking up a user may need the network
-        let found =
-            tokio::task::spawn_blocking(move || User::from_uid(user)).await.map_err(io::Error::other)??;
+        // Looking up a user may need the network, and may outlast the connection's deadline.
+        let lookups = path_permits::PathPermits::of("/etc/passwd".as_ref());
+        let found = lookups.run(move || User::from_uid(user)).await??;
         let name = found.map_or_else(|| user.to_string(), |found| found.name);
         Ok((stream, Caller::UnixUser(name.into())))
     }
