@@ -2,8 +2,8 @@
 
 use crate::{CLUSTER, START, owner};
 use backup::{
-    ArchiveFindings, BackupCatalog, BackupError, BackupLocation, BackupSource, ForkCheck, HistoryPoint,
-    LocalLog, LogArchiver, MissingWrites,
+    ArchiveFindings, BackupCatalog, BackupError, BackupLocation, BackupSource, ClusterMarker, ForkCheck,
+    HistoryPoint, LocalLog, LogArchiver, MissingWrites,
 };
 use futures_util::StreamExt;
 use object_store::{
@@ -14,7 +14,10 @@ use object_store::{
 use raft::LoggedEntry;
 use registry::{
     Actor, Command, Feature, Request, StampedRequest, SvTrid, Timestamp,
-    cluster::node::{NodeAllocate, NodeRole},
+    cluster::{
+        node::{NodeAllocate, NodeRole},
+        restore_hold::RestoreHold,
+    },
     engine::{
         apply::{CommittedEntry, apply_batch},
         feature_level::LevelRaise,
@@ -41,7 +44,11 @@ pub struct Bucket(InMemory);
 
 impl Bucket {
     pub fn location(&self) -> BackupLocation {
-        BackupLocation::new(Arc::new(self.0.clone()), "memory", "").for_cluster(CLUSTER)
+        self.root().for_cluster(CLUSTER)
+    }
+
+    pub fn root(&self) -> BackupLocation {
+        BackupLocation::new(Arc::new(self.0.clone()), "memory", "")
     }
 
     /// A connection that falls silent after some responses. To the store, that is the same as a crash of its client.
@@ -235,6 +242,15 @@ impl Machine {
     pub fn write(&mut self, now: i64, number: u64) {
         let allocate = NodeAllocate { role: NodeRole::Edge, at_least: 2 * number };
         self.run(now, Actor::operator("test"), Command::NodeAllocate(allocate));
+    }
+
+    pub fn set_hold(&mut self, now: i64, is_on: bool) {
+        self.run(now, Actor::operator("test"), Command::RestoreHold(RestoreHold { is_on }));
+    }
+
+    /// All machines have the same key.
+    pub fn marker(&self) -> ClusterMarker {
+        ClusterMarker::new(&self.store.view(), &[[7; 8]]).unwrap()
     }
 
     pub fn heartbeat(&mut self, now: i64) {

@@ -3,3 +3,4 @@
 mod examples;
 mod machine;
 mod property;
+mod succession;

@@ -4,8 +4,13 @@
 //! - No archived write becomes unreachable within the retention period.
 //! - A single voter waits if the archive continues its log with a write.
 //! - Without a copy or a rollback, nothing waits or reports a fork.
+//!
+//! Then the archive is restored, and old clusters return: see [`super::succession`].
 
-use super::machine::{Bucket, Image, Machine, StateKey, key, load};
+use super::{
+    machine::{Bucket, Image, Machine, StateKey, key, load},
+    succession::Sites,
+};
 use crate::START;
 use backup::{BackupCatalog, BackupError, BackupLocation, ForkCheck, HistoryPoint};
 use futures_util::FutureExt;
@@ -79,6 +84,19 @@ impl World {
         }
         if !Box::pin(self.prune(0, &self.bucket.location())).await {
             Box::pin(self.check_restores()).await;
+        }
+        Box::pin(self.replace_the_site()).await;
+    }
+
+    /// It needs a registry whose history is the only or the chosen one, and whose clock was always right.
+    async fn replace_the_site(&mut self) {
+        let original = self.machines.swap_remove(0);
+        let is_followed = load(&self.bucket, None, None).await == Ok(key(&original.image.header));
+        let is_forked = self.bucket.catalog().await.histories().await.unwrap().len() > 1;
+        let is_chosen = !is_forked || self.reached.contains("choice");
+        if is_followed && is_chosen && self.states.keys().all(|(_, time, _)| *time <= self.now) {
+            let World { bucket, rng, now, reached, trace, .. } = self;
+            Box::pin(Sites::play(bucket, original, *now, rng, reached, trace)).await;
         }
     }
 
@@ -399,7 +417,8 @@ async fn each_restore_is_a_state_that_one_machine_has_had() {
 
     println!("runs with each case: {reached:?}");
     assert!(failed.is_empty(), "these seeds have failed: {failed:?}");
-    for case in ["fork", "wait", "choice", "deletion", "failover", "outage"] {
+    let of_sites = ["successor", "replaced", "return", "rivals", "cluster choice"];
+    for case in ["fork", "wait", "choice", "deletion", "failover", "outage"].into_iter().chain(of_sites) {
         assert_reached(reached.contains_key(case), case);
     }
 }
