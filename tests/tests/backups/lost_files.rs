@@ -52,6 +52,7 @@ fn a_hole_in_the_archived_log_fails_doctor_and_starts_a_backup() {
 #[test]
 fn a_late_mount_is_reported_and_leaves_no_hole() {
     let (mut registry, shell) = start();
+    registry.speedup = "late-mount=30";
     let dir = registry.data_dir.clone();
     let rename = |from: &str, to: &str| fs::rename(dir.join(from), dir.join(to)).unwrap();
     assert!(registry.stop());

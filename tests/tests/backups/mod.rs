@@ -1,20 +1,26 @@
 //! Backups of real nodes.
 
 mod alerts;
+mod bucket_mock;
 mod card_payments;
 mod clean_stop;
 mod clock_jump;
 mod copies;
 mod damaged_state;
 mod disks;
+mod hung_mount;
 mod local_directory;
+mod location_faults;
 mod lost_files;
+mod many_backups;
+mod old_site;
 mod rebuild;
 mod s3;
 mod slow_store;
 mod start_in_the_future;
 mod two_restores;
 
+use crate::runbooks::cluster_harness::Deployment;
 use serde_json::Value;
 use std::{fs, process::Command};
 use tests::{
@@ -23,6 +29,28 @@ use tests::{
     restore_point::restore_point,
     test_cluster::{TestCluster, program},
 };
+
+/// Asks the cluster of a [`Deployment`].
+const ADMIN: &str = "namingo-admin --data-dir data/cluster";
+
+/// What `doctor` says about the backups, with a line such as `ok backup: MESSAGE STEP` for each finding.
+fn backup_findings(deployment: &Deployment, admin: &str) -> String {
+    let (_, output) = deployment.shell(&format!("{admin} doctor --json"));
+    let Ok(report) = serde_json::from_str::<operations::DoctorReport>(&output) else { return output };
+    let findings = report.findings.into_iter().filter(|finding| finding.check == "backup");
+    let lines = findings.map(|finding| {
+        let step = finding.step.as_deref().unwrap_or_default();
+        format!("{} {}: {} {step}", finding.state(), finding.id, finding.message)
+    });
+    Vec::from_iter(lines).join("\n")
+}
+
+fn wait_for_finding(deployment: &Deployment, admin: &str, words: &str) {
+    crate::dnssec::servers::wait_for(|| {
+        let findings = backup_findings(deployment, admin);
+        if findings.contains(words) { Ok(()) } else { Err(format!("{words}, in\n{findings}")) }
+    });
+}
 
 /// Stops a new registry, gives it a backup location, and exports its keys.
 fn configure(registry: &mut TestCluster, location: &str) {
