@@ -217,10 +217,10 @@ fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
     apply_remedy(&registry, "failure credentials:alpha: has expired", &[("FILE", &lasting)]);
     expect(&registry, &["ok credentials", "ok client-certificates", "ok backup"]);
 
-    // The leader has made today's backup, and doesn't notice its loss.
+    // The leader has made today's backup, and doesn't make another after its loss.
     fs::remove_dir_all(last_in(last_in(registry.data_dir.join("backups")).join("history/state"))).unwrap();
     apply_remedy(&registry, "failure backup:node-1: is from 2026-03-01", &[]);
-    expect(&registry, &["ok backup"]);
+    expect(&registry, &["no backup:node-1", "warning backup:deleted: the newest of them from 2026-03-03"]);
 
     registry.terminate_node(1);
     registry.configure("to = \"backups\"", "to = \"s3://bucket/main\"");
