@@ -1,28 +1,20 @@
 //! `dev --partitions`: further clusters beside the first, and edges that follow all of them.
 
-use super::{DevOptions, prepare_data_dir};
+use super::{DevOptions, prepare_data_dir, shape::partition_dir};
 use crate::{demo, dev_mode::PARTITION_PREFIX, fatal_error::FatalError};
 use config::{ClusterFile, ConfiguredRole, PartitionSection, PartitionsFile, command_hint::quote, paths};
-use std::{
-    net::SocketAddr,
-    path::{Path, PathBuf},
-};
+use std::net::SocketAddr;
 
 /// Difference between the ports of two partitions.
 const PORT_STEP: u16 = 3;
 /// An edge's status port is this far above that of its node in the first partition.
 const STATUS_PORT_STEP: u16 = 9;
 
-/// The directory of a partition after the first, which has `first`.
-pub fn data_dir(first: &Path, number: u16) -> PathBuf {
-    first.join(format!("partition-{number}"))
-}
-
 /// Loads or creates the clusters after the first. They have no history.
 pub fn prepare_clusters(options: &DevOptions) -> Result<Vec<ClusterFile>, FatalError> {
     let prepare = |number: u16| {
         let own = DevOptions {
-            data_dir: data_dir(&options.data_dir, number),
+            data_dir: partition_dir(&options.data_dir, number),
             port_offset: options.port_offset.saturating_add(PORT_STEP * (number - 1)),
             is_minimal: true,
             ..options.clone()

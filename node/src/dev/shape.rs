@@ -1,9 +1,11 @@
 //! The nodes of a `dev` registry, and the places of `--world`.
 
-use super::partitions;
 use crate::dev_mode::CLUSTER_NAME;
 use config::{ClusterFile, ConfiguredRole, ElectionProfile, Placement};
-use std::{fmt, path::Path};
+use std::{
+    fmt,
+    path::{Path, PathBuf},
+};
 
 /// The places of `--world` by node, each with its `simulated_delay_ms`. Three voters come first, then two edges. From
 /// Frankfurt, the round trips are 10, 14, 190 and 280 ms.
@@ -37,7 +39,7 @@ impl Shape {
             return None;
         }
 
-        let further = (2..).take_while(|number| partitions::data_dir(data_dir, *number).is_dir());
+        let further = (2..).take_while(|number| partition_dir(data_dir, *number).is_dir());
         Some(Shape { partitions: further.last().unwrap_or(1), ..shape })
     }
 
@@ -80,6 +82,11 @@ impl Shape {
         }
         format!("--nodes {} --edges {}", self.voters, self.edges)
     }
+}
+
+/// The directory of a partition after the first, which has `first`.
+pub fn partition_dir(first: &Path, number: u16) -> PathBuf {
+    first.join(format!("partition-{number}"))
 }
 
 impl fmt::Display for Shape {
