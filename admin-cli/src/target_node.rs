@@ -22,8 +22,8 @@ pub struct TargetNode {
     #[arg(long, value_name = "DIR", global = true)]
     data_dir: Option<PathBuf>,
 
-    /// The node of this machine to ask, through its socket: its number, or its label in cluster.toml
-    /// [env: NAMINGO_NODE, a number] [default: the first one in the directory that runs]
+    /// The node of this machine to ask, through its socket: its number, or as a flag also its label in cluster.toml
+    /// [env: NAMINGO_NODE] [default: the first one in the directory that runs]
     #[arg(id = "node", long = "node", value_name = "N", global = true, conflicts_with = "endpoint")]
     node_argument: Option<String>,
 
