@@ -93,6 +93,12 @@ impl NodeControl for FakeNode {
         self.status.clone().expect("this test must not see the cluster")
     }
 
+    /// Only this node reports: a voter without backups and mail.
+    async fn observe(&self, cluster: &ClusterStatus, _is_requested: bool) -> operations::Observations {
+        let own = operations::NodeObservation { is_voter: true, ..Default::default() };
+        operations::Observations { nodes: [(cluster.node, own)].into(), ..Default::default() }
+    }
+
     async fn membership(&self) -> ClusterMembership {
         self.membership.clone()
     }
