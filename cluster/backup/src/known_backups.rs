@@ -48,10 +48,14 @@ impl KnownBackups {
         let of_any_history = points(all);
         let of_own_history = points(own);
         let damaged = BTreeSet::from_iter(all.damaged_indexes());
-        let is_missing =
-            |point: &HistoryPoint| !of_own_history.contains(point) && !damaged.contains(&point.index);
+        let is_absent = |point: &HistoryPoint| !of_own_history.contains(point);
+        let is_missing = |point: &HistoryPoint| is_absent(point) && !damaged.contains(&point.index);
+
+        // A damaged backup has a warning of its own, which tells the operator to delete it.
+        let excused = self.0.keys().copied().filter(|point| is_absent(point) && !is_missing(point)).collect();
+        let mut missing = MissingBackups { deleted: Vec::new(), excused };
         if !self.0.keys().any(is_missing) {
-            return Ok(MissingBackups::default());
+            return Ok(missing);
         }
 
         let pruned_before = pruned_records(&all.location).await?.into_iter().max().unwrap_or(0);
@@ -60,7 +64,6 @@ impl KnownBackups {
         // An operator who accepts that all files are lost gets a new marker.
         let marked_since = ClusterMarker::read(&all.location).await?.map(|marker| marker.since_ms);
 
-        let mut missing = MissingBackups::default();
         for (point, at) in self.0.iter().filter(|(point, _)| is_missing(point)) {
             let is_needed = point.index >= pruned_before && Some(*at) >= needed_from.max(marked_since);
             if is_needed && !of_any_history.contains(point) {

@@ -3,4 +3,5 @@
 mod examples;
 mod machine;
 mod property;
+mod second_clusters;
 mod succession;
