@@ -9,7 +9,8 @@
 //!         B ──┤                        a copy: A went on
 //!                          C ───────   the successor
 //! ```
-//! [`crate::succession`] decides about two clusters whose archives overlap. An operator's choice overrides it.
+//! [`crate::succession`] decides about two clusters whose archives overlap. An operator's choice overrides it,
+//! from the chosen cluster's release on.
 
 use crate::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker,
@@ -57,6 +58,10 @@ struct Candidate {
     keys: BTreeSet<String>,
     /// Whether an operator has chosen another cluster instead.
     is_rejected: bool,
+    /// Whether it was chosen instead of another.
+    is_chosen: bool,
+    /// Whether it is left out, because it began after the wanted instant.
+    is_too_late: bool,
     /// What it is to each live cluster that began before it, by that one's ID.
     relations: BTreeMap<String, Relation>,
 }
@@ -102,7 +107,7 @@ pub async fn select(
         (Some(id), true) => format!("{location} holds no backup of cluster {id}"),
         (Some(id), false) => format!("{location} holds no backup of cluster {id}. It has:{}", list(&all)),
         (None, false) => {
-            Box::pin(relate(location, &mut all)).await?;
+            Box::pin(relate(location, &mut all, selector.at)).await?;
             if let Some(at) = choose(&all, selector) {
                 return Ok(selected(all, at, &without_backup));
             }
@@ -123,22 +128,40 @@ pub(crate) async fn archive_end(location: &BackupLocation) -> Result<Option<Time
 }
 
 /// Finds the relations of the live clusters. `all` is sorted by `since`.
-async fn relate(location: &BackupLocation, all: &mut [Candidate]) -> Result<(), BackupError> {
-    let choice = ClusterChoice::read(location).await?;
-    for candidate in all.iter_mut() {
-        candidate.is_rejected = choice.rejects(&candidate.id);
-    }
+async fn relate(
+    location: &BackupLocation,
+    all: &mut [Candidate],
+    at: Option<Timestamp>,
+) -> Result<(), BackupError> {
+    apply_choice(&ClusterChoice::read(location).await?, all, at);
 
     for count in 1..=all.len() {
         let Some((later, earlier)) = all[..count].split_last_mut() else { continue };
         for earlier in earlier {
-            if !earlier.is_held() && !later.is_held() {
+            if !earlier.is_held() && !later.is_held() && !later.is_too_late {
                 let relation = later.relation_to(earlier).await?;
                 later.relations.insert(earlier.id.clone(), relation);
             }
         }
     }
     Ok(())
+}
+
+/// A rejected cluster may have been the registry until the chosen one began. For such an instant, that choice and the
+/// later clusters don't count.
+fn apply_choice(choice: &ClusterChoice, all: &mut [Candidate], at: Option<Timestamp>) {
+    let later = all.iter().filter(|candidate| at.is_some_and(|at| candidate.since > at));
+    let later = BTreeSet::from_iter(later.map(|candidate| candidate.id.clone()));
+    let is_rejected_later = |id: &str| {
+        !later.contains(id) && choice.chosen_instead_of(id).is_some_and(|chosen| later.contains(chosen))
+    };
+    let is_before_choice = all.iter().any(|candidate| is_rejected_later(&candidate.id));
+
+    for candidate in all {
+        candidate.is_rejected = choice.rejects(&candidate.id) && !is_rejected_later(&candidate.id);
+        candidate.is_chosen = choice.has_chosen(&candidate.id);
+        candidate.is_too_late = is_before_choice && later.contains(&candidate.id);
+    }
 }
 
 /// A sentence about the last two clusters that have both taken writes.
@@ -184,21 +207,28 @@ fn list(all: &[Candidate]) -> String {
 fn choose(all: &[Candidate], selector: ClusterSelector<'_>) -> Option<usize> {
     let position = |id: &str| all.iter().position(|candidate| candidate.id == id);
     let configured = selector.configured.and_then(position);
-    let is_wanted = |candidate: &&Candidate| configured.is_none_or(|at| all[at].is_related(candidate));
+    let is_wanted = |candidate: &&Candidate| {
+        !candidate.is_too_late && configured.is_none_or(|at| all[at].is_related(candidate))
+    };
     let live: Vec<&Candidate> =
         all.iter().filter(|candidate| !candidate.is_held()).filter(is_wanted).collect();
     // A cluster on hold takes registrations too, so one that outlived the registry may have taken its place.
     let is_outlived = |last: &Candidate| {
         let end = last.until.plus_ms(RUNNING_MS);
-        all.iter().any(|other| other.is_held() && other.is_related(last) && other.until > end)
+        all.iter()
+            .any(|other| other.is_held() && !other.is_too_late && other.is_related(last) && other.until > end)
     };
     let line = succession(&live).filter(|line| line.last().is_none_or(|last| !is_outlived(last)));
     let Some(line) = line else { return configured.or((all.len() == 1).then_some(0)) };
-    if configured.is_some_and(|at| line.iter().all(|candidate| candidate.id != all[at].id)) {
+    if configured
+        .is_some_and(|at| !all[at].is_too_late && line.iter().all(|candidate| candidate.id != all[at].id))
+    {
         return configured;
     }
+    // Before a chosen cluster, the line may lack its predecessor.
     let covers = |candidate: &&&Candidate| {
-        selector.at.is_none_or(|at| candidate.since <= at) && candidate.catalog.newest(selector.at).is_ok()
+        selector.at.is_none_or(|at| candidate.since <= at)
+            && (candidate.is_chosen || candidate.catalog.newest(selector.at).is_ok())
     };
     position(&line.iter().rfind(covers).or(line.first())?.id)
 }
@@ -265,6 +295,8 @@ impl Candidate {
             until,
             keys,
             is_rejected: false,
+            is_chosen: false,
+            is_too_late: false,
             relations: BTreeMap::new(),
         }))
     }

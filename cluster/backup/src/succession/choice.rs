@@ -27,7 +27,11 @@ impl ClusterChoice {
         Ok(serde_json::from_slice(&root.get(&file(number)).await?).unwrap_or_default())
     }
 
-    pub(super) fn chosen_instead_of(&self, id: &str) -> Option<&str> {
+    pub(crate) fn has_chosen(&self, id: &str) -> bool {
+        self.rejected.values().any(|chosen| chosen == id)
+    }
+
+    pub(crate) fn chosen_instead_of(&self, id: &str) -> Option<&str> {
         self.rejected.get(id).map(String::as_str)
     }
 

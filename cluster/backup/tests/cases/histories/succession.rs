@@ -4,6 +4,7 @@
 //! - A cluster reports another exactly if both have taken writes since the later release, and neither is rejected.
 //! - A restore that doesn't ask loses no write that was made since the last release.
 //! - It doesn't ask if each release came while all others were down, and only the last cluster has written since.
+//! - A restore to the time of a write from before the chosen cluster's release takes that write's cluster, or asks.
 
 use super::machine::{Bucket, Machine};
 use crate::CLUSTER;
@@ -36,6 +37,8 @@ pub struct Sites<'a> {
     rejected: BTreeMap<usize, usize>,
     /// Whether a restore has any reason to ask.
     may_ask: bool,
+    /// The last write of a cluster that had replaced all others, with its position.
+    undisputed_write: Option<(i64, usize)>,
     rng: &'a mut Rng,
     reached: &'a mut BTreeSet<&'static str>,
     trace: &'a mut Vec<String>,
@@ -94,6 +97,7 @@ impl<'a> Sites<'a> {
             all: vec![first],
             rejected: BTreeMap::new(),
             may_ask: false,
+            undisputed_write: None,
             rng,
             reached,
             trace,
@@ -141,6 +145,9 @@ impl<'a> Sites<'a> {
         self.all[at].machine.write(self.now, self.trace.len() as u64 + 1_000);
         self.all[at].last_write = Some(self.now);
         self.may_ask |= self.last_released() != at;
+        if !self.may_ask {
+            self.undisputed_write = Some((self.now, at));
+        }
     }
 
     fn last_released(&self) -> usize {
@@ -229,6 +236,7 @@ impl<'a> Sites<'a> {
         let catalog = BackupCatalog::load(self.all[at].location.clone()).await.unwrap();
         let report = Box::pin(backup::prune(&catalog, Timestamp(self.now - 30 * DAY_MS))).await.unwrap();
         assert!(!report.backups.is_empty(), "pruning has stopped");
+        self.undisputed_write = None;
         // An old cluster that has run for so long may have taken the registry's place.
         let last = self.last_released();
         self.may_ask |= self.all.iter().enumerate().any(|(other, site)| other != last && site.is_running);
@@ -244,7 +252,8 @@ impl<'a> Sites<'a> {
                 self.rejected.extend(Vec::from_iter(rejected.map(|other| (other, at))));
                 self.may_ask = true;
                 self.reached.insert("cluster choice");
-                assert_eq!(self.selected().await, Some(at), "the choice doesn't end the question");
+                assert_eq!(self.selected(None).await, Some(at), "the choice doesn't end the question");
+                Box::pin(self.check_earlier_restore(at)).await;
             }
         }
     }
@@ -277,9 +286,25 @@ impl<'a> Sites<'a> {
         }
     }
 
+    async fn check_earlier_restore(&mut self, chosen: usize) {
+        let Some((time, writer)) = self.undisputed_write else { return };
+        let released = self.all[writer].released;
+        let is_disowned =
+            self.rejected.get(&writer).is_some_and(|other| self.all[*other].released < released);
+        if self.all[chosen].released > Some(time) && !is_disowned {
+            let selected = self.selected(Some(Timestamp(time))).await;
+            assert!(
+                selected.is_none_or(|at| at == writer),
+                "site {selected:?} lacks the write of site {writer}"
+            );
+            self.reached.extend(selected.map(|_| "time before a choice"));
+        }
+    }
+
     /// `None` if a restore asks.
-    async fn selected(&self) -> Option<usize> {
-        let selected = match Box::pin(backup::select(&self.root, ClusterSelector::default())).await {
+    async fn selected(&self, at: Option<Timestamp>) -> Option<usize> {
+        let selector = ClusterSelector { at, ..ClusterSelector::default() };
+        let selected = match Box::pin(backup::select(&self.root, selector)).await {
             Err(BackupError::Refused(_)) => return None,
             selected => selected.unwrap(),
         };
@@ -288,7 +313,7 @@ impl<'a> Sites<'a> {
     }
 
     async fn check_restore(&mut self) {
-        let selected = self.selected().await;
+        let selected = self.selected(None).await;
         self.trace.push(format!("  a restore takes site {selected:?}"));
         let last = self.last_released();
         if !self.may_ask {
