@@ -5,6 +5,7 @@ use super::{neighbours, relative};
 use crate::{
     BackupCatalog, BackupError, BackupLocation, ClusterMarker, history::last_number, select_cluster,
 };
+use config::is_cluster_id;
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -24,7 +25,13 @@ impl ClusterChoice {
     /// A file with damaged content counts as no choice, so the operator is asked again.
     pub(crate) async fn read(root: &BackupLocation) -> Result<ClusterChoice, BackupError> {
         let Some(number) = last_number(root, FOLDER).await? else { return Ok(ClusterChoice::default()) };
-        Ok(serde_json::from_slice(&root.get(&file(number)).await?).unwrap_or_default())
+        let choice = serde_json::from_slice(&root.get(&file(number)).await?).ok();
+        Ok(choice.filter(ClusterChoice::is_valid).unwrap_or_default())
+    }
+
+    /// The IDs become parts of messages, of file names and of lines in a node's files.
+    fn is_valid(&self) -> bool {
+        self.rejected.iter().all(|(id, chosen)| is_cluster_id(id) && is_cluster_id(chosen) && id != chosen)
     }
 
     pub(crate) fn has_chosen(&self, id: &str) -> bool {
@@ -55,7 +62,7 @@ pub async fn choose_cluster(
     now: Timestamp,
 ) -> Result<Vec<String>, BackupError> {
     let location = root.for_cluster(id);
-    let marker = ClusterMarker::read(&location).await?.filter(|marker| !marker.is_held);
+    let marker = ClusterMarker::read(&location).await?.filter(|marker| !marker.is_held && is_cluster_id(id));
     let Some(marker) = marker else {
         return Err(BackupError::Refused(format!(
             "{root} has no released cluster {id}; `backup list` shows the clusters"

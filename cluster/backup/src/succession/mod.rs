@@ -123,7 +123,7 @@ impl Relative {
 async fn neighbours(own: &BackupLocation) -> Result<Vec<BackupLocation>, BackupError> {
     let root = own.parent();
     let mut ids = root.folders("").await?;
-    ids.retain(|id| id != own.cluster_id() && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
+    ids.retain(|id| id != own.cluster_id() && config::is_cluster_id(id));
     Ok(ids.iter().map(|id| root.for_cluster(id)).collect())
 }
 
