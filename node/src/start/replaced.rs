@@ -5,7 +5,7 @@
 //! has the settled ones too, so that one `backup continue-here` reaches all voters.
 
 use super::{context::StartContext, fellow_voters};
-use backup::{BackupError, BackupLocation, ClusterMarker, LocalLog, Successor};
+use backup::{BackupError, BackupLocation, ClusterMarker, LocalLog, Successor, SuccessorCause};
 use config::paths;
 use std::{fs, future::pending, io, path::Path, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
@@ -23,9 +23,9 @@ pub async fn find(
     own: &ClusterMarker,
     log: &Arc<dyn LocalLog>,
 ) -> Result<Vec<Successor>, BackupError> {
-    let settled = read_ids(&context.bundle.dir.join(paths::SETTLED_SUCCESSORS));
+    let settled = read_keys(&context.bundle.dir.join(paths::SETTLED_SUCCESSORS));
     let mut found = Box::pin(backup::successors(location, own, log)).await?;
-    found.retain(|successor| !settled.contains(&successor.id));
+    found.retain(|successor| !settled.contains(&successor.key()));
     Ok(found)
 }
 
@@ -33,8 +33,8 @@ pub async fn find(
 pub fn set_awaited(dir: &Path, successors: &[Successor]) -> io::Result<()> {
     let file = dir.join(paths::SUCCESSORS);
     if !successors.is_empty() {
-        let ids = Vec::from_iter(successors.iter().map(|successor| successor.id.as_str()));
-        return durable::replace(&file, ids.join("\n"), durable::DEFAULT_MODE);
+        let keys = Vec::from_iter(successors.iter().map(Successor::key));
+        return durable::replace(&file, keys.join("\n"), durable::DEFAULT_MODE);
     }
     if file.try_exists()? {
         fs::remove_file(file)?;
@@ -43,24 +43,24 @@ pub fn set_awaited(dir: &Path, successors: &[Successor]) -> io::Result<()> {
 }
 
 pub fn awaited(dir: &Path) -> Vec<String> {
-    read_ids(&dir.join(paths::SUCCESSORS))
+    read_keys(&dir.join(paths::SUCCESSORS))
 }
 
-fn read_ids(file: &Path) -> Vec<String> {
+fn read_keys(file: &Path) -> Vec<String> {
     let text = config::bounded_read::read_text(file).unwrap_or_default();
     text.lines().map(str::to_owned).collect()
 }
 
 /// Records for good that these successors make nobody wait.
-pub async fn settle(context: &StartContext<'_>, ids: &[String]) -> io::Result<()> {
+pub async fn settle(context: &StartContext<'_>, keys: &[String]) -> io::Result<()> {
     let file = context.bundle.dir.join(paths::SETTLED_SUCCESSORS);
-    let all = [read_ids(&file).as_slice(), ids].concat();
+    let all = [read_keys(&file).as_slice(), keys].concat();
     durable::replace(&file, all.join("\n"), durable::DEFAULT_MODE)?;
 
     let tell_others = async {
         let location = own_folder(context).await?;
-        for id in ids {
-            backup::settle(&location, id).await?;
+        for key in keys {
+            backup::settle(&location, key).await?;
         }
         Ok::<(), BackupError>(())
     };
@@ -75,14 +75,14 @@ pub async fn settle(context: &StartContext<'_>, ids: &[String]) -> io::Result<()
 }
 
 /// Completes when the cluster goes on without an order to this node. The next start then finds the same.
-pub async fn wait_for_other_voters(context: &StartContext<'_>, ids: &[String]) {
-    if ids.is_empty() {
+pub async fn wait_for_other_voters(context: &StartContext<'_>, keys: &[String]) {
+    if keys.is_empty() {
         return pending().await;
     }
     let settled_elsewhere = async {
         loop {
             sleep(SETTLED_POLL_INTERVAL).await;
-            if are_settled(context, ids).await == Ok(true)
+            if are_settled(context, keys).await == Ok(true)
                 && durable::write(context.bundle.dir.join(paths::CONTINUE_MARKER), "").is_ok()
             {
                 return;
@@ -95,10 +95,10 @@ pub async fn wait_for_other_voters(context: &StartContext<'_>, ids: &[String]) {
     }
 }
 
-async fn are_settled(context: &StartContext<'_>, ids: &[String]) -> Result<bool, BackupError> {
+async fn are_settled(context: &StartContext<'_>, keys: &[String]) -> Result<bool, BackupError> {
     let location = own_folder(context).await?;
-    for id in ids {
-        if !backup::is_settled(&location, id).await? {
+    for key in keys {
+        if !backup::is_settled(&location, key).await? {
             return Ok(false);
         }
     }
@@ -112,9 +112,11 @@ async fn own_folder(context: &StartContext<'_>) -> Result<BackupLocation, Backup
 }
 
 pub fn explain(context: &StartContext<'_>, successors: &[Successor]) -> String {
-    let describe = |Successor { id, released }: &Successor| match released {
-        Some(time) => format!("Cluster {id} was released at {time}, after this one had stopped.\n"),
-        None => format!("An operator has chosen cluster {id} instead of this one.\n"),
+    let describe = |Successor { id, cause }: &Successor| match cause {
+        SuccessorCause::Released(time) => {
+            format!("Cluster {id} was released at {time}, after this one had stopped.\n")
+        }
+        SuccessorCause::Chosen(_) => format!("An operator has chosen cluster {id} instead of this one.\n"),
     };
     format!(
         "This node waits, because its cluster {} was replaced. Serving would make it a second registry.\n\

@@ -20,6 +20,11 @@ fn assert_waits(deployment: &Deployment, id: u64) {
     }
 }
 
+fn restart_all(deployment: &mut Deployment) {
+    VOTERS.into_iter().for_each(|id| deployment.kill(id));
+    VOTERS.into_iter().for_each(|id| deployment.spawn("cluster.toml", id));
+}
+
 /// Returns the ID and the node of the successor, which has sold a name.
 fn replace(deployment: &mut Deployment) -> (String, u64) {
     deployment.run(&format!("{ADMIN} keys export namingo.keys; {ADMIN} backup create"));
@@ -92,4 +97,13 @@ fn a_replaced_cluster_waits_and_two_that_write_need_a_choice() {
     deployment.kill(2);
     deployment.spawn("cluster.toml", 2);
     deployment.wait_ready("cluster.toml", 2);
+
+    // The choice is newer than the order to continue. Another order settles it for good.
+    deployment.run(&format!("rm -r data/backup/{forged}"));
+    restart_all(&mut deployment);
+    VOTERS.into_iter().for_each(|id| assert_waits(&deployment, id));
+    deployment.run(&format!("{ADMIN} --node 1 backup continue-here"));
+    VOTERS.into_iter().for_each(|id| deployment.wait_ready("cluster.toml", id));
+    restart_all(&mut deployment);
+    VOTERS.into_iter().for_each(|id| deployment.wait_ready("cluster.toml", id));
 }

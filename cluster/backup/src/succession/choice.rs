@@ -19,6 +19,9 @@ pub(crate) struct ClusterChoice {
     at_ms: i64,
     /// Each cluster that was ever rejected, with the one that was chosen instead.
     rejected: BTreeMap<String, String>,
+    /// For each of them, the number of the last file that has rejected it.
+    #[serde(default)]
+    numbers: BTreeMap<String, u32>,
 }
 
 impl ClusterChoice {
@@ -40,6 +43,10 @@ impl ClusterChoice {
 
     pub(crate) fn chosen_instead_of(&self, id: &str) -> Option<&str> {
         self.rejected.get(id).map(String::as_str)
+    }
+
+    pub(super) fn number_for(&self, id: &str) -> u32 {
+        self.numbers.get(id).copied().unwrap_or(0)
     }
 
     pub(crate) fn rejects(&self, id: &str) -> bool {
@@ -95,6 +102,8 @@ pub async fn choose_cluster(
     choice.rejected.remove(id);
     choice.rejected.extend(rejected.iter().map(|other| (other.clone(), id.to_owned())));
     let number = last_number(root, FOLDER).await?.unwrap_or(0).saturating_add(1);
+    choice.numbers.remove(id);
+    choice.numbers.extend(rejected.iter().map(|other| (other.clone(), number)));
     root.put(&file(number), serde_json::to_vec_pretty(&choice).map_err(BackupError::state)?).await?;
     Ok(rejected)
 }

@@ -20,7 +20,7 @@ mod start;
 pub(crate) use choice::ClusterChoice;
 pub use choice::choose_cluster;
 pub use rival_check::{Rival, RivalCheck};
-pub use start::{Successor, is_settled, settle, successors};
+pub use start::{Successor, SuccessorCause, is_settled, settle, successors};
 
 use crate::{BackupError, BackupLocation, ClusterMarker};
 use activity::Activity;

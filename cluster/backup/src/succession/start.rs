@@ -9,11 +9,28 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Successor {
     pub id: String,
-    /// When it was released; `None` if it counts because an operator has chosen it.
-    pub released: Option<Timestamp>,
+    pub cause: SuccessorCause,
 }
 
-/// The clusters that were released after both the node's log and its cluster's archive end, or else the one that was
+/// Why a cluster counts as a successor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SuccessorCause {
+    Released(Timestamp),
+    /// By an operator, in the choice with this number.
+    Chosen(u32),
+}
+
+impl Successor {
+    /// What an operator [settles](settle). Each choice has a key of its own, so the operator's last order counts.
+    pub fn key(&self) -> String {
+        match self.cause {
+            SuccessorCause::Released(_) => self.id.clone(),
+            SuccessorCause::Chosen(number) => format!("{}-choice-{number}", self.id),
+        }
+    }
+}
+
+/// The clusters that were released after both the node's log and its cluster's archive end, and the one that was
 /// chosen instead of it. Those that are [settled](settle) are left out. `own` describes the node's applied state.
 ///
 /// # Errors
@@ -54,18 +71,19 @@ pub async fn successors(
         let end = select_cluster::archive_end(location).await?;
         later.retain(|other| Some(other.since) > end);
     }
-    let mut found = Vec::from_iter(
-        later.iter().map(|other| Successor { id: other.id().to_owned(), released: Some(other.since) }),
-    );
-    if let Some(chosen) = choice.chosen_instead_of(location.cluster_id())
-        && found.iter().all(|successor| successor.id != chosen)
-    {
-        found.push(Successor { id: chosen.to_owned(), released: None });
+    let mut found =
+        Vec::from_iter(later.iter().map(|other| Successor {
+            id: other.id().to_owned(),
+            cause: SuccessorCause::Released(other.since),
+        }));
+    if let Some(chosen) = choice.chosen_instead_of(location.cluster_id()) {
+        let cause = SuccessorCause::Chosen(choice.number_for(location.cluster_id()));
+        found.push(Successor { id: chosen.to_owned(), cause });
     }
 
     let mut unsettled = Vec::new();
     for successor in found {
-        if !is_settled(location, &successor.id).await? {
+        if !is_settled(location, &successor.key()).await? {
             unsettled.push(successor);
         }
     }
@@ -93,18 +111,19 @@ async fn at_log_end(mut own: ClusterMarker, log: &Arc<dyn LocalLog>) -> Result<C
     }
 }
 
-/// Records in a cluster's folder that an operator lets it continue although `successor` has replaced it.
+/// Records in a cluster's folder that an operator lets it continue although it was replaced. `key` is a
+/// [`Successor::key`].
 ///
 /// # Errors
 /// The location can't be written.
-pub async fn settle(location: &BackupLocation, successor: &str) -> Result<(), BackupError> {
-    Note::Settled.write(location, successor).await
+pub async fn settle(location: &BackupLocation, key: &str) -> Result<(), BackupError> {
+    Note::Settled.write(location, key).await
 }
 
 /// Whether any voter of the cluster has recorded that.
 ///
 /// # Errors
 /// The location can't be read.
-pub async fn is_settled(location: &BackupLocation, successor: &str) -> Result<bool, BackupError> {
-    Note::Settled.exists(location, successor).await
+pub async fn is_settled(location: &BackupLocation, key: &str) -> Result<bool, BackupError> {
+    Note::Settled.exists(location, key).await
 }

@@ -1,6 +1,7 @@
 //! The second part of the property: sites fail, restored clusters are released, and old ones return.
 //!
-//! - A voter waits exactly if a cluster was released after its log ends, or was chosen instead, and is not settled.
+//! - A voter waits exactly if a cluster was released after its log ends, and is not settled, or if another was chosen
+//!   instead since the operator last let it continue.
 //! - A cluster reports another exactly if both have taken writes since the later release, and neither is rejected.
 //! - A restore that doesn't ask loses no write that was made since the last release.
 //! - It doesn't ask if each release came while all others were down, and only the last cluster has written since.
@@ -27,6 +28,8 @@ struct Site {
     last_write: Option<i64>,
     /// The positions of the successors that its operator has settled.
     settled: BTreeSet<usize>,
+    /// Whether its operator has let it continue since it was last rejected.
+    has_settled_choice: bool,
 }
 
 pub struct Sites<'a> {
@@ -55,6 +58,7 @@ impl Site {
             released: None,
             last_write: None,
             settled: BTreeSet::new(),
+            has_settled_choice: false,
         }
     }
 
@@ -191,14 +195,16 @@ impl<'a> Sites<'a> {
         let site = &self.all[at];
         let found =
             backup::successors(&site.location, &site.machine.marker(), &site.machine.image.log()).await;
-        let found = BTreeSet::from_iter(found.unwrap().into_iter().map(|successor| successor.id));
+        let successors = found.unwrap();
+        let found = BTreeSet::from_iter(successors.iter().map(|successor| successor.id.clone()));
 
         let end = site.machine.image.header.state_time;
         let is_later =
             |other: &usize| self.all[*other].released > Some(end) && !self.rejected.contains_key(other);
         let mut expected = BTreeSet::from_iter((0..self.all.len()).filter(is_later));
-        expected.extend(self.rejected.get(&at));
         expected.retain(|other| site.released.is_some() && !site.settled.contains(other));
+        let released_later = expected.clone();
+        expected.extend(self.rejected.get(&at).filter(|_| !site.has_settled_choice));
         assert_eq!(
             found,
             expected.iter().map(|other| self.all[*other].id.clone()).collect(),
@@ -212,10 +218,11 @@ impl<'a> Sites<'a> {
                 // It was resumed with its memory, or its location was absent.
                 1 => drop(self.reached.insert("return")),
                 _ => {
-                    for id in &found {
-                        backup::settle(&site.location, id).await.unwrap();
+                    for successor in &successors {
+                        backup::settle(&site.location, &successor.key()).await.unwrap();
                     }
-                    self.all[at].settled.extend(expected);
+                    self.all[at].settled.extend(released_later);
+                    self.all[at].has_settled_choice = true;
                     self.may_ask = true;
                     self.reached.insert("continuation");
                 }
@@ -248,6 +255,9 @@ impl<'a> Sites<'a> {
             chosen => {
                 let ids = chosen.unwrap();
                 self.rejected.remove(&at);
+                for site in self.all.iter_mut().filter(|site| ids.contains(&site.id)) {
+                    site.has_settled_choice = false;
+                }
                 let rejected = (0..self.all.len()).filter(|other| ids.contains(&self.all[*other].id));
                 self.rejected.extend(Vec::from_iter(rejected.map(|other| (other, at))));
                 self.may_ask = true;
