@@ -1,5 +1,6 @@
 //! Searches a cluster's archived log from its end for a write of a registrar or of staff.
 
+use super::LiveCluster;
 use crate::{
     BackupCatalog, BackupError, BackupLocation,
     history::{Choice, describe_write},
@@ -40,12 +41,13 @@ impl Activity {
         self.before.zip(self.after).is_some_and(|(before, after)| after > before.plus_ms(SILENCE_MAX_MS))
     }
 
-    /// The search goes back to `instant`, and at most to the cluster's own release.
+    /// The search goes back to `instant`. Writes before the cluster's own release don't count.
     pub(super) async fn search(
         &mut self,
-        location: &BackupLocation,
+        cluster: LiveCluster<'_>,
         instant: Option<Timestamp>,
     ) -> Result<(), BackupError> {
+        let LiveCluster { location, since } = cluster;
         let choice = Choice::read(location).await?;
         if choice != self.choice {
             *self = Activity { choice, ..Activity::default() };
@@ -65,7 +67,8 @@ impl Activity {
             self.files_of_history(location).await?
         };
 
-        let mut search = Search { location, instant, last: self.searched, has_ended: false };
+        let mut search =
+            Search { location, since, instant, hold: Hold::Ended, last: self.searched, has_ended: false };
         search.read(self, files).await?;
         self.searched = search.last;
         self.listed = listed;
@@ -85,9 +88,21 @@ impl Activity {
     }
 }
 
+/// An operator can end the hold again, which changes nothing. Only the first such command is the release.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Hold {
+    /// The search is still after the release.
+    Ended,
+    /// It has passed a command that may be the release. A write before that counts if there is an earlier one.
+    Possible { has_write: bool },
+}
+
 struct Search<'a> {
     location: &'a BackupLocation,
+    /// The time of the cluster's marker, which is at or after its release.
+    since: Timestamp,
     instant: Option<Timestamp>,
+    hold: Hold,
     /// The last entry that was seen.
     last: Option<u64>,
     has_ended: bool,
@@ -133,11 +148,18 @@ impl Search<'_> {
             activity.before = activity.before.max(Some(entry.at));
             return true;
         }
-        if matches!(entry.request.command, Command::RestoreHold(_)) {
-            return true;
-        }
         activity.after = Some(activity.after.map_or(entry.at, |after| after.min(entry.at)));
-        activity.has_write = describe_write(logged).is_some();
+
+        match (&entry.request.command, &mut self.hold) {
+            (Command::RestoreHold(_), _) if entry.at > self.since => {}
+            (Command::RestoreHold(command), _) if command.is_on => return true,
+            (Command::RestoreHold(_), hold) => {
+                activity.has_write = *hold == Hold::Possible { has_write: true };
+                *hold = Hold::Possible { has_write: false };
+            }
+            (_, Hold::Possible { has_write }) => *has_write |= describe_write(logged).is_some(),
+            (_, Hold::Ended) => activity.has_write = describe_write(logged).is_some(),
+        }
         activity.has_write
     }
 }

@@ -78,7 +78,7 @@ impl LiveCluster<'_> {
         }
         // A marker is written a moment after the release, so the later cluster's own log says when that was.
         let instant = (self.since < other.since).then_some(other.since);
-        Box::pin(activity.search(self.location, instant)).await
+        Box::pin(activity.search(self, instant)).await
     }
 }
 

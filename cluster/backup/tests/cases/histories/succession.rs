@@ -135,7 +135,9 @@ impl<'a> Sites<'a> {
             25..32 if is_released => self.choose(at).await,
             _ if !self.all[at].is_running => {}
             _ if !is_released && choice < 80 => self.release(at).await,
-            40..75 => self.write(at),
+            40..70 => self.write(at),
+            // An operator ends the hold once more.
+            70..75 => self.all[at].machine.set_hold(self.now, false),
             75..80 => self.prune(at).await,
             80..100 => {
                 self.all[at].is_running = false;
