@@ -16,7 +16,7 @@ use crate::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker,
     history::Choice,
     log_archive,
-    succession::{self, ClusterChoice, LiveCluster, Relation},
+    succession::{self, ClusterChoice, LiveCluster, Obstacle, Relation},
 };
 use registry::{MINUTE_MS, Timestamp};
 use std::{
@@ -55,6 +55,8 @@ struct Candidate {
     marker: Option<ClusterMarker>,
     since: Timestamp,
     until: Timestamp,
+    /// Why its archive may go on beyond `until`.
+    obstacle: Option<Obstacle>,
     keys: BTreeSet<String>,
     /// Whether an operator has chosen another cluster instead.
     is_rejected: bool,
@@ -111,7 +113,10 @@ pub async fn select(
             if let Some(at) = choose(&all, selector) {
                 return Ok(selected(all, at, &without_backup));
             }
-            let rivalry = rivalry(&all).map(|text| format!("\nAlso, {text}")).unwrap_or_default();
+            let rivalry = rivalry(&all)
+                .or_else(|| doubt(&all))
+                .map(|text| format!("\nAlso, {text}"))
+                .unwrap_or_default();
             format!(
                 "{location} holds backups of several clusters, name one with --cluster:{}{rivalry}",
                 list(&all)
@@ -125,6 +130,15 @@ pub async fn select(
 pub(crate) async fn archive_end(location: &BackupLocation) -> Result<Option<Timestamp>, BackupError> {
     let candidate = Box::pin(Candidate::read(&location.parent(), location.cluster_id().to_owned())).await?;
     Ok(candidate.map(|candidate| candidate.until))
+}
+
+/// Whether that archive goes on beyond `instant`, or ends with a damaged file.
+pub(crate) async fn may_go_beyond(
+    location: &BackupLocation,
+    instant: Timestamp,
+) -> Result<bool, BackupError> {
+    let candidate = Box::pin(Candidate::read(&location.parent(), location.cluster_id().to_owned())).await?;
+    Ok(candidate.is_some_and(|candidate| candidate.until > instant || candidate.obstacle.is_some()))
 }
 
 /// Finds the relations of the live clusters. `all` is sorted by `since`.
@@ -176,8 +190,16 @@ fn rivalry(all: &[Candidate]) -> Option<String> {
     })
 }
 
+/// A sentence about what may hide a write.
+fn doubt(all: &[Candidate]) -> Option<String> {
+    all.iter().rev().flat_map(|later| later.relations.values()).find_map(|relation| match relation {
+        Relation::Unknown(doubt) => Some(doubt.clone()),
+        _ => None,
+    })
+}
+
 fn selected(mut all: Vec<Candidate>, at: usize, without_backup: &[String]) -> SelectedCluster {
-    let warnings = warning(without_backup).into_iter().chain(rivalry(&all));
+    let warnings = warning(without_backup).into_iter().chain(rivalry(&all)).chain(doubt(&all));
     let warning = warnings.reduce(|first, second| format!("{first}; {second}"));
     let chosen = all.remove(at);
     let notice = if all.is_empty() {
@@ -279,7 +301,8 @@ impl Candidate {
             .map(|marker| Timestamp(marker.since_ms))
             .or(backups.first().map(BackupManifest::at));
         let near = backups.last().map_or(0, |newest| newest.index);
-        let logged = log_archive::last_command(own, near).await?.map(|(_, at)| at);
+        let end = log_archive::readable_end(own, near).await?;
+        let logged = end.last_command.map(|(_, at)| at);
         let until = logged.max(backups.last().map(BackupManifest::at)).max(since);
         let mut keys = marker.as_ref().map(|marker| marker.keys.clone()).unwrap_or_default();
         for backup in backups {
@@ -293,6 +316,7 @@ impl Candidate {
             marker,
             since,
             until,
+            obstacle: end.damaged.map(Obstacle::DamagedFile),
             keys,
             is_rejected: false,
             is_chosen: false,
@@ -306,7 +330,9 @@ impl Candidate {
             return Ok(if self.is_rejected { Relation::Copy } else { Relation::Successor });
         }
         if earlier.until <= self.since {
-            return Ok(Relation::Successor);
+            let doubt = earlier.obstacle.as_ref().filter(|_| !earlier.is_rejected);
+            let doubt = doubt.map(|obstacle| obstacle.describe(&earlier.catalog.location));
+            return Ok(doubt.map_or(Relation::Successor, Relation::Unknown));
         }
         if self.is_rejected || !self.is_related(earlier) {
             return Ok(Relation::Copy);

@@ -139,15 +139,33 @@ pub(crate) async fn last_command(
     catalog: &BackupCatalog,
     near: u64,
 ) -> Result<Option<(u64, Timestamp)>, BackupError> {
+    Ok(readable_end(catalog, near).await?.last_command)
+}
+
+/// How far the archived log can be read.
+#[derive(Default)]
+pub(crate) struct ReadableEnd {
+    pub(crate) last_command: Option<(u64, Timestamp)>,
+    /// A damaged file with later entries.
+    pub(crate) damaged: Option<LogFileName>,
+}
+
+/// Like [`last_command`]. Damage up to the entry `near` doesn't count.
+pub(crate) async fn readable_end(catalog: &BackupCatalog, near: u64) -> Result<ReadableEnd, BackupError> {
+    let mut end = ReadableEnd::default();
     let mut files = files_from(&catalog.location, catalog.history.as_deref(), near).await?;
     files.sort_by_key(|file| file.name.span.map_or(file.name.first, |_| file.until));
     for file in files.iter().rev().take(OVERLAP) {
-        let Some(mut content) = read_if_sound(&catalog.location, file.name).await? else { continue };
+        let Some(mut content) = read_if_sound(&catalog.location, file.name).await? else {
+            end.damaged = end.damaged.or((file.until > near).then_some(file.name));
+            continue;
+        };
         content.entries.retain(|(index, _)| *index <= file.until);
-        let last = content.entries.iter().rev().find_map(|(index, entry)| Some((*index, entry.as_ref()?.at)));
-        if last.is_some() {
-            return Ok(last);
+        end.last_command =
+            content.entries.iter().rev().find_map(|(index, entry)| Some((*index, entry.as_ref()?.at)));
+        if end.last_command.is_some() {
+            break;
         }
     }
-    Ok(None)
+    Ok(end)
 }

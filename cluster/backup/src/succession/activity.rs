@@ -4,7 +4,7 @@ use super::LiveCluster;
 use crate::{
     BackupCatalog, BackupError, BackupLocation,
     history::{Choice, describe_write},
-    log_archive::{self, LogFile},
+    log_archive::{self, LogFile, LogFileName},
 };
 use futures_util::future::try_join_all;
 use raft::LoggedEntry;
@@ -15,12 +15,45 @@ const SILENCE_MAX_MS: i64 = 10_000;
 /// How many files are downloaded at once, if the last one has no write.
 const READS_AT_ONCE: usize = 16;
 
+/// What may hide a write.
+#[derive(Clone, Debug)]
+pub(crate) enum Obstacle {
+    DamagedFile(LogFileName),
+    /// A fork that awaits a choice.
+    Fork,
+}
+
+impl Obstacle {
+    /// A sentence for the operator. `location` is the cluster's folder.
+    pub(crate) fn describe(&self, location: &BackupLocation) -> String {
+        let reason = match self {
+            Obstacle::DamagedFile(name) => format!("{location}/{} is damaged", name.file()),
+            Obstacle::Fork => "its backups have several histories".to_owned(),
+        };
+        format!(
+            "it is unknown whether cluster {} has taken writes beside another, because {reason}",
+            location.cluster_id()
+        )
+    }
+
+    async fn is_gone(&self, location: &BackupLocation) -> Result<bool, BackupError> {
+        match self {
+            Obstacle::DamagedFile(name) => Ok(!location.exists(&name.file()).await?
+                || log_archive::read_if_sound(location, *name).await?.is_some()),
+            Obstacle::Fork => match BackupCatalog::load(location.clone()).await?.follow(None).await {
+                Err(BackupError::Forked(_)) => Ok(false),
+                followed => followed.map(|_| true),
+            },
+        }
+    }
+}
+
 /// What a cluster did after an instant. A later search reads only what is new.
 #[derive(Debug, Default)]
 pub(super) struct Activity {
     pub(super) has_write: bool,
-    /// A damaged file, or a fork that awaits a choice, may hide one.
-    is_incomplete: bool,
+    /// The first obstacle that the searches have met. Once it is gone, they begin anew.
+    obstacle: Option<Obstacle>,
     /// The times of the commands right before and after the instant.
     before: Option<Timestamp>,
     after: Option<Timestamp>,
@@ -32,8 +65,9 @@ pub(super) struct Activity {
 }
 
 impl Activity {
-    pub(super) fn may_hide_write(&self) -> bool {
-        self.is_incomplete && !self.has_write
+    /// Why it is unknown whether there was a write.
+    pub(super) fn doubt(&self, location: &BackupLocation) -> Option<String> {
+        self.obstacle.as_ref().filter(|_| !self.has_write).map(|obstacle| obstacle.describe(location))
     }
 
     /// Whether the log shows that the cluster was stopped or paused at the instant.
@@ -49,7 +83,11 @@ impl Activity {
     ) -> Result<(), BackupError> {
         let LiveCluster { location, since } = cluster;
         let choice = Choice::read(location).await?;
-        if choice != self.choice {
+        let is_cleared = match &self.obstacle {
+            Some(obstacle) => Box::pin(obstacle.is_gone(location)).await?,
+            None => false,
+        };
+        if is_cleared || choice != self.choice {
             *self = Activity { choice, ..Activity::default() };
         }
 
@@ -79,7 +117,7 @@ impl Activity {
     async fn files_of_history(&mut self, location: &BackupLocation) -> Result<Vec<LogFile>, BackupError> {
         let history = match BackupCatalog::load(location.clone()).await?.follow(None).await {
             Err(BackupError::Forked(_)) => {
-                self.is_incomplete = true;
+                self.obstacle = Some(Obstacle::Fork);
                 None
             }
             followed => followed?.history,
@@ -124,7 +162,10 @@ impl Search<'_> {
 
             for (file, content) in batch.iter().zip(contents).rev() {
                 let Some(content) = content else {
-                    activity.is_incomplete |= !self.has_ended;
+                    let is_new = Some(file.until) > activity.searched;
+                    if is_new && !self.has_ended && self.hold != (Hold::Possible { has_write: false }) {
+                        activity.obstacle.get_or_insert(Obstacle::DamagedFile(file.name));
+                    }
                     continue;
                 };
                 for logged in content.entries.iter().rev().filter(|(index, _)| *index <= file.until) {

@@ -59,7 +59,7 @@ fn file(number: u32) -> String {
 }
 
 /// Records that the cluster `id` is the registry. Returns the clusters that this rejects: those that were released after
-/// it, or went on after its release.
+/// it, or may have gone on after its release.
 ///
 /// # Errors
 /// It is on hold or has no full backup, there is no such other cluster, or the location can't be used.
@@ -85,7 +85,7 @@ pub async fn choose_cluster(
     let mut rejected = Vec::new();
     for neighbour in neighbours(&location).await? {
         if let Some(other) = relative(neighbour, &marker).await?
-            && (other.since > since || select_cluster::archive_end(&other.location).await? > Some(since))
+            && (other.since > since || select_cluster::may_go_beyond(&other.location, since).await?)
         {
             rejected.push(other.id().to_owned());
         }

@@ -17,6 +17,7 @@ mod choice;
 mod rival_check;
 mod start;
 
+pub(crate) use activity::Obstacle;
 pub(crate) use choice::ClusterChoice;
 pub use choice::choose_cluster;
 pub use rival_check::{Rival, RivalCheck};
@@ -27,12 +28,14 @@ use activity::Activity;
 use registry::Timestamp;
 
 /// What the later cluster is to the earlier one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Relation {
     Successor,
     Copy,
     InDoubt,
     Rivals,
+    /// A write may be hidden, as this sentence says.
+    Unknown(String),
 }
 
 /// A live cluster's folder.
@@ -95,8 +98,8 @@ pub(crate) async fn of_overlapping(
     if of_earlier.has_write && of_later.has_write {
         return Ok(Relation::Rivals);
     }
-    if of_earlier.may_hide_write() || of_later.may_hide_write() {
-        return Ok(Relation::InDoubt);
+    if let Some(doubt) = of_earlier.doubt(earlier.location).or_else(|| of_later.doubt(later.location)) {
+        return Ok(Relation::Unknown(doubt));
     }
     if of_earlier.has_write {
         return Ok(Relation::Copy);

@@ -44,7 +44,7 @@ impl RivalCheck {
     /// `location` is the node's own cluster's folder. If it is the only one, this takes one request.
     ///
     /// # Errors
-    /// The location can't be used.
+    /// The location can't be used, or a damaged file or a fork may hide a rival's write.
     pub async fn run(&mut self, location: &BackupLocation) -> Result<Option<Rival>, BackupError> {
         let neighbours = neighbours(location).await?;
         if neighbours.is_empty() {
@@ -59,11 +59,17 @@ impl RivalCheck {
 
         // Rejected clusters are searched too, because the operator may choose again.
         let mut rival = None;
+        let mut doubt = None;
         for neighbour in neighbours {
             let Some(relative) = relative(neighbour, &marker).await? else { continue };
             let other = LiveCluster { location: &relative.location, since: relative.since };
             let searches = self.0.entry(relative.id().to_owned()).or_default();
-            if searches.have_both_written(own, other).await? && !choice.rejects(relative.id()) {
+            searches.update(own, other).await?;
+            if choice.rejects(relative.id()) {
+                continue;
+            }
+            doubt = doubt.or_else(|| searches.doubt(own, other));
+            if searches.own.has_write && searches.other.has_write {
                 let since = own.since.max(other.since);
                 rival = Some(Rival::Writes { own: own_id.clone(), other: relative.id().to_owned(), since });
             }
@@ -72,27 +78,34 @@ impl RivalCheck {
         if let Some(chosen) = choice.chosen_instead_of(&own_id) {
             return Ok(Some(Rival::Chosen { other: chosen.to_owned(), own: own_id }));
         }
-        Ok(rival)
+        match doubt {
+            Some(doubt) if rival.is_none() => Err(BackupError::Refused(doubt)),
+            _ => Ok(rival),
+        }
     }
 }
 
 impl Searches {
-    async fn have_both_written(
-        &mut self,
-        own: LiveCluster<'_>,
-        other: LiveCluster<'_>,
-    ) -> Result<bool, BackupError> {
+    /// Why it is unknown whether both have written.
+    fn doubt(&self, own: LiveCluster<'_>, other: LiveCluster<'_>) -> Option<String> {
+        match (self.own.doubt(own.location), self.other.doubt(other.location)) {
+            (Some(doubt), Some(_)) => Some(doubt),
+            (Some(doubt), None) => self.other.has_write.then_some(doubt),
+            (None, doubt) => doubt.filter(|_| self.own.has_write),
+        }
+    }
+
+    async fn update(&mut self, own: LiveCluster<'_>, other: LiveCluster<'_>) -> Result<(), BackupError> {
         own.update(other, &mut self.own).await?;
-        if !self.own.has_write {
-            return Ok(false);
+        if !self.own.has_write && self.own.doubt(own.location).is_none() {
+            return Ok(());
         }
         // The other cluster may return only when that write is long pruned.
-        if !self.is_noted {
+        if self.own.has_write && !self.is_noted {
             Note::Wrote.write(own.location, other.location.cluster_id()).await?;
             self.is_noted = true;
         }
 
-        other.update(own, &mut self.other).await?;
-        Ok(self.other.has_write)
+        other.update(own, &mut self.other).await
     }
 }
