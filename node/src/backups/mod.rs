@@ -13,6 +13,7 @@ mod newest;
 mod prune;
 mod recent;
 mod rivals;
+mod single_task;
 
 pub use check::has_seen_location;
 
@@ -25,6 +26,7 @@ use config::{BackupConfig, ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress, JobSpec};
 use operations::{BackupStatus, BackupView, DateTime, Probe};
 use registry::{Timestamp, crypto::keys, tld::repository_settings};
+use single_task::SingleTask;
 use std::{
     path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
@@ -103,6 +105,9 @@ pub struct BackupService {
     fork_check: tokio::sync::Mutex<ForkCheck>,
     /// Locked while it looks for other clusters of this registry.
     rival_check: tokio::sync::Mutex<RivalCheck>,
+    /// The tasks that an observation leaves running.
+    listing: SingleTask,
+    rival_search: SingleTask,
     /// Names the location in which this node has seen the cluster's files.
     location_file: PathBuf,
 }
@@ -206,6 +211,8 @@ impl BackupService {
             archive_check: Arc::default(),
             fork_check: tokio::sync::Mutex::default(),
             rival_check: tokio::sync::Mutex::default(),
+            listing: SingleTask::default(),
+            rival_search: SingleTask::default(),
             location_file: bundle.dir.join(paths::BACKUP_LOCATION),
         });
 

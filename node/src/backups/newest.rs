@@ -40,11 +40,13 @@ impl BackupService {
         // The tasks outlive a check that stops waiting, and leave what they find for the next one.
         let backups = self.clone();
         let own = location.clone();
-        let rivals = tokio::spawn(async move { backups.check_rivals(&own).await });
+        let rivals = async move { backups.check_rivals(&own).await };
         let backups = self.clone();
-        let search = tokio::spawn(async move { backups.list_own(location).await });
-        let searched = timeout_at(deadline, search).await;
-        drop(timeout_at(deadline, rivals).await);
+        let search = async move { backups.list_own(location).await };
+        let (searched, _) = tokio::join!(
+            self.listing.run(deadline, Box::pin(search)),
+            self.rival_search.run(deadline, Box::pin(rivals)),
+        );
 
         let fork = self.state().fork.clone();
         let rival =
@@ -62,10 +64,10 @@ impl BackupService {
             newest_deleted,
         };
         let catalog = match searched {
-            Ok(Ok(Ok(catalog))) => catalog,
+            Some(Ok(catalog)) => catalog,
             _ if unverified.fork.is_some() => return Probe::Passed(Some(unverified)),
-            Ok(Ok(Err(error))) => return Probe::Failed(error.to_string()),
-            _ => return Probe::Unknown("it is still listing the backups and the archived log".into()),
+            Some(Err(error)) => return Probe::Failed(error.to_string()),
+            None => return Probe::Unknown("it is still listing the backups and the archived log".into()),
         };
         if unverified.fork.is_some() {
             return Probe::Passed(Some(unverified));
