@@ -5,12 +5,10 @@ use super::{BackupService, BackupServiceError, newest::READ_TIMEOUT};
 use backup::{ArchiveCheck, BackupCatalog, BackupError, BackupLocation, ClusterMarker};
 use config::{ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress};
+use path_permits::PathPermits;
 use registry::{Timestamp, view};
 use std::{path, sync::Arc, time::Duration};
-use tokio::{
-    task::spawn_blocking,
-    time::{Instant, sleep, timeout},
-};
+use tokio::time::{Instant, sleep, timeout};
 
 /// How often the job checks the archived log. It checks a directory for its earlier files in every run.
 pub(super) const LOG_EVERY: Duration = Duration::from_secs(300);
@@ -83,13 +81,17 @@ impl BackupService {
     pub(super) async fn has_lost_files(&self, location: &BackupLocation) -> Result<bool, BackupError> {
         let name = absolute_name(location.to_string(), self.is_directory());
         let file = self.location_file.clone();
-        let remembered = spawn_blocking(move || config::bounded_read::read_text(&file)).await?;
-        let is_known = remembered.is_ok_and(|known| known == name);
+        // Every caller has a deadline, and tries again.
+        let permits = PathPermits::of(&file);
+        let remembered = permits.run(move || config::bounded_read::read_text(&file)).await;
+        let is_known = remembered
+            .map_err(|error| BackupError::State(error.to_string()))?
+            .is_ok_and(|known| known == name);
 
         let has_marker = ClusterMarker::exists(location).await?;
         if has_marker && !is_known {
             let file = self.location_file.clone();
-            if let Err(error) = spawn_blocking(move || durable::write(file, name)).await? {
+            if let Err(error) = permits.run(move || durable::write(file, name)).await.flatten() {
                 tracing::warn!(%error, "the backup location can't be noted; its loss may go unnoticed");
             }
         }

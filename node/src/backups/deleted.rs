@@ -4,10 +4,11 @@ use super::{BackupService, check};
 use crate::confirmed_time;
 use backup::{BackupCatalog, BackupError, KnownBackups};
 use config::{ClusterFile, NodeBundle, paths};
+use path_permits::PathPermits;
 use registry::DAY_MS;
 use serde::{Deserialize, Serialize};
-use std::{fs, io, path::PathBuf};
-use tokio::{sync::Mutex, task::spawn_blocking};
+use std::{fs, path::PathBuf};
+use tokio::sync::Mutex;
 
 /// The backups that this node has seen, in a file of its directory.
 pub(super) struct SeenBackups {
@@ -46,7 +47,7 @@ impl SeenBackups {
         let file = self.file.clone();
         let changed = content.clone();
         let save = move || durable::replace(&file, serde_json::to_vec(&changed)?, durable::DEFAULT_MODE);
-        if let Err(error) = spawn_blocking(save).await.unwrap_or_else(|error| Err(io::Error::other(error))) {
+        if let Err(error) = PathPermits::of(&self.file).run(save).await.flatten() {
             tracing::warn!(%error, "the backups can't be noted; their loss may go unnoticed after a restart");
         }
     }
