@@ -213,6 +213,10 @@ pub struct RegistryLockView {
     /// Only in `registry-lock/show`, and only for users with `domain.write`.
     pub contacts: Vec<String>,
     pub request: Option<LockRequestView>,
+    /// The other domains, and the name servers outside this registry, on which it depends. Their holders can answer for it
+    /// despite the lock. Only in `registry-lock/show`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub depends_on: Vec<String>,
 }
 
 /// A request that waits for lock contacts.
@@ -235,8 +239,16 @@ impl Query for ShowRegistryLock {
         let view = context.view().await?;
         let (name, lock) = find(context, &view, &self.name)?;
         let sees_contacts = context.ensure_permission(&view, Permission::DomainWrite).is_ok();
-        lock_view(context, &view, &name, &lock, sees_contacts)
+        let depends_on = dependencies(&view, name.as_str())?;
+        Ok(RegistryLockView { depends_on, ..lock_view(context, &view, &name, &lock, sees_contacts)? })
     }
+}
+
+/// [`registry_lock::dependencies`] as text. There are none if the domain doesn't exist.
+pub(crate) fn dependencies(view: &View, text: &str) -> Result<Vec<String>, ApiError> {
+    let Ok(name) = DomainName::parse(text) else { return Ok(Vec::new()) };
+    let Some(found) = domain::by_name(view, &name)? else { return Ok(Vec::new()) };
+    Ok(registry_lock::dependencies(view, &name, &found)?.iter().map(ToString::to_string).collect())
 }
 
 impl Query for ListRegistryLocks {
@@ -311,5 +323,6 @@ fn lock_view(
         renews: lock.renews.map(DateTime),
         contacts: people(&lock.contacts)?,
         request,
+        depends_on: Vec::new(),
     })
 }

@@ -61,7 +61,18 @@ impl RegistryLockCommand {
                 let reply = client.call(&request).await?;
                 return CommandOutput::new(&reply, render_lock(&reply));
             }
-            RegistryLockCommand::Request(it) => (client.call(&it).await?, it.name, WAITS),
+            RegistryLockCommand::Request(it) => {
+                let mut receipt = client.call(&it).await?;
+                // The request is made, so a failure to read it back must not look like its failure.
+                let lock = client.call(&ShowRegistryLock { name: it.name.clone() }).await;
+                for other in lock.map(|lock| lock.depends_on).unwrap_or_default() {
+                    receipt.warnings.push(format!(
+                        "whoever controls {other} can answer for {}, despite the lock",
+                        it.name
+                    ));
+                }
+                (receipt, it.name, WAITS)
+            }
             RegistryLockCommand::Unlock(it) => (client.call(&it).await?, it.name, WAITS),
             RegistryLockCommand::SetContacts(it) => (client.call(&it).await?, it.name, WAITS),
             RegistryLockCommand::Remove(it) => (client.call(&it).await?, it.name, WAITS),
@@ -115,6 +126,7 @@ fn render_lock(lock: &RegistryLockView) -> String {
         .with_optional("since", lock.since)
         .with_optional("renews", lock.renews)
         .with_each("contact", &lock.contacts)
+        .with_each("depends on", &lock.depends_on)
         .with_optional("request", lock.request.as_ref().map(render_request))
         .with_optional("requested by", lock.request.as_ref().and_then(|request| request.by.as_ref()))
         .with_each("new contact", lock.request.iter().flat_map(|request| &request.contacts))

@@ -46,6 +46,8 @@ pub enum CaseEffect {
         people: Vec<String>,
         are_new: bool,
     },
+    /// The names whose holders can answer for a domain despite its lock.
+    LockDependencies(Vec<String>),
     /// The cases that a command closes or merges.
     Cases(Vec<u64>),
     Merge {
@@ -139,6 +141,10 @@ fn lock_effects(context: &Context, view: &View, act: &RegistryLockAct) -> Result
         person.map(|it| format!("{} <{}>", it.name, it.email))
     };
     let mut all = vec![effect];
+    if matches!(act.action, LockAction::Request(NewLockChange::Lock(_))) {
+        let names = crate::registry_lock::dependencies(view, &act.name)?;
+        all.extend((!names.is_empty()).then_some(CaseEffect::LockDependencies(names)));
+    }
     for (documents, are_new) in [(present, false), (new, true)] {
         if !documents.is_empty() && context.ensure_permission(view, Permission::DomainWrite).is_ok() {
             let people = documents.iter().map(open).collect::<Result<_, _>>()?;
@@ -194,6 +200,13 @@ impl Display for CaseEffect {
             CaseEffect::LockContacts { people, are_new } => {
                 let verb = if *are_new { "set" } else { "concern" };
                 write!(f, "{verb} the lock contacts {}", people.join(", "))
+            }
+            CaseEffect::LockDependencies(names) => {
+                write!(
+                    f,
+                    "leave it dependent on {}, whose holders control its name servers",
+                    names.join(", ")
+                )
             }
             CaseEffect::Cases(numbers) => write!(f, "act on the cases {numbers:?}"),
             CaseEffect::Merge { into } => write!(f, "merge them into case {into}"),

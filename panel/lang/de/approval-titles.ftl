@@ -16,6 +16,7 @@ will-destination-remove = Ziel entfernen für { $name }
 will-destination-set = Ziel festlegen für { $name }
 will-domain-case-act = Maßnahme in Fall { $name } ergreifen
 will-domain-case-open = Fall zu { $name } eröffnen
+will-domain-cases-close = Fälle schließen und ihre Maßnahmen aufheben
 will-domain-class = Preisklasse von { $name } ändern
 will-domain-move = { $name } an einen anderen Registrar übertragen
 will-domain-transfer = Über den Transfer von { $name } entscheiden

@@ -16,6 +16,7 @@ will-destination-remove = Remove the destination for { $name }
 will-destination-set = Set the destination for { $name }
 will-domain-case-act = Take a measure in case { $name }
 will-domain-case-open = Open a case for { $name }
+will-domain-cases-close = Close cases, and undo their measures
 will-domain-class = Change the price class of { $name }
 will-domain-move = Transfer { $name } to another registrar
 will-domain-transfer = Decide on the transfer of { $name }

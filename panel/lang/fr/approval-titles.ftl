@@ -16,6 +16,7 @@ will-destination-remove = Supprimer la destination pour { $name }
 will-destination-set = Définir la destination pour { $name }
 will-domain-case-act = Prendre une mesure dans le dossier { $name }
 will-domain-case-open = Ouvrir un dossier pour { $name }
+will-domain-cases-close = Clore des dossiers et lever leurs mesures
 will-domain-class = Modifier la classe de prix de { $name }
 will-domain-move = Transférer { $name } à un autre bureau d’enregistrement
 will-domain-transfer = Statuer sur le transfert de { $name }

@@ -16,6 +16,7 @@ will-destination-remove = Bestemming verwijderen voor { $name }
 will-destination-set = Bestemming instellen voor { $name }
 will-domain-case-act = Maatregel nemen in zaak { $name }
 will-domain-case-open = Zaak openen voor { $name }
+will-domain-cases-close = Zaken sluiten en hun maatregelen opheffen
 will-domain-class = Prijsklasse van { $name } wijzigen
 will-domain-move = { $name } overdragen aan een andere registrar
 will-domain-transfer = Beslissen over de verhuizing van { $name }

@@ -36,6 +36,7 @@ refusal-not-frozen = De registrar { $registrar } is niet bevroren.
 refusal-too-many-bulk-jobs = Er lopen al { $max } bulkacties. Wacht tot er een klaar is.
 refusal-program-cannot-approve = { $name } is het account van een programma en kan niets goedkeuren. Vraag het een collega.
 refusal-own-removal = Dit verzoek beëindigt of beperkt uw eigen toegang, dus u kunt het niet afwijzen. Vraag het de aanvrager of een collega.
+refusal-unsafe-rename = Andere domeinen zijn afhankelijk van deze nameserver. Kies een naam onder een van uw eigen domeinen of onder sacrificial.invalid (RFC 9874).
 refusal-own-suspension = U kunt uzelf niet schorsen. Vraag het een collega.
 refusal-suspended-by-other = Iemand anders heeft { $name } geschorst. Vraag diegene of de registry om de schorsing op te heffen.
 refusal-registrant-approved = In deze TLD keurt de registry houders goed. Alleen zij kan een houder vervangen of hernoemen. Neem contact op over { $object }.

@@ -1,6 +1,7 @@
 //! Who did what: journal search, object history, the alarm for mass changes, records of exports, and usage counts.
 
 pub mod daily_usage_counts;
+pub mod domain_changes;
 pub mod history;
 pub mod journal_search;
 pub mod mass_changes;

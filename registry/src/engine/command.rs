@@ -255,9 +255,9 @@ commands! {
     ImportBegin(ImportBegin) "import_begin" since 1, family Other,
         approval always, locks ignored, loss decision, resend no;
     ImportBatch(Box<ImportBatch>) "import_part" since 1, family Other,
-        approval never, locks ignored, loss routine, resend no;
+        approval import_step, locks ignored, loss routine, resend no;
     ImportEnd(ImportEnd) "import_end" since 1, family Other,
-        approval never, locks ignored, loss decision, resend no;
+        approval import_step, locks ignored, loss decision, resend no;
     ExportBegin(ExportBegin) "export_begin" since 1, family Other,
         approval never, locks unrelated, loss privacy, resend no;
     RevokeAttestations(RevokeAttestations) "registrar_distrust" since 1, family Registrar,
@@ -379,7 +379,7 @@ commands! {
     ImportMark(ImportMark) "import_step" since 4, family Other,
         approval never, locks unrelated, loss routine, resend no;
     DomainCasesClose(DomainCasesClose) "domain_cases_close" since 4, family Domain,
-        approval never, locks ignored, loss decision, resend yes;
+        approval by_effect, locks ignored, loss decision, resend yes;
     DomainCasesMerge(DomainCasesMerge) "domain_cases_merge" since 4, family Domain,
         approval never, locks unrelated, loss decision, resend yes;
     AttachmentBegin(Box<AttachmentBegin>) "attachment_begin" since 4, family Other,

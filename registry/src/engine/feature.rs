@@ -301,6 +301,9 @@ features! {
     DrillDetails = 9,
         "Every node keeps which nodes a drill has affected, and what each has answered. Storing a drill in a user's name \
          needs `cluster.drill` instead of `cluster.operate`.";
+    LockGuardsByEffect = 9,
+        "A change by staff needs approval if it gives a locked domain other name servers or DS records, whichever command \
+         makes it. A registrar can rename a host that another one's locked domain uses only below its own domains or `.invalid`.";
 }
 
 impl Feature {

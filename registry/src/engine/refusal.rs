@@ -624,6 +624,9 @@ refusals! {
         "this country or VAT number would change how {number} is taxed; refund its charges and charge them again instead";
     VatIdInvalid { country: String } =>
         "vat_id_invalid", 2005, None, "the VAT number doesn't have the prefix and the form of its country, {country}";
+    UnsafeRename { host: String } =>
+        "unsafe_rename", 2305, None,
+        "other domains depend on {host}, so rename it only below one of your own domains, or below sacrificial.invalid (RFC 9874)";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -7,8 +7,8 @@ use super::{
     info, load_sponsored, notify_operation, write,
 };
 use crate::{
-    HostId,
-    domain::{ensure_linked_only_by, is_used, linking_sponsors},
+    DomainName, Feature, HostId, RegistrarId,
+    domain::{self, ensure_linked_only_by, is_used, linking_sponsors},
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
@@ -16,7 +16,7 @@ use crate::{
         tables::DOMAIN_HOST,
     },
     poll::message::{OperatorAction, PollMessage},
-    restriction,
+    registry_lock, restriction, tld,
     types::epp_status::Status,
 };
 use serde::{Deserialize, Serialize};
@@ -139,6 +139,43 @@ fn rename(ctx: &RuleContext<'_>, id: HostId, new: &mut Host, text: &str) -> Resu
     }
     let name = parse_free_name(ctx, text)?;
     new.superordinate = current_superordinate(ctx, &name, new.sponsor)?;
+
+    // A rename by staff needs approval instead.
+    if ctx.by.registrar().is_some()
+        && Feature::LockGuardsByEffect.is_on(ctx)?
+        && !is_safe_from_strangers(ctx, &name, new.sponsor)?
+        && is_protected(ctx, id, new.sponsor)?
+    {
+        return Err(Refusal::UnsafeRename { host: new.name.to_string() }.into());
+    }
     new.name = name;
     Ok(())
+}
+
+/// Whether no third party can come to answer for a name (RFC 9874 section 6): it is below `.invalid`, or below a domain
+/// of `sponsor`, whose purge would take the host out of all delegations.
+fn is_safe_from_strangers(
+    ctx: &RuleContext<'_>,
+    name: &DomainName,
+    sponsor: RegistrarId,
+) -> Result<bool, RuleError> {
+    match tld::locate(ctx, name)?.registrable() {
+        Some(above) => Ok(domain::find(ctx, &above)?.is_some_and(|found| found.sponsor == sponsor)),
+        None => Ok(name.labels().last() == Some("invalid")),
+    }
+}
+
+/// Whether a domain uses the host that its sponsor must not hand to a stranger.
+fn is_protected(ctx: &RuleContext<'_>, id: HostId, sponsor: RegistrarId) -> Result<bool, RuleError> {
+    // This also runs the overdue tasks of those domains.
+    linking_sponsors(ctx, &DOMAIN_HOST, id)?;
+
+    for (name, lock) in registry_lock::using(ctx, &DOMAIN_HOST, id, usize::MAX)? {
+        // An unlock is for the domain's own registrar only.
+        let is_own = domain::by_name(ctx, &name)?.is_some_and(|found| found.sponsor == sponsor);
+        if !is_own || lock.unlocked_until.is_none() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

@@ -5,10 +5,13 @@
 
 mod change;
 mod fee;
+mod links;
 
 pub(crate) use change::resend_links;
 pub use change::{LockAction, NewLockChange, RegistryLockAct};
 pub use fee::yearly_fee;
+pub use links::dependencies;
+pub(crate) use links::using;
 
 use crate::{
     Actor, DomainName, TaskName, Timestamp,
@@ -129,6 +132,11 @@ impl RegistryLock {
 
 pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>, StorageError> {
     db.get(&REGISTRY_LOCK, name)
+}
+
+/// The lock of a domain once its contacts have confirmed it, also while it is lifted for a while.
+pub fn confirmed(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>, StorageError> {
+    Ok(by_name(db, name)?.filter(|lock| lock.since.is_some()))
 }
 
 /// The locks and requests for locks after a name, in the order of their names.

@@ -122,6 +122,9 @@ pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static st
             let id = if are_new { "registry-lock-new-contact" } else { "registry-lock-contact" };
             people.into_iter().map(|person| (id, person)).collect()
         }
+        CaseEffect::LockDependencies(names) => {
+            vec![("registry-lock-dependencies", crate::pages::registry_lock::dependencies_text(ctx, &names))]
+        }
         CaseEffect::OverrideLock { change } => {
             let minutes = if let LockChange::Unlock { minutes } = change { Some(minutes) } else { None };
             vec![(

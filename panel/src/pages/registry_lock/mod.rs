@@ -47,6 +47,12 @@ pub fn change_text(ctx: &RequestContext, change: &str, minutes: Option<u16>) -> 
     )
 }
 
+/// Names those on whom a locked domain still depends, and says what that means.
+pub fn dependencies_text(ctx: &RequestContext, names: &[String]) -> String {
+    let names: Vec<_> = names.iter().map(|name| view::unicode_name(name)).collect();
+    ctx.t_args("registry-lock-dependencies-text", &[("names", names.join(", ").into())])
+}
+
 fn status(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Inline {
     match lock.map(|lock| (lock.since, lock.unlocked_until)) {
         None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("registry-lock-off")),
@@ -123,6 +129,10 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
         properties.extend(
             lock.contacts.iter().map(|it| Property::new(ctx.t("registry-lock-contact"), it.as_str())),
         );
+        if !lock.depends_on.is_empty() {
+            let text = dependencies_text(ctx, &lock.depends_on);
+            properties.push(Property::new(ctx.t("registry-lock-dependencies"), text));
+        }
     }
     let facts = Card::new("lock", ctx.t("abuse-details")).section(Section::Properties(properties));
 

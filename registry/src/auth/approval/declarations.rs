@@ -44,6 +44,8 @@ pub(crate) struct ApprovalNeed {
     pub amounts: Vec<Money>,
     /// How many domains it takes out of the zone or puts back.
     pub domains: u32,
+    /// Whether it is a later step of work whose start needed approval. What it does to domains then needs none.
+    pub is_continuation: bool,
 }
 
 type Need = Result<ApprovalNeed, StorageError>;
@@ -67,7 +69,8 @@ pub(crate) fn always<C>(_: &C, _: &ApprovalQuery<'_, impl Read>) -> Need {
     critical_if(true)
 }
 
-/// Its events decide, as they can for any command: manual ledger entries, and verification cases that it opens.
+/// Its events decide, as they can for any command: manual ledger entries, verification cases that it opens, and
+/// protected domains that it redirects.
 pub(crate) fn by_effect<C>(command: &C, query: &ApprovalQuery<'_, impl Read>) -> Need {
     never(command, query)
 }
@@ -118,7 +121,13 @@ pub(crate) fn registrar_update(update: &RegistrarUpdate, query: &ApprovalQuery<'
 
 /// Domains with a registry lock move with the others. A bulk transfer that has begun may go on.
 pub(crate) fn bulk_transfer(all: &RegistrarMoveAll, query: &ApprovalQuery<'_, impl Read>) -> Need {
-    critical_if(all.is_first(query.db)?)
+    let is_first = all.is_first(query.db)?;
+    Ok(ApprovalNeed { is_critical: is_first, is_continuation: !is_first, ..ApprovalNeed::default() })
+}
+
+/// The start of the import needed approval.
+pub(crate) fn import_step<C>(_: &C, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    Ok(ApprovalNeed { is_continuation: true, ..ApprovalNeed::default() })
 }
 
 pub(crate) fn manual_entry(entry: &ManualEntry, query: &ApprovalQuery<'_, impl Read>) -> Need {
@@ -241,6 +250,7 @@ pub(crate) fn case_action(act: &DomainCaseAct, query: &ApprovalQuery<'_, impl Re
 }
 
 /// A measure is urgent and needs one user, unless it can't be undone or overrules a check that is not theirs to overrule.
+/// A redirect is judged by its effect.
 fn measure(order: &MeasureOrder, query: &ApprovalQuery<'_, impl Read>) -> Need {
     let db = query.db;
     let user = query.by.user_name().map(|name| user_by_name(db, name)).transpose()?.flatten();

@@ -8,9 +8,11 @@ use super::{
 };
 use crate::{
     Actor, Command, Feature, Refusal, RuleError, Timestamp,
+    audit::domain_changes,
     auth::{Permission, permissions, required_permissions::required_permissions, users_of_tenant},
     billing::{LedgerEntryKind, Money, exceeds_approval_threshold, waived_fees},
     engine::{event::Event, rule::RuleContext},
+    registry_lock,
     verification::{CaseReason, CaseTransition},
 };
 use storage::{Read, StorageError};
@@ -68,8 +70,25 @@ impl ApprovalCheck {
         let (sums, domains) = unapproved_daily_totals::add(ctx, &amounts, self.need.domains)?;
         Ok(exceeds_any_threshold(ctx, sums)?
             || self.need.domains > 0 && domains > DOMAINS_PER_DAY
-            || leads_to_deletion(command, &ctx.events))
+            || leads_to_deletion(command, &ctx.events)
+            || !self.need.is_continuation && redirects_protected_domain(ctx)?)
     }
+}
+
+/// Whether the command has changed the delegation or the holder of a domain with a registry lock. Commands that change
+/// a host or a contact, and those that end a lock, are critical by themselves.
+fn redirects_protected_domain(ctx: &RuleContext<'_>) -> Result<bool, StorageError> {
+    let changed = domain_changes::of_rows(&ctx.events);
+    if changed.is_empty() || !Feature::LockGuardsByEffect.is_on(ctx)? {
+        return Ok(false);
+    }
+
+    for name in changed.keys() {
+        if registry_lock::confirmed(ctx, name)?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Whether another of the registry's users could approve a user's command.

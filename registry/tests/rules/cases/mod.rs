@@ -4,6 +4,7 @@ pub mod attachments;
 pub mod closing;
 mod dispute_cover;
 mod downtime;
+mod hijacks;
 mod locks;
 mod measures;
 mod overlap;
@@ -137,5 +138,6 @@ pub fn refusals() -> Vec<Case> {
             Refusal::LockState { name: "a.example".into(), reason: "it is not unlocked".into() },
         ),
         dispute_cover::refusal(),
+        hijacks::refusal(),
     ]
 }
