@@ -284,6 +284,7 @@ catalog! {
     Mutation "registry-lock/remove" => RemoveRegistryLock -> Receipt, [DomainWrite];
     Mutation "registry-lock/cancel" => CancelLockRequest -> Receipt, [DomainWrite];
     Mutation "registry-lock/override" => OverrideLockRequest -> Receipt, [DomainWrite];
+    Mutation "registry-lock/end" => EndRegistryLock -> Receipt, [DomainWrite];
 
     Query "disclosure/list" => ListDisclosures -> Vec<DisclosureView>, [DisclosureRead];
     Workflow "disclosure/show" => ShowDisclosure -> DisclosureDetails, [DisclosureRead];

@@ -165,6 +165,23 @@ impl Mutation for OverrideLockRequest {
     }
 }
 
+/// Ends a registry lock without asking its contacts, whatever request waits. It needs four-eyes approval.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EndRegistryLock {
+    /// The domain
+    pub name: String,
+    /// Why the contacts are not asked. The journal keeps it, and the registrar reads it
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+}
+
+impl Mutation for EndRegistryLock {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::with_reason(act(&self.name, LockAction::End), self.reason))
+    }
+}
+
 fn find(context: &Context, view: &View, text: &str) -> Result<(DomainName, RegistryLock), ApiError> {
     let text = registry::view::pasted_name(text).into_owned();
     let (name, found, _) = domain::info::find(view, context.actor(), &text)?;

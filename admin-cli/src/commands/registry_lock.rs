@@ -11,9 +11,9 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{
-    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView, OverrideLockRequest,
-    RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock,
-    RequestUnlock, ShowRegistryLock,
+    CancelLockRequest, EndRegistryLock, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView,
+    OverrideLockRequest, RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts,
+    RequestRegistryLock, RequestUnlock, ShowRegistryLock,
 };
 use registry::view::both_forms;
 
@@ -49,6 +49,10 @@ pub enum RegistryLockCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin registry-lock override bank.example --reason \"signed letter of the board, ticket 931\"")]
     Override(OverrideLockRequest),
+    /// End a lock without asking its contacts, as after a hijack. It needs four-eyes approval.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin registry-lock end shop.example --reason \"locked by a thief, ticket 932\"")]
+    End(EndRegistryLock),
 }
 
 impl RegistryLockCommand {
@@ -78,6 +82,7 @@ impl RegistryLockCommand {
             RegistryLockCommand::Remove(it) => (client.call(&it).await?, it.name, WAITS),
             RegistryLockCommand::Relock(it) => (client.call(&it).await?, it.name, "locked again"),
             RegistryLockCommand::Cancel(it) => (client.call(&it).await?, it.name, "the request is withdrawn"),
+            RegistryLockCommand::End(it) => (client.call(&it).await?, it.name, "the lock has ended"),
             RegistryLockCommand::Override(it) => {
                 (client.call(&it).await?, it.name, "the request is confirmed")
             }

@@ -77,5 +77,6 @@ fn command(credential: &KnownCredential) -> String {
         RequesterToken => format!("namingo-admin disclosure account token {owner} --reason TEXT"),
         TsigKey => format!("namingo-admin zone provider remove {owner}"),
         Destination => format!("namingo-admin duty remove {name} {owner} --reason TEXT"),
+        RegistryLock => format!("namingo-admin registry-lock end {name} --reason TEXT"),
     }
 }

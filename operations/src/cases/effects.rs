@@ -46,6 +46,7 @@ pub enum CaseEffect {
         people: Vec<String>,
         are_new: bool,
     },
+    EndLock,
     /// The names whose holders can answer for a domain despite its lock.
     LockDependencies(Vec<String>),
     /// The cases that a command closes or merges.
@@ -132,6 +133,7 @@ fn lock_effects(context: &Context, view: &View, act: &RegistryLockAct) -> Result
             let new = if let LockChange::Contacts(ids) = &waiting.change { stored(ids)? } else { Vec::new() };
             (CaseEffect::OverrideLock { change: waiting.change }, new)
         }
+        (LockAction::End, _) => (CaseEffect::EndLock, Vec::new()),
         _ => return Ok(Vec::new()),
     };
 
@@ -201,6 +203,7 @@ impl Display for CaseEffect {
                 let verb = if *are_new { "set" } else { "concern" };
                 write!(f, "{verb} the lock contacts {}", people.join(", "))
             }
+            CaseEffect::EndLock => f.write_str("end the registry lock without asking its contacts"),
             CaseEffect::LockDependencies(names) => {
                 write!(
                     f,

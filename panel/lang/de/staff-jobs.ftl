@@ -60,6 +60,8 @@ will-change-contacts = Kontakte von { $name } ändern
 will-change-servers = Nameserver von { $name } ändern
 will-change-dnssec = DNSSEC-Einträge von { $name } ändern
 will-override-lock = Für die Lock-Kontakte von { $name } bestätigen
+will-end-lock = Registry-Lock von { $name } beenden
+will-overrule-lock = Lock von { $name } ohne seine Kontakte ändern
 will-erase-file = Eine Datei von Fall { $number } endgültig löschen
 will-close-cases = { $n ->
         [one] { $n } Fall schließen

@@ -60,6 +60,8 @@ will-change-contacts = Change the contacts of { $name }
 will-change-servers = Change the name servers of { $name }
 will-change-dnssec = Change the DNSSEC records of { $name }
 will-override-lock = Confirm for the lock contacts of { $name }
+will-end-lock = End the registry lock of { $name }
+will-overrule-lock = Change the lock of { $name } without its contacts
 will-erase-file = Erase a file of case { $number } permanently
 will-close-cases = { $n ->
         [one] Close { $n } case

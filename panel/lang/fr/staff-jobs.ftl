@@ -60,6 +60,8 @@ will-change-contacts = Modifier les contacts de { $name }
 will-change-servers = Modifier les serveurs de noms de { $name }
 will-change-dnssec = Modifier les enregistrements DNSSEC de { $name }
 will-override-lock = Confirmer pour les contacts du verrou de { $name }
+will-end-lock = Mettre fin au verrou de registre de { $name }
+will-overrule-lock = Modifier le verrou de { $name } sans ses contacts
 will-erase-file = Effacer définitivement un fichier du dossier { $number }
 will-close-cases = { $n ->
         [one] Clore { $n } dossier

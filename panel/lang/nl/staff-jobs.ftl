@@ -60,6 +60,8 @@ will-change-contacts = Contacten van { $name } wijzigen
 will-change-servers = Nameservers van { $name } wijzigen
 will-change-dnssec = DNSSEC-records van { $name } wijzigen
 will-override-lock = Bevestigen namens de lockcontacten van { $name }
+will-end-lock = Registry lock van { $name } beëindigen
+will-overrule-lock = Lock van { $name } zonder de contacten wijzigen
 will-erase-file = Een bestand van zaak { $number } definitief wissen
 will-close-cases = { $n ->
         [one] { $n } zaak sluiten

@@ -48,6 +48,7 @@ pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<Strin
         Command::RegistryLockAct(act) if matches!(act.action, LockAction::Override { .. }) => {
             "will-override-lock"
         }
+        Command::RegistryLockAct(act) if act.action == LockAction::End => "will-end-lock",
         Command::UserInvite(it) if it.add.is_none() => {
             // A user without a password has not accepted the first invitation, and loses nothing.
             auth::user_by_name(&ctx.view, &it.name).ok()??.password?;
@@ -87,7 +88,7 @@ pub fn by_kind(ctx: &RequestContext, kind: CommandKind, object: &str) -> Option<
         CommandKind::DomainDelete => "act-delete-title".to_owned(),
         CommandKind::DomainRestore => "act-restore-title".to_owned(),
         CommandKind::DomainUpdate => "act-update-title".to_owned(),
-        CommandKind::RegistryLockAct => "will-override-lock".to_owned(),
+        CommandKind::RegistryLockAct => "will-overrule-lock".to_owned(),
         CommandKind::PolicyApply => "will-policy-set".to_owned(),
         CommandKind::RegistrarAccredit | CommandKind::RegistrarOnboard => "will-registrar-create".to_owned(),
         other => format!("will-{}", other.name().replace('_', "-")),

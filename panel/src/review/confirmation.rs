@@ -20,7 +20,7 @@ use crate::{
 use operations::approval_request;
 use registry::{
     Command, Freshness, MINUTE_MS, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
-    Unavailable, auth, engine::journal, view,
+    Unavailable, auth, engine::journal, registry_lock, view,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
@@ -177,9 +177,7 @@ async fn page_if_outdated(
         return Ok(Some(failure_page(ctx, ticket, &Outcome::Refused(refusal.clone()))));
     }
 
-    // Otherwise users could keep their access by changing their own account again and again.
-    let ends_access = matches!(ticket.command, Command::UserSuspend(_) | Command::UserRemove(_));
-    let has_changed = review.fingerprint != ticket.fingerprint && !ends_access;
+    let has_changed = review.fingerprint != ticket.fingerprint && !ends_access(view, &ticket.command);
     if !has_changed && review.needs_approval == ticket.needs_approval && !is_expired(ctx, ticket.at) {
         return Ok(None);
     }
@@ -194,6 +192,17 @@ async fn page_if_outdated(
     ticket.needs_approval = review.needs_approval;
     let page = Box::pin(preview_page(ctx, view.clone(), ticket, &review)).await?;
     Ok(Some(page.alert(Alert::new(Severity::Warn, ctx.t("plan-stale")))))
+}
+
+/// The review of such a command is never outdated. Otherwise a thief could keep an account or a lock by changing it again
+/// and again.
+fn ends_access(view: &View, command: &Command) -> bool {
+    match command {
+        Command::UserSuspend(_) | Command::UserRemove(_) => true,
+        Command::ApprovalGrant(grant) => auth::approval::by_number(view, grant.number)
+            .is_ok_and(|request| request.planned.as_deref().is_some_and(registry_lock::is_end)),
+        other => registry_lock::is_end(other),
+    }
 }
 
 /// Applies the typed edits to a newer state, and reviews the result.

@@ -304,6 +304,9 @@ features! {
     LockGuardsByEffect = 9,
         "A change by staff needs approval if it gives a locked domain other name servers or DS records, whichever command \
          makes it. A registrar can rename a host that another one's locked domain uses only below its own domains or `.invalid`.";
+    StaffEndLocks = 9,
+        "Staff can end a registry lock without its contacts. A lock notes who named its contacts, which tells who may \
+         read their mail.";
 }
 
 impl Feature {

@@ -18,6 +18,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables::LEVEL,
     },
+    registry_lock::LockAction,
     reports::Figure,
     zone::{ZoneDecide, ZoneDecision},
 };
@@ -33,6 +34,7 @@ fn required_level(command: &Command) -> u8 {
     let of_content = match command {
         Command::ApprovalRequest(request) => required_level(&request.command),
         Command::Conditional(conditional) => required_level(&conditional.command),
+        Command::RegistryLockAct(act) if act.action == LockAction::End => Feature::StaffEndLocks.level(),
         Command::DelegationReport(report) => report.required_level(),
         Command::DestinationSet(set) if set.channel == Channel::Tmdb => Feature::TmdbAccounts.level(),
         Command::DestinationRemove(remove) if remove.channel == Channel::Tmdb => {

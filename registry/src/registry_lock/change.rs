@@ -4,7 +4,7 @@ use super::{
     CONTACTS_MAX, LockChange, LockEvent, LockRequest, RegistryLock, UNLOCK_MINUTES_MAX, by_name, fee, save,
 };
 use crate::{
-    Actor, DomainName,
+    Actor, DomainName, Feature,
     audit::daily_usage_counts::day_of,
     crypto::document::Document,
     domain::{self, Domain},
@@ -44,6 +44,8 @@ pub enum LockAction {
     Cancel,
     /// Locks again before the time is over.
     Relock,
+    /// Staff end the lock, and whatever request waits. No contact is asked, because a thief may have named them.
+    End,
 }
 
 /// A [`LockChange`] as requested. Each document has a [`crate::crypto::document::Person`]. The order is replicated:
@@ -122,6 +124,12 @@ impl Rule for RegistryLockAct {
             LockAction::Relock => {
                 new.unlocked_until.take().ok_or_else(|| self.refuse("it is not unlocked"))?;
                 Some(LockEvent::Locked)
+            }
+            LockAction::End => {
+                ctx.by.ensure_operator()?;
+                ctx.by.ensure_reason()?;
+                by_name(ctx, &name)?.ok_or_else(|| self.refuse("the domain has none"))?;
+                return super::end(ctx, &name, &found).map(|_| Reply::Ok);
             }
         };
 
@@ -222,6 +230,11 @@ fn carry_out(
 ) -> Result<LockEvent, RuleError> {
     if request.sponsor != found.sponsor || request.change == LockChange::Lock && found.stage.is_deleted() {
         return Err(Refusal::LinkInvalid.into());
+    }
+
+    let names_contacts = matches!(request.change, LockChange::Lock | LockChange::Contacts(_));
+    if names_contacts && Feature::StaffEndLocks.is_on(ctx)? {
+        lock.named_by = Some(request.by);
     }
 
     Ok(match request.change {

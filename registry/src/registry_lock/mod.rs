@@ -14,7 +14,7 @@ pub use links::dependencies;
 pub(crate) use links::using;
 
 use crate::{
-    Actor, DomainName, TaskName, Timestamp,
+    Actor, Command, DomainName, TaskName, Timestamp,
     crypto::document,
     domain::{self, Domain},
     engine::{
@@ -49,6 +49,9 @@ pub struct RegistryLock {
     /// When the next yearly fee is due.
     pub renews: Option<Timestamp>,
     pub request: Option<LockRequest>,
+    /// Who has named the present contacts, and so may read their mail. `None` if that is not known.
+    #[serde(with = "storage::Since::<9>")]
+    pub named_by: Option<Actor>,
 }
 
 impl Record for RegistryLock {}
@@ -145,6 +148,12 @@ pub fn all(
     after: Option<DomainName>,
 ) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
     db.range(&REGISTRY_LOCK, (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded))
+}
+
+/// Whether a command ends a lock in spite of its contacts. No change of the domain outdates it while it waits, or a thief
+/// could veto it by renewing the domain.
+pub fn is_end(command: &Command) -> bool {
+    matches!(command.unconditional(), Command::RegistryLockAct(act) if act.action == LockAction::End)
 }
 
 /// The value that the link of a contact signs. It ties the link to one request.

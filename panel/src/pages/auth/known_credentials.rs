@@ -63,6 +63,7 @@ fn remedy(ctx: &RequestContext, credential: &KnownCredentialView) -> Option<Inli
         EppPassword | EppCertificate | Network => link("/access", "menu-access"),
         ApiToken => link("/api-tokens", "menu-api-tokens"),
         Webhook => link("/webhooks", "menu-webhooks"),
+        RegistryLock => Some(Inline::Strong(ctx.t("known-credentials-check-lock"))),
         // Only staff make these.
         UserCertificate | UnixUser | AllocationToken | RequesterToken | TsigKey | Destination => None,
     }

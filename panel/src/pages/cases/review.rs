@@ -122,6 +122,7 @@ pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static st
             let id = if are_new { "registry-lock-new-contact" } else { "registry-lock-contact" };
             people.into_iter().map(|person| (id, person)).collect()
         }
+        CaseEffect::EndLock => vec![("registry-lock", ctx.t("registry-lock-ends"))],
         CaseEffect::LockDependencies(names) => {
             vec![("registry-lock-dependencies", crate::pages::registry_lock::dependencies_text(ctx, &names))]
         }

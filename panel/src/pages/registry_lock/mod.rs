@@ -19,9 +19,9 @@ use crate::{
     review::preview::{self, Dialog},
 };
 use operations::{
-    ApiError, CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, Mutation, OverrideLockRequest, Query,
-    RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock,
-    RequestUnlock, ShowRegistryLock,
+    ApiError, CancelLockRequest, EndRegistryLock, LOCKS_LISTED_MAX, ListRegistryLocks, Mutation,
+    OverrideLockRequest, Query, RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts,
+    RequestRegistryLock, RequestUnlock, ShowRegistryLock,
 };
 use registry::{Actor, DomainName, auth::Permission, domain, registry_lock, tld, tld::NameLocation, view};
 
@@ -31,7 +31,7 @@ form! {
         people: Lines = "registry-lock-people"
             => only_if(matches!(word, "request" | "contacts")).rows(3).hint("registry-lock-people-hint").required(),
         minutes: Optional<Number<u16>> = "registry-lock-minutes" => only_if(word == "unlock").or(60).required(),
-        reason: Reason = "registry-lock-reason" => only_if(word == "override"),
+        reason: Reason = "registry-lock-reason" => only_if(matches!(word, "override" | "end")),
     }
 }
 
@@ -158,7 +158,7 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
     for (place, word) in offered(ctx, lock.as_ref()).into_iter().enumerate() {
         let button = ctx.t(&format!("registry-lock-do-{word}"));
         let form = Form::new(path(name.as_str()), ActionForm::fields(ctx, word), button)
-            .destructive(word == "remove");
+            .destructive(matches!(word, "remove" | "end"));
         let text = ctx.t(&format!("registry-lock-about-{word}"));
         match place {
             0 => object.primary_form(word, form.button.clone(), text, form),
@@ -180,6 +180,7 @@ fn offered(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Vec<&'stati
         ("unlock", is_settled),
         ("contacts", is_settled),
         ("remove", is_settled),
+        ("end", lock.is_some() && ctx.is_staff()),
     ];
     let may = ctx.has_permission(Permission::DomainWrite);
     all.into_iter().filter(|(_, is_offered)| may && *is_offered).map(|(word, _)| word).collect()
@@ -202,6 +203,7 @@ pub async fn act(ctx: RequestContext) -> PageResult {
         "contacts" => ReplaceLockContacts { name, contacts, language }.prepare(&context).await,
         "remove" => RemoveRegistryLock { name }.prepare(&context).await,
         "override" => OverrideLockRequest { name, reason }.prepare(&context).await,
+        "end" => EndRegistryLock { name, reason }.prepare(&context).await,
         "unlock" => RequestUnlock { name, minutes }.prepare(&context).await,
         _ => return Err(PageError::NotFound),
     };

@@ -13,6 +13,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables::APPROVAL,
     },
+    registry_lock,
 };
 use serde::{Deserialize, Serialize};
 
@@ -89,7 +90,8 @@ impl Rule for ApprovalGrant {
             planned.map_err(|stop| if matches!(stop, RuleError::Superseded) { stale() } else { stop })?;
 
         // The approval holds only for the effects that the command had when it was planned.
-        if !only_reduces_access && (has_record_changed || fingerprint(ctx)? != old.fingerprint) {
+        let holds_anyway = only_reduces_access || registry_lock::is_end(&command);
+        if !holds_anyway && (has_record_changed || fingerprint(ctx)? != old.fingerprint) {
             return Err(stale());
         }
 

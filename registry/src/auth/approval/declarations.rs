@@ -235,7 +235,7 @@ pub(crate) fn lordn_correction(correct: &LordnCorrect, _: &ApprovalQuery<'_, imp
 
 /// Unless they are overridden, the lock contacts give the second approval.
 pub(crate) fn lock_action(act: &RegistryLockAct, _: &ApprovalQuery<'_, impl Read>) -> Need {
-    critical_if(matches!(act.action, LockAction::Override { .. }))
+    critical_if(matches!(act.action, LockAction::Override { .. } | LockAction::End))
 }
 
 pub(crate) fn new_case(open: &DomainCaseOpen, query: &ApprovalQuery<'_, impl Read>) -> Need {

@@ -2,6 +2,7 @@
 //!
 //! The journal says who made each. Where it can't, the credential is listed: a needless change costs less than a missed one.
 
+mod locks;
 mod registrars;
 mod services;
 mod users;
@@ -41,6 +42,8 @@ words! {
         TsigKey = "tsig-key",
         /// The account at an escrow agent, ICANN or the Trademark Clearinghouse.
         Destination = "destination",
+        /// A registry lock whose contacts the user has named. Whoever reads their mail decides about it.
+        RegistryLock = "registry-lock",
     }
 }
 
@@ -66,6 +69,7 @@ pub fn find(view: &View, user: &User, at: Timestamp) -> Result<Vec<KnownCredenti
             search.registrar(id, &registrar)?;
         }
     }
+    search.locks()?;
     Ok(search.found)
 }
 

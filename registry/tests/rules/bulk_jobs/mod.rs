@@ -153,7 +153,7 @@ fn step_of(runner: &mut BulkRunner, view: &View) -> Option<Command> {
 }
 
 /// Does what the leader does, and returns the job's results.
-fn finish(fixture: &Fixture, number: u64) -> Vec<BulkResult> {
+pub fn finish(fixture: &Fixture, number: u64) -> Vec<BulkResult> {
     let mut runner = BulkRunner::new(&fixture.view(), number).unwrap();
     while let Some(step) = step_of(&mut runner, &fixture.view()) {
         fixture.done(&Actor::System, step);

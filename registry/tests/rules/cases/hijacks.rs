@@ -4,7 +4,10 @@ use super::*;
 use crate::auth::users::{add, grant, registrar_user, request_as_ada, staff};
 use registry::{
     Reply,
-    auth::Role,
+    auth::{
+        self, Role,
+        known_credentials::{self, KnownCredentialKind},
+    },
     cases::MeasureKind,
     domain::{DomainCreate, SecDns},
     engine::feature_level::NEWEST,
@@ -129,4 +132,48 @@ fn a_lock_depends_on_the_domains_above_its_name_servers() {
     let fixture = registry_at(NEWEST);
     let all = registry_lock::dependencies(&fixture.view(), &name(LOCKED), &fixture.stored_domain(LOCKED));
     assert_eq!(all.unwrap(), ["a.example", "b.example", "ns.x.invalid", "ns.y.invalid"].map(name).into());
+}
+
+/// The domains among the user's known credentials.
+fn known_locks(fixture: &Fixture, user: &str) -> Vec<String> {
+    let view = fixture.view();
+    let user = auth::user_by_name(&view, user).unwrap().unwrap();
+    let all = known_credentials::find(&view, &user, fixture.now()).unwrap();
+    all.into_iter().filter(|it| it.kind == KnownCredentialKind::RegistryLock).map(|it| it.name).collect()
+}
+
+#[test]
+fn staff_end_a_thief_s_lock_whatever_he_does_meanwhile() {
+    let fixture = registry_at(NEWEST);
+    fixture.operate(add("eve", Role::Engineer));
+    let end = || lock_act(UNLOCKED, LockAction::End);
+
+    for _ in 0..2 {
+        lock(&fixture, "eve", UNLOCKED);
+        assert_eq!(known_locks(&fixture, "eve"), [UNLOCKED]);
+        assert_eq!(fixture.refused(&registrar_user("olga"), end()), Refusal::NotOperator);
+        assert_eq!(fixture.refused(&staff("ada"), end()), Refusal::ApprovalRequired);
+        let number = request_as_ada(&fixture, end());
+
+        // He changes the domain's row, and leaves a request waiting.
+        fixture.done(&registrar_user("eve"), request_lock(UNLOCKED, NewLockChange::Unlock { minutes: 5 }));
+        fixture.done(&Actor::System, respond(&fixture, UNLOCKED, 0, true));
+        fixture.done(&registrar_user("eve"), lock_act(UNLOCKED, LockAction::Relock));
+        fixture.done(&registrar_user("eve"), request_lock(UNLOCKED, NewLockChange::Contacts(people(1))));
+        let late = respond(&fixture, UNLOCKED, 0, true);
+
+        fixture.done(&staff("bob"), grant(number));
+        assert!(causes(&fixture, UNLOCKED).is_empty() && known_locks(&fixture, "eve").is_empty());
+        assert_eq!(fixture.refused(&Actor::System, late), Refusal::LinkInvalid);
+        assert_eq!(fixture.refused(&staff("ada"), end()).reason(), "lock_state");
+    }
+}
+
+#[test]
+fn whoever_replaces_the_lock_contacts_knows_them() {
+    let fixture = registry_at(NEWEST);
+    fixture.done(&staff("ada"), request_lock(LOCKED, NewLockChange::Contacts(people(1))));
+    assert_eq!(["olga", "ada", "bob"].map(|user| known_locks(&fixture, user).len()), [1, 1, 0]);
+    fixture.done(&Actor::System, respond(&fixture, LOCKED, 0, true));
+    assert_eq!(["olga", "ada", "bob"].map(|user| known_locks(&fixture, user).len()), [0, 1, 0]);
 }

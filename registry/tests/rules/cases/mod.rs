@@ -4,6 +4,7 @@ pub mod attachments;
 pub mod closing;
 mod dispute_cover;
 mod downtime;
+mod hijack_search;
 mod hijacks;
 mod locks;
 mod measures;

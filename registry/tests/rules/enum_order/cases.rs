@@ -78,6 +78,7 @@ pinned! { lock_actions LockAction {
     Override = LockAction::Override { request: 1 },
     Cancel,
     Relock,
+    End,
 } }
 
 pinned! { new_lock_changes NewLockChange {
