@@ -109,7 +109,11 @@ fn of_settings(command: &Command) -> Vec<RecordDiff> {
     vec![match command {
         Command::SettingsSet(it) => record(ComparedKind::Settings, "", settings::general(&it.settings)),
         Command::ApprovalSettingsSet(it) => {
-            let fields = switches([("registrar access", it.registrar_access), ("payments", it.payments)]);
+            let fields = switches([
+                ("registrar access", it.registrar_access),
+                ("payments", it.payments),
+                ("delegations", it.delegations),
+            ]);
             record(ComparedKind::ApprovalSettings, "", fields)
         }
         Command::KeyRetire(it) => {

@@ -85,8 +85,12 @@ pub(super) fn general(settings: &RepositorySettings) -> Vec<Field> {
 }
 
 fn approval_settings(settings: Option<&ApprovalSettings>) -> Fields {
-    let ApprovalSettings { registrar_access, payments } = settings.copied().unwrap_or_default();
-    Ok(vec![Field::switch("registrar access", registrar_access), Field::switch("payments", payments)])
+    let ApprovalSettings { registrar_access, payments, delegations } = settings.copied().unwrap_or_default();
+    Ok(vec![
+        Field::switch("registrar access", registrar_access),
+        Field::switch("payments", payments),
+        Field::switch("delegations", delegations),
+    ])
 }
 
 fn branding(branding: Option<&Branding>) -> Fields {

@@ -1,7 +1,7 @@
 //! Checks that administrators and registrars can do their work.
 
 use super::{
-    DoctorCheck::{Account, Administrators, Approval, Credentials, Login, ProgramKeys, Programs},
+    DoctorCheck::{Account, Administrators, Approval, Credentials, Login, ProgramKeys, Programs, Redirects},
     DoctorFinding, Observations, growth_checks, incident_checks,
 };
 use crate::{ApiError, registrar::onboarding::has_password};
@@ -23,6 +23,7 @@ const SHARED_UNIX_USERS: [&str; 6] = ["nobody", "daemon", "mail", "postfix", "De
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, ApiError> {
     let mut found = Vec::from_iter(administrators(view)?);
     found.extend(approval(view)?);
+    found.extend(redirects(view)?);
     found.extend(programs(view)?);
     found.extend(program_keys(view)?);
     found.extend(incident_checks::check(view)?);
@@ -90,6 +91,20 @@ fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
     let command = "namingo-admin approval settings --registrar-access true";
     let finding = Approval.warning("", message);
     Ok(Some(match Feature::RegistrarAccessApproval.is_on(view)? {
+        true => finding.with_command(command),
+        false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
+    }))
+}
+
+fn redirects(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
+    if auth::approval::settings(view)?.delegations {
+        return Ok(None);
+    }
+
+    let message = "One staff user alone, or another registrar's rename of a host, can redirect a domain.";
+    let command = "namingo-admin approval settings --delegations true";
+    let finding = Redirects.warning("", message);
+    Ok(Some(match Feature::ApprovalForDelegations.is_on(view)? {
         true => finding.with_command(command),
         false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
     }))

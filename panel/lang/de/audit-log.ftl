@@ -244,5 +244,6 @@ approval-settings = Freigabe-Einstellungen
 approval-settings-lede = Wählen Sie, was außerdem eine zweite Person braucht. Das Ausschalten braucht eine Freigabe.
 approval-registrar-access = Zugangsdaten der Registrare und Auktionspreise über dem Schwellenwert
 approval-payments = Zahlungen, Kontoauszüge und Kreditlimits über dem Schwellenwert
+approval-delegations = Umleitungen aller Domains und sichere Umbenennung geteilter Hosts
 approval-setting-on = Brauchen eine zweite Person
 approval-setting-off = Eine Person genügt

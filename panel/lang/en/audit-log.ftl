@@ -244,5 +244,6 @@ approval-settings = Approval settings
 approval-settings-lede = Choose what else needs a second user. Turning a setting off needs approval.
 approval-registrar-access = Registrars’ credentials, and auction prices above the threshold
 approval-payments = Payments, statements and credit limits above the threshold
+approval-delegations = Redirects of any domain, and safe renames of shared hosts
 approval-setting-on = Need a second user
 approval-setting-off = One user is enough

@@ -244,5 +244,6 @@ approval-settings = Paramètres d’approbation
 approval-settings-lede = Choisissez ce qui exige aussi un second utilisateur. Désactiver un paramètre exige une approbation.
 approval-registrar-access = Accès des bureaux et prix d’enchère au-dessus du seuil
 approval-payments = Paiements, relevés et limites de crédit au-dessus du seuil
+approval-delegations = Redirections de tout domaine, et renommage sûr des hôtes partagés
 approval-setting-on = Exigent un second utilisateur
 approval-setting-off = Un seul utilisateur suffit

@@ -244,5 +244,6 @@ approval-settings = Goedkeuringsinstellingen
 approval-settings-lede = Kies waarvoor nog meer een tweede gebruiker nodig is. Uitschakelen vereist goedkeuring.
 approval-registrar-access = Toegang van registrars en veilingprijzen boven de drempel
 approval-payments = Betalingen, afschriften en kredietlimieten boven de drempel
+approval-delegations = Omleidingen van elk domein, en veilig hernoemen van gedeelde hosts
 approval-setting-on = Vereisen een tweede gebruiker
 approval-setting-off = Eén gebruiker volstaat

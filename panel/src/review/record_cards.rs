@@ -24,6 +24,7 @@ const LABELS: &[(&str, &str)] = &[
     ("credit limit", "credit-limit"),
     ("daily email", "daily-mail"),
     ("deadline", "duty-deadline"),
+    ("delegations", "approval-delegations"),
     ("description", "maintenance-description"),
     ("details URL", "maintenance-url"),
     ("discount", "token-discount"),

@@ -307,6 +307,9 @@ features! {
     StaffEndLocks = 9,
         "Staff can end a registry lock without its contacts. A lock notes who named its contacts, which tells who may \
          read their mail.";
+    ApprovalForDelegations = 9,
+        "`approval settings --delegations` gives all domains the protection of a registry lock against a case's redirect, and \
+         against the rename of another registrar's host.";
 }
 
 impl Feature {

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     DomainName, Feature, HostId, RegistrarId,
+    auth::approval,
     domain::{self, ensure_linked_only_by, is_used, linking_sponsors},
     engine::{
         outcome::Reply,
@@ -168,7 +169,10 @@ fn is_safe_from_strangers(
 /// Whether a domain uses the host that its sponsor must not hand to a stranger.
 fn is_protected(ctx: &RuleContext<'_>, id: HostId, sponsor: RegistrarId) -> Result<bool, RuleError> {
     // This also runs the overdue tasks of those domains.
-    linking_sponsors(ctx, &DOMAIN_HOST, id)?;
+    let is_shared = linking_sponsors(ctx, &DOMAIN_HOST, id)?.iter().any(|other| *other != sponsor);
+    if is_shared && approval::settings(ctx)?.delegations {
+        return Ok(true);
+    }
 
     for (name, lock) in registry_lock::using(ctx, &DOMAIN_HOST, id, usize::MAX)? {
         // An unlock is for the domain's own registrar only.

@@ -76,8 +76,10 @@ async fn settings(client: &Client, request: &SetApprovalSettings) -> Result<Comm
         client.call(request).await?;
     }
     let now = client.call(&ShowApprovalSettings {}).await?;
-    let fields =
-        KeyValues::default().with("registrar access", &now.registrar_access).with("payments", &now.payments);
+    let fields = KeyValues::default()
+        .with("registrar access", &now.registrar_access)
+        .with("payments", &now.payments)
+        .with("delegations", &now.delegations);
     CommandOutput::new(&now, fields.text())
 }
 

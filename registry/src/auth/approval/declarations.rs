@@ -105,7 +105,11 @@ pub(crate) fn with_terms(purchase: &CommandWithTerms, query: &ApprovalQuery<'_, 
 pub(crate) fn settings_change(set: &ApprovalSettingsSet, query: &ApprovalQuery<'_, impl Read>) -> Need {
     let old = settings(query.db)?;
     let new = set.applied_to(old);
-    critical_if(old.registrar_access && !new.registrar_access || old.payments && !new.payments)
+    critical_if(
+        old.registrar_access && !new.registrar_access
+            || old.payments && !new.payments
+            || old.delegations && !new.delegations,
+    )
 }
 
 /// It lets its author act as a registrar or a registrant. This includes what nodes send in their name.

@@ -16,6 +16,10 @@ pub struct ApprovalSettings {
     pub registrar_access: bool,
     /// Payments, bank statements and higher credit limits count towards the approval threshold.
     pub payments: bool,
+    /// A change by staff of any domain's delegation needs approval, and no registrar can rename a host that other
+    /// registrars' domains use to a name that a stranger could register.
+    #[serde(with = "storage::Since::<9>")]
+    pub delegations: bool,
 }
 
 impl Record for ApprovalSettings {}
@@ -29,6 +33,8 @@ pub fn settings(db: &impl Read) -> Result<ApprovalSettings, StorageError> {
 pub struct ApprovalSettingsSet {
     pub registrar_access: Option<bool>,
     pub payments: Option<bool>,
+    #[serde(with = "storage::Since::<9>")]
+    pub delegations: Option<bool>,
 }
 
 impl ApprovalSettingsSet {
@@ -36,6 +42,7 @@ impl ApprovalSettingsSet {
         ApprovalSettings {
             registrar_access: self.registrar_access.unwrap_or(old.registrar_access),
             payments: self.payments.unwrap_or(old.payments),
+            delegations: self.delegations.unwrap_or(old.delegations),
         }
     }
 
@@ -52,7 +59,8 @@ impl Rule for ApprovalSettingsSet {
         let word = |name: &str, is_on: bool| format!("{name}={}", if is_on { "on" } else { "off" });
         let access = self.registrar_access.map(|is_on| word("registrar_access", is_on));
         let payments = self.payments.map(|is_on| word("payments", is_on));
-        access.into_iter().chain(payments).collect::<Vec<_>>().join(" ")
+        let delegations = self.delegations.map(|is_on| word("delegations", is_on));
+        access.into_iter().chain(payments).chain(delegations).collect::<Vec<_>>().join(" ")
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
@@ -62,10 +70,10 @@ impl Rule for ApprovalSettingsSet {
     }
 }
 
-/// Writes the settings of a new registry. An upgraded one keeps both off, because its scripts may rely on that.
+/// Writes the settings of a new registry. An upgraded one keeps all off, because its scripts may rely on that.
 pub(crate) fn set_defaults(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
     if !Feature::RegistrarAccessApproval.is_on(ctx)? {
         return Ok(());
     }
-    ApprovalSettingsSet { registrar_access: Some(true), payments: None }.write(ctx)
+    ApprovalSettingsSet { registrar_access: Some(true), ..ApprovalSettingsSet::default() }.write(ctx)
 }

@@ -52,6 +52,7 @@ fn of_approval_settings(restored: &View, lost: &View) -> Result<Option<LostChang
     let set = ApprovalSettingsSet {
         registrar_access: (new.registrar_access && !old.registrar_access).then_some(true),
         payments: (new.payments && !old.payments).then_some(true),
+        delegations: (new.delegations && !old.delegations).then_some(true),
     };
     let repeat = (set != ApprovalSettingsSet::default()).then_some(Command::ApprovalSettingsSet(set));
     Ok(repeat.map(|repeat| LostChange::revocation(format!("approval settings {}", repeat.object()), repeat)))

@@ -79,6 +79,7 @@ fn subject_of(restored: &View, lost: &View, row: &JournalRow) -> Result<Option<S
         let is_revocation = |word: &str| match word.split_once('=') {
             Some(("registrar_access", _)) => new.registrar_access && !old.registrar_access,
             Some(("payments", _)) => new.payments && !old.payments,
+            Some(("delegations", _)) => new.delegations && !old.delegations,
             _ => false,
         };
         let rest: Vec<&str> = row.object.split_whitespace().filter(|word| !is_revocation(word)).collect();

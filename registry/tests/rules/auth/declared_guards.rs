@@ -8,7 +8,7 @@ use crate::{
     auth::{
         api_tokens::{issue, token},
         lone_administrator,
-        users::{new_user, remove_user, set_approval, staff},
+        users::{guard_delegations, new_user, remove_user, set_approval, staff},
     },
     billing::charges::open,
     compatibility::{each_released_success, variants_in},
@@ -136,7 +136,7 @@ pub(super) fn exceptions() -> BTreeSet<(&'static str, Harm)> {
     all
 }
 
-/// The state with two administrators, both settings on, and no approval threshold. `None`: it can't have those.
+/// The state with two administrators, all settings on, and no approval threshold. `None`: it can't have those.
 fn guarded(view: &View, at: Timestamp) -> Option<PreviewDraft> {
     let add =
         |name| Command::UserAdd(Box::new(UserAdd { password: None, ..new_user(name, Role::Administrator) }));
@@ -145,14 +145,15 @@ fn guarded(view: &View, at: Timestamp) -> Option<PreviewDraft> {
         steps.push(raise_level(NEWEST));
     }
     steps.extend([add(ADMINISTRATOR), add(COLLEAGUE)]);
-    steps.extend(strictest_settings(view));
+    steps.extend(strictest_settings(view, NEWEST));
 
     let mut draft = PreviewDraft::new(view, at);
     steps.iter().all(|step| run_as_root(&mut draft, step)).then_some(draft)
 }
 
-pub(super) fn strictest_settings(view: &View) -> Vec<Command> {
+pub(super) fn strictest_settings(view: &View, level: u8) -> Vec<Command> {
     let mut steps = vec![set_approval(Some(true), Some(true))];
+    steps.extend(registry::Feature::ApprovalForDelegations.is_on_at(level).then(|| guard_delegations(true)));
     if let Some(old) = view.get(&SELLER, &0).unwrap().filter(|old| !old.approval_threshold.0.is_empty()) {
         steps.push(set_seller(Seller { approval_threshold: Default::default(), ..old }));
     }

@@ -117,7 +117,7 @@ impl Sequence {
         let mut steps =
             Vec::from_iter((feature_level::current(view).unwrap() < level).then(|| raise_level(level)));
         steps.extend(sole_approver(view, colleague, &mut rng));
-        steps.extend(strictest_settings(view));
+        steps.extend(strictest_settings(view, level));
         steps.extend([
             add_staff(ADMINISTRATOR, Role::Administrator),
             add_staff(SUSPENDED, Role::ReadOnly),

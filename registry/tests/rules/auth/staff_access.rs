@@ -87,7 +87,10 @@ fn a_new_registry_guards_access_and_an_upgraded_one_does_not() {
     let new = Fixture::empty();
     new.operate(raise_level(NEWEST));
     new.operate(create_repository("main", "NAMINGO"));
-    assert_eq!(settings(&new.view()).unwrap(), ApprovalSettings { registrar_access: true, payments: false });
+    assert_eq!(
+        settings(&new.view()).unwrap(),
+        ApprovalSettings { registrar_access: true, payments: false, delegations: false }
+    );
 
     let upgraded = with_staff(Fixture::at_level(4));
     upgraded.operate(raise_level(NEWEST));
@@ -104,7 +107,7 @@ fn turning_a_setting_off_needs_approval() {
     approve(&fixture, set_approval(Some(true), Some(false)));
     assert_eq!(
         settings(&fixture.view()).unwrap(),
-        ApprovalSettings { registrar_access: true, payments: false }
+        ApprovalSettings { registrar_access: true, payments: false, delegations: false }
     );
 }
 

@@ -90,7 +90,11 @@ pub fn reject(number: u64) -> Command {
 }
 
 pub fn set_approval(registrar_access: Option<bool>, payments: Option<bool>) -> Command {
-    Command::ApprovalSettingsSet(ApprovalSettingsSet { registrar_access, payments })
+    Command::ApprovalSettingsSet(ApprovalSettingsSet { registrar_access, payments, delegations: None })
+}
+
+pub fn guard_delegations(is_on: bool) -> Command {
+    Command::ApprovalSettingsSet(ApprovalSettingsSet { delegations: Some(is_on), ..Default::default() })
 }
 
 /// Gives a role these permissions, by their positions in the list of all.

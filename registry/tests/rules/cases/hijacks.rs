@@ -1,7 +1,7 @@
 //! The ways around a registry lock, one by one. `hijack_search` looks for others.
 
 use super::*;
-use crate::auth::users::{add, grant, registrar_user, request_as_ada, staff};
+use crate::auth::users::{add, grant, guard_delegations, registrar_user, request_as_ada, staff};
 use registry::{
     Reply,
     auth::{
@@ -176,4 +176,21 @@ fn whoever_replaces_the_lock_contacts_knows_them() {
     assert_eq!(["olga", "ada", "bob"].map(|user| known_locks(&fixture, user).len()), [1, 1, 0]);
     fixture.done(&Actor::System, respond(&fixture, LOCKED, 0, true));
     assert_eq!(["olga", "ada", "bob"].map(|user| known_locks(&fixture, user).len()), [0, 1, 0]);
+}
+
+#[test]
+fn the_setting_protects_domains_without_a_lock() {
+    let fixture = registry_at(NEWEST);
+    fixture.done(&operator().with_reason("test"), lock_act(LOCKED, LockAction::End));
+    fixture.done(&staff("ada"), guard_delegations(true));
+
+    let rename = || rename_away(SHARED_HOST, "ns.unregistered.net");
+    assert!(fixture.refused(&BETA, rename()).to_string().contains("sacrificial.invalid (RFC 9874)"));
+    // Only its registrar's own domains use this one.
+    fixture.done(&ALPHA, rename_away("ns1.a.example", "ns.elsewhere.net"));
+    fixture.done(&staff("ada"), case_with(UNLOCKED, Measure::Hold));
+    approve(&fixture, case_with(UNLOCKED, redirect("ns.sinkhole.net")));
+
+    approve(&fixture, guard_delegations(false));
+    fixture.done(&BETA, rename());
 }
