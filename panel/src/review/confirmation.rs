@@ -89,7 +89,9 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
 
     // A critical command needs step-up even if its preview found that no second user has to approve it.
     if !current.session.is_stepped_up(now)
-        && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
+        && (ticket.needs_approval
+            || ticket.command.needs_step_up()
+            || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
     {
         return Ok(login::step_up_page(&ctx, ("ticket", &text)).into());
     }
@@ -263,33 +265,6 @@ pub async fn find_outcomes(
     let search = net::blocking(move || view::journal_outcomes(&view, ids, since));
     found.extend(search.await.map_err(PageError::internal)??);
     Ok(found)
-}
-
-/// Commands that grant rights, redirect payments, erase data or change a portfolio. The user must enter a code first.
-fn requires_step_up(ticket: &Ticket) -> bool {
-    ticket.needs_approval
-        || matches!(
-            ticket.command,
-            Command::RegistrarUpdate(_)
-                | Command::SellerSet(_)
-                | Command::RegistrarPassword(_)
-                | Command::RegistrarCreate(_)
-                | Command::UserAdd(_)
-                | Command::UserUpdate(_)
-                | Command::UserSecrets(_)
-                | Command::UserRemove(_)
-                | Command::UserSuspend(_)
-                | Command::UserResume(_)
-                | Command::RoleChange(_)
-                | Command::UserInvite(_)
-                | Command::UserEmailSet(_)
-                | Command::RegistrarAccredit(_)
-                | Command::SubjectErase(_)
-                | Command::AttachmentErase(_)
-                | Command::PolicySet(_)
-                | Command::ApprovalGrant(_)
-                | Command::BulkStart(_)
-        )
 }
 
 fn failure_page(ctx: &RequestContext, ticket: &Ticket, outcome: &Outcome) -> Page {

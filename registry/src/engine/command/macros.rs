@@ -47,7 +47,7 @@ macro_rules! resend {
 macro_rules! commands {
     ($(
         $verb:ident($carries:ty) $name:literal since $level:literal, family $family:ident,
-            approval $approval:ident, locks $locks:tt, loss $loss:ident, resend $resend:ident;
+            approval $approval:ident, locks $locks:tt, loss $loss:ident, resend $resend:ident, step_up $step_up:ident;
     )*) => {
         /// The commands. The order is replicated: append only (pinned by a test).
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,6 +77,14 @@ macro_rules! commands {
                 match self {
                     Command::Heartbeat | Command::Tick { .. } | Command::Checkpoint => declarations::never(self, query),
                     $(Command::$verb(command) => declarations::$approval(command, query),)*
+                }
+            }
+
+            /// Whether a user of the panel must have given a second factor recently, even if no approval is needed.
+            pub fn needs_step_up(&self) -> bool {
+                match self {
+                    Command::Heartbeat | Command::Tick { .. } | Command::Checkpoint => false,
+                    $(Command::$verb(command) => step_up::$step_up(command),)*
                 }
             }
 

@@ -194,3 +194,14 @@ fn the_setting_protects_domains_without_a_lock() {
     approve(&fixture, guard_delegations(false));
     fixture.done(&BETA, rename());
 }
+
+#[test]
+fn a_redirect_and_new_lock_contacts_need_a_fresh_code_but_a_hold_does_not() {
+    let needs = |command: Command| command.needs_step_up();
+    assert!(
+        needs(case_with(LOCKED, redirect("ns.sinkhole.net")))
+            && needs(measure(1, redirect("ns.sinkhole.net")))
+    );
+    assert!(needs(request_lock(LOCKED, NewLockChange::Contacts(people(1)))));
+    assert!(!needs(case_with(LOCKED, Measure::Hold)) && !needs(lock_act(LOCKED, LockAction::Relock)));
+}
