@@ -18,12 +18,13 @@ const HANDLERS: [&str; 5] = [
 const ESCAPES: [&str; 5] = ["block_in_place", "spawn", "spawn_blocking", "spawn_local", "uncounted"];
 
 /// File, word, and why a registrar gains nothing from it.
-const EXCEPTIONS: [(&str, &str, &str); 15] = [
+const EXCEPTIONS: [(&str, &str, &str); 16] = [
     ("operations/src/auth/guarded_stream.rs", "spawn", "for staff"),
     ("operations/src/doctor/value_check.rs", "spawn_blocking", "one scan at a time, for staff"),
     ("operations/src/migration/export_stream.rs", "spawn_blocking", "for staff"),
     ("operations/src/progress_stream.rs", "spawn", "for staff"),
     ("operations/src/zone/export.rs", "spawn_blocking", "for staff"),
+    ("panel/src/auth/second_factor.rs", "spawn", "it submits one command, with a permit of the throttle"),
     ("panel/src/auth/user_link.rs", "spawn", "it submits one command, after a throttle"),
     ("panel/src/pages/cases/attachments.rs", "spawn", "for staff"),
     ("panel/src/pages/doctor/mod.rs", "spawn", "one run at a time, for staff"),

@@ -159,7 +159,10 @@ impl Drop for CommandLine<'_> {
 /// The kind and the objects of a command's line. `None`: it is part of a sign-in, which has its own.
 fn describe(command: &Command) -> Option<(EventKind, Vec<String>)> {
     Some(match command {
-        Command::SessionBegin(_) | Command::SessionStepUp(_) | Command::SessionAuthenticate(_) => {
+        Command::SessionBegin(_)
+        | Command::SessionStepUp(_)
+        | Command::SessionAuthenticate(_)
+        | Command::WrongCodeRecord(_) => {
             return None;
         }
         // The journal names only the first handles of a long list.

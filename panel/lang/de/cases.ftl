@@ -5,6 +5,7 @@ did-domain-case-act = Fall aktualisiert
 done-domain-case-act = Der Fall wurde aktualisiert.
 did-feed-report = Abuse-Feed gelesen
 did-registry-lock = Registry Lock aktualisiert
+did-wrong-code = Falscher Code eingegeben
 did-lock-relock = Wieder gesperrt
 did-lock-request-lapse = Lock-Antrag abgelaufen
 did-lock-renew = Registry Lock verlängert

@@ -5,6 +5,7 @@ did-domain-case-act = Case updated
 done-domain-case-act = The case was updated.
 did-feed-report = Abuse feed read
 did-registry-lock = Registry lock updated
+did-wrong-code = Wrong code entered
 did-lock-relock = Locked again
 did-lock-request-lapse = Lock request expired
 did-lock-renew = Registry lock renewed

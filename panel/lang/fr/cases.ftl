@@ -5,6 +5,7 @@ did-domain-case-act = Dossier mis à jour
 done-domain-case-act = Le dossier a été mis à jour.
 did-feed-report = Flux d’abus lu
 did-registry-lock = Verrou de registre mis à jour
+did-wrong-code = Code erroné saisi
 did-lock-relock = Reverrouillé
 did-lock-request-lapse = Demande de verrou expirée
 did-lock-renew = Verrou de registre renouvelé

@@ -5,6 +5,7 @@ did-domain-case-act = Zaak bijgewerkt
 done-domain-case-act = De zaak is bijgewerkt.
 did-feed-report = Misbruikfeed gelezen
 did-registry-lock = Registry lock bijgewerkt
+did-wrong-code = Foute code ingevoerd
 did-lock-relock = Weer vergrendeld
 did-lock-request-lapse = Lockverzoek verlopen
 did-lock-renew = Registry lock verlengd

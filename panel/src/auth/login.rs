@@ -16,7 +16,7 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Command, Freshness, MINUTE_MS, Refusal, Timestamp,
+    Command, Feature, Freshness, MINUTE_MS, Refusal, Timestamp,
     auth::{self, SessionEnd, User},
 };
 use serde::{Deserialize, Serialize};
@@ -152,9 +152,11 @@ pub async fn login(ctx: RequestContext) -> PageResult {
         return again("log-in-late");
     };
 
-    // Two keys slow down both one source that tries many names and many sources that try one name.
-    let throttle_keys =
-        vec![format!("address {}", net::source_block(ctx.peer)), format!("name {}", first.name)];
+    // A key by name lets strangers keep a user out. It is needed only as long as the cluster counts no wrong codes.
+    let mut throttle_keys = vec![format!("address {}", net::source_block(ctx.peer))];
+    if !Feature::WrongCodeLimit.is_on(&ctx.view)? {
+        throttle_keys.push(format!("name {}", first.name));
+    }
     let with_proof =
         |ctx: &RequestContext, user: User| Ok(second_factor::verify(ctx, &user)?.map(|proof| (user, proof)));
     let Some((user, proof)) =
@@ -194,18 +196,22 @@ async fn check_password<T: Send + 'static>(
     let ctx = RequestContext { view, ..ctx.clone() };
     let name = name.to_owned();
     let password = password.to_owned();
+
+    // The task holds the permit, because it keeps running if the request is cancelled.
     let verified = net::blocking(move || {
-        // The task holds the permit, because it keeps running if the request is cancelled.
-        let _permit = permit;
         let services = &ctx.panel.services;
         let keys = services.keys.for_repository(&services.repository);
         let user = auth::verify_password(&ctx.view, keys, &name, &password, services.backend.now());
         let user = user.map_err(PageError::internal)?;
-        let reason = if user.is_some() { "wrong_second_factor" } else { "wrong_password" };
+        let is_password_right = user.is_some();
         let verified = user.map_or(Ok(None), |user| more(&ctx, user));
         if matches!(verified, Ok(None)) {
             ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
-            record_failed_sign_in(&ctx, &name, reason)?;
+            if is_password_right {
+                second_factor::record_failure(&ctx, &name, permit)?;
+            } else {
+                record_failed_sign_in(&ctx, &name, "wrong_password")?;
+            }
         }
         verified
     });
@@ -267,8 +273,9 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     };
     let Some(proof) = second_factor::verify(&ctx, user)? else {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
-        record_failed_sign_in(&ctx, &user.name, "wrong_second_factor")?;
-        return again("code-wrong");
+        second_factor::record_failure(&ctx, &user.name, permit)?;
+        let is_refused = auth::sign_in::load(&ctx.view, &user.name)?.refuses_codes();
+        return again(if is_refused { "codes-refused" } else { "code-wrong" });
     };
 
     // The permit is held until a failure is recorded, so that parallel guesses can't outrun the throttle.
@@ -276,6 +283,8 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
 
     let cookie = match second_factor::open_session(&ctx, user, proof, Some(*token)).await? {
         Ok(cookie) => cookie,
+        // This node has missed that codes are refused, and must not tell a guesser that this one was right.
+        Err(Refusal::AuthenticationFailed) if has_code => return again("code-wrong"),
         Err(Refusal::CodeUsed | Refusal::AuthenticationFailed) => return again("code-used"),
         Err(refusal) => return Err(PageError::Refused(refusal)),
     };

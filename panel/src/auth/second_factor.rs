@@ -9,13 +9,14 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Command, Freshness, Refusal, Timestamp,
+    Actor, Command, Feature, Freshness, Refusal, Timestamp,
     auth::{
         self, SessionBegin, SessionStepUp, SessionToken, User,
-        sign_in::{self, RecoveryCode, SecondFactor, SessionAuthenticate},
+        sign_in::{self, RecoveryCode, SecondFactor, SessionAuthenticate, WrongCodeRecord},
     },
 };
 use std::time::UNIX_EPOCH;
+use tokio::sync::OwnedSemaphorePermit;
 
 form! {
     pub struct CodeForm {
@@ -66,10 +67,40 @@ pub fn verify(ctx: &RequestContext, user: &User) -> Result<Option<Proof>, PageEr
             .contains(&code)
             .then_some(Proof::Other(SecondFactor::RecoveryCode(code))));
     }
+    if found.refuses_codes() {
+        return Ok(None);
+    }
     let keys = ctx.panel.services.keys.for_repository(&ctx.panel.services.repository);
     let typed = CodeForm::parse(ctx)?.code.unwrap_or_default();
     let code = auth::verify_totp(keys, user, &typed, wall_clock());
     Ok(code.map_err(PageError::internal)?.map(Proof::Totp))
+}
+
+/// Records that [`verify`] has refused the second factor of somebody who has the user's password or session.
+///
+/// A wrong code is counted in the background, because the time of a write would reveal that the password was right. That
+/// write keeps the throttle's `permit`, so that guesses can't outrun their count.
+pub fn record_failure(
+    ctx: &RequestContext,
+    user: &str,
+    permit: OwnedSemaphorePermit,
+) -> Result<(), PageError> {
+    let is_code = kind(ctx) == Some("totp");
+    if is_code && sign_in::load(&ctx.view, user)?.refuses_codes() {
+        return security_events::record_failed_sign_in(ctx, user, "codes_refused");
+    }
+
+    if is_code && Feature::WrongCodeLimit.is_on(&ctx.view)? {
+        let command = Command::WrongCodeRecord(WrongCodeRecord { user: user.to_owned() });
+        let ctx = ctx.clone();
+        tokio::spawn(async move {
+            if ctx.submit(command, Actor::System).await.is_err() {
+                tracing::warn!("a wrong code may not have been counted, because the cluster didn't answer");
+            }
+            drop(permit);
+        });
+    }
+    security_events::record_failed_sign_in(ctx, user, "wrong_second_factor")
 }
 
 /// The word for the second factor that [`verify`] checks, if the form has one.

@@ -274,6 +274,12 @@ user-inbox-task =
     .text = - { $task }
 user-inbox-end =
     .text = Sie können diese tägliche E-Mail auf Ihrer Kontoseite abschalten. Hier geht es zum Posteingang:
+user-codes-refused =
+    .subject = Jemand könnte Ihr Passwort kennen
+    .text =
+        Jemand mit dem Passwort oder einer Sitzung von { $user } hat 20 falsche Codes in Folge eingegeben. Codes Ihrer Authenticator-App werden abgelehnt, bis sich Ihr Passwort ändert.
+
+        Setzen Sie das Passwort auf der Anmeldeseite zurück, oder melden Sie sich mit einem Passkey oder Wiederherstellungscode an und ändern Sie es. Wählen Sie ein Passwort, das Sie nie verwendet haben. Falls Sie das nicht waren, informieren Sie sofort Ihren Administrator.
 user-recovery-code =
     .subject = Ein Wiederherstellungscode wurde verwendet
     .text = Ein Wiederherstellungscode von { $user } wurde zur Anmeldung oder zur Bestätigung einer Änderung verwendet. Falls Sie das nicht waren, informieren Sie sofort Ihren Administrator.

@@ -324,6 +324,12 @@ user-inbox-task =
     .text = - { $task }
 user-inbox-end =
     .text = You can turn off this daily e-mail on your account page. Open your inbox here:
+user-codes-refused =
+    .subject = Somebody may have your password
+    .text =
+        Somebody who has the password or a session of { $user } has entered 20 wrong codes in a row. Codes from your authenticator app are now refused until your password changes.
+
+        Choose "Forgot your password?" on the sign-in page, or sign in with a passkey or a recovery code and change it. Choose a password that you have never used. If it wasn't you, tell your administrator at once.
 user-recovery-code =
     .subject = A recovery code was used
     .text = A recovery code of { $user } was used to sign in or to confirm a change. If it wasn't you, tell your administrator at once.

@@ -274,6 +274,12 @@ user-inbox-task =
     .text = - { $task }
 user-inbox-end =
     .text = Vous pouvez désactiver cet e-mail quotidien sur la page de votre compte. Ouvrez votre boîte de réception ici :
+user-codes-refused =
+    .subject = Quelqu’un connaît peut-être votre mot de passe
+    .text =
+        Quelqu’un qui détient le mot de passe ou une session de { $user } a saisi 20 codes erronés de suite. Les codes de votre application d’authentification sont refusés jusqu’au changement de votre mot de passe.
+
+        Réinitialisez-le sur la page de connexion, ou connectez-vous avec une clé d’accès ou un code de récupération et changez-le. Choisissez un mot de passe que vous n’avez jamais utilisé. Si ce n’est pas vous, prévenez immédiatement votre administrateur.
 user-recovery-code =
     .subject = Un code de récupération a été utilisé
     .text = Un code de récupération de { $user } a servi à se connecter ou à confirmer une modification. Si ce n’est pas vous, prévenez immédiatement votre administrateur.

@@ -274,6 +274,12 @@ user-inbox-task =
     .text = - { $task }
 user-inbox-end =
     .text = U kunt deze dagelijkse e-mail uitzetten op uw accountpagina. Open hier uw inbox:
+user-codes-refused =
+    .subject = Iemand kent mogelijk uw wachtwoord
+    .text =
+        Iemand met het wachtwoord of een sessie van { $user } heeft 20 foute codes op rij ingevoerd. Codes van uw authenticator-app worden geweigerd totdat uw wachtwoord wijzigt.
+
+        Stel het opnieuw in op de inlogpagina, of log in met een passkey of herstelcode en wijzig het. Kies een wachtwoord dat u nooit hebt gebruikt. Was u dat niet, waarschuw dan direct uw beheerder.
 user-recovery-code =
     .subject = Er is een herstelcode gebruikt
     .text = Een herstelcode van { $user } is gebruikt om in te loggen of een wijziging te bevestigen. Was u dat niet, waarschuw dan direct uw beheerder.

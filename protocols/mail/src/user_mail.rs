@@ -33,6 +33,7 @@ pub(crate) fn draft(
         UserMail::Inbox { .. } | UserMail::Approval { .. } => return Ok(Ok(None)),
         UserMail::CredentialsChanged => ("user-credentials-changed", None),
         UserMail::RecoveryCodeUsed => ("user-recovery-code", None),
+        UserMail::CodesRefused => ("user-codes-refused", None),
         UserMail::EmailChangeRequested => ("user-email-change", None),
         UserMail::Link(serial) => match found.valid_link(serial, now) {
             Some(link) if link.kind == UserLinkKind::Invitation => ("user-invitation", Some(link)),

@@ -150,6 +150,7 @@ impl Rule for SessionBegin {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let user = load_own_user(ctx, &self.user)?;
+        super::sign_in::on_right_code(ctx, &self.user)?;
         use_code(ctx, &self.user, self.code)?;
         start(ctx, &user, self.token)
     }
@@ -175,6 +176,7 @@ impl Rule for SessionStepUp {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let old = load_own_session(ctx, &self.user, &self.token)?;
+        super::sign_in::on_right_code(ctx, &self.user)?;
         use_code(ctx, &self.user, self.code)?;
         step_up(ctx, &self.token, old, self.new_token)
     }

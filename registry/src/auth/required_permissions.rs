@@ -186,9 +186,10 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
             Some(ClusterOperate)
         }
         Command::SessionAuthenticate(_) | Command::CredentialsUpdate(_) => None,
-        Command::UserLinkUse(_) | Command::PasswordResetRequest(_) | Command::RetentionSweep(_) => {
-            Some(ClusterOperate)
-        }
+        Command::UserLinkUse(_)
+        | Command::PasswordResetRequest(_)
+        | Command::WrongCodeRecord(_)
+        | Command::RetentionSweep(_) => Some(ClusterOperate),
         Command::RegistrantLookup(_) | Command::SubjectAccess(_) => Some(ContactReveal),
         Command::SubjectErase(_) => Some(ContactWrite),
         Command::UserAdd(_)

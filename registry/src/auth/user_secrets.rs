@@ -43,7 +43,7 @@ impl Rule for UserSecrets {
         }
         write(ctx, Some(&old), &mut new)?;
         panel_session::end_all(ctx, &self.name)?;
-        super::sign_in::on_new_secrets(ctx, &self.name, self.totp_secret.is_some())?;
+        super::sign_in::on_new_secrets(ctx, &self.name, self.password.is_some(), self.totp_secret.is_some())?;
         Ok(Reply::Ok)
     }
 }

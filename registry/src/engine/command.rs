@@ -500,6 +500,8 @@ commands! {
         approval payment_reversal, locks unrelated, loss money, resend no, step_up never;
     InvoiceCorrect(Box<billing::InvoiceCorrect>) "invoice_correct" since 8, family Other,
         approval always, locks unrelated, loss money, resend no, step_up never;
+    WrongCodeRecord(crate::auth::sign_in::WrongCodeRecord) "wrong_code" since 9, family Other,
+        approval never, locks unrelated, loss routine, resend no, step_up never;
 }
 
 impl Command {

@@ -39,7 +39,7 @@ words! {
              deliveries, and its whole URL until that is sealed.",
         Users = "users" =>
             "Name, role, employer, Unix users, certificates' fingerprints, passkeys' names and public keys, \
-             hashes of recovery codes, who invited or suspended whom, and the lines of the daily mail.",
+             hashes of recovery codes, how many wrong codes were entered, who invited or suspended whom, and the lines of the daily mail.",
         Sessions = "sessions" =>
             "Who signed in to the control panel when, and the hashes of their cookies.",
         Approvals = "approvals" =>

@@ -310,6 +310,9 @@ features! {
     ApprovalForDelegations = 9,
         "`approval settings --delegations` gives all domains the protection of a registry lock against a case's redirect, and \
          against the rename of another registrar's host.";
+    WrongCodeLimit = 9,
+        "Wrong codes after a right password are counted for the whole cluster. After 20 in a row, the user is told, and \
+         codes are refused until the password changes.";
 }
 
 impl Feature {

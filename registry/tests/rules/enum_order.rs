@@ -387,6 +387,7 @@ pinned! { commands Command {
     LinksResend = Command::LinksResend(registry::mail::awaited_links::LinksResend { links: Vec::new() }),
     PaymentReverse = billing::payment_reverse(),
     InvoiceCorrect = billing::invoice_correct(),
+    WrongCodeRecord = crate::auth::sign_in::wrong_code("ada"),
 } }
 
 pinned! { number_series NumberSeries {

@@ -229,3 +229,34 @@ async fn login_link_needs_the_key_and_a_local_client() {
         assert_eq!(production.get("", &link).await.status, 404, "{link}");
     }
 }
+
+/// The second step of a sign-in. Its source waits after some failures, so the clock must be paused.
+async fn sign_in(harness: &Harness, password: &str, code: &str) -> TestResponse {
+    let page = harness.post("", "/login", &[("name", "support"), ("password", password)]).await;
+    let response =
+        harness.post("", "/login", &[("first", &hidden_field(&page, "first")), ("code", code)]).await;
+    // The count is written in the background, and a paused clock moves only once that is done.
+    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+    response
+}
+
+#[tokio::test(start_paused = true)]
+async fn wrong_codes_count_only_after_the_right_password_and_the_answer_never_tells() {
+    let harness = Harness::new();
+    with_password(&harness, "support");
+    let code = || TotpSecret::new([9; 20]).code(wall_clock());
+    let answer = |page: &TestResponse| (page.status, test_support::html::alerts(&page.text));
+
+    let before = harness.index();
+    let stranger = answer(&sign_in(&harness, "another pass phrase", "000000").await);
+    assert_eq!((stranger.0, harness.index()), (422, before));
+
+    for _ in 0..auth::sign_in::WRONG_CODES_MAX {
+        assert_eq!(answer(&sign_in(&harness, PASSWORD, "wrong").await), stranger);
+    }
+    assert_eq!(answer(&sign_in(&harness, PASSWORD, &code()).await), stranger);
+    assert_eq!(harness.index(), before + 20, "no attempt after the limit reaches the log");
+
+    with_password(&harness, "support");
+    assert_eq!(sign_in(&harness, PASSWORD, &code()).await.status, 303);
+}

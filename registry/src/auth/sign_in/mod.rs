@@ -9,6 +9,7 @@ mod onboard;
 mod own_credentials;
 mod second_factor;
 mod use_link;
+mod wrong_codes;
 
 pub use change_email::UserEmailSet;
 pub use inbox_mail::{InboxMail, InboxMailSend, InboxMailSet};
@@ -21,6 +22,8 @@ pub use second_factor::{
     PASSKEYS_MAX, Passkey, RECOVERY_CODES, RecoveryCode, SecondFactor, SessionAuthenticate,
 };
 pub use use_link::{LinkAction, PasswordResetRequest, UserLinkUse};
+pub(super) use wrong_codes::on_right_code;
+pub use wrong_codes::{WRONG_CODES_MAX, WrongCodeRecord};
 
 use crate::{
     ContactId, Timestamp,
@@ -49,6 +52,9 @@ pub struct SignIn {
     mailed: Vec<Timestamp>,
     #[serde(with = "storage::Since::<4>")]
     pub inbox_mail: InboxMail,
+    /// How many wrong one-time codes have followed the last sign-in.
+    #[serde(with = "storage::Since::<9>")]
+    pub wrong_codes: u8,
 }
 
 impl Record for SignIn {}
@@ -103,6 +109,8 @@ pub enum UserMail {
     Approval {
         number: u64,
     },
+    /// Somebody has the password, and has entered too many wrong codes.
+    CodesRefused,
 }
 
 pub fn load(db: &impl Read, user: &str) -> Result<SignIn, StorageError> {
@@ -129,10 +137,14 @@ pub(super) fn store(ctx: &mut RuleContext<'_>, user: &str, new: &SignIn) -> Resu
 pub(super) fn on_new_secrets(
     ctx: &mut RuleContext<'_>,
     user: &str,
+    has_password: bool,
     has_totp: bool,
 ) -> Result<(), StorageError> {
     let mut sign_in = load(ctx, user)?;
     sign_in.links.clear();
+    if has_password {
+        sign_in.wrong_codes = 0;
+    }
     if has_totp {
         sign_in.recovery_codes.clear();
         sign_in.passkeys.clear();

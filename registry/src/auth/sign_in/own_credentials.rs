@@ -63,6 +63,7 @@ impl Rule for CredentialsUpdate {
             CredentialEdit::Password(password) => {
                 user.password = Some(password.clone());
                 sign_in.links.clear();
+                sign_in.wrong_codes = 0;
                 panel_session::end_others(ctx, &self.user, &self.session)?;
             }
             CredentialEdit::Totp { secret, code } => {

@@ -98,6 +98,11 @@ impl Rule for SessionAuthenticate {
                 (passkey.last_challenge, passkey.state) = (Some(*challenge), state.clone());
             }
         }
+
+        // Once codes are refused, the guesser still has the password.
+        if !sign_in.refuses_codes() {
+            sign_in.wrong_codes = 0;
+        }
         store(ctx, &self.user, &sign_in)?;
 
         match &self.replaces {

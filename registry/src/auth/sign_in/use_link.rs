@@ -108,6 +108,7 @@ impl Rule for UserLinkUse {
                     return Err(Refusal::LinkInvalid.into());
                 }
                 (user.password, user.totp_secret) = (Some(password.clone()), Some(totp_secret.clone()));
+                sign_in.wrong_codes = 0;
 
                 // The last code belongs to the old secret, so it must not block a code of the new one.
                 panel_session::forget_last_code(ctx, &self.name)?;
@@ -126,6 +127,7 @@ impl Rule for UserLinkUse {
             }
             (UserLinkKind::PasswordReset, LinkAction::ResetPassword(password)) => {
                 user.password = Some(password.clone());
+                sign_in.wrong_codes = 0;
                 // whoever knew the old password may have asked for another address
                 sign_in.links.clear();
                 panel_session::end_all(ctx, &self.name)?;

@@ -56,6 +56,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     let ada = load(view, "ada").unwrap();
     let token = 100 + u8::try_from(object).unwrap();
     match (number, open_link, session) {
+        (9, ..) if object == 7 => (Actor::System, wrong_code("ada")),
         (9, ..) if object < 3 => (staff("ada"), set_inbox_mail(object > 0)),
         (9, ..) => (Actor::System, send_inbox_mail(if ada.email.is_some() { "ada" } else { "ivy" })),
         (8, ..) if object < 3 => (operator(), onboard("omega", "omega-owner", 100)),
@@ -95,6 +96,10 @@ fn email(user: &str, address: &str) -> Option<Sealed> {
 
 pub fn invite(name: &str, add: Option<auth::UserAdd>, email: Option<Sealed>) -> Command {
     Command::UserInvite(Box::new(UserInvite { name: name.into(), add, email, mailbox: None }))
+}
+
+pub fn wrong_code(user: &str) -> Command {
+    Command::WrongCodeRecord(WrongCodeRecord { user: user.into() })
 }
 
 pub fn invite_new(name: &str, role: Role) -> Command {
@@ -432,4 +437,36 @@ fn a_finding_stays_accepted_until_it_is_reopened() {
     fixture.operate(accept_finding(false));
     assert!(accepted().is_empty());
     assert!(matches!(fixture.refused(&operator(), accept_finding(false)), Refusal::NotFound { .. }));
+}
+
+#[test]
+fn wrong_codes_in_a_row_stop_codes_until_the_password_changes() {
+    let fixture = Fixture::new();
+    fixture.operate(add("ada", Role::Support));
+    fixture.done(&staff("ada"), begin("ada", 1, 1));
+    fixture.done(&staff("ada"), edit(1, CredentialEdit::RecoveryCodes(codes())));
+    let guess = |count| (0..count).for_each(|_| drop(fixture.done(&Actor::System, wrong_code("ada"))));
+    assert_eq!(fixture.refused(&operator(), wrong_code("ada")), Refusal::NotOperator);
+
+    // Any sign-in starts the count again.
+    guess(WRONG_CODES_MAX - 1);
+    fixture.done(&staff("ada"), begin("ada", 2, 2));
+    guess(WRONG_CODES_MAX - 1);
+    fixture.done(&staff("ada"), authenticate(3, SecondFactor::RecoveryCode(codes()[0])));
+
+    for (round, change) in
+        [(1, edit(11, CredentialEdit::Password(password("own")))), (2, new_password("ada"))]
+    {
+        guess(WRONG_CODES_MAX);
+        assert_eq!(fixture.refused(&Actor::System, wrong_code("ada")), Refusal::NothingToDo);
+        fixture.done(
+            &staff("ada"),
+            authenticate(10 + round, SecondFactor::RecoveryCode(codes()[usize::from(round)])),
+        );
+
+        let sign_in = || begin("ada", 20 + round, 20 + u64::from(round));
+        assert_eq!(fixture.refused(&staff("ada"), sign_in()), Refusal::AuthenticationFailed);
+        fixture.done(&staff("ada"), change);
+        fixture.done(&staff("ada"), sign_in());
+    }
 }

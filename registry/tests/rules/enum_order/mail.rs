@@ -17,6 +17,7 @@ pinned! { user_mails UserMail {
     RecoveryCodeUsed,
     Inbox = UserMail::Inbox { day: 1 },
     Approval = UserMail::Approval { number: 1 },
+    CodesRefused,
 } }
 
 pinned! { recipients MailRecipient {
