@@ -55,7 +55,9 @@ fn case(case: &DomainCase) -> Fields {
 
 /// Its contacts are sealed. The effects have the old and the new ones.
 fn registry_lock(lock: Option<&RegistryLock>) -> Fields {
-    let Some(lock) = lock else { return Ok(vec![Field::words("state", ["off"])]) };
+    let Some(lock) = lock.filter(|lock| !lock.is_over()) else {
+        return Ok(vec![Field::words("state", ["off"])]);
+    };
     let state = match (lock.since, lock.unlocked_until) {
         (None, _) => "requested",
         (_, None) => "locked",

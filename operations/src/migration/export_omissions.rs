@@ -7,9 +7,7 @@ use registry::{
     domain::{self, Domain, DomainStage},
     engine::{
         defect,
-        tables::{
-            CASE, DOMAIN, DOMAIN_CASE, EXPIRY_EXEMPT, HOST, PENDING_CREATE, REGISTRY_LOCK, RESTRICTION,
-        },
+        tables::{CASE, DOMAIN, DOMAIN_CASE, EXPIRY_EXEMPT, HOST, PENDING_CREATE, RESTRICTION},
     },
     restriction::NameServerSet,
     tld::{self, Policy},
@@ -38,9 +36,8 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
         }
     }
 
-    let locks = view
-        .row_keys(&REGISTRY_LOCK, ..)
-        .map(|key| key.map(|name| (name, "its registry lock and lock contacts")));
+    let locks = registry::registry_lock::all(view, None)
+        .map(|row| row.map(|(name, _)| (name, "its registry lock and lock contacts")));
     let pending = view
         .keys(&PENDING_CREATE, ..)
         .map(|key| key.map(|(_, name)| (name, "the review of its pending create")));

@@ -380,7 +380,7 @@ impl Subject {
 
         for row in view.range(&REGISTRY_LOCK, ..) {
             let (name, lock) = row?;
-            for id in lock.contacts {
+            for id in lock.documents() {
                 if let Some(fields) = self.person(view, id)? {
                     found.add("lock_contact", name.as_str(), Retention::open_ended("domain"), fields)?;
                 }

@@ -8,6 +8,7 @@ did-registry-lock = Registry Lock aktualisiert
 did-wrong-code = Falscher Code eingegeben
 did-lock-relock = Wieder gesperrt
 did-lock-request-lapse = Lock-Antrag abgelaufen
+did-lock-contacts-erase = Frühere Lock-Kontakte gelöscht
 did-lock-renew = Registry Lock verlängert
 did-urs-expiry = URS-Fall erlaubt die Löschung
 did-case-unanswered = Weiterleitung nicht beantwortet

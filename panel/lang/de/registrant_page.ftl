@@ -21,4 +21,5 @@ own-code-domain-invalid = Für diese Domain erhalten Sie hier keinen Code. Frage
 own-data-more-domains = Diese Liste ist unvollständig. Ihr Registrar kennt alle Ihre Domains.
 key-registrant-page = Inhaber können ihre Daten einsehen
 key-loss-warnings = Inhaber vor dem Verlust einer Domain warnen
+key-change-notices = Inhaber über Änderungen ihrer Domain informieren
 did-registrant-link = Link für den Inhaber angefordert

@@ -8,6 +8,7 @@ did-registry-lock = Registry lock updated
 did-wrong-code = Wrong code entered
 did-lock-relock = Locked again
 did-lock-request-lapse = Lock request expired
+did-lock-contacts-erase = Former lock contacts erased
 did-lock-renew = Registry lock renewed
 did-urs-expiry = URS case allows deletion
 did-case-unanswered = Referral not answered

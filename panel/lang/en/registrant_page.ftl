@@ -21,4 +21,5 @@ own-code-domain-invalid = You can’t get a code for this domain here. Ask your 
 own-data-more-domains = This list is incomplete. Your registrar has all your domains.
 key-registrant-page = Registrants can view their data
 key-loss-warnings = Warn registrants before they lose a domain
+key-change-notices = Tell registrants when their domain changes
 did-registrant-link = Link for the registrant requested

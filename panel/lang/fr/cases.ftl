@@ -8,6 +8,7 @@ did-registry-lock = Verrou de registre mis à jour
 did-wrong-code = Code erroné saisi
 did-lock-relock = Reverrouillé
 did-lock-request-lapse = Demande de verrou expirée
+did-lock-contacts-erase = Anciens contacts du verrou effacés
 did-lock-renew = Verrou de registre renouvelé
 did-urs-expiry = Le dossier URS autorise la suppression
 did-case-unanswered = Transmission sans réponse

@@ -21,4 +21,5 @@ own-code-domain-invalid = Vous ne pouvez pas obtenir de code ici pour ce domaine
 own-data-more-domains = Cette liste est incomplète. Votre bureau d’enregistrement connaît tous vos domaines.
 key-registrant-page = Les titulaires peuvent consulter leurs données
 key-loss-warnings = Avertir les titulaires avant la perte d’un domaine
+key-change-notices = Informer les titulaires des modifications de leur domaine
 did-registrant-link = Lien demandé pour le titulaire

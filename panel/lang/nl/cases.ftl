@@ -8,6 +8,7 @@ did-registry-lock = Registry lock bijgewerkt
 did-wrong-code = Foute code ingevoerd
 did-lock-relock = Weer vergrendeld
 did-lock-request-lapse = Lockverzoek verlopen
+did-lock-contacts-erase = Voormalige lockcontacten gewist
 did-lock-renew = Registry lock verlengd
 did-urs-expiry = URS-zaak staat opheffing toe
 did-case-unanswered = Doorverwijzing niet beantwoord

@@ -21,4 +21,5 @@ own-code-domain-invalid = Voor dit domein kunt u hier geen code krijgen. Vraag h
 own-data-more-domains = Deze lijst is onvolledig. Uw registrar kent al uw domeinen.
 key-registrant-page = Houders kunnen hun gegevens inzien
 key-loss-warnings = Houders waarschuwen voordat zij een domein kwijtraken
+key-change-notices = Houders informeren als hun domein wijzigt
 did-registrant-link = Link voor de houder aangevraagd

@@ -161,6 +161,27 @@ freeze-expiries =
 freeze-lifted =
     .subject = Ihr Registrar-Konto ist nicht mehr eingefroren
     .text = Sie können sich wieder anmelden und Ihre Domains verwalten. Falls die Registry Ihre Zugangsdaten ersetzt hat, erhalten Sie von ihr das neue EPP-Passwort und brauchen neue API-Tokens.
+domain-changed =
+    .subject = { $name } wurde geändert
+    .text =
+        Bei { $name } hat sich geändert: { $changes }. { $others ->
+            [0] {""}
+            [one] Eine weitere Ihrer Domains wurde ebenfalls geändert.
+           *[other] { $others } weitere Ihrer Domains wurden ebenfalls geändert.
+        }
+domain-changed-bulk =
+    .text = Dies war Teil einer Änderung vieler Domains. Prüfen Sie auch Ihre anderen Domains: Zu dieser Änderung erhalten Sie keine weitere E-Mail.
+domain-changed-registrant =
+    .text = Falls Sie das nicht erwartet haben, hat womöglich jemand Ihre Domain samt Website und E-Mail übernommen. Wenden Sie sich sofort an Ihren Registrar. Kann er nicht helfen, wenden Sie sich an die Registry, die die Änderung rückgängig machen kann.
+domain-changed-lock =
+    .text = Sie erhalten diese E-Mail als Lock-Kontakt der Domain. Falls Sie das nicht erwartet haben, wenden Sie sich sofort an die Registry.
+change-name-servers = die Nameserver
+change-glue = die Adressen eines Nameservers
+change-ds = die DNSSEC-Schlüssel (DS-Einträge)
+change-registrant = der Inhaber oder seine Daten
+change-registrar = der Registrar
+change-publication = ob die Domain im DNS steht
+change-lock-ended = der Registry-Lock, den die Registry beendet hat
 case-receipt =
     .subject = Wir haben Ihre Meldung zu { $name } erhalten
     .text = Vielen Dank für Ihre Meldung zu { $name }. Sie ist Fall { $case }. Wir prüfen sie und handeln, wenn die Belege dafür ausreichen. Nennen Sie bei Rückfragen bitte diese Nummer.

@@ -168,6 +168,27 @@ freeze-expiries =
 freeze-lifted =
     .subject = The freeze of your registrar account is lifted
     .text = You can log in and manage your domains again. If the registry has replaced your credentials, its staff give you the new EPP password, and you need new API tokens.
+domain-changed =
+    .subject = { $name } was changed
+    .text =
+        This has changed for { $name }: { $changes }. { $others ->
+            [0] {""}
+            [one] One more of your domains was changed too.
+           *[other] { $others } more of your domains were changed too.
+        }
+domain-changed-bulk =
+    .text = This was part of a change of many domains. If you have others, check them too: you get no further mail about this change.
+domain-changed-registrant =
+    .text = If you didn't expect this, somebody may have taken over your domain, with its website and e-mail. Contact your registrar at once. If it can't help, contact the registry, whose staff can undo the change.
+domain-changed-lock =
+    .text = You get this mail as a lock contact of the domain. If you didn't expect this, contact the registry at once.
+change-name-servers = its name servers
+change-glue = the addresses of a name server
+change-ds = its DNSSEC keys (DS records)
+change-registrant = its registrant or their details
+change-registrar = its registrar
+change-publication = whether it is in the DNS
+change-lock-ended = its registry lock, which the registry has ended
 case-receipt =
     .subject = We received your report about { $name }
     .text = Thank you for your report about { $name }. It is case { $case }. Our staff will review it, and act if the evidence supports it. Quote this number if you contact us about it.

@@ -161,6 +161,27 @@ freeze-expiries =
 freeze-lifted =
     .subject = Le gel de votre compte est levé
     .text = Vous pouvez de nouveau vous connecter et gérer vos domaines. Si le registre a remplacé vos identifiants, il vous remet le nouveau mot de passe EPP, et il vous faut de nouveaux jetons d’API.
+domain-changed =
+    .subject = { $name } a été modifié
+    .text =
+        Ceci a changé pour { $name } : { $changes }. { $others ->
+            [0] {""}
+            [one] Un autre de vos domaines a aussi été modifié.
+           *[other] { $others } autres de vos domaines ont aussi été modifiés.
+        }
+domain-changed-bulk =
+    .text = Cela faisait partie d’une modification de nombreux domaines. Vérifiez aussi vos autres domaines : vous ne recevrez pas d’autre message à ce sujet.
+domain-changed-registrant =
+    .text = Si vous ne vous y attendiez pas, quelqu’un a peut-être pris le contrôle de votre domaine, avec son site et sa messagerie. Contactez immédiatement votre bureau d’enregistrement. S’il ne peut pas vous aider, contactez le registre, qui peut annuler la modification.
+domain-changed-lock =
+    .text = Vous recevez ce message en tant que contact de verrouillage du domaine. Si vous ne vous y attendiez pas, contactez immédiatement le registre.
+change-name-servers = ses serveurs de noms
+change-glue = les adresses d’un serveur de noms
+change-ds = ses clés DNSSEC (enregistrements DS)
+change-registrant = son titulaire ou ses coordonnées
+change-registrar = son bureau d’enregistrement
+change-publication = sa présence dans le DNS
+change-lock-ended = son verrou de registre, auquel le registre a mis fin
 case-receipt =
     .subject = Nous avons reçu votre signalement concernant { $name }
     .text = Merci pour votre signalement concernant { $name }. Il s’agit du dossier { $case }. Nous l’examinerons et agirons si les preuves le justifient. Indiquez ce numéro si vous nous contactez à ce sujet.

@@ -161,6 +161,27 @@ freeze-expiries =
 freeze-lifted =
     .subject = De bevriezing van uw registraraccount is opgeheven
     .text = U kunt weer inloggen en uw domeinen beheren. Als de registry uw inloggegevens heeft vervangen, krijgt u van haar het nieuwe EPP-wachtwoord en hebt u nieuwe API-tokens nodig.
+domain-changed =
+    .subject = { $name } is gewijzigd
+    .text =
+        Dit is gewijzigd voor { $name }: { $changes }. { $others ->
+            [0] {""}
+            [one] Nog een van uw domeinen is ook gewijzigd.
+           *[other] Nog { $others } van uw domeinen zijn ook gewijzigd.
+        }
+domain-changed-bulk =
+    .text = Dit was onderdeel van een wijziging van veel domeinen. Controleer ook uw andere domeinen: u krijgt over deze wijziging geen verdere e-mail.
+domain-changed-registrant =
+    .text = Verwachtte u dit niet, dan heeft iemand mogelijk uw domein overgenomen, met website en e-mail. Neem direct contact op met uw registrar. Kan die niet helpen, neem dan contact op met de registry, die de wijziging ongedaan kan maken.
+domain-changed-lock =
+    .text = U krijgt deze e-mail als lockcontact van het domein. Verwachtte u dit niet, neem dan direct contact op met de registry.
+change-name-servers = de nameservers
+change-glue = de adressen van een nameserver
+change-ds = de DNSSEC-sleutels (DS-records)
+change-registrant = de houder of diens gegevens
+change-registrar = de registrar
+change-publication = of het in het DNS staat
+change-lock-ended = de registry lock, die de registry heeft beëindigd
 case-receipt =
     .subject = Wij hebben uw melding over { $name } ontvangen
     .text = Dank voor uw melding over { $name }. Dit is zaak { $case }. Wij beoordelen de melding en grijpen in als het bewijs daartoe aanleiding geeft. Noem dit nummer als u hierover contact opneemt.

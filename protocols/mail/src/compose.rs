@@ -122,19 +122,23 @@ pub(crate) fn prepare(
     })))
 }
 
-/// Whether a mail to a registrar, a reporter or a lock contact, or one about DNSSEC or a case, comes too late.
+/// Whether a mail to a registrar, a reporter or a lock contact, or one about DNSSEC, a change or a case, comes too late.
 /// A registry may run for years before it gets a mail server.
 fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> bool {
     let is_old = written.plus_ms(outbox::GIVE_UP_MS) < Timestamp(view.header().state_time);
     is_old
         && mail.notices.iter().all(|notice| {
-            matches!(notice.kind, MailNoticeKind::Dnssec(_) | MailNoticeKind::CaseUpdate { .. })
-                || matches!(
-                    notice.to,
-                    MailRecipient::Registrar { .. }
-                        | MailRecipient::AbuseContact { .. }
-                        | MailRecipient::Person { .. }
-                )
+            matches!(
+                notice.kind,
+                MailNoticeKind::Dnssec(_)
+                    | MailNoticeKind::CaseUpdate { .. }
+                    | MailNoticeKind::DomainChanged { .. }
+            ) || matches!(
+                notice.to,
+                MailRecipient::Registrar { .. }
+                    | MailRecipient::AbuseContact { .. }
+                    | MailRecipient::Person { .. }
+            )
         })
 }
 
@@ -207,6 +211,7 @@ fn registrant_mail(
     let registrar = common_registrar(view, &notices)?;
     parts.extend(crate::registrant_message::sections(view, keys, &notices)?);
     parts.extend(crate::case_notices::sections(view, &notices, language)?);
+    parts.extend(crate::change_notices::sections(&notices, language));
     parts.extend(crate::dnssec_notices::sections(view, &notices)?);
     parts.extend(crate::freeze_notices::sections(view, &notices, language)?);
     parts.extend(crate::loss_warnings::sections(view, &notices, language)?);
@@ -327,6 +332,7 @@ fn template_name(notice: &MailNotice) -> &'static str {
         | MailNoticeKind::CaseMeasure { .. }
         | MailNoticeKind::LockRequest { .. }
         | MailNoticeKind::Dnssec(_)
+        | MailNoticeKind::DomainChanged { .. }
         | MailNoticeKind::RegistrantLink
         | MailNoticeKind::LossWarning { .. }
         | MailNoticeKind::Prices => notice.kind.as_str(),
@@ -351,6 +357,7 @@ fn sections(
                 | MailNoticeKind::CaseMeasure { .. }
                 | MailNoticeKind::LockRequest { .. }
                 | MailNoticeKind::Dnssec(_)
+                | MailNoticeKind::DomainChanged { .. }
                 | MailNoticeKind::LossWarning { .. }
         ) || parts.iter().any(|part| part.template == text)
         {
@@ -469,6 +476,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::CaseMeasure { .. }
         | MailNoticeKind::LockRequest { .. }
         | MailNoticeKind::Dnssec(_)
+        | MailNoticeKind::DomainChanged { .. }
         | MailNoticeKind::RegistrantLink
         | MailNoticeKind::LossWarning { .. }
         | MailNoticeKind::Prices => return None,

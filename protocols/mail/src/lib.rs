@@ -11,6 +11,7 @@
 mod bounce_classification;
 pub mod bounce_parser;
 mod case_notices;
+mod change_notices;
 mod compose;
 mod dnssec_notices;
 mod error;

@@ -4,7 +4,7 @@ use super::{
     BulkAction, BulkField, BulkKind, BulkResult, BulkStart, BulkWork, LeftReason, PlanError,
     commands::CommandBuilder,
     plan::{Group, Plan, Planner},
-    step::Execution,
+    step::{Execution, JobOrder},
     unfinished,
 };
 use crate::{
@@ -91,6 +91,7 @@ pub fn review(
     let at = Timestamp(tx.header().state_time);
     let mut fees: BTreeMap<Currency, i64> = BTreeMap::new();
     let mut payers = BTreeSet::new();
+    let job = JobOrder { number: None, order, author };
     for ((position, (_, target)), index) in plan.into_iter().zip(view.header().index + 1..) {
         // Nothing that is sealed here leaves the draft.
         let nonce: fn() -> [u8; NONCE_BYTES] = || [0; NONCE_BYTES];
@@ -108,20 +109,19 @@ pub fn review(
         let overridden = overrides::of_command(&tx, author, &change.command, at);
         let mut writer = JournalWriter::dry(index, at);
         let mut budget = scheduler::OVERDUE_MAX;
-        let (left, refusal) =
-            match change.execute(&mut tx, &mut writer, order, author, &position, &mut budget)? {
-                Execution::Done(reply, events) => {
-                    tx.keep();
-                    review.count(&tx, order, &events, &mut fees, &mut payers)?;
-                    for rule in overridden? {
-                        review.overrides.entry(rule).or_default().insert(position.object.clone());
-                    }
-                    (unfinished(&reply), None)
+        let (left, refusal) = match change.execute(&mut tx, &mut writer, job, &position, &mut budget)? {
+            Execution::Done(reply, events) => {
+                tx.keep();
+                review.count(&tx, order, &events, &mut fees, &mut payers)?;
+                for rule in overridden? {
+                    review.overrides.entry(rule).or_default().insert(position.object.clone());
                 }
-                Execution::Refused(refusal) => (Some(LeftReason::Refused), Some(refusal)),
-                Execution::Failed => (Some(LeftReason::Failed), None),
-                Execution::Outdated => (Some(LeftReason::ChangedSince), None),
-            };
+                (unfinished(&reply), None)
+            }
+            Execution::Refused(refusal) => (Some(LeftReason::Refused), Some(refusal)),
+            Execution::Failed => (Some(LeftReason::Failed), None),
+            Execution::Outdated => (Some(LeftReason::ChangedSince), None),
+        };
         let result = BulkResult { position, left, refusal };
         review.items.push(ReviewedItem { result, value: command_value(&change.command) });
     }

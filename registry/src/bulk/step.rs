@@ -112,12 +112,13 @@ pub(crate) fn run_step(tx: &mut Tx, writer: &mut JournalWriter, step: &BulkStep)
     let mut job = old.clone();
     let mut remaining = step.remaining.saturating_add(step.items.len() as u64);
     let mut budget = scheduler::OVERDUE_MAX;
+    let job_order = JobOrder { number: Some(step.job), order: &old.order, author: &old.author };
 
     for BulkItem { position, action } in &step.items {
         let (left, refusal) = match action {
             BulkAction::Leave(reason) => (Some(*reason), None),
             BulkAction::Change(change) => {
-                match change.execute(tx, writer, &old.order, &old.author, position, &mut budget)? {
+                match change.execute(tx, writer, job_order, position, &mut budget)? {
                     Execution::Done(reply, events) => {
                         let subject = JournalSubject {
                             by: old.author.clone(),
@@ -164,6 +165,15 @@ pub(crate) fn run_step(tx: &mut Tx, writer: &mut JournalWriter, step: &BulkStep)
     Ok(())
 }
 
+/// The job that a change is part of.
+#[derive(Clone, Copy)]
+pub(super) struct JobOrder<'j> {
+    /// `None` in a review.
+    pub number: Option<u64>,
+    pub order: &'j BulkStart,
+    pub author: &'j Actor,
+}
+
 pub(super) enum Execution {
     Done(Reply, Vec<Event>),
     Refused(Refusal),
@@ -179,11 +189,11 @@ impl BulkChange {
         &self,
         tx: &mut Tx,
         writer: &mut JournalWriter,
-        order: &BulkStart,
-        author: &Actor,
+        job: JobOrder<'_>,
         position: &BulkPosition,
         budget: &mut u16,
     ) -> Result<Execution, StorageError> {
+        let JobOrder { number, order, author } = job;
         let Some(rule) = self.command.rule() else { return Ok(Execution::Failed) };
         let admitted = |ctx: &mut RuleContext<'_>| -> Result<Reply, RuleError> {
             apply::authorize(ctx, &self.command, rule)?;
@@ -197,6 +207,7 @@ impl BulkChange {
                 return Err(RuleError::Superseded);
             }
 
+            ctx.bulk = number;
             ctx.is_staff_undo = author.is_operator() && order.work.kind() == BulkKind::Undo;
             ctx.undoes_deletion = order.is_converging && order.work.kind() == BulkKind::Undo;
             ctx.terms.waives_fee = order.waives_fees;

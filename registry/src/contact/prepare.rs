@@ -70,6 +70,16 @@ impl ValueHash {
         ValueHash(self.0 ^ 4)
     }
 
+    /// The key of a mailbox's quota for notices about changes of domains, which no other mail may delay.
+    pub(crate) fn for_change_notices(self) -> ValueHash {
+        ValueHash(self.0 ^ 5)
+    }
+
+    /// Stands for the address of a lock contact, whose document has a random ID.
+    pub(crate) fn of_document(id: u64) -> ValueHash {
+        ValueHash(id.reverse_bits())
+    }
+
     /// The key of a mailbox's quota for notices about DNSSEC, which must not delay those with a deadline.
     pub(crate) fn for_dnssec(self) -> ValueHash {
         ValueHash(self.0 ^ 1)

@@ -351,6 +351,12 @@ impl ContactUpdate {
         }
 
         if let Some(data) = &self.data {
+            mail::change_notices::on_new_contact_data(
+                ctx,
+                id,
+                old,
+                email == EmailChange::New && !was_verified,
+            )?;
             verification::revise(ctx, id, new, data.changed)?;
         }
         verification::close_verified(ctx, id, new)?;

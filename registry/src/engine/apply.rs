@@ -19,6 +19,7 @@ use crate::{
         rule::{Rule, RuleContext, RunningTask},
         scheduler::{self, OverdueResult, TaskTarget},
     },
+    mail::change_notices,
     registrar, tld,
 };
 use std::{
@@ -371,7 +372,10 @@ pub(crate) fn attempt<T>(
     let mut ctx = RuleContext::new(tx, by, at, writer, task);
     IN_RULE.set(true);
     let result = catch_unwind(AssertUnwindSafe(|| {
-        let result = rule(&mut ctx);
+        let result = rule(&mut ctx).and_then(|done| {
+            change_notices::send(&mut ctx)?;
+            Ok(done)
+        });
         #[cfg(test)]
         PANIC_HOOK.get()(&ctx.events);
         result

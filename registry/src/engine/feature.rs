@@ -313,6 +313,9 @@ features! {
     WrongCodeLimit = 9,
         "Wrong codes after a right password are counted for the whole cluster. After 20 in a row, the user is told, and \
          codes are refused until the password changes.";
+    ChangeNotices = 9,
+        "Lock contacts get a mail when their domain changes, or staff end its lock. So do registrants in a TLD with \
+         `change_notices`.";
 }
 
 impl Feature {

@@ -94,7 +94,7 @@ pub struct RuleContext<'t> {
     pub(crate) is_staff_undo: bool,
     /// Whether a restore also reverses what the deletion did to the years and the ledger.
     pub(crate) undoes_deletion: bool,
-    /// The number of the bulk action that the request names.
+    /// The number of the bulk action that the command is part of.
     pub(crate) bulk: Option<u64>,
 }
 

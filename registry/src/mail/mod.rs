@@ -4,6 +4,7 @@
 //! One address gets a limited number of mails in a day, whoever named it. Further notices wait and come as one mail.
 
 pub mod awaited_links;
+pub(crate) mod change_notices;
 pub mod outbox;
 mod recipient_quota;
 pub mod registrant_link;
@@ -14,6 +15,7 @@ pub(crate) use recipient_quota::{has_room_for_message, next_task, run_task, send
 
 use crate::{
     ContactId, DisclosureId, RegistrarId,
+    audit::domain_changes::DomainChanges,
     billing::InvoiceNumber,
     contact::{Contact, ValueHash},
     crypto::seal::Sealed,
@@ -156,6 +158,8 @@ pub enum MailNoticeKind {
     Freeze { is_lifted: bool },
     /// To a registrar: it has redirected or removed unusually many delegations.
     MassChange { since: Timestamp },
+    /// To a registrant or a lock contact: their domain has changed. If that `is_bulk`, they get no mail about its other domains.
+    DomainChanged { changes: DomainChanges, is_bulk: bool },
 }
 
 impl MailNoticeKind {
@@ -197,6 +201,7 @@ impl MailNoticeKind {
             MailNoticeKind::Transfer => "transfer",
             MailNoticeKind::Balance => "balance",
             MailNoticeKind::MassChange { .. } => "mass-change",
+            MailNoticeKind::DomainChanged { .. } => "domain-changed",
             MailNoticeKind::User(_) => "user",
             MailNoticeKind::Prices => "prices",
             MailNoticeKind::Receipt { .. } => "receipt",

@@ -23,8 +23,10 @@ use storage::{Read, Record, StorageError};
 const NOTICES_MAX: usize = 50;
 /// How many notices wait at most, with those that nothing repeats.
 const WAITING_MAX: usize = 200;
-/// Messages from the public and notices about DNSSEC are dropped if this many wait.
+/// Messages from the public, and notices about DNSSEC or changes, are dropped if this many wait.
 const MESSAGES_MAX: usize = 20;
+/// How many bulk actions a mailbox remembers.
+const BULK_ACTIONS_MAX: usize = 20;
 /// How many outdated rows one mail removes. They have random keys, so their number stays small.
 const SWEPT_MAX: usize = 2;
 
@@ -39,6 +41,9 @@ pub struct RecipientQuota {
     has_overflowed: bool,
     /// When the next mail may be sent; only used while notices wait.
     next_send: Timestamp,
+    /// The last bulk actions that an address was told of, by their numbers.
+    #[serde(with = "storage::Since::<9>")]
+    told_of: Vec<(ValueHash, u64)>,
 }
 
 impl Record for RecipientQuota {}
@@ -99,7 +104,7 @@ pub(crate) fn next_task(db: &impl Read, address: ValueHash) -> Result<Option<Sch
     Ok(db.get(&RECIPIENT_QUOTA, &address)?.and_then(|quota| quota.next_task()))
 }
 
-/// Whether a mailbox can take another message from the public, or another notice about DNSSEC.
+/// Whether a mailbox can take another message from the public, or another notice about DNSSEC or a change.
 pub(crate) fn has_room_for_message(db: &impl Read, mailbox: ValueHash) -> Result<bool, StorageError> {
     Ok(db.get(&RECIPIENT_QUOTA, &mailbox)?.is_none_or(|quota| quota.waiting.len() < MESSAGES_MAX))
 }
@@ -157,6 +162,26 @@ pub(crate) fn send_or_queue(
     write(ctx, mailbox, old.as_ref(), Some(&new))?;
     sweep(ctx, mailbox)?;
     Ok(until)
+}
+
+/// Like [`send_or_queue`], but only the first notice of a bulk action reaches an address.
+pub(super) fn send_once_per_bulk(
+    ctx: &mut RuleContext<'_>,
+    mail_hashes: (ValueHash, ValueHash),
+    notice: MailNotice,
+) -> Result<(), StorageError> {
+    let (mailbox, address) = mail_hashes;
+    let Some(bulk) = ctx.bulk else { return send_or_queue(ctx, mail_hashes, notice).map(drop) };
+    if ctx.get(&RECIPIENT_QUOTA, &mailbox)?.is_some_and(|quota| quota.told_of.contains(&(address, bulk))) {
+        return Ok(());
+    }
+
+    send_or_queue(ctx, mail_hashes, notice)?;
+    let old = ctx.get(&RECIPIENT_QUOTA, &mailbox)?;
+    let mut new = old.clone().unwrap_or_default();
+    new.told_of.insert(0, (address, bulk));
+    new.told_of.truncate(BULK_ACTIONS_MAX);
+    write(ctx, mailbox, old.as_ref(), Some(&new))
 }
 
 /// Counts a mail that can't wait, because its link would expire.

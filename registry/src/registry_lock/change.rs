@@ -70,7 +70,7 @@ impl Rule for RegistryLockAct {
         }
 
         let (name, found) = domain::load_sponsored(ctx, &self.name)?;
-        let old = by_name(ctx, &name)?;
+        let old = super::load_row(ctx, &name)?;
         let mut new = old.clone().unwrap_or_default();
 
         let event = match &self.action {

@@ -14,7 +14,8 @@ pub use links::dependencies;
 pub(crate) use links::using;
 
 use crate::{
-    Actor, Command, DomainName, TaskName, Timestamp,
+    Actor, Command, DomainName, Feature, TaskName, Timestamp,
+    audit::domain_changes::{DomainChange, DomainChanges},
     crypto::document,
     domain::{self, Domain},
     engine::{
@@ -23,6 +24,7 @@ use crate::{
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::REGISTRY_LOCK,
     },
+    mail::change_notices,
     poll::message::PollMessage,
     restriction::{self, Origin, Restriction},
     tld,
@@ -36,6 +38,8 @@ use words::words;
 pub const CONTACTS_MAX: usize = 5;
 /// The longest time for which a domain can be unlocked: a day.
 pub const UNLOCK_MINUTES_MAX: u16 = 1440;
+/// How long the contacts of an ended lock are kept. Mail is tried for five days.
+const FORMER_CONTACT_DAYS: u16 = 7;
 
 /// The lock of a domain, or the request for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,9 +56,19 @@ pub struct RegistryLock {
     /// Who has named the present contacts, and so may read their mail. `None` if that is not known.
     #[serde(with = "storage::Since::<9>")]
     pub named_by: Option<Actor>,
+    /// The contacts of a lock that has ended without them. The row stays until they have got their mail.
+    #[serde(with = "storage::Since::<9>")]
+    pub former: Option<FormerContacts>,
 }
 
 impl Record for RegistryLock {}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerContacts {
+    pub documents: Vec<u64>,
+    /// When they are erased.
+    pub until: Timestamp,
+}
 
 /// A change that waits for its confirmation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,26 +128,42 @@ words! {
 
 impl RegistryLock {
     fn next_task(&self) -> Option<ScheduledTask> {
-        let all = [self.unlocked_until, self.renews, self.request.as_ref().map(|request| request.until)];
+        let erasure = self.former.as_ref().map(|former| former.until);
+        let all =
+            [self.unlocked_until, self.renews, self.request.as_ref().map(|request| request.until), erasure];
         all.into_iter().flatten().min().map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle })
     }
 
     /// All documents that it refers to.
-    pub(crate) fn documents(&self) -> Vec<u64> {
+    pub fn documents(&self) -> Vec<u64> {
         let proposed = match self.request.as_ref().map(|request| &request.change) {
             Some(LockChange::Contacts(ids)) => ids.as_slice(),
             _ => &[],
         };
-        [self.contacts.as_slice(), proposed].concat()
+        let former = self.former.as_ref().map_or(&[][..], |former| &former.documents);
+        [self.contacts.as_slice(), proposed, former].concat()
     }
 
-    /// Whether nothing is left of it.
-    fn is_over(&self) -> bool {
+    /// Whether it is neither in force nor requested.
+    pub fn is_over(&self) -> bool {
         self.since.is_none() && self.request.is_none()
+    }
+
+    /// What its row must keep; `None`: nothing.
+    fn to_row(&self) -> Option<RegistryLock> {
+        if !self.is_over() {
+            return Some(self.clone());
+        }
+        Some(RegistryLock { former: Some(self.former.clone()?), ..RegistryLock::default() })
     }
 }
 
 pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>, StorageError> {
+    Ok(load_row(db, name)?.filter(|lock| !lock.is_over()))
+}
+
+/// Unlike [`by_name`], it also finds the row that only keeps former contacts.
+fn load_row(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>, StorageError> {
     db.get(&REGISTRY_LOCK, name)
 }
 
@@ -148,6 +178,7 @@ pub fn all(
     after: Option<DomainName>,
 ) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
     db.range(&REGISTRY_LOCK, (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded))
+        .filter(|row| !row.as_ref().is_ok_and(|(_, lock)| lock.is_over()))
 }
 
 /// Whether a command ends a lock in spite of its contacts. No change of the domain outdates it while it waits, or a thief
@@ -162,7 +193,7 @@ pub fn link_value(name: &DomainName, request: u64) -> String {
 }
 
 pub(crate) fn next_task(db: &impl Read, name: &DomainName) -> Result<Option<ScheduledTask>, StorageError> {
-    Ok(by_name(db, name)?.and_then(|lock| lock.next_task()))
+    Ok(load_row(db, name)?.and_then(|lock| lock.next_task()))
 }
 
 /// Checks that a domain is not due to lock again.
@@ -179,8 +210,13 @@ pub(crate) fn ensure_current(ctx: &RuleContext<'_>, name: &DomainName) -> Result
 
 /// Runs the task that is due at this instant. Returns its name in the journal.
 pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<TaskName, RuleError> {
-    let (old, found) = by_name(ctx, name)?.zip(domain::find(ctx, name)?).ok_or(RuleError::Superseded)?;
+    let (old, found) = load_row(ctx, name)?.zip(domain::find(ctx, name)?).ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
+    if new.former.take_if(|former| former.until <= ctx.at).is_some() {
+        write(ctx, name, Some(&old), new.to_row().as_ref())?;
+        return Ok(TaskName::LockContactsErase);
+    }
+
     let (event, task) = if new.unlocked_until.take_if(|until| *until <= ctx.at).is_some() {
         (Some(LockEvent::Locked), TaskName::LockRelock)
     } else if new.request.take_if(|request| request.until <= ctx.at).is_some() {
@@ -193,15 +229,23 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<T
     Ok(task)
 }
 
-/// Ends the lock of a domain, if it has one, and returns the domain.
+/// Ends the lock of a domain without its contacts, if it has one, and returns the domain.
 pub(crate) fn end(ctx: &mut RuleContext<'_>, name: &DomainName, found: &Domain) -> Result<Domain, RuleError> {
     let Some(old) = by_name(ctx, name)? else { return Ok(found.clone()) };
-    save(ctx, name, found, Some(&old), &RegistryLock::default(), Some(LockEvent::Removed))
+
+    let mut new = RegistryLock { former: old.former.clone(), ..RegistryLock::default() };
+    if old.since.is_some() && Feature::ChangeNotices.is_on(ctx)? {
+        let changes = DomainChanges::from_iter([DomainChange::LockEnded]);
+        change_notices::to_lock_contacts(ctx, name, &old.contacts, changes);
+        let until = ctx.at.plus_days(FORMER_CONTACT_DAYS);
+        new.former = Some(FormerContacts { documents: old.contacts.clone(), until });
+    }
+    save(ctx, name, found, Some(&old), &new, Some(LockEvent::Removed))
 }
 
 /// Removes the lock of a purged domain.
 pub(crate) fn forget(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), StorageError> {
-    let old = by_name(ctx, name)?;
+    let old = load_row(ctx, name)?;
     write(ctx, name, old.as_ref(), None)
 }
 
@@ -214,7 +258,7 @@ fn save(
     new: &RegistryLock,
     event: Option<LockEvent>,
 ) -> Result<Domain, RuleError> {
-    write(ctx, name, old, Some(new).filter(|new| !new.is_over()))?;
+    write(ctx, name, old, new.to_row().as_ref())?;
     let wanted =
         new.since.map(|_| Restriction { lock: new.unlocked_until.is_none(), ..Restriction::default() });
     let changed = restriction::set(ctx, name, found, Origin::RegistryLock, wanted)?;

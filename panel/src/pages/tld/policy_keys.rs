@@ -53,7 +53,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
     ("billing", &["currencies", "notice_days", "fee_", "token_", "registry_lock", "early_access"]),
     ("dns", &["dns", "cds", "delegation", "parent_ds"]),
     ("verification", &["verify", "risk", "home"]),
-    ("privacy", &["publish", "disclosure", "rdap_", "contact_form", "registrant_page"]),
+    ("privacy", &["publish", "disclosure", "rdap_", "contact_form", "registrant_page", "change_notices"]),
     ("other", &[""]),
 ];
 /// Lists that have pages and forms of their own.

@@ -95,6 +95,8 @@ impl Rule for ApprovalGrant {
             return Err(stale());
         }
 
+        // The requests of a bulk action are granted one by one, and still send each address one mail.
+        ctx.bulk = old.bulk;
         decide(ctx, self.number, &old, true, &self.summary)?;
         Ok(reply)
     }

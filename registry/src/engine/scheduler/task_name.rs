@@ -24,6 +24,7 @@ words::words! {
         LockRelock = "lock_relock",
         LockRequestLapse = "lock_request_lapse",
         LockRenew = "lock_renew",
+        LockContactsErase = "lock_contacts_erase",
 
         ApplicationAllocate = "application_allocate",
         ApplicationExtend = "application_extend",

@@ -278,6 +278,8 @@ policy! {
     registrant_authinfo: bool = false, None, "storage::Since::<6>";
     /// a fee on top of the create of a released name, which falls in steps from its release
     drop_fee: Option<DropFee> = None, Later, "storage::Since::<7>";
+    /// true: registrants get an email when the name servers, the DS records or the registrant of a domain change
+    change_notices: bool = false, Later, "storage::Since::<9>";
 }
 
 impl Policy {

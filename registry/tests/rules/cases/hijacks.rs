@@ -65,7 +65,7 @@ fn lock(fixture: &Fixture, user: &str, domain: &str) {
     fixture.done(&Actor::System, respond(fixture, domain, 0, true));
 }
 
-fn case_with(domain: &str, measure: Measure) -> Command {
+pub(super) fn case_with(domain: &str, measure: Measure) -> Command {
     open_case(new_case(Category::Phishing, &[domain], Some(measure)))
 }
 

@@ -1,6 +1,7 @@
 //! Tests cases, registry locks and the causes of server statuses.
 
 pub mod attachments;
+mod change_notices;
 pub mod closing;
 mod dispute_cover;
 mod downtime;

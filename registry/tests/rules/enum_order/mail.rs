@@ -70,6 +70,7 @@ pinned! { mail_notices MailNoticeKind {
     LossWarning = MailNoticeKind::LossWarning { is_deleted: true },
     Freeze = MailNoticeKind::Freeze { is_lifted: true },
     MassChange = MailNoticeKind::MassChange { since: T },
+    DomainChanged = MailNoticeKind::DomainChanged { changes: Default::default(), is_bulk: true },
 } }
 
 pinned! { awaited_links AwaitedLink {

@@ -308,6 +308,7 @@ fn with_all_features(command: Command) -> Command {
     tld.policy.drop_hour = registry::tld::DropHour(Some(14));
     tld.policy.registrant_page = true;
     tld.policy.loss_warnings = true;
+    tld.policy.change_notices = true;
     let verifying = verification::verifying_tld(copying(*tld));
     create_tld(disclosure::served(publication::served(verifying)))
 }

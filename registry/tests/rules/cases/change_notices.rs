@@ -1,0 +1,128 @@
+//! Who hears that a domain has changed.
+
+use super::{
+    hijacks::{GLUE, LOCKED, SHARED_HOST, UNLOCKED, case_with, registry_at},
+    *,
+};
+use registry::{
+    RegistrarId, Reply,
+    bulk::{BulkStart, BulkWork, Portfolio},
+    contact::{ContactData, ContactDelete},
+    crypto::document,
+    engine::{event::Event, feature_level::NEWEST},
+    host::HostUpdate,
+    mail::{Mail, MailNoticeKind, outbox},
+    registry_lock,
+    tld::Policy,
+};
+use storage::Read;
+
+fn with_notices() -> Fixture {
+    let fixture = registry_at(NEWEST);
+    let policy = Policy { change_notices: true, ..fixture.stored_tld("test").policy };
+    fixture.operate(set_policy(&fixture, "test", policy));
+    fixture
+}
+
+/// The mails about changes that `work` causes, each as `ADDRESS DOMAIN COUNT CHANGES`. They are opened afterwards, as the
+/// leader does. The lock contact is at example.net, and the registrants are at example.com.
+fn mails(fixture: &Fixture, work: impl FnOnce()) -> Vec<String> {
+    // Each case gets a fresh quota.
+    pass(fixture, 2 * DAY);
+    let earlier = fixture.events().len();
+    work();
+
+    let describe = |mail: &Mail| {
+        let MailNoticeKind::DomainChanged { changes, .. } = mail.notices[0].kind else { return None };
+        let (reader, notices) =
+            outbox::open(&fixture.view(), &keys(), mail).unwrap().unwrap().expect("a reader");
+        let changes = Vec::from_iter(changes.iter().map(|it| it.as_str())).join(" ");
+        Some(format!("{} {} {} {changes}", reader.address(), notices[0].name.as_ref()?, notices[0].names))
+    };
+    let events = fixture.events().into_iter().skip(earlier);
+    events.filter_map(|event| if let Event::Mail(mail) = event { describe(&mail) } else { None }).collect()
+}
+
+fn mails_of(fixture: &Fixture, by: &Actor, command: Command) -> Vec<String> {
+    mails(fixture, || drop(fixture.done(by, command)))
+}
+
+#[test]
+fn lock_contacts_hear_of_every_change() {
+    let fixture = registry_at(NEWEST);
+    let root = operator().with_reason("test");
+    let mut glue = HostUpdate { name: SHARED_HOST.into(), ..HostUpdate::default() };
+    glue.add.addresses = vec![GLUE.replace("196", "66").parse().unwrap()];
+    let data = ContactData { voice: None, ..contact_data() };
+    let contact = registry_lock::by_name(&fixture.view(), &name(LOCKED)).unwrap().unwrap().contacts[0];
+
+    for (by, command, changes) in [
+        (&BETA, Command::HostUpdate(Box::new(glue)), "glue"),
+        (&BETA, rename_host(SHARED_HOST, "ns.spare.example"), "name-servers"),
+        (&root, update_contact(&fixture, "reg-1", &data), "registrant"),
+        (&root, case_with(LOCKED, redirect("ns.sinkhole.net")), "name-servers ds"),
+        (&root, case_with(LOCKED, Measure::Hold), "publication"),
+        (&root, lock_act(LOCKED, LockAction::End), "lock-ended"),
+    ] {
+        assert_eq!(mails_of(&fixture, by, command), [format!("ada@example.net a.test 1 {changes}")]);
+    }
+
+    assert!(registry_lock::all(&fixture.view(), None).next().is_none());
+    pass(&fixture, 7 * DAY);
+    assert!(document::by_id(&fixture.view(), contact).unwrap().is_none());
+}
+
+#[test]
+fn the_registrant_before_a_change_hears_of_it_if_the_policy_says_so() {
+    let add_server = || edit_domain(UNLOCKED, |it| it.add.hosts = name_servers(&["ns.x.invalid"]));
+    assert_eq!(mails_of(&registry_at(NEWEST), &ALPHA, add_server()), [""; 0]);
+
+    let fixture = with_notices();
+    let told = |changes| [format!("ada@example.com b.test 1 {changes}")];
+    assert_eq!(mails_of(&fixture, &ALPHA, add_server()), told("name-servers"));
+    let add_ds = edit_domain(UNLOCKED, |it| it.secdns.get_or_insert_default().add.ds = vec![ds(66)]);
+    assert_eq!(mails_of(&fixture, &ALPHA, add_ds), told("ds"));
+    assert_eq!(mails_of(&fixture, &ALPHA, statuses(UNLOCKED, &["clientRenewProhibited"], &[])), [""; 0]);
+
+    // The same data in another contact is no news.
+    fixture.done(&ALPHA, create_contact(contact("copy-1")));
+    let give_to = |handle: &str| edit_domain(UNLOCKED, |it| it.registrant = Some(handle.into()));
+    assert_eq!(mails_of(&fixture, &ALPHA, give_to("copy-1")), [""; 0]);
+
+    let thief = ContactData { email: "thief@example.com".into(), ..contact_data() };
+    fixture.done(&ALPHA, create_contact(contact_of("thief-1", &thief)));
+    let replace_and_delete = || {
+        fixture.done(&ALPHA, give_to("thief-1"));
+        fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "copy-1".into() }));
+    };
+    assert_eq!(mails(&fixture, replace_and_delete), told("registrant"));
+
+    fixture.done(&ALPHA, give_to("other-1"));
+    assert_eq!(mails_of(&fixture, &ALPHA, update_contact(&fixture, "other-1", &thief)), told("registrant"));
+}
+
+#[test]
+fn a_change_of_many_domains_sends_an_address_one_mail() {
+    let fixture = with_notices();
+    fixture.done(&operator().with_reason("test"), lock_act(LOCKED, LockAction::End));
+    let rename = rename_host(SHARED_HOST, "ns.spare.example");
+    assert_eq!(mails_of(&fixture, &BETA, rename), ["ada@example.com a.test 2 name-servers"]);
+
+    for server in ["ns.one.invalid", "ns.two.invalid"] {
+        let sent = mails(&fixture, || {
+            let portfolio =
+                Portfolio { registrar: Some(RegistrarId(3)), tld: Some(name("test")), names: Vec::new() };
+            let work = BulkWork::NameServer { portfolio, remove: None, add: Some(name(server)) };
+            let order = BulkStart::new(&fixture.view(), work, fixture.view().header().index).unwrap();
+            let start = Command::BulkStart(Box::new(BulkStart { reason: "a move".into(), ..order }));
+            let Reply::BulkStarted { number } = fixture.done(&operator().with_reason("test"), start) else {
+                panic!("it has not started")
+            };
+            let results = crate::bulk_jobs::finish(&fixture, number);
+            assert!(results.len() >= 2 && results.iter().all(|it| it.left.is_none()), "{results:?}");
+            // No second mail waits for the quota either.
+            pass(&fixture, 2 * DAY);
+        });
+        assert_eq!(sent, ["ada@example.com a.test 1 name-servers"]);
+    }
+}
