@@ -182,6 +182,22 @@ change-registrant = der Inhaber oder seine Daten
 change-registrar = der Registrar
 change-publication = ob die Domain im DNS steht
 change-lock-ended = der Registry-Lock, den die Registry beendet hat
+credential-changed =
+    .subject = Die Zugangsdaten Ihres Registrar-Kontos wurden geändert
+    .text =
+        In Ihrem Konto bei der Registry hat sich geändert: { $kind ->
+            [password] das EPP-Passwort
+            [certificate] die Client-Zertifikate
+            [network] die erlaubten IP-Adressen
+            [token] die API-Tokens
+            [user] ein Benutzer oder seine Anmeldung
+           *[webhook] ein Webhook
+        }. { $by ->
+            [staff] Die Änderung stammt von der Registry.
+           *[registrar] Die Änderung erfolgte mit Ihren Zugangsdaten.
+        }
+
+        Das Audit-Log im Control Panel nennt den Urheber. Falls Sie das nicht erwartet haben, frieren Sie dort Ihr Konto ein und wenden Sie sich sofort an die Registry.
 case-receipt =
     .subject = Wir haben Ihre Meldung zu { $name } erhalten
     .text = Vielen Dank für Ihre Meldung zu { $name }. Sie ist Fall { $case }. Wir prüfen sie und handeln, wenn die Belege dafür ausreichen. Nennen Sie bei Rückfragen bitte diese Nummer.

@@ -189,6 +189,22 @@ change-registrant = its registrant or their details
 change-registrar = its registrar
 change-publication = whether it is in the DNS
 change-lock-ended = its registry lock, which the registry has ended
+credential-changed =
+    .subject = The credentials of your registrar account were changed
+    .text =
+        This has changed in your account at the registry: { $kind ->
+            [password] the EPP password
+            [certificate] the client certificates
+            [network] the allowed IP addresses
+            [token] the API tokens
+            [user] a user, or how they sign in
+           *[webhook] a webhook
+        }. { $by ->
+            [staff] The registry's staff made the change.
+           *[registrar] The change was made with one of your credentials.
+        }
+
+        The audit log in the control panel says who it was. If you didn't expect this, freeze your account there, and contact the registry at once.
 case-receipt =
     .subject = We received your report about { $name }
     .text = Thank you for your report about { $name }. It is case { $case }. Our staff will review it, and act if the evidence supports it. Quote this number if you contact us about it.

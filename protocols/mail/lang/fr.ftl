@@ -182,6 +182,22 @@ change-registrant = son titulaire ou ses coordonnées
 change-registrar = son bureau d’enregistrement
 change-publication = sa présence dans le DNS
 change-lock-ended = son verrou de registre, auquel le registre a mis fin
+credential-changed =
+    .subject = Les identifiants de votre compte ont été modifiés
+    .text =
+        Ceci a changé dans votre compte auprès du registre : { $kind ->
+            [password] le mot de passe EPP
+            [certificate] les certificats clients
+            [network] les adresses IP autorisées
+            [token] les jetons d’API
+            [user] un utilisateur, ou sa connexion
+           *[webhook] un webhook
+        }. { $by ->
+            [staff] La modification vient du personnel du registre.
+           *[registrar] La modification a été faite avec l’un de vos identifiants.
+        }
+
+        Le journal d’audit du panneau de contrôle en indique l’auteur. Si vous ne vous y attendiez pas, gelez-y votre compte et contactez immédiatement le registre.
 case-receipt =
     .subject = Nous avons reçu votre signalement concernant { $name }
     .text = Merci pour votre signalement concernant { $name }. Il s’agit du dossier { $case }. Nous l’examinerons et agirons si les preuves le justifient. Indiquez ce numéro si vous nous contactez à ce sujet.

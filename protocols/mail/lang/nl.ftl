@@ -182,6 +182,22 @@ change-registrant = de houder of diens gegevens
 change-registrar = de registrar
 change-publication = of het in het DNS staat
 change-lock-ended = de registry lock, die de registry heeft beëindigd
+credential-changed =
+    .subject = De inloggegevens van uw registraraccount zijn gewijzigd
+    .text =
+        Dit is gewijzigd in uw account bij de registry: { $kind ->
+            [password] het EPP-wachtwoord
+            [certificate] de clientcertificaten
+            [network] de toegestane IP-adressen
+            [token] de API-tokens
+            [user] een gebruiker, of hoe die inlogt
+           *[webhook] een webhook
+        }. { $by ->
+            [staff] De registry heeft de wijziging aangebracht.
+           *[registrar] De wijziging is met uw inloggegevens aangebracht.
+        }
+
+        Het auditlog in het controlepaneel vermeldt wie het was. Verwachtte u dit niet, bevries daar dan uw account en neem direct contact op met de registry.
 case-receipt =
     .subject = Wij hebben uw melding over { $name } ontvangen
     .text = Dank voor uw melding over { $name }. Dit is zaak { $case }. Wij beoordelen de melding en grijpen in als het bewijs daartoe aanleiding geeft. Noem dit nummer als u hierover contact opneemt.

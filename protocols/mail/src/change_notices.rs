@@ -1,4 +1,5 @@
-//! The sections of mails that tell a registrant or a lock contact that a domain has changed.
+//! The sections of mails that tell a registrant or a lock contact that a domain has changed, or a registrar that its
+//! credentials have.
 //!
 //! They name no new value, because a thief has chosen those.
 
@@ -11,6 +12,12 @@ pub(crate) fn sections(notices: &[&MailNotice], language: MailLanguage) -> Vec<T
     let mut sections = Vec::new();
     let mut advice = None;
     for notice in notices {
+        if let MailNoticeKind::CredentialChanged { kind, is_by_staff } = notice.kind {
+            let by = if is_by_staff { "staff" } else { "registrar" };
+            let args = vec![("kind", kind.as_str().into()), ("by", by.into())];
+            sections.push(TemplateSection { template: "credential-changed", args });
+        }
+
         let MailNoticeKind::DomainChanged { changes, is_bulk } = notice.kind else { continue };
         let what = changes.iter().map(|change| language.t(&format!("change-{}", change.as_str()))).collect();
         let args: Vec<TemplateArg> = vec![

@@ -333,6 +333,7 @@ fn template_name(notice: &MailNotice) -> &'static str {
         | MailNoticeKind::LockRequest { .. }
         | MailNoticeKind::Dnssec(_)
         | MailNoticeKind::DomainChanged { .. }
+        | MailNoticeKind::CredentialChanged { .. }
         | MailNoticeKind::RegistrantLink
         | MailNoticeKind::LossWarning { .. }
         | MailNoticeKind::Prices => notice.kind.as_str(),
@@ -358,6 +359,7 @@ fn sections(
                 | MailNoticeKind::LockRequest { .. }
                 | MailNoticeKind::Dnssec(_)
                 | MailNoticeKind::DomainChanged { .. }
+                | MailNoticeKind::CredentialChanged { .. }
                 | MailNoticeKind::LossWarning { .. }
         ) || parts.iter().any(|part| part.template == text)
         {
@@ -477,6 +479,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::LockRequest { .. }
         | MailNoticeKind::Dnssec(_)
         | MailNoticeKind::DomainChanged { .. }
+        | MailNoticeKind::CredentialChanged { .. }
         | MailNoticeKind::RegistrantLink
         | MailNoticeKind::LossWarning { .. }
         | MailNoticeKind::Prices => return None,

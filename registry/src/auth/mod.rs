@@ -63,7 +63,7 @@ use crate::{
         rule::RuleContext,
         tables::{USER, USER_BY_TENANT, USER_CREDENTIAL},
     },
-    registrar::{AcceptedCertificate, CredentialKind, notify_of_staff_change},
+    registrar::{AcceptedCertificate, CredentialKind, announce_change},
     types::time::Timestamp,
 };
 use data_encoding::HEXUPPER;
@@ -241,8 +241,14 @@ fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Resul
 
     let name = new.name.clone();
     ctx.save(&USER, &name, &name, old, Some(new))?;
-    if let Some(registrar) = new.registrar {
-        notify_of_staff_change(ctx, registrar, CredentialKind::User, &name)?;
+    // Users choose their language themselves, and it is no credential.
+    let is_only_language = ctx.by.user_name() == Some(&name)
+        && old.is_some_and(|old| {
+            old.language != new.language
+                && User { language: new.language.clone(), row: new.row, ..old.clone() } == *new
+        });
+    if let Some(registrar) = new.registrar.filter(|_| !is_only_language) {
+        announce_change(ctx, registrar, CredentialKind::User, &name)?;
     }
 
     let tenant_key =

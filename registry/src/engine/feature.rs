@@ -316,6 +316,8 @@ features! {
     ChangeNotices = 9,
         "Lock contacts get a mail when their domain changes, or staff end its lock. So do registrants in a TLD with \
          `change_notices`.";
+    CredentialMails = 9,
+        "A registrar gets a mail for each change of its credentials, whoever makes it.";
 }
 
 impl Feature {

@@ -160,6 +160,8 @@ pub enum MailNoticeKind {
     MassChange { since: Timestamp },
     /// To a registrant or a lock contact: their domain has changed. If that `is_bulk`, they get no mail about its other domains.
     DomainChanged { changes: DomainChanges, is_bulk: bool },
+    /// To a registrar: one of its credentials was added, changed or removed.
+    CredentialChanged { kind: registrar::CredentialKind, is_by_staff: bool },
 }
 
 impl MailNoticeKind {
@@ -202,6 +204,7 @@ impl MailNoticeKind {
             MailNoticeKind::Balance => "balance",
             MailNoticeKind::MassChange { .. } => "mass-change",
             MailNoticeKind::DomainChanged { .. } => "domain-changed",
+            MailNoticeKind::CredentialChanged { .. } => "credential-changed",
             MailNoticeKind::User(_) => "user",
             MailNoticeKind::Prices => "prices",
             MailNoticeKind::Receipt { .. } => "receipt",

@@ -1,6 +1,6 @@
 //! Changes a registrar's password, by the operator or by the registrar itself at login (RFC 5730 `newPW`).
 
-use super::{CredentialKind, Registrar, load_own, notify_of_staff_change, write};
+use super::{CredentialKind, Registrar, announce_change, load_own, write};
 use crate::{
     crypto::seal::Sealed,
     engine::{
@@ -37,7 +37,7 @@ impl Rule for RegistrarPassword {
             new.end_epp_sessions(ctx)?;
         }
         write(ctx, id, Some(&old), &mut new)?;
-        notify_of_staff_change(ctx, id, CredentialKind::Password, "")?;
+        announce_change(ctx, id, CredentialKind::Password, "")?;
         Ok(Reply::Ok)
     }
 }

@@ -5,8 +5,8 @@
 //! Lifting it removes a protection, and needs approval.
 
 use super::{
-    CredentialKind, Registrar, Suspension, by_id, handle_of, is_suspended, load_as_operator, load_own,
-    notify_of_staff_change, suspend::validate_note, write,
+    CredentialKind, Registrar, Suspension, announce_change, by_id, handle_of, is_suspended, load_as_operator,
+    load_own, suspend::validate_note, write,
 };
 use crate::{
     Feature, RegistrarId,
@@ -155,7 +155,7 @@ impl Rule for RegistrarUnfreeze {
         if self.password.is_some() {
             api_token::revoke_all(ctx, id)?;
             auth::end_sessions_of_registrar(ctx, id)?;
-            notify_of_staff_change(ctx, id, CredentialKind::Password, "")?;
+            announce_change(ctx, id, CredentialKind::Password, "")?;
         } else if Feature::CompleteFreeze.is_on(ctx)? {
             // A freeze from before feature level 6 has left their rows, so they would work again.
             auth::end_sessions_of_registrar(ctx, id)?;

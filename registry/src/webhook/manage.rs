@@ -64,6 +64,7 @@ impl Rule for WebhookCreate {
             sealed_url: self.sealed_url.as_ref().map(|url| url.document.store(ctx)).transpose()?,
         };
         ctx.insert(&WEBHOOK, &(registrar, id), &new)?;
+        registrar::mail_change(ctx, registrar, registrar::CredentialKind::Webhook)?;
         Ok(Reply::WebhookCreated { id })
     }
 }
@@ -83,12 +84,7 @@ impl Rule for WebhookDelete {
         let is_staff = ctx.by.is_operator() && Feature::StaffDeleteWebhooks.is_on(ctx)?;
         let old = if is_staff { load_any(ctx, self.id)? } else { load_own(ctx, self.id)? };
         remove(ctx, &old)?;
-        registrar::notify_of_staff_change(
-            ctx,
-            old.registrar,
-            registrar::CredentialKind::Webhook,
-            &id_text(old.id),
-        )?;
+        registrar::announce_change(ctx, old.registrar, registrar::CredentialKind::Webhook, &id_text(old.id))?;
         Ok(Reply::Ok)
     }
 }
@@ -112,6 +108,7 @@ impl Rule for WebhookRotate {
         }
         let previous_secret = Some((old.secret, ctx.at.plus_ms(ROTATION_HOURS * HOUR_MS)));
         let new = Webhook { secret: self.secret.store(ctx)?, previous_secret, ..old.clone() };
+        registrar::mail_change(ctx, old.registrar, registrar::CredentialKind::Webhook)?;
         replace(ctx, &old, &new)
     }
 }

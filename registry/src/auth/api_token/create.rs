@@ -74,7 +74,7 @@ impl Rule for ApiTokenCreate {
         };
         ctx.insert(&API_TOKEN, &(registrar, id), &token)?;
         ctx.insert(&API_TOKEN_HASH, &self.hash, &ApiTokenKey { registrar, id })?;
-        if registrar::notify_of_staff_change(ctx, registrar, CredentialKind::Token, name)? {
+        if registrar::announce_change(ctx, registrar, CredentialKind::Token, name)? {
             ctx.add(&STAFF_TOKEN, &id)?;
         }
         Ok(Reply::Ok)

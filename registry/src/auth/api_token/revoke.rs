@@ -30,6 +30,7 @@ impl Rule for ApiTokenRevoke {
         let missing = || Refusal::NotFound { about: CommandField::Object, object: self.name.clone() };
         let token = of_registrar(ctx, registrar)?.into_iter().find(|token| token.name == self.name.trim());
         remove(ctx, &token.ok_or_else(missing)?)?;
+        registrar::mail_change(ctx, registrar, registrar::CredentialKind::Token)?;
         Ok(Reply::Ok)
     }
 }

@@ -131,6 +131,9 @@ impl Rule for UserLinkUse {
                 // whoever knew the old password may have asked for another address
                 sign_in.links.clear();
                 panel_session::end_all(ctx, &self.name)?;
+                if let Some(id) = old.registrar {
+                    crate::registrar::mail_password_reset(ctx, id)?;
+                }
                 notify(ctx, &self.name, &sign_in, UserMail::CredentialsChanged);
             }
             (UserLinkKind::EmailConfirmation, LinkAction::ConfirmEmail) => {

@@ -245,3 +245,38 @@ fn a_statement_and_its_assignment_need_approval_under_that_setting() {
     fixture.done(&staff("ada"), statement);
     approve(&fixture, bank::random(0, 1, &fixture.view()));
 }
+
+#[test]
+fn a_registrar_gets_a_mail_for_each_change_of_its_credentials() {
+    use crate::auth::{api_tokens, sign_in, users};
+    use registry::{engine::event::Event, mail::MailNoticeKind};
+
+    let fixture = Fixture::new();
+    fixture.operate(edit_registrar("alpha", |it| it.email = Some(Some("ops@alpha.example".into()))));
+    let owner = users::registrar_user("olga");
+    let certificate = registry::registrar::AcceptedCertificate { fingerprint: [7; 32], until: None };
+    let language = registry::auth::UserUpdate { language: Some("de".into()), ..Default::default() };
+    for (by, command, expected) in [
+        (&operator(), users::add("olga", Role::Owner), &["user"][..]),
+        (&ALPHA, set_epp_password("alpha", "new"), &["password"]),
+        (&ALPHA, set_epp_password("alpha", "newer"), &["password"]),
+        (
+            &owner,
+            edit_registrar("alpha", |it| it.access.add_certificate = Some(certificate)),
+            &["certificate"],
+        ),
+        (&operator(), api_tokens::issue(api_tokens::token("shop", &[])), &["token"]),
+        (&owner, api_tokens::revoke("shop"), &["token"]),
+        (&owner, sign_in::invite_new("enno", Role::Engineer), &["user"]),
+        (&owner, sign_in::set_email("olga", "olga@alpha.example"), &["user"]),
+        (&owner, users::update("olga", language), &[]),
+    ] {
+        fixture.done(by, command.clone());
+        let kinds = fixture.last_row().events.into_iter().filter_map(|event| {
+            let Event::Mail(mail) = event else { return None };
+            let MailNoticeKind::CredentialChanged { kind, .. } = mail.notices[0].kind else { return None };
+            Some(kind.as_str())
+        });
+        assert_eq!(kinds.collect::<Vec<_>>(), expected, "{command:?}");
+    }
+}

@@ -71,6 +71,7 @@ pinned! { mail_notices MailNoticeKind {
     Freeze = MailNoticeKind::Freeze { is_lifted: true },
     MassChange = MailNoticeKind::MassChange { since: T },
     DomainChanged = MailNoticeKind::DomainChanged { changes: Default::default(), is_bulk: true },
+    CredentialChanged = MailNoticeKind::CredentialChanged { kind: registry::registrar::CredentialKind::Token, is_by_staff: true },
 } }
 
 pinned! { awaited_links AwaitedLink {
