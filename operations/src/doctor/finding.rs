@@ -61,6 +61,7 @@ checks! {
     MassChanges "mass-changes" "users" "No alarm for mass changes is open.",
     Undo "undo" "users" "An undo can bring back the former data of contacts.",
     Credentials "credentials" "users" "Every registrar has an EPP password.",
+    PasswordOnly "password-only" "users" "Every registrar needs a client certificate or an allowed network, besides its password.",
     ClientCertificates "client-certificates" "users" "No registrar's client certificate expires soon.",
     Account "account" "users" "Every registrar has funds or credit for the TLDs with prices.",
     Login "login" "users" "Every registrar has logged in.",

@@ -1,7 +1,9 @@
 //! Checks that administrators and registrars can do their work.
 
 use super::{
-    DoctorCheck::{Account, Administrators, Approval, Credentials, Login, ProgramKeys, Programs, Redirects},
+    DoctorCheck::{
+        Account, Administrators, Approval, Credentials, Login, PasswordOnly, ProgramKeys, Programs, Redirects,
+    },
     DoctorFinding, Observations, growth_checks, incident_checks,
 };
 use crate::{ApiError, registrar::onboarding::has_password};
@@ -40,6 +42,7 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
     for (id, registrar) in registrars {
         let handle = &registrar.handle;
         found.extend(credentials(view, &registrar)?);
+        found.extend(password_only(view, &registrar)?);
         found.extend(growth_checks::client_certificate(&registrar, state_time(view)));
         found.extend(growth_checks::poll_queue(view, id, handle)?);
 
@@ -210,6 +213,24 @@ fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFindin
             .failure(handle, format!("The client certificate of {handle} has expired."))
             .with_step(step)
     }))
+}
+
+fn password_only(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {
+    let handle = &registrar.handle;
+    // A sandbox has nothing to steal, and `credentials` reports a registrar without a password.
+    if !registrar.certificates.is_empty()
+        || !registrar.allow_from.is_empty()
+        || registry::sandbox::is_sandbox(view)?
+        || !has_password(view, handle)?
+    {
+        return Ok(None);
+    }
+
+    let message = format!("Whoever has the EPP password of {handle} can log in from anywhere.");
+    let step = format!(
+        "Ask for its client certificate or its networks, and run `namingo-admin registrar update {handle} --allow-from NETWORK`."
+    );
+    Ok(Some(PasswordOnly.warning(handle, message).with_step(step)))
 }
 
 fn account(

@@ -63,5 +63,6 @@ doctor-check-client-certificates = Client-Zertifikate
 doctor-check-poll = Poll-Nachrichten
 doctor-check-write-budget = Schreibbudgets
 doctor-check-login = Erste Anmeldung
+doctor-check-password-only = Mehr als ein Passwort
 did-finding-accept = Befund akzeptiert oder wieder geöffnet
 done-finding-accept = Ihre Entscheidung zu { $name } ist gespeichert.

@@ -63,5 +63,6 @@ doctor-check-client-certificates = Client certificates
 doctor-check-poll = Poll messages
 doctor-check-write-budget = Write budgets
 doctor-check-login = First login
+doctor-check-password-only = More than a password
 did-finding-accept = Finding accepted or reopened
 done-finding-accept = Your decision about { $name } is saved.

@@ -63,5 +63,6 @@ doctor-check-client-certificates = Certificats clients
 doctor-check-poll = Messages en file d’attente
 doctor-check-write-budget = Quotas d’écritures
 doctor-check-login = Première connexion
+doctor-check-password-only = Plus qu’un mot de passe
 did-finding-accept = Constat accepté ou rouvert
 done-finding-accept = Votre décision sur { $name } est enregistrée.

@@ -63,5 +63,6 @@ doctor-check-client-certificates = Clientcertificaten
 doctor-check-poll = Pollberichten
 doctor-check-write-budget = Schrijfbudgetten
 doctor-check-login = Eerste aanmelding
+doctor-check-password-only = Meer dan een wachtwoord
 did-finding-accept = Bevinding geaccepteerd of heropend
 done-finding-accept = Uw besluit over { $name } is opgeslagen.

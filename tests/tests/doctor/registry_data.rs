@@ -242,3 +242,13 @@ fn the_finding_about_a_shared_unix_user_goes_with_its_remedies() {
     apply_remedy(&registry, "warning programs:mailer: give it the role", &[]);
     expect(&registry, &["ok programs"]);
 }
+
+#[test]
+fn the_findings_about_hijacks_go_with_their_remedies() {
+    let registry = TestCluster::start(1, 0);
+    apply_remedy(&registry, "warning redirects: can redirect a domain", &[]);
+    for registrar in ["alpha", "beta", "gamma"] {
+        apply_remedy(&registry, &format!("warning password-only:{registrar}"), &[("NETWORK", "127.0.0.0/8")]);
+    }
+    expect(&registry, &["ok redirects", "ok password-only"]);
+}
