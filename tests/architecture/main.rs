@@ -66,7 +66,7 @@ const WRAPPED_CRATES: [(&str, &[&str]); 7] = [
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
-const REGISTRY_USES: [&str; 20] = [
+const REGISTRY_USES: [&str; 21] = [
     "argon2",
     "crc32fast",
     "data-encoding",
@@ -79,6 +79,7 @@ const REGISTRY_USES: [&str; 20] = [
     "ipnet",
     "jiff",
     "jiff-core",
+    "passwords",
     "percent-encoding",
     "regex-lite",
     "ring",

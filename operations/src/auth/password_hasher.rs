@@ -4,7 +4,7 @@ use crate::{ApiError, ApiErrorKind, Secret};
 use registry::{
     auth,
     crypto::{
-        password_hash::{self, SALT_LEN},
+        password_hash::{self, SALT_LEN, is_common},
         seal::{Keys, NONCE_BYTES, SealError, Sealed},
     },
     registrar::fold_handle,
@@ -59,22 +59,6 @@ impl PasswordHasher {
             .map_err(|_| internal_error())?
             .map_err(|_| no_keys())
     }
-}
-
-/// Whether a list of leaked passwords has it (NIST SP 800-63B), or it is such a password or the user's name with the
-/// usual disguises: capitals, doubling, or a few digits and symbols around it.
-fn is_common(password: &str, user: &str) -> bool {
-    /// More characters than this around a word can be a secret of their own.
-    const AFFIX_MAX: usize = 8;
-
-    let lower = password.to_lowercase();
-    let stem = Some(lower.trim_matches(|c: char| !c.is_alphabetic()))
-        .filter(|stem| lower.len() - stem.len() <= AFFIX_MAX);
-    let half = lower.split_at_checked(lower.len() / 2).and_then(|(one, other)| (one == other).then_some(one));
-    let is_known = |text: &str| {
-        [user, "namingo", "registry"].contains(&text) || passwords::analyzer::is_common_password(text)
-    };
-    [password, lower.as_str()].into_iter().chain(stem).chain(half).any(is_known)
 }
 
 /// The error on a node without keys.

@@ -7,6 +7,7 @@ use registry::{
     audit::history::{self, ChangeKind, ObjectKind},
     auth::sign_in::{OnboardedRegistrar, RegistrarOnboard},
     billing::{self, AccountSet},
+    crypto::password_hash,
     registrar::{self, RegistrarCreate, RegistrarPassword, RegistrarProfile, SESSIONS_DEFAULT},
     tld,
 };
@@ -120,6 +121,7 @@ impl Mutation for OnboardRegistrar {
         let user = invite.command(context).await?;
 
         let handle = self.handle;
+        let is_common = password_hash::is_common(self.password.expose(), &handle);
         let password = context.services().hasher.seal_for_registrar(&handle, self.password).await?;
         let registrar = match self.name.filter(|_| imported.is_none()) {
             None => {
@@ -134,7 +136,8 @@ impl Mutation for OnboardRegistrar {
                 sessions_max: SESSIONS_DEFAULT,
             })),
         };
-        Ok(Prepared::new(Command::RegistrarOnboard(Box::new(RegistrarOnboard { registrar, accounts, user }))))
+        let onboard = Command::RegistrarOnboard(Box::new(RegistrarOnboard { registrar, accounts, user }));
+        Ok(Prepared::new(onboard).with_common_password(is_common))
     }
 }
 

@@ -167,7 +167,9 @@ async fn registrars_log_in_with_the_credentials_set() {
         handle: handle.into(),
         password: Secret::new(password.into()),
     };
-    client.call(&change("Alpha", "other-secret")).await.unwrap();
+    let receipt = client.call(&change("alpha", "password")).await.unwrap();
+    assert!(opens("password") && receipt.warnings.concat().contains("easy to guess"), "{receipt:?}");
+    assert_eq!(client.call(&change("Alpha", "other-secret")).await.unwrap().warnings, [""; 0]);
     assert!(opens("other-secret") && !opens("alpha-secret"));
 
     assert_eq!(api_error(client.call(&change("nobody", "other-secret")).await).reason, "not_found");

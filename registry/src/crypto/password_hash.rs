@@ -50,6 +50,22 @@ pub fn validate(password: &str, handle: &str) -> Result<(), WeakPassword> {
     }
 }
 
+/// Whether a list of leaked passwords has it (NIST SP 800-63B), or it is such a password or the user's name with the
+/// usual disguises: capitals, doubling, or a few digits and symbols around it. No rule may ask this: the list can change.
+pub fn is_common(password: &str, user: &str) -> bool {
+    /// More characters than this around a word can be a secret of their own.
+    const AFFIX_MAX: usize = 8;
+
+    let lower = password.to_lowercase();
+    let stem = Some(lower.trim_matches(|c: char| !c.is_alphabetic()))
+        .filter(|stem| lower.len() - stem.len() <= AFFIX_MAX);
+    let half = lower.split_at_checked(lower.len() / 2).and_then(|(one, other)| (one == other).then_some(one));
+    let is_known = |text: &str| {
+        [user, "namingo", "registry"].contains(&text) || passwords::analyzer::is_common_password(text)
+    };
+    [password, lower.as_str()].into_iter().chain(stem).chain(half).any(is_known)
+}
+
 /// Normalizes a password before hashing: composed characters (NFC), and every white space becomes U+0020.
 fn normalize(password: &str) -> String {
     let spaced: String = password.chars().map(|c| if c.is_whitespace() { ' ' } else { c }).collect();

@@ -80,3 +80,17 @@ async fn failed_logins_are_reported_once_if_announced() {
     assert!(!plain.expect(&login("alpha", "alpha-secret"), 1000).await.contains("<extension>"));
     client.assert_schema_valid();
 }
+
+#[tokio::test]
+async fn a_common_password_is_accepted_with_a_warning_at_each_login() {
+    let server = TestServer::new();
+    let warning = "type=\"custom\" name=\"commonPassword\" level=\"warning\"";
+    for (password, new, is_warned) in
+        [("alpha-secret", "password", true), ("password", "", true), ("password", "Kq7tR2xW5zD8", false)]
+    {
+        let mut client = server.connect().await;
+        let login = login_with("alpha", password, new, ("1.0", "en"), &OBJECTS, &[LOGIN_SEC]);
+        assert_eq!(client.expect(&login, 1000).await.contains(warning), is_warned, "{password} {new}");
+        client.assert_schema_valid();
+    }
+}
