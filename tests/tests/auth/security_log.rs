@@ -2,7 +2,14 @@
 
 use crate::interfaces::released_routes;
 use serde_json::Value;
-use std::{fs, process::Command};
+use std::{
+    fs,
+    io::{BufRead, BufReader},
+    net::TcpListener,
+    os::unix::net::UnixDatagram,
+    process::{Child, Command},
+};
+use test_support::Deadline;
 use tests::{admin_cli::admin, api_client::ApiClient, epp_session::Session, test_cluster::TestCluster};
 
 const PAGE: &str = include_str!("../../../docs/how-to/security-log.md");
@@ -60,6 +67,76 @@ fn use_epp(registry: &TestCluster) {
     registry.session(1, "beta").expect(&info, 2201);
 }
 
+struct Rsyslog(Child);
+
+impl Drop for Rsyslog {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// Gives the lines of a log to rsyslog as journald does, and returns what the manual's file has sent to the SIEM.
+fn forward(log: &str) -> Vec<Value> {
+    let siem = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = siem.local_addr().unwrap().port();
+    let file =
+        PAGE.split("```text\n").find(|block| block.contains("omfwd")).unwrap().split("```").next().unwrap();
+    let file = file.replace("\"siem.example\" port=\"514\"", &format!("\"127.0.0.1\" port=\"{port}\""));
+    assert!(!file.contains("siem.example"), "{file}");
+
+    // As in Debian's rsyslog.conf, the input comes first.
+    let dir = tempfile::tempdir().unwrap();
+    let socket = dir.path().join("log");
+    let start = format!(
+        "module(load=\"imuxsock\" SysSock.Use=\"off\")\ninput(type=\"imuxsock\" Socket=\"{}\")\n$WorkDirectory {}\n",
+        socket.display(),
+        dir.path().display()
+    );
+    fs::write(dir.path().join("rsyslog.conf"), start + &file).unwrap();
+    let mut command = Command::new("/usr/sbin/rsyslogd");
+    let _rsyslog =
+        Rsyslog(command.args(["-n", "-iNONE", "-f"]).arg(dir.path().join("rsyslog.conf")).spawn().unwrap());
+
+    let deadline = Deadline::start();
+    let journald = UnixDatagram::unbound().unwrap();
+    while journald.connect(&socket).is_err() {
+        deadline.check("rsyslog's socket");
+        std::thread::sleep(std::time::Duration::from_millis(20));
+    }
+    // This one has no node's number, so it arrives even if the pattern misses the others.
+    let last = "2027-01-01T00:00:00Z  INFO security {}";
+    for line in log.lines().chain([last]) {
+        journald.send(format!("<30>Jan  1 00:00:00 namingo-node[1]: {line}").as_bytes()).unwrap();
+    }
+
+    siem.set_nonblocking(true).unwrap();
+    let stream = loop {
+        if let Ok((stream, _)) = siem.accept() {
+            break stream;
+        }
+        deadline.check("rsyslog's connection");
+        std::thread::sleep(std::time::Duration::from_millis(20));
+    };
+    let messages = BufReader::new(stream).lines().map(Result::unwrap);
+    let texts = messages.map(|message| message.split_once(" namingo - - - ").expect(&message).1.to_owned());
+    texts.take_while(|text| text != "{}").map(|text| serde_json::from_str(&text).expect(&text)).collect()
+}
+
+fn assert_forwarded(log: &str, lines: &[Value]) {
+    if !tests::name_servers::are_installed(&["rsyslogd"]) {
+        return;
+    }
+
+    // A line can have 100 names of 253 characters, which is more than rsyslog takes by default.
+    let long = serde_json::json!({ "objects": vec!["a".repeat(253); 100] });
+    let forwarded =
+        forward(&format!("{}\n2027-01-01T00:00:00Z node 1  INFO security {long}", log.trim_end()));
+    let missing: Vec<_> = lines.iter().chain([&long]).filter(|line| !forwarded.contains(line)).collect();
+    assert!(missing.is_empty() && forwarded.len() == lines.len() + 1, "{missing:?}");
+    println!("rsyslog forwarded {} of {} lines", forwarded.len(), lines.len() + 1);
+}
+
 #[test]
 fn each_interface_says_who_did_what_from_where() {
     // Less detail must not turn the security log off.
@@ -79,6 +156,7 @@ fn each_interface_says_who_did_what_from_where() {
     // The node writes its sums when it stops.
     assert!(registry.stop(), "{}", registry.log());
     let lines = collect(&registry);
+    assert_forwarded(&registry.log(), &lines);
     let texts: Vec<String> = lines.iter().map(to_text).collect();
     for expected in [
         "admin, action, success, owner of node 1, person_add, ada",
