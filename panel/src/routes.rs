@@ -457,6 +457,7 @@ post("/entries/{id}/reverse", Staff(AccountCredit), billing::reverse_payment::su
         post("/people/{name}/secrets", UserManage, users::invite_again),
         get("/people/{name}/invitation", UserManage, users::reveal_invitation),
         post("/people/{name}/email", Staff(UserManage), users::change_email),
+        post("/people/{name}/remove-email", UserManage, users::remove_email),
         post("/people/{name}/remove", UserManage, users::remove),
         post("/people/{name}/suspend", UserManage, users::suspend),
         post("/people/{name}/resume", UserManage, users::resume),

@@ -208,7 +208,10 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
             return effects(context, view, &Command::UserInvite(Box::new(it.user)));
         }
         Command::UserInvite(it) => {
-            let email = it.email.as_ref().map(|email| user_email(context, view, it.name.clone(), email));
+            // Without a new address, the link goes to the one that the user has.
+            let stored = registry::auth::sign_in::load(view, &it.name)?;
+            let email = it.email.as_ref().or(stored.email.as_ref()).or(stored.unconfirmed_email());
+            let email = email.map(|email| user_email(context, view, it.name.clone(), email));
             return Ok([Effect::Invite { user: it.name, is_reset: it.add.is_none() }]
                 .into_iter()
                 .chain(email)

@@ -318,6 +318,8 @@ features! {
          `change_notices`.";
     CredentialMails = 9,
         "A registrar gets a mail for each change of its credentials, whoever makes it.";
+    OwnersRemoveAddresses = 9,
+        "A registrar's owner can remove a colleague's e-mail address, which a thief may have entered.";
 }
 
 impl Feature {

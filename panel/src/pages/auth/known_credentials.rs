@@ -56,7 +56,7 @@ fn remedy(ctx: &RequestContext, credential: &KnownCredentialView) -> Option<Inli
     }
     let link = |path: &'static str, text: &str| can_open(ctx, path).then(|| Inline::link(path, ctx.t(text)));
     match credential.kind.known()? {
-        // A new invitation would go to the same address, which only staff can remove.
+        // A new invitation would go to the same address.
         UserEmail | Invitation => Some(Inline::Strong(ctx.t("known-credentials-check-address"))),
         UserSecrets | Account => can_open(ctx, "/people/{name}")
             .then(|| Inline::link(users::path(&credential.owner), ctx.t("accounts-reset-sign-in"))),

@@ -24,7 +24,7 @@ use operations::{
     InviteUser, Query, RemoveUser, ResumeUser, SetUserEmail, ShowInvitation, SuspendUser, UpdateUser,
 };
 use registry::{
-    Command, RegistrarId,
+    Command, Feature, RegistrarId,
     audit::history::ObjectKind,
     auth::{
         self, Permission, User,
@@ -297,6 +297,16 @@ fn add_forms(
         let form = form("email", Some(email_fields(ctx, &user.name)?), "accounts-change-email");
         object.form("email", ctx.t("accounts-change-email"), String::new(), form);
     }
+    let has_email = found.email.is_some() || found.unconfirmed_email().is_some();
+    if is_other && has_email && !ctx.is_staff() && Feature::OwnersRemoveAddresses.is_on(&ctx.view)? {
+        let title = "accounts-remove-email";
+        object.form(
+            "remove-email",
+            ctx.t(title),
+            ctx.t("accounts-remove-email-text"),
+            form("remove-email", None, title),
+        );
+    }
 
     let suspend = Command::UserSuspend(auth::UserSuspend { name: user.name.clone() });
     if feature_level::current(&ctx.view)? >= suspend.since() && preview::check(ctx, &suspend).is_ok() {
@@ -403,6 +413,12 @@ pub async fn change_email(mut ctx: RequestContext) -> PageResult {
     let dialog = dialog(&ctx, "accounts-email-title", &name);
     let set = SetUserEmail { name, email: EmailForm::parse(&ctx)?.email };
     preview::propose(&ctx, with_reason(&ctx, set), dialog, None).await
+}
+
+pub async fn remove_email(ctx: RequestContext) -> PageResult {
+    let name = find(&ctx)?.name;
+    let dialog = dialog(&ctx, "accounts-email-title", &name);
+    preview::propose(&ctx, with_reason(&ctx, SetUserEmail { name, email: None }), dialog, None).await
 }
 
 pub async fn suspend(ctx: RequestContext) -> PageResult {

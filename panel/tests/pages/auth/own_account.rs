@@ -139,3 +139,20 @@ async fn a_reset_request_reveals_nothing_and_is_limited() {
     }
     assert_eq!(ask("support").await.status, 429);
 }
+
+#[tokio::test]
+async fn an_owner_sees_where_an_invitation_would_go_and_can_remove_that_address() {
+    let harness = Harness::new();
+    let (thief, _) = onboard(&harness).await;
+    post(&harness, &thief, "/me/email", "email=thief%40example.com").await;
+    let names_thief = async || {
+        harness.post("alpha-owner", "/people/nina/secrets", &[]).await.text.contains("thief@example.com")
+    };
+    assert!(names_thief().await);
+
+    assert!(harness.get("alpha-owner", "/people/nina").await.text.contains("Remove email address"));
+    assert_eq!(harness.post("beta-owner", "/people/nina/remove-email", &[]).await.status, 404);
+    let review = harness.post("alpha-owner", "/people/nina/remove-email", &[]).await;
+    harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&review, "ticket"))]).await;
+    assert!(!names_thief().await);
+}

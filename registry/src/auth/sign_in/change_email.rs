@@ -2,6 +2,7 @@
 
 use super::{UserLinkKind, UserMail, load, notify, store};
 use crate::{
+    Feature,
     auth::{invalid, load_managed, write},
     contact::ValueHash,
     crypto::seal::Sealed,
@@ -33,10 +34,12 @@ impl Rule for UserEmailSet {
         [self.email.as_ref().map(|email| email.epoch), None]
     }
 
-    /// Only staff change the address of somebody else, because only their commands can wait for approval.
+    /// Only staff change the address of somebody else, because only their commands can wait for approval. An
+    /// owner can remove one, because the next invitation would go to a thief who has entered his own.
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let user = load_managed(ctx, &self.name)?;
-        if ctx.by.registrar().is_some() && ctx.by.user_name() != Some(&self.name) {
+        let is_removal = self.email.is_none() && Feature::OwnersRemoveAddresses.is_on(ctx)?;
+        if ctx.by.registrar().is_some() && ctx.by.user_name() != Some(&self.name) && !is_removal {
             let reason = "only the user and the registry's staff can change it";
             return Err(invalid("e-mail address", reason).into());
         }
