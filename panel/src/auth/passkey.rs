@@ -24,7 +24,7 @@ use webauthn_rp::{
     RegistrationServerState,
     bin::{Decode, Encode},
     request::{
-        AsciiDomain, PublicKeyCredentialDescriptor, RpId, UserVerificationRequirement,
+        AsciiDomain, BackupReq, PublicKeyCredentialDescriptor, RpId, UserVerificationRequirement,
         auth::AuthenticationVerificationOptions,
         register::{
             PublicKeyCredentialUserEntity, RegistrationVerificationOptions, ResidentKeyRequirement,
@@ -157,6 +157,8 @@ pub fn verify_request(ctx: &RequestContext, user: &str, passkeys: &[Passkey]) ->
     let origins = [format!("https://{}", ctx.host)];
     let options = AuthenticationVerificationOptions::<String, String> {
         allowed_origins: &origins,
+        // By default, the flags must stay as they were. Password managers have changed them with an update.
+        backup_requirement: Some(BackupReq::None),
         error_on_unsolicited_extensions: false,
         ..Default::default()
     };

@@ -171,12 +171,21 @@ async fn add_passkey(browser: &Browser) {
         "protocol": "ctap2", "transport": "internal", "hasResidentKey": true, "hasUserVerification": true,
         "isUserVerified": true,
     });
-    browser.devtools("WebAuthn.addVirtualAuthenticator", &json!({ "options": options })).await;
+    let added = browser.devtools("WebAuthn.addVirtualAuthenticator", &json!({ "options": options })).await;
     browser.open("/me/passkeys").await;
     browser.fill("label", "Olga's laptop").await;
     browser.click("form[data-passkey] button").await;
     assert!(browser.contains("Olga's laptop").await, "{}", browser.text().await);
     check_page(browser, "own-account").await;
+
+    // It must still work after an update of the password manager has changed its backup flags.
+    let id = &added["authenticatorId"];
+    let stored = browser.devtools("WebAuthn.getCredentials", &json!({ "authenticatorId": id })).await;
+    let flags = json!({
+        "authenticatorId": id, "credentialId": stored["credentials"][0]["credentialId"],
+        "backupEligibility": true, "backupState": true,
+    });
+    browser.devtools("WebAuthn.setCredentialProperties", &flags).await;
 }
 
 async fn reset_password(browser: &Browser, server: &MailServer) {
