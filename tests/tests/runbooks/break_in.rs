@@ -32,7 +32,9 @@ fn the_runbook_for_a_break_in_ends_the_stolen_secrets() {
 
     deployment.kill(2);
     deployment.kill(1);
-    deployment.follow("Replace a stolen certificate authority");
+    // The file still has the stolen machine's address.
+    let recovery = deployment.follow("Replace a stolen certificate authority").concat();
+    assert!(recovery.contains("had removed node 3, but its section makes a new voter"), "{recovery}");
     let authority = |dir: &str| fs::read(deployment.path(&format!("data/{dir}/ca/ca.key"))).unwrap();
     assert_ne!(authority("cluster"), authority("new-ca"));
 

@@ -39,6 +39,8 @@ pub struct Rebootstrap {
     text: String,
     staging: StagingDir,
     skipped: Vec<u64>,
+    /// The voters that stay in the file, although the old cluster had removed their numbers.
+    revived: Vec<u64>,
     is_dry_run: bool,
 }
 
@@ -54,7 +56,7 @@ impl Rebootstrap {
         ensure_absent(&data_dir, ["ca".to_owned(), "admin".to_owned()].iter())?;
         let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random_bytes::<8>()?))?;
         create_private_dir(&staging.dir().join(DATA))?;
-        Ok(Rebootstrap { file, text, staging, skipped: Vec::new(), is_dry_run: false })
+        Ok(Rebootstrap { file, text, staging, skipped: Vec::new(), revived: Vec::new(), is_dry_run: false })
     }
 
     /// # Errors
@@ -98,12 +100,14 @@ impl Rebootstrap {
             return Err(ConfigError::new(&self.file.path, None, "node", reason).into());
         }
         self.skipped = removed.iter().copied().filter(|id| !(keeps_voters && voters.contains(id))).collect();
+        self.revived = removed.iter().copied().filter(|id| !self.skipped.contains(id)).collect();
         self.text = without_sections(&self.text, &self.skipped);
         self.file.nodes.retain(|id, _| !self.skipped.contains(id));
         Ok(())
     }
 
-    /// Gives standbys and edges that have moved their last address. Returns a warning for each difference.
+    /// Gives standbys and edges that have moved their last address. Returns a warning for each difference, and for each
+    /// voter at the address of a removed one.
     ///
     /// Voters keep the file's address, because they get new machines in a recovery. So do all nodes unless the addresses
     /// `are_current`: those of a backup may be older than the file.
@@ -111,6 +115,14 @@ impl Rebootstrap {
         let mut warnings = Vec::new();
         if !self.is_of_same_site(members) {
             return warnings;
+        }
+
+        for (id, section) in self.file.nodes.iter().filter(|(id, _)| self.revived.contains(id)) {
+            warnings.push(format!(
+                "The old cluster had removed node {id}, but its section makes a new voter at {}. If that is a stolen \
+                 machine, copy nothing to it: remove this voter, and add a node at another address.",
+                section.addresses.raft
+            ));
         }
 
         for member in members {
