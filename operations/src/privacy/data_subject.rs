@@ -106,8 +106,11 @@ impl ShowDataSubject {
             context.note_view(format!("{} {}", record.kind, record.id));
         }
 
-        let access = Command::SubjectAccess(SubjectAccess { handles: handles.into_values().collect() });
-        context.submit(Prepared::with_reason(access, self.reason)).await?;
+        for access in SubjectAccess::naming_each(&Vec::from_iter(handles.into_values())) {
+            context
+                .submit(Prepared::with_reason(Command::SubjectAccess(access), self.reason.clone()))
+                .await?;
+        }
         Ok(records)
     }
 }

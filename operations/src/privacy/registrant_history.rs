@@ -7,11 +7,15 @@ use registry::{
     Command, CommandField, Timestamp,
     audit::history::field_text,
     contact,
-    privacy::registrant_history::{RegistrantLookup, holdings},
+    privacy::{
+        data_subject::SubjectAccess,
+        registrant_history::{RegistrantLookup, holdings},
+    },
     view,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// Shows who held a domain on a day, with their data of that time. The journal keeps who asked, and why.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -72,10 +76,17 @@ impl Workflow for ShowRegistrantHistory {
         })
         .await?;
 
-        for handle in found.iter().filter_map(|holding| holding.registrant.as_deref()) {
-            context.note_view(handle);
+        context.submit(Prepared::with_reason(lookup, self.reason.clone())).await?;
+
+        // The lookup names only the domain, and a search for a contact must find this view too.
+        let handles = BTreeSet::from_iter(found.iter().filter_map(|holding| holding.registrant.clone()));
+        if !handles.is_empty() {
+            for access in SubjectAccess::naming_each(&Vec::from_iter(handles)) {
+                context
+                    .submit(Prepared::with_reason(Command::SubjectAccess(access), self.reason.clone()))
+                    .await?;
+            }
         }
-        context.submit(Prepared::with_reason(lookup, self.reason)).await?;
         Ok(found)
     }
 }

@@ -46,6 +46,16 @@ pub struct SubjectAccess {
     pub handles: Vec<String>,
 }
 
+impl SubjectAccess {
+    /// As many commands as it takes for the journal to name each contact. There is one even for no contact.
+    pub fn naming_each(handles: &[String]) -> Vec<SubjectAccess> {
+        if handles.is_empty() {
+            return vec![SubjectAccess { handles: Vec::new() }];
+        }
+        handles.chunks(NAMED_MAX).map(|part| SubjectAccess { handles: part.to_vec() }).collect()
+    }
+}
+
 impl Rule for SubjectAccess {
     fn object(&self) -> String {
         journal_name(&self.handles)

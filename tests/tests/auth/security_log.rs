@@ -189,3 +189,16 @@ fn each_interface_says_who_did_what_from_where() {
         }
     }
 }
+
+#[test]
+fn the_journal_of_a_contact_shows_who_saw_it_as_a_registrant() {
+    let registry = TestCluster::start(1, 0);
+    let today = &admin(&registry, "journal --json")
+        .split('"')
+        .find(|text| text.len() == 24 && text.ends_with('Z'))
+        .map(|time| time[..10].to_owned())
+        .unwrap();
+    admin(&registry, &format!("privacy registrant example.test --on {today} --reason ticket-77"));
+    let journal = admin(&registry, &format!("journal --object {HANDLE}"));
+    assert!(journal.contains("ticket-77"), "{journal}");
+}

@@ -30,7 +30,8 @@ async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
     assert!(ask("ticket 5", "csv").await.text.contains("contact,alpha-owner,name,Person of alpha\r\n"));
     let fields = [("name", "alpha-name.test"), ("on", "2026-01-01"), ("reason", "court")];
     assert!(harness.post("support", "/privacy/registrant", &fields).await.text.contains("Person of alpha"));
-    assert_eq!(harness.index(), before + 3);
+    // The lookup has an entry for the domain, and one for its registrant.
+    assert_eq!(harness.index(), before + 4);
 }
 
 #[tokio::test]
