@@ -2,7 +2,10 @@
 
 use crate::{
     asset,
-    auth::{csrf, login, security_events, security_headers::add_security_headers},
+    auth::{
+        csrf, login, security_events,
+        security_headers::{add_security_headers, with_security_headers},
+    },
     forms::{field_errors, file_upload, typed_input},
     i18n::Texts,
     layout::{self, public_frame},
@@ -84,7 +87,10 @@ pub async fn serve(
             let answer =
                 hyper::service::service_fn(move |mut request: hyper::Request<hyper::body::Incoming>| {
                     if request.uri().path().starts_with("/api/") {
-                        return api(request.map(Body::new)).map(Ok::<_, Infallible>).boxed();
+                        return api(request.map(Body::new))
+                            .then(with_security_headers)
+                            .map(Ok::<_, Infallible>)
+                            .boxed();
                     }
                     request.extensions_mut().insert(PeerAddress(peer.address.ip()));
                     app.call(request).boxed()
@@ -122,7 +128,10 @@ pub fn app(panel: Arc<PanelContext>) -> Router {
     router = router.route("/service/answer", post(callback));
 
     let fallback = move |request: Request| handle(panel.clone(), None, Params::default(), request);
-    router.fallback(fallback).layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
+    router
+        .fallback(fallback)
+        .layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
+        .layer(axum::middleware::map_response(with_security_headers))
 }
 
 async fn serve_asset(Path((version, name)): Path<(String, String)>, headers: HeaderMap) -> Response<Body> {

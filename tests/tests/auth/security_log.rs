@@ -146,7 +146,11 @@ fn each_interface_says_who_did_what_from_where() {
 
     let request = format!("GET /contacts/{HANDLE}");
     let api = ApiClient::new(&registry, 1, "alpha");
-    assert_eq!(api.send(&request, &Value::Null).status, 200);
+    let response = api.send(&request, &Value::Null);
+    assert_eq!(response.status, 200);
+    for name in ["strict-transport-security", "content-security-policy", "referrer-policy"] {
+        assert!(response.headers.contains_key(name), "the API lacks {name}");
+    }
     assert_eq!(ApiClient::new(&registry, 1, "beta").send(&request, &Value::Null).status, 403);
     let stranger = ApiClient { token: "nmg_guessed".into(), ..api };
     for _ in 0..25 {

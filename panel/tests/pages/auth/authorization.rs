@@ -182,6 +182,19 @@ async fn anonymous_visitor_is_redirected_to_login() {
 }
 
 #[tokio::test]
+async fn the_errors_of_the_router_have_security_headers_too() {
+    let harness = Harness::new();
+    for (method, path) in [("PUT", "/domains"), ("GET", "/static/%FF/panel.css"), ("POST", "/service/answer")]
+    {
+        let page = harness.request("", method, path, String::new(), &[]).await;
+        assert!(page.status >= 400, "{path}");
+        for name in ["content-security-policy", "strict-transport-security", "x-content-type-options"] {
+            assert!(page.headers.contains_key(name), "{path} lacks {name}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn every_response_has_security_headers() {
     let harness = Harness::new();
     for path in ["/", "/login", "/nowhere", "/domains", "/domains?as=csv", "/static/x/panel.css"] {
