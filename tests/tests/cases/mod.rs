@@ -1,6 +1,7 @@
 //! Cases, feeds and registry locks with real processes: staff use the CLI, and the registrar uses EPP.
 
 mod feeds;
+mod hijack;
 mod urs;
 
 use tests::{admin_cli::admin, test_cluster::TestCluster};

@@ -69,7 +69,7 @@ fn messages(session: &mut Session) -> String {
 }
 
 /// Confirms with the link in the `n`th mail to the lock contact.
-fn confirm(registry: &TestCluster, server: &MailServer, n: usize) {
+pub(super) fn confirm(registry: &TestCluster, server: &MailServer, n: usize) {
     let links = || -> Vec<String> {
         let mails = server.mails().concat().replace("=\r\n", "").replace("=\n", "");
         mails
