@@ -170,7 +170,7 @@ domain-changed =
            *[other] { $others } weitere Ihrer Domains wurden ebenfalls geändert.
         }
 domain-changed-bulk =
-    .text = Dies war Teil einer Änderung vieler Domains. Prüfen Sie auch Ihre anderen Domains: Zu dieser Änderung erhalten Sie keine weitere E-Mail.
+    .text = Diese Änderung kann weitere Domains betreffen. Prüfen Sie auch Ihre anderen Domains: Zu dieser Änderung erhalten Sie keine weitere E-Mail.
 domain-changed-registrant =
     .text = Falls Sie das nicht erwartet haben, hat womöglich jemand Ihre Domain samt Website und E-Mail übernommen. Wenden Sie sich sofort an Ihren Registrar. Kann er nicht helfen, wenden Sie sich an die Registry, die die Änderung rückgängig machen kann.
 domain-changed-lock =

@@ -177,7 +177,7 @@ domain-changed =
            *[other] { $others } more of your domains were changed too.
         }
 domain-changed-bulk =
-    .text = This was part of a change of many domains. If you have others, check them too: you get no further mail about this change.
+    .text = This change may have concerned other domains too. If you have others, check them: you get no further mail about this change.
 domain-changed-registrant =
     .text = If you didn't expect this, somebody may have taken over your domain, with its website and e-mail. Contact your registrar at once. If it can't help, contact the registry, whose staff can undo the change.
 domain-changed-lock =

@@ -170,7 +170,7 @@ domain-changed =
            *[other] { $others } autres de vos domaines ont aussi été modifiés.
         }
 domain-changed-bulk =
-    .text = Cela faisait partie d’une modification de nombreux domaines. Vérifiez aussi vos autres domaines : vous ne recevrez pas d’autre message à ce sujet.
+    .text = Cette modification peut concerner d’autres domaines. Vérifiez aussi vos autres domaines : vous ne recevrez pas d’autre message à ce sujet.
 domain-changed-registrant =
     .text = Si vous ne vous y attendiez pas, quelqu’un a peut-être pris le contrôle de votre domaine, avec son site et sa messagerie. Contactez immédiatement votre bureau d’enregistrement. S’il ne peut pas vous aider, contactez le registre, qui peut annuler la modification.
 domain-changed-lock =

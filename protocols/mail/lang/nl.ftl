@@ -170,7 +170,7 @@ domain-changed =
            *[other] Nog { $others } van uw domeinen zijn ook gewijzigd.
         }
 domain-changed-bulk =
-    .text = Dit was onderdeel van een wijziging van veel domeinen. Controleer ook uw andere domeinen: u krijgt over deze wijziging geen verdere e-mail.
+    .text = Deze wijziging kan ook andere domeinen betreffen. Controleer ook uw andere domeinen: u krijgt over deze wijziging geen verdere e-mail.
 domain-changed-registrant =
     .text = Verwachtte u dit niet, dan heeft iemand mogelijk uw domein overgenomen, met website en e-mail. Neem direct contact op met uw registrar. Kan die niet helpen, neem dan contact op met de registry, die de wijziging ongedaan kan maken.
 domain-changed-lock =
