@@ -6,8 +6,9 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, DomainName, Refusal,
+    Command, DomainName, Feature, Refusal,
     auth::Permission,
+    contact::ValueHash,
     crypto::document::{Document, Person},
     domain, registrar, registry_lock,
     registry_lock::{LockAction, LockChange, NewLockChange, RegistryLock, RegistryLockAct},
@@ -30,7 +31,7 @@ fn request(name: &str, change: NewLockChange) -> Prepared {
 }
 
 /// Reads and seals contacts that are written as `Ada Lovelace <ada@example.com>`.
-fn seal_contacts(
+async fn seal_contacts(
     context: &Context,
     texts: &[String],
     language: Option<&str>,
@@ -52,7 +53,14 @@ fn seal_contacts(
             language,
         });
     }
-    people.iter().map(|person| context.services().seal_person(person)).collect()
+
+    let has_notices = Feature::ChangeNotices.is_on(&context.view().await?)?;
+    let seal = |person: &Person| -> Result<Document, ApiError> {
+        let document = context.services().seal_person(person)?;
+        let (_, address) = ValueHash::of_address(&context.services().keys, &person.email)?;
+        Ok(Document { address: has_notices.then_some(address), ..document })
+    };
+    people.iter().map(seal).collect()
 }
 
 /// Requests a registry lock. It begins when every lock contact has confirmed it.
@@ -73,7 +81,7 @@ impl Mutation for RequestRegistryLock {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         Ok(request(
             &self.name,
-            NewLockChange::Lock(seal_contacts(context, &self.contacts, self.language.as_deref())?),
+            NewLockChange::Lock(seal_contacts(context, &self.contacts, self.language.as_deref()).await?),
         ))
     }
 }
@@ -94,7 +102,7 @@ pub struct ReplaceLockContacts {
 
 impl Mutation for ReplaceLockContacts {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let contacts = seal_contacts(context, &self.contacts, self.language.as_deref())?;
+        let contacts = seal_contacts(context, &self.contacts, self.language.as_deref()).await?;
         Ok(request(&self.name, NewLockChange::Contacts(contacts)))
     }
 }

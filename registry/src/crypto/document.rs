@@ -8,7 +8,10 @@ use super::{
     sealed_values,
     sealed_values::SealedKey,
 };
-use crate::engine::{refusal::RuleError, rule::RuleContext};
+use crate::{
+    contact::ValueHash,
+    engine::{refusal::RuleError, rule::RuleContext},
+};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use storage::{Read, StorageError, codec};
 
@@ -17,6 +20,9 @@ use storage::{Read, StorageError, codec};
 pub struct Document {
     pub id: u64,
     pub sealed: Sealed,
+    /// The hash of a lock contact's address, by which a rule recognizes it in several locks.
+    #[serde(with = "storage::Since::<9>")]
+    pub address: Option<ValueHash>,
 }
 
 /// Somebody outside the registry who gets mail: a reporter, or a lock contact.
@@ -44,7 +50,8 @@ impl Document {
         nonce: [u8; NONCE_BYTES],
         value: &T,
     ) -> Result<Document, SealError> {
-        Ok(Document { id, sealed: sealed_values::seal(keys, &key(id), nonce, &codec::encode_record(value))? })
+        let sealed = sealed_values::seal(keys, &key(id), nonce, &codec::encode_record(value))?;
+        Ok(Document { id, sealed, address: None })
     }
 
     /// # Errors
@@ -67,7 +74,7 @@ impl Document {
 
 /// A stored document; `None` if it was erased.
 pub fn by_id(db: &impl Read, id: u64) -> Result<Option<Document>, StorageError> {
-    Ok(sealed_values::get(db, &key(id))?.map(|sealed| Document { id, sealed }))
+    Ok(sealed_values::get(db, &key(id))?.map(|sealed| Document { id, sealed, address: None }))
 }
 
 pub(crate) fn erase(ctx: &mut RuleContext<'_>, id: u64) -> Result<(), StorageError> {

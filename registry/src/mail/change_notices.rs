@@ -3,7 +3,8 @@
 //! It reads the events of a rule that has succeeded. So it covers every command, scheduled task and bulk job.
 
 use super::{
-    MailNotice, MailNoticeKind, MailRecipient, has_room_for_message, recipient_quota::send_once_per_bulk,
+    MailNotice, MailNoticeKind, MailRecipient, has_room_for_message,
+    recipient_quota::{note_bulk, send_once_per_bulk},
     send_or_queue, to_requester,
 };
 use crate::{
@@ -18,7 +19,7 @@ use crate::{
         tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, HOST_NAME},
     },
     privacy::former_data::former_address,
-    registry_lock,
+    registry_lock::{self, RegistryLock},
     tld::{self, NameLocation},
 };
 use std::collections::BTreeMap;
@@ -50,7 +51,7 @@ pub(crate) fn send(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
     }
     for (name, changes) in &changed {
         if let Some(lock) = registry_lock::confirmed(ctx, name)? {
-            to_lock_contacts(ctx, name, &lock.contacts, *changes);
+            to_lock_contacts(ctx, name, &lock, *changes)?;
         }
     }
 
@@ -81,25 +82,25 @@ fn changed_hosts(ctx: &RuleContext<'_>) -> Result<Vec<(HostId, DomainChange)>, S
     Ok(all)
 }
 
-fn lock_notice(name: &DomainName, document: u64, changes: DomainChanges) -> MailNotice {
-    let kind = MailNoticeKind::DomainChanged { changes, is_bulk: false };
-    MailNotice {
-        name: Some(name.clone()),
-        names: 1,
-        ..MailNotice::new(MailRecipient::Person { document }, kind)
-    }
-}
-
-/// Past the daily quota, because only staff, or the registrar during an unlock, can cause these mails.
+/// Tells the contacts of a lock that its domain has changed. Mails that a registrar causes count against a daily quota,
+/// because it can name strangers as contacts, and change its domain as often as it likes during an unlock.
 pub(crate) fn to_lock_contacts(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
-    contacts: &[u64],
+    lock: &RegistryLock,
     changes: DomainChanges,
-) {
-    for document in contacts {
-        to_requester(ctx, lock_notice(name, *document, changes));
+) -> Result<(), StorageError> {
+    for document in &lock.contacts {
+        let Some(notice) = lock_notice(ctx, name, lock, *document, changes)? else { continue };
+        if ctx.by.registrar().is_some() {
+            // Not the quota for hosts, which another registrar can use up.
+            let key = ValueHash::of_document(*document).for_change_notices();
+            send_or_queue(ctx, (key, key), notice)?;
+        } else {
+            to_requester(ctx, notice);
+        }
     }
+    Ok(())
 }
 
 /// Within the daily quota, because another registrar can change its host as often as it likes.
@@ -108,13 +109,34 @@ fn to_lock_contacts_of_host(
     id: HostId,
     change: DomainChange,
 ) -> Result<(), StorageError> {
+    let changes = DomainChanges::from_iter([change]);
     for (name, lock) in registry_lock::using(ctx, &DOMAIN_HOST, id, DOMAINS_MAX)? {
-        for document in lock.contacts {
-            let key = ValueHash::of_document(document);
-            send_or_queue(ctx, (key, key), lock_notice(&name, document, DomainChanges::from_iter([change])))?;
+        for document in &lock.contacts {
+            let Some(notice) = lock_notice(ctx, &name, &lock, *document, changes)? else { continue };
+            let key = ValueHash::of_document(*document);
+            send_or_queue(ctx, (key, key), notice)?;
         }
     }
     Ok(())
+}
+
+/// `None`: the contact's address has been told of this bulk action.
+fn lock_notice(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    lock: &RegistryLock,
+    document: u64,
+    changes: DomainChanges,
+) -> Result<Option<MailNotice>, StorageError> {
+    let bulk = lock.address_of(document).zip(ctx.bulk);
+    if let Some((address, number)) = bulk
+        && !note_bulk(ctx, address, number)?
+    {
+        return Ok(None);
+    }
+    let kind = MailNoticeKind::DomainChanged { changes, is_bulk: bulk.is_some() };
+    let notice = MailNotice::new(MailRecipient::Person { document }, kind);
+    Ok(Some(MailNotice { name: Some(name.clone()), names: 1, ..notice }))
 }
 
 fn has_notices(db: &impl Read, name: &DomainName) -> Result<bool, StorageError> {
@@ -228,7 +250,7 @@ pub(crate) fn on_new_contact_data(
     let changes = DomainChanges::from_iter([DomainChange::Registrant]);
     for (name, lock) in registry_lock::using(ctx, &DOMAIN_CONTACT, id, DOMAINS_MAX)? {
         if is_registrant(ctx, id, &name)? {
-            to_lock_contacts(ctx, &name, &lock.contacts, changes);
+            to_lock_contacts(ctx, &name, &lock, changes)?;
         }
     }
     if !loses_address || !tld::any_policy(ctx, |policy| policy.change_notices)? {

@@ -184,6 +184,28 @@ pub(super) fn send_once_per_bulk(
     write(ctx, mailbox, old.as_ref(), Some(&new))
 }
 
+/// Notes that a lock contact's address is told of a bulk action. `false`: it has been told already.
+///
+/// Their quotas are those of their documents, so that no stranger can use them up. This row only remembers bulk actions.
+pub(super) fn note_bulk(
+    ctx: &mut RuleContext<'_>,
+    address: ValueHash,
+    bulk: u64,
+) -> Result<bool, StorageError> {
+    let old = ctx.get(&RECIPIENT_QUOTA, &address)?;
+    let mut new = old.clone().unwrap_or_default();
+    if new.told_of.contains(&(address, bulk)) {
+        return Ok(false);
+    }
+
+    new.sent = vec![ctx.at];
+    new.told_of.insert(0, (address, bulk));
+    new.told_of.truncate(BULK_ACTIONS_MAX);
+    write(ctx, address, old.as_ref(), Some(&new))?;
+    sweep(ctx, address)?;
+    Ok(true)
+}
+
 /// Counts a mail that can't wait, because its link would expire.
 ///
 /// # Errors

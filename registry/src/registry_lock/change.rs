@@ -164,7 +164,7 @@ impl RegistryLockAct {
             }
             (NewLockChange::Lock(contacts), None) => {
                 fee::ensure_funds(ctx, name, found)?;
-                lock.contacts = self.store_contacts(ctx, contacts)?;
+                lock.contacts = self.store_contacts(ctx, lock, contacts)?;
                 LockChange::Lock
             }
             (_, None) => return Err(self.refuse("the domain has none")),
@@ -173,7 +173,7 @@ impl RegistryLockAct {
             }
             (NewLockChange::Unlock { minutes }, _) => LockChange::Unlock { minutes: *minutes },
             (NewLockChange::Contacts(contacts), _) => {
-                LockChange::Contacts(self.store_contacts(ctx, contacts)?)
+                LockChange::Contacts(self.store_contacts(ctx, lock, contacts)?)
             }
             (NewLockChange::Remove, _) => LockChange::Remove,
         };
@@ -212,11 +212,13 @@ impl RegistryLockAct {
     fn store_contacts(
         &self,
         ctx: &mut RuleContext<'_>,
+        lock: &mut RegistryLock,
         contacts: &[Document],
     ) -> Result<Vec<u64>, RuleError> {
         if !(1..=CONTACTS_MAX).contains(&contacts.len()) {
             return Err(self.refuse(&format!("name 1 to {CONTACTS_MAX} lock contacts")));
         }
+        lock.addresses.extend(contacts.iter().filter_map(|contact| Some((contact.id, contact.address?))));
         contacts.iter().map(|contact| contact.store(ctx)).collect()
     }
 }

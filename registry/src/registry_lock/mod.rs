@@ -16,6 +16,7 @@ pub(crate) use links::using;
 use crate::{
     Actor, Command, DomainName, Feature, TaskName, Timestamp,
     audit::domain_changes::{DomainChange, DomainChanges},
+    contact::ValueHash,
     crypto::document,
     domain::{self, Domain},
     engine::{
@@ -59,6 +60,9 @@ pub struct RegistryLock {
     /// The contacts of a lock that has ended without them. The row stays until they have got their mail.
     #[serde(with = "storage::Since::<9>")]
     pub former: Option<FormerContacts>,
+    /// The [`document::Document::address`] of each document that came with one.
+    #[serde(with = "storage::Since::<9>")]
+    pub addresses: Vec<(u64, ValueHash)>,
 }
 
 impl Record for RegistryLock {}
@@ -144,6 +148,10 @@ impl RegistryLock {
         [self.contacts.as_slice(), proposed, former].concat()
     }
 
+    pub(crate) fn address_of(&self, document: u64) -> Option<ValueHash> {
+        self.addresses.iter().find(|(id, _)| *id == document).map(|(_, address)| *address)
+    }
+
     /// Whether it is neither in force nor requested.
     pub fn is_over(&self) -> bool {
         self.since.is_none() && self.request.is_none()
@@ -152,7 +160,10 @@ impl RegistryLock {
     /// What its row must keep; `None`: nothing.
     fn to_row(&self) -> Option<RegistryLock> {
         if !self.is_over() {
-            return Some(self.clone());
+            let documents = self.documents();
+            let mut row = self.clone();
+            row.addresses.retain(|(id, _)| documents.contains(id));
+            return Some(row);
         }
         Some(RegistryLock { former: Some(self.former.clone()?), ..RegistryLock::default() })
     }
@@ -236,7 +247,7 @@ pub(crate) fn end(ctx: &mut RuleContext<'_>, name: &DomainName, found: &Domain) 
     let mut new = RegistryLock { former: old.former.clone(), ..RegistryLock::default() };
     if old.since.is_some() && Feature::ChangeNotices.is_on(ctx)? {
         let changes = DomainChanges::from_iter([DomainChange::LockEnded]);
-        change_notices::to_lock_contacts(ctx, name, &old.contacts, changes);
+        change_notices::to_lock_contacts(ctx, name, &old, changes)?;
         let until = ctx.at.plus_days(FORMER_CONTACT_DAYS);
         new.former = Some(FormerContacts { documents: old.contacts.clone(), until });
     }

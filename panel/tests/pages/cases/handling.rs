@@ -111,6 +111,7 @@ async fn a_lock_contact_confirms_with_the_link_of_one_request() {
     };
     assert_eq!(harness.post(&alpha, path, &[("do", "request"), ("people", "ada")]).await.status, 422);
     confirm(&harness, &alpha, path, &[("do", "request"), ("people", "Ada <ada@bank.example>")]).await;
+    assert_eq!(lock().addresses.len(), 1, "a bulk action must recognize the address");
     let first = link();
     assert_eq!((harness.get("", &first).await.status, lock().since), (200, None));
     assert_eq!(harness.post("", &first, &[("answer", "confirm")]).await.status, 200);

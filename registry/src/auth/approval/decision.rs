@@ -77,6 +77,8 @@ impl Rule for ApprovalGrant {
         let stale = || invalid(self.number, "was planned on what has changed since: plan it again");
         let has_record_changed =
             old.record_version.is_some() && old.record_version != RecordVersion::of(&*ctx, &command)?;
+        // The requests of a bulk action are granted one by one, and still send each address one mail.
+        ctx.bulk = old.bulk;
         let planned = ctx.on_behalf_of(&old.author, |ctx| {
             auth::ensure_permitted(ctx, ctx.by, &command, ctx.at)?;
             rule.epochs()
@@ -95,8 +97,6 @@ impl Rule for ApprovalGrant {
             return Err(stale());
         }
 
-        // The requests of a bulk action are granted one by one, and still send each address one mail.
-        ctx.bulk = old.bulk;
         decide(ctx, self.number, &old, true, &self.summary)?;
         Ok(reply)
     }

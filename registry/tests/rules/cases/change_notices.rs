@@ -4,10 +4,11 @@ use super::{
     hijacks::{GLUE, LOCKED, SHARED_HOST, UNLOCKED, case_with, registry_at},
     *,
 };
+use crate::auth::users::registrar_user;
 use registry::{
     RegistrarId, Reply,
     bulk::{BulkStart, BulkWork, Portfolio},
-    contact::{ContactData, ContactDelete},
+    contact::{ContactData, ContactDelete, ValueHash},
     crypto::document,
     engine::{event::Event, feature_level::NEWEST},
     host::HostUpdate,
@@ -29,6 +30,10 @@ fn with_notices() -> Fixture {
 fn mails(fixture: &Fixture, work: impl FnOnce()) -> Vec<String> {
     // Each case gets a fresh quota.
     pass(fixture, 2 * DAY);
+    mails_during(fixture, work)
+}
+
+fn mails_during(fixture: &Fixture, work: impl FnOnce()) -> Vec<String> {
     let earlier = fixture.events().len();
     work();
 
@@ -109,20 +114,64 @@ fn a_change_of_many_domains_sends_an_address_one_mail() {
     assert_eq!(mails_of(&fixture, &BETA, rename), ["ada@example.com a.test 2 name-servers"]);
 
     for server in ["ns.one.invalid", "ns.two.invalid"] {
-        let sent = mails(&fixture, || {
-            let portfolio =
-                Portfolio { registrar: Some(RegistrarId(3)), tld: Some(name("test")), names: Vec::new() };
-            let work = BulkWork::NameServer { portfolio, remove: None, add: Some(name(server)) };
-            let order = BulkStart::new(&fixture.view(), work, fixture.view().header().index).unwrap();
-            let start = Command::BulkStart(Box::new(BulkStart { reason: "a move".into(), ..order }));
-            let Reply::BulkStarted { number } = fixture.done(&operator().with_reason("test"), start) else {
-                panic!("it has not started")
-            };
-            let results = crate::bulk_jobs::finish(&fixture, number);
-            assert!(results.len() >= 2 && results.iter().all(|it| it.left.is_none()), "{results:?}");
-            // No second mail waits for the quota either.
-            pass(&fixture, 2 * DAY);
-        });
+        let sent = mails(&fixture, || add_server_in_bulk(&fixture, server));
         assert_eq!(sent, ["ada@example.com a.test 1 name-servers"]);
+    }
+}
+
+fn add_server_in_bulk(fixture: &Fixture, server: &str) {
+    let portfolio = Portfolio { registrar: Some(RegistrarId(3)), tld: Some(name("test")), names: Vec::new() };
+    let work = BulkWork::NameServer { portfolio, remove: None, add: Some(name(server)) };
+    let order = BulkStart::new(&fixture.view(), work, fixture.view().header().index).unwrap();
+    let start = Command::BulkStart(Box::new(BulkStart { reason: "a move".into(), ..order }));
+    let Reply::BulkStarted { number } = fixture.done(&operator().with_reason("test"), start) else {
+        panic!("it has not started")
+    };
+    let results = crate::bulk_jobs::finish(fixture, number);
+    assert!(results.len() >= 2 && results.iter().all(|it| it.left.is_none()), "{results:?}");
+    // No second mail waits for the quota either.
+    pass(fixture, 2 * DAY);
+}
+
+/// Alpha's owner asks for a change of a lock, and its first contact confirms.
+fn change_lock(fixture: &Fixture, domain: &str, change: NewLockChange) {
+    fixture.done(&registrar_user("olga"), request_lock(domain, change));
+    fixture.done(&Actor::System, respond(fixture, domain, 0, true));
+}
+
+#[test]
+fn a_registrar_can_not_flood_the_contacts_that_it_has_named() {
+    let fixture = registry_at(NEWEST);
+    let toggle = || {
+        change_lock(&fixture, LOCKED, NewLockChange::Unlock { minutes: 60 });
+        for _ in 0..5 {
+            fixture.done(&ALPHA, statuses(LOCKED, &["clientHold"], &[]));
+            fixture.done(&ALPHA, statuses(LOCKED, &[], &["clientHold"]));
+        }
+        // The mail about a change by staff doesn't wait.
+        fixture.done(&operator().with_reason("test"), case_with(LOCKED, redirect("ns.sinkhole.net")));
+    };
+    let told =
+        |changes: &[&str]| Vec::from_iter(changes.iter().map(|it| format!("ada@example.net a.test 1 {it}")));
+    assert_eq!(mails(&fixture, toggle), told(&["publication", "publication", "name-servers ds"]));
+    assert_eq!(mails_during(&fixture, || pass(&fixture, 2 * DAY)), told(&["publication"]));
+}
+
+#[test]
+fn a_bulk_action_sends_the_contact_of_several_locks_one_mail() {
+    let fixture = registry_at(NEWEST);
+    let (_, address) = ValueHash::of_address(&keys(), "ada@example.net").unwrap();
+    let ada = || vec![Document { address: Some(address), ..people(1).remove(0) }];
+    change_lock(&fixture, LOCKED, NewLockChange::Contacts(ada()));
+    change_lock(&fixture, UNLOCKED, NewLockChange::Lock(ada()));
+
+    for server in ["ns.one.invalid", "ns.two.invalid"] {
+        let sent = mails(&fixture, || {
+            for domain in [LOCKED, UNLOCKED] {
+                change_lock(&fixture, domain, NewLockChange::Unlock { minutes: 600 });
+            }
+            add_server_in_bulk(&fixture, server);
+        });
+        assert_eq!(sent, ["ada@example.net a.test 1 name-servers"]);
     }
 }
