@@ -4,7 +4,7 @@
 
 use super::{
     MailNotice, MailNoticeKind, MailRecipient, has_room_for_message,
-    recipient_quota::{note_bulk, send_once_per_bulk},
+    recipient_quota::{is_waiting, note_bulk, send_once_per_bulk},
     send_or_queue, to_requester,
 };
 use crate::{
@@ -21,6 +21,7 @@ use crate::{
     privacy::former_data::former_address,
     registry_lock::{self, RegistryLock},
     tld::{self, NameLocation},
+    verification::Claim,
 };
 use std::collections::BTreeMap;
 use storage::{Read, StorageError};
@@ -218,17 +219,18 @@ impl RegistrantNotice {
         let RegistrantNotice { id, contact, name, names, changes } = self;
         let (mailbox, address) = contact.hashes.mail_hashes();
         let mailbox = mailbox.for_change_notices();
-        if !has_room_for_message(ctx, mailbox)? {
+        let kind = MailNoticeKind::DomainChanged { changes, is_bulk: ctx.bulk.is_some() };
+        let is_false = contact.refuted_claims().has(Claim::Email) && !changes.has(DomainChange::Registrant);
+        // Repeated changes of one domain must not fill the queue, and so hide that of another.
+        let is_same = |other: &MailNotice| {
+            other.kind == kind && other.name.as_ref() == Some(&name) && other.names == names
+        };
+        if is_false || !has_room_for_message(ctx, mailbox)? || is_waiting(ctx, (mailbox, address), is_same)? {
             return Ok(());
         }
 
-        // A thief could delete a replaced contact before the mail is sent.
-        let to = if changes.has(DomainChange::Registrant) {
-            former_address(ctx, id, &contact)?
-        } else {
-            MailRecipient::registrant(&contact)
-        };
-        let kind = MailNoticeKind::DomainChanged { changes, is_bulk: ctx.bulk.is_some() };
+        // A thief could delete the contact, or change its address, before the mail is sent.
+        let to = former_address(ctx, id, &contact)?;
         let registrar = domain::by_name(ctx, &name)?.map(|found| found.sponsor);
         let notice =
             MailNotice { contact: id, name: Some(name), names, registrar, ..MailNotice::new(to, kind) };

@@ -109,6 +109,17 @@ pub(crate) fn has_room_for_message(db: &impl Read, mailbox: ValueHash) -> Result
     Ok(db.get(&RECIPIENT_QUOTA, &mailbox)?.is_none_or(|quota| quota.waiting.len() < MESSAGES_MAX))
 }
 
+/// Whether such a notice waits for an address.
+pub(super) fn is_waiting(
+    db: &impl Read,
+    mail_hashes: (ValueHash, ValueHash),
+    is_wanted: impl Fn(&MailNotice) -> bool,
+) -> Result<bool, StorageError> {
+    let (mailbox, address) = mail_hashes;
+    let waiting = db.get(&RECIPIENT_QUOTA, &mailbox)?.unwrap_or_default().waiting;
+    Ok(waiting.iter().any(|(other, notice)| *other == address && is_wanted(notice)))
+}
+
 /// Which notices go first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Urgency {

@@ -12,7 +12,7 @@ use registry::{
     crypto::document,
     engine::{event::Event, feature_level::NEWEST},
     host::HostUpdate,
-    mail::{Mail, MailNoticeKind, outbox},
+    mail::{Mail, MailNotice, MailNoticeKind, outbox},
     registry_lock,
     tld::Policy,
 };
@@ -38,10 +38,14 @@ fn mails_during(fixture: &Fixture, work: impl FnOnce()) -> Vec<String> {
     work();
 
     let describe = |mail: &Mail| {
-        let MailNoticeKind::DomainChanged { changes, .. } = mail.notices[0].kind else { return None };
+        let words = |notice: &MailNotice| {
+            let MailNoticeKind::DomainChanged { changes, .. } = notice.kind else { return None };
+            Some(Vec::from_iter(changes.iter().map(|it| it.as_str())).join(" "))
+        };
+        words(&mail.notices[0])?;
         let (reader, notices) =
             outbox::open(&fixture.view(), &keys(), mail).unwrap().unwrap().expect("a reader");
-        let changes = Vec::from_iter(changes.iter().map(|it| it.as_str())).join(" ");
+        let changes = Vec::from_iter(notices.iter().copied().filter_map(words)).join(", ");
         Some(format!("{} {} {} {changes}", reader.address(), notices[0].name.as_ref()?, notices[0].names))
     };
     let events = fixture.events().into_iter().skip(earlier);
@@ -174,4 +178,39 @@ fn a_bulk_action_sends_the_contact_of_several_locks_one_mail() {
         });
         assert_eq!(sent, ["ada@example.net a.test 1 name-servers"]);
     }
+}
+
+#[test]
+fn a_thief_can_not_delete_the_address_that_is_told() {
+    let fixture = with_notices();
+    fixture.done(&ALPHA, create_contact(contact("copy-1")));
+    let swap_and_delete = || {
+        let swap = edit_domain(UNLOCKED, |it| {
+            it.add.hosts = name_servers(&["ns.x.invalid"]);
+            it.registrant = Some("copy-1".into());
+        });
+        fixture.done(&ALPHA, swap);
+        fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "other-1".into() }));
+    };
+    assert_eq!(mails(&fixture, swap_and_delete), ["ada@example.com b.test 1 name-servers"]);
+}
+
+#[test]
+fn a_notice_that_waits_goes_to_the_address_of_its_time() {
+    let fixture = with_notices();
+    let thief = ContactData { email: "thief@example.com".into(), ..contact_data() };
+    let sent = mails(&fixture, || {
+        // These use up the quota, but not the queue.
+        for tag in 10..35 {
+            let add_ds = edit_domain(UNLOCKED, |it| it.secdns.get_or_insert_default().add.ds = vec![ds(tag)]);
+            fixture.done(&ALPHA, add_ds);
+            let remove = edit_domain(UNLOCKED, |it| it.secdns.get_or_insert_default().rem.ds = vec![ds(tag)]);
+            fixture.done(&ALPHA, remove);
+        }
+        fixture.done(&ALPHA, edit_domain(UNLOCKED, |it| it.add.hosts = name_servers(&["ns.x.invalid"])));
+        fixture.done(&ALPHA, update_contact(&fixture, "other-1", &thief));
+        pass(&fixture, 2 * DAY);
+    });
+    let told = ["ds", "ds", "ds, name-servers, registrant"];
+    assert_eq!(sent, told.map(|changes| format!("ada@example.com b.test 1 {changes}")));
 }
