@@ -182,6 +182,7 @@ change-registrant = der Inhaber oder seine Daten
 change-registrar = der Registrar
 change-publication = ob die Domain im DNS steht
 change-lock-ended = der Registry-Lock, den die Registry beendet hat
+change-lock-contacts = die Lock-Kontakte, die die Registry ersetzt hat
 credential-changed =
     .subject = Die Zugangsdaten Ihres Registrar-Kontos wurden geändert
     .text =

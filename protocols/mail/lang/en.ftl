@@ -189,6 +189,7 @@ change-registrant = its registrant or their details
 change-registrar = its registrar
 change-publication = whether it is in the DNS
 change-lock-ended = its registry lock, which the registry has ended
+change-lock-contacts = its lock contacts, which the registry has replaced
 credential-changed =
     .subject = The credentials of your registrar account were changed
     .text =

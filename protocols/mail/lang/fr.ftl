@@ -182,6 +182,7 @@ change-registrant = son titulaire ou ses coordonnées
 change-registrar = son bureau d’enregistrement
 change-publication = sa présence dans le DNS
 change-lock-ended = son verrou de registre, auquel le registre a mis fin
+change-lock-contacts = les contacts de son verrou, que le registre a remplacés
 credential-changed =
     .subject = Les identifiants de votre compte ont été modifiés
     .text =

@@ -182,6 +182,7 @@ change-registrant = de houder of diens gegevens
 change-registrar = de registrar
 change-publication = of het in het DNS staat
 change-lock-ended = de registry lock, die de registry heeft beëindigd
+change-lock-contacts = de lockcontacten, die de registry heeft vervangen
 credential-changed =
     .subject = De inloggegevens van uw registraraccount zijn gewijzigd
     .text =

@@ -21,6 +21,8 @@ words! {
         /// It has left the zone, or is back.
         Publication = "publication",
         LockEnded = "lock-ended",
+        /// Staff have confirmed other lock contacts.
+        LockContacts = "lock-contacts",
     }
 }
 

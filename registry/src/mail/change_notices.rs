@@ -209,7 +209,8 @@ fn for_registrant(
         DomainChange::Glue
         | DomainChange::Registrar
         | DomainChange::Publication
-        | DomainChange::LockEnded => false,
+        | DomainChange::LockEnded
+        | DomainChange::LockContacts => false,
     };
     Ok(changes.iter().filter(is_wanted).collect())
 }

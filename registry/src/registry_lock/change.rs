@@ -5,7 +5,7 @@ use super::{
 };
 use crate::{
     Actor, DomainName, Feature,
-    audit::daily_usage_counts::day_of,
+    audit::{daily_usage_counts::day_of, domain_changes::DomainChange},
     crypto::document::Document,
     domain::{self, Domain},
     engine::{
@@ -114,6 +114,14 @@ impl Rule for RegistryLockAct {
                     .is_none_or(|(first, second)| first == second)
                 {
                     return Err(Refusal::TwoUsersRequired.into());
+                }
+                let loss = match pending.change {
+                    LockChange::Contacts(_) => Some(DomainChange::LockContacts),
+                    LockChange::Remove => Some(DomainChange::LockEnded),
+                    LockChange::Lock | LockChange::Unlock { .. } => None,
+                };
+                if let Some(change) = loss {
+                    new.former = super::dismiss_contacts(ctx, &name, &new, change)?;
                 }
                 Some(carry_out(ctx, &name, &found, &mut new, pending)?)
             }
@@ -253,7 +261,7 @@ fn carry_out(
             LockEvent::ContactsChanged
         }
         LockChange::Remove => {
-            *lock = RegistryLock::default();
+            *lock = RegistryLock { former: lock.former.take(), ..RegistryLock::default() };
             LockEvent::Removed
         }
     })

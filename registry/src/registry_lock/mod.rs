@@ -39,8 +39,9 @@ use words::words;
 pub const CONTACTS_MAX: usize = 5;
 /// The longest time for which a domain can be unlocked: a day.
 pub const UNLOCK_MINUTES_MAX: u16 = 1440;
-/// How long the contacts of an ended lock are kept. Mail is tried for five days.
+/// How long former contacts are kept, and how many. Mail is tried for five days.
 const FORMER_CONTACT_DAYS: u16 = 7;
+const FORMER_CONTACTS_MAX: usize = 4 * CONTACTS_MAX;
 
 /// The lock of a domain, or the request for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,7 +58,7 @@ pub struct RegistryLock {
     /// Who has named the present contacts, and so may read their mail. `None` if that is not known.
     #[serde(with = "storage::Since::<9>")]
     pub named_by: Option<Actor>,
-    /// The contacts of a lock that has ended without them. The row stays until they have got their mail.
+    /// The contacts that staff have replaced, or whose lock they have ended. The row stays until they have got their mail.
     #[serde(with = "storage::Since::<9>")]
     pub former: Option<FormerContacts>,
     /// The [`document::Document::address`] of each document that came with one.
@@ -244,14 +245,27 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<T
 pub(crate) fn end(ctx: &mut RuleContext<'_>, name: &DomainName, found: &Domain) -> Result<Domain, RuleError> {
     let Some(old) = by_name(ctx, name)? else { return Ok(found.clone()) };
 
-    let mut new = RegistryLock { former: old.former.clone(), ..RegistryLock::default() };
-    if old.since.is_some() && Feature::ChangeNotices.is_on(ctx)? {
-        let changes = DomainChanges::from_iter([DomainChange::LockEnded]);
-        change_notices::to_lock_contacts(ctx, name, &old, changes)?;
-        let until = ctx.at.plus_days(FORMER_CONTACT_DAYS);
-        new.former = Some(FormerContacts { documents: old.contacts.clone(), until });
-    }
+    let former = dismiss_contacts(ctx, name, &old, DomainChange::LockEnded)?;
+    let new = RegistryLock { former, ..RegistryLock::default() };
     save(ctx, name, found, Some(&old), &new, Some(LockEvent::Removed))
+}
+
+/// Tells the contacts that they lose their lock unasked. Returns the former contacts that its row must then keep.
+fn dismiss_contacts(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    lock: &RegistryLock,
+    change: DomainChange,
+) -> Result<Option<FormerContacts>, StorageError> {
+    if lock.since.is_none() || !Feature::ChangeNotices.is_on(ctx)? {
+        return Ok(lock.former.clone());
+    }
+    change_notices::to_lock_contacts(ctx, name, lock, DomainChanges::from_iter([change]))?;
+
+    // Earlier ones may still wait for their mail.
+    let earlier = lock.former.iter().flat_map(|former| &former.documents);
+    let documents = lock.contacts.iter().chain(earlier).copied().take(FORMER_CONTACTS_MAX).collect();
+    Ok(Some(FormerContacts { documents, until: ctx.at.plus_days(FORMER_CONTACT_DAYS) }))
 }
 
 /// Removes the lock of a purged domain.

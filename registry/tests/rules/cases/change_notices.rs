@@ -4,7 +4,7 @@ use super::{
     hijacks::{GLUE, LOCKED, SHARED_HOST, UNLOCKED, case_with, registry_at},
     *,
 };
-use crate::auth::users::registrar_user;
+use crate::auth::users::{grant, registrar_user, request_as_ada, staff};
 use registry::{
     RegistrarId, Reply,
     bulk::{BulkStart, BulkWork, Portfolio},
@@ -213,4 +213,30 @@ fn a_notice_that_waits_goes_to_the_address_of_its_time() {
     });
     let told = ["ds", "ds", "ds, name-servers, registrant"];
     assert_eq!(sent, told.map(|changes| format!("ada@example.com b.test 1 {changes}")));
+}
+
+#[test]
+fn lock_contacts_hear_that_an_override_has_dismissed_them() {
+    let thief = document(&document::Person { email: "thief@example.net".into(), ..Default::default() });
+    for (change, word) in
+        [(NewLockChange::Contacts(vec![thief]), "lock-contacts"), (NewLockChange::Remove, "lock-ended")]
+    {
+        let fixture = registry_at(NEWEST);
+        let lock = || registry_lock::by_name(&fixture.view(), &name(LOCKED)).unwrap();
+        let contact = lock().unwrap().contacts[0];
+        let sent = mails(&fixture, || {
+            fixture.done(&registrar_user("olga"), request_lock(LOCKED, change));
+            let request = lock().unwrap().request.unwrap().number;
+            let number = request_as_ada(&fixture, lock_act(LOCKED, LockAction::Override { request }));
+            fixture.done(&staff("bob"), grant(number));
+            // The new contact can't stop that mail.
+            if lock().is_some() {
+                change_lock(&fixture, LOCKED, NewLockChange::Remove);
+            }
+        });
+        assert_eq!(sent, [format!("ada@example.net a.test 1 {word}")]);
+
+        pass(&fixture, 8 * DAY);
+        assert!(document::by_id(&fixture.view(), contact).unwrap().is_none());
+    }
 }
