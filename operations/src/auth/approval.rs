@@ -14,6 +14,7 @@ use registry::{
         approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
     },
     registrar::RegistrarMoveAll,
+    registry_lock,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -80,6 +81,7 @@ impl Query for ShowApproval {
         let stored = approval::by_number(&view, number)?;
         let command = stored.planned.clone();
         let author = stored.author.clone();
+        let newer_lock = Vec::from_iter(newer_lock_warning(&view, &stored)?);
 
         let mut reply = ApprovalDetails {
             summary: stored.summary.clone(),
@@ -123,10 +125,19 @@ impl Query for ShowApproval {
         let caveats = Vec::from_iter(caveats.iter().map(ToString::to_string));
         Ok(ApprovalDetails {
             policy,
-            thoughts: [dependents, overridden, warnings, caveats].concat(),
+            thoughts: [newer_lock, dependents, overridden, warnings, caveats].concat(),
             ..reply
         })
     }
+}
+
+fn newer_lock_warning(view: &View, approval: &Approval) -> Result<Option<String>, StorageError> {
+    Ok(registry_lock::began_after_request(view, approval)?.map(|since| {
+        format!(
+            "This ends a lock that began after the request, at {}. Check whether the registrant has set it.",
+            DateTime(since)
+        )
+    }))
 }
 
 /// Tries a command as its author requested it, even if they have lost access since.
@@ -174,19 +185,20 @@ impl Mutation for GrantApproval {
     }
 }
 
-/// What is left to do if `command` approves a user's removal, or a move of all objects, which that only begins.
+/// What is left to do if `command` approves a user's removal, the end of a newer lock, or a move of all objects, which
+/// that only begins.
 pub(crate) fn step_after_approval(view: &View, command: &Command) -> Option<String> {
     let Command::ApprovalGrant(grant) = command else { return None };
     // The rule reports an approval that can't be read.
-    let planned = approval::by_number(view, grant.number).ok()?.planned?;
-    match &*planned {
+    let stored = approval::by_number(view, grant.number).ok()?;
+    match stored.planned.as_deref()? {
         Command::RegistrarMoveAll(all) => {
             Some(format!("Nothing has moved yet. To move the objects, run `{}`.", move_all_command(all)))
         }
         Command::UserRemove(remove) => {
             Some(format!("{} is removed. {}.", remove.name, credentials_hint(&remove.name)))
         }
-        _ => None,
+        _ => newer_lock_warning(view, &stored).ok()?,
     }
 }
 

@@ -238,6 +238,7 @@ approval-outdated-redo = Nehmen Sie die Änderung bei Bedarf erneut vor, und zie
 approval-open-form = Formular öffnen
 approval-withdrawn = zurückgezogen
 approval-opens-to-all = Diese TLD wird für alle Registrare geöffnet.
+approval-newer-lock = Das beendet einen Lock, der erst nach dem Antrag begonnen hat ({ $date }). Prüfen Sie, ob der Inhaber ihn gesetzt hat.
 approval-resend = Prüfen und erneut senden
 approval-summary = Was beantragt wurde
 approval-settings = Freigabe-Einstellungen

@@ -238,6 +238,7 @@ approval-outdated-redo = Make the change again if you still need it, and withdra
 approval-open-form = Open the form
 approval-withdrawn = withdrawn
 approval-opens-to-all = This TLD opens to all registrars.
+approval-newer-lock = This ends a lock that began after the request ({ $date }). Check whether the registrant has set it.
 approval-resend = Review and send again
 approval-summary = What was requested
 approval-settings = Approval settings

@@ -238,6 +238,7 @@ approval-outdated-redo = Refaites la modification si nécessaire, puis retirez c
 approval-open-form = Ouvrir le formulaire
 approval-withdrawn = retirée
 approval-opens-to-all = Ce TLD sera ouvert à tous les bureaux d’enregistrement.
+approval-newer-lock = Cela met fin à un verrou posé après la demande ({ $date }). Vérifiez si c’est le titulaire qui l’a posé.
 approval-resend = Vérifier et renvoyer
 approval-summary = Ce qui a été demandé
 approval-settings = Paramètres d’approbation

@@ -238,6 +238,7 @@ approval-outdated-redo = Voer de wijziging zo nodig opnieuw uit, en trek dit ver
 approval-open-form = Formulier openen
 approval-withdrawn = ingetrokken
 approval-opens-to-all = Deze TLD gaat open voor alle registrars.
+approval-newer-lock = Dit beëindigt een lock die pas na het verzoek is ingegaan ({ $date }). Controleer of de houder die heeft ingesteld.
 approval-resend = Controleren en opnieuw sturen
 approval-summary = Wat is aangevraagd
 approval-settings = Goedkeuringsinstellingen

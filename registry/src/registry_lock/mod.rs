@@ -16,6 +16,7 @@ pub(crate) use links::using;
 use crate::{
     Actor, Command, DomainName, Feature, TaskName, Timestamp,
     audit::domain_changes::{DomainChange, DomainChanges},
+    auth::approval::Approval,
     contact::ValueHash,
     crypto::document,
     domain::{self, Domain},
@@ -197,6 +198,16 @@ pub fn all(
 /// could veto it by renewing the domain.
 pub fn is_end(command: &Command) -> bool {
     matches!(command.unconditional(), Command::RegistryLockAct(act) if act.action == LockAction::End)
+}
+
+/// When the lock began that a pending request would end, if that was after the request. It may be the owner's new lock. But
+/// it may be the thief's too, so it only warrants a warning.
+pub fn began_after_request(db: &impl Read, approval: &Approval) -> Result<Option<Timestamp>, StorageError> {
+    if !approval.planned.as_deref().is_some_and(is_end) {
+        return Ok(None);
+    }
+    let Ok(name) = DomainName::parse(&approval.object) else { return Ok(None) };
+    Ok(by_name(db, &name)?.and_then(|lock| lock.since).filter(|since| *since > approval.requested))
 }
 
 /// The value that the link of a contact signs. It ties the link to one request.

@@ -35,6 +35,7 @@ use registry::{
     audit::history::{self, field_text},
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
     bulk::BulkWork,
+    registry_lock,
     tld::AdmittedRegistrars,
 };
 
@@ -262,6 +263,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let Some(command) = &approval.planned else { return Ok(page.into()) };
+    if let Some(since) = registry_lock::began_after_request(&ctx.view, &approval)? {
+        let text = ctx.t_args("approval-newer-lock", &[("date", ctx.texts.date_time(since).into())]);
+        page = page.alert(Alert::new(Severity::Warn, text));
+    }
     let mut forms = Vec::new();
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     if let Some(refusal) = obstacle {

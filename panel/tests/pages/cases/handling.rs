@@ -1,10 +1,12 @@
 //! The abuse form, what registrars see of a case, and a registry lock from its request to its confirmation.
 
 use crate::harness::{Harness, TestResponse, hidden_field, user_with_role};
+use operations::{Context, Query, ShowApproval};
 use registry::{
-    DomainName,
+    Actor, Command, DomainName,
     auth::Role,
-    cases, registry_lock,
+    cases,
+    registry_lock::{self, LockAction, RegistryLockAct},
     verification::{LinkPurpose, SignedLink},
 };
 
@@ -123,6 +125,46 @@ async fn a_lock_contact_confirms_with_the_link_of_one_request() {
     assert_eq!(harness.post("", &first, &[("answer", "confirm")]).await.status, 404);
     assert_eq!(harness.post("", &link(), &[("answer", "decline")]).await.status, 200);
     assert_eq!((lock().unlocked_until, lock().request), (None, None));
+}
+
+#[tokio::test]
+async fn the_approver_is_warned_if_a_lock_is_newer_than_the_request_to_end_it() {
+    const WARNING: &str = "began after the request";
+    let harness = Harness::new();
+    let name = DomainName::parse("alpha-name.test").unwrap();
+    let stored = || registry_lock::by_name(&harness.view(), &name).unwrap();
+    let act = |action| Command::RegistryLockAct(Box::new(RegistryLockAct { name: name.to_string(), action }));
+    let lock = async || {
+        let fields = [("do", "request"), ("people", "Ada <ada@bank.example>")];
+        confirm(&harness, "alpha-owner", "/domains/alpha-name.test/registry-lock", &fields).await;
+        let lock = stored().unwrap();
+        let request = lock.request.unwrap().number;
+        harness.run_ok(
+            &Actor::System,
+            act(LockAction::Respond { request, contact: lock.contacts[0], confirms: true }),
+        );
+    };
+    let warnings = async || {
+        let user = harness.user("support");
+        let context = Context::for_session(harness.services.clone(), &user, harness.now(), harness.view());
+        let shown = ShowApproval { number: 1 }.run(&context).await.unwrap();
+        let page = harness.get("support", "/approvals/1").await;
+        [page.text.contains(WARNING), shown.thoughts.concat().contains(WARNING)]
+    };
+
+    lock().await;
+    let author = harness.user("administrator").actor("a thief's lock");
+    harness.run_ok(&author, operations::approval_request(act(LockAction::End)));
+    assert_eq!(warnings().await, [false; 2]);
+
+    harness.run_ok(&Actor::operator("test").with_reason("it is urgent"), act(LockAction::End));
+    harness.advance(1000);
+    lock().await;
+    assert_eq!(warnings().await, [true; 2]);
+
+    // A thief gets no veto by locking again.
+    crate::harness::confirm(&harness, "support", &harness.get("support", "/approvals/1").await).await;
+    assert_eq!(stored(), None);
 }
 
 #[tokio::test]
