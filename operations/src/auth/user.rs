@@ -246,6 +246,9 @@ pub struct UserView {
     pub language: String,
     /// Whether the user can log in to the control panel, because they have a password and one-time codes.
     pub uses_panel: bool,
+    /// Whether one-time codes are refused until the password changes, after too many wrong ones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refuses_codes: bool,
     /// Whether the account is marked as a program's.
     #[serde(default)]
     pub program: bool,
@@ -315,6 +318,7 @@ fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<
         unconfirmed_email: context.services().user_email(&user.name, found.unconfirmed_email()),
         invited_until: found.link(auth::sign_in::UserLinkKind::Invitation).map(|link| DateTime(link.until())),
         last_sign_in: auth::last_sign_in(view, &user.name)?.map(DateTime),
+        refuses_codes: found.refuses_codes(),
         recovery_codes: found.recovery_codes.len(),
         passkeys: found.passkeys.iter().map(|passkey| passkey.label.clone()).collect(),
         role: auth::role_name(view, user.role)?,

@@ -379,10 +379,15 @@ impl CertificateCommand {
 }
 
 fn row(user: &UserView) -> [String; 8] {
+    let panel = match (user.uses_panel, user.refuses_codes) {
+        (false, _) => "no",
+        (true, false) => "yes",
+        (true, true) => "codes-refused",
+    };
     [
         user.name.clone(),
         user.role.clone(),
-        if user.uses_panel { "yes" } else { "no" }.to_owned(),
+        panel.to_owned(),
         user.certificates.len().to_string(),
         or_dash(user.until),
         user.created.to_string(),
@@ -410,6 +415,10 @@ fn render(user: &UserView) -> String {
         .with_optional("suspended", user.suspended)
         .with_each("suspended by", &user.suspended_by)
         .with("panel", if user.uses_panel { "has a password and a TOTP secret" } else { "no access" })
+        .with_optional(
+            "codes",
+            user.refuses_codes.then_some("refused until the password changes: too many were wrong"),
+        )
         .with_optional("invited until", user.invited_until)
         .with_optional("e-mail", user.email.as_ref())
         .with_optional("unconfirmed e-mail", user.unconfirmed_email.as_ref())

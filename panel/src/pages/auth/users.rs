@@ -4,8 +4,8 @@ use super::{known_credentials, roles};
 use crate::{
     auth::login,
     components::{
-        Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section,
+        Severity, Shape, Table,
     },
     forms::{self, Checkbox, Email, Optional, Options, StaffReason, Text, form},
     history::History,
@@ -74,8 +74,8 @@ pub fn path(name: &str) -> String {
 }
 
 fn status(ctx: &RequestContext, user: &User) -> Result<Inline, PageError> {
-    let invited_until =
-        sign_in::load(&ctx.view, &user.name)?.link(UserLinkKind::Invitation).map(sign_in::UserLink::until);
+    let found = sign_in::load(&ctx.view, &user.name)?;
+    let invited_until = found.link(UserLinkKind::Invitation).map(sign_in::UserLink::until);
     Ok(match invited_until {
         _ if user.has_left(ctx.state_time()) => {
             Inline::Status(Severity::Idle, Shape::Square, ctx.t("removed"))
@@ -83,6 +83,7 @@ fn status(ctx: &RequestContext, user: &User) -> Result<Inline, PageError> {
         _ if user.suspended.is_some() => Inline::warning(ctx.t("suspended")),
         Some(until) if until <= ctx.state_time() => Inline::warning(ctx.t("accounts-invitation-expired")),
         Some(_) => Inline::Status(Severity::Info, Shape::Half, ctx.t("accounts-invited")),
+        None if found.refuses_codes() => Inline::warning(ctx.t("user-codes-refused")),
         None => Inline::ok(ctx.t("active")),
     })
 }
@@ -194,7 +195,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         properties.push(Property::new(ctx.t("user-suspended-by"), suspension.by.join(", ")));
     }
 
-    let page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));
+    let mut page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));
+    if found.refuses_codes() && user.removed.is_none() {
+        page = page.alert(Alert::new(Severity::Warn, ctx.t("user-codes-refused-text")));
+    }
     let credentials = Button::new(known_credentials::path(&user.name), ctx.t("known-credentials"));
     let page = page.button(ctx.has_permission(Permission::UserManage).then_some(credentials));
     let mut object = ObjectPage::new(&ctx, page.status(status(&ctx, &user)?), path(&user.name));

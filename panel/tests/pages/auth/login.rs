@@ -2,6 +2,7 @@
 
 use crate::harness::{Harness, REPOSITORY, TestResponse, hidden_field};
 use futures_util::future::join_all;
+use operations::{Context, Query, ShowUser};
 use registry::{
     Command, Timestamp,
     auth::{self, TotpSecret, UserSecrets},
@@ -238,6 +239,29 @@ async fn sign_in(harness: &Harness, password: &str, code: &str) -> TestResponse 
     // The count is written in the background, and a paused clock moves only once that is done.
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     response
+}
+
+#[tokio::test]
+async fn administrators_see_that_codes_are_refused() {
+    let harness = Harness::new();
+    with_password(&harness, "support");
+    let shown = async || {
+        let user = harness.user("administrator");
+        let context = Context::for_session(harness.services.clone(), &user, harness.now(), harness.view());
+        [
+            ShowUser { name: "support".into() }.run(&context).await.unwrap().refuses_codes,
+            harness.get("administrator", "/people").await.text.contains("Codes refused"),
+            harness.get("administrator", "/people/support").await.text.contains("too many wrong codes"),
+        ]
+    };
+
+    for _ in 0..auth::sign_in::WRONG_CODES_MAX {
+        let wrong = auth::sign_in::WrongCodeRecord { user: "support".into() };
+        harness.run_ok(&registry::Actor::System, Command::WrongCodeRecord(wrong));
+    }
+    assert_eq!(shown().await, [true; 3]);
+    with_password(&harness, "support");
+    assert_eq!(shown().await, [false; 3]);
 }
 
 #[tokio::test(start_paused = true)]
