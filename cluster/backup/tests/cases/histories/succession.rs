@@ -287,7 +287,7 @@ impl<'a> Sites<'a> {
             let site = &mut self.all[at];
             match site.check.run(&site.location).await.unwrap() {
                 Some(Rival::Chosen { .. }) => {
-                    assert!(self.rejected.contains_key(&at), "site {at} was not rejected")
+                    assert!(self.rejected.contains_key(&at), "site {at} was not rejected");
                 }
                 Some(Rival::Writes { .. }) => {
                     assert!(has_rival, "site {at} raises a false alarm");
