@@ -13,8 +13,9 @@ use std::path::PathBuf;
 pub struct DevArgs {
     /// Start three voters in Europe and two edges on other continents, with simulated distances.
     ///
-    /// The voters are in Frankfurt, Amsterdam and London, the edges in São Paulo and Sydney. Only the messages between
-    /// nodes are delayed, so each node answers you as if you were in its city.
+    /// The voters are in Frankfurt, Amsterdam and London, the edges in São Paulo and Sydney.
+    ///
+    /// Only the messages between nodes are delayed, so each node answers you as if you were in its city.
     #[arg(long, conflicts_with_all = ["nodes", "edges", "partitions"])]
     world: bool,
     /// Number of voters, each in its own process: 1, 3 or 5 [default: 1]
