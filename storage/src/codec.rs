@@ -290,8 +290,10 @@ mod tests {
     fn the_version_byte_is_checked() {
         let mut b = encode_record("x");
         assert_eq!(decode_record::<String>(&b).unwrap(), "x");
-        b[0] = 9;
-        assert!(matches!(decode_record::<String>(&b), Err(StorageError::Newer { level: 9 })));
+        b[0] = NEWEST + 1;
+        assert!(
+            matches!(decode_record::<String>(&b), Err(StorageError::Newer { level }) if level == NEWEST + 1)
+        );
         b[0] = 0;
         assert!(decode_record::<String>(&b).is_err());
         assert!(decode_record::<String>(&[]).is_err());
