@@ -74,7 +74,7 @@ fn restart_keeps_data_and_refuses_other_topology() {
     let output = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(!refused.status.success());
     assert_eq!(output.lines().count(), 1, "one line: {output}");
-    assert!(output.contains("1 voters") && output.contains("--data-dir"), "{output}");
+    assert!(output.contains("1 voter and") && output.contains("--data-dir"), "{output}");
 }
 
 #[test]
