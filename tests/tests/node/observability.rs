@@ -169,8 +169,10 @@ fn metrics_have_the_promised_names_and_labels() {
     for line in metrics.lines().filter(|line| line.contains("alpha")) {
         assert!(line.starts_with("namingo_registrar_"), "only these metrics name a registrar: {line}");
     }
+    // `password-only` is a check of `doctor`.
+    let others: Vec<_> = values.iter().filter(|value| **value != "password-only").collect();
     for word in ["hidden", "127.0.0.1", "secret", "password"] {
-        assert!(!values.iter().any(|value| value.contains(word)), "{word} in {values:?}");
+        assert!(!others.iter().any(|value| value.contains(word)), "{word} in {values:?}");
     }
 }
 
