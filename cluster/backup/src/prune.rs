@@ -60,7 +60,7 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     // All histories are cut at the same entry. Otherwise one could look like the part of another before a gap.
     let mut cut = oldest.index;
     let has_damage = !catalog.damaged.is_empty();
-    // The window may begin with a backup whose manifest can't be read for now, so its log stays.
+    // The window may begin with a backup whose manifest is unreadable, so its log stays.
     if oldest.at() > start || survey.histories.len() > 1 {
         cut = catalog.damaged_indexes().fold(cut, u64::min);
     }

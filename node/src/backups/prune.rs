@@ -54,7 +54,7 @@ impl BackupService {
         if let Some(next) = next.filter(|next| start < *next) {
             return Ok(next);
         }
-        // Deleting can't be undone, so this reads every manifest anew.
+        // Deleting can't be undone, so this reads every manifest again.
         let catalog = BackupCatalog::load(self.location_with_progress(progress).await?).await?;
         let pruned = match backup::prune_own(&catalog, &self.log, start).await {
             Err(BackupError::Forked(fork)) => {

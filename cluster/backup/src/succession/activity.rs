@@ -52,7 +52,7 @@ impl Obstacle {
 #[derive(Debug, Default)]
 pub(super) struct Activity {
     pub(super) has_write: bool,
-    /// The first obstacle that the searches have met. Once it is gone, they begin anew.
+    /// The first obstacle that the searches have met. Once it is gone, they begin again.
     obstacle: Option<Obstacle>,
     /// The times of the commands right before and after the instant.
     before: Option<Timestamp>,
