@@ -7,7 +7,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Actor, Command, Feature, Outcome, Refusal, Timestamp,
+    Actor, Command, CommandKind, Feature, Outcome, Refusal, Timestamp,
     audit::history::{CommandPreview, PreviewDraft, field_text, preview_command},
     auth::{
         Permission,
@@ -188,9 +188,8 @@ impl Mutation for GrantApproval {
 /// What is left to do if `command` approves a user's removal, the end of a newer lock, or a move of all objects, which
 /// that only begins.
 pub(crate) fn step_after_approval(view: &View, command: &Command) -> Option<String> {
-    let Command::ApprovalGrant(grant) = command else { return None };
     // The rule reports an approval that can't be read.
-    let stored = approval::by_number(view, grant.number).ok()?;
+    let stored = approval::granted_by(view, command).ok()??;
     match stored.planned.as_deref()? {
         Command::RegistrarMoveAll(all) => {
             Some(format!("Nothing has moved yet. To move the objects, run `{}`.", move_all_command(all)))
@@ -354,7 +353,7 @@ fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result
 /// Whether a command that got this refusal can be stored for approval. Authors who approve their own request get the
 /// same refusal, which is final.
 pub fn can_await_approval(command: &Command, refusal: &Refusal) -> bool {
-    *refusal == Refusal::ApprovalRequired && !matches!(command, Command::ApprovalGrant(_))
+    *refusal == Refusal::ApprovalRequired && command.kind() != CommandKind::ApprovalGrant
 }
 
 /// The command that stores `command` until a colleague approves it.

@@ -8,7 +8,7 @@ use registry::{
     Command,
     audit::history::ChangeKind,
     auth::{self, UserAdd, UserUpdate, sign_in::OnboardedRegistrar},
-    billing::{AccountSet, BilledTo, InvoiceCorrect, Money, Purchase},
+    billing::{AccountSet, BilledTo, InvoiceCorrect, Money},
     domain::{DomainAddRem, DomainCreate, DomainUpdate, NameServers, Period, PeriodUnit, SecDns},
     host::{HostAddRem, HostUpdate},
     launch::Decision,
@@ -23,13 +23,12 @@ pub(super) fn records(view: &View, command: &Command) -> Result<Vec<RecordDiff>,
     use ComparedKind as Kind;
 
     let one = |kind, fields| vec![record(kind, command.object(), fields)];
-    let mut all = match command.unconditional() {
+    let mut all = match &*command.unwrapped() {
         Command::DomainMove(it) => one(Kind::Domain, vec![Field::text("sponsor", &it.to)]),
         Command::DomainSetClass(it) => one(Kind::Domain, vec![Field::text("price class", &it.class)]),
         Command::DomainCreate(it) => one(Kind::Domain, new_domain(it)),
         Command::DomainRenew(it) => one(Kind::Domain, period(it.period)),
         Command::DomainUpdate(it) => one(Kind::Domain, domain_update(it)),
-        Command::CommandWithTerms(it) => one(Kind::Domain, purchase(&it.command)),
         Command::HostCreate(it) => {
             let sponsor = Field::optional("sponsor", it.sponsor.as_ref());
             one(Kind::Host, given([sponsor, Field::list("addresses", &it.addresses)]))
@@ -167,15 +166,6 @@ fn list_edits(added: &[String], removed: &[String]) -> Vec<Field> {
 
 fn texts(items: &[impl Display]) -> Vec<String> {
     items.iter().map(ToString::to_string).collect()
-}
-
-fn purchase(purchase: &Purchase) -> Vec<Field> {
-    match purchase {
-        Purchase::Create(it) => new_domain(it),
-        Purchase::Renew(it) => period(it.period),
-        Purchase::Update(it) => domain_update(it),
-        Purchase::Transfer(_) | Purchase::Restore(_) => Vec::new(),
-    }
 }
 
 fn period(period: Option<Period>) -> Vec<Field> {

@@ -136,25 +136,27 @@ impl CommandDetails {
         entries: Vec<LedgerEntry>,
     ) -> Result<CommandDetails, ApiError> {
         let context = context.clone();
-        scan(view, move |view| {
-            let mut effects = effects(&context, view, &command)?;
-            for LedgerEntry { registrar, money, kind, .. } in entries {
-                effects.push(Effect::Post { registrar: registrar::handle_of(view, registrar)?, money, kind });
-            }
-            let description = plan::describe(&context, view, &command)?;
-            let mut caveats = caveats::find(view, &command)?;
-            caveats.extend(description.short_notice.map(Caveat::ShortNotice));
-            if let [Effect::BulkJob(review)] = effects.as_slice() {
-                caveats.extend_from_slice(&review.caveats);
-            }
-            Ok(CommandDetails {
-                effects,
-                policy: description.changes,
-                warnings: description.warnings,
-                caveats,
-            })
-        })
-        .await
+        scan(view, move |view| CommandDetails::blocking(&context, view, &command, entries)).await
+    }
+
+    /// The same, for a caller that is on a blocking thread.
+    pub fn blocking(
+        context: &Context,
+        view: &View,
+        command: &Command,
+        entries: Vec<LedgerEntry>,
+    ) -> Result<CommandDetails, ApiError> {
+        let mut effects = effects(context, view, command)?;
+        for LedgerEntry { registrar, money, kind, .. } in entries {
+            effects.push(Effect::Post { registrar: registrar::handle_of(view, registrar)?, money, kind });
+        }
+        let description = plan::describe(context, view, command)?;
+        let mut caveats = caveats::find(view, command)?;
+        caveats.extend(description.short_notice.map(Caveat::ShortNotice));
+        if let [Effect::BulkJob(review)] = effects.as_slice() {
+            caveats.extend_from_slice(&review.caveats);
+        }
+        Ok(CommandDetails { effects, policy: description.changes, warnings: description.warnings, caveats })
     }
 }
 

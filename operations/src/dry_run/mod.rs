@@ -146,7 +146,7 @@ impl DryRunLog {
         context: &Context,
         request: Request,
     ) -> Result<Outcome, ApiError> {
-        let (command, needs_approval) = match &request.command {
+        let (command, needs_approval) = match request.command.unconditional() {
             Command::ApprovalRequest(stored) => ((*stored.command).clone(), true),
             command => (command.clone(), false),
         };
@@ -176,7 +176,7 @@ impl DryRunLog {
         let mut dry_run = self.dry_run.lock().unwrap_or_else(PoisonError::into_inner);
         let preview = dry_run.run_alone(&request.by, &request.command)?;
         let outcome = preview.outcome.clone();
-        let preview = match (&outcome, &request.command) {
+        let preview = match (&outcome, request.command.unconditional()) {
             (Outcome::Done(_), Command::ApprovalRequest(stored)) => {
                 dry_run.run(&request.by, &stored.command)?.0
             }

@@ -52,7 +52,7 @@ pub(crate) fn staff_warnings(
     command: &Command,
     preview: &CommandPreview,
 ) -> Result<Vec<String>, StorageError> {
-    let object = approved(view, command).as_deref().unwrap_or(command).object();
+    let object = approval::effective_command(view, command)?.object();
     Ok(staff_caveats(context, view, [(object, preview)])?.iter().map(ToString::to_string).collect())
 }
 
@@ -77,12 +77,6 @@ pub(crate) fn override_caveats(
     Ok(caveats)
 }
 
-/// The command that a grant approves.
-fn approved(view: &View, command: &Command) -> Option<Box<Command>> {
-    let Command::ApprovalGrant(grant) = command else { return None };
-    approval::by_number(view, grant.number).ok()?.planned
-}
-
 /// A command as it was tried just before it was sent. Afterwards, the state may no longer show what it overrode.
 pub(crate) struct ReplyNotices {
     object: String,
@@ -97,13 +91,12 @@ impl ReplyNotices {
         by: &Actor,
         command: &Command,
     ) -> Option<ReplyNotices> {
-        let planned = approved(&view, command);
-        let subject = planned.as_deref().unwrap_or(command);
+        let subject = approval::effective_command(&view, command).ok()?;
         let is_about_object = matches!(
             subject.kind().family(),
             CommandFamily::Domain | CommandFamily::Host | CommandFamily::Contact
         ) || matches!(
-            subject,
+            &subject,
             Command::ApplicationDecide(_) | Command::AuctionAllocate(_) | Command::RegistryLockAct(_)
         );
         if !is_about_object || !by.is_operator() || context.is_dry_run() {

@@ -132,6 +132,11 @@ impl Line {
         self
     }
 
+    /// The lines in one, with a punctuation mark between them.
+    pub fn joined(lines: impl IntoIterator<Item = Line>, mark: &str) -> Line {
+        lines.into_iter().reduce(|all, next| all.and(mark).and(next)).unwrap_or_default()
+    }
+
     /// The error about a field with which it begins.
     pub fn field_error(&self) -> Option<&crate::forms::field_errors::FieldError> {
         if let [Inline::FieldError(error), ..] = self.0.as_slice() { Some(error) } else { None }

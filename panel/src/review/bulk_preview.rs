@@ -19,16 +19,16 @@ use crate::{
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
-    pages::bulk::undo,
+    pages::{auth::approvals, bulk::undo},
     refusal_messages,
     request_context::RequestContext,
 };
 use futures_util::future::join_all;
-use operations::approval_request;
+use operations::{CommandDetails, approval_request};
 use registry::{
-    Command, Freshness, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
+    Command, CommandKind, Freshness, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
     audit::{history::CommandPreview, selection::new_bulk_number},
-    auth::approval::exceeds_daily_holds,
+    auth::approval::{self, exceeds_daily_holds},
     domain::TransferStatus,
 };
 use serde::{Deserialize, Serialize};
@@ -102,6 +102,8 @@ struct Skipped {
 struct Included {
     name: String,
     effects: CommandPreview,
+    /// For a grant, the command that it approves.
+    command: Command,
 }
 
 /// Shows what the commands would do. Domains whose command would be refused are skipped.
@@ -166,8 +168,9 @@ fn preview_page(
 
                 // The svTRID is fixed now, so that a repeated confirmation can recognize a command that is done.
                 planned.push((ctx.panel.services.svtrids.next(), fingerprint(view, &effects)?));
+                let effective = approval::effective_command(view, &command)?;
                 commands.push((name.clone(), command));
-                included.push(Included { name, effects });
+                included.push(Included { name, effects, command: effective });
             }
             failed => skipped.push(Skipped { name, reason: preview::failure_message(ctx, failed) }),
         }
@@ -194,8 +197,12 @@ fn preview_page(
     page.blocks.extend(warnings::alerts(ctx, included.iter().map(|item| &item.effects))?);
     let named = included.iter().map(|item| (item.name.clone(), &item.effects));
     page.blocks.extend(super::caveats::of_staff(ctx, named)?);
-    page.blocks.extend(warnings::remaining(ctx, batch.commands.iter().map(|(_, command)| command))?);
-    page = page.block(included_card(ctx, &included)?);
+    page.blocks.extend(warnings::remaining(ctx, included.iter().map(|item| &item.command))?);
+    page.blocks.extend(included_blocks(ctx, view, &included)?);
+    if let Some(request) = approval::granted_by(view, &batch.commands[0].1)? {
+        let author = Section::Properties(approvals::author_properties(ctx, &request)?);
+        page = page.block(Card::untitled().section(author));
+    }
     if needs_approval && !before.is_empty() {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
     }
@@ -203,7 +210,7 @@ fn preview_page(
 
     let number = new_bulk_number(view, ctx.panel.services.svtrids.next())?;
     // An update is the difference between what is stored and what was typed. The other commands stay right.
-    let has_updates = batch.commands.iter().any(|(_, command)| matches!(command, Command::DomainUpdate(_)));
+    let has_updates = batch.commands.iter().any(|(_, command)| command.kind() == CommandKind::DomainUpdate);
     let request = if has_updates { ctx.original_request.clone() } else { None };
     let ticket = BulkTicket { batch, before, number, planned, at, needs_approval, skipped, request };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, false)?)))
@@ -276,24 +283,34 @@ fn skipped_card(ctx: &RequestContext, skipped: &[Skipped]) -> Card {
     ))
 }
 
-fn included_card(ctx: &RequestContext, included: &[Included]) -> Result<Card, PageError> {
+/// Each domain has a row with what its single review shows. Their warnings come first.
+fn included_blocks(
+    ctx: &RequestContext,
+    view: &View,
+    included: &[Included],
+) -> Result<Vec<Block>, PageError> {
     let title = ctx.t_args("batch-names", &[("n", (included.len() as u64).into())]);
     let mut columns = vec![Column::key(ctx.t("name")), Column::new(ctx.t("what-changes"))];
     if included.iter().any(|item| !summary::cost(ctx, &item.effects).is_empty()) {
         columns.push(Column::number(ctx.t("amount")));
     }
+
+    let context = ctx.operation_context()?;
+    let mut blocks = Vec::new();
     let mut rows = Vec::new();
-    for Included { name, effects } in included {
-        let changes =
-            record_cards::in_one_line(ctx, &record_cards::compare(ctx, &ctx.view, effects)?.records);
-        rows.push(vec![
-            Cell::from(name.as_str()),
-            Inline::Muted(changes).into(),
-            summary::cost(ctx, effects).into(),
-        ]);
+    for Included { name, effects, command } in included {
+        // The last column has the ledger's entries.
+        let details = CommandDetails::blocking(&context, view, command, Vec::new())?;
+        blocks.extend(effect_cards::alerts(ctx, &details));
+
+        let mut changes = record_cards::changes(ctx, &record_cards::compare(ctx, view, effects)?.records);
+        changes.extend(effect_cards::effect_lines(ctx, &details.effects));
+        let changes = Line::joined(changes, ";");
+        rows.push(vec![Cell::from(name.as_str()), changes.into(), summary::cost(ctx, effects).into()]);
     }
     let table = Table::new(title.clone(), columns).with_rows(rows);
-    Ok(Card::new("names", title).section(folded(ctx, table, included.len())))
+    blocks.push(Card::new("names", title).section(folded(ctx, table, included.len())).into());
+    Ok(blocks)
 }
 
 /// The outcome for one domain.

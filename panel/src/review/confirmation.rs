@@ -19,8 +19,8 @@ use crate::{
 };
 use operations::approval_request;
 use registry::{
-    Command, Freshness, MINUTE_MS, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
-    Unavailable, auth, engine::journal, registry_lock, view,
+    Command, CommandKind, Freshness, MINUTE_MS, Outcome, RecordVersion, Reply as RegistryReply, SvTrid,
+    Timestamp, Unavailable, auth, engine::journal, registry_lock, view,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
@@ -199,12 +199,8 @@ async fn page_if_outdated(
 /// The review of such a command is never outdated. Otherwise a thief could keep an account or a lock by changing it again
 /// and again.
 fn ends_access(view: &View, command: &Command) -> bool {
-    match command {
-        Command::UserSuspend(_) | Command::UserRemove(_) => true,
-        Command::ApprovalGrant(grant) => auth::approval::by_number(view, grant.number)
-            .is_ok_and(|request| request.planned.as_deref().is_some_and(registry_lock::is_end)),
-        other => registry_lock::is_end(other),
-    }
+    matches!(command.kind(), CommandKind::UserSuspend | CommandKind::UserRemove)
+        || auth::approval::effective_command(view, command).is_ok_and(|it| registry_lock::is_end(&it))
 }
 
 /// Applies the typed edits to a newer state, and reviews the result.

@@ -2,10 +2,10 @@
 
 use super::{dry_run::Step, policy, record_cards};
 use crate::{
-    components::{Alert, Block, Card, Property, Section, Severity},
+    components::{Alert, Block, Card, Line, Property, Section, Severity},
     i18n::group_digits,
     page_error::PageError,
-    pages::{billing::account_statement, bulk, contact, disclosure::requester_accounts, verification},
+    pages::{self, billing::account_statement, bulk, contact, disclosure::requester_accounts, verification},
     request_context::RequestContext,
 };
 use operations::{CommandDetails, ComparedKind, Effect};
@@ -34,54 +34,21 @@ pub async fn blocks(
     preview: &CommandPreview,
 ) -> Result<Vec<Block>, PageError> {
     // An approver confirms the command that waits, not the grant.
-    let waiting = match command {
-        Command::ApprovalGrant(grant) => approval::by_number(&view, grant.number)?.planned,
-        _ => None,
-    };
-    let command = waiting.as_deref().unwrap_or(command);
+    let command = &approval::effective_command(&view, command)?;
 
     let mut comparison = record_cards::compare(ctx, &view, preview)?;
-    let refunds = crate::pages::billing::charges::review_card(ctx, command)?;
+    let refunds = pages::billing::charges::review_card(ctx, command)?;
     // a registrar's command can also post to the account of another registrar
     let entries = if ctx.is_staff() && refunds.is_none() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
-    let mut blocks = super::warnings::alerts(ctx, [preview])?;
+    let (mut blocks, last) = own_blocks(ctx, command, &details).await?;
+    blocks.extend(super::warnings::alerts(ctx, [preview])?);
     blocks.extend(super::caveats::of_staff(ctx, [(command.object(), preview)])?);
     blocks.extend(super::warnings::remaining(ctx, [command])?);
     blocks.extend(detail_blocks(ctx, command, &details)?);
     blocks.extend(refunds.map(Block::Card));
-    blocks.extend(crate::pages::disclosure::queue::review_blocks(ctx, command)?);
-    if let Command::UserRemove(it) = command
-        && let Some(warning) = crate::pages::developers::tokens::removal_warning(ctx, &it.name)?
-    {
-        blocks.insert(0, Alert::new(Severity::Warn, warning).into());
-    }
-    if let Command::UserRemove(it) = command
-        && ctx.has_permission(Permission::UserManage)
-    {
-        blocks.push(Block::Card(crate::pages::auth::known_credentials::review_card(ctx, &it.name).await?));
-    }
-    if let Command::PolicySet(set) = command
-        && details.policy.iter().any(|change| change.key == "phases")
-    {
-        blocks.extend(crate::pages::tld::timeline(ctx, &set.policy).map(Block::Card));
-    }
-    if let Command::RegistrarFreeze(it) = command {
-        blocks.splice(0..0, crate::pages::registrar::freeze::review_warning(ctx, &it.handle)?);
-    }
-    if let Command::BulkStart(it) = command {
-        blocks.splice(0..0, crate::pages::bulk::review::selection_card(ctx, it).map(Block::Card));
-    }
-    if matches!(command, Command::BulkStart(it) if it.waives_fees) {
-        blocks.insert(0, Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
-    }
-    blocks.extend(crate::pages::notices::review_card(ctx, command).map(Block::Card));
-    if let Command::DomainMove(it) = command
-        && let Ok(name) = registry::DomainName::parse(&it.name)
-        && registry::restriction::is_restricted(&ctx.view, &name)?
-    {
-        blocks.insert(0, Alert::new(Severity::Warn, ctx.t("move-domain-restricted")).into());
-    }
+    blocks.extend(pages::disclosure::queue::review_blocks(ctx, command)?);
+    blocks.extend(last.map(Block::Card));
 
     // The policy has a card of its own.
     comparison.omit_planned_labels(&details.policy);
@@ -105,6 +72,46 @@ pub async fn blocks(
     Ok(blocks)
 }
 
+/// What only one kind of command has: blocks for the top of its review, and a card that follows its effects.
+async fn own_blocks(
+    ctx: &RequestContext,
+    command: &Command,
+    details: &CommandDetails,
+) -> Result<(Vec<Block>, Option<Card>), PageError> {
+    let mut first = Vec::new();
+    let mut last = None;
+    match command {
+        Command::UserRemove(it) => {
+            let warning = pages::developers::tokens::removal_warning(ctx, &it.name)?;
+            first.extend(warning.map(|text| Alert::new(Severity::Warn, text).into()));
+            if ctx.has_permission(Permission::UserManage) {
+                last = Some(pages::auth::known_credentials::review_card(ctx, &it.name).await?);
+            }
+        }
+        Command::PolicySet(set) if details.policy.iter().any(|change| change.key == "phases") => {
+            last = pages::tld::timeline(ctx, &set.policy);
+        }
+        Command::RegistrarFreeze(it) => {
+            first.extend(pages::registrar::freeze::review_warning(ctx, &it.handle)?)
+        }
+        Command::BulkStart(it) => {
+            if it.waives_fees {
+                first.push(Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
+            }
+            first.extend(bulk::review::selection_card(ctx, it).map(Block::Card));
+        }
+        Command::DomainMove(it) => {
+            if let Ok(name) = registry::DomainName::parse(&it.name)
+                && registry::restriction::is_restricted(&ctx.view, &name)?
+            {
+                first.push(Alert::new(Severity::Warn, ctx.t("move-domain-restricted")).into());
+            }
+        }
+        _ => last = pages::notices::review_card(ctx, command),
+    }
+    Ok((first, last))
+}
+
 /// The objects that the steps of a change create or update.
 pub fn step_cards<'s>(
     ctx: &RequestContext,
@@ -125,13 +132,21 @@ pub fn detail_blocks(
     command: &Command,
     details: &CommandDetails,
 ) -> Result<Vec<Block>, PageError> {
-    let CommandDetails { effects, policy, warnings, caveats } = details;
-    let mut blocks: Vec<Block> =
-        warnings.iter().cloned().map(|text| Alert::new(Severity::Warn, text).into()).collect();
-    blocks.extend(caveats.iter().flat_map(|caveat| super::caveats::blocks(ctx, caveat)));
-    blocks.extend(effect_blocks(ctx, effects));
-    blocks.extend(policy::blocks(ctx, command, policy)?);
+    let mut blocks = alerts(ctx, details);
+    blocks.extend(effect_blocks(ctx, &details.effects));
+    blocks.extend(policy::blocks(ctx, command, &details.policy)?);
     Ok(blocks)
+}
+
+pub fn alerts(ctx: &RequestContext, details: &CommandDetails) -> Vec<Block> {
+    let warnings = details.warnings.iter().map(|text| Alert::new(Severity::Warn, text.as_str()).into());
+    warnings.chain(details.caveats.iter().flat_map(|caveat| super::caveats::blocks(ctx, caveat))).collect()
+}
+
+/// Each effect as `label: value`, for a row of a bulk review.
+pub fn effect_lines(ctx: &RequestContext, effects: &[Effect]) -> Vec<Line> {
+    let rows = effects.iter().flat_map(|effect| effect_rows(ctx, effect));
+    rows.map(|(id, value)| format!("{}: {value}", ctx.t(id)).into()).collect()
 }
 
 pub fn effect_blocks(ctx: &RequestContext, effects: &[Effect]) -> Vec<Block> {
@@ -154,7 +169,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
             let kind = account_statement::kind_label(ctx, kind);
             vec![("approval-balance", format!("{registrar}: {amount} ({kind})"))]
         }
-        Effect::Case(effect) => crate::pages::cases::review::effect_rows(ctx, effect),
+        Effect::Case(effect) => pages::cases::review::effect_rows(ctx, effect),
         Effect::Billing(effect) => vec![account_statement::effect_row(ctx, &effect)],
         Effect::SetExpiryExemption { name, is_exempt } => {
             let text = ctx.t(if is_exempt { "expiry-exempt-text" } else { "expiry-unexempt-text" });
@@ -204,7 +219,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         Effect::ReleaseRemovals { source, names } => {
             let source = match source.as_str() {
                 "staff" | "system" => ctx.t(&format!("withheld-{source}")),
-                handle => crate::pages::registrar::name_of(ctx, handle),
+                handle => pages::registrar::name_of(ctx, handle),
             };
             vec![("withheld-leaving", format!("{source}: {}", crate::i18n::format_count(names)))]
         }

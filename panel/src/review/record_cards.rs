@@ -130,8 +130,8 @@ fn card(ctx: &RequestContext, group: &[RecordDiff], id: String, shows_old_values
     card.section(Table::new(title, columns).with_rows(record.fields.iter().map(row)).diff_style()).into()
 }
 
-/// All changes in one line, for a row of a bulk review.
-pub fn in_one_line(ctx: &RequestContext, records: &[RecordDiff]) -> String {
+/// Each change as `label: before → after`, for a row of a bulk review.
+pub fn changes(ctx: &RequestContext, records: &[RecordDiff]) -> Vec<Line> {
     let mut parts = Vec::new();
     for record in records {
         for field in &record.fields {
@@ -141,13 +141,13 @@ pub fn in_one_line(ctx: &RequestContext, records: &[RecordDiff]) -> String {
             }
             let [before, after] = values_of(ctx, record.kind, field);
             if record.change_kind == ChangeKind::Created || field.after.is_hidden() {
-                parts.push(format!("{label}: {after}"));
+                parts.push(format!("{label}: {after}").into());
             } else {
-                parts.push(format!("{label}: {before} → {after}"));
+                parts.push(format!("{label}: {before} → {after}").into());
             }
         }
     }
-    parts.join("; ")
+    parts
 }
 
 fn name(ctx: &RequestContext, record: &RecordDiff) -> String {

@@ -64,10 +64,13 @@ pub fn remaining<'c>(
     ctx: &RequestContext,
     commands: impl IntoIterator<Item = &'c Command>,
 ) -> Result<Vec<Block>, PageError> {
+    if !ctx.is_staff() {
+        return Ok(Vec::new());
+    }
     let mut texts = Vec::new();
     let mut names = Vec::new();
-    for command in commands.into_iter().filter(|_| ctx.is_staff()) {
-        match command {
+    for command in commands {
+        match &*command.unwrapped() {
             Command::DomainUpdate(update) if texts.len() < LISTED_MAX => {
                 texts.extend(still_restricted(ctx, update)?);
             }

@@ -5,7 +5,6 @@
 use super::approval;
 use crate::{
     Actor, Command, CommandField, DomainName, Refusal, RegistrarId, RuleError, Timestamp,
-    billing::pricing::purchase_terms::Purchase,
     contact::{self, ContactUpdate},
     domain::{
         self, Domain, DomainCreate, DomainStage, DomainUpdate,
@@ -126,19 +125,12 @@ impl<R: Read> Finder<'_, R> {
     }
 
     fn command(&mut self, by: &Actor, command: &Command) -> Result<(), RuleError> {
-        match command.unconditional() {
+        match &*command.unwrapped() {
             Command::ApprovalGrant(grant) => {
                 let request = approval::by_number(self.db, grant.number)?;
                 request.planned.as_deref().map_or(Ok(()), |planned| self.command(&request.author, planned))
             }
             _ if !by.is_operator() => Ok(()),
-            Command::CommandWithTerms(order) => match &order.command {
-                Purchase::Create(it) => self.create(it),
-                Purchase::Renew(it) => self.renew(&it.name),
-                Purchase::Restore(it) => self.restore(&it.name),
-                Purchase::Update(it) => self.update(it),
-                Purchase::Transfer(_) => Ok(()),
-            },
             Command::DomainCreate(it) => self.create(it),
             Command::DomainRenew(it) => self.renew(&it.name),
             Command::DomainRestore(it) => self.restore(&it.name),

@@ -87,9 +87,10 @@ impl Revision {
 }
 
 impl Command {
-    /// The command as a part of a bulk action, if that has a number. A request for approval passes it on to its grant.
+    /// The command as a part of a bulk action, if that has a number. A request for approval passes it on to its grant,
+    /// so a decision gets none of its own.
     pub fn in_bulk(self, bulk: Option<u64>) -> Command {
-        if bulk.is_none() {
+        if bulk.is_none() || matches!(self, Command::ApprovalGrant(_) | Command::ApprovalReject(_)) {
             return self;
         }
         Command::Conditional(Box::new(Conditional { bulk, ..Conditional::around(self) }))

@@ -320,6 +320,9 @@ features! {
         "A registrar gets a mail for each change of its credentials, whoever makes it.";
     OwnersRemoveAddresses = 9,
         "A registrar's owner can remove a colleague's e-mail address, which a thief may have entered.";
+    JointApprovals = 9,
+        "A grant that a joint approval of an earlier release has wrapped counts as the command that it approves. For rows that \
+         are stored already, histories, the journal and undo take the author from the request, as long as that is kept.";
 }
 
 impl Feature {

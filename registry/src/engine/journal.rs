@@ -144,6 +144,11 @@ impl JournalRow {
     }
 }
 
+/// The number in a row's object such as `case 7` or `bank transaction 12`.
+pub fn number_in_object(object: &str) -> Option<u64> {
+    object.rsplit_once(' ')?.1.parse().ok()
+}
+
 /// The old values of the fields that changed.
 fn previous_fields(
     db: &View,

@@ -5,6 +5,7 @@
 use crate::{
     DomainName, ObjectId, RegistrarId, Timestamp,
     audit::history::ObjectKind,
+    auth::approval,
     billing::{AccountKey, AccountOwner, Currency, LedgerAccount, account_in},
     contact,
     contact::Contact,
@@ -220,7 +221,8 @@ pub fn journal_rows(
     let bound = after.map_or(Bound::Unbounded, Bound::Excluded);
     let forward = oldest_first.then(|| db.range(&JOURNAL, (bound, Bound::Unbounded)));
     let backward = (!oldest_first).then(|| db.range_rev(&JOURNAL, (Bound::Unbounded, bound)));
-    forward.into_iter().flatten().chain(backward.into_iter().flatten())
+    let rows = forward.into_iter().flatten().chain(backward.into_iter().flatten());
+    rows.map(|item| item.and_then(|(key, row)| Ok((key, approval::with_author(db, row)?))))
 }
 
 /// Like [`journal_rows`], without the rows that don't concern a registrar: those that are neither its own command, nor
@@ -234,7 +236,8 @@ pub fn journal_rows_of(
     let from = after.map_or(Bound::Unbounded, Bound::Excluded);
     let rows: Rows<'_, (JournalKey, JournalRow)> = match registrar {
         Some(own) if indexes::has_journal(db)? => {
-            Box::new(indexes::registrar_rows(db, own, from, oldest_first))
+            let rows = indexes::registrar_rows(db, own, from, oldest_first);
+            Box::new(rows.map(|item| item.and_then(|(key, row)| Ok((key, approval::with_author(db, row)?)))))
         }
         _ => Box::new(journal_rows(db, after, oldest_first)),
     };
@@ -243,5 +246,5 @@ pub fn journal_rows_of(
 
 /// One row of the journal, such as one that an object's history names.
 pub fn journal_row(db: &View, key: JournalKey) -> Result<Option<JournalRow>, StorageError> {
-    db.get(&JOURNAL, &key)
+    db.get(&JOURNAL, &key)?.map(|row| approval::with_author(db, row)).transpose()
 }

@@ -126,20 +126,22 @@ fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String
 }
 
 /// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
+/// The other commands each have their own target, which one title would hide.
 fn is_same_batch(one: &Approval, other: &Approval) -> bool {
-    let Some(kind) = one.command_kind() else { return false };
-    // Each of these has its own target, which one title would hide.
-    let has_target = matches!(
-        kind,
-        CommandKind::DomainCaseAct
-            | CommandKind::DomainCaseOpen
-            | CommandKind::DomainMove
-            | CommandKind::DomainSetClass
+    use CommandKind::*;
+    let is_joinable = matches!(
+        one.command_kind(),
+        Some(
+            DomainCreate
+                | DomainRenew
+                | DomainDelete
+                | DomainRestore
+                | DomainTransfer
+                | DomainUpdate
+                | DomainExempt
+        )
     );
-    kind.family() == CommandFamily::Domain
-        && !has_target
-        && other.command_kind() == Some(kind)
-        && one.author == other.author
+    is_joinable && one.command_name == other.command_name && one.author == other.author
 }
 
 fn is_about_domain(kind: CommandKind) -> bool {
@@ -228,15 +230,18 @@ fn find(ctx: &RequestContext) -> Result<(u64, Approval), PageError> {
     Ok((number, approval::by_number(&ctx.view, number)?))
 }
 
+pub fn author_properties(ctx: &RequestContext, approval: &Approval) -> Result<Vec<Property>, PageError> {
+    let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
+    Ok(vec![Property::new(ctx.t("who"), actor_label(ctx, &by)), Property::new(ctx.t("reason"), reason)])
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (number, approval) = find(&ctx)?;
-    let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
-    let mut properties = vec![
-        Property::new(ctx.t("who"), actor_label(&ctx, &by)),
-        Property::new(ctx.t("reason"), reason.as_str()),
+    let mut properties = author_properties(&ctx, &approval)?;
+    properties.extend([
         Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)),
         Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)),
-    ];
+    ]);
     if let Some(case) = approval.object.strip_prefix("case ").and_then(|text| text.parse::<u64>().ok()) {
         let link = routes::can_open(&ctx, "/cases/{id}")
             .then(|| Inline::link(cases::path(case), cases::title(&ctx, case)));

@@ -17,7 +17,7 @@ use crate::{
 };
 use operations::{CommandDetails, Mutation, Prepared, RejectApproval};
 use registry::{
-    Actor, Command, CommandFamily, Outcome, Refusal,
+    Actor, Command, CommandFamily, CommandKind, Outcome, Refusal,
     audit::history::{self, ChangeKind, ObjectKind, PreviewDraft, field_text},
     auth::approval::{Approval, ApprovalGrant},
     engine::apply,
@@ -48,7 +48,7 @@ pub struct Outdated {
 
 /// The page on which the change is made again.
 fn form_path(ctx: &RequestContext, command: &Command) -> Option<String> {
-    let (route, path) = match command {
+    let (route, path) = match &*command.unwrapped() {
         Command::PolicySet(set) => ("/zones/{zone}/rules", format!("/zones/{}/rules", set.tld)),
         Command::SellerSet(_) => ("/seller", "/seller".to_owned()),
         Command::DomainUpdate(update) => ("/domains/{name}", crate::pages::domain::path(&update.name)),
@@ -65,9 +65,9 @@ fn form_path(ctx: &RequestContext, command: &Command) -> Option<String> {
 /// Whether an update is about a field that has changed since the request. Its additions and removals would then give a
 /// list that nobody typed.
 fn has_conflict(ctx: &RequestContext, approval: &Approval, command: &Command) -> Result<bool, PageError> {
-    let kind = match command {
-        Command::DomainUpdate(_) => ObjectKind::Domain,
-        Command::HostUpdate(_) => ObjectKind::Host,
+    let kind = match command.kind() {
+        CommandKind::DomainUpdate => ObjectKind::Domain,
+        CommandKind::HostUpdate => ObjectKind::Host,
         _ => return Ok(false),
     };
     let now = ctx.panel.services.backend.now();

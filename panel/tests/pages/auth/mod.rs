@@ -2,6 +2,7 @@
 
 mod approvals;
 mod authorization;
+mod joint_approvals;
 mod leavers;
 pub mod login;
 mod outdated_requests;

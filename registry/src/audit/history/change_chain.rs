@@ -1,6 +1,7 @@
 //! Follows an object's changes back through the journal: each change names the row of the previous one.
 
 use crate::{
+    auth::approval,
     engine::{
         journal::{JournalKey, JournalRow},
         record_with_history::{PreviousValues, RecordChange, RecordWithHistory},
@@ -104,6 +105,7 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
     fn step(&mut self, position: Position<R>) -> Result<Option<ChainLink<R>>, StorageError> {
         let (key, after) = position;
         let Some(row) = self.view.get(&JOURNAL, &key)? else { return Ok(None) };
+        let row = approval::with_author(self.view, row)?;
 
         let name_after = self.name.clone();
         let mut before = after.clone();

@@ -200,8 +200,7 @@ impl PreviewDraft {
     /// The registrars whose funds a command can reserve or release: its author, the applicants for its domain, and the
     /// parties of that.
     fn parties(&self, by: &Actor, command: &Command) -> Result<BTreeSet<RegistrarId>, StorageError> {
-        if let Command::ApprovalGrant(grant) = command
-            && let Ok(request) = auth::approval::by_number(&self.tx, grant.number)
+        if let Some(request) = auth::approval::granted_by(&self.tx, command)?
             && let Some(planned) = &request.planned
         {
             return self.parties(&request.author, planned);
@@ -210,7 +209,7 @@ impl PreviewDraft {
         let mut parties: BTreeSet<RegistrarId> = by.registrar().into_iter().collect();
         let Ok(name) = DomainName::parse(&command.object()) else { return Ok(parties) };
         parties.extend(crate::launch::contenders(&self.tx, &name)?.iter().map(|it| it.domain.sponsor));
-        if let Command::DomainCreate(create) = command
+        if let Command::DomainCreate(create) = &*command.unwrapped()
             && let Some(sponsor) = &create.sponsor
         {
             parties.extend(crate::registrar::by_handle(&self.tx, sponsor)?.map(|(id, _)| id));

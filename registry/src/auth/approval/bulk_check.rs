@@ -14,7 +14,7 @@ pub fn exceeds_daily_holds<'c>(
 ) -> Result<bool, StorageError> {
     let Some(user) = by.user_name().filter(|_| by.is_operator()) else { return Ok(false) };
     let left = DOMAINS_PER_DAY.saturating_sub(unapproved_daily_totals::domains(db, user, at)?);
-    let counts = |command: &&Command| matches!(command, Command::DomainUpdate(update) if is_hold(update));
+    let counts = |command: &&Command| matches!(&*command.unwrapped(), Command::DomainUpdate(update) if is_hold(update));
     let first_above = commands.into_iter().filter(counts).nth(left as usize);
     first_above.map_or(Ok(false), |command| has_approver(db, by, command, at))
 }

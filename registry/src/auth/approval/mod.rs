@@ -23,11 +23,11 @@ pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
 
 use crate::{
-    CommandKind, DAY_MS, RecordVersion,
+    CommandKind, DAY_MS, Feature, Outcome, RecordVersion,
     engine::{
         actor::Actor,
         command::Command,
-        journal::JournalSubject,
+        journal::{self, JournalRow, JournalSubject},
         refusal::{CommandField, Refusal, RuleError},
         tables::APPROVAL,
     },
@@ -82,6 +82,16 @@ impl Approval {
     /// The kind of its command, also after the decision. `None` for a name that this release doesn't know.
     pub fn command_kind(&self) -> Option<CommandKind> {
         CommandKind::from_name(&self.command_name)
+    }
+
+    fn into_subject(self, approver: Actor) -> JournalSubject {
+        JournalSubject {
+            by: self.author,
+            approver: Some(approver),
+            command: self.command_name.into(),
+            object: self.object.into(),
+            bulk: self.bulk,
+        }
     }
 
     /// Whether somebody can still decide on it.
@@ -145,13 +155,38 @@ pub(crate) fn journal_subject(
     command: &Command,
     by: &Actor,
 ) -> Result<Option<JournalSubject>, StorageError> {
-    let Command::ApprovalGrant(grant) = command else { return Ok(None) };
-    let found = db.get(&APPROVAL, &grant.number)?;
-    Ok(found.map(|approval| JournalSubject {
-        by: approval.author,
-        approver: Some(by.clone()),
-        command: approval.command_name.into(),
-        object: approval.object.into(),
-        bulk: approval.bulk,
-    }))
+    let Command::ApprovalGrant(grant) = command.unconditional() else { return Ok(None) };
+    if matches!(command, Command::Conditional(_)) && !Feature::JointApprovals.is_on(db)? {
+        return Ok(None);
+    }
+    Ok(db.get(&APPROVAL, &grant.number)?.map(|approval| approval.into_subject(by.clone())))
+}
+
+/// A stored row as its readers get it. Releases 0.7.0 and 0.8.0 recorded a joint approval as the approver's own
+/// command. Such a row gets its author and its command from the request.
+pub(crate) fn with_author(db: &impl Read, row: JournalRow) -> Result<JournalRow, StorageError> {
+    let is_grant =
+        &*row.command == CommandKind::ApprovalGrant.name() && matches!(row.outcome, Outcome::Done(_));
+    if !is_grant || !Feature::JointApprovals.is_on(db)? {
+        return Ok(row);
+    }
+    let Some(number) = journal::number_in_object(&row.object) else { return Ok(row) };
+
+    // After a restore, another request can have the number.
+    let is_same = |approval: &Approval| approval.decision.as_ref().is_some_and(|it| it.at == row.at);
+    let Some(approval) = db.get(&APPROVAL, &number)?.filter(is_same) else { return Ok(row) };
+    let JournalSubject { by, approver, command, object, bulk } = approval.into_subject(row.by.clone());
+    Ok(JournalRow { by, approver, command, object, bulk, ..row })
+}
+
+/// The request whose command a grant would execute. `None` for other commands, and if there is no such request.
+pub fn granted_by(db: &impl Read, command: &Command) -> Result<Option<Approval>, StorageError> {
+    let Command::ApprovalGrant(grant) = command.unconditional() else { return Ok(None) };
+    db.get(&APPROVAL, &grant.number)
+}
+
+/// The command whose effects this one has: the waiting one for a grant, and otherwise itself, without conditions.
+pub fn effective_command(db: &impl Read, command: &Command) -> Result<Command, StorageError> {
+    let waiting = granted_by(db, command)?.and_then(|request| request.planned);
+    Ok(waiting.map_or_else(|| command.unconditional().clone(), |waiting| *waiting))
 }

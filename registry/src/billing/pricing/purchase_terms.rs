@@ -13,6 +13,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 
 /// Sent with a command. The command's own rule doesn't look at it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,6 +88,19 @@ impl Command {
             other => return other,
         };
         Command::CommandWithTerms(Box::new(CommandWithTerms { command: on, terms }))
+    }
+
+    /// The command without its terms and conditions, for readers that look only at what it changes.
+    pub fn unwrapped(&self) -> Cow<'_, Command> {
+        let command = self.unconditional();
+        let Command::CommandWithTerms(with_terms) = command else { return Cow::Borrowed(command) };
+        Cow::Owned(match with_terms.command.clone() {
+            Purchase::Create(create) => Command::DomainCreate(create),
+            Purchase::Renew(renew) => Command::DomainRenew(renew),
+            Purchase::Transfer(transfer) => Command::DomainTransfer(transfer),
+            Purchase::Restore(restore) => Command::DomainRestore(restore),
+            Purchase::Update(update) => Command::DomainUpdate(update),
+        })
     }
 }
 
