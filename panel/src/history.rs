@@ -9,17 +9,20 @@ use crate::{
     refusal_messages::capitalize,
     request_context::RequestContext,
     server::percent_encode,
+    stored_texts,
 };
 use registry::{
-    CommandKind, TaskName,
-    audit::history::{self, ChangeKind, FieldChange, HistoryEntry, HistoryPage, ObjectKind},
+    Actor, CommandKind, TaskName,
+    audit::history::{
+        self, Author, ChangeKind, FieldChange, FieldValue, HistoryEntry, HistoryPage, ObjectKind,
+    },
+    domain::TransferStatus,
+    types::epp_status::Status,
 };
 
 /// Entries on a page of the History tab, and on the overview.
 const ENTRIES: usize = 50;
 const RECENT: usize = 6;
-/// How the journal names the owner of a node's socket.
-const NODE_OWNER: &str = "operator (owner of node ";
 
 pub struct History(pub HistoryPage);
 
@@ -71,10 +74,10 @@ pub fn command_label(ctx: &RequestContext, command: &str) -> String {
 }
 
 fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> TimelineItem {
-    let author = match entry.by.as_str() {
-        "system" => ctx.t("list-actor-system"),
-        by if by.contains(" (") => actor_label(ctx, by),
-        handle => format!("{} · EPP", registrar::name_of(ctx, handle)),
+    let author = match &entry.by {
+        Author::System => ctx.t("list-actor-system"),
+        Author::Registrar(handle) => format!("{} · EPP", registrar::name_of(ctx, handle)),
+        other => author_label(ctx, other),
     };
     let mut details = vec![author];
     if !entry.reason.is_empty() {
@@ -101,11 +104,11 @@ fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> Timeli
 }
 
 fn change(ctx: &RequestContext, change: &FieldChange) -> Change {
-    let [before, after] = [&change.before, &change.after].map(|value| match value {
-        Some(text) => field_changes::value_or_none(ctx, change.field, Some(text.as_str())),
-        None => String::new(),
-    });
-    let before = if change.field == field_changes::SESSION_RESETS { String::new() } else { before };
+    let [mut before, after] = [&change.before, &change.after]
+        .map(|value| value.as_ref().map(|value| field_changes::value_text(ctx, value)).unwrap_or_default());
+    if matches!(change.before, Some(FieldValue::SessionResets(_))) {
+        before.clear();
+    }
     let is_secret = before.is_empty() && after.is_empty();
     Change {
         label: field_changes::field_label(ctx, change.field),
@@ -127,20 +130,21 @@ fn sentence(ctx: &RequestContext, entry: &HistoryEntry) -> (&'static str, String
 
     let field = |name: &str| entry.changes.iter().find(|change| change.field == name);
     if let Some(FieldChange { before: Some(from), after: Some(to), .. }) = field("sponsor") {
-        let [from, to] = [from, to].map(|handle| registrar::name_of(ctx, handle));
+        let [from, to] = [from, to].map(|handle| registrar::name_of(ctx, &handle.to_string()));
         return ("swap", ctx.t_args("object-transferred", &[("from", from.into()), ("to", to.into())]));
     }
     if let Some(transfer) = field("transfer").filter(|_| is_transfer(entry)) {
-        let is_pending = transfer.after.as_ref().is_some_and(|text| text.contains("to be answered"));
+        let is_pending = matches!(transfer.after, Some(FieldValue::Transfer(_, TransferStatus::Pending, _)));
         return (
             "swap",
             ctx.t(if is_pending { "object-transfer-requested" } else { "object-transfer-ended" }),
         );
     }
     if let Some(statuses) = field("statuses") {
-        match [&statuses.before, &statuses.after]
-            .map(|text| text.as_ref().is_some_and(|text| text.contains("Hold")))
-        {
+        let holds = [Status::ClientHold, Status::ServerHold].map(|status| FieldValue::text(status.as_str()));
+        let is_held =
+            |all: &Option<FieldValue>| all.iter().flat_map(FieldValue::items).any(|it| holds.contains(it));
+        match [&statuses.before, &statuses.after].map(is_held) {
             [false, true] => return ("pause", ctx.t("object-held")),
             [true, false] => return ("check", ctx.t("object-released")),
             _ => {}
@@ -184,16 +188,23 @@ fn is_renewal(entry: &HistoryEntry) -> bool {
         || matches!(entry.task_name(), Some(TaskName::AutoRenew | TaskName::LockRenew))
 }
 
+pub fn actor_label(ctx: &RequestContext, by: &Actor) -> Result<String, PageError> {
+    Ok(author_label(ctx, &Author::new(&ctx.view, by)?))
+}
+
 /// The author of a change. Registrars don't see the names of staff.
-pub fn actor_label(ctx: &RequestContext, by: &str) -> String {
+pub fn author_label(ctx: &RequestContext, by: &Author) -> String {
     match by {
-        "system" => ctx.t("by-time"),
-        by if ctx.is_staff() && by.starts_with(NODE_OWNER) => ctx
-            .t_args("support-root-on-node", &[("node", by[NODE_OWNER.len()..].trim_end_matches(')').into())]),
-        by if by.starts_with("operator (") && !ctx.is_staff() => ctx.t("by-registry"),
-        by => by
-            .trim_start_matches("operator (")
-            .trim_end_matches(if by.starts_with("operator (") { ")" } else { "" })
-            .to_owned(),
+        Author::System => ctx.t("by-time"),
+        Author::Staff(_) if !ctx.is_staff() => ctx.t("by-registry"),
+        Author::Staff(who) => match stored_texts::owned_node(who.name()) {
+            Some(node) => ctx.t_args("support-root-on-node", &[("node", node.into())]),
+            None => who.name().to_owned(),
+        },
+        Author::Registrar(_) | Author::User { .. } => by.to_string(),
+        Author::Token { registrar, name, is_by_staff } => {
+            let id = if *is_by_staff { "by-staff-token" } else { "by-token" };
+            ctx.t_args(id, &[("registrar", registrar.as_str().into()), ("name", (**name).into())])
+        }
     }
 }

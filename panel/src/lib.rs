@@ -27,6 +27,7 @@ pub mod routes;
 mod row_limit;
 pub mod server;
 mod shared_context;
+mod stored_texts;
 mod weekly_expiry_counts;
 
 pub use auth::demo_login_link::login_link;

@@ -1,9 +1,12 @@
 //! Messages for refusals: what was wrong, and what to do. They come from `lang/`, or else from the refusal itself.
 
-use crate::i18n::{Arg, Texts, group_digits};
+use crate::{
+    i18n::{Arg, Texts, group_digits},
+    stored_texts,
+};
 use registry::{
     Refusal, Unavailable,
-    billing::{Money, STANDARD},
+    billing::Money,
     idn::TableError,
     launch::NoticeError,
     types::value_limits::{ValueField, ValueLimit},
@@ -39,21 +42,6 @@ pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
         plain.chain(formatted_fields(texts, refusal)).map(|(name, text)| (name, text.into())).collect();
     let text = texts.find(&id, &args).filter(|text| !text.contains("{$"));
     text.unwrap_or_else(|| english_sentence(refusal))
-}
-
-/// Translates `create, class gold, 3 years`, which the replicated refusal holds only as text.
-fn price_label(texts: Texts, what: &str) -> String {
-    let translate = |part: &str| {
-        if let Some(class) = part.strip_prefix("class ") {
-            return format!("{} {class}", texts.t("price-class"));
-        }
-        if let Some(years) = part.strip_suffix(" years").and_then(|years| years.parse::<i64>().ok()) {
-            return texts.t_args("years", &[("n", years.into())]);
-        }
-        texts.find(&format!("price-{part}"), &[]).unwrap_or_else(|| part.to_owned())
-    };
-    let parts = what.split(", ").filter(|part| part.strip_prefix("class ") != Some(STANDARD));
-    parts.map(translate).collect::<Vec<_>>().join(", ")
 }
 
 /// Names the field by its label in the forms.
@@ -137,7 +125,7 @@ fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, Strin
         }
         Refusal::PriceNotice { what, was, is, first, .. } => {
             vec![
-                ("price", price_label(texts, what)),
+                ("price", stored_texts::price_label(texts, what)),
                 ("was", money(was)),
                 ("is", money(is)),
                 ("first", texts.date_time(*first)),

@@ -13,15 +13,10 @@ mod ubl;
 
 pub use epc_qr::epc_payload;
 pub use pdf::{CATALOG, FontError, PdfError, invoice_pdf, load_fallback_fonts, missing_characters};
+pub use registry::billing::format_rate;
 pub use statement::{
     BankStatement, ColumnRole, DATE_ORDERS, Doubt, DoubtKind, PENDING_PREFIX, STATEMENT_BYTES_MAX,
     STATEMENT_FILES_MAX, StatementColumn, StatementError, StatementFiles, StatementLine, StatementOptions,
     StatementTable, VALUE_MEANINGS, is_same_account, is_table, parse_statement,
 };
 pub use ubl::invoice_xml;
-
-/// `21 %`, `9.5 %`. Rates are in hundredths of a percent.
-pub fn format_rate(rate: u16) -> String {
-    let text = format!("{}.{:02}", rate / 100, rate % 100);
-    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
-}

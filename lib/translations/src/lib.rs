@@ -85,14 +85,22 @@ impl Catalog {
 
     /// How the built-in translations differ from English: missing or surplus texts and variables, and syntax errors.
     pub fn inconsistencies(&self) -> Vec<String> {
-        let english = operator_files::outline(&self.source(DEFAULT_TAG));
+        // A text that only repeats another follows that one's translation.
+        let is_alias = |line: &str| {
+            let target = line.split_once(" = { ").and_then(|(_, rest)| rest.strip_suffix(" }"));
+            target.is_some_and(|id| id.chars().all(operator_files::is_id_character))
+        };
+        let outline = |source: &str| {
+            operator_files::outline(&Vec::from_iter(source.lines().filter(|line| !is_alias(line))).join("\n"))
+        };
+        let english = outline(&self.source(DEFAULT_TAG));
         let tags: BTreeSet<&str> = self.built_in.iter().map(|(tag, _)| *tag).collect();
         let mut found = Vec::new();
         for tag in tags {
             let source = self.source(tag);
             found
                 .extend(operator_files::mistake(&source).map(|(line, what)| format!("{tag}:{line}: {what}")));
-            let own = operator_files::outline(&source);
+            let own = outline(&source);
             found.extend(english.difference(&own).map(|entry| format!("{tag} lacks {entry}")));
             found.extend(own.difference(&english).map(|entry| format!("only {tag} has {entry}")));
         }

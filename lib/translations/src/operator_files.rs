@@ -87,7 +87,7 @@ pub(crate) fn mistake(text: &str) -> Option<(usize, String)> {
         .map(|(line, id)| (line, format!("{id} is defined twice")))
 }
 
-fn is_id_character(c: char) -> bool {
+pub(crate) fn is_id_character(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '-' || c == '_'
 }
 

@@ -6,7 +6,7 @@ use crate::{
 };
 use registry::{
     Command, CommandField, Refusal,
-    audit::history::{self, ObjectKind, PastState},
+    audit::history::{self, FieldValue, ObjectKind, PastState},
     contact,
     privacy::data_subject::SubjectAccess,
     view::pasted_name,
@@ -129,8 +129,8 @@ fn find(view: &View, kind: ObjectKind, name: &str, as_of: DateTime) -> Result<Pa
 }
 
 fn to_view(state: PastState, as_of: DateTime) -> PastStateView {
-    let with_value = |(field, value): (&str, Option<String>)| {
-        Some(PastFieldView { field: field.to_owned(), value: value? })
+    let with_value = |(field, value): (&str, Option<FieldValue>)| {
+        Some(PastFieldView { field: field.to_owned(), value: value?.to_string() })
     };
     PastStateView {
         name: state.name,

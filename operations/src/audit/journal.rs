@@ -6,7 +6,7 @@ use clap::Args;
 use registry::{
     Outcome,
     audit::{
-        history::field_text,
+        history::Author,
         journal_search::{self, AuditFilter},
         mass_changes,
     },
@@ -197,9 +197,10 @@ fn parse_cursor(text: &str) -> Result<JournalKey, ApiError> {
 pub(super) fn to_view(view: &View, key: JournalKey, row: JournalRow) -> Result<JournalRowView, ApiError> {
     let changes =
         row.fields_at(view, key)?.into_iter().map(|(field, old)| PreviousValueView { field, old }).collect();
-    let (by, reason) = field_text::actor(view, &row.by)?;
+    let by = Author::new(view, &row.by)?.to_string();
+    let reason = row.by.reason().to_owned();
     let approver =
-        row.approver.as_ref().map(|by| field_text::actor(view, by)).transpose()?.map(|(name, _)| name);
+        row.approver.as_ref().map(|by| Author::new(view, by)).transpose()?.map(|by| by.to_string());
 
     let (outcome, message) = match &row.outcome {
         Outcome::Done(_) => ("done", None),

@@ -101,9 +101,9 @@ impl From<history::HistoryEntry> for HistoryEntryView {
             step: entry.row.1,
             at: DateTime(entry.at),
             due: entry.due.map(DateTime),
-            by: entry.by,
+            by: entry.by.to_string(),
             reason: entry.reason,
-            approver: entry.approver,
+            approver: entry.approver.map(|by| by.to_string()),
             verb: entry.command,
             object: entry.object,
             what: entry.change_kind.into(),
@@ -150,6 +150,7 @@ pub struct FieldChangeView {
 impl From<history::FieldChange> for FieldChangeView {
     fn from(change: history::FieldChange) -> FieldChangeView {
         let history::FieldChange { field, before, after } = change;
+        let [before, after] = [before, after].map(|value| value.map(|it| it.to_string()));
         FieldChangeView { field: field.to_owned(), before, after, ..FieldChangeView::default() }
     }
 }

@@ -8,7 +8,7 @@ use crate::{
 use clap::Args;
 use registry::{
     Actor, Command, CommandKind, Feature, Outcome, Refusal, Timestamp,
-    audit::history::{CommandPreview, PreviewDraft, field_text, preview_command},
+    audit::history::{Author, CommandPreview, PreviewDraft, preview_command},
     auth::{
         Permission,
         approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
@@ -327,25 +327,23 @@ pub struct ApprovalDetails {
 }
 
 fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result<ApprovalView, StorageError> {
-    let (by, reason) = field_text::actor(view, &pending.author)?;
     let state = match &pending.decision {
         Some(decision) if decision.is_approved => ApprovalState::Approved,
         Some(_) => ApprovalState::Refused,
         None if pending.is_pending(at) => ApprovalState::Waiting,
         None => ApprovalState::Over,
     };
-    let decided_by =
-        pending.decision.as_ref().map(|decision| field_text::actor(view, &decision.by)).transpose()?;
+    let decided_by = pending.decision.as_ref().map(|decision| Author::new(view, &decision.by)).transpose()?;
     Ok(ApprovalView {
         number,
         verb: pending.command_name,
         object: pending.object,
-        by,
-        reason,
+        by: Author::new(view, &pending.author)?.to_string(),
+        reason: pending.author.reason().into(),
         requested: DateTime(pending.requested),
         until: DateTime(pending.until),
         state: state.into(),
-        decided_by: decided_by.map(|(name, _)| name),
+        decided_by: decided_by.map(|by| by.to_string()),
         decided: pending.decision.map(|decision| DateTime(decision.at)),
     })
 }

@@ -212,8 +212,8 @@ pub struct CallerView {
 
 impl Query for ShowCaller {
     async fn run(self, context: &Context) -> Result<CallerView, ApiError> {
-        let (actor, _) =
-            registry::audit::history::field_text::actor(&context.view().await?, context.actor())?;
+        let actor =
+            registry::audit::history::Author::new(&context.view().await?, context.actor())?.to_string();
         let user = match context.actor().user_name() {
             Some(name) => Some(ShowUser { name: name.to_owned() }.run(context).await?),
             None => None,

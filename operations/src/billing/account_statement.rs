@@ -7,7 +7,6 @@ use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
 use clap::Args;
 use registry::{
     Timestamp,
-    audit::history::field_text,
     billing::{self, InvoiceFinder, LedgerEntryKind, entries},
 };
 use schemars::JsonSchema;
@@ -132,7 +131,7 @@ fn entry_view(
     invoices: &mut InvoiceFinder,
     booked: billing::PostedEntry,
 ) -> Result<EntryView, ApiError> {
-    let (_, reason) = field_text::actor(view, &booked.row.by)?;
+    let reason = booked.row.by.reason().to_owned();
     let at = DateTime(booked.at());
     let invoice = invoices.find(view, &booked)?;
     let charge = booked.entry.corrected_charge(view)?;

@@ -5,7 +5,7 @@ use crate::{ApiError, Context, DateTime, Query, context::scan};
 use clap::Args;
 use registry::{
     CommandKind, Timestamp, TldId,
-    audit::history::{self, field_text},
+    audit::history::{self, Author},
     billing::{
         self, Buyer, Currency, LedgerEntryKind, PostedEntry, PriceScope, PricedBy, PricedCommand, STANDARD,
         charge_of, posted_since,
@@ -153,7 +153,7 @@ fn tokens(view: &View, month: Month) -> Result<BillingReport, ApiError> {
     let mut rows = Vec::new();
     for item in billing::rows_of(view, month)? {
         let (_, row) = item?;
-        let by = || field_text::actor(view, &row.by).map(|(name, _)| name);
+        let by = || Author::new(view, &row.by).map(|by| by.to_string());
         let at = DateTime(row.at).to_string();
         if row.command_kind() == Some(CommandKind::TokenCreate)
             && let registry::Outcome::Done(registry::Reply::TokenCreated { id }) = row.outcome

@@ -6,8 +6,8 @@ use super::{
 };
 use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
 use registry::{
-    Actor, RegistrarId,
-    audit::history::field_text,
+    RegistrarId,
+    audit::history::Author,
     bulk::{self, BulkJob, BulkKind},
     engine::tables::{BULK_JOB, BULK_RESULT},
     registrar,
@@ -28,6 +28,9 @@ pub struct BulkJobView {
     pub registrar: Option<String>,
     pub author: String,
     pub approver: Option<String>,
+    /// The same two, for the panel.
+    #[serde(skip)]
+    pub authors: (Author, Option<Author>),
     pub reason: String,
     pub waive_fees: bool,
     pub started: DateTime,
@@ -44,13 +47,15 @@ pub struct BulkJobView {
 
 impl BulkJobView {
     fn new(view: &View, number: u64, job: BulkJob) -> Result<BulkJobView, ApiError> {
-        let name = |by: &Actor| field_text::actor(view, by).map(|(name, _)| name);
+        let author = Author::new(view, &job.author)?;
+        let approver = job.approver(view)?.map(|by| Author::new(view, &by)).transpose()?;
         Ok(BulkJobView {
             number,
             kind: job.order.work.kind().into(),
             registrar: job.order.work.registrar().map(|id| registrar::handle_of(view, id)).transpose()?,
-            author: name(&job.author)?,
-            approver: job.approver(view)?.as_ref().map(name).transpose()?,
+            author: author.to_string(),
+            approver: approver.as_ref().map(ToString::to_string),
+            authors: (author, approver),
             waive_fees: job.order.waives_fees,
             reason: job.order.reason,
             started: DateTime(job.started),

@@ -1,28 +1,16 @@
 //! One field of a record, with its values before and after a command.
 
 use crate::FieldChangeView;
-use finance::format_rate;
-use registry::{Timestamp, audit::history::FieldChange, billing::Money, crypto::seal::Sealed};
+use registry::{
+    Timestamp,
+    audit::history::{FieldChange, FieldValue},
+    billing::Money,
+};
 use ring::digest::{SHA256, digest};
 use serde::Serialize;
-use std::{collections::BTreeSet, fmt::Display};
+use std::{collections::BTreeMap, fmt::Display};
 use storage::codec;
 use words::words;
-
-/// The fields of histories whose text is a list with commas.
-const DESCRIBED_LISTS: [&str; 11] = [
-    "addresses",
-    "allowed from",
-    "certificates",
-    "contacts",
-    "DNSSEC keys",
-    "DS records",
-    "name servers",
-    "name servers of its own",
-    "permissions",
-    "statuses",
-    "Unix users",
-];
 
 /// From this many unchanged items on, a reader can miss what differs between two lists.
 const UNCHANGED_ITEMS_MIN: usize = 3;
@@ -58,52 +46,6 @@ impl EmptyMeaning {
     }
 }
 
-/// A value keeps its type, so that the panel can translate it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub enum FieldValue {
-    #[default]
-    Empty,
-    /// Shown as it is.
-    Text(String),
-    List(Vec<String>),
-    /// The English text of a history, with times in it.
-    Described(String),
-    /// States or kinds.
-    Words(Vec<&'static str>),
-    Time(Timestamp),
-    Amount(Money),
-    /// VAT rates, each with its start.
-    Rates(Vec<(Timestamp, u16)>),
-    /// A digest, which only tells whether the secret changes.
-    Secret(Vec<u8>),
-    SealedEmail(Sealed),
-}
-
-impl FieldValue {
-    pub fn is_hidden(&self) -> bool {
-        matches!(self, FieldValue::Secret(_) | FieldValue::SealedEmail(_))
-    }
-
-    /// In English. `None` if it is empty.
-    fn to_text(&self) -> Option<String> {
-        Some(match self {
-            FieldValue::Empty => return None,
-            FieldValue::Text(text) | FieldValue::Described(text) => text.clone(),
-            FieldValue::List(items) => items.join(", "),
-            FieldValue::Words(words) => words.join(", "),
-            FieldValue::Time(at) => at.to_string(),
-            FieldValue::Amount(money) => money.to_string(),
-            FieldValue::Rates(rates) => {
-                let text = |&(from, rate): &(Timestamp, u16)| {
-                    if from.0 > 0 { format!("{} from {from}", format_rate(rate)) } else { format_rate(rate) }
-                };
-                Vec::from_iter(rates.iter().map(text)).join(", ")
-            }
-            FieldValue::Secret(_) | FieldValue::SealedEmail(_) => "hidden".into(),
-        })
-    }
-}
-
 /// A field of one version of a record.
 pub(super) struct Field {
     name: &'static str,
@@ -129,11 +71,16 @@ impl Field {
     }
 
     pub fn optional(name: &'static str, value: Option<impl Display>) -> Field {
-        Field::new(name, value.map(|value| FieldValue::Text(value.to_string())))
+        Field::new(name, value.map(FieldValue::text))
     }
 
     pub fn list(name: &'static str, items: impl IntoIterator<Item = impl Display>) -> Field {
-        Field::new(name, Some(FieldValue::List(items.into_iter().map(|item| item.to_string()).collect())))
+        Field::new(name, Some(FieldValue::List(items.into_iter().map(FieldValue::text).collect())))
+    }
+
+    pub fn contact(name: &'static str, handle: Option<&String>) -> Field {
+        let handle = handle.filter(|handle| !handle.is_empty());
+        Field::new(name, handle.map(|handle| FieldValue::Contact(None, handle.clone())))
     }
 
     pub fn words(name: &'static str, words: impl IntoIterator<Item = &'static str>) -> Field {
@@ -181,8 +128,8 @@ pub struct FieldDiff {
 /// What differs between two lists.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListEdit {
-    pub added: Vec<String>,
-    pub removed: Vec<String>,
+    pub added: Vec<FieldValue>,
+    pub removed: Vec<FieldValue>,
 }
 
 impl FieldDiff {
@@ -205,35 +152,32 @@ impl FieldDiff {
 
     /// Empty unless both values are lists with so much in common that the difference is easy to miss.
     pub fn list_edit(&self) -> ListEdit {
-        let before = self.items(&self.before);
-        let after = self.items(&self.after);
-        if before.intersection(&after).count() < UNCHANGED_ITEMS_MIN {
+        let [before, after] = [&self.before, &self.after]
+            .map(|list| BTreeMap::from_iter(list.items().iter().map(|item| (item.to_string(), item))));
+        if before.keys().filter(|item| after.contains_key(*item)).count() < UNCHANGED_ITEMS_MIN {
             return ListEdit::default();
         }
-        ListEdit {
-            added: after.difference(&before).map(ToString::to_string).collect(),
-            removed: before.difference(&after).map(ToString::to_string).collect(),
-        }
-    }
-
-    fn items<'v>(&self, value: &'v FieldValue) -> BTreeSet<&'v str> {
-        match value {
-            FieldValue::List(items) => items.iter().map(String::as_str).collect(),
-            FieldValue::Described(text) if DESCRIBED_LISTS.contains(&self.name) => text.split(", ").collect(),
-            _ => BTreeSet::new(),
-        }
+        let [added, removed] = [(&after, &before), (&before, &after)].map(|(all, other)| {
+            all.iter()
+                .filter(|(text, _)| !other.contains_key(*text))
+                .map(|(_, item)| (*item).clone())
+                .collect()
+        });
+        ListEdit { added, removed }
     }
 
     pub(crate) fn to_view(&self) -> FieldChangeView {
         let ListEdit { added, removed } = self.list_edit();
+        let [added, removed] = [added, removed].map(|items| items.iter().map(ToString::to_string).collect());
         let field = format!("{} {}", self.name, self.qualifier).trim_end().to_owned();
         let mut view = FieldChangeView { field, added, removed, ..FieldChangeView::default() };
         if self.before.is_hidden() && self.after.is_hidden() {
             return view;
         }
 
-        view.before = self.before.to_text();
-        view.after = self.after.to_text();
+        let text = |value: &FieldValue| (*value != FieldValue::Empty).then(|| value.to_string());
+        view.before = text(&self.before);
+        view.after = text(&self.after);
         match (&view.before, &view.after) {
             // A new record's field. Two absent values would mean a secret.
             (None, None) => view.after = Some(self.empty.to_string()),
@@ -250,16 +194,12 @@ impl From<FieldChange> for FieldDiff {
     fn from(change: FieldChange) -> FieldDiff {
         let FieldChange { field, before, after } = change;
         let is_secret = before.is_none() && after.is_none();
-        let value = |text: Option<String>| match text {
-            Some(text) => FieldValue::Described(text),
-            None if is_secret => FieldValue::Secret(Vec::new()),
-            None => FieldValue::Empty,
-        };
+        let absent = if is_secret { FieldValue::Secret(Vec::new()) } else { FieldValue::Empty };
         FieldDiff {
             name: field,
             qualifier: String::new(),
-            before: value(before),
-            after: value(after),
+            before: before.unwrap_or(absent.clone()),
+            after: after.unwrap_or(absent),
             empty: EmptyMeaning::of_history(field),
         }
     }

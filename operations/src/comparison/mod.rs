@@ -14,13 +14,13 @@ mod requested;
 mod settings;
 mod tld;
 
-pub use field::{EmptyMeaning, FieldDiff, FieldValue, ListEdit};
+pub use field::{EmptyMeaning, FieldDiff, ListEdit};
 
 use crate::{Context, PolicyChange};
 use collector::Collector;
 use registry::{
     Command,
-    audit::history::{ChangeKind, CommandPreview},
+    audit::history::{ChangeKind, CommandPreview, FieldValue},
     auth::Permission,
 };
 use schemars::JsonSchema;

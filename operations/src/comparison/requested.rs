@@ -185,7 +185,7 @@ fn host_names(servers: &NameServers) -> Vec<String> {
 fn new_domain(create: &DomainCreate) -> Vec<Field> {
     let mut fields = given([
         Field::optional("sponsor", create.sponsor.as_ref()),
-        Field::optional("registrant", create.registrant.as_ref()),
+        Field::contact("registrant", create.registrant.as_ref()),
         Field::list("name servers", host_names(&create.name_servers)),
     ]);
     fields.extend(period(create.period));
@@ -207,7 +207,7 @@ fn domain_update(update: &DomainUpdate) -> Vec<Field> {
     }
 
     let mut fields = list_edits(&added, &removed);
-    fields.extend(update.registrant.iter().map(|it| Field::text("registrant", it)));
+    fields.extend(update.registrant.iter().map(|it| Field::contact("registrant", Some(it))));
     fields.extend(update.authinfo.iter().map(|it| Field::secret("authinfo", it)));
     fields
 }
@@ -289,7 +289,7 @@ fn account(set: &AccountSet) -> RecordDiff {
 
 fn new_user(view: &View, add: &UserAdd) -> Result<RecordDiff, StorageError> {
     let fields = given([
-        Field::text("role", auth::role_name(view, add.role)?),
+        Field::new("role", Some(FieldValue::Role(auth::role_name(view, add.role)?))),
         Field::optional("registrar", add.registrar.as_ref()),
         Field::time("until", add.until),
     ]);
@@ -298,7 +298,7 @@ fn new_user(view: &View, add: &UserAdd) -> Result<RecordDiff, StorageError> {
 
 fn user_update(view: &View, update: &UserUpdate) -> Fields {
     let role = update.role.map(|role| auth::role_name(view, role)).transpose()?;
-    let mut fields = given([Field::optional("role", role)]);
+    let mut fields = given([Field::new("role", role.map(FieldValue::Role))]);
     fields.extend(update.until.map(|it| Field::time("until", it).if_empty(EmptyMeaning::Never)));
 
     let mut added = Vec::from_iter(update.add_unix_user.clone());

@@ -11,7 +11,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, Freshness,
-    audit::history::field_text,
+    audit::history::Author,
     cluster::{
         accepted_findings::{self, AcceptedFinding, FindingAccept},
         node::NodeRole,
@@ -143,7 +143,8 @@ fn with_acceptances(view: &View, mut report: DoctorReport) -> Result<DoctorRepor
     for finding in &mut report.findings {
         if let Some(accepted) = all.get(&finding.id).filter(|it| it.seen.fingerprint == finding.fingerprint())
         {
-            let (by, reason) = field_text::actor(view, &accepted.by)?;
+            let by = Author::new(view, &accepted.by)?.to_string();
+            let reason = accepted.by.reason().to_owned();
             finding.accepted = Some(FindingAcceptance { by, at: DateTime(accepted.at), reason });
         }
     }

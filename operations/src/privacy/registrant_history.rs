@@ -4,9 +4,7 @@ use super::{PersonalField, contact_fields};
 use crate::{ApiError, Context, DateTime, Prepared, Workflow, context::scan};
 use clap::Args;
 use registry::{
-    Command, CommandField, Timestamp,
-    audit::history::field_text,
-    contact,
+    Command, CommandField, Timestamp, contact,
     privacy::{
         data_subject::SubjectAccess,
         registrant_history::{RegistrantLookup, holdings},
@@ -67,7 +65,7 @@ impl Workflow for ShowRegistrantHistory {
                 all.push(HoldingView {
                     from: DateTime(holding.period.start),
                     until: DateTime(holding.period.end),
-                    registrar: field_text::actor(view, &registry::Actor::Registrar(holding.registrar))?.0,
+                    registrar: registry::registrar::handle_of(view, holding.registrar)?,
                     registrant: holding.handle,
                     data: data.as_ref().map(contact_fields).unwrap_or_default(),
                 });

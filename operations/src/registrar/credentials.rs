@@ -4,6 +4,7 @@ use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, contex
 use clap::Args;
 use registry::{
     Command, CommandField, Feature, Refusal,
+    audit::history::Author,
     auth::user_by_name,
     engine::feature_level,
     registrar::{self, Credential, CredentialKind},
@@ -47,6 +48,9 @@ pub struct CredentialView {
     /// Who made it, as histories show it. For a user, it is whoever last set up their sign-in for them. `None`: too many
     /// changes have followed.
     pub made_by: Option<String>,
+    /// The same, for the panel.
+    #[serde(skip)]
+    pub author: Option<Author>,
     pub made: Option<DateTime>,
     /// Whether the registry's staff made it, and so may know its secret.
     pub made_by_staff: bool,
@@ -64,8 +68,9 @@ fn to_view(db: &impl Read, credential: Credential) -> Result<CredentialView, Sto
         name,
         expires: expires.map(DateTime),
         made: origin.as_ref().map(|origin| DateTime(origin.at)),
-        made_by_staff: origin.as_ref().is_some_and(|origin| origin.is_by_staff),
-        made_by: origin.map(|origin| origin.by),
+        made_by_staff: origin.as_ref().is_some_and(|origin| matches!(origin.by, Author::Staff(_))),
+        made_by: origin.as_ref().map(|origin| origin.by.to_string()),
+        author: origin.map(|origin| origin.by),
         suspended: user.and_then(|user| user.suspended).map(|suspension| DateTime(suspension.since)),
     })
 }

@@ -3,6 +3,7 @@
 use crate::{
     pages::{auth::roles, billing::format_money, bulk, registrar},
     request_context::RequestContext,
+    stored_texts,
 };
 use registry::{
     Command, CommandFamily, CommandKind, auth,
@@ -94,14 +95,10 @@ pub fn by_kind(ctx: &RequestContext, kind: CommandKind, object: &str) -> Option<
         other => format!("will-{}", other.name().replace('_', "-")),
     };
 
-    // The journal puts an English noun before some objects.
-    let bare = ["case ", "node ", "requester ", "bank transaction "]
-        .iter()
-        .find_map(|noun| object.strip_prefix(noun));
     let name = if is_about_registrar(kind) {
         registrar::name_of(ctx, object)
     } else {
-        unicode_name(bare.unwrap_or(object)).into_owned()
+        unicode_name(stored_texts::without_noun(object)).into_owned()
     };
     ctx.texts.find(&id, &[("name", name.into())])
 }

@@ -2,77 +2,17 @@
 
 use crate::{
     components::{Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
-    field_changes::{SESSION_RESETS, empty_text, field_label, format_timestamps, text_id, value_or_none},
-    i18n::group_digits,
+    field_changes::{empty_text, field_label, text_id, value_text},
     page_error::PageError,
     pages::cases,
     request_context::RequestContext,
 };
-use operations::{ComparedKind, Comparison, FieldDiff, FieldValue, ListEdit, RecordDiff, format_rate};
+use operations::{ComparedKind, Comparison, FieldDiff, ListEdit, RecordDiff};
 use registry::{
-    Timestamp,
-    audit::history::{ChangeKind, CommandPreview},
+    audit::history::{ChangeKind, CommandPreview, FieldValue},
     view::both_forms,
 };
 use storage::View;
-
-/// The fields that have the label of their form or page. The others have `compared-NAME`, or the label of a history.
-const LABELS: &[(&str, &str)] = &[
-    ("amount", "amount"),
-    ("approval threshold", "seller-alone"),
-    ("company number", "seller-company"),
-    ("credit limit", "credit-limit"),
-    ("daily email", "daily-mail"),
-    ("deadline", "duty-deadline"),
-    ("delegations", "approval-delegations"),
-    ("description", "maintenance-description"),
-    ("details URL", "maintenance-url"),
-    ("discount", "token-discount"),
-    ("disputes", "reports-disputes-counts"),
-    ("domains", "abuse-domains"),
-    ("email address", "accounts-email"),
-    ("end", "maintenance-end"),
-    ("events", "dev-events"),
-    ("expires", "expires"),
-    ("expiry exemption", "expiry-exempt-domains"),
-    ("files", "duty-files"),
-    ("first year", "first-year"),
-    ("former_contact_days", "privacy-setting-former-contact-days"),
-    ("full impact", "maintenance-impact-full"),
-    ("HTTP API", "dev-api-url"),
-    ("invoice day", "seller-invoice-day"),
-    ("low balance warning", "warn-at"),
-    ("max_wait_seconds", "max-wait-seconds"),
-    ("missing proofs", "case-wanted"),
-    ("names", "names"),
-    ("no impact", "maintenance-impact-none"),
-    ("partial impact", "maintenance-impact-partial"),
-    ("passkeys", "accounts-passkeys"),
-    ("payment days", "seller-payment-days"),
-    ("payments", "approval-payments"),
-    ("pending request", "registry-lock-request"),
-    ("price classes", "token-classes"),
-    ("reason", "reason"),
-    ("recipient key", "duty-recipient-key"),
-    ("recovery codes", "accounts-recovery-codes"),
-    ("registrar access", "approval-registrar-access"),
-    ("registrar_api", "dev-api-url"),
-    ("registrars", "registrars"),
-    ("scopes", "dev-scopes"),
-    ("secret", "dev-secret"),
-    ("start", "maintenance-start"),
-    ("state", "status"),
-    ("status tolerance", "status-tolerance"),
-    ("TCP queries", "reports-tcp"),
-    ("TLDs", "menu-zones"),
-    ("token", "requester-secret"),
-    ("UDP queries", "reports-udp"),
-    ("unused_contact_days", "privacy-setting-unused-contact-days"),
-    ("unused_host_days", "privacy-setting-unused-host-days"),
-    ("uses", "token-uses"),
-    ("VAT due with", "seller-tax-due"),
-    ("write_budget", "default-budget"),
-];
 
 /// What the user may see of a command's comparison. `preview` is its dry run on `view`.
 pub fn compare(ctx: &RequestContext, view: &View, preview: &CommandPreview) -> Result<Comparison, PageError> {
@@ -182,17 +122,15 @@ fn label(ctx: &RequestContext, kind: ComparedKind, field: &FieldDiff) -> String 
         return cases::label(ctx, "measure", &field.qualifier);
     }
 
-    let own = match LABELS.iter().find(|(name, _)| *name == field.name) {
-        Some((_, id)) => Some(ctx.t(id)),
-        None => ctx.texts.find(&format!("compared-{}", text_id(field.name)), &[]),
-    };
+    let find = |name: &str| ctx.texts.find(&format!("compared-{}", text_id(name)), &[]);
+    let own = find(&format!("{kind} {}", field.name)).or_else(|| find(field.name));
     let label = own.unwrap_or_else(|| field_label(ctx, field.name));
     if field.qualifier.is_empty() { label } else { format!("{label} ({})", field.qualifier) }
 }
 
 /// The old and the new value.
 fn values_of(ctx: &RequestContext, kind: ComparedKind, field: &FieldDiff) -> [String; 2] {
-    if field.name == SESSION_RESETS {
+    if matches!(field.after, FieldValue::SessionResets(_)) {
         return [ctx.t("sessions-open"), ctx.t("sessions-ended")];
     }
     if field.before.is_hidden() && field.after.is_hidden() {
@@ -200,19 +138,11 @@ fn values_of(ctx: &RequestContext, kind: ComparedKind, field: &FieldDiff) -> [St
     }
     [&field.before, &field.after].map(|value| match value {
         FieldValue::Empty => empty_text(ctx, field.empty),
-        FieldValue::Described(text) if text.is_empty() => empty_text(ctx, field.empty),
-        FieldValue::Described(text) => value_or_none(ctx, field.name, Some(text.as_str())),
-        FieldValue::Text(text) => text.clone(),
-        FieldValue::List(items) => items.join(", "),
+        FieldValue::Text(text) if text.is_empty() => empty_text(ctx, field.empty),
         FieldValue::Words(words) => {
             Vec::from_iter(words.iter().map(|word| word_text(ctx, kind, word))).join(", ")
         }
-        FieldValue::Time(at) => ctx.texts.date_time(*at),
-        FieldValue::Amount(money) => group_digits(&money.to_string()),
-        FieldValue::Rates(rates) => {
-            Vec::from_iter(rates.iter().map(|&(from, rate)| rate_text(ctx, from, rate))).join(", ")
-        }
-        FieldValue::Secret(_) | FieldValue::SealedEmail(_) => ctx.t("hidden"),
+        other => value_text(ctx, other),
     })
 }
 
@@ -234,21 +164,13 @@ fn word_text(ctx: &RequestContext, kind: ComparedKind, word: &str) -> String {
     ctx.texts.find(&own, &[]).unwrap_or_else(|| ctx.t(&general))
 }
 
-fn rate_text(ctx: &RequestContext, from: Timestamp, rate: u16) -> String {
-    if from.0 <= 0 {
-        return format_rate(rate);
-    }
-    let args = [("rate", format_rate(rate).into()), ("date", ctx.texts.first_day(from).into())];
-    ctx.t_args("record-rate-from", &args)
-}
-
 /// Points out what differs between two long lists.
 fn list_edit(ctx: &RequestContext, field: &FieldDiff) -> Line {
     let ListEdit { added, removed } = field.list_edit();
     let mut line = Line::default();
     for (id, items) in [("record-list-added", added), ("record-list-removed", removed)] {
         if !items.is_empty() {
-            let items = format_timestamps(ctx, &items.join(", "));
+            let items = value_text(ctx, &FieldValue::List(items));
             line = line.and(Inline::Colored(Severity::Warn, ctx.t_args(id, &[("items", items.into())])));
         }
     }

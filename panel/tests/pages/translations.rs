@@ -60,7 +60,8 @@ fn every_text_id_is_defined_and_used() {
     assert!(missing.is_empty(), "no text for {missing:?}");
     // A field's name is its default label.
     let names = form_lines(&source).filter_map(|line| Some(line.trim().split_once(':')?.0));
-    let formats: BTreeSet<&str> = literals(&source).chain(names).collect();
+    let repeated = texts.lines().filter_map(|line| line.split_once(" = { ")?.1.strip_suffix(" }"));
+    let formats: BTreeSet<&str> = literals(&source).chain(names).chain(repeated).collect();
     let unused: Vec<&&str> =
         ids.iter().filter(|id| !formats.iter().any(|format| matches_pattern(format, id))).collect();
     assert!(unused.is_empty(), "nobody says {unused:?}");

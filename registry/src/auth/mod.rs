@@ -85,19 +85,19 @@ record! {
         role: Role => "role" field_text::role,
         created: Timestamp,
         /// From this time on, the user has no access.
-        until: Option<Timestamp> => "until" field_text::optional,
-        removed: Option<Timestamp> => "removed" field_text::optional,
+        until: Option<Timestamp> => "until" field_text::time,
+        removed: Option<Timestamp> => "removed" field_text::time,
         /// Client certificates for the operator's API from other machines.
         certificates: Vec<AcceptedCertificate> => "certificates" field_text::certificates,
         /// Unix users that may use the operator's API on a node's machine.
         unix_users: Vec<String> => "Unix users" field_text::texts,
         /// The language of the control panel, as `en`.
-        language: String => "language" field_text::text,
+        language: String => "language" field_text::language,
         /// Since when it is marked as a program's account, which approves nothing and counts as no colleague.
         #[serde(with = "storage::Since::<6>")]
-        program: Option<Timestamp> where Option::is_some => "program since" field_text::optional,
+        program: Option<Timestamp> where Option::is_some => "program since" field_text::time,
         #[serde(with = "storage::Since::<8>")]
-        suspended: Option<UserSuspension> where Option::is_some => "suspended" field_text::optional,
+        suspended: Option<UserSuspension> where Option::is_some => "suspended" field_text::user_suspension,
         /// Whether the user has counted as an approver before some change. They then count without a credential too.
         #[serde(with = "storage::Since::<8>")]
         has_counted: bool,

@@ -10,7 +10,6 @@ use crate::{
     engine::rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
 
 /// Stands for whoever is no user. It can't be a user's name, because it has spaces.
 const OWNER: &str = "owner of a node";
@@ -26,12 +25,6 @@ impl UserSuspension {
     /// Whether nobody else has ordered it, so that `actor` may lift it alone.
     pub fn is_only_by(&self, actor: &Actor) -> bool {
         self.by.iter().all(|name| name == author_name(actor))
-    }
-}
-
-impl fmt::Display for UserSuspension {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "since {} by {}", self.since, self.by.join(", "))
     }
 }
 

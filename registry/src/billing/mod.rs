@@ -84,7 +84,7 @@ pub(crate) use crate::billing::{
         quote::{buyer, renewal_obstacle},
     },
 };
-pub use money::{Currency, Decimal, Money};
+pub use money::{Currency, Decimal, Money, format_rate};
 pub(crate) use pricing::purchase_terms::waived_fees;
 pub use pricing::{
     drop_fee::DropFee,

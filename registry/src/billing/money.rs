@@ -183,6 +183,12 @@ impl fmt::Display for Decimal {
     }
 }
 
+/// `21 %`, `9.5 %`. Rates are in hundredths of a percent.
+pub fn format_rate(rate: u16) -> String {
+    let text = format!("{}.{:02}", rate / 100, rate % 100);
+    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -64,6 +64,11 @@ impl Actor {
         }
     }
 
+    /// Empty unless an operator gave one.
+    pub fn reason(&self) -> &str {
+        if let Actor::Operator { reason, .. } = self { reason } else { "" }
+    }
+
     /// Refuses everyone but the operator and the registry itself with [`Refusal::NotOperator`].
     pub fn ensure_operator(&self) -> Result<(), RuleError> {
         match self {

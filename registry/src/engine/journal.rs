@@ -5,7 +5,7 @@
 use crate::{
     CommandFamily, CommandKind, TaskName,
     audit::{
-        history::{field_text, fields_before},
+        history::{FieldValue, field_text, fields_before},
         mass_changes,
     },
     engine::{
@@ -14,7 +14,7 @@ use crate::{
         event,
         event::Event,
         outcome::Outcome,
-        record_with_history::{FieldTexts, PreviousValues, RecordChange},
+        record_with_history::{FieldValues, PreviousValues, RecordChange},
         request_envelope::Request,
         scheduler::TaskTarget,
         tables::{JOURNAL, OUTCOME, OUTCOME_HEAD, OUTCOME_UNTIL},
@@ -135,8 +135,9 @@ impl JournalRow {
 
             let is_own = object.eq_ignore_ascii_case(&self.object);
             let named = |field: &str| if is_own { field.to_owned() } else { format!("{field} of {object}") };
-            let describe =
-                |(field, was): (&str, Option<String>)| (named(field), was.unwrap_or_else(|| "none".into()));
+            let describe = |(field, was): (&str, Option<FieldValue>)| {
+                (named(field), was.unwrap_or_default().to_string())
+            };
             all.extend(fields.into_iter().map(describe));
         }
 
@@ -154,12 +155,12 @@ fn previous_fields(
     db: &View,
     key: JournalKey,
     change: &RecordChange<impl PreviousValues>,
-) -> Result<FieldTexts, StorageError> {
+) -> Result<FieldValues, StorageError> {
     let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else {
-        return Ok(FieldTexts::new());
+        return Ok(FieldValues::new());
     };
     let mut fields = fields_before(db, &**was, key)?;
-    fields.extend(was.secrets().into_iter().map(|field| (field, Some("secret".to_owned()))));
+    fields.extend(was.secrets().into_iter().map(|field| (field, Some(FieldValue::text("secret")))));
     Ok(fields)
 }
 

@@ -6,7 +6,7 @@
 
 use crate::{
     HostId, ObjectId,
-    audit::history::ObjectKind,
+    audit::history::{FieldValue, ObjectKind},
     engine::{
         event::Event,
         journal::JournalKey,
@@ -34,16 +34,16 @@ pub enum RecordChange<W> {
     },
 }
 
-/// Field names with their values as text; `None`: empty.
-pub type FieldTexts = Vec<(&'static str, Option<String>)>;
+/// Field names with their values; `None`: empty.
+pub type FieldValues = Vec<(&'static str, Option<FieldValue>)>;
 
 /// Old values of a record's fields.
 pub trait PreviousValues: Clone + Default + PartialEq + fmt::Debug + Serialize + DeserializeOwned {
     /// Undoes a change: sets `state` to what it was before.
     fn undo(&self, state: &mut Self);
 
-    /// The values as text for display, without secrets and personal data.
-    fn fields(&self, db: &impl Read) -> Result<FieldTexts, StorageError>;
+    /// The values for display, without secrets and personal data.
+    fn fields(&self, db: &impl Read) -> Result<FieldValues, StorageError>;
 
     /// The old name, if the change includes it. Most objects can't be renamed.
     fn name(&self) -> Option<String>;
@@ -72,7 +72,7 @@ pub trait RecordWithHistory: Record {
 }
 
 /// Declares a record. After the arrow come the field's name in the history, and the function of
-/// [`crate::audit::history::field_text`] that converts its value to text. A function without a name returns several named fields.
+/// [`crate::audit::history::field_text`] that converts its value for display. A function without a name returns several named fields.
 /// Fields without an arrow are never shown. If the object can be renamed, `as` states the field with its name.
 /// `, hosts in` states the field with its name servers.
 macro_rules! record {
@@ -108,8 +108,8 @@ macro_rules! record {
                 $(if self.$field.is_some() { state.$field.clone_from(&self.$field); })*
             }
 
-            fn fields(&self, db: &impl storage::Read) -> Result<crate::engine::record_with_history::FieldTexts, storage::StorageError> {
-                let mut fields = crate::engine::record_with_history::FieldTexts::new();
+            fn fields(&self, db: &impl storage::Read) -> Result<crate::engine::record_with_history::FieldValues, storage::StorageError> {
+                let mut fields = crate::engine::record_with_history::FieldValues::new();
                 $($(if let Some(value) = &self.$field {
                     crate::engine::record_with_history::field!(fields, $show(db, value)?, $($label)?);
                 })?)*

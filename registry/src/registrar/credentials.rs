@@ -3,7 +3,7 @@
 use super::Registrar;
 use crate::{
     Actor, CommandKind, Feature, RegistrarId, Timestamp,
-    audit::history::{ObjectVersion, field_text, versions},
+    audit::history::{Author, ObjectVersion, versions},
     auth::{self, User, api_token},
     engine::{
         event::Event,
@@ -51,9 +51,7 @@ pub struct Credential {
 /// Who made a credential, and when.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CredentialOrigin {
-    /// As histories show it.
-    pub by: String,
-    pub is_by_staff: bool,
+    pub by: Author,
     pub at: Timestamp,
 }
 
@@ -135,7 +133,7 @@ pub(crate) fn last_change<R: RecordWithHistory>(
 }
 
 fn origin(view: &View, by: &Actor, at: Timestamp) -> Result<CredentialOrigin, StorageError> {
-    Ok(CredentialOrigin { by: field_text::actor(view, by)?.0, is_by_staff: by.is_operator(), at })
+    Ok(CredentialOrigin { by: Author::new(view, by)?, at })
 }
 
 /// Announces that a credential is being made or changed: always by mail, and by a poll message if a staff user does it.

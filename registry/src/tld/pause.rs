@@ -17,7 +17,7 @@ use crate::{
     registrar,
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fmt};
+use std::collections::BTreeSet;
 use storage::{Read, StorageError, Tx};
 
 /// How far ahead a pause can end.
@@ -30,12 +30,6 @@ const OUTAGE_PAUSE_DAYS: u16 = 7;
 pub struct Pause {
     pub from: Timestamp,
     pub until: Timestamp,
-}
-
-impl fmt::Display for Pause {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "until {}", self.until)
-    }
 }
 
 impl Tld {

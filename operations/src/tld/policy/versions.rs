@@ -7,7 +7,7 @@ use crate::{
 use clap::Args;
 use registry::{
     Timestamp,
-    audit::history::{self, field_text},
+    audit::history::{self, Author},
     tld::{self, Policy, Tld},
 };
 use schemars::JsonSchema;
@@ -93,13 +93,13 @@ impl Query for ListPolicyVersions {
                     _ => Vec::new(),
                 };
 
-                let (by, reason) = field_text::actor(view, &version.row.by)?;
-                let approver =
-                    version.row.approver.as_ref().map(|by| field_text::actor(view, by)).transpose()?;
+                let by = Author::new(view, &version.row.by)?.to_string();
+                let reason = version.row.by.reason().to_owned();
+                let approver = version.row.approver.as_ref().map(|by| Author::new(view, by)).transpose()?;
                 views.push(PolicyVersion {
                     from: DateTime(version.row.at),
                     by,
-                    approver: approver.map(|(name, _)| name),
+                    approver: approver.map(|by| by.to_string()),
                     reason,
                     svtrid: version.row.svtrid.to_string(),
                     keys,

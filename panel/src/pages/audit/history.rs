@@ -15,7 +15,7 @@ use crate::{
 use operations::{DateTime, PersonalField, RevealContactAsOf, Workflow};
 use registry::{
     Timestamp,
-    audit::history::{self, ChangeKind, HistoryEntry, ObjectKind, PastState},
+    audit::history::{self, ChangeKind, FieldValue, HistoryEntry, ObjectKind, PastState},
     auth::Permission,
     view,
 };
@@ -179,13 +179,14 @@ fn properties(ctx: &RequestContext, state: &PastState) -> Vec<Property> {
         Property::new(ctx.t("change-created"), ctx.texts.date_time(state.created)),
         Property::new(ctx.t("as-of-changed"), ctx.texts.date_time(state.changed)),
     ];
-    for (field, value) in state
-        .fields
-        .iter()
-        .filter(|(field, value)| value.is_some() && *field != field_changes::SESSION_RESETS)
-    {
-        let text = field_changes::value_or_none(ctx, field, value.as_deref());
-        all.push(Property::new(field_changes::field_label(ctx, field), text));
+    for (field, value) in &state.fields {
+        let Some(value) = value.as_ref().filter(|it| !matches!(it, FieldValue::SessionResets(_))) else {
+            continue;
+        };
+        all.push(Property::new(
+            field_changes::field_label(ctx, field),
+            field_changes::value_text(ctx, value),
+        ));
     }
     all
 }

@@ -2,20 +2,21 @@
 
 use crate::{
     components::{Button, Card, Cell, Column, Inline, Line, List, Page, Severity, Table},
-    csv_export, field_changes, history,
+    csv_export, history,
     list_query::ListQuery,
     page_error::PageError,
     page_response::PageResult,
-    pages::domain::{actor_label, link_if_visible},
+    pages::domain::link_if_visible,
     refusal_messages,
     request_context::{Params, RequestContext},
     routes::can_open,
+    stored_texts,
 };
 use operations::{DateTime, SelectChanges};
 use registry::{
     Actor, CommandFamily, CommandKind, DomainName, Outcome, RuleError, TaskName,
     audit::{
-        history::{self as changes, ObjectKind, field_text},
+        history::{self as changes, ObjectKind},
         selection::{ChangeType, changed_objects},
     },
     domain,
@@ -139,12 +140,11 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
             if !is_match(&row) || !selected.selects_row(key, &row) {
                 continue;
             }
-            let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
             let cells = [
                 key_text(key),
                 row.at.to_string(),
-                actor_label(ctx, &by),
-                reason,
+                history::actor_label(ctx, &row.by)?,
+                row.by.reason().into(),
                 row.command.into(),
                 row.object.into(),
                 outcome_text(ctx, &row.outcome),
@@ -293,14 +293,14 @@ fn hides_object(row: &JournalRow) -> bool {
 }
 
 fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<Cell>, PageError> {
-    let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
-    let by = actor_label(ctx, &by);
+    let reason = row.by.reason().to_owned();
+    let by = history::actor_label(ctx, &row.by)?;
     let object = match &*row.object {
         _ if hides_object(row) => None,
         name if name.contains('.') && !name.contains([' ', ':']) && name == name.to_lowercase() => {
             Some(domain_link(ctx, name, row)?)
         }
-        other => Some(Inline::Text(field_changes::format_timestamps(ctx, &view::unicode_name(other)))),
+        other => Some(Inline::Text(stored_texts::format_timestamps(ctx, &view::unicode_name(other)))),
     };
 
     let is_refused = !matches!(row.outcome, Outcome::Done(_));

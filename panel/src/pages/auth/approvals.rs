@@ -9,16 +9,12 @@ use crate::{
         Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Table,
     },
-    field_changes::{SESSION_RESETS, field_label, format_timestamps},
     forms::{Checkbox, Text, form},
+    history::actor_label,
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
-    pages::{
-        cases,
-        domain::{actor_label, link_if_visible},
-        tld::life_card,
-    },
+    pages::{cases, domain::link_if_visible, tld::life_card},
     request_context::RequestContext,
     review::{
         self,
@@ -28,11 +24,12 @@ use crate::{
     },
     routes,
     row_limit::RowLimit,
+    stored_texts,
 };
-use operations::{Effect, GrantApproval, Mutation, Prepared, RejectApproval};
+use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
     Command, CommandFamily, CommandKind,
-    audit::history::{self, field_text},
+    audit::history,
     auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
     bulk::BulkWork,
     registry_lock,
@@ -72,57 +69,12 @@ pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
     let planned = approval.planned.as_deref();
     let detailed = planned.and_then(|command| command_title::of(ctx, command, &approval.object));
     let by_kind = || command_title::by_kind(ctx, approval.command_kind()?, &approval.object);
-    if let Some(title) = detailed.or_else(|| decided_invitation_title(ctx, approval)).or_else(by_kind) {
+    if let Some(title) = detailed.or_else(|| stored_texts::invitation_title(ctx, approval)).or_else(by_kind) {
         return title;
     }
     let id = format!("did-{}", approval.command_name.replace('_', "-"));
     let command = ctx.texts.find(&id, &[]).unwrap_or_else(|| approval.command_name.clone());
     format!("{command}: {}", approval.object)
-}
-
-/// One kind of command adds a user, repeats an invitation or resets a sign-in. After the decision, only the summary
-/// tells them apart.
-fn decided_invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<String> {
-    if approval.command_kind() != Some(CommandKind::UserInvite) {
-        return None;
-    }
-
-    let name = approval.object.as_str();
-    let added = Effect::Invite { user: name.into(), is_reset: false }.to_string();
-    let password = format!("{name}: password");
-    let id = if approval.summary.contains(&added) {
-        "will-person-add"
-    } else if approval.summary.iter().any(|line| line.starts_with(&password)) {
-        "will-reset-sign-in"
-    } else {
-        return None;
-    };
-    Some(ctx.t_args(id, &[("name", name.into())]))
-}
-
-/// A line of a decided request, which is stored in English, as close to the words of its review as the text allows.
-fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String {
-    let name = approval.object.as_str();
-    for (is_reset, id) in [(false, "accounts-effect-invite"), (true, "accounts-effect-reset")] {
-        let effect = Effect::Invite { user: name.into(), is_reset }.to_string();
-        if line == effect {
-            return ctx.t_args(id, &[("name", name.into())]);
-        }
-    }
-    if let Some(text) = review::policy::summary_line(ctx, line) {
-        return text;
-    }
-    if let Some((object, change)) = line.split_once(": ") {
-        if change.starts_with(SESSION_RESETS) {
-            return format!("{object}, {}: {}", field_label(ctx, SESSION_RESETS), ctx.t("sessions-ended"));
-        }
-        if !change.contains(" -> ")
-            && let Some(field) = change.strip_suffix(" changes")
-        {
-            return format!("{object}, {}: {}", field_label(ctx, field), ctx.t("changed"));
-        }
-    }
-    format_timestamps(ctx, line).replace(" -> ", " → ")
 }
 
 /// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
@@ -199,11 +151,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::new(ctx.t("asked-on")).secondary(),
     ];
     let row = |Request { number, approval, is_outdated }: &Request| {
-        let (by, _) = field_text::actor(&ctx.view, &approval.author)?;
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(*number), title(&ctx, approval))),
             status(&ctx, approval, *is_outdated).into(),
-            actor_label(&ctx, &by).into(),
+            actor_label(&ctx, &approval.author)?.into(),
             ctx.texts.date_time(approval.requested).into(),
         ])
     };
@@ -231,8 +182,8 @@ fn find(ctx: &RequestContext) -> Result<(u64, Approval), PageError> {
 }
 
 pub fn author_properties(ctx: &RequestContext, approval: &Approval) -> Result<Vec<Property>, PageError> {
-    let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
-    Ok(vec![Property::new(ctx.t("who"), actor_label(ctx, &by)), Property::new(ctx.t("reason"), reason)])
+    let author = Property::new(ctx.t("who"), actor_label(ctx, &approval.author)?);
+    Ok(vec![author, Property::new(ctx.t("reason"), approval.author.reason())])
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -242,7 +193,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)),
         Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)),
     ]);
-    if let Some(case) = approval.object.strip_prefix("case ").and_then(|text| text.parse::<u64>().ok()) {
+    if let Some(case) = stored_texts::case_number(&approval.object) {
         let link = routes::can_open(&ctx, "/cases/{id}")
             .then(|| Inline::link(cases::path(case), cases::title(&ctx, case)));
         properties.extend(link.map(|link| Property::new(ctx.t("approval-subject"), link)));
@@ -250,8 +201,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         properties.push(Property::new(ctx.t("approval-subject"), link_if_visible(&ctx, &approval.object)));
     }
     if let Some(decision) = &approval.decision {
-        let (by, _) = field_text::actor(&ctx.view, &decision.by)?;
-        properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &by)));
+        properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &decision.by)?));
     }
 
     let obstacle = outdated_requests::obstacle(&ctx, number)?.filter(|_| approval.planned.is_some());
@@ -261,8 +211,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
 
     if !approval.summary.is_empty() {
-        let lines =
-            approval.summary.iter().map(|line| Line::from(summary_line(&ctx, &approval, line))).collect();
+        let lines = approval
+            .summary
+            .iter()
+            .map(|line| Line::from(stored_texts::summary_line(&ctx, &approval, line)))
+            .collect();
         page =
             page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
     }
@@ -397,8 +350,8 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
 
     let kind = TaskKind { key: "approval", icon: "checks", tab: "approvals", list: "/approvals" };
     inbox.add(kind, all, |Request { number, approval, .. }| {
-        let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
-        let by = ctx.t_args("inbox-requested-by", &[("name", actor_label(ctx, &by).into())]);
+        let reason = approval.author.reason();
+        let by = ctx.t_args("inbox-requested-by", &[("name", actor_label(ctx, &approval.author)?.into())]);
         let details = if reason.is_empty() { by } else { format!("{reason} · {by}") };
         Ok(Task::new(title(ctx, &approval), path(number), details))
     })
@@ -429,7 +382,6 @@ fn add_own(
     let own = pending_groups(ctx, |approval| Ok(is_own(ctx, approval)))?.into_iter();
     let all = own.filter(|it| it.is_outdated == is_outdated).map(|it| (Due::At(it.approval.until), it));
     inbox.add(kind, all, |Request { number, approval, .. }| {
-        let (_, reason) = field_text::actor(&ctx.view, &approval.author)?;
-        Ok(Task::new(title(ctx, &approval), path(number), reason))
+        Ok(Task::new(title(ctx, &approval), path(number), approval.author.reason().to_owned()))
     })
 }

@@ -18,7 +18,7 @@ use crate::{
 use operations::{CommandDetails, Mutation, Prepared, RejectApproval};
 use registry::{
     Actor, Command, CommandFamily, CommandKind, Outcome, Refusal,
-    audit::history::{self, ChangeKind, ObjectKind, PreviewDraft, field_text},
+    audit::history::{self, ChangeKind, ObjectKind, PreviewDraft},
     auth::approval::{Approval, ApprovalGrant},
     engine::apply,
 };
@@ -167,7 +167,6 @@ pub async fn send_again(ctx: &RequestContext, number: u64, approval: &Approval, 
     let back = Ok(PageResponse::Redirect(path(number)));
     let Some(command) = approval.planned.as_deref().filter(|_| is_own(ctx, approval)) else { return back };
     let context = ctx.operation_context()?;
-    let (_, reason) = field_text::actor(&ctx.view, &approval.author)?;
 
     let prepared = match command {
         Command::PolicySet(set) => {
@@ -188,7 +187,7 @@ pub async fn send_again(ctx: &RequestContext, number: u64, approval: &Approval, 
     let dialog =
         Dialog::new(title, ctx.t("save"), path(number)).with_steps(Step::all(ctx, withdrawal), Vec::new());
     let with_reason = |mut prepared: Prepared| {
-        prepared.reason = reason;
+        prepared.reason = approval.author.reason().into();
         prepared
     };
     preview::show(ctx, prepared.map(with_reason), dialog, None).await

@@ -34,7 +34,7 @@ pub fn label(ctx: &RequestContext, role: Role) -> Result<String, PageError> {
     Ok(translate(ctx, &word))
 }
 
-fn translate(ctx: &RequestContext, word: &str) -> String {
+pub fn translate(ctx: &RequestContext, word: &str) -> String {
     ctx.texts.find(&format!("role-{word}"), &[]).unwrap_or_else(|| word.to_owned())
 }
 

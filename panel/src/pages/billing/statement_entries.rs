@@ -8,7 +8,6 @@ use crate::{
 };
 use registry::{
     TldId,
-    audit::history::field_text,
     billing::{self, LedgerEntry, LedgerEntryKind, PostedEntry},
     view::unicode_name,
 };
@@ -31,7 +30,7 @@ impl EntrySubject {
 
         // Of the reasons that staff give, only that of a manual entry is written for the statement.
         let reason = if entry.kind == LedgerEntryKind::Manual {
-            field_text::actor(&ctx.view, &posted.row.by)?.1
+            posted.row.by.reason().to_owned()
         } else if charge.is_some() && entry.money.units > 0 {
             ctx.texts.find(&format!("did-{}", posted.row.command.replace('_', "-")), &[]).unwrap_or_default()
         } else {

@@ -10,7 +10,7 @@ pub mod undo;
 
 use crate::{
     components::{Button, Cell, Column, Inline, List, Page, Severity, Shape, Table},
-    history::{actor_label, command_label},
+    history::{author_label, command_label},
     i18n::format_count,
     list_query::ListQuery,
     page_error::PageError,
@@ -20,7 +20,7 @@ use crate::{
 use operations::{BulkJobView, ListBulkJobs, Query};
 use registry::{
     Feature, Outcome, Timestamp,
-    audit::{history::field_text, selection::changed_objects},
+    audit::{history::Author, selection::changed_objects},
     view::paged_lists,
 };
 use std::{cmp::Reverse, collections::BTreeMap};
@@ -57,7 +57,7 @@ fn status(ctx: &RequestContext, job: &BulkJobView) -> Inline {
 struct Entry {
     title: Inline,
     status: Option<Inline>,
-    author: String,
+    author: Author,
     at: Timestamp,
     changes: u64,
     can_undo: bool,
@@ -82,7 +82,7 @@ fn journal_entries(ctx: &RequestContext) -> Result<BTreeMap<u64, Entry>, PageErr
             true => Inline::link(format!("/journal?bulk={number}"), text),
             false => Inline::Strong(text),
         };
-        let (author, _) = field_text::actor(&ctx.view, &row.by)?;
+        let author = Author::new(&ctx.view, &row.by)?;
         let can_undo = row.command_kind().is_some_and(undo::covers);
         all.insert(number, Entry { title, status: None, author, at: row.at, changes: 1, can_undo });
     }
@@ -99,7 +99,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             at: job.started.0,
             changes: job.changed,
             can_undo: result::can_undo(&job),
-            author: job.author,
+            author: job.authors.0,
         };
         all.insert(job.number, entry);
     }
@@ -122,7 +122,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         vec![
             Cell::from(entry.title.clone()).sub(ctx.texts.date_time(entry.at)),
             entry.status.clone().into(),
-            actor_label(&ctx, &entry.author).into(),
+            author_label(&ctx, &entry.author).into(),
             ctx.texts.date_time(entry.at).into(),
             format_count(entry.changes).into(),
             undo.map(|button| Inline::button(button.href, button.text)).into(),

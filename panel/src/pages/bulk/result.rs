@@ -4,7 +4,7 @@ use super::{PATH, label, path, review, status, undo};
 use crate::{
     components::{Alert, Block, Button, Card, Inline, Page, Property, Section, Severity, Stat},
     csv_export,
-    history::actor_label,
+    history::author_label,
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -83,8 +83,8 @@ fn about_card(ctx: &RequestContext, job: &BulkJobView) -> Card {
     let properties = [
         Some(Property::new(ctx.t("state"), status(ctx, job))),
         registrar.map(|link| Property::new(ctx.t("registrar"), link)),
-        text("who", actor_label(ctx, &job.author)),
-        job.approver.as_ref().and_then(|by| text("decided-by", actor_label(ctx, by))),
+        text("who", author_label(ctx, &job.authors.0)),
+        job.authors.1.as_ref().and_then(|by| text("decided-by", author_label(ctx, by))),
         text("reason", job.reason.clone()).filter(|_| !job.reason.is_empty()),
         text("bulk-fees", ctx.t("free-of-charge")).filter(|_| job.waive_fees),
         text("time", ctx.texts.date_time(job.started.0)),

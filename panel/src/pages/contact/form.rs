@@ -10,7 +10,7 @@ use crate::{
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use operations::values::phone_number;
 use registry::{
-    audit::history::FieldChange,
+    audit::history::{FieldChange, FieldValue},
     contact::{ContactData, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType},
     types::country_codes::{CODES, is_country},
 };
@@ -286,6 +286,9 @@ pub fn texts(data: &ContactData) -> [(&'static str, Option<String>); 8] {
 pub fn changes(old: Option<&ContactData>, new: &ContactData) -> Vec<FieldChange> {
     let before = old.map(texts).unwrap_or_default();
     let all = before.into_iter().zip(texts(new));
-    let all = all.map(|((_, before), (field, after))| FieldChange { field, before, after });
+    let all = all.map(|((_, before), (field, after))| {
+        let [before, after] = [before, after].map(|text| text.map(FieldValue::Text));
+        FieldChange { field, before, after }
+    });
     all.filter(|change| change.before != change.after).collect()
 }

@@ -25,7 +25,6 @@ mod show;
 mod state_labels;
 pub mod transfers;
 
-pub use crate::history::actor_label;
 pub use actions::{form, new_authinfo, submit};
 pub use banner::explanations;
 pub use bulk::{form as bulk_form, pick_all_matches, submit as bulk_submit};

@@ -9,13 +9,13 @@ pub mod registrant_page;
 use crate::{
     auth::login::require_step_up,
     components::{Alert, Block, Button, Card, Field, Form, Inline, Line, Page, Property, Section, Severity},
-    field_changes,
     forms::{self, Date, Edited, Number, OrShow, Reason, Text, Words, form},
     layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
     request_context::RequestContext,
     review::preview::{self, Dialog, with_reason},
+    stored_texts,
 };
 use operations::{
     ApiError, DateTime, EraseDataSubject, HoldingView, Mutation, PersonalField, ShowDataSubject,
@@ -133,7 +133,7 @@ fn label(ctx: &RequestContext, id: &str) -> String {
 pub(super) fn properties(ctx: &RequestContext, fields: &[PersonalField]) -> Vec<Property> {
     let property = |same: &[PersonalField]| {
         let values: Vec<_> =
-            same.iter().map(|field| field_changes::format_timestamps(ctx, &field.value)).collect();
+            same.iter().map(|field| stored_texts::format_timestamps(ctx, &field.value)).collect();
         let id = format!("privacy-field-{}", same[0].name);
         Property::new(label(ctx, &id), values.join("; "))
     };

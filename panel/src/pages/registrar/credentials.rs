@@ -2,10 +2,11 @@
 
 use crate::{
     components::{Card, Cell, Column, Inline, Line, Page, Severity, Table},
+    history::author_label,
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
-    pages::{self, domain::actor_label, registrar_link},
+    pages::{self, registrar_link},
     request_context::RequestContext,
     review::preview::{self, Dialog},
     routes::can_open,
@@ -60,9 +61,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 }
 
 fn maker(ctx: &RequestContext, credential: &CredentialView) -> Line {
-    let Some(by) = &credential.made_by else { return Inline::Muted(ctx.t("not-known")).into() };
+    let Some(by) = &credential.author else { return Inline::Muted(ctx.t("not-known")).into() };
     let tag = credential.made_by_staff.then(|| Inline::Tag(Severity::Warn, ctx.t("credentials-by-staff")));
-    Line::from(actor_label(ctx, by)).and(tag)
+    Line::from(author_label(ctx, by)).and(tag)
 }
 
 /// The review of a token's revocation.

@@ -10,7 +10,7 @@ use crate::{
 };
 use registry::{
     DomainName,
-    tld::{KEYS, Policy, PolicyKey},
+    tld::{KEYS, Policy, PolicyKey, ValueKind},
 };
 
 /// Each group with the beginnings of its keys' names. The first match counts, and the last group takes the rest.
@@ -61,48 +61,6 @@ const SHOWN_ELSEWHERE: [&str; 3] = ["price", "promotion", "phases"];
 /// Keys that only staff may read. They name registrars, or show how to avoid a check.
 const CONFIDENTIAL: [&str; 3] = ["registrars", "risk", "patterns"];
 
-/// What a key's value is.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ValueKind {
-    Boolean,
-    Number,
-    /// One of these words.
-    OneOf(Vec<&'static str>),
-    /// Any number of these words.
-    SomeOf(Vec<&'static str>),
-    /// A list of words or numbers.
-    List,
-    /// A number or a word.
-    Word,
-    /// A table, or a list of tables.
-    Toml,
-}
-
-pub fn kind(key: &PolicyKey) -> ValueKind {
-    let form = key.form;
-    let words =
-        || form.split("such as").next().unwrap_or_default().split('"').skip(1).step_by(2).collect::<Vec<_>>();
-    match () {
-        () if form == "be true or false" => ValueKind::Boolean,
-        () if form.contains('{') || SHOWN_ELSEWHERE.contains(&key.name) => ValueKind::Toml,
-        () if form.starts_with("be a list of \"") => ValueKind::SomeOf(words()),
-        () if form.contains("a list of") && form.contains("such as [") => ValueKind::List,
-        () if form.starts_with("be \"") && form.ends_with('"') => ValueKind::OneOf(words()),
-        () if (form.starts_with("be a whole number") || form.starts_with("be an hour"))
-            && form.contains('"') =>
-        {
-            ValueKind::Word
-        }
-        () if ["be a whole number", "be a number", "be an hour"]
-            .iter()
-            .any(|start| form.starts_with(start)) =>
-        {
-            ValueKind::Number
-        }
-        () => ValueKind::Toml,
-    }
-}
-
 /// The keys of a group, each with its value in TOML.
 pub fn of_group(policy: &Policy, group: &str) -> Vec<(&'static PolicyKey, String)> {
     let group_of =
@@ -130,6 +88,15 @@ pub fn words(value: &str) -> Vec<&str> {
     items.filter(|item| !item.is_empty()).collect()
 }
 
+/// A key's value in a history, which has only the value. A table stays as a policy file has it.
+pub fn value_text(ctx: &RequestContext, name: &str, value: &str) -> String {
+    if KEYS.iter().all(|key| key.name != name || key.kind == ValueKind::Toml) {
+        return value.to_owned();
+    }
+    let labels = Vec::from_iter(words(value).iter().map(|word| value_label(ctx, name, word)));
+    if labels.is_empty() { ctx.t("none") } else { labels.join(", ") }
+}
+
 /// A key's value in words.
 pub fn describe_in(ctx: &RequestContext, key: &PolicyKey, policy: &Policy) -> Line {
     let value = policy.pairs().into_iter().find(|(name, _)| *name == key.name).map(|(_, value)| value);
@@ -138,7 +105,7 @@ pub fn describe_in(ctx: &RequestContext, key: &PolicyKey, policy: &Policy) -> Li
 
 fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy) -> Line {
     let with_unit = |id: &str, n: i64| ctx.t_args(id, &[("n", n.into())]);
-    let text = match (key.name, kind(key), value.parse::<i64>()) {
+    let text = match (key.name, key.kind, value.parse::<i64>()) {
         ("create_years", ..) => {
             let (least, most) = policy.create_years;
             ctx.t_args(
@@ -165,7 +132,7 @@ fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy)
         ("authinfo_days" | "verify_years", _, Ok(0)) => ctx.t("key-never"),
         (name, ValueKind::Number, Ok(n)) if name.ends_with("_days") => with_unit("days", n),
         (name, ValueKind::Number, Ok(n)) if name.contains("_years") => with_unit("years", n),
-        (_, _, Ok(n)) if key.form.contains("percent") || key.name.ends_with("_percent") => format!("{n} %"),
+        (_, kind, Ok(n)) if kind == ValueKind::Percent || key.name.ends_with("_percent") => format!("{n} %"),
         (_, ValueKind::Toml, _) if matches!(value, "[]" | "{}" | "false") => String::new(),
         (_, ValueKind::Toml, _) if value.starts_with('[') && value.contains('{') => {
             with_unit("key-entries", i64::try_from(value.matches("{ ").count()).unwrap_or(i64::MAX))
@@ -212,19 +179,4 @@ pub fn cards(ctx: &RequestContext, tld: &DomainName, policy: &Policy) -> Vec<Car
         (!rows.is_empty()).then(|| card.section(Section::Settings(rows)))
     };
     GROUPS.iter().filter_map(card).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_declaration_of_a_key_gives_its_kind() {
-        let of = |name: &str| kind(KEYS.iter().find(|key| key.name == name).unwrap());
-        assert_eq!((of("icann"), of("add_grace_days")), (ValueKind::Boolean, ValueKind::Number));
-        assert_eq!(of("at_expiry"), ValueKind::OneOf(vec!["renew", "hold"]));
-        assert_eq!(of("contacts"), ValueKind::SomeOf(vec!["admin", "billing", "tech"]));
-        assert_eq!((of("currencies"), of("registrars")), (ValueKind::List, ValueKind::List));
-        assert_eq!((of("authinfo_bits"), of("verify")), (ValueKind::Word, ValueKind::Toml));
-    }
 }

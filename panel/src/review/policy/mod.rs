@@ -8,10 +8,7 @@ use crate::{
     components::{Block, Card, Cell, Column, Inline, Line, Property, Section, Table},
     i18n::format_count,
     page_error::PageError,
-    pages::{
-        billing::promotions,
-        tld::policy_keys::{self, ValueKind},
-    },
+    pages::{billing::promotions, tld::policy_keys},
     request_context::RequestContext,
 };
 use operations::PolicyChange;
@@ -19,7 +16,7 @@ use registry::{
     Command, DomainName,
     billing::PricedCommand,
     engine::feature_level,
-    tld::{self, ChangeScope, DnsPolicy, KEYS, Policy, PolicyKey},
+    tld::{self, ChangeScope, DnsPolicy, KEYS, Policy, PolicyKey, ValueKind},
 };
 
 /// How many removed, changed and added rows of a list are shown, each.
@@ -85,34 +82,6 @@ pub fn blocks(
     Ok(prices.into_iter().chain(settings).map(Block::Card).collect())
 }
 
-/// A line of a decided request, in words if it is about a policy. The decision keeps only this text, which may be cut.
-pub fn summary_line(ctx: &RequestContext, line: &str) -> Option<String> {
-    let (name, values) = line.split_once(": ")?;
-    let label = if let Some(key) = KEYS.iter().find(|key| key.name == name) {
-        policy_keys::label(ctx, key)
-    } else {
-        // A price, such as `create EUR`.
-        let (command, rest) = name.split_once(' ')?;
-        rest.get(..3).filter(|currency| currency.bytes().all(|byte| byte.is_ascii_uppercase()))?;
-        format!("{} {rest}", ctx.texts.find(&format!("price-{command}"), &[])?)
-    };
-
-    let plain = |(at, part): (usize, &str)| {
-        let is_quoted = at % 2 == 1;
-        if is_quoted {
-            return part.to_owned();
-        }
-        let mut text = part.replace("[]", &ctx.t("none")).replace("{}", &ctx.t("none"));
-        for command in PricedCommand::ALL {
-            let word = command.as_str();
-            text = text.replace(&format!(" {word} = "), &format!(" {}: ", ctx.t(&format!("price-{word}"))));
-        }
-        let signs = [("{ ", "("), (" }", ")"), (" = ", ": "), (" -> ", " → "), ("_", " ")];
-        signs.into_iter().fold(text.replace(['[', ']'], ""), |text, (from, to)| text.replace(from, to))
-    };
-    Some(format!("{label}: {}", values.split('"').enumerate().map(plain).collect::<String>()))
-}
-
 fn change_rows(
     ctx: &RequestContext,
     change: &PolicyChange,
@@ -156,7 +125,7 @@ fn change_rows(
 
     let [mut before, mut after] = [old, new].map(|policy| policy_keys::describe_in(ctx, key, policy));
     // The words for a table can leave out what has changed.
-    let is_counted = policy_keys::kind(key) == ValueKind::Toml && change.new.starts_with("[{");
+    let is_counted = key.kind == ValueKind::Toml && change.new.starts_with("[{");
     if listed.is_empty() && (is_counted || before.to_string() == after.to_string()) {
         before = Inline::Code(change.old.clone()).into();
         after = Inline::Code(change.new.clone()).into();

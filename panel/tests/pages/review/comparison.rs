@@ -216,7 +216,6 @@ fn every_compared_field_and_kind_has_a_text() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let files = test_support::files_below(&root.join("../operations/src/comparison"));
     let source: String = files.iter().map(|path| fs::read_to_string(path).unwrap()).collect();
-    let labels = fs::read_to_string(root.join("src/review/record_cards.rs")).unwrap();
     let has_text = |prefix: &str, name: &str| {
         let id = format!("{prefix}-{}", name.to_lowercase().replace([' ', '_'], "-"));
         CATALOG.default_language().text(&id).is_some()
@@ -226,9 +225,8 @@ fn every_compared_field_and_kind_has_a_text() {
         source.split("Field::").skip(1).filter_map(|call| Some(call.split_once('(')?.1.trim_start()));
     let mut missing = Vec::from_iter(arguments.filter_map(|it| it.strip_prefix('"')?.split('"').next()));
     assert!(missing.contains(&"bank account"));
-    missing.retain(|name| {
-        !has_text("compared", name) && !has_text("field", name) && !labels.contains(&format!("\"{name}\", "))
-    });
+    // A measure has the label of its kind.
+    missing.retain(|name| *name != "measure" && !has_text("compared", name) && !has_text("field", name));
     assert_eq!(missing, [""; 0]);
 
     for kind in ComparedKind::ALL {

@@ -153,3 +153,27 @@ async fn the_warning_of_a_short_notice_is_translated() {
     assert_has(&german, &["Die Ankündigungsfrist wird nicht eingehalten.", "(Verlängerung)"]);
     assert_lacks(&german, &["waives", "rises from"]);
 }
+
+#[test]
+fn a_key_takes_the_values_that_its_kind_offers() {
+    use registry::tld::{KEYS, Policy, ValueKind};
+    use serde_json::json;
+
+    for (key, (_, default)) in KEYS.iter().zip(Policy::default().pairs()) {
+        let offered = match key.kind {
+            ValueKind::Boolean => vec![json!(true), json!(false)],
+            ValueKind::Number | ValueKind::Percent | ValueKind::Word => vec![json!(21)],
+            ValueKind::OneOf(words) => words.iter().map(|word| json!(word)).collect(),
+            ValueKind::SomeOf(words) => vec![json!(words)],
+            ValueKind::List => continue,
+            ValueKind::Toml => {
+                // A type that forgets its kind would get a field for TOML.
+                assert!(default.starts_with(['[', '{']) || default == "false", "{}: {default}", key.name);
+                continue;
+            }
+        };
+        for value in offered {
+            assert!(Policy::default().set(key.name, &value), "{}: {value}", key.name);
+        }
+    }
+}

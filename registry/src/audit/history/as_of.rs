@@ -1,8 +1,8 @@
 //! The stored fields of a domain, host or contact at an instant of the past. They say nothing about the zone.
 
 use super::{
-    BeforeAndAfter, ChangeValues, ChangedObject, ObjectFinder, ObjectKind, change_chain::ChangeChain,
-    changed_object::present_host, host_name_before,
+    BeforeAndAfter, ChangeValues, ChangedObject, FieldValue, ObjectFinder, ObjectKind,
+    change_chain::ChangeChain, changed_object::present_host, host_name_before,
 };
 use crate::{
     ContactId, RegistrarId, Timestamp,
@@ -11,7 +11,7 @@ use crate::{
     crypto::seal::Sealed,
     engine::{
         journal::JournalKey,
-        record_with_history::{FieldTexts, PreviousValues},
+        record_with_history::{FieldValues, PreviousValues},
         tables::{FORMER_CONTACT, FORMER_CONTACT_END},
     },
     privacy::RetentionSettings,
@@ -33,7 +33,7 @@ pub struct PastState {
     pub row: JournalKey,
     pub changed: Timestamp,
     /// Without secrets and personal data. Hosts have the names that they had then.
-    pub fields: FieldTexts,
+    pub fields: FieldValues,
     object: ChangedObject,
 }
 
@@ -63,7 +63,7 @@ pub fn state_before(
 fn load(view: &View, object: &ChangedObject, key: JournalKey) -> Result<Option<PastState>, StorageError> {
     let Some(change) = object.last_change_before(view, key)? else { return Ok(None) };
     let state =
-        |name: String, sponsor: Option<RegistrarId>, created: Option<Timestamp>, fields: FieldTexts| {
+        |name: String, sponsor: Option<RegistrarId>, created: Option<Timestamp>, fields: FieldValues| {
             Some(PastState {
                 name,
                 sponsor: sponsor?,
@@ -95,7 +95,11 @@ fn load(view: &View, object: &ChangedObject, key: JournalKey) -> Result<Option<P
                 && let Some(domain) = state_before(view, ObjectKind::Domain, domain.as_str(), key)?
             {
                 sponsor = Some(domain.sponsor);
-                replace(&mut fields, "sponsor", registrar::handle_of(view, domain.sponsor)?);
+                replace(
+                    &mut fields,
+                    "sponsor",
+                    FieldValue::Text(registrar::handle_of(view, domain.sponsor)?),
+                );
             }
             let name = host.name.as_ref().map(ToString::to_string).unwrap_or_default();
             Ok(state(name, sponsor, host.created, fields))
@@ -103,25 +107,29 @@ fn load(view: &View, object: &ChangedObject, key: JournalKey) -> Result<Option<P
     }
 }
 
-fn replace(fields: &mut FieldTexts, field: &str, text: String) {
+fn replace(fields: &mut FieldValues, field: &str, new: FieldValue) {
     if let Some((_, value)) = fields.iter_mut().find(|(name, _)| *name == field) {
-        *value = Some(text);
+        *value = Some(new);
     }
 }
 
-/// Values as text, with hosts named as they were right before the row `key`.
+/// Values for display, with hosts named as they were right before the row `key`.
 pub(crate) fn fields_before(
     view: &View,
     values: &impl PreviousValues,
     key: JournalKey,
-) -> Result<FieldTexts, StorageError> {
+) -> Result<FieldValues, StorageError> {
     let mut fields = values.fields(view)?;
     let mut names = Vec::new();
     for id in values.host_ids() {
         names.push(host_name_before(view, *id, key)?.unwrap_or_else(|| format!("number {}", id.0)));
     }
     if !names.is_empty() {
-        replace(&mut fields, "name servers", names.join(", "));
+        replace(
+            &mut fields,
+            "name servers",
+            FieldValue::List(names.into_iter().map(FieldValue::Text).collect()),
+        );
     }
     Ok(fields)
 }

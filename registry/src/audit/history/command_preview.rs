@@ -13,7 +13,7 @@ use crate::{
         event::{Event, Payment},
         journal::{JournalKey, JournalWriter},
         outcome::Outcome,
-        record_with_history::{FieldTexts, PreviousValues, RecordChange, RecordWithHistory},
+        record_with_history::{FieldValues, PreviousValues, RecordChange, RecordWithHistory},
     },
     host, registrar, tld,
     types::time::Timestamp,
@@ -332,7 +332,7 @@ fn diff_record<R: RecordWithHistory>(
     };
 
     let fields = |values: &Option<R::Previous>| {
-        values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(db))
+        values.as_ref().map_or(Ok(FieldValues::new()), |values| values.fields(db))
     };
     let now = now.filter(|_| change_kind != ChangeKind::Deleted);
     let mut changes = changes(fields(&previous)?, fields(&now)?);

@@ -4,25 +4,29 @@
 //! Overdue tasks that have not run yet are not part of it. Refused commands are only in [`crate::engine::journal`].
 
 mod as_of;
+mod author;
 mod change_chain;
 mod changed_object;
 mod command_preview;
-pub mod field_text;
+pub(crate) mod field_text;
+mod field_value;
 
 pub(crate) use as_of::fields_before;
 pub use as_of::{PastState, RENAMES_SCANNED_MAX, as_of, last_host_name, state_before};
+pub use author::Author;
 pub use change_chain::{ObjectVersion, values_at, versions};
 pub(crate) use change_chain::{changes_since, earlier_values};
 pub use changed_object::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectChange, host_name_before};
 pub(crate) use changed_object::{ObjectFinder, RenameCache, deleted_host, host_renames};
 pub(crate) use command_preview::losses;
 pub use command_preview::{CommandPreview, DomainLoss, ObjectDiff, PreviewDraft, preview_command};
+pub use field_value::FieldValue;
 
 use crate::{
     CommandKind, TaskName, auth, contact, domain,
     engine::{
         journal::JournalKey,
-        record_with_history::{FieldTexts, RecordWithHistory},
+        record_with_history::{FieldValues, RecordWithHistory},
         refusal::{CommandField, Refusal, RuleError},
     },
     host, registrar, tld,
@@ -66,12 +70,11 @@ pub struct HistoryEntry {
     pub at: Timestamp,
     /// For a scheduled task, the instant at which it took effect; `None` for a command.
     pub due: Option<Timestamp>,
-    /// A clID, `operator (NAME)` or `system`.
-    pub by: String,
+    pub by: Author,
     /// The operator's reason; may be empty.
     pub reason: String,
     /// The second user, if one had to approve it.
-    pub approver: Option<String>,
+    pub approver: Option<Author>,
     /// The command's name in the journal.
     pub command: String,
     /// The object that the command named. It can differ: a domain's purge also removes its subordinate hosts.
@@ -99,23 +102,21 @@ pub enum ChangeKind {
     Deleted,
 }
 
-/// A field that changed, in words. Both values are `None` if the field is secret.
+/// A field that changed. Both values are `None` if the field is secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FieldChange {
     pub field: &'static str,
-    pub before: Option<String>,
-    pub after: Option<String>,
+    pub before: Option<FieldValue>,
+    pub after: Option<FieldValue>,
 }
 
 impl fmt::Display for FieldChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let FieldChange { field, before, after } = self;
-        match (before.as_deref(), after.as_deref()) {
-            (None, None) => write!(f, "{field} changed"),
-            (before, after) => {
-                write!(f, "{field} {} -> {}", before.unwrap_or("none"), after.unwrap_or("none"))
-            }
+        if before.is_none() && after.is_none() {
+            return write!(f, "{field} changed");
         }
+        write!(f, "{field} {} -> {}", before.clone().unwrap_or_default(), after.clone().unwrap_or_default())
     }
 }
 
@@ -182,19 +183,18 @@ fn entry<R: RecordWithHistory>(
     };
 
     let fields = |values: &Option<R::Previous>, key: JournalKey| {
-        values.as_ref().map_or(Ok(FieldTexts::new()), |values| fields_before(view, values, key))
+        values.as_ref().map_or(Ok(FieldValues::new()), |values| fields_before(view, values, key))
     };
     let mut changes = changes(fields(&before, key)?, fields(&after, (key.0, key.1.saturating_add(1)))?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
 
-    let (by, reason) = field_text::actor(view, &row.by)?;
     Ok(HistoryEntry {
         row: key,
         at: row.at,
         due: row.due,
-        by,
-        reason,
-        approver: row.approver.map(|by| field_text::actor(view, &by)).transpose()?.map(|(name, _)| name),
+        by: Author::new(view, &row.by)?,
+        reason: row.by.reason().into(),
+        approver: row.approver.map(|by| Author::new(view, &by)).transpose()?,
         command: row.command.into(),
         object: row.object.into(),
         change_kind,
@@ -203,7 +203,7 @@ fn entry<R: RecordWithHistory>(
 }
 
 /// The fields that differ, in their usual order.
-fn changes(before: FieldTexts, after: FieldTexts) -> Vec<FieldChange> {
+fn changes(before: FieldValues, after: FieldValues) -> Vec<FieldChange> {
     let new = after.into_iter().map(|(field, after)| FieldChange { field, before: None, after });
     let mut changes: Vec<FieldChange> = new.collect();
     for (field, before) in before {
@@ -212,6 +212,8 @@ fn changes(before: FieldTexts, after: FieldTexts) -> Vec<FieldChange> {
             None => changes.push(FieldChange { field, before, after: None }),
         }
     }
-    changes.retain(|change| change.before != change.after);
+    // A stage or a proof has parts that no reader is shown.
+    let shown = |value: &Option<FieldValue>| value.as_ref().map(ToString::to_string);
+    changes.retain(|change| shown(&change.before) != shown(&change.after));
     changes
 }

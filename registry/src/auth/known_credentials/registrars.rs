@@ -3,7 +3,7 @@
 use super::{KnownCredentialKind as Kind, Search};
 use crate::{
     Actor, CommandKind, HOUR_MS, Outcome, RegistrarId, Reply, Timestamp,
-    audit::history::field_text,
+    audit::history::Author,
     engine::tables::{API_TOKEN, STAFF_TOKEN},
     registrar::{self, CredentialKind, Registrar},
     webhook::{self, ROTATION_HOURS, Webhook},
@@ -12,7 +12,7 @@ use storage::{Read, StorageError};
 
 impl Search<'_> {
     pub(super) fn registrar(&mut self, id: RegistrarId, registrar: &Registrar) -> Result<(), StorageError> {
-        let (author, _) = field_text::actor(self.view, &self.user.actor(""))?;
+        let author = Author::new(self.view, &self.user.actor(""))?;
         for credential in registrar::credentials(self.view, id, registrar)? {
             let kind = match credential.kind {
                 CredentialKind::Password => Kind::EppPassword,

@@ -3,7 +3,7 @@
 use super::{LostChange, LostKind};
 use crate::{
     Actor, CommandKind, Outcome,
-    audit::history::field_text,
+    audit::history::Author,
     auth::approval,
     billing::LedgerEntryKind,
     contact::{self, PublicContact},
@@ -64,7 +64,7 @@ pub(super) fn of_row(
     {
         let mut object = format!("{} {subject}", row.command).trim_end().to_owned();
         if row.by != Actor::System {
-            object += &format!(" by {}", field_text::actor(lost, &row.by)?.0);
+            object += &format!(" by {}", Author::new(lost, &row.by)?);
         }
         found.push(LostChange::new(kind, object));
     }

@@ -1,6 +1,6 @@
 //! What a TLD's policy says about DS automation and the name servers of its domains.
 
-use super::{PolicyValue, quoted};
+use super::{PolicyValue, ValueKind, quoted};
 use crate::tld::HOSTS_MAX;
 use serde::{Deserialize, Serialize};
 use words::words;
@@ -38,6 +38,7 @@ pub struct ServerCount(pub u8);
 
 impl PolicyValue for CdsPolicy {
     const FORM: &'static str = "be \"off\", \"update\" or \"bootstrap\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["off", "update", "bootstrap"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -46,6 +47,7 @@ impl PolicyValue for CdsPolicy {
 
 impl PolicyValue for ParentDs {
     const FORM: &'static str = "be \"manual\" or \"cds\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["manual", "cds"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -54,6 +56,7 @@ impl PolicyValue for ParentDs {
 
 impl PolicyValue for ServerCount {
     const FORM: &'static str = "be a number of name servers, 0 to 13";
+    const KIND: ValueKind = ValueKind::Number;
 
     fn text(&self) -> String {
         self.0.to_string()

@@ -1,6 +1,6 @@
 //! The DNS settings in a TLD's policy: name servers, contact, TTLs, own records, and how fast the zone may shrink.
 
-use super::PolicyValue;
+use super::{PolicyValue, ValueKind};
 use crate::{tld::HOSTS_MAX, types::domain_name::DomainName, zone::OWN_RECORDS_MAX};
 use serde::{Deserialize, Serialize};
 use std::{fmt, net::IpAddr};
@@ -144,6 +144,7 @@ pub struct Percent(pub u8);
 
 impl PolicyValue for Percent {
     const FORM: &'static str = "be a whole number of percent, 0 to 100";
+    const KIND: ValueKind = ValueKind::Percent;
 
     fn text(&self) -> String {
         self.0.to_string()

@@ -1,6 +1,6 @@
 //! The instant at which a deleted name is free.
 
-use super::{Policy, PolicyValue, quoted};
+use super::{Policy, PolicyValue, ValueKind, quoted};
 use crate::{DAY_MS, HOUR_MS, Timestamp};
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 
@@ -25,6 +25,7 @@ impl Policy {
 
 impl PolicyValue for DropHour {
     const FORM: &'static str = "be an hour in UTC, 0 to 23, or \"any\"";
+    const KIND: ValueKind = ValueKind::Word;
 
     fn text(&self) -> String {
         self.0.map_or_else(|| quoted("any"), |hour| hour.to_string())

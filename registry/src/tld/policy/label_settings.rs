@@ -1,7 +1,7 @@
 //! The policy keys for labels: IDN tables, variants, length and patterns.
 
 use super::{
-    PolicyValue, quoted,
+    PolicyValue, ValueKind, quoted,
     validation::{PATTERN_NEEDED, PolicyError},
 };
 use crate::{
@@ -142,6 +142,7 @@ impl Policy {
 
 impl PolicyValue for Vec<IdnTableRef> {
     const FORM: &'static str = "be a list of at most 64 files, such as [\"de.xml\", \"fr.txt\"]";
+    const KIND: ValueKind = ValueKind::List;
 
     fn text(&self) -> String {
         rows(self.iter().map(|table| format!("{}, # version {}", quoted(&table.file), table.version())))
@@ -154,6 +155,7 @@ impl PolicyValue for Vec<IdnTableRef> {
 
 impl PolicyValue for VariantPolicy {
     const FORM: &'static str = "be \"blocked\" or \"registrant\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["blocked", "registrant"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())

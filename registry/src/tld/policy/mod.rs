@@ -73,6 +73,7 @@ macro_rules! policy {
             name: stringify!($key),
             remark: $remark,
             form: <$type as PolicyValue>::FORM,
+            kind: <$type as PolicyValue>::KIND,
             affects: ChangeScope::$touches,
             since: later_keys::declared_level(concat!("" $(, $since)?)),
         },)*];
@@ -309,9 +310,28 @@ pub struct PolicyKey {
     pub remark: &'static str,
     /// The form of a value, as the words after "must".
     pub form: &'static str,
+    pub kind: ValueKind,
     pub affects: ChangeScope,
     /// The feature level that introduced the key.
     pub since: u8,
+}
+
+/// What a key's value is. A form chooses its input by this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ValueKind {
+    Boolean,
+    Number,
+    Percent,
+    /// One of these words.
+    OneOf(&'static [&'static str]),
+    /// Any number of these words.
+    SomeOf(&'static [&'static str]),
+    /// A list of words or numbers.
+    List,
+    /// A number or a word.
+    Word,
+    /// A table, or a list of tables.
+    Toml,
 }
 
 /// Which existing names a new value affects at once. For all others it applies to periods that begin later. Periods
@@ -412,6 +432,7 @@ words! {
 pub(super) trait PolicyValue {
     /// The form of a value, as the words after "must".
     const FORM: &'static str;
+    const KIND: ValueKind = ValueKind::Toml;
 
     /// The text of the value in TOML.
     fn text(&self) -> String;
@@ -428,6 +449,7 @@ fn quoted(word: impl Display) -> String {
 
 impl PolicyValue for bool {
     const FORM: &'static str = "be true or false";
+    const KIND: ValueKind = ValueKind::Boolean;
 
     fn text(&self) -> String {
         self.to_string()
@@ -437,6 +459,7 @@ impl PolicyValue for bool {
 /// Days.
 impl PolicyValue for u16 {
     const FORM: &'static str = "be a whole number of days, 0 to 364";
+    const KIND: ValueKind = ValueKind::Number;
 
     fn text(&self) -> String {
         self.to_string()
@@ -450,6 +473,7 @@ impl PolicyValue for u16 {
 /// A count.
 impl PolicyValue for u32 {
     const FORM: &'static str = "be a whole number";
+    const KIND: ValueKind = ValueKind::Number;
 
     fn text(&self) -> String {
         self.to_string()
@@ -459,6 +483,7 @@ impl PolicyValue for u32 {
 /// Years.
 impl PolicyValue for u8 {
     const FORM: &'static str = "be a whole number of years, 0 to 99";
+    const KIND: ValueKind = ValueKind::Number;
 
     fn text(&self) -> String {
         self.to_string()
@@ -485,6 +510,7 @@ impl PolicyValue for (u8, u8) {
 impl PolicyValue for BTreeSet<ContactRole> {
     const FORM: &'static str =
         "be a list of \"admin\", \"billing\" and \"tech\", such as [\"admin\", \"tech\"] or []";
+    const KIND: ValueKind = ValueKind::SomeOf(&["admin", "billing", "tech"]);
 
     fn text(&self) -> String {
         format!("[{}]", self.iter().map(quoted).collect::<Vec<_>>().join(", "))
@@ -493,6 +519,7 @@ impl PolicyValue for BTreeSet<ContactRole> {
 
 impl PolicyValue for MinStrength {
     const FORM: &'static str = "be a whole number of bits, 20 to 128, or \"legacy\"";
+    const KIND: ValueKind = ValueKind::Word;
 
     fn text(&self) -> String {
         self.0.map_or_else(|| quoted("legacy"), |bits| bits.to_string())
@@ -505,6 +532,7 @@ impl PolicyValue for MinStrength {
 
 impl PolicyValue for DataModel {
     const FORM: &'static str = "be \"minimum\", \"maximum\" or \"registrar\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["minimum", "maximum", "registrar"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -513,6 +541,7 @@ impl PolicyValue for DataModel {
 
 impl PolicyValue for HostModel {
     const FORM: &'static str = "be \"objects\" or \"attributes\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["objects", "attributes"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -521,6 +550,7 @@ impl PolicyValue for HostModel {
 
 impl PolicyValue for DnssecInterface {
     const FORM: &'static str = "be \"ds\" or \"key\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["ds", "key"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -529,6 +559,7 @@ impl PolicyValue for DnssecInterface {
 
 impl PolicyValue for AtExpiry {
     const FORM: &'static str = "be \"renew\" or \"hold\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["renew", "hold"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -537,6 +568,7 @@ impl PolicyValue for AtExpiry {
 
 impl PolicyValue for TransferContacts {
     const FORM: &'static str = "be \"copy\" or \"keep\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["copy", "keep"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())
@@ -545,6 +577,7 @@ impl PolicyValue for TransferContacts {
 
 impl PolicyValue for UnansweredTransfer {
     const FORM: &'static str = "be \"approve\" or \"reject\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["approve", "reject"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())

@@ -1,7 +1,7 @@
 //! The policy keys about prices, and how policy files state them.
 
 use super::{
-    PolicyValue,
+    PolicyValue, ValueKind,
     value_with_file_position::{PolicyReader, RawValue, SpannedValue, TableFields},
 };
 use crate::{
@@ -419,6 +419,7 @@ fn format_amounts(amounts: &[(Currency, i64)]) -> String {
 
 impl PolicyValue for AdmittedRegistrars {
     const FORM: &'static str = "be \"all\" or a list of clIDs, such as [\"alpha\", \"beta\"]";
+    const KIND: ValueKind = ValueKind::List;
 
     fn text(&self) -> String {
         match self {
@@ -430,6 +431,7 @@ impl PolicyValue for AdmittedRegistrars {
 
 impl PolicyValue for Vec<Currency> {
     const FORM: &'static str = "be a list of currencies, such as [\"EUR\"]";
+    const KIND: ValueKind = ValueKind::List;
 
     fn text(&self) -> String {
         quoted_list(self.iter().map(Currency::as_str))

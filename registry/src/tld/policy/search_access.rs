@@ -1,6 +1,6 @@
 //! Who may search a TLD over RDAP: the policy key `rdap_search`.
 
-use super::{PolicyValue, quoted};
+use super::{PolicyValue, ValueKind, quoted};
 use serde::{Deserialize, Serialize};
 use words::words;
 
@@ -25,6 +25,7 @@ impl SearchAccess {
 
 impl PolicyValue for SearchAccess {
     const FORM: &'static str = "be \"nobody\", \"everybody\" or \"token\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["nobody", "everybody", "token"]);
 
     fn text(&self) -> String {
         quoted(self.as_str())

@@ -1,6 +1,6 @@
 //! The policy keys about registrant verification.
 
-use super::{DataModel, Policy, PolicyValue};
+use super::{DataModel, Policy, PolicyValue, ValueKind};
 use crate::{tld::PolicyError, types::country_codes, verification::Claim};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -240,6 +240,7 @@ impl PolicyValue for Vec<RiskRule> {
 impl PolicyValue for BTreeSet<VerifyOn> {
     const FORM: &'static str =
         "be a list of \"create\", \"registrant\", \"transfer\", \"renew\" and \"change\"";
+    const KIND: ValueKind = ValueKind::SomeOf(&["create", "registrant", "transfer", "renew", "change"]);
 
     fn text(&self) -> String {
         quoted(self.iter().map(|on| on.as_str()))
@@ -248,6 +249,7 @@ impl PolicyValue for BTreeSet<VerifyOn> {
 
 impl PolicyValue for BTreeSet<Claim> {
     const FORM: &'static str = "be a list of \"name\", \"address\", \"email\" and \"phone\"";
+    const KIND: ValueKind = ValueKind::SomeOf(&["name", "address", "email", "phone"]);
 
     fn text(&self) -> String {
         quoted(self.iter().map(|claim| claim.as_str()))
@@ -256,6 +258,7 @@ impl PolicyValue for BTreeSet<Claim> {
 
 impl PolicyValue for VerifyBy {
     const FORM: &'static str = "be \"registry\" or \"registrar\"";
+    const KIND: ValueKind = ValueKind::OneOf(&["registry", "registrar"]);
 
     fn text(&self) -> String {
         super::quoted(self)
@@ -264,6 +267,7 @@ impl PolicyValue for VerifyBy {
 
 impl PolicyValue for Vec<u16> {
     const FORM: &'static str = "be a list of days, such as [15, 5]";
+    const KIND: ValueKind = ValueKind::List;
 
     fn text(&self) -> String {
         format!("{self:?}")
@@ -273,6 +277,7 @@ impl PolicyValue for Vec<u16> {
 impl PolicyValue for Weekdays {
     const FORM: &'static str =
         "be a list of days of the week, 1 for Monday to 7 for Sunday, such as [1, 2, 3, 4]";
+    const KIND: ValueKind = ValueKind::List;
 
     fn text(&self) -> String {
         format!("{:?}", self.0.iter().collect::<Vec<_>>())
@@ -285,6 +290,7 @@ impl PolicyValue for Weekdays {
 
 impl PolicyValue for Hour {
     const FORM: &'static str = "be an hour in UTC, 0 to 23";
+    const KIND: ValueKind = ValueKind::Number;
 
     fn text(&self) -> String {
         self.0.to_string()
@@ -297,6 +303,7 @@ impl PolicyValue for Hour {
 
 impl PolicyValue for Countries {
     const FORM: &'static str = "be a list of country codes, such as [\"NL\"]";
+    const KIND: ValueKind = ValueKind::List;
 
     fn text(&self) -> String {
         quoted(self.0.iter().map(|code| &**code))

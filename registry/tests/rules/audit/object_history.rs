@@ -81,11 +81,12 @@ fn history_includes_earlier_registrations() {
         fixture.done(by, delete("a.example"));
     }
     let entries = all(&fixture, ObjectKind::Domain, "a.example");
-    let reported: Vec<_> = entries.iter().map(|entry| (entry.change_kind, entry.by.as_str())).collect();
+    let reported: Vec<_> =
+        entries.iter().map(|entry| (entry.change_kind, entry.by.registrar().unwrap_or("system"))).collect();
     let life = |by| [(ChangeKind::Deleted, by), (ChangeKind::Created, by)];
     assert_eq!(reported, [life("alpha"), life("beta"), life("alpha")].concat());
     let sponsor = entries[2].changes.iter().find(|change| change.field == "sponsor").unwrap();
-    assert_eq!((sponsor.before.as_deref(), sponsor.after.as_deref()), (Some("beta"), None));
+    assert_eq!(sponsor.to_string(), "sponsor beta -> none");
     fixture.done(&GAMMA, create(domain("a.example")));
     assert_eq!(all(&fixture, ObjectKind::Domain, "a.example").len(), 7);
 }
@@ -148,7 +149,7 @@ fn history_includes_scheduled_tasks() {
     fixture.set(START.plus_years(1).plus_ms(DAY));
     fixture.tick(500);
     let renewed = &all(&fixture, ObjectKind::Domain, "a.example")[0];
-    assert_eq!((&*renewed.command, &*renewed.by), ("auto_renew", "system"));
+    assert_eq!((&*renewed.command, &*renewed.by.to_string()), ("auto_renew", "system"));
     assert_eq!((renewed.due, renewed.at), (Some(START.plus_years(1)), fixture.now()));
 }
 
@@ -259,7 +260,9 @@ fn preview_matches_the_later_history() {
         fixture.done(&by, command);
         let reported = all(&fixture, ObjectKind::Domain, "a.example").remove(0);
         let [touched] = &foreseen.objects[..] else { panic!("{foreseen:?}") };
-        assert_eq!((touched.change_kind, &touched.changes), (reported.change_kind, &reported.changes));
+        let [foreseen, made] = [&touched.changes, &reported.changes]
+            .map(|all| Vec::from_iter(all.iter().map(ToString::to_string)));
+        assert_eq!((touched.change_kind, foreseen), (reported.change_kind, made));
     }
     let refused =
         audit::history::preview_command(&fixture.view(), &ALPHA, &delete("a.example"), fixture.now())

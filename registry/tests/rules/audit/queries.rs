@@ -18,7 +18,7 @@ use registry::{
     contact::{self, ContactDelete},
     domain::RestoreOp,
     engine::{
-        record_with_history::{FieldTexts, PreviousValues, RecordWithHistory},
+        record_with_history::{FieldValues, PreviousValues, RecordWithHistory},
         tables::JOURNAL,
     },
     host::{self, HostDelete},
@@ -122,7 +122,9 @@ fn assert_hosts_are_named_as_they_were(fixture: &Fixture) {
     let view = fixture.view();
     let entries = history::history(&view, ObjectKind::Domain, "a.example", None, PAGE_MAX).unwrap().entries;
     assert_eq!(entries[0].changes[0].to_string(), "name servers ns.one.invalid -> none");
-    assert!(entries[1].changes.iter().any(|change| change.after.as_deref() == Some(HOSTS[0])));
+    assert!(
+        entries[1].changes.iter().any(|change| change.to_string().ends_with(&format!("-> {}", HOSTS[0])))
+    );
     let row = view.get(&JOURNAL, &entries[0].row).unwrap().unwrap();
     assert_eq!(row.fields_at(&view, entries[0].row).unwrap()[0].1, HOSTS[0]);
     assert_eq!(history::last_host_name(&view, HOSTS[0]).unwrap(), HOSTS[1]);
@@ -163,8 +165,8 @@ fn past_contact_data_is_only_what_is_kept() {
 }
 
 /// The fields of every name's present record.
-fn recorded(view: &View) -> Vec<(ObjectKind, &'static str, Option<FieldTexts>)> {
-    fn fields(view: &View, record: Option<impl RecordWithHistory>) -> Option<FieldTexts> {
+fn recorded(view: &View) -> Vec<(ObjectKind, &'static str, Option<FieldValues>)> {
+    fn fields(view: &View, record: Option<impl RecordWithHistory>) -> Option<FieldValues> {
         record.map(|record| record.snapshot().fields(view).unwrap())
     }
     let mut all = Vec::new();

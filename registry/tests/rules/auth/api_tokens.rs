@@ -7,7 +7,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, Refusal, RegistrarId, RuleError,
-    audit::history::field_text,
+    audit::history::Author,
     auth::{Permission, Role, STEP_UP_MS, SessionTouch, UserUpdate, api_token::*},
     engine::tables::{API_REFUSED, API_TOKEN, API_TOKEN_HASH, JOURNAL},
     registrar::{AccessChange, RegistrarDelete},
@@ -116,7 +116,7 @@ fn the_journal_names_a_token_after_it_is_revoked() {
 
     let view = fixture.view();
     let (_, row) = view.range_rev(&JOURNAL, ..).nth(1).unwrap().unwrap();
-    assert_eq!(field_text::actor(&view, &row.by).unwrap().0, "alpha (API token shop)");
+    assert_eq!(Author::new(&view, &row.by).unwrap().to_string(), "alpha (API token shop)");
 
     // A new token of that name doesn't revive a command of the old one.
     new_actor(&fixture, "shop", &[]);

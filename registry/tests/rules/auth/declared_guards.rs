@@ -17,7 +17,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,
-    audit::history::{ChangeKind, ObjectDiff, ObjectKind, PreviewDraft},
+    audit::history::{ChangeKind, FieldValue, ObjectDiff, ObjectKind, PreviewDraft},
     auth::{self, Role, UserAdd},
     billing::{AccountKey, Money, Seller},
     contact::ContactData,
@@ -190,7 +190,9 @@ fn harms_to(object: &ObjectDiff) -> Vec<Harm> {
         ChangeKind::Changed => {}
     }
 
-    let is_held = |statuses: &Option<String>| statuses.as_ref().is_some_and(|all| all.contains("serverHold"));
+    let is_held = |all: &Option<FieldValue>| {
+        all.iter().flat_map(FieldValue::items).any(|it| *it == FieldValue::text("serverHold"))
+    };
     let harms = object.changes.iter().filter_map(|change| match (object.kind, change.field) {
         (ObjectKind::Domain, "registrant" | "sponsor") | (ObjectKind::Contact, "data" | "sponsor") => {
             Some(Harm::Registrant)

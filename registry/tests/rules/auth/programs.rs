@@ -99,7 +99,10 @@ fn the_review_of_a_built_in_role_shows_the_default_permissions() {
 
     let narrow = change(Some(vec!["domain.read".into()]));
     let default = review(&narrow).before.unwrap();
-    assert!(Role::Support.permissions().iter().all(|it| default.contains(it.as_str())), "{default}");
+    assert!(
+        Role::Support.permissions().iter().all(|it| default.to_string().contains(it.as_str())),
+        "{default}"
+    );
     fixture.operate(narrow);
     assert_eq!(review(&change(None)).after, Some(default));
 }

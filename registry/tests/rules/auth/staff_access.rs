@@ -11,7 +11,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, RegistrarId,
-    audit::history::field_text,
+    audit::history::Author,
     auth::{
         Role, UserUpdate, api_token,
         approval::{ApprovalSettings, settings},
@@ -158,7 +158,7 @@ fn histories_say_which_tokens_staff_made_before_and_after_the_upgrade() {
     let actors = ["old", "new", "root"].map(|secret| token_actor(&fixture, secret));
     fixture.operate(revoke("new"));
     assert_eq!(
-        actors.map(|by| field_text::actor(&fixture.view(), &by).unwrap().0),
+        actors.map(|by| Author::new(&fixture.view(), &by).unwrap().to_string()),
         [
             "alpha (API token old, made by staff)",
             "alpha (API token new, made by staff)",

@@ -6,10 +6,10 @@ use crate::{
     forms::{self, Email, Lines, Optional, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    pages::tld::policy_keys::{self, GROUPS, ValueKind, value_label, words},
+    pages::tld::policy_keys::{self, GROUPS, value_label, words},
     request_context::{Params, RequestContext},
 };
-use registry::tld::{KEYS, Policy, PolicyKey};
+use registry::tld::{KEYS, Policy, PolicyKey, ValueKind};
 
 form! {
     /// The texts of the key `dns`. Its numbers stand before the records.
@@ -71,15 +71,15 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
     };
 
     let field = forms::field::<Text>(ctx, key.name, "").label(label);
-    let (kind, value) = match policy_keys::kind(key) {
+    let (kind, value) = match key.kind {
         ValueKind::Boolean => (FieldKind::Select(options(&["true", "false"], "")), value),
-        ValueKind::OneOf(all) => (FieldKind::Select(options(&all, "\"")), value),
+        ValueKind::OneOf(all) => (FieldKind::Select(options(all, "\"")), value),
         ValueKind::SomeOf(all) => {
             // without a checked box, the browser would not send the key at all
             fields.push(Field::hidden(key.name, ""));
-            (FieldKind::Choices(options(&all, "")), words(&value).join(","))
+            (FieldKind::Choices(options(all, "")), words(&value).join(","))
         }
-        ValueKind::Number => (FieldKind::Input("number"), value),
+        ValueKind::Number | ValueKind::Percent => (FieldKind::Input("number"), value),
         ValueKind::List | ValueKind::Word => (FieldKind::Input("text"), words(&value).join(", ")),
         ValueKind::Toml => {
             let rows = u8::try_from(value.lines().count()).unwrap_or(u8::MAX).clamp(1, 16);
@@ -132,8 +132,8 @@ fn submitted(edits: &Params, form: &Params, name: &str) -> Option<String> {
         }
         _ if !edits.has(name) => return None,
         "registrars" if matches!(form.get(name), "" | "all") => to_toml("all"),
-        _ => match policy_keys::kind(key) {
-            ValueKind::Number | ValueKind::Word => part(name),
+        _ => match key.kind {
+            ValueKind::Number | ValueKind::Percent | ValueKind::Word => part(name),
             ValueKind::SomeOf(_) => to_list(form.all(name)),
             ValueKind::List => to_list(form.get(name).split(',').map(str::trim)),
             ValueKind::Boolean | ValueKind::OneOf(_) | ValueKind::Toml => form.get(name).to_owned(),
@@ -160,8 +160,7 @@ fn stored_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
     for (group, _) in GROUPS {
         let mut own = Vec::new();
         for (key, value) in policy_keys::of_group(&base.policy, group) {
-            let is_toml =
-                policy_keys::kind(key) == ValueKind::Toml && parts(key.name, &base.policy).is_empty();
+            let is_toml = key.kind == ValueKind::Toml && parts(key.name, &base.policy).is_empty();
             let list = if is_toml { &mut advanced } else { &mut own };
             list.extend(fields(ctx, key, value, &base.policy));
         }

@@ -144,19 +144,19 @@ pub(super) async fn history(call: Arc<Call>, _: Empty) -> Answer<Page<DomainChan
 impl DomainChange {
     /// Staff, and the users and tokens of other registrars, are not named.
     fn new(entry: HistoryEntry, own_clid: &str) -> DomainChange {
-        let by = match entry.by.split(" (").next().unwrap_or_default() {
-            "operator" | "system" => "registry",
-            clid if clid == own_clid => entry.by.as_str(),
-            clid => clid,
+        let by = match entry.by.registrar() {
+            None => "registry".to_owned(),
+            Some(clid) if clid == own_clid => entry.by.to_string(),
+            Some(clid) => clid.to_owned(),
         };
         let changes = entry.changes.into_iter().map(|it| FieldChange {
             field: it.field,
-            before: it.before,
-            after: it.after,
+            before: it.before.map(|value| value.to_string()),
+            after: it.after.map(|value| value.to_string()),
         });
         DomainChange {
             at: Time(entry.due.unwrap_or(entry.at)),
-            by: by.to_owned(),
+            by,
             command: entry.command,
             reason: Some(entry.reason).filter(|reason| !reason.is_empty()),
             changes: changes.collect(),

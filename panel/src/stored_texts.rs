@@ -1,0 +1,149 @@
+//! The only place that takes the registry's English apart: texts in formats that releases have stored, and that can't
+//! change any more. Everything else keeps its type until it is shown.
+
+use crate::{
+    field_changes::field_label,
+    i18n::{Texts, group_digits},
+    pages::tld::policy_keys,
+    request_context::RequestContext,
+};
+use operations::Effect;
+use registry::{
+    CommandKind, Timestamp,
+    auth::approval::Approval,
+    billing::{PricedCommand, STANDARD},
+    tld::KEYS,
+};
+
+/// The node's number in `owner of node 1`.
+pub fn owned_node(owner: &str) -> Option<&str> {
+    owner.strip_prefix("owner of node ")
+}
+
+/// Who suspended a user: a user's name, or `root`.
+pub fn suspender(stored: &str) -> &str {
+    if stored == "owner of a node" { "root" } else { stored }
+}
+
+/// The journal puts an English noun before some objects.
+pub fn without_noun(object: &str) -> &str {
+    let nouns = ["case ", "node ", "requester ", "bank transaction "];
+    nouns.iter().find_map(|noun| object.strip_prefix(noun)).unwrap_or(object)
+}
+
+pub fn case_number(object: &str) -> Option<u64> {
+    object.strip_prefix("case ")?.parse().ok()
+}
+
+/// One kind of command adds a user, repeats an invitation or resets a sign-in. Before level 9, a decided request
+/// has only its summary to tell them apart.
+pub fn invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<String> {
+    if approval.command_kind() != Some(CommandKind::UserInvite) {
+        return None;
+    }
+
+    let name = approval.object.as_str();
+    let added = Effect::Invite { user: name.into(), is_reset: false }.to_string();
+    let password = format!("{name}: password");
+    let id = if approval.summary.contains(&added) {
+        "will-person-add"
+    } else if approval.summary.iter().any(|line| line.starts_with(&password)) {
+        "will-reset-sign-in"
+    } else {
+        return None;
+    };
+    Some(ctx.t_args(id, &[("name", name.into())]))
+}
+
+/// A line of a decided request, which is stored in English, as close to the words of its review as the text allows.
+pub fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String {
+    let name = approval.object.as_str();
+    for (is_reset, id) in [(false, "accounts-effect-invite"), (true, "accounts-effect-reset")] {
+        let effect = Effect::Invite { user: name.into(), is_reset }.to_string();
+        if line == effect {
+            return ctx.t_args(id, &[("name", name.into())]);
+        }
+    }
+    if let Some(text) = policy_line(ctx, line).or_else(|| posting_line(ctx, line)) {
+        return text;
+    }
+    if let Some((object, change)) = line.split_once(": ") {
+        if change.starts_with("session resets") {
+            return format!("{object}, {}: {}", ctx.t("field-session-resets"), ctx.t("sessions-ended"));
+        }
+        if !change.contains(" -> ")
+            && let Some(field) = change.strip_suffix(" changes")
+        {
+            return format!("{object}, {}: {}", field_label(ctx, field), ctx.t("changed"));
+        }
+    }
+    format_timestamps(ctx, line).replace(" -> ", " → ")
+}
+
+/// `post 245.03 EUR for pebble (manual)`
+fn posting_line(ctx: &RequestContext, line: &str) -> Option<String> {
+    let (amount, rest) = line.strip_prefix("post ")?.split_once(" for ")?;
+    let (registrar, _) = rest.split_once(" (")?;
+    Some(format!("{}, {registrar}: {}", ctx.t("approval-balance"), group_digits(amount)))
+}
+
+/// `add_grace_days: 5 -> 7`. The line may be cut.
+fn policy_line(ctx: &RequestContext, line: &str) -> Option<String> {
+    let (name, values) = line.split_once(": ")?;
+    let label = if let Some(key) = KEYS.iter().find(|key| key.name == name) {
+        policy_keys::label(ctx, key)
+    } else {
+        // A price, such as `create EUR`.
+        let (command, rest) = name.split_once(' ')?;
+        rest.get(..3).filter(|currency| currency.bytes().all(|byte| byte.is_ascii_uppercase()))?;
+        format!("{} {rest}", ctx.texts.find(&format!("price-{command}"), &[])?)
+    };
+
+    let plain = |(at, part): (usize, &str)| {
+        let is_quoted = at % 2 == 1;
+        if is_quoted {
+            return part.to_owned();
+        }
+        let mut text = part.replace("[]", &ctx.t("none")).replace("{}", &ctx.t("none"));
+        for command in PricedCommand::ALL {
+            let word = command.as_str();
+            text = text.replace(&format!(" {word} = "), &format!(" {}: ", ctx.t(&format!("price-{word}"))));
+        }
+        let signs = [("{ ", "("), (" }", ")"), (" = ", ": "), (" -> ", " → "), ("_", " ")];
+        signs.into_iter().fold(text.replace(['[', ']'], ""), |text, (from, to)| text.replace(from, to))
+    };
+    Some(format!("{label}: {}", values.split('"').enumerate().map(plain).collect::<String>()))
+}
+
+/// Translates `create, class gold, 3 years`, which the replicated refusal holds only as text.
+pub fn price_label(texts: Texts, what: &str) -> String {
+    let translate = |part: &str| {
+        if let Some(class) = part.strip_prefix("class ") {
+            return format!("{} {class}", texts.t("price-class"));
+        }
+        if let Some(years) = part.strip_suffix(" years").and_then(|years| years.parse::<i64>().ok()) {
+            return texts.t_args("years", &[("n", years.into())]);
+        }
+        texts.find(&format!("price-{part}"), &[]).unwrap_or_else(|| part.to_owned())
+    };
+    let parts = what.split(", ").filter(|part| part.strip_prefix("class ") != Some(STANDARD));
+    parts.map(translate).collect::<Vec<_>>().join(", ")
+}
+
+/// Formats the timestamps in a text of the journal.
+pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
+    const INSTANT: usize = "2026-01-01T00:00:00.000Z".len();
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some(first) = rest.chars().next() {
+        let instant = rest.get(..INSTANT).filter(|found| found.ends_with('Z')).and_then(Timestamp::parse);
+        if let Some(at) = instant {
+            out.push_str(&ctx.texts.date_time(at));
+            rest = &rest[INSTANT..];
+        } else {
+            out.push(first);
+            rest = &rest[first.len_utf8()..];
+        }
+    }
+    out
+}
