@@ -1,6 +1,6 @@
 //! Commands that wait for four-eyes approval.
 
-use super::user_removal::credentials_hint;
+use super::{command_title, user_removal::credentials_hint};
 use crate::{
     ApiError, CommandDetails, Comparison, Context, DateTime, Mutation, ObjectChange, Open, PolicyChange,
     Prepared, Query, RecordDiff, context::scan,
@@ -11,7 +11,9 @@ use registry::{
     audit::history::{Author, CommandPreview, PreviewDraft, preview_command},
     auth::{
         Permission,
-        approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
+        approval::{
+            self, Approval, ApprovalGrant, ApprovalReject, CommandTitle, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX,
+        },
     },
     registrar::RegistrarMoveAll,
     registry_lock,
@@ -181,7 +183,8 @@ impl Mutation for GrantApproval {
         }
 
         let summary = summarize(context, self.number).await?;
-        Ok(Prepared::new(Command::ApprovalGrant(ApprovalGrant { number: self.number, summary })))
+        let title = title(context, self.number).await?;
+        Ok(Prepared::new(Command::ApprovalGrant(ApprovalGrant { number: self.number, summary, title })))
     }
 }
 
@@ -221,8 +224,20 @@ pub struct RejectApproval {
 impl Mutation for RejectApproval {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let summary = summarize(context, self.number).await?;
-        let reject = Command::ApprovalReject(ApprovalReject { number: self.number, summary });
+        let title = title(context, self.number).await?;
+        let reject = Command::ApprovalReject(ApprovalReject { number: self.number, summary, title });
         Ok(Prepared::with_optional_reason(reject, self.reason))
+    }
+}
+
+/// The title of a pending command, for the decision to keep.
+async fn title(context: &Context, number: u64) -> Result<Option<CommandTitle>, ApiError> {
+    let view = context.view().await?;
+    match approval::by_number(&view, number) {
+        Ok(Approval { planned: Some(command), author, .. }) if Feature::ApprovalTitles.is_on(&view)? => {
+            Ok(command_title::of(&view, &command, author.is_operator()))
+        }
+        _ => Ok(None),
     }
 }
 

@@ -5,6 +5,7 @@
 mod api_token;
 mod approval;
 mod approval_settings;
+pub mod command_title;
 pub(crate) mod guarded_stream;
 mod invitation;
 mod known_credentials;

@@ -38,7 +38,9 @@ fn every_text_id_is_defined_and_used() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let files =
         ["src", "templates", "../lib/translations/src"].map(|dir| test_support::files_below(&root.join(dir)));
-    let source: String = files.iter().flatten().map(|path| fs::read_to_string(path).unwrap()).collect();
+    let titles = root.join("../operations/src/auth/command_title.rs");
+    let source: String =
+        files.iter().flatten().chain([&titles]).map(|path| fs::read_to_string(path).unwrap()).collect();
     let texts = CATALOG.source("en");
     let ids: Vec<&str> = texts
         .lines()

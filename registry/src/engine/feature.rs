@@ -323,6 +323,8 @@ features! {
     JointApprovals = 9,
         "A grant that a joint approval of an earlier release has wrapped counts as the command that it approves. For rows that \
          are stored already, histories, the journal and undo take the author from the request, as long as that is kept.";
+    ApprovalTitles = 9,
+        "A decided request keeps what its title needs, such as an amount or a new registrar.";
 }
 
 impl Feature {

@@ -66,8 +66,10 @@ fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inlin
 }
 
 pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
-    let planned = approval.planned.as_deref();
-    let detailed = planned.and_then(|command| command_title::of(ctx, command, &approval.object));
+    let detailed = match &approval.planned {
+        Some(command) => command_title::of(ctx, command, &approval.object),
+        None => approval.title.as_ref().and_then(|title| command_title::text(ctx, title, &approval.object)),
+    };
     let by_kind = || command_title::by_kind(ctx, approval.command_kind()?, &approval.object);
     if let Some(title) = detailed.or_else(|| stored_texts::invitation_title(ctx, approval)).or_else(by_kind) {
         return title;
@@ -77,9 +79,9 @@ pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
     format!("{command}: {}", approval.object)
 }
 
-/// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
+/// Whether two requests have the same author and reason and the same title, apart from the domain, as after a bulk action.
 /// The other commands each have their own target, which one title would hide.
-fn is_same_batch(one: &Approval, other: &Approval) -> bool {
+fn is_same_batch(ctx: &RequestContext, one: &Approval, other: &Approval) -> bool {
     use CommandKind::*;
     let is_joinable = matches!(
         one.command_kind(),
@@ -93,7 +95,11 @@ fn is_same_batch(one: &Approval, other: &Approval) -> bool {
                 | DomainExempt
         )
     );
-    is_joinable && one.command_name == other.command_name && one.author == other.author
+    let title = |it: &Approval| operations::command_title::of(&ctx.view, it.planned.as_deref()?, true);
+    is_joinable
+        && one.command_name == other.command_name
+        && one.author == other.author
+        && title(one) == title(other)
 }
 
 fn is_about_domain(kind: CommandKind) -> bool {
@@ -115,7 +121,7 @@ fn pending_groups(
 ) -> Result<Vec<Request>, PageError> {
     let all = approval::pending(&ctx.view, ctx.state_time())?;
     let mut groups = Vec::new();
-    for group in all.chunk_by(|one, other| is_same_batch(&one.1, &other.1)) {
+    for group in all.chunk_by(|one, other| is_same_batch(ctx, &one.1, &other.1)) {
         let (number, mut approval) = group[0].clone();
         if !is_wanted(&approval)? {
             continue;
@@ -140,7 +146,7 @@ fn pending_groups(
 /// The pending requests that can be decided on together with this one, oldest first.
 fn pending_in_batch(ctx: &RequestContext, approval: &Approval) -> Result<Vec<(u64, Approval)>, PageError> {
     let all = approval::pending(&ctx.view, ctx.state_time())?.into_iter().rev();
-    Ok(all.filter(|(_, other)| is_same_batch(approval, other)).take(bulk_preview::NAMES_MAX).collect())
+    Ok(all.filter(|(_, other)| is_same_batch(ctx, approval, other)).take(bulk_preview::NAMES_MAX).collect())
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {

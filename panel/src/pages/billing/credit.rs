@@ -56,7 +56,8 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
 
     let handle = ctx.path.get("handle");
     let done = format!("{}?in={}", account_path(&ctx), amount.currency);
-    let dialog = Dialog::new(command_title::manual_entry(&ctx, handle, amount), ctx.t("credit-post"), done);
+    let title = command_title::text(&ctx, &operations::command_title::manual_entry(handle, amount), handle);
+    let dialog = Dialog::new(title.unwrap_or_default(), ctx.t("credit-post"), done);
     let entry = PostEntry { registrar: handle.into(), amount: amount.to_string(), of: None, reason };
     preview::propose(&ctx, entry, dialog.explain(ctx.t("credit-text")), Some(page)).await
 }

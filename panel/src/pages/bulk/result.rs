@@ -10,10 +10,13 @@ use crate::{
     page_response::{PageResponse, PageResult},
     pages::registrar_link,
     request_context::RequestContext,
+    review::command_title,
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{BulkJobDetails, BulkJobView, CancelBulkJob, Query, ShowBulkJob, bulk_job_items};
+use operations::{
+    BulkJobDetails, BulkJobView, CancelBulkJob, Query, ShowBulkJob, bulk_job_items, command_title::bulk_job,
+};
 
 /// How many of the objects that were left the page lists.
 const LISTED_MAX: usize = 100;
@@ -56,7 +59,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     // The status and the buttons are among the blocks, so that they are refreshed with the figures.
     let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
     let mut page = Page::new("bulk-actions", title(&ctx, &job))
-        .subtitle(review::title(&ctx, &order.work))
+        .subtitle(command_title::text(&ctx, &bulk_job(&ctx.view, &order.work, ctx.is_staff()), ""))
         .breadcrumb(PATH, ctx.t("menu-bulk-actions"))
         .block(Block::live(blocks));
     page.blocks.extend(review::selection_card(&ctx, &order).map(Block::Card));

@@ -12,26 +12,8 @@ use operations::{BulkGroupView, BulkItemView, BulkReview};
 use registry::{
     audit::selection::ChangeType,
     bulk::{BulkField, BulkKind, BulkStart, BulkWork},
-    registrar,
     view::unicode_name,
 };
-
-/// Says what a job does, and to whose domains: `Change one name server: − ns.old.example, + ns.new.example, alpha`.
-pub fn title(ctx: &RequestContext, work: &BulkWork) -> String {
-    let mut values = match work {
-        BulkWork::NameServer { remove, add, .. } => {
-            let removed = remove.iter().map(|name| format!("− {name}"));
-            removed.chain(add.iter().map(|name| format!("+ {name}"))).collect()
-        }
-        BulkWork::Contact { old, new, .. } => vec![format!("{old} → {new}")],
-        BulkWork::Undo { .. } | BulkWork::Restore { .. } => Vec::new(),
-    };
-    let sponsor = work.registrar().filter(|_| ctx.is_staff());
-    values.extend(sponsor.and_then(|id| registrar::handle_of(&ctx.view, id).ok()));
-
-    let kind = label(ctx, "bulk-kind-{}", work.kind().as_str());
-    if values.is_empty() { kind } else { format!("{kind}: {}", values.join(", ")) }
-}
 
 /// Which changes an undo has selected, in the words of the audit log's filters. The title has the registrar.
 pub fn selection_card(ctx: &RequestContext, order: &BulkStart) -> Option<Card> {

@@ -48,7 +48,8 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let MoveForm { to, reason } = MoveForm::parse(&ctx).or_show(&page)?;
     let name = name_in_path(&ctx)?;
 
-    let title = command_title::transfer(&ctx, &unicode(&name), &to);
+    let title = command_title::text(&ctx, &operations::command_title::transfer(&to), name.as_str())
+        .unwrap_or_default();
     let dialog =
         Dialog::new(title, ctx.t("move-domain"), path(name.as_str())).explain(ctx.t("move-domain-text"));
     preview::propose(&ctx, MoveDomain { name: name.to_string(), to, reason }, dialog, Some(page)).await

@@ -1,7 +1,8 @@
 //! Grants or rejects a pending approval.
 
 use super::{
-    Approval, ApprovalDecision, access_reduction, by_number, change_fingerprint::fingerprint, not_found,
+    Approval, ApprovalDecision, CommandTitle, access_reduction, by_number, change_fingerprint::fingerprint,
+    not_found, title::TITLE_BYTES_MAX,
 };
 use crate::{
     RecordVersion, auth, billing,
@@ -16,6 +17,7 @@ use crate::{
     registry_lock,
 };
 use serde::{Deserialize, Serialize};
+use storage::codec;
 
 /// How many lines of a summary are kept.
 pub const SUMMARY_LINES_MAX: usize = 100;
@@ -29,12 +31,15 @@ pub struct ApprovalGrant {
     /// Becomes [`Approval::summary`]. It must have no personal data, because no erasure reaches it.
     #[serde(with = "storage::Since::<5>")]
     pub summary: Vec<String>,
+    /// Becomes [`Approval::title`].
+    #[serde(with = "storage::Since::<9>")]
+    pub title: Option<CommandTitle>,
 }
 
 impl ApprovalGrant {
     /// A grant without a summary.
     pub fn new(number: u64) -> ApprovalGrant {
-        ApprovalGrant { number, summary: Vec::new() }
+        ApprovalGrant { number, summary: Vec::new(), title: None }
     }
 }
 
@@ -45,12 +50,15 @@ pub struct ApprovalReject {
     /// See [`ApprovalGrant::summary`].
     #[serde(with = "storage::Since::<5>")]
     pub summary: Vec<String>,
+    /// Becomes [`Approval::title`].
+    #[serde(with = "storage::Since::<9>")]
+    pub title: Option<CommandTitle>,
 }
 
 impl ApprovalReject {
     /// A rejection without a summary.
     pub fn new(number: u64) -> ApprovalReject {
-        ApprovalReject { number, summary: Vec::new() }
+        ApprovalReject { number, summary: Vec::new(), title: None }
     }
 }
 
@@ -97,7 +105,7 @@ impl Rule for ApprovalGrant {
             return Err(stale());
         }
 
-        decide(ctx, self.number, &old, true, &self.summary)?;
+        decide(ctx, self.number, &old, true, &self.summary, self.title.as_ref())?;
         Ok(reply)
     }
 }
@@ -115,7 +123,7 @@ impl Rule for ApprovalReject {
             return Err(Refusal::OwnRemoval { number: self.number }.into());
         }
 
-        decide(ctx, self.number, &old, false, &self.summary)?;
+        decide(ctx, self.number, &old, false, &self.summary, self.title.as_ref())?;
         Ok(Reply::Ok)
     }
 }
@@ -141,11 +149,18 @@ fn decide(
     old: &Approval,
     is_approved: bool,
     summary: &[String],
+    title: Option<&CommandTitle>,
 ) -> Result<(), RuleError> {
     let decision = Some(ApprovalDecision { is_approved, by: ctx.by.clone(), at: ctx.at });
     let shortened = |line: &String| line.chars().take(SUMMARY_LINE_MAX).collect::<String>();
     let summary = summary.iter().take(SUMMARY_LINES_MAX).map(shortened).collect();
-    ctx.replace(&APPROVAL, &number, old, &Approval { planned: None, decision, summary, ..old.clone() })?;
+    let title = title.filter(|title| codec::encode(title).len() <= TITLE_BYTES_MAX).cloned();
+    ctx.replace(
+        &APPROVAL,
+        &number,
+        old,
+        &Approval { planned: None, decision, summary, title, ..old.clone() },
+    )?;
     Ok(())
 }
 

@@ -9,6 +9,7 @@ mod decision;
 pub(crate) mod declarations;
 mod request;
 mod settings;
+mod title;
 mod unapproved_daily_totals;
 pub(super) mod when_required;
 
@@ -18,6 +19,7 @@ pub use request::ApprovalRequest;
 pub(crate) use request::nested_command;
 pub(crate) use settings::set_defaults;
 pub use settings::{ApprovalSettings, ApprovalSettingsSet, settings};
+pub use title::{CommandTitle, TitleValue};
 pub use unapproved_daily_totals::DailyTotals;
 pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
@@ -67,6 +69,9 @@ pub struct Approval {
     /// The fingerprint is made from events, so it misses a record whose changes have none.
     #[serde(with = "storage::Since::<8>")]
     pub record_version: Option<RecordVersion>,
+    /// After a decision: the title, if it says more than the command's name and object.
+    #[serde(with = "storage::Since::<9>")]
+    pub title: Option<CommandTitle>,
 }
 
 impl Record for Approval {}

@@ -103,6 +103,7 @@ impl Rule for ApprovalRequest {
             summary: Vec::new(),
             bulk: ctx.bulk,
             record_version: RecordVersion::for_log(&*ctx, &self.command)?,
+            title: None,
         };
         ctx.insert(&APPROVAL, &number, &new)?;
 

@@ -3,6 +3,7 @@
 use crate::fixture::*;
 use registry::{
     Command, RegistrarId,
+    auth::approval::TitleValue,
     billing::{
         BalanceAlert, BankAssign, BankState, Discount, InvoiceCorrect, InvoiceNumber, LedgerEntryKind, Payer,
         Price, PriceScope, PricedBy, PricedCommand, Purchase, TaxTreatment, VatAt,
@@ -150,3 +151,12 @@ pub fn reports_send() -> Command {
     let month = Month::default();
     Command::ReportsSend(Box::new(ReportsSend { tld, month, transactions: None, activity: None }))
 }
+
+pinned! { title_values TitleValue {
+    Text = TitleValue::Text(String::new()),
+    Registrar = TitleValue::Registrar(String::new()),
+    Role = TitleValue::Role(String::new()),
+    Amount = TitleValue::Amount(registry::billing::Money::parse("1.00 EUR").unwrap()),
+    DomainCount = TitleValue::DomainCount(1),
+    PriceClass = TitleValue::PriceClass(None),
+} }
