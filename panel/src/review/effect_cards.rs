@@ -23,6 +23,9 @@ use storage::View;
 /// How many of the objects that a case changes are shown field by field.
 const CASE_OBJECTS_MAX: usize = 5;
 
+/// The label of a row whose value is a contact.
+const APPLICANT: &str = "pending-create-applicant";
+
 /// The id of each label, with its value.
 type Rows = Vec<(&'static str, String)>;
 
@@ -156,7 +159,12 @@ pub fn effect_blocks(ctx: &RequestContext, effects: &[Effect]) -> Vec<Block> {
         _ => effects.iter().flat_map(|effect| effect_rows(ctx, effect)).collect(),
     };
     let property = |(id, value): (&str, String)| {
-        Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
+        let value = match id {
+            _ if value.is_empty() => ctx.t("none").into(),
+            APPLICANT => contact::link(ctx, &value),
+            _ => value.into(),
+        };
+        Property::new(ctx.t(id), value)
     };
     let properties = Section::Properties(rows.into_iter().map(property).collect());
     vec![Card::new("effects", ctx.t("what-changes")).section(properties).into()]
@@ -229,7 +237,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
 }
 
 fn applicant_rows(roid: String, registrar: String, registrant: Option<String>) -> Rows {
-    let applicant = registrant.map(|handle| ("pending-create-applicant", handle));
+    let applicant = registrant.map(|handle| (APPLICANT, handle));
     applicant.into_iter().chain([("registrar", registrar), ("pending-create-roid", roid)]).collect()
 }
 

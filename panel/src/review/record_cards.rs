@@ -4,7 +4,7 @@ use crate::{
     components::{Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
     field_changes::{empty_text, field_label, text_id, value_text},
     page_error::PageError,
-    pages::cases,
+    pages::{cases, contact},
     request_context::RequestContext,
 };
 use operations::{ComparedKind, Comparison, FieldDiff, ListEdit, RecordDiff};
@@ -61,11 +61,12 @@ fn card(ctx: &RequestContext, group: &[RecordDiff], id: String, shows_old_values
     let row = |field: &FieldDiff| {
         let label = Cell::from(label(ctx, record.kind, field));
         let [before, after] = values_of(ctx, record.kind, field);
+        let new = |text| contact_links(ctx, &field.after).unwrap_or_else(|| Line::from(text));
         if !shows_old_values {
-            return vec![label, after.into()];
+            return vec![label, new(Inline::Text(after)).into()];
         }
-        let after = Line::from(Inline::Strong(after)).and(list_edit(ctx, field));
-        vec![label, Inline::Muted(before).into(), after.into()]
+        let before = contact_links(ctx, &field.before).unwrap_or_else(|| Inline::Muted(before).into());
+        vec![label, before.into(), new(Inline::Strong(after)).and(list_edit(ctx, field)).into()]
     };
     card.section(Table::new(title, columns).with_rows(record.fields.iter().map(row)).diff_style()).into()
 }
@@ -80,11 +81,11 @@ pub fn changes(ctx: &RequestContext, records: &[RecordDiff]) -> Vec<Line> {
                 label = format!("{}, {label}", name(ctx, record));
             }
             let [before, after] = values_of(ctx, record.kind, field);
-            if record.change_kind == ChangeKind::Created || field.after.is_hidden() {
-                parts.push(format!("{label}: {after}").into());
-            } else {
-                parts.push(format!("{label}: {before} → {after}").into());
+            let mut line = Line::from(format!("{label}:"));
+            if record.change_kind != ChangeKind::Created && !field.after.is_hidden() {
+                line = line.and(contact_links(ctx, &field.before).unwrap_or_else(|| before.into())).and("→");
             }
+            parts.push(line.and(contact_links(ctx, &field.after).unwrap_or_else(|| after.into())));
         }
     }
     parts
@@ -144,6 +145,20 @@ fn values_of(ctx: &RequestContext, kind: ComparedKind, field: &FieldDiff) -> [St
         }
         other => value_text(ctx, other),
     })
+}
+
+/// `None` unless the value is a contact, or a list of them.
+fn contact_links(ctx: &RequestContext, value: &FieldValue) -> Option<Line> {
+    match value {
+        FieldValue::Contact(role, handle) => Some(
+            Line::from(role.map(|role| ctx.t(&format!("key-is-{role}")))).and(contact::link(ctx, handle)),
+        ),
+        FieldValue::List(items) => {
+            let links: Option<Vec<Line>> = items.iter().map(|item| contact_links(ctx, item)).collect();
+            Some(Line::joined(links?, ";"))
+        }
+        _ => None,
+    }
 }
 
 /// A state or a kind reads as on its record's page.

@@ -4,8 +4,11 @@
 
 pub(crate) mod form;
 mod identity_number;
+mod link;
 pub(crate) mod picker;
 pub mod transfers;
+
+pub use link::link;
 
 use super::{domain, registrar_link, status_switches, verification};
 use crate::{

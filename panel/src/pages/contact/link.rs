@@ -1,0 +1,26 @@
+//! Says who a contact is, for readers who have to judge a change.
+
+use super::{display_name, path, public_summary, sees_personal_data, unseal};
+use crate::{
+    components::{Inline, Line},
+    request_context::RequestContext,
+    routes::can_open,
+};
+use registry::contact;
+
+/// A link to a contact, with what the reader may see of it. One that doesn't exist yet, or that is another registrar's,
+/// has only its handle.
+pub fn link(ctx: &RequestContext, handle: &str) -> Line {
+    let found = contact::by_handle(&ctx.view, handle).ok().flatten().map(|(_, contact)| contact);
+    let is_visible = |it: &contact::Contact| ctx.tenant().is_ok_and(|tenant| tenant.covers(it.sponsor));
+    let Some(found) = found.filter(|it| is_visible(it) && can_open(ctx, "/contacts/{handle}")) else {
+        return Inline::Strong(handle.into()).into();
+    };
+
+    let data = if sees_personal_data(ctx) { unseal(ctx, &found).ok() } else { None };
+    let who = match data {
+        Some(data) => Inline::Muted(display_name(&data)).into(),
+        None => public_summary(&found),
+    };
+    Line::from(Inline::object_link(path(&found.handle), found.handle.as_str())).and(who)
+}
