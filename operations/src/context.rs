@@ -233,9 +233,9 @@ impl Context {
         }
         let view = self.services.backend.view(Freshness::Local).await?;
         let mut warnings = crate::tld::inner::warnings(&view, &command)?;
-        if let Some(known) = crate::KnownPayment::repeated_by(&view, &command)? {
-            warnings.push(crate::Caveat::LikelyDuplicate(known).to_string());
-        }
+        warnings.extend(
+            crate::dry_run::repeated_entries::caveats(&view, &command)?.iter().map(ToString::to_string),
+        );
         warnings.extend(crate::auth::step_after_approval(&view, &command));
         let notices = Box::pin(ReplyNotices::prepare(self, view, actor, &command)).await;
 

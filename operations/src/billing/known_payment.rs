@@ -26,7 +26,7 @@ pub struct KnownPayment {
 }
 
 impl KnownPayment {
-    fn load(view: &View, entry: EventKey) -> Result<KnownPayment, StorageError> {
+    pub(crate) fn load(view: &View, entry: EventKey) -> Result<KnownPayment, StorageError> {
         let found = billing::load_entry(view, entry)?;
         Ok(KnownPayment {
             entry,

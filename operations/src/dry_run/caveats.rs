@@ -1,5 +1,6 @@
 //! What a command overrides or leaves undone, although its author may not expect that. The panel translates each caveat.
 
+use super::repeated_entries;
 use crate::{
     ApiError, DomainsAtRisk, KnownPayment,
     registrar::at_risk,
@@ -45,6 +46,10 @@ pub enum Caveat {
     },
     /// A payment probably repeats this one.
     LikelyDuplicate(KnownPayment),
+    /// A credit or a debit probably repeats this one.
+    RepeatedEntry(KnownPayment),
+    /// The numbers of pending requests that would move the same money.
+    EqualRequests(Vec<u64>),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
     /// Unreserving doesn't begin their drop fee again.
@@ -88,15 +93,16 @@ impl Display for ShortNotice {
 pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiError> {
     match command {
         Command::RegistrarSuspend(it) => at_risk::suspension_caveats(view, &it.handle),
-        Command::RecordPayment(_) | Command::BankAssign(_) => {
-            Ok(Vec::from_iter(KnownPayment::repeated_by(view, command)?.map(Caveat::LikelyDuplicate)))
-        }
         Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
         Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
         Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
         _ => {
             let missed = release_warnings::missed_drop_fees(view, command)?;
-            Ok(inner::left_out(view, command)?.into_iter().chain(missed).collect())
+            Ok(inner::left_out(view, command)?
+                .into_iter()
+                .chain(missed)
+                .chain(repeated_entries::caveats(view, command)?)
+                .collect())
         }
     }
 }
@@ -119,6 +125,15 @@ impl Display for Caveat {
             ),
             Caveat::LikelyDuplicate(known) => {
                 write!(f, "This may be a duplicate: {known}. `billing reverse` cancels a payment.")
+            }
+            Caveat::RepeatedEntry(KnownPayment { entry, registrar, money, posted, .. }) => write!(
+                f,
+                "This may be a duplicate: {money} was posted for {registrar} on {} (entry {entry}).",
+                posted.date()
+            ),
+            Caveat::EqualRequests(numbers) => {
+                let numbers = Vec::from_iter(numbers.iter().map(u64::to_string)).join(", ");
+                write!(f, "This may be a duplicate: the requests {numbers} ask for the same.")
             }
             Caveat::SponsorSuspended { registrar } => {
                 write!(f, "{registrar} is suspended, so it can't renew domains.")

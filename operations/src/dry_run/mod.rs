@@ -8,6 +8,7 @@
 mod caveats;
 mod effects;
 pub(crate) mod overrides;
+pub(crate) mod repeated_entries;
 
 pub use caveats::{Caveat, ShortNotice};
 pub use effects::*;

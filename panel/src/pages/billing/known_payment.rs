@@ -19,6 +19,11 @@ pub fn warning(ctx: &RequestContext, known: &KnownPayment) -> Alert {
     Alert::new(Severity::Warn, with_link(ctx, "payment-likely-duplicate", known))
 }
 
+/// For a credit or a debit that is probably repeated.
+pub fn entry_warning(ctx: &RequestContext, known: &KnownPayment) -> Alert {
+    Alert::new(Severity::Warn, with_link(ctx, "entry-likely-duplicate", known))
+}
+
 fn with_link(ctx: &RequestContext, id: &str, known: &KnownPayment) -> Line {
     let args = [
         ("reference", known.reference.as_str().into()),

@@ -1,6 +1,6 @@
 //! For every action that moves money, the amounts in the review equal what is then booked or reserved.
 
-use crate::harness::{Harness, TestResponse, add_user, confirm};
+use crate::harness::{Harness, TestResponse, add_user, assert_has, assert_lacks, confirm};
 use registry::{
     Actor, Command, DAY_MS, DomainName, Timestamp,
     auth::{
@@ -214,4 +214,36 @@ async fn the_review_of_a_registry_lock_names_its_fee() {
     let fields = [("do", "request"), ("people", "Ada Keyholder <ada@security.example>")];
     let review = harness.post("alpha-owner", "/domains/n1.shop/registry-lock", &fields).await;
     assert!(review.text.contains("name=\"ticket\"") && review.text.contains("41.50 EUR"), "{}", review.text);
+}
+
+#[tokio::test]
+async fn a_repeated_credit_or_debit_gets_a_warning() {
+    let harness = Harness::new();
+    let currency = registry::billing::Currency::parse("EUR").unwrap();
+    let entry = |registrar: &str, units| registry::billing::ManualEntry {
+        registrar: registrar.into(),
+        money: registry::billing::Money { units, currency },
+        corrects: None,
+    };
+    let page_of = async |author: &str, command| {
+        harness.run_ok(&harness.user(author).actor("agreed"), operations::approval_request(command));
+        let number = registry::auth::approval::pending(&harness.view(), harness.now()).unwrap()[0].0;
+        harness.get("administrator", &format!("/approvals/{number}")).await
+    };
+    let credit = || Command::ManualEntry(entry("alpha", 15_000));
+
+    let first = page_of("finance", credit()).await;
+    assert_lacks(&first, &["duplicate"]);
+    assert_has(&page_of("administrator", credit()).await, &["The requests 1, 2 ask for the same"]);
+
+    confirm(&harness, "administrator", &first).await;
+    let warning = "150.00 EUR was already posted for";
+    assert_has(&harness.get("finance", "/approvals/2").await, &[warning]);
+    let entries = vec![entry("beta", 15_000), entry("alpha", 15_000)];
+    let list = Command::ManualEntryBatch(registry::billing::ManualEntryBatch { entries });
+    assert_eq!(page_of("finance", list).await.text.matches(warning).count(), 1);
+    assert_lacks(&page_of("finance", Command::ManualEntry(entry("alpha", -15_000))).await, &["duplicate"]);
+
+    // The decision has deleted the command, but not what its title needs.
+    assert_has(&harness.get("finance", "/approvals/1").await, &["Credit 150.00 EUR"]);
 }
