@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Field, Form, Page, Tab},
-    forms::{self, Date, Edited, Lines, Number, Optional, OrShow, form},
+    forms::{self, Edited, Lines, Number, Optional, OrShow, form},
     page_error::PageError,
     page_response::PageResult,
     pages::contact::form::countries,
@@ -11,10 +11,10 @@ use crate::{
 };
 use operations::{BankAccountView, DateTime, Query, SetSeller, ShowSeller};
 use registry::{
-    Timestamp,
+    DAY_MS, Timestamp,
     billing::{self, Currency, Money},
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 form! {
     struct SellerForm(ctx, seller: &SetSeller) {
@@ -27,10 +27,8 @@ form! {
         vat_id: Edited<Optional> = "vat-number" => heading("invoice-tax").values(&seller.vat_id),
         vat_at_payment: Edited = "seller-tax-due"
             => values(seller.vat_at_payment.then_some("yes")).select(tax_times(ctx)),
-        rate: Edited<Optional> = "billing-vat-rate"
-            => values(latest_rate(seller)).hint("billing-vat-rate-hint"),
-        rate_from: Edited<Optional<Date>> = "billing-vat-from"
-            => values(rate_start(seller).map(|from| from.date())).hint("billing-vat-from-hint"),
+        rate: Edited<Lines> = "billing-vat-rate"
+            => rows(3).values(seller.rates.iter().map(rate_line)).hint("billing-vat-rate-hint"),
         currency: Edited<Optional> = "billing-tax-currency"
             => values(&seller.currency).hint("billing-tax-currency-hint"),
     }
@@ -58,13 +56,39 @@ fn tax_times(ctx: &RequestContext) -> [(String, String); 2] {
     [(String::new(), ctx.t("billing-vat-with-invoice")), ("yes".into(), ctx.t("billing-vat-with-payment"))]
 }
 
-fn latest_rate(seller: &SetSeller) -> Option<String> {
-    seller.rates.iter().max_by_key(|(from, _)| from.0).map(|(_, rate)| rate.clone())
+/// `21`, or `2027-01-01: 23` for a rate with a start.
+fn rate_line((from, rate): &(DateTime, String)) -> String {
+    match from.0 {
+        Timestamp(..=0) => rate.clone(),
+        at if at.0 % DAY_MS == 0 => format!("{}: {rate}", at.date()),
+        at => format!("{at}: {rate}"),
+    }
 }
 
-/// When the latest rate begins. `None`: it has always applied.
-fn rate_start(seller: &SetSeller) -> Option<Timestamp> {
-    seller.rates.iter().map(|(from, _)| from.0).max().filter(|from| *from > Timestamp(0))
+/// The rates in their order. The registry checks each rate itself.
+fn parse_rates(
+    ctx: &RequestContext,
+    lines: &[String],
+    page: &Page,
+) -> Result<Vec<(DateTime, String)>, PageError> {
+    let mut rates = BTreeMap::new();
+    for line in lines {
+        let error = |id: &str| page.error_at("rate", ctx.t_args(id, &[("line", line.as_str().into())]));
+        let (from, rate) = match line.rsplit_once(':') {
+            Some((date, rate)) => {
+                (ctx.texts.parse_time(date.trim()).ok_or_else(|| error("billing-vat-rate-unreadable"))?, rate)
+            }
+            None => (Timestamp(0), line.as_str()),
+        };
+        let rate = rate.replace(',', ".").trim_end_matches([' ', '%']).trim().to_owned();
+        if rate.is_empty() || !rate.chars().all(|c| c.is_ascii_digit() || c == '.') {
+            return Err(error("billing-vat-rate-unreadable"));
+        }
+        if rates.insert(from, rate).is_some() {
+            return Err(error("billing-vat-rate-twice"));
+        }
+    }
+    Ok(rates.into_iter().map(|(from, rate)| (DateTime(from), rate)).collect())
 }
 
 async fn load(ctx: &RequestContext) -> Result<SetSeller, PageError> {
@@ -136,21 +160,13 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
 
     let terms = TermsForm::parse(&ctx).or_show(&page)?;
     let input = SellerForm::parse(&ctx).or_show(&page)?;
-    let rate = input.rate.unwrap_or_else(|| latest_rate(&old));
-    if rate.is_none() && input.rate_from.flatten().is_some() {
-        return Err(page.error_at("rate", ctx.t("input-required")));
-    }
-    let from = input.rate_from.unwrap_or_else(|| rate_start(&old)).unwrap_or(Timestamp(0));
+    let rates = match &input.rate {
+        Some(lines) => parse_rates(&ctx, lines, &page)?,
+        None => old.rates,
+    };
 
-    // The form holds one VAT rate and one currency's account, so the others are kept from the stored seller.
-    let SetSeller { mut rates, mut alone, mut bank_accounts, .. } = old;
-    let same_day = rates.iter().rposition(|(known, _)| known.0.date() == from.date());
-
-    // The form has only a date, so a rate of the same day keeps its exact start time.
-    let from = same_day.map_or(DateTime(from), |at| rates.remove(at).0);
-    rates.extend(rate.map(|rate| (from, rate.replace(',', ".").trim_end_matches([' ', '%']).to_owned())));
-    rates.sort_by_key(|(from, _)| from.0);
-
+    // The form holds one currency's account, so the others are kept from the stored seller.
+    let SetSeller { mut alone, mut bank_accounts, .. } = old;
     let BankForm { number, bic, bank, threshold } = BankForm::parse(&ctx)?;
     if let Some(currency) = chosen.filter(|_| number.is_some() || bic.is_some() || bank.is_some()) {
         let accounts = bank_accounts.get_or_insert_default();

@@ -247,3 +247,14 @@ async fn a_repeated_credit_or_debit_gets_a_warning() {
     // The decision has deleted the command, but not what its title needs.
     assert_has(&harness.get("finance", "/approvals/1").await, &["Credit 150.00 EUR"]);
 }
+
+#[tokio::test]
+async fn the_form_has_every_vat_rate_and_a_future_one_can_move_or_go() {
+    let harness = Harness::new();
+    for rates in ["21\n2026-06-01: 23", "21\n2026-07-01: 23", "21"] {
+        let review = harness.post("administrator", "/seller", &[("rate", rates)]).await;
+        confirm(&harness, "administrator", &review).await;
+        let form = harness.get("administrator", "/seller").await.text.replace(".00", "");
+        assert!(form.contains(&format!("{rates}</textarea>")), "{form}");
+    }
+}
