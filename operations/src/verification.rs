@@ -157,7 +157,7 @@ pub struct ReviewClaims {
     /// Claims with too little evidence; the registrant is asked again
     #[arg(long = "insufficient", alias = "back", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub back: Vec<String>,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
@@ -188,7 +188,7 @@ pub struct OpenCase {
     /// The verification level from the TLD's policy, which sets what the registrant must prove
     #[arg(long, value_name = "LEVEL")]
     pub level: String,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
@@ -215,7 +215,7 @@ pub struct ExtendCase {
     /// How many days more
     #[arg(long, value_name = "N")]
     pub days: u16,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
@@ -239,7 +239,7 @@ pub struct HoldCase {
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
@@ -262,7 +262,7 @@ pub struct WithdrawCase {
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
@@ -282,7 +282,7 @@ pub struct RevokeRegistrarAttestations {
     /// The first day whose attestations no longer count
     #[arg(long, value_name = "DAY")]
     pub since: DateTime,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 pub struct SuspendUser {
     /// The user's name
     pub name: String,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. A user's registrar can read it
     #[serde(default)]
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
@@ -33,7 +33,7 @@ impl Mutation for SuspendUser {
 pub struct ResumeUser {
     /// The user's name
     pub name: String,
-    /// The reason, kept in the journal
+    /// The reason, kept in the journal. A user's registrar can read it
     #[serde(default)]
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,

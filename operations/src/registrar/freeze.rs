@@ -61,7 +61,7 @@ pub struct UnfreezeRegistrar {
     #[serde(default)]
     #[arg(skip)]
     pub password: Option<Secret>,
-    /// Kept in the journal
+    /// Kept in the journal. The registrar can read it
     #[serde(default)]
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,

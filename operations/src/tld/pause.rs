@@ -22,7 +22,7 @@ pub struct PauseTld {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub with_inner_tlds: bool,
-    /// Kept in the journal
+    /// Kept in the journal, and sent to all registrars
     #[arg(long)]
     pub reason: String,
 }

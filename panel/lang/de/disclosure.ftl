@@ -129,7 +129,7 @@ requester-person = Ansprechperson
 requester-secret = Token
 requester-secret-hint = Kopieren Sie es jetzt, es wird nicht noch einmal angezeigt. Senden Sie es als „Authorization: Bearer ACCOUNT.TOKEN“.
 requester-secret-wrong = Ein Token hat 32 Hexadezimalziffern. Verwenden Sie das neue unten.
-requester-reason-hint = Prüfen Sie den Antragsteller per Rückruf an eine öffentlich gelistete Nummer und notieren Sie diese hier.
+requester-reason-hint = Prüfen Sie den Antragsteller per Rückruf an eine öffentlich gelistete Nummer und notieren Sie diese hier. Nur Mitarbeitende der Registry können ihn lesen.
 
 ## The published policy
 

@@ -1,6 +1,6 @@
 menu-privacy = Personendaten
 privacy-lede = Jede Abfrage wird mit Ihrer Begründung im Audit-Log festgehalten.
-privacy-reason-hint = Bleibt dauerhaft gespeichert. Nennen Sie ein Ticket, nicht die Person.
+privacy-reason-hint = Bleibt dauerhaft gespeichert. Nennen Sie ein Ticket, nicht die Person. Lesen können ihn Mitarbeitende und nach einer Löschung der Registrar des Kontakts.
 privacy-request = Betroffenenanfrage
 privacy-request-text = Finden Sie alles, was die Registry über eine Person speichert, und löschen Sie, was gelöscht werden darf.
 privacy-emails = E-Mail-Adressen

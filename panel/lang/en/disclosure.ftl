@@ -138,7 +138,7 @@ requester-person = Contact person
 requester-secret = Token
 requester-secret-hint = Copy it now. It won’t be shown again. Send it as “Authorization: Bearer ACCOUNT.TOKEN”.
 requester-secret-wrong = A token has 32 hexadecimal digits. Use the new one below.
-requester-reason-hint = Verify the requester by calling a publicly listed number, and record that number here.
+requester-reason-hint = Verify the requester by calling a publicly listed number, and record that number here. Only staff can read it.
 
 ## The published policy
 

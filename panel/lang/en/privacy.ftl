@@ -2,7 +2,7 @@
 
 menu-privacy = Personal data
 privacy-lede = Every lookup is recorded in the audit log, with your reason.
-privacy-reason-hint = Kept permanently. Name a ticket, not the person.
+privacy-reason-hint = Kept permanently. Name a ticket, not the person. Staff can read it, and after an erasure the contact’s registrar.
 privacy-request = Data subject request
 privacy-request-text = Find everything that the registry holds about a person, and erase what may be erased.
 privacy-emails = Email addresses

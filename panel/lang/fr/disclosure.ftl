@@ -129,7 +129,7 @@ requester-person = Personne responsable
 requester-secret = Jeton
 requester-secret-hint = Copiez-le maintenant, il ne sera plus affiché. Envoyez-le sous la forme « Authorization: Bearer ACCOUNT.TOKEN ».
 requester-secret-wrong = Un jeton compte 32 chiffres hexadécimaux. Utilisez le nouveau ci-dessous.
-requester-reason-hint = Vérifiez le demandeur en appelant un numéro public, et notez ce numéro ici.
+requester-reason-hint = Vérifiez le demandeur en appelant un numéro public, et notez ce numéro ici. Seul le personnel du registre peut le lire.
 
 ## The published policy
 

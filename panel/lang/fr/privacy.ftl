@@ -1,6 +1,6 @@
 menu-privacy = Données personnelles
 privacy-lede = Chaque consultation est consignée dans le journal d’audit, avec votre motif.
-privacy-reason-hint = Conservé définitivement. Indiquez un ticket, pas la personne.
+privacy-reason-hint = Conservé définitivement. Indiquez un ticket, pas la personne. Le personnel peut le lire, ainsi que le bureau d’enregistrement du contact après un effacement.
 privacy-request = Demande d’une personne concernée
 privacy-request-text = Trouvez tout ce que le registre détient sur une personne et effacez ce qui peut l’être.
 privacy-emails = Adresses e-mail

@@ -129,7 +129,7 @@ requester-person = Contactpersoon
 requester-secret = Token
 requester-secret-hint = Kopieer het nu; het wordt niet opnieuw getoond. Stuur het als “Authorization: Bearer ACCOUNT.TOKEN”.
 requester-secret-wrong = Een token heeft 32 hexadecimale tekens. Gebruik het nieuwe hieronder.
-requester-reason-hint = Verifieer de aanvrager via een openbaar vermeld telefoonnummer en noteer dat hier.
+requester-reason-hint = Verifieer de aanvrager via een openbaar vermeld telefoonnummer en noteer dat hier. Alleen medewerkers van de registry kunnen dit lezen.
 
 ## The published policy
 

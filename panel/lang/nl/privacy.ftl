@@ -1,6 +1,6 @@
 menu-privacy = Persoonsgegevens
 privacy-lede = Elke raadpleging wordt met uw reden in de auditlog vastgelegd.
-privacy-reason-hint = Wordt permanent bewaard. Noem een ticket, niet de persoon.
+privacy-reason-hint = Wordt permanent bewaard. Noem een ticket, niet de persoon. Medewerkers kunnen dit lezen, en na een wissing de registrar van het contact.
 privacy-request = Verzoek van een betrokkene
 privacy-request-text = Vind alles wat de registry over een persoon bewaart, en wis wat gewist mag worden.
 privacy-emails = E-mailadressen

@@ -6,7 +6,7 @@
 //!         amount: Amount => hint("credit-amount-hint").required(),
 //!         currency: Text => select(currencies).or_query(),
 //!         until: Optional<Date> = "credit-until" else "credit-until-invalid",
-//!         reason: Reason,
+//!         reason: Reason => hint("reason-hint"),
 //!     }
 //! }
 //!

@@ -8,7 +8,7 @@ use crate::{
 
 form! {
     pub struct DeleteForm {
-        reason: StaffReason => value(""),
+        reason: StaffReason => hint("reason-general-hint").value(""),
     }
 }
 

@@ -26,7 +26,7 @@ const DAYS: [u16; 3] = [7, 90, 731];
 
 form! {
     struct ResendForm {
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 

@@ -96,7 +96,7 @@ impl Dialog {
 form! {
     /// The reason for a change, which only staff are asked for.
     pub struct ReasonForm {
-        reason: StaffReason,
+        reason: StaffReason => hint("reason-general-hint"),
     }
 }
 

@@ -41,7 +41,7 @@ form! {
         email: Optional<Email> = "accounts-email" => hint(invitation_hint(ctx)),
         role: Text => select(roles),
         language: Optional = "accounts-language" => select(languages(ctx)),
-        reason: StaffReason,
+        reason: StaffReason => hint("reason-general-hint"),
     }
 }
 

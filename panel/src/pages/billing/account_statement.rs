@@ -44,7 +44,7 @@ form! {
         amount: Amount => hint("amount-hint").required(),
         currency: Text => hidden(code),
         reference: Text => hint("reference-hint").required(),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 
@@ -53,7 +53,7 @@ form! {
         currency: CurrencyCode => initial(code).hint("currency-hint").required(),
         limit: Optional<Amount> = "credit-limit" => hint("amount-hint"),
         warn: Optional<Amount> = "warn-at" => hint("warned-at-hint"),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 

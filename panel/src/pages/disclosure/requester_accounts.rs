@@ -43,7 +43,7 @@ form! {
 
 form! {
     struct ClosingForm {
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
         act: Text => hidden("close"),
     }
 }

@@ -38,7 +38,7 @@ const DEFECTS_MAX: usize = 10;
 form! {
     struct DecisionForm(ctx, id: &str) {
         id: Text => hidden(id),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 

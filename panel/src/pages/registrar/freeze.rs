@@ -27,7 +27,7 @@ form! {
     struct UnfreezeForm(ctx) {
         replace: Checkbox = "unfreeze-replace" => value("yes")
             .only_if(ctx.has_permission(Permission::RegistrarAccess)),
-        reason: Reason,
+        reason: Reason => hint("reason-hint"),
     }
 }
 

@@ -41,7 +41,7 @@ use registry::{
 form! {
     struct DistrustForm {
         since: Date = "distrust-since" => value("").hint("distrust-hint").required(),
-        reason: Reason,
+        reason: Reason => hint("reason-hint"),
     }
 }
 

@@ -25,7 +25,7 @@ form! {
         abuse_email: Optional<Email> = "abuse-email",
         abuse_phone: Optional = "abuse-phone" => hint("accounts-phone-hint"),
         password: Optional = "epp-password" => value("").hint("accounts-epp-password-hint"),
-        reason: Reason,
+        reason: Reason => hint("reason-hint"),
         user: Text = "user-name"
             => heading("accounts-first-user").hint("accounts-first-user-hint").only_if(may_invite),
         user_email: Optional<Email> = "accounts-email"

@@ -31,7 +31,7 @@ form! {
         people: Lines = "registry-lock-people"
             => only_if(matches!(word, "request" | "contacts")).rows(3).hint("registry-lock-people-hint").required(),
         minutes: Optional<Number<u16>> = "registry-lock-minutes" => only_if(word == "unlock").or(60).required(),
-        reason: Reason = "registry-lock-reason" => only_if(matches!(word, "override" | "end")),
+        reason: Reason = "registry-lock-reason" => hint("reason-hint").only_if(matches!(word, "override" | "end")),
     }
 }
 

@@ -31,7 +31,7 @@ form! {
         example: Text = "tld-example" => hint("tld-example-hint").select(examples(ctx)),
         data: Text = "key-data" => select(MODELS.map(|model| option(ctx, "data", &model.to_string()))),
         contacts: Choices = "key-contacts" => select(ROLES.map(|role| option(ctx, "contacts", &role.to_string()))),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 

@@ -24,7 +24,7 @@ use registry::{
 form! {
     struct OpenForm {
         registrars: Words = "key-registrars" => hint("tld-open-registrars-hint"),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 

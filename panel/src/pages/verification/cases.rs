@@ -32,7 +32,7 @@ const ROWS: usize = 100;
 form! {
     /// It follows a field for each claim.
     struct ReviewForm {
-        reason: Reason => value("").with(|field| field.in_form("judge")),
+        reason: Reason => hint("reason-hint").value("").with(|field| field.in_form("judge")),
     }
 }
 
@@ -40,7 +40,7 @@ form! {
     struct DecisionForm(ctx, word: &str) {
         decision: Text => hidden(word),
         days: Text = "case-days" => only_if(word == "extend").value(10).required(),
-        reason: Reason => value("").with(|field| field.in_form("case")),
+        reason: Reason => hint("reason-hint").value("").with(|field| field.in_form("case")),
     }
 }
 
@@ -48,7 +48,7 @@ form! {
     struct OpeningForm(ctx, policy: &Policy) {
         level: Text = "case-level"
             => value("").select(policy.verify.iter().map(|it| (it.level.to_string(), it.level.to_string()))),
-        reason: Reason => value("").with(|field| field.in_form("open")),
+        reason: Reason => hint("reason-hint").value("").with(|field| field.in_form("open")),
     }
 }
 
