@@ -17,7 +17,9 @@ use registry::{
         self, Author, ChangeKind, FieldChange, FieldValue, HistoryEntry, HistoryPage, ObjectKind,
     },
     domain::TransferStatus,
+    engine::{event::Event, journal::JournalRow},
     types::epp_status::Status,
+    verification::CaseTransition,
 };
 
 /// Entries on a page of the History tab, and on the overview.
@@ -71,6 +73,21 @@ impl History {
 /// What a command or a scheduled task did, by its name in the journal.
 pub fn command_label(ctx: &RequestContext, command: &str) -> String {
     ctx.texts.find(&format!("did-{}", command.replace('_', "-")), &[]).unwrap_or_else(|| ctx.t("did-changed"))
+}
+
+/// Like [`command_label`]. One command takes all decisions on a verification, and only its events tell them apart.
+pub fn row_label(ctx: &RequestContext, row: &JournalRow) -> String {
+    if row.command_kind() != Some(CommandKind::CaseDecide) || row.events.is_empty() {
+        return command_label(ctx, &row.command);
+    }
+    let has_step = |step| row.events.iter().any(|event| matches!(event, Event::Case(it) if it.step == step));
+    if has_step(CaseTransition::Withdrawn) {
+        ctx.t("case-was-withdrawn")
+    } else if has_step(CaseTransition::Held) {
+        ctx.t("case-was-held")
+    } else {
+        ctx.t("case-was-extended")
+    }
 }
 
 fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> TimelineItem {

@@ -70,6 +70,9 @@ case-names = { $n ->
     [one] { $n } Domain
    *[other] { $n } Domains
 }
+case-was-extended = Frist der Verifizierung verlängert
+case-was-held = Nicht verifizierte Domains deaktiviert
+case-was-withdrawn = Verifizierungsfall zurückgezogen
 case-extend = Frist verlängern
 case-hold = Domains jetzt deaktivieren
 case-withdraw = Fall zurückziehen

@@ -70,6 +70,9 @@ case-names = { $n ->
     [one] { $n } domain
    *[other] { $n } domains
 }
+case-was-extended = Verification deadline extended
+case-was-held = Unverified domains suspended
+case-was-withdrawn = Verification case withdrawn
 case-extend = Extend deadline
 case-hold = Suspend domains now
 case-withdraw = Withdraw case

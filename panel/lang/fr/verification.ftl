@@ -70,6 +70,9 @@ case-names = { $n ->
     [one] { $n } domaine
    *[other] { $n } domaines
 }
+case-was-extended = Délai de vérification prolongé
+case-was-held = Domaines non vérifiés suspendus
+case-was-withdrawn = Dossier de vérification retiré
 case-extend = Prolonger le délai
 case-hold = Suspendre les domaines maintenant
 case-withdraw = Retirer le dossier

@@ -70,6 +70,9 @@ case-names = { $n ->
     [one] { $n } domein
    *[other] { $n } domeinen
 }
+case-was-extended = Termijn voor verificatie verlengd
+case-was-held = Niet-geverifieerde domeinen opgeschort
+case-was-withdrawn = Verificatiedossier ingetrokken
 case-extend = Termijn verlengen
 case-hold = Domeinen nu opschorten
 case-withdraw = Dossier intrekken

@@ -25,6 +25,8 @@ pub fn at(name: &str, text: String) -> Line {
 pub fn of_refusal(refusal: &Refusal, text: String) -> Line {
     let names: &[&str] = match (refusal, refusal.reason()) {
         (Refusal::ValueInvalid { field, .. }, _) => &[value_field(*field)],
+        // The form that accredits a registrar also has the company's name.
+        (Refusal::UserInvalid { field, .. }, _) if field == "name" => &["user", "name"],
         (
             Refusal::RegistrarInvalid { field, .. }
             | Refusal::UserInvalid { field, .. }
@@ -95,13 +97,13 @@ impl FieldError {
     /// The place of its field among `fields`.
     pub fn position(&self, fields: &[Field]) -> Option<usize> {
         let can_show = |field: &Field| field.is_editable() && !matches!(field.kind, FieldKind::Checkbox);
-        let is_named = |field: &Field| self.names.iter().any(|name| name == field.name);
         let has_word = |field: &Field| {
             let is_typed =
                 |word: &String| field.value.split_whitespace().any(|typed| typed.eq_ignore_ascii_case(word));
             field.name != "reason" && self.word.as_ref().is_some_and(is_typed)
         };
-        let named = fields.iter().position(|field| can_show(field) && is_named(field));
+        let place_of = |name: &String| fields.iter().position(|field| can_show(field) && field.name == name);
+        let named = self.names.iter().find_map(place_of);
         named.or_else(|| fields.iter().position(|field| can_show(field) && has_word(field)))
     }
 }

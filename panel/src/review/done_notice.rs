@@ -37,7 +37,7 @@ pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {
 }
 
 fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
-    let Outcome::Done(reply) = row.outcome else { return None };
+    let Outcome::Done(reply) = row.outcome.clone() else { return None };
     let command = row.command.replace('_', "-");
     let (id, date) = match reply.split_fees().0 {
         Reply::ApprovalRequested { .. } => ("done-sent-for-approval".to_owned(), None),
@@ -72,7 +72,8 @@ fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
     let date = date.map(|at| ctx.texts.date(at)).unwrap_or_default();
     let own_text = ctx.texts.find(&id, &[("name", name.as_str().into()), ("date", date.into())]);
     own_text.or_else(|| {
-        let what = ctx.texts.find(&format!("did-{command}"), &[])?;
+        ctx.texts.find(&format!("did-{command}"), &[])?;
+        let what = crate::history::row_label(ctx, &row);
         Some(if name.is_empty() { format!("{what}.") } else { format!("{what}: {name}.") })
     })
 }

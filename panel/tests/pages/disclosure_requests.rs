@@ -204,7 +204,7 @@ async fn registrant_can_object_before_the_decision() {
     let page =
         format!("/holder/{}", SignedLink::sign(&keys(), LinkPurpose::Objection, number.0, EMAIL).unwrap());
     let form = harness.get("", &page).await;
-    assert_has(&form, &["infringement of your rights"]);
+    assert_has(&form, &["infringement of rights"]);
     assert_lacks(&form, &["Rita"]);
     let body = [("request", &*number.to_string()), ("text", "I sell no shoes")];
     let long = "x".repeat(4001);
@@ -307,7 +307,7 @@ async fn account_submits_json_with_its_token() {
 async fn the_policy_is_published_with_its_earlier_versions() {
     let harness = setup();
     let page = harness.get("", "/policy/test").await;
-    for text in ["Authority", "infringement of your rights", "2 staff members", "All versions"] {
+    for text in ["Authority", "infringement of rights", "2 staff members", "All versions"] {
         assert!(page.status == 200 && page.text.contains(text), "no {text} in {}", page.text);
     }
     let json = harness.get("", "/policy/test?as=json").await;

@@ -305,7 +305,7 @@ fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<
 
     let is_refused = !matches!(row.outcome, Outcome::Done(_));
     let what = Line::from(is_refused.then(|| Inline::Tag(Severity::Warn, ctx.t("list-log-refused"))))
-        .and(history::command_label(ctx, &row.command))
+        .and(history::row_label(ctx, row))
         .and(is_refused.then(|| Inline::Muted(outcome_text(ctx, &row.outcome))))
         .and((!reason.is_empty()).then_some(Inline::Muted(reason)))
         .and(row.bulk.map(|number| Inline::link(format!("/journal?bulk={number}"), ctx.t("journal-bulk"))));

@@ -171,9 +171,9 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
 
     let application = application.unwrap_or_default();
     let mut properties = vec![
-        Property::new(ctx.t("ask-name"), application.name),
+        Property::new(ctx.t("desk-requester-name"), application.name),
         Property::new(ctx.t("email"), application.email),
-        Property::new(ctx.t("ask-why"), application.reason),
+        Property::new(ctx.t("desk-requester-reason"), application.reason),
     ];
     properties.extend(objection.map(|text| Property::new(ctx.t("desk-objection"), text).starts_group()));
 

@@ -75,6 +75,10 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         return preview::propose(&ctx, with_reason(&ctx, registrar), dialog, Some(page)).await;
     }
 
+    if name.is_empty() {
+        return Err(page.error_at("user", ctx.t("input-required")));
+    }
+
     let dialog = dialog(users::path(&name));
     let user = InviteUser {
         name,

@@ -123,6 +123,13 @@ async fn errors_appear_at_their_field() {
         ("alpha-owner", "/domains/alpha-dns.example/update", "servers=192.0.2.1", "servers"),
         ("alpha-owner", "/hosts/new", "name=ns1.alpha-dns.example&addresses=192.0.2.1", "name"),
         ("administrator", "/registrars/new", "name=Delta&handle=delta&iana=x&reason=a", "iana"),
+        (
+            "administrator",
+            "/registrars/new",
+            "name=Delta&handle=delta&user_email=a@b.example&reason=a",
+            "user",
+        ),
+        ("administrator", "/registrars/new", "name=Delta&handle=delta&user=no name&reason=a", "user"),
         ("administrator", "/registrars/beta/credit", "amount=1.250&currency=EUR&reason=a", "amount"),
         ("administrator", "/registrars/beta/credit", "amount=5&currency=EUR", "reason"),
         ("administrator", "/domains/beta-name.test/move", "to=beta&reason=a", "to"),

@@ -14,7 +14,8 @@ async fn staff_decide_what_registrants_must_prove() {
     assert!(own.text.contains("alpha-owner") && !own.text.contains("beta-"), "{}", own.text);
     let form = [("decision", "extend"), ("days", "10"), ("reason", "ill until May")];
     let preview = harness.post("support", "/contacts/alpha-owner/case", &form).await;
-    assert_eq!(confirm(&harness, "support", &preview).await.status, 303);
+    let done = confirm(&harness, "support", &preview).await.location;
+    assert!(harness.get("support", &done).await.text.contains("Verification deadline extended: alpha-owner"));
     let judge = [("email", "good"), ("reason", "answered by telephone")];
     let preview = harness.post("support", "/contacts/alpha-owner/judge", &judge).await;
     assert_eq!(confirm(&harness, "support", &preview).await.status, 303);
