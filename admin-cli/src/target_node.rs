@@ -74,8 +74,12 @@ impl TargetNode {
     /// one in another way, so that a command for a local copy never reaches a remote registry.
     pub fn with_environment(mut self) -> Result<TargetNode, CliError> {
         if self.data_dir.is_none() && self.socket_dir.is_none() && self.endpoint.is_none() {
-            self.endpoint = environment::text(environment::ENDPOINT).filter(|_| self.node_argument.is_none());
-            self.socket_dir = environment::path(environment::SOCKET_DIR).filter(|_| self.endpoint.is_none());
+            if self.node_argument.is_none() {
+                self.endpoint = environment::text(environment::ENDPOINT);
+            }
+            if self.endpoint.is_none() {
+                self.socket_dir = environment::path(environment::SOCKET_DIR);
+            }
         }
         if self.node_argument.is_none() && self.endpoint.is_none() {
             self.node = environment::node().map_err(|e| CliError::Usage(e.to_string()))?;

@@ -67,7 +67,10 @@ pub(super) struct Activity {
 impl Activity {
     /// Why it is unknown whether there was a write.
     pub(super) fn doubt(&self, location: &BackupLocation) -> Option<String> {
-        self.obstacle.as_ref().filter(|_| !self.has_write).map(|obstacle| obstacle.describe(location))
+        if self.has_write {
+            return None;
+        }
+        self.obstacle.as_ref().map(|obstacle| obstacle.describe(location))
     }
 
     /// Whether the log shows that the cluster was stopped or paused at the instant.

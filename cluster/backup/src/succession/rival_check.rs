@@ -90,8 +90,9 @@ impl Searches {
     fn doubt(&self, own: LiveCluster<'_>, other: LiveCluster<'_>) -> Option<String> {
         match (self.own.doubt(own.location), self.other.doubt(other.location)) {
             (Some(doubt), Some(_)) => Some(doubt),
-            (Some(doubt), None) => self.other.has_write.then_some(doubt),
-            (None, doubt) => doubt.filter(|_| self.own.has_write),
+            (Some(doubt), None) if self.other.has_write => Some(doubt),
+            (None, Some(doubt)) if self.own.has_write => Some(doubt),
+            _ => None,
         }
     }
 
