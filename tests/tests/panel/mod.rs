@@ -19,6 +19,7 @@ mod help;
 pub mod http_client;
 mod inbox_mail;
 mod lookup_page;
+mod made_up_language;
 mod onboarding;
 mod registrar_lists;
 mod staff_jobs;
