@@ -55,7 +55,7 @@ fn application(application: &Application) -> Fields {
 }
 
 fn provider(name: &str, provider: &DnsProvider) -> Fields {
-    let DnsProvider { created: _, secret, secondaries, own_key: _, zones } = provider;
+    let DnsProvider { created: _, secret, secondaries, own_key: _, zones, keystore } = provider;
     let (key, algorithm) = provider.key(name);
     let servers = |is_wanted: fn(&Secondary) -> bool| {
         secondaries.iter().filter(move |it| is_wanted(it)).map(|it| it.at)
@@ -67,6 +67,7 @@ fn provider(name: &str, provider: &DnsProvider) -> Fields {
         Field::list("zones", zones).if_empty(EmptyMeaning::All),
         Field::text("TSIG key", format!("{key} ({algorithm})")),
         Field::secret("secret", secret),
+        Field::optional("keystore", keystore.as_ref()),
     ];
     for Secondary { at, behind_signer: _, public: _, extra_addresses } in secondaries {
         fields.push(Field::list("extra addresses", extra_addresses).of(at));

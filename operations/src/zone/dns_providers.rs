@@ -82,6 +82,7 @@ impl Workflow for AddProvider {
             secondaries,
             own_key,
             zones: Some(parse_zones(&self.zones)?).filter(|zones| !zones.is_empty()),
+            keystore: None,
         };
         let submitted = context.write(Command::ProviderSet(set)).await?;
 
@@ -164,6 +165,7 @@ impl Query for ListProviders {
             .map(|(name, found)| ProviderView {
                 key: found.own_key.map(|key| key.name),
                 zones: found.zones.iter().map(ToString::to_string).collect(),
+                keystore: found.keystore,
                 name,
                 created: DateTime(found.created),
                 extra_addresses: extra_addresses(&found.secondaries),
@@ -187,6 +189,9 @@ pub struct ProviderView {
     /// The zones that it may transfer; none: all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub zones: Vec<String>,
+    /// The keystore in which its signer keeps the private keys, if they are not in files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keystore: Option<String>,
 }
 
 fn extra_addresses(servers: &[Secondary]) -> BTreeMap<String, Vec<String>> {

@@ -133,6 +133,7 @@ compared-suspension = Domains werden gesperrt
 compared-to-add = Hinzuzufügen
 compared-to-remove = Zu entfernen
 compared-tsig-key = TSIG-Schlüssel
+compared-keystore = Schlüsselspeicher
 compared-unlocked-until = Entsperrt bis
 compared-user = Benutzer
 compared-valid-for = Gültig für

@@ -133,6 +133,7 @@ compared-suspension = Domains are suspended
 compared-to-add = To add
 compared-to-remove = To remove
 compared-tsig-key = TSIG key
+compared-keystore = Keystore
 compared-unlocked-until = Unlocked until
 compared-user = User
 compared-valid-for = Valid for

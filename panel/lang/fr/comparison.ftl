@@ -133,6 +133,7 @@ compared-suspension = Suspension des domaines
 compared-to-add = À ajouter
 compared-to-remove = À retirer
 compared-tsig-key = Clé TSIG
+compared-keystore = Magasin de clés
 compared-unlocked-until = Déverrouillé jusqu’au
 compared-user = Utilisateur
 compared-valid-for = Valable pour

@@ -133,6 +133,7 @@ compared-suspension = Domeinen worden opgeschort
 compared-to-add = Toe te voegen
 compared-to-remove = Te verwijderen
 compared-tsig-key = TSIG-sleutel
+compared-keystore = Sleutelopslag
 compared-unlocked-until = Ontgrendeld tot
 compared-user = Gebruiker
 compared-valid-for = Geldig voor

@@ -18,6 +18,8 @@ use words::words;
 /// How many providers there can be, and how many servers each can have.
 pub const PROVIDERS_MAX: usize = 16;
 pub const SECONDARIES_MAX: usize = 32;
+/// The longest id of a keystore, in characters.
+pub const KEYSTORE_ID_MAX: usize = 64;
 /// Length of a generated TSIG secret in bytes.
 pub const TSIG_SECRET_LEN: usize = 32;
 
@@ -32,6 +34,9 @@ pub struct DnsProvider {
     /// The zones that it may transfer; empty: all.
     #[serde(with = "storage::Since::<3>")]
     pub zones: Vec<DomainName>,
+    /// The id of the operator's keystore in which its Knot signer keeps the private keys; `None`: in files.
+    #[serde(with = "storage::Since::<9>")]
+    pub keystore: Option<String>,
 }
 
 impl Record for DnsProvider {}
@@ -95,6 +100,22 @@ pub struct ProviderSet {
     /// `None` keeps the zones.
     #[serde(with = "storage::Since::<3>")]
     pub zones: Option<Vec<DomainName>>,
+    /// `None` keeps the keystore, and an empty id removes it.
+    #[serde(with = "storage::Since::<9>")]
+    pub keystore: Option<String>,
+}
+
+impl ProviderSet {
+    /// The provider's keystore after this command, if it had `old` before.
+    fn keystore_after(&self, old: Option<&String>) -> Option<String> {
+        self.keystore.as_ref().or(old).filter(|id| !id.is_empty()).cloned()
+    }
+}
+
+/// Whether a text can be the id of a keystore. It is written into `knot.conf`.
+pub fn is_keystore_id(text: &str) -> bool {
+    let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+    (1..=KEYSTORE_ID_MAX).contains(&text.len()) && text.bytes().all(is_plain)
 }
 
 /// Removes a provider. Its key is no longer accepted.
@@ -131,6 +152,12 @@ impl Rule for ProviderSet {
         if self.secondaries.len() > SECONDARIES_MAX {
             return Err(invalid(format!("it has {SECONDARIES_MAX} servers at most")).into());
         }
+        if self.keystore.as_ref().is_some_and(|id| !id.is_empty() && !is_keystore_id(id)) {
+            let reason = format!(
+                "a keystore's id is 1 to {KEYSTORE_ID_MAX} letters, digits, hyphens, underscores and dots"
+            );
+            return Err(invalid(reason).into());
+        }
         for zone in self.zones.iter().flatten() {
             if !ctx.has(&TLD, zone)? {
                 return Err(invalid(format!("there is no zone {zone}")).into());
@@ -151,6 +178,7 @@ impl Rule for ProviderSet {
                     secondaries: self.secondaries.clone(),
                     own_key: self.own_key.clone(),
                     zones: self.zones.clone().unwrap_or_default(),
+                    keystore: self.keystore_after(None),
                 };
 
                 let (key, _) = new.key(&self.name);
@@ -170,7 +198,9 @@ impl Rule for ProviderSet {
             }
             (Some(old), None) => {
                 let zones = self.zones.as_ref().unwrap_or(&old.zones).clone();
-                let new = DnsProvider { secondaries: self.secondaries.clone(), zones, ..old.clone() };
+                let keystore = self.keystore_after(old.keystore.as_ref());
+                let new =
+                    DnsProvider { secondaries: self.secondaries.clone(), zones, keystore, ..old.clone() };
                 if new.zones != old.zones {
                     // Secondaries fetch the catalog zone again only if its serial rises.
                     super::remove::raise_catalog_serial(ctx)?;

@@ -32,8 +32,8 @@ pub(crate) use compare_with_domains::{count_delegations, delegated_name, is_misd
 pub(crate) use decision::recheck_after_policy_change;
 pub use decision::{ZoneDecide, ZoneDecision};
 pub use dns_provider::{
-    DnsProvider, OwnKey, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm, open_secret,
-    providers, reseal_secret, seal_secret,
+    DnsProvider, KEYSTORE_ID_MAX, OwnKey, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN,
+    TsigAlgorithm, is_keystore_id, open_secret, providers, reseal_secret, seal_secret,
 };
 pub(crate) use dns_state::name_in_zone;
 pub use dns_state::{DnsState, NameInZone};

@@ -4,6 +4,7 @@ mod child_signers;
 pub mod ds_automation;
 mod ds_lifecycle;
 mod generated_configs;
+mod keystore;
 mod rollovers;
 mod running_servers;
 pub mod servers;

@@ -59,6 +59,10 @@ pub struct Daemon {
 
 impl Daemon {
     pub fn start(software: &str, config: &Path) -> Daemon {
+        Daemon::start_with_env(software, config, &[])
+    }
+
+    pub fn start_with_env(software: &str, config: &Path, env: &[(&str, &Path)]) -> Daemon {
         let (program, flags): (&str, &[&str]) = match software {
             "knot" => ("knotd", &[]),
             "bind" => ("named", &["-g", "-n", "1"]),
@@ -71,7 +75,7 @@ impl Daemon {
             "powerdns" => command.arg(format!("--config-dir={}", config.parent().unwrap().display())),
             _ => command.args(flags).arg("-c").arg(config),
         };
-        command.stdin(Stdio::null()).stdout(log.try_clone().unwrap());
+        command.envs(env.iter().copied()).stdin(Stdio::null()).stdout(log.try_clone().unwrap());
         Daemon { child: command.stderr(log).spawn().unwrap(), config: config.to_owned() }
     }
 

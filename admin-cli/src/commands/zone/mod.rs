@@ -529,6 +529,10 @@ async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, C
     let mut text = String::new();
     for provider in &providers {
         text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
+        if let Some(keystore) = &provider.keystore {
+            let _ =
+                writeln!(text, "The signer of {} keeps its keys in the keystore {keystore}.", provider.name);
+        }
         for (first, extra) in &provider.extra_addresses {
             let _ = writeln!(text, "{first} of {} also answers at: {}", provider.name, extra.join(", "));
         }

@@ -79,6 +79,8 @@ pub(super) struct Chain {
     pub validator: Option<SocketAddr>,
     /// One of those servers that is the signer itself, at another port.
     pub signer_alias: Option<SocketAddr>,
+    /// The id of the keystore in which the signer and the standby keep their private keys; `None`: in files.
+    pub keystore: Option<String>,
     /// The signer's provider.
     pub own: Party,
     /// The providers that take the signed zones.
@@ -116,6 +118,8 @@ pub(super) struct Server<'c> {
     pub zones: Vec<ServedZone<'c>>,
     pub catalog: Option<Catalog<'c>>,
     pub short_timings: bool,
+    /// See [`Chain::keystore`].
+    pub keystore: Option<&'c str>,
     base_directory: Option<&'c str>,
 }
 
@@ -167,6 +171,7 @@ impl Chain {
                 .collect(),
             catalog: self.catalog_of(role, party),
             short_timings,
+            keystore: self.keystore.as_deref(),
             base_directory,
         };
 

@@ -70,6 +70,12 @@ impl fmt::Display for KnotConfig<'_> {
         }
 
         if server.signs() {
+            // Knot must know a keystore before a policy names it, so `local.conf` comes too late.
+            if let Some(keystore) = server.keystore {
+                let directory = own.as_deref().unwrap_or("/etc/knot");
+                writeln!(f, "\n# Define the keystore {keystore} in this file, with its PIN.")?;
+                writeln!(f, "include: \"{directory}/keystore.conf\"")?;
+            }
             server.zones.iter().try_for_each(|zone| self.write_policy(f, zone))?;
         }
 
@@ -160,6 +166,9 @@ impl KnotConfig<'_> {
             writeln!(f, "    check-interval: {interval}\n    parent-delay: {delay}")?;
         }
         writeln!(f, "\npolicy:\n  - id: \"{name}\"\n    algorithm: {}", served.zone.algorithm.name)?;
+        if let Some(keystore) = self.0.keystore {
+            writeln!(f, "    keystore: \"{keystore}\"")?;
+        }
         writeln!(f, "    ksk-lifetime: 0\n    zsk-lifetime: 90d\n    cds-cdnskey-publish: always")?;
         writeln!(f, "    nsec3: on\n    nsec3-iterations: 0\n    nsec3-salt-length: 0")?;
         writeln!(f, "{}", if short_timings { SHORT_TIMINGS } else { TIMINGS })?;

@@ -5,6 +5,7 @@
 mod bind;
 mod chain;
 mod file_change;
+mod keystore;
 mod knot;
 mod nsd;
 mod primaries;
@@ -64,6 +65,15 @@ pub struct GenerateServerConfig {
     /// an algorithm rollover
     #[arg(long = "algorithm", value_name = "[ZONE=]NAME")]
     pub algorithms: Vec<String>,
+    /// Keep the private keys in this keystore of Knot, such as an HSM. Define it in /etc/knot/keystore.conf. Later calls
+    /// remember it
+    #[arg(long, value_name = "ID")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keystore: Option<String>,
+    /// Forget the keystore, and keep the private keys in files
+    #[arg(long, conflicts_with = "keystore")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub no_keystore: bool,
     /// Where the signer reaches the registry; default: the dns addresses of all nodes
     #[arg(long = "primary", value_name = "ADDRESS:PORT")]
     pub primaries: Vec<String>,
@@ -144,6 +154,7 @@ impl Workflow for GenerateServerConfig {
             standby: self.standby.as_deref().map(super::parse_address).transpose()?,
             validator: provider.secondaries.iter().find(|it| it.behind_signer && !it.public).map(|it| it.at),
             signer_alias: None,
+            keystore: keystore::choose(&self, name, provider)?,
             own: party(context, name, provider)?,
             catalog: (!self.no_catalog).then(|| format!("{}.catalog.invalid", context.services().repository)),
             has_public_consumers: self.nsd_catalog
@@ -182,8 +193,13 @@ impl Workflow for GenerateServerConfig {
             ));
         }
 
+        let new_keystore = keystore::change(&view, name, provider, chain.keystore.as_deref())?;
         drop(view);
         let chosen = self.set_primaries(&mut chain, &cluster, &mut warnings).await?;
+        if let Some(change) = new_keystore {
+            context.submit(change).await?;
+        }
+        warnings.extend(keystore::warning(provider.keystore.as_deref(), chain.keystore.as_deref()));
 
         let guest_names = providers.iter().filter(is_guest).map(|(guest, _)| guest.as_str());
         let filter = [name].into_iter().chain(guest_names).collect::<Vec<_>>().join(" ");
