@@ -288,6 +288,7 @@ catalog! {
 
     Query "disclosure/list" => ListDisclosures -> Vec<DisclosureView>, [DisclosureRead];
     Workflow "disclosure/show" => ShowDisclosure -> DisclosureDetails, [DisclosureRead];
+    Mutation "disclosure/enter" => EnterDisclosure -> DisclosureEntered, [DisclosurePropose];
     Mutation "disclosure/propose" => ProposeDisclosure -> DisclosureDecided, [DisclosurePropose];
     Mutation "disclosure/approve" => ApproveDisclosure -> DisclosureDecided, [DisclosureApprove];
     Mutation "disclosure/account/open" => OpenRequesterAccount -> Receipt, [DisclosureApprove];

@@ -426,6 +426,8 @@ post("/entries/{id}/reverse", Staff(AccountCredit), billing::reverse_payment::su
         post("/disclosure/new", Public, disclosure::request_form::create),
         get("/disclosure/r/{link}", Public, disclosure::request_form::status),
         post("/disclosure/r/{link}", Public, disclosure::request_form::confirm_or_collect),
+        page("/disclosure/enter", Staff(DisclosurePropose), disclosure::letter_form::page),
+        post("/disclosure/enter", Staff(DisclosurePropose), disclosure::letter_form::submit),
         page("/disclosure/{id}", Staff(DisclosureRead), disclosure::queue::show),
         post("/disclosure/{id}/look", Staff(DisclosurePropose), disclosure::queue::reveal),
         post("/disclosure/{id}/propose", Staff(DisclosurePropose), disclosure::queue::propose),

@@ -15,9 +15,9 @@ use clap::Subcommand;
 use config::command_hint;
 use operations::{
     ApproveDisclosure, CloseRequesterAccount, DISCLOSURES_LISTED_MAX, DateTime, DisclosureDecided,
-    DisclosureDetails, DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts,
-    OpenRequesterAccount, ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken,
-    ShowDisclosure,
+    DisclosureDetails, DisclosureDocumentsView, DisclosureEntered, DisclosureView, EnterDisclosure,
+    ListDisclosures, ListRequesterAccounts, OpenRequesterAccount, ProposeDisclosure, Receipt, RequesterView,
+    Secret, SetRequesterToken, ShowDisclosure,
 };
 use registry::disclosure::DisclosureState;
 
@@ -34,6 +34,13 @@ pub enum DisclosureCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure show 1042 --reason \"to decide about it\"")]
     Show(ShowDisclosure),
+    /// Enter a request that came by letter. Its deadline runs from the day of its arrival.
+    ///
+    /// First verify the sender. The requester gets no mail: you write the answer yourself.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin disclosure enter shop.example --arrived 2027-03-01 --kind authority --ground crime \\\n    \
+        --fields name,email --person \"Police of Delft\" --why \"letter 33/27: fraud\"")]
+    Enter(EnterDisclosure),
     /// Disclose some of the data. The policy may require four-eyes approval.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure propose 1042 --fields name,address --reason \"the trademark is registered\"")]
@@ -102,6 +109,7 @@ impl DisclosureCommand {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
+            DisclosureCommand::Enter(request) => render_entered(&client.call(&request).await?),
             DisclosureCommand::Propose(request) => {
                 render_decision(request.number, &client.call(&request).await?)
             }
@@ -163,11 +171,26 @@ fn render_token(
     Submission::from_result(result)?.render(&format!("account {account} has a new token"), secrets)
 }
 
+fn render_entered(entered: &DisclosureEntered) -> Result<CommandOutput, CliError> {
+    let DisclosureEntered { svtrid, number, state, due } = entered;
+    let what = match state.known() {
+        Some(DisclosureState::Open) => "it is open; decide it and answer",
+        Some(DisclosureState::Public) => "the data is public; tell the requester",
+        Some(DisclosureState::NotHeld) => "the registry has no such data to disclose; tell the requester",
+        _ => "the TLD's policy doesn't cover it, so it is refused; tell the requester",
+    };
+    CommandOutput::new(entered, format!("request {number}: {what} by {due} (svTRID {svtrid})"))
+}
+
 fn render_decision(number: u64, decided: &DisclosureDecided) -> Result<CommandOutput, CliError> {
     let what = match decided.state.known() {
         Some(DisclosureState::Proposed) => command_hint::complete(&format!(
             "waits for another user to read and approve it: `namingo-admin disclosure show {number}`"
         )),
+        Some(DisclosureState::Granted) if decided.letter => command_hint::complete(&format!(
+            "granted; answer the letter with the data of `namingo-admin disclosure show {number} --reason TEXT`"
+        )),
+        _ if decided.letter => "refused; answer the letter".to_owned(),
         Some(DisclosureState::Granted) => "the data is disclosed; the requester gets a mail".to_owned(),
         _ => "refused; the requester gets a mail".to_owned(),
     };
@@ -188,7 +211,11 @@ fn row(request: &DisclosureView) -> [String; 7] {
 }
 
 fn render(DisclosureDetails { request, papers: documents }: &DisclosureDetails) -> String {
-    let marks = [(request.urgent, "urgent"), (request.quiet, "the registrant must not be notified yet")];
+    let marks = [
+        (request.letter, "came by letter: answer it yourself"),
+        (request.urgent, "urgent"),
+        (request.quiet, "the registrant must not be notified yet"),
+    ];
     let list = |fields: &Vec<String>| if fields.is_empty() { "nothing".into() } else { fields.join(", ") };
     let fields = KeyValues::default()
         .with("request", &request.number)

@@ -176,7 +176,7 @@ fn describe(command: &Command) -> Option<(EventKind, Vec<String>)> {
         | Command::ExportBegin(_)
         | Command::ListExport(_) => (EventKind::DataAccess, vec![command.object()]),
         // Which domain an authority asks about can be secret.
-        Command::DisclosureSubmit(_) => (EventKind::Action, Vec::new()),
+        Command::DisclosureSubmit(_) | Command::DisclosureEnter(_) => (EventKind::Action, Vec::new()),
         _ => (EventKind::Action, vec![command.object()]),
     })
 }

@@ -190,6 +190,9 @@ pub struct DisclosureView {
     pub who: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
+    /// Staff have entered it, and must write its answer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub letter: bool,
     pub ground: String,
     pub fields: Vec<String>,
     pub urgent: bool,
@@ -232,7 +235,7 @@ pub struct DisclosureDocumentsView {
     /// What the requester was told.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// The data that can be given, by field.
+    /// The data that can be given, by field. For seven days after a letter was granted, the data that was.
     pub data: Vec<(String, Vec<String>)>,
 }
 
@@ -256,13 +259,23 @@ pub struct DisclosureDecided {
     pub svtrid: String,
     /// `proposed`: a second user must approve it.
     pub state: Open<DisclosureState>,
+    /// The request came by letter, so its requester gets no mail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub letter: bool,
 }
 
 impl MutationReply for DisclosureDecided {
-    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<DisclosureDecided, ApiError> {
-        let state =
-            if let Reply::Disclosure { state, .. } = submitted.reply { state } else { DisclosureState::Open };
-        Ok(DisclosureDecided { svtrid: submitted.svtrid.to_string(), state: state.into() })
+    async fn build(submitted: SubmittedCommand, context: &Context) -> Result<DisclosureDecided, ApiError> {
+        let svtrid = submitted.svtrid.to_string();
+        let Reply::Disclosure { number, state, .. } = submitted.reply else {
+            return Ok(DisclosureDecided { svtrid, state: DisclosureState::Open.into(), letter: false });
+        };
+        let request = disclosure::by_number(&context.view().await?, number)?;
+        Ok(DisclosureDecided {
+            svtrid,
+            state: state.into(),
+            letter: request.is_some_and(|it| it.is_letter()),
+        })
     }
 }
 
@@ -274,7 +287,7 @@ fn claim_names(fields: Claims) -> Vec<String> {
     fields.iter().map(|claim| claim.to_string()).collect()
 }
 
-fn parse_claims(fields: &[String]) -> Result<Claims, ApiError> {
+pub(super) fn parse_claims(fields: &[String]) -> Result<Claims, ApiError> {
     let claim = |word: &String| {
         word.parse::<Claim>().map_err(|reason| ApiError::bad_request("fields", reason.to_string()))
     };
@@ -301,8 +314,9 @@ fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Tim
         who: request.requester_kind.to_string(),
         account: match &request.requester {
             Requester::Account(name) => Some(name.to_string()),
-            Requester::Individual(_) => None,
+            Requester::Individual(_) | Requester::Letter => None,
         },
+        letter: request.is_letter(),
         ground: request.legal_basis.to_string(),
         fields: claim_names(request.fields),
         urgent: request.is_urgent,
@@ -358,7 +372,9 @@ impl Context {
                     );
                     disclosure::extract(&data.map_err(seal_error)?, request.allowed_fields())
                 }
-                None => Vec::new(),
+                None => self
+                    .open_document(request, DocumentKind::Data, request.copy_for_staff())?
+                    .unwrap_or_default(),
             };
 
         Ok(DisclosureDocumentsView {

@@ -208,3 +208,33 @@ desk-awaits-registrant = Der Inhaber kann bis { $date } widersprechen.
 desk-awaits-colleague = Eine zweite Person muss Ihre Entscheidung freigeben.
 desk-decide = Entscheiden
 desk-decide-again = Andere Entscheidung vorschlagen
+
+## Requests by letter
+
+did-disclosure-enter = Offenlegungsantrag aus einem Brief erfasst
+letter-enter = Brief erfassen
+letter-lede = Für einen Antrag, der per Brief oder E-Mail kam. Der Antragsteller erhält keine E-Mail von der Registry: Sie schreiben die Antwort selbst.
+letter-arrived = Eingangstag
+letter-arrived-hint = Die Frist läuft ab Beginn dieses Tages (UTC).
+letter-kind-hint = Prüfen Sie eine Organisation durch einen Anruf unter einer öffentlich bekannten Nummer.
+letter-ground-rights = Verletzung von Rechten des Antragstellers
+letter-name = Name des Antragstellers
+letter-name-hint = Der Inhaber kann sehen, wer seine Daten erhalten hat.
+letter-name-wrong = Geben Sie den Namen in einer Zeile mit höchstens 200 Zeichen ein.
+letter-email-hint = Optional. An diese Adresse wird nichts gesendet.
+letter-why-hint = Wofür die Daten benötigt werden, das Aktenzeichen des Briefs und wohin die Antwort geht.
+letter-why-wrong = Geben Sie in höchstens 4.000 Zeichen an, wofür die Daten benötigt werden.
+letter-quiet = Der Antragsteller bittet darum, den Inhaber noch nicht zu benachrichtigen
+letter-fields-none = Wählen Sie die Daten aus, um die der Brief bittet.
+letter-no-legal-basis = Die Richtlinie dieser TLD hat noch keine Rechtsgrundlagen für die Offenlegung. Ergänzen Sie sie in den erweiterten Einstellungen der Richtlinie und erfassen Sie dann den Brief. Wenn nur die Registrare die Daten haben, verweisen Sie den Antragsteller an den Registrar der Domain.
+letter-edit-policy = Richtlinie bearbeiten
+letter-title = Antrag zu { $name } erfassen
+letter-button = Antrag erfassen
+letter-will-be-refused = Die Richtlinie der TLD gibt diesem Antragsteller auf dieser Rechtsgrundlage keine dieser Daten. Der Antrag wird daher sofort abgelehnt.
+letter-will-be-public = Diese Daten sind öffentlich. Der Antrag wird daher sofort geschlossen.
+letter-will-be-not-held = Die Registry hat zu diesem Namen keinen Inhaber. Der Antrag wird daher sofort geschlossen.
+letter-by = per Brief
+letter-answer-title = Sie senden die Antwort
+letter-answer = Dieser Antrag kam per Brief. Die Registry hat den Antragsteller daher nicht benachrichtigt.
+letter-answer-granted = Dieser Antrag kam per Brief. Die Registry hat den Antragsteller daher nicht benachrichtigt. Sie können die Daten für Ihre Antwort bis { $time } anzeigen.
+letter-no-secrecy = Die Richtlinie der TLD erlaubt auf dieser Rechtsgrundlage keine Geheimhaltung. Der Inhaber wird benachrichtigt: sofort, wenn er widersprechen kann, sonst bei der Offenlegung.

@@ -84,3 +84,5 @@ refusal-moving-in = { $name } kann während des Imports dieser TLD nicht geände
 refusal-holder-asked = Der Inhaber kann bis { $until } widersprechen. Entscheiden Sie danach.
 refusal-too-many-requests = Es sind höchstens { $max } offene Anträge möglich. Warten Sie zuerst eine Antwort ab.
 refusal-request-answered = Über Antrag { $number } wurde bereits entschieden.
+refusal-arrival-out-of-range = Geben Sie das heutige Datum oder einen der letzten { $max } Tage ein.
+advice-hosts-below = Entfernen Sie ihn aus den Nameservern jeder Domain, die ihn verwendet, und öffnen Sie ihn dann unter Hosts.

@@ -217,3 +217,33 @@ desk-awaits-registrant = The registrant can object until { $date }.
 desk-awaits-colleague = A colleague must approve your decision.
 desk-decide = Make a decision
 desk-decide-again = Propose another decision
+
+## Requests by letter
+
+did-disclosure-enter = Disclosure request entered from a letter
+letter-enter = Enter a letter
+letter-lede = For a request that came by letter or email. The requester gets no email from the registry: you write the answer.
+letter-arrived = Day of arrival
+letter-arrived-hint = The deadline runs from the start of this day (UTC).
+letter-kind-hint = Verify an organisation by calling a publicly listed number.
+letter-ground-rights = infringement of the requester’s rights
+letter-name = Requester’s name
+letter-name-hint = The registrant can see who received their data.
+letter-name-wrong = Enter the name on one line, up to 200 characters.
+letter-email-hint = Optional. Nothing is sent to it.
+letter-why-hint = Why the data is needed, the letter’s reference, and where to send the answer.
+letter-why-wrong = Say why the data is needed, in up to 4,000 characters.
+letter-quiet = The requester asks us not to notify the registrant yet
+letter-fields-none = Select the data that the letter asks for.
+letter-no-legal-basis = This TLD’s policy has no legal bases for disclosure yet. Add them under Advanced in the policy, and then enter the letter. If only registrars keep the data, refer the requester to the domain’s registrar.
+letter-edit-policy = Edit policy
+letter-title = Enter the request for { $name }
+letter-button = Enter request
+letter-will-be-refused = The TLD’s policy gives this requester none of this data on this legal basis, so the request will be denied at once.
+letter-will-be-public = This data is public, so the request will be closed at once.
+letter-will-be-not-held = The registry has no registrant for this name, so the request will be closed at once.
+letter-by = by letter
+letter-answer-title = You send the answer
+letter-answer = This request came by letter, so the registry hasn’t told the requester.
+letter-answer-granted = This request came by letter, so the registry hasn’t told the requester. You can reveal the data for your answer until { $time }.
+letter-no-secrecy = The TLD’s policy allows no secrecy on this legal basis. The registrant will be notified: at once if they can object, or else when you disclose the data.

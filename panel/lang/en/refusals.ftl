@@ -86,3 +86,5 @@ refusal-moving-in = { $name } can’t be changed while this TLD is being importe
 refusal-holder-asked = The registrant can object until { $until }. Decide after that.
 refusal-too-many-requests = You can have up to { $max } open requests. Wait for a response first.
 refusal-request-answered = Request { $number } has already been decided.
+refusal-arrival-out-of-range = Enter today’s date, or one of the last { $max } days.
+advice-hosts-below = Remove it from the name servers of each domain that uses it, then open it under Hosts.

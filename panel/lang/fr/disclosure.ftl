@@ -208,3 +208,33 @@ desk-awaits-registrant = Le titulaire peut s’y opposer jusqu’au { $date }.
 desk-awaits-colleague = Un collègue doit approuver votre décision.
 desk-decide = Prendre une décision
 desk-decide-again = Proposer une autre décision
+
+## Requests by letter
+
+did-disclosure-enter = Demande de divulgation saisie à partir d’un courrier
+letter-enter = Saisir un courrier
+letter-lede = Pour une demande reçue par courrier ou par e-mail. Le demandeur ne reçoit aucun e-mail du registre. Vous rédigez la réponse.
+letter-arrived = Date de réception
+letter-arrived-hint = Le délai court à partir du début de ce jour (UTC).
+letter-kind-hint = Vérifiez une organisation en appelant un numéro publié.
+letter-ground-rights = atteinte aux droits du demandeur
+letter-name = Nom du demandeur
+letter-name-hint = Le titulaire peut voir qui a reçu ses données.
+letter-name-wrong = Saisissez le nom sur une ligne, en 200 caractères au plus.
+letter-email-hint = Facultatif. Rien n’y est envoyé.
+letter-why-hint = Le motif de la demande, la référence du courrier et l’adresse de réponse.
+letter-why-wrong = Indiquez le motif de la demande, en 4 000 caractères au plus.
+letter-quiet = Le demandeur demande de ne pas encore informer le titulaire
+letter-fields-none = Sélectionnez les données demandées dans le courrier.
+letter-no-legal-basis = La politique de ce TLD ne prévoit encore aucune base légale de divulgation. Ajoutez-en dans les réglages avancés de la politique, puis saisissez le courrier. Si seuls les bureaux d’enregistrement détiennent les données, renvoyez le demandeur vers celui du domaine.
+letter-edit-policy = Modifier la politique
+letter-title = Saisir la demande concernant { $name }
+letter-button = Enregistrer la demande
+letter-will-be-refused = La politique du TLD n’accorde aucune de ces données à ce demandeur sur cette base légale. La demande sera donc refusée immédiatement.
+letter-will-be-public = Ces données sont publiques. La demande sera donc close immédiatement.
+letter-will-be-not-held = Le registre n’a pas de titulaire pour ce nom. La demande sera donc close immédiatement.
+letter-by = par courrier
+letter-answer-title = Vous envoyez la réponse
+letter-answer = Cette demande est arrivée par courrier. Le registre n’a donc pas informé le demandeur.
+letter-answer-granted = Cette demande est arrivée par courrier. Le registre n’a donc pas informé le demandeur. Vous pouvez afficher les données pour votre réponse jusqu’au { $time }.
+letter-no-secrecy = La politique du TLD ne permet pas le secret sur cette base légale. Le titulaire sera informé immédiatement s’il peut s’opposer, sinon lors de la divulgation.

@@ -84,3 +84,5 @@ refusal-moving-in = { $name } ne peut pas être modifié pendant l’import de c
 refusal-holder-asked = Le titulaire peut s’opposer jusqu’au { $until }. Décidez ensuite.
 refusal-too-many-requests = Vous pouvez avoir jusqu’à { $max } demandes ouvertes. Attendez d’abord une réponse.
 refusal-request-answered = La demande { $number } a déjà été tranchée.
+refusal-arrival-out-of-range = Saisissez la date du jour ou l’un des { $max } derniers jours.
+advice-hosts-below = Retirez-le des serveurs de noms de chaque domaine qui l’utilise, puis ouvrez-le sous Hôtes.

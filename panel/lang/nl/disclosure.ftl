@@ -208,3 +208,33 @@ desk-awaits-registrant = De houder kan tot { $date } bezwaar maken.
 desk-awaits-colleague = Een collega moet uw besluit goedkeuren.
 desk-decide = Besluit nemen
 desk-decide-again = Ander besluit voorstellen
+
+## Requests by letter
+
+did-disclosure-enter = Gegevensverzoek uit een brief ingevoerd
+letter-enter = Brief invoeren
+letter-lede = Voor een verzoek dat per brief of e-mail is binnengekomen. De aanvrager krijgt geen e-mail van de registry: u schrijft zelf het antwoord.
+letter-arrived = Dag van ontvangst
+letter-arrived-hint = De termijn loopt vanaf het begin van deze dag (UTC).
+letter-kind-hint = Controleer een organisatie door een openbaar vermeld nummer te bellen.
+letter-ground-rights = inbreuk op rechten van de aanvrager
+letter-name = Naam van de aanvrager
+letter-name-hint = De houder kan zien wie zijn gegevens heeft ontvangen.
+letter-name-wrong = Voer de naam op één regel in, in maximaal 200 tekens.
+letter-email-hint = Optioneel. Er wordt niets naartoe gestuurd.
+letter-why-hint = Waarom de gegevens nodig zijn, het kenmerk van de brief en waar het antwoord naartoe moet.
+letter-why-wrong = Geef in maximaal 4.000 tekens aan waarom de gegevens nodig zijn.
+letter-quiet = De aanvrager vraagt de houder nog niet te informeren
+letter-fields-none = Selecteer de gegevens waar de brief om vraagt.
+letter-no-legal-basis = Het beleid van deze TLD heeft nog geen rechtsgronden voor verstrekking. Voeg ze toe bij de geavanceerde instellingen van het beleid en voer daarna de brief in. Als alleen registrars de gegevens hebben, verwijs de aanvrager dan naar de registrar van het domein.
+letter-edit-policy = Beleid bewerken
+letter-title = Verzoek voor { $name } invoeren
+letter-button = Verzoek invoeren
+letter-will-be-refused = Het beleid van de TLD geeft deze aanvrager op deze rechtsgrond geen van deze gegevens. Het verzoek wordt daarom direct afgewezen.
+letter-will-be-public = Deze gegevens zijn openbaar. Het verzoek wordt daarom direct gesloten.
+letter-will-be-not-held = De registry heeft geen houder voor deze naam. Het verzoek wordt daarom direct gesloten.
+letter-by = per brief
+letter-answer-title = U verstuurt het antwoord
+letter-answer = Dit verzoek kwam per brief. De registry heeft de aanvrager daarom niet geïnformeerd.
+letter-answer-granted = Dit verzoek kwam per brief. De registry heeft de aanvrager daarom niet geïnformeerd. U kunt de gegevens voor uw antwoord tonen tot { $time }.
+letter-no-secrecy = Het beleid van de TLD staat op deze rechtsgrond geen geheimhouding toe. De houder wordt geïnformeerd: direct als hij bezwaar kan maken, anders bij de verstrekking.

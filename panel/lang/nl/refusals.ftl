@@ -84,3 +84,5 @@ refusal-moving-in = { $name } kan niet worden gewijzigd terwijl deze TLD wordt g
 refusal-holder-asked = De houder kan tot { $until } bezwaar maken. Beslis daarna.
 refusal-too-many-requests = U kunt maximaal { $max } open verzoeken hebben. Wacht eerst op een antwoord.
 refusal-request-answered = Over verzoek { $number } is al beslist.
+refusal-arrival-out-of-range = Voer de datum van vandaag in, of een van de afgelopen { $max } dagen.
+advice-hosts-below = Verwijder hem uit de nameservers van elk domein dat hem gebruikt en open hem daarna onder Hosts.

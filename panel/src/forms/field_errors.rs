@@ -40,6 +40,7 @@ pub fn of_refusal(refusal: &Refusal, text: String) -> Line {
         (Refusal::NoticeRequired { .. } | Refusal::NoticeSyntax | Refusal::NoticeInvalid { .. }, _) => {
             &["notice_id"]
         }
+        (Refusal::ArrivalOutOfRange { .. }, _) => &["arrived"],
         (Refusal::AuctionPrice { .. }, _) => &["price"],
         (Refusal::ReasonMissing, _) => &["reason"],
         (Refusal::ApiTokenName { .. }, _) => &["name"],

@@ -280,6 +280,7 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
         RegistryReply::ApplicationCreated { id, .. } => crate::pages::launch::path(id),
         RegistryReply::BulkStarted { number } => crate::pages::bulk::path(number),
         RegistryReply::CaseOpened { number } => crate::pages::cases::path(number),
+        RegistryReply::Disclosure { number, .. } => crate::pages::disclosure::queue::path(number),
         RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
         _ => done.clone(),
     };

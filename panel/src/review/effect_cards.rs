@@ -50,7 +50,7 @@ pub async fn blocks(
     blocks.extend(super::warnings::remaining(ctx, [command])?);
     blocks.extend(detail_blocks(ctx, command, &details)?);
     blocks.extend(refunds.map(Block::Card));
-    blocks.extend(pages::disclosure::queue::review_blocks(ctx, command)?);
+    blocks.extend(pages::disclosure::queue::review_blocks(ctx, command, &preview.outcome)?);
     blocks.extend(last.map(Block::Card));
 
     // The policy has a card of its own.

@@ -201,7 +201,9 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::RoleChange(_)
         | Command::ApprovalSettingsSet(_)
         | Command::SessionEnd(_) => Some(UserManage),
-        Command::DisclosurePropose(_) | Command::DisclosureReveal(_) => Some(DisclosurePropose),
+        Command::DisclosureEnter(_) | Command::DisclosurePropose(_) | Command::DisclosureReveal(_) => {
+            Some(DisclosurePropose)
+        }
         Command::DisclosureApprove(_)
         | Command::RequesterOpen(_)
         | Command::RequesterToken(_)

@@ -14,7 +14,7 @@ use crate::{
     },
     mail::MailNoticeKind,
     tld::{self, LegalBasis, NameLocation, NotifyWhen, Policy, RequesterKind, repository_settings},
-    types::domain_name::DomainName,
+    types::{domain_name::DomainName, time::Timestamp},
     verification::{Claim, Claims, RegistrantKind},
 };
 use storage::{StorageError, View};
@@ -109,14 +109,15 @@ pub(super) fn parse_registrable(ctx: &RuleContext<'_>, text: &str) -> Result<Dom
     }
 }
 
-/// Starts the clock of a request, or answers it at once. `copy` is needed if data is given without a decision.
+/// Starts the clock of a request at `received`, or answers it at once. `copy` is needed if data is given without a decision.
 pub(super) fn receive(
     ctx: &mut RuleContext<'_>,
     number: DisclosureId,
     request: &mut DisclosureRequest,
+    received: Timestamp,
     copy: Option<&DisclosedData>,
 ) -> Result<(), RuleError> {
-    request.received = Some(ctx.at);
+    request.received = Some(received);
 
     let tld = tld::for_domain(ctx, &request.name)?;
     let found = load_registrant(ctx, &request.name)?;
@@ -126,6 +127,11 @@ pub(super) fn receive(
             Triage::NotHeld => DisclosureState::NotHeld,
             Triage::Public => DisclosureState::Public,
             Triage::Refused => DisclosureState::Refused,
+            // No token proves who wrote a letter, so one user decides.
+            Triage::Granted(terms, _) if request.is_letter() => {
+                request.terms = Some(LegalBasis { people: 1, ..terms });
+                return Ok(());
+            }
             Triage::Granted(terms, fields) => {
                 request.terms = Some(terms);
                 return grant(ctx, number, request, fields, copy, Vec::new());
@@ -181,7 +187,7 @@ pub(super) fn grant(
     }
 }
 
-/// Answers a request without data, and writes to the requester.
+/// Answers a request without data, and writes to the requester unless staff do.
 pub(super) fn close(
     ctx: &mut RuleContext<'_>,
     number: DisclosureId,
@@ -201,5 +207,8 @@ pub(super) fn close(
         notify_at: None,
         is_notified: false,
     });
+    if request.is_letter() {
+        return Ok(());
+    }
     send_email(ctx, number, request, MailNoticeKind::Decision { request: number })
 }

@@ -8,6 +8,7 @@
 mod account_request;
 mod automatic_decision;
 mod collect_disclosed_data;
+mod enter_letter;
 mod record_data_access;
 mod registrant;
 mod requester_account;
@@ -20,6 +21,7 @@ mod yearly_statistics;
 pub use account_request::{AccountRequest, authenticate};
 pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 pub use collect_disclosed_data::DisclosureCollect;
+pub use enter_letter::DisclosureEnter;
 pub use record_data_access::DisclosureReveal;
 pub use registrant::{DisclosureObjection, list_disclosed, list_objectable};
 pub use requester_account::{
@@ -37,6 +39,7 @@ pub use yearly_statistics::{DisclosureStats, MIN_PUBLISHED_COUNT, yearly_stats};
 
 use crate::{
     ContactId, DisclosureId, HOUR_MS,
+    crypto::seal::Sealed,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
         rule::RuleContext,
@@ -67,7 +70,8 @@ const COLLECT_MS: i64 = 7 * 24 * HOUR_MS;
 const RETENTION_YEARS: u8 = 3;
 /// After this many wrong codes, the disclosed data is deleted.
 pub const MAX_CODE_ATTEMPTS: u8 = 5;
-/// How many open requests an account can have. [`crate::tld::repository_settings::RepositorySettings`] limits those of other requesters.
+/// How many open requests an account can have, and how many letters can be open.
+/// [`crate::tld::repository_settings::RepositorySettings`] limits those of other requesters.
 pub const MAX_OPEN_PER_ACCOUNT: u16 = 500;
 
 /// Who sent a request. The order is replicated: append only.
@@ -77,6 +81,8 @@ pub enum Requester {
     Individual([u8; 32]),
     /// An account, by its name.
     Account(Box<str>),
+    /// Somebody whose letter staff have entered.
+    Letter,
 }
 
 impl Requester {
@@ -85,6 +91,7 @@ impl Requester {
         match self {
             Requester::Individual(hash) => HEXUPPER.encode(hash),
             Requester::Account(name) => format!("account {name}"),
+            Requester::Letter => "letter".into(),
         }
     }
 }
@@ -183,6 +190,16 @@ impl DisclosureRequest {
         }
     }
 
+    /// Whether staff have entered it, and so must write its answer.
+    pub fn is_letter(&self) -> bool {
+        self.requester == Requester::Letter
+    }
+
+    /// The disclosed data, if staff need it to answer a letter.
+    pub fn copy_for_staff(&self) -> Option<&Sealed> {
+        if self.is_letter() { self.documents.copy.as_ref() } else { None }
+    }
+
     /// How long the answer may take.
     fn response_time_ms(&self) -> i64 {
         if self.is_urgent { URGENT_MS } else { RESPONSE_MS }
@@ -217,7 +234,9 @@ impl DisclosureRequest {
 
     /// The mail whose link somebody still needs: to confirm the request, to object, or to collect the data.
     pub(crate) fn awaited_notice(&self, request: DisclosureId, at: Timestamp) -> Option<MailNoticeKind> {
-        if self.decision.is_some() {
+        if self.decision.is_some() && self.is_letter() {
+            None
+        } else if self.decision.is_some() {
             self.collectable_until().map(|_| MailNoticeKind::Decision { request })
         } else if self.received.is_some() {
             self.objection_deadline(at).map(|_| MailNoticeKind::Objection { request })

@@ -37,6 +37,14 @@ impl DisclosureRequest {
         self.decision.as_ref().map(|answer| answer.at.plus_years(RETENTION_YEARS))
     }
 
+    /// For a request that is entered some time after it arrived: no task may be due before its row exists.
+    pub(super) fn skip_warnings_until(&mut self, at: Timestamp) {
+        let Some(received) = self.received else { return };
+        while self.next_warning(received).is_some_and(|warning| warning <= at) {
+            self.warnings += 1;
+        }
+    }
+
     fn next_warning(&self, received: Timestamp) -> Option<Timestamp> {
         let third = self.response_time_ms() / i64::from(WARNINGS);
         (self.warnings < WARNINGS).then(|| received.plus_ms(third * i64::from(self.warnings + 1)))

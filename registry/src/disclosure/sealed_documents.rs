@@ -42,11 +42,20 @@ impl fmt::Debug for DisclosureApplication {
 impl DisclosureApplication {
     /// The first field that can't be accepted: `email`, `name` or `reason`.
     pub fn invalid_field(&self) -> Option<&'static str> {
+        self.first_invalid(EmailAddress::parse(&self.email).is_some())
+    }
+
+    /// The same for a letter, which needs no e-mail address.
+    pub fn invalid_field_of_letter(&self) -> Option<&'static str> {
+        self.first_invalid(self.email.is_empty() || EmailAddress::parse(&self.email).is_some())
+    }
+
+    fn first_invalid(&self, is_email_valid: bool) -> Option<&'static str> {
         let is_valid_text = |text: &str, max| !text.trim().is_empty() && text.chars().count() <= max;
         let is_line = !self.name.chars().any(char::is_control);
         [
             (is_valid_text(&self.name, NAME_MAX) && is_line, "name"),
-            (EmailAddress::parse(&self.email).is_some(), "email"),
+            (is_email_valid, "email"),
             (is_valid_text(&self.reason, REASON_MAX), "why"),
         ]
         .into_iter()

@@ -73,6 +73,7 @@ impl Rule for DisclosureSubmit {
         let who = match &self.requester {
             Requester::Individual(_) => RequesterKind::Anyone,
             Requester::Account(name) => requester_account::load_open(ctx, name)?.kind,
+            Requester::Letter => return Err(Refusal::NotOperator.into()),
         };
         ensure_below_limit(ctx, &self.requester)?;
 
@@ -106,7 +107,7 @@ impl Rule for DisclosureSubmit {
             RequesterKind::Anyone => {
                 send_email(ctx, number, &mut request, MailNoticeKind::Confirm { request: number })?;
             }
-            _ => receive(ctx, number, &mut request, self.copy.as_ref())?,
+            _ => receive(ctx, number, &mut request, ctx.at, self.copy.as_ref())?,
         }
 
         write(ctx, number, None, Some(&request))?;
@@ -116,10 +117,10 @@ impl Rule for DisclosureSubmit {
 
 /// # Errors
 /// [`Refusal::TooManyRequests`]; [`RuleError::Overdue`], since a request that was never confirmed does not count any more.
-fn ensure_below_limit(ctx: &RuleContext<'_>, requester: &Requester) -> Result<(), RuleError> {
+pub(super) fn ensure_below_limit(ctx: &RuleContext<'_>, requester: &Requester) -> Result<(), RuleError> {
     let max = match requester {
         Requester::Individual(_) => repository_settings::load(ctx)?.settings.open_requests,
-        Requester::Account(_) => MAX_OPEN_PER_ACCOUNT,
+        Requester::Account(_) | Requester::Letter => MAX_OPEN_PER_ACCOUNT,
     };
     let key = requester.key();
     let mut count = 0;
@@ -145,7 +146,7 @@ impl Rule for DisclosureConfirm {
             return Ok(reply(self.number, &old));
         }
         let mut new = old.clone();
-        receive(ctx, self.number, &mut new, None)?;
+        receive(ctx, self.number, &mut new, ctx.at, None)?;
         write(ctx, self.number, Some(&old), Some(&new))?;
         Ok(reply(self.number, &new))
     }

@@ -627,6 +627,8 @@ refusals! {
     UnsafeRename { host: String } =>
         "unsafe_rename", 2305, None,
         "other domains depend on {host}, so rename it only below one of your own domains, or below sacrificial.invalid (RFC 9874)";
+    ArrivalOutOfRange { max: u16 } =>
+        "arrival_out_of_range", 2004, None, "the day of arrival must be today, or one of the last {max} days";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

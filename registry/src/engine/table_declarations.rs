@@ -342,7 +342,7 @@ declare! {
     // It outlives its domain and the registrant.
     DISCLOSURE reveals Disclosure: link("requester", &REQUESTER, |_, it| match &it.requester {
             Requester::Account(name) => vec![name.to_string()],
-            Requester::Individual(_) => Vec::new(),
+            Requester::Individual(_) | Requester::Letter => Vec::new(),
         })
         .deadline(|db, number, _| task_of(db, &TaskTarget::Disclosure(*number)));
     REQUESTER reveals Disclosure: none();

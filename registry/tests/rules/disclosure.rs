@@ -7,16 +7,17 @@ use crate::{
     scenario_runner::disclosure::{decision, decision_on, newest, propose, staff_user, submit_as},
 };
 use registry::{
-    Actor, Command, ContactId, DisclosureId, Outcome, Refusal,
+    Actor, Command, ContactId, DisclosureId, Outcome, Refusal, Timestamp,
     auth::{Role, UserAdd},
     contact::ContactData,
     crypto::seal::NONCE_BYTES,
     disclosure,
     disclosure::{
-        CollectionCode, DisclosureCollect, DisclosureConfirm, DisclosureObjection, DisclosureRequest,
-        DisclosureReveal, DisclosureState,
+        CollectionCode, DisclosureCollect, DisclosureConfirm, DisclosureEnter, DisclosureObjection,
+        DisclosureRequest, DisclosureReveal, DisclosureState,
     },
-    engine::tables::DISCLOSURE,
+    engine::{event::Event, tables::DISCLOSURE},
+    mail::MailRecipient,
     tld::{DataModel, LegalBasis, NotifyWhen, Policy, RequesterKind, TldCreate},
     verification::{Claim, Claims},
 };
@@ -26,6 +27,22 @@ const NAME: Claims = Claims::only(Claim::Name);
 
 pub fn refuse(number: DisclosureId) -> Command {
     propose(number, &CollectionCode::hash(""), Claims::NONE, None)
+}
+
+/// An authority's letter, which asks for the name.
+pub fn letter(domain: &str, ground: &str, arrived: Timestamp) -> Command {
+    let Command::DisclosureSubmit(request) = submit("police", domain, ground, NAME) else { unreachable!() };
+    Command::DisclosureEnter(Box::new(DisclosureEnter {
+        requester_kind: RequesterKind::Authority,
+        name: request.name,
+        legal_basis: request.legal_basis,
+        fields: request.fields,
+        is_urgent: false,
+        wants_secrecy: false,
+        arrived,
+        code: request.code,
+        application: request.application,
+    }))
 }
 
 /// How many kinds of commands [`random`] can create.
@@ -109,6 +126,10 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     let staff = crate::auth::users::staff(["ada", "bob"][object % 2]);
     let command = match (number, request) {
         (0, _) => submit(["rita", "omar"][object % 2], domain, ["security", "rights"][object / 4], fields),
+        (1, _) if object == 7 => {
+            let arrived = registry::view::state_time(view).plus_ms(-DAY);
+            return (operator(), letter("a.test", "crime", arrived));
+        }
         (1, _) | (_, None) => {
             let ground = ["crime", "dispute"][object / 4];
             let Command::DisclosureSubmit(mut new) =
@@ -165,6 +186,7 @@ fn with_disclosure_staff() -> Fixture {
     let old = fixture.stored_tld("test").policy;
     let disclosure = vec![
         row(RequesterKind::Authority, "crime", Claims::ALL, 1),
+        row(RequesterKind::Authority, "dispute", Claims::ALL, 0),
         row(RequesterKind::Anyone, "rights", NAME.union(Claims::only(Claim::Address)), 2),
     ];
     fixture.operate(set_policy(&fixture, "test", Policy { disclosure, ..old }));
@@ -302,6 +324,8 @@ pub fn refusals() -> Vec<(Refusal, Refusal)> {
         fixture.done(&Actor::System, submit("rita", "shop.test", "rights", NAME));
     }
     let sixth = fixture.refused(&Actor::System, submit("rita", "shop.test", "rights", NAME));
+    let mistyped = letter("shop.test", "crime", fixture.now().plus_ms(DAY));
+    cases.push((fixture.refused(&staff_user("maria"), mistyped), Refusal::ArrivalOutOfRange { max: 180 }));
     cases.push((sixth, Refusal::TooManyRequests { max: 5 }));
     let hears = served(new_tld("hears", DataModel::Maximum, &[], "HEARS"));
     fixture.operate(create_tld(hears));
@@ -369,4 +393,49 @@ fn closing_an_account_ends_its_token_for_good() {
     fixture.done(&by, Command::RequesterClose(disclosure::RequesterClose { name: "police".into() }));
     assert!(matches!(fixture.run(&by, replace()), Outcome::Refused(_)));
     assert_eq!(token(), [0; 32]);
+}
+
+#[test]
+fn a_letter_is_due_from_its_arrival_and_gets_only_the_warnings_that_are_left() {
+    let fixture = with_disclosure_staff();
+    let hour = DAY / 24;
+    for (age_hours, next_warning_hours) in
+        [(0, Some(24)), (30, Some(18)), (48, Some(24)), (72, None), (2000, None)]
+    {
+        let arrived = fixture.now().plus_ms(-age_hours * hour);
+        fixture.done(&staff_user("maria"), letter("shop.test", "crime", arrived));
+        let (_, request) = newest(&fixture, "shop.test");
+        assert_eq!(request.due(), Some(arrived.plus_ms(3 * DAY)));
+        let expected = next_warning_hours.map(|hours| fixture.now().plus_ms(hours * hour));
+        assert_eq!(request.next_task().map(|task| task.at), expected, "{age_hours}");
+    }
+
+    // East of UTC, today begins in the future.
+    fixture.done(&staff_user("maria"), letter("shop.test", "crime", fixture.now().plus_ms(13 * hour)));
+    assert_eq!(newest(&fixture, "shop.test").1.received, Some(fixture.now()));
+    assert_eq!(fixture.refused(&ALPHA, letter("shop.test", "crime", fixture.now())), Refusal::NotOperator);
+}
+
+#[test]
+fn a_user_decides_each_letter_and_only_the_registrant_gets_mail() {
+    let fixture = with_disclosure_staff();
+    let recipients = || {
+        let notices = fixture.last_row().events.into_iter().flat_map(|event| match event {
+            Event::Mail(mail) => mail.notices,
+            _ => Vec::new(),
+        });
+        Vec::from_iter(notices.map(|notice| notice.to))
+    };
+
+    // An account would get this data at once.
+    fixture.done(&staff_user("maria"), letter("shop.test", "dispute", fixture.now()));
+    assert_eq!(newest(&fixture, "shop.test").1.state(), DisclosureState::Open);
+    fixture.done(&staff_user("maria"), decision(&fixture, "shop.test", NAME, false));
+    assert_eq!(newest(&fixture, "shop.test").1.state(), DisclosureState::Granted);
+    let told = recipients();
+    assert!(told.len() == 1 && !matches!(told[0], MailRecipient::Requester { .. }), "{told:?}");
+
+    fixture.done(&staff_user("maria"), letter("shop.test", "curiosity", fixture.now()));
+    assert_eq!(newest(&fixture, "shop.test").1.state(), DisclosureState::Refused);
+    assert_eq!(recipients(), []);
 }

@@ -388,6 +388,7 @@ pinned! { commands Command {
     PaymentReverse = billing::payment_reverse(),
     InvoiceCorrect = billing::invoice_correct(),
     WrongCodeRecord = crate::auth::sign_in::wrong_code("ada"),
+    DisclosureEnter = disclosure::letter("a.test", "crime", T),
 } }
 
 pinned! { number_series NumberSeries {

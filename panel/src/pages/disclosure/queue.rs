@@ -1,6 +1,7 @@
 //! The disclosure queue: pending requests, and one request with what staff need to decide. Personal data is shown
 //! only for a reason, which the journal records.
 
+use super::letter_form;
 use super::request_form::{
     checked_claims, claim_checkboxes, claim_label, claim_labels, decision_reason, legal_basis_label,
     open_document,
@@ -22,11 +23,12 @@ use crate::{
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
-    Command, DisclosureId, HOUR_MS,
+    Command, DisclosureId, HOUR_MS, Outcome,
     auth::Permission,
     contact,
     disclosure::{
-        self, DisclosureApplication, DisclosureRequest, DisclosureState, DocumentKind as Paper, Requester,
+        self, DisclosedFields, DisclosureApplication, DisclosureRequest, DisclosureState,
+        DocumentKind as Paper, Requester,
     },
     verification::Claims,
 };
@@ -48,7 +50,7 @@ form! {
     }
 }
 
-fn path(number: DisclosureId) -> String {
+pub fn path(number: DisclosureId) -> String {
     format!("/disclosure/{number}")
 }
 
@@ -82,6 +84,7 @@ fn requester(ctx: &RequestContext, request: &DisclosureRequest) -> Line {
     match &request.requester {
         Requester::Account(name) => Line::from(kind).and(Inline::Muted(name.to_string())),
         Requester::Individual(_) => kind.into(),
+        Requester::Letter => Line::from(kind).and(Inline::Muted(ctx.t("letter-by"))),
     }
 }
 
@@ -128,9 +131,11 @@ pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
         Card::new(id, title.clone()).section(table(ctx, title, all).or_text(ctx.t(none)))
     };
     let count = ctx.t_args("desk-lede", &[("n", disclosure::count_open(&ctx.view, usize::MAX)?.into())]);
+    let enter = Button::new(letter_form::PATH, ctx.t("letter-enter")).icon("plus").primary();
     Ok(Page::new("disclosure", ctx.t("menu-disclosure"))
         .subtitle(count)
         .button(Button::new("/requesters", ctx.t("requesters")).icon("key"))
+        .button(crate::routes::can_open(ctx, letter_form::PATH).then_some(enter))
         .block(card("waiting", "desk-waiting", "desk-waiting-none", &waiting).optional_footer(more_waiting))
         .block(
             card("answered", "desk-answered", "desk-answered-none", &answered).optional_footer(more_answered),
@@ -170,23 +175,26 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
         open_document(ctx, request, Paper::Objection, documents.objection.as_ref())?;
 
     let application = application.unwrap_or_default();
-    let mut properties = vec![
-        Property::new(ctx.t("desk-requester-name"), application.name),
-        Property::new(ctx.t("email"), application.email),
-        Property::new(ctx.t("desk-requester-reason"), application.reason),
-    ];
+    let mut properties = vec![Property::new(ctx.t("desk-requester-name"), application.name)];
+    if !application.email.is_empty() {
+        properties.push(Property::new(ctx.t("email"), application.email));
+    }
+    properties.push(Property::new(ctx.t("desk-requester-reason"), application.reason));
     properties.extend(objection.map(|text| Property::new(ctx.t("desk-objection"), text).starts_group()));
 
-    let mut data = Vec::new();
+    // After a decision, staff see only what they must put into the answer to a letter.
+    let mut fields: DisclosedFields =
+        open_document(ctx, request, Paper::Data, request.copy_for_staff())?.unwrap_or_default();
     if let Some((_, registrant)) =
         disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| request.decision.is_none())
     {
         let all =
             contact::open(&ctx.panel.services.keys, &repository, &registrant.handle, &registrant.sealed)?;
-        for (claim, lines) in disclosure::extract(&all, request.allowed_fields()) {
-            data.push(Property::new(claim_label(ctx, claim), lines.join("; ")));
-        }
+        fields = disclosure::extract(&all, request.allowed_fields());
     }
+    let property =
+        |(claim, lines): (_, Vec<String>)| Property::new(claim_label(ctx, claim), lines.join("; "));
+    let data: Vec<Property> = fields.into_iter().map(property).collect();
 
     let data_card = Card::new("data", ctx.t("desk-data")).hint(ctx.t("desk-data-hint"));
     let data_card = if data.is_empty() {
@@ -212,6 +220,16 @@ fn page(
             request.objection_deadline(ctx.state_time()).map(|until| objection_notice(ctx, until));
         let text = objection.map_or_else(|| time_left(ctx, request), Line::from);
         page = page.banner(Banner::new(Severity::Warn, title, text));
+    }
+
+    if request.is_letter() && request.decision.is_some() {
+        let text = match request.collectable_until() {
+            Some(until) => {
+                ctx.t_args("letter-answer-granted", &[("time", ctx.texts.date_time(until).into())])
+            }
+            None => ctx.t("letter-answer"),
+        };
+        page = page.banner(Banner::new(Severity::Info, ctx.t("letter-answer-title"), text));
     }
 
     let details = Section::Properties(request_properties(ctx, request)?);
@@ -330,8 +348,14 @@ pub async fn approve(ctx: RequestContext) -> PageResult {
 }
 
 /// What the review of a decision adds: that a second user must approve it, and the reason that the requester gets.
-pub fn review_blocks(ctx: &RequestContext, command: &Command) -> Result<Vec<Block>, PageError> {
+/// `outcome` is that of the command's dry run.
+pub fn review_blocks(
+    ctx: &RequestContext,
+    command: &Command,
+    outcome: &Outcome,
+) -> Result<Vec<Block>, PageError> {
     let (number, proposed) = match command {
+        Command::DisclosureEnter(it) => return letter_form::review_blocks(ctx, it, outcome),
         Command::DisclosurePropose(it) => (it.number, Some(&it.reason)),
         Command::DisclosureApprove(it) => (it.number, None),
         _ => return Ok(Vec::new()),

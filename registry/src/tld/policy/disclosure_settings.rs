@@ -104,7 +104,7 @@ impl Policy {
 }
 
 /// Whether a text can name a legal basis.
-pub(crate) fn is_legal_basis_name(text: &str) -> bool {
+pub fn is_legal_basis_name(text: &str) -> bool {
     let is_allowed_byte = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
     (1..=LEGAL_BASIS_MAX).contains(&text.len()) && text.bytes().all(is_allowed_byte)
 }
