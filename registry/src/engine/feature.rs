@@ -325,6 +325,8 @@ features! {
          are stored already, histories, the journal and undo take the author from the request, as long as that is kept.";
     ApprovalTitles = 9,
         "A decided request keeps what its title needs, such as an amount or a new registrar.";
+    HostsWithTheirDomain = 9,
+        "A create or an update of a domain by staff can bring its new name servers, so that one approval covers both.";
 }
 
 impl Feature {

@@ -15,6 +15,55 @@ use crate::{
 use std::net::IpAddr;
 use storage::Read;
 
+impl Command {
+    /// Lets a create or an update of a domain create these hosts first. A request for approval holds one command, so this is
+    /// how it covers both. Other commands stay as they are.
+    #[must_use]
+    pub fn with_new_hosts(mut self, hosts: Vec<HostCreate>) -> Command {
+        match &mut self {
+            Command::DomainCreate(create) => create.options.new_hosts = hosts,
+            Command::DomainUpdate(update) => update.new_hosts = hosts,
+            Command::CommandWithTerms(with_terms) => match &mut with_terms.command {
+                Purchase::Create(create) => create.options.new_hosts = hosts,
+                Purchase::Update(update) => update.new_hosts = hosts,
+                _ => {}
+            },
+            _ => {}
+        }
+        self
+    }
+
+    /// What [`Command::with_new_hosts`] has set.
+    pub fn new_hosts(&self) -> &[HostCreate] {
+        match self.unconditional() {
+            Command::DomainCreate(create) => &create.options.new_hosts,
+            Command::DomainUpdate(update) => &update.new_hosts,
+            Command::CommandWithTerms(with_terms) => match &with_terms.command {
+                Purchase::Create(create) => &create.options.new_hosts,
+                Purchase::Update(update) => &update.new_hosts,
+                _ => &[],
+            },
+            _ => &[],
+        }
+    }
+}
+
+/// Creates the hosts of [`Command::with_new_hosts`]. Several waiting requests can bring the same host, so one that exists
+/// with the same addresses is no error. See [`HostCreate::create`] for `new_domain`.
+pub(crate) fn create_listed(
+    ctx: &mut RuleContext<'_>,
+    hosts: &[HostCreate],
+    new_domain: Option<&DomainName>,
+) -> Result<(), RuleError> {
+    // The domain's rule refuses more name servers than that.
+    for host in hosts.iter().take(HOSTS_MAX.into()) {
+        if !has_host(ctx, &host.name, &host.addresses)? {
+            host.create(ctx, new_domain)?;
+        }
+    }
+    Ok(())
+}
+
 /// Applies a command after creating the hosts that it lacks. Its refusal undoes them too.
 pub(super) fn apply(ctx: &mut RuleContext<'_>, command: &Command) -> Result<Reply, RuleError> {
     match added_name_servers(command) {

@@ -11,7 +11,7 @@ pub mod exposure;
 pub mod feature;
 pub mod feature_level;
 pub mod idempotency_key;
-mod implicit_hosts;
+pub(crate) mod implicit_hosts;
 pub mod journal;
 pub mod locks;
 pub mod outcome;

@@ -1,7 +1,8 @@
 //! The state that a pending command is based on: the versions of everything that it would change, and its price.
 
 use crate::engine::{
-    event::Event, feature::Feature, journal::JournalKey, record_with_history::RecordChange, rule::RuleContext,
+    command::Command, event::Event, feature::Feature, journal::JournalKey, record_with_history::RecordChange,
+    rule::RuleContext,
 };
 use ring::digest::{Context, SHA256};
 use serde::Serialize;
@@ -17,12 +18,19 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
 
 /// The fingerprint stays equal until somebody changes any of that. It leaves out dates, which move on while the
 /// approval is pending.
-pub(super) fn fingerprint(ctx: &RuleContext<'_>) -> Result<[u8; 32], StorageError> {
+pub(super) fn fingerprint(ctx: &RuleContext<'_>, command: &Command) -> Result<[u8; 32], StorageError> {
     // A command that writes an object twice finds its own row there, and the request and the grant have different rows.
     let own_row = Feature::ApprovalIgnoresOwnWrites.is_on(ctx)?.then_some(ctx.row);
 
+    // Another request can bring the same new host, and be granted first.
+    let is_new_host = |event: &Event| match event {
+        Event::Host { name, .. } => command.new_hosts().iter().any(|host| host.name == name.as_str()),
+        _ => false,
+    };
+
     let mut hash = Context::new(&SHA256);
-    ctx.events.iter().filter_map(|event| version(event, own_row)).for_each(|version| hash.update(&version));
+    let events = ctx.events.iter().filter(|event| !is_new_host(event));
+    events.filter_map(|event| version(event, own_row)).for_each(|version| hash.update(&version));
     let mut bytes = [0; 32];
     bytes.copy_from_slice(hash.finish().as_ref());
     Ok(bytes)

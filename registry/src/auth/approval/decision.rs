@@ -101,7 +101,7 @@ impl Rule for ApprovalGrant {
 
         // The approval holds only for the effects that the command had when it was planned.
         let holds_anyway = only_reduces_access || registry_lock::is_end(&command);
-        if !holds_anyway && (has_record_changed || fingerprint(ctx)? != old.fingerprint) {
+        if !holds_anyway && (has_record_changed || fingerprint(ctx, &command)? != old.fingerprint) {
             return Err(stale());
         }
 

@@ -74,7 +74,7 @@ impl Rule for ApprovalRequest {
         let rule = self.command.rule().filter(|_| can_wait).ok_or(Refusal::NothingToDo)?;
         let reply = rule.apply(ctx)?;
         billing::post_charges(ctx, rule, reply)?;
-        let plan = fingerprint(ctx)?;
+        let plan = fingerprint(ctx, &self.command)?;
         ctx.events.clear();
         ctx.undo();
 

@@ -122,6 +122,36 @@ fn glue_creates_hosts_with_their_domain_after_the_upgrade() {
 }
 
 #[test]
+fn staff_bring_new_hosts_with_a_domain_after_the_upgrade() {
+    let order = |glue: &str| {
+        let addresses = vec![glue.parse().unwrap()];
+        let host = host::HostCreate { name: "ns.a.example".into(), addresses, sponsor: Some("alpha".into()) };
+        let name_servers = name_servers(&["ns.a.example"]);
+        create(DomainCreate { name_servers, sponsor: Some("alpha".into()), ..domain("a.example") })
+            .with_new_hosts(vec![host])
+    };
+    let old = Fixture::at_level(8);
+    let request = old.request(&operator(), order("208.77.190.1"));
+    let refusal = registry::engine::feature_level::refusal_for(&old.view(), &request).unwrap();
+    assert_eq!(refusal, Some(Refusal::LevelNeeded { needed: 9, level: 8 }));
+
+    let fixture = Fixture::new();
+    assert!(matches!(fixture.refused(&operator(), order("10.0.0.1")), Refusal::AddressNotGlobal { .. }));
+    assert_eq!(by_name(&fixture.view(), &name("a.example")).unwrap(), None);
+    fixture.done(&operator(), order("208.77.190.1"));
+    let (id, created) = host::by_name(&fixture.view(), &name("ns.a.example")).unwrap().unwrap();
+    assert_eq!(created.superordinate, Some(name("a.example")));
+    assert_eq!(fixture.stored_domain("a.example").hosts, [id]);
+
+    // A host that has other addresses by now is not used in their place.
+    let addresses = vec!["208.77.190.2".parse().unwrap()];
+    let other = host::HostCreate { name: "ns.a.example".into(), addresses, sponsor: Some("alpha".into()) };
+    let update =
+        edit_domain("a.example", |update| update.authinfo = Some(strong())).with_new_hosts(vec![other]);
+    assert!(matches!(fixture.refused(&operator(), update), Refusal::Exists { .. }));
+}
+
+#[test]
 fn an_overdue_task_outdates_a_revision() {
     let fixture = Fixture::new().with_domain("a.example");
     let delete = || delete_as_it_is(&fixture);
