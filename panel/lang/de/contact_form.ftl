@@ -17,3 +17,7 @@ contact-form-sent = Wir leiten sie an den Inhaber von { $name } weiter. Erhält 
 did-registrant-message = Nachricht an den Inhaber weitergeleitet
 key-rdap-search = Wer über RDAP suchen darf
 key-contact-form = Kontaktformular für Inhaber
+new-registrant = Neuer Inhaber
+contact-for-domain = Danach können Sie diesen Kontakt zum Inhaber von { $name } machen.
+contact-edit-reveals = Das Formular zeigt die personenbezogenen Daten dieses Kontakts. Geben Sie zuerst an, warum Sie es öffnen.
+contact-edit-expired = Nichts wurde gespeichert. Das Formular gilt eine Stunde lang. Öffnen Sie es erneut.

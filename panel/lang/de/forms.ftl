@@ -27,3 +27,7 @@ input-required = Dieses Feld ist erforderlich.
 input-too-long = Geben Sie höchstens { $max } Zeichen ein.
 picker-no-registrant = Kein Inhaber
 picker-same-registrant = Bisherigen Inhaber beibehalten
+picker-used-by = verwendet von { $name }
+picker-unused = nicht verwendet, angelegt am { $date }
+host-sponsor-hint = Wählen Sie für einen Host unter einer Domain dieser Registry den Registrar dieser Domain.
+picker-not-saved = Diese Auswahl ist noch nicht gespeichert. Prüfen Sie auch die anderen Kontakte.

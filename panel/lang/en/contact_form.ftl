@@ -17,3 +17,7 @@ contact-form-sent = We will forward it to the registrant of { $name }. If they g
 did-registrant-message = Forwarded a message to the registrant
 key-rdap-search = Who may search over RDAP
 key-contact-form = Contact form for registrants
+new-registrant = New registrant
+contact-for-domain = Next, you can make this contact the registrant of { $name }.
+contact-edit-reveals = The form shows this contact’s personal data, so first say why you open it.
+contact-edit-expired = Nothing was saved. The form is valid for an hour, so open it again.

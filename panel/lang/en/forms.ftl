@@ -27,3 +27,7 @@ input-required = This field is required.
 input-too-long = Enter at most { $max } characters.
 picker-no-registrant = No registrant
 picker-same-registrant = Keep the current registrant
+picker-used-by = used by { $name }
+picker-unused = not in use, created { $date }
+host-sponsor-hint = For a host under a domain in this registry, select that domain’s registrar.
+picker-not-saved = This choice isn’t saved yet. Check the other contacts too.

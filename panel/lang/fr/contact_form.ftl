@@ -17,3 +17,7 @@ contact-form-sent = Nous le transmettrons au titulaire de { $name }. S’il reç
 did-registrant-message = Message transmis au titulaire
 key-rdap-search = Qui peut effectuer des recherches RDAP
 key-contact-form = Formulaire de contact des titulaires
+new-registrant = Nouveau titulaire
+contact-for-domain = Vous pourrez ensuite faire de ce contact le titulaire de { $name }.
+contact-edit-reveals = Le formulaire affiche les données personnelles de ce contact. Indiquez d’abord pourquoi vous l’ouvrez.
+contact-edit-expired = Rien n’a été enregistré. Le formulaire est valable une heure. Ouvrez-le de nouveau.

@@ -27,3 +27,7 @@ input-required = Ce champ est obligatoire.
 input-too-long = Saisissez au plus { $max } caractères.
 picker-no-registrant = Aucun titulaire
 picker-same-registrant = Conserver le titulaire actuel
+picker-used-by = utilisé par { $name }
+picker-unused = inutilisé, créé le { $date }
+host-sponsor-hint = Pour un hôte sous un domaine de ce registre, choisissez le bureau d’enregistrement de ce domaine.
+picker-not-saved = Ce choix n’est pas encore enregistré. Vérifiez aussi les autres contacts.

@@ -17,3 +17,7 @@ contact-form-sent = Wij sturen het door naar de houder van { $name }. Als die ve
 did-registrant-message = Bericht doorgestuurd naar de houder
 key-rdap-search = Wie via RDAP mag zoeken
 key-contact-form = Contactformulier voor houders
+new-registrant = Nieuwe houder
+contact-for-domain = Daarna kunt u dit contact de houder van { $name } maken.
+contact-edit-reveals = Het formulier toont de persoonsgegevens van dit contact. Geef eerst aan waarom u het opent.
+contact-edit-expired = Er is niets opgeslagen. Het formulier is een uur geldig. Open het opnieuw.

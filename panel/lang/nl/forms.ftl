@@ -27,3 +27,7 @@ input-required = Dit veld is verplicht.
 input-too-long = Voer maximaal { $max } tekens in.
 picker-no-registrant = Geen houder
 picker-same-registrant = Huidige houder behouden
+picker-used-by = gebruikt door { $name }
+picker-unused = niet in gebruik, aangemaakt op { $date }
+host-sponsor-hint = Kies voor een host onder een domein van deze registry de registrar van dat domein.
+picker-not-saved = Deze keuze is nog niet opgeslagen. Controleer ook de andere contacten.

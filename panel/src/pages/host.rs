@@ -1,6 +1,6 @@
 //! Hosts: name servers with their addresses.
 
-use super::{registrar_link, status_switches};
+use super::{registrar::sponsor_field, registrar_link, status_switches};
 use crate::{
     components::{
         Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section,
@@ -215,7 +215,7 @@ fn stored_fields(ctx: &RequestContext, host: Option<&Host>) -> Vec<Field> {
     fields
 }
 
-fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Page {
+fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Result<Page, PageError> {
     let (title, to) = match host {
         Some(host) => (
             ctx.t_args("act-update-title", &[("name", host.name.as_str().into())]),
@@ -225,18 +225,21 @@ fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Page {
     };
 
     let mut fields = forms::edit::fields(ctx, stored_fields(ctx, host));
+    if host.is_none() {
+        fields.extend(sponsor_field::field(ctx, None)?.map(|field| field.hint(ctx.t("host-sponsor-hint"))));
+    }
     // The reason is no stored value, so it stays out of the comparison with those.
     fields.extend(ReasonForm::fields(ctx));
     let form = Form::review(ctx, to, fields).hint(ctx.t("nothing-changes-yet")).back(ctx, "/hosts");
-    Page::new("hosts", title).breadcrumb("/hosts", ctx.t("menu-hosts")).form(form)
+    Ok(Page::new("hosts", title).breadcrumb("/hosts", ctx.t("menu-hosts")).form(form))
 }
 
 pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    Ok(form_page(ctx, None))
+    form_page(ctx, None)
 }
 
 pub fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    Ok(form_page(ctx, Some(&find(ctx)?.1)))
+    form_page(ctx, Some(&find(ctx)?.1))
 }
 
 /// The error names the first word that is not an address.
@@ -252,12 +255,13 @@ fn dialog(ctx: &RequestContext, title: String, name: &str) -> Dialog {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let page = form_page(&ctx, None);
+    let page = form_page(&ctx, None)?;
     let HostForm { name, addresses } = HostForm::parse(&ctx)?;
     let addresses = parse_addresses(&ctx, addresses).or_show(&page)?;
+    let sponsor = sponsor_field::parse(&ctx).or_show(&page)?.unwrap_or_default();
 
     let dialog = dialog(&ctx, ctx.t_args("host-create-title", &[("name", name.as_str().into())]), &name);
-    let request = CreateHost { name, sponsor: String::new(), addresses, reason: String::new() };
+    let request = CreateHost { name, sponsor, addresses, reason: ReasonForm::parse(&ctx)?.reason };
     preview::propose(&ctx, request, dialog, Some(page)).await
 }
 
@@ -265,11 +269,11 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let (_, host) = find(&ctx)?;
     let stored = stored_fields(&ctx, Some(&host));
     if !forms::edit::keep_edits(&mut ctx, &stored)? {
-        return forms::edit::unchanged(&ctx, form_page(&ctx, Some(&host)));
+        return forms::edit::unchanged(&ctx, form_page(&ctx, Some(&host))?);
     }
     ctx.form = forms::edit::with_stored(&ctx.form, &stored);
 
-    let page = form_page(&ctx, Some(&host));
+    let page = form_page(&ctx, Some(&host))?;
     let HostForm { name, addresses } = HostForm::parse(&ctx)?;
     let new = parse_addresses(&ctx, addresses).or_show(&page)?;
     let [add, remove] = status_switches::changes(&ctx, status_switches::OF_HOST, host.statuses);

@@ -14,8 +14,14 @@ const NAME: &str = "statuses";
 
 pub const OF_HOST: &[Status] =
     &[ClientUpdateProhibited, ClientDeleteProhibited, ServerUpdateProhibited, ServerDeleteProhibited];
-/// Only a registrar's users edit contacts.
-pub const OF_CONTACT: &[Status] = &[ClientTransferProhibited, ClientUpdateProhibited, ClientDeleteProhibited];
+pub const OF_CONTACT: &[Status] = &[
+    ClientTransferProhibited,
+    ClientUpdateProhibited,
+    ClientDeleteProhibited,
+    ServerTransferProhibited,
+    ServerUpdateProhibited,
+    ServerDeleteProhibited,
+];
 pub const OF_DOMAIN: &[Status] = &[
     ClientTransferProhibited,
     ClientUpdateProhibited,

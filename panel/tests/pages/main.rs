@@ -23,6 +23,7 @@ mod layout;
 mod monthly_reports;
 mod notices;
 mod privacy;
+mod registrant_jobs;
 mod registrar;
 mod review;
 mod search;

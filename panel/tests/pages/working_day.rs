@@ -98,8 +98,6 @@ async fn staff_register_a_name_create_a_tld_and_change_access() {
             [("names", "ministry.test"), ("sponsor", "beta"), ("reason", "decree 7"), ("servers", servers)];
         [&own[..], &PERSON[..]].concat()
     };
-    let refused = harness.post("support", "/domains/new", &fields("ns.gov.example.net")).await;
-    assert!(refused.status == 422 && refused.text.contains("existing name servers"), "{}", refused.text);
     complete(&harness, "support", "/domains/new", &fields("ns1.beta-dns.example")).await;
     assert!(harness.find_domain("ministry.test").is_none(), "a second user must approve it");
     complete(&harness, "administrator", "/approvals/1", &[("say", "grant")]).await;

@@ -6,11 +6,12 @@ pub(crate) mod form;
 mod identity_number;
 mod link;
 pub(crate) mod picker;
+pub mod staff_edit;
 pub mod transfers;
 
 pub use link::link;
 
-use super::{domain, registrar_link, status_switches, verification};
+use super::{domain, registrar::sponsor_field, registrar_link, status_switches, verification};
 use crate::{
     components::{
         Alert, Banner, Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section,
@@ -24,13 +25,13 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
-    review::preview::{self, Dialog},
+    review::preview::{self, Dialog, ReasonForm},
     server::percent_encode,
 };
 use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact, find_contacts};
 use registry::{
-    Command, ContactId,
-    audit::history::ObjectKind,
+    Command, ContactId, DomainName,
+    audit::history::{FieldValue, ObjectKind},
     auth::Permission,
     contact::{self, Contact, ContactData},
     crypto::seal::Sealed,
@@ -46,6 +47,13 @@ const EXPORT_STEP: usize = 1000;
 form! {
     struct HandleForm {
         handle: Optional => hint("register-handle-hint"),
+    }
+}
+
+form! {
+    /// The domain for which a new contact is meant, as its registrant.
+    struct PurposeForm(ctx, name: &DomainName) {
+        domain: Optional => hidden(name),
     }
 }
 
@@ -181,7 +189,19 @@ pub fn display_name(data: &ContactData) -> String {
     name.into_iter().chain(organization).collect::<Vec<_>>().join(", ")
 }
 
+/// The name and the organization, as far as they are public. `None`: neither is.
+pub fn public_name(contact: &Contact) -> Option<String> {
+    let postal = contact.public.preferred()?;
+    let of_legal_person = contact.public.legal.as_ref().and_then(|legal| legal.preferred()?.org.as_deref());
+    let organization = postal.org.as_deref().or(of_legal_person);
+    let mut parts: Vec<&str> = postal.name.as_deref().into_iter().chain(organization).collect();
+    parts.dedup();
+    if parts.is_empty() { None } else { Some(parts.join(", ")) }
+}
+
 /// Adds the data that the user has just typed to a contact's changes in a review. The comparison has no personal data.
+///
+/// Staff who can approve a colleague's edit see the new values. They see the old ones only after giving a reason.
 pub fn add_personal_data(
     ctx: &RequestContext,
     command: &Command,
@@ -192,11 +212,18 @@ pub fn add_personal_data(
         Command::ContactUpdate(update) => (&update.handle, update.data.as_ref().map(|new| &new.data)),
         _ => return Ok(()),
     };
-    let old = contact::by_handle(&ctx.view, handle)?.map(|(_, contact)| contact);
-    let may_see = sees_personal_data(ctx) || old.is_none();
+    let old = contact::by_handle(&ctx.view, handle)?;
+    let sees_old =
+        sees_personal_data(ctx) || old.as_ref().is_none_or(|(id, _)| staff_edit::has_proof(ctx, *id));
+    let may_see = sees_old || staff_edit::is_allowed(ctx);
     if let Some(prepared) = prepared.filter(|_| may_see && object.name.eq_ignore_ascii_case(handle)) {
-        let old = old.map(|contact| unseal(ctx, &contact)).transpose()?;
-        let changes = form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?);
+        let old = old.map(|(_, contact)| unseal(ctx, &contact)).transpose()?;
+        let mut changes = form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?);
+        if !sees_old {
+            for change in &mut changes {
+                change.before = Some(FieldValue::Text(ctx.t("hidden")));
+            }
+        }
         // If none of these parts differs, the row of the sealed data still says that something changes.
         if !changes.is_empty() {
             object.fields.retain(|field| !matches!(field.name, "data" | "waiting data"));
@@ -305,11 +332,12 @@ async fn page(
     let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
 
     let to = path(&contact.handle);
+    let can_edit = is_sponsor && (sees_personal_data(ctx) || staff_edit::is_allowed(ctx));
     let edit = Button::new(format!("{to}/update"), ctx.t("act-update")).icon("edit").primary();
     let page = Page::new("contacts", contact.handle.clone())
         .breadcrumb("/contacts", ctx.t("menu-contacts"))
         .status(super::usage_status(ctx, is_linked))
-        .button((is_sponsor && sees_personal_data(ctx)).then_some(edit));
+        .button(can_edit.then_some(edit));
     let mut object = ObjectPage::new(ctx, page, to);
     if !is_sponsor {
         object.overview(vec![details.into()], aside);
@@ -321,7 +349,11 @@ async fn page(
     if data.is_none() && ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) {
         let action = format!("{}/look", path(&contact.handle));
         let form = Form::new(action, RevealForm::fields(ctx), ctx.t("look-button"));
-        object.primary_form("look", ctx.t("look-button"), String::new(), form);
+        if can_edit {
+            object.secondary_form("look", ctx.t("look-button"), String::new(), form);
+        } else {
+            object.primary_form("look", ctx.t("look-button"), String::new(), form);
+        }
     }
     aside.extend(verification::cases::add_to_contact(ctx, &mut object, id, contact)?);
     object.page.banner = transfers::banner(ctx, contact)?.or(object.page.banner.take());
@@ -368,26 +400,57 @@ pub(super) fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<P
     texts.filter_map(property).chain(identity).collect()
 }
 
-fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
-    let form = Form::review(ctx, action, forms::edit::fields(ctx, fields)).hint(ctx.t("contact-hint"));
+fn form_page(ctx: &RequestContext, title: String, action: String, mut fields: Vec<Field>) -> Page {
+    // The reason is no stored value, so it stays out of the comparison with those.
+    fields.extend(ReasonForm::fields(ctx));
+    let form = Form::review(ctx, action, fields).hint(ctx.t("contact-hint"));
     Page::new("contacts", title)
         .breadcrumb("/contacts", ctx.t("menu-contacts"))
         .form(form.back(ctx, "/contacts"))
 }
 
+/// The domain whose form has led to that of a new contact, and the clID of its registrar.
+fn waiting_domain(ctx: &RequestContext) -> Result<Option<(DomainName, String)>, PageError> {
+    let text = PurposeForm::parse(ctx)?.domain.or_else(|| ctx.query.non_empty("domain"));
+    let Some(name) = text.and_then(|text| view::parse_name(&text).ok()) else { return Ok(None) };
+    let Some(found) = registry::domain::find_effective(&ctx.view, &name)? else { return Ok(None) };
+    if !ctx.tenant()?.covers(found.sponsor) || !ctx.has_permission(Permission::DomainRead) {
+        return Ok(None);
+    }
+    Ok(Some((name, registrar::handle_of(&ctx.view, found.sponsor)?)))
+}
+
 pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let fields = form::all_fields(ctx, None, HandleForm::fields(ctx));
-    Ok(form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), fields))
+    let (name, sponsor) = waiting_domain(ctx)?.unzip();
+    let mut fields = Vec::from_iter(sponsor_field::field(ctx, sponsor)?);
+    fields.extend(forms::edit::fields(ctx, form::all_fields(ctx, None, HandleForm::fields(ctx))));
+    fields.extend(name.iter().flat_map(|name| PurposeForm::fields(ctx, name)));
+
+    let page = form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), fields);
+    Ok(match name {
+        Some(name) => {
+            page.subtitle(ctx.t_args("contact-for-domain", &[("name", domain::unicode(&name).into())]))
+        }
+        None => page,
+    })
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
     let page = new_page(&ctx)?;
+    let sponsor = sponsor_field::parse(&ctx).or_show(&page)?;
     let data = form::parse(&ctx, None).or_show(&page)?;
     let handle = HandleForm::parse(&ctx)?.handle.unwrap_or_else(|| form::new_handle(&ctx));
 
+    let next = match waiting_domain(&ctx)? {
+        Some((name, _)) => {
+            format!("{}/update?owner={}", domain::path(name.as_str()), percent_encode(&handle))
+        }
+        None => path(&handle),
+    };
     let title = ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]);
-    let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(&handle)).back("/contacts/new");
-    preview::propose(&ctx, CreateContact { handle, data, sponsor: None }, dialog, Some(page)).await
+    let dialog = Dialog::new(title, ctx.t("contact-create-button"), next).back("/contacts/new");
+    let create = preview::with_reason(&ctx, CreateContact { handle, data, sponsor });
+    preview::propose(&ctx, create, dialog, Some(page)).await
 }
 
 fn stored_fields(ctx: &RequestContext, contact: &Contact, data: &ContactData) -> Vec<Field> {
@@ -396,20 +459,33 @@ fn stored_fields(ctx: &RequestContext, contact: &Contact, data: &ContactData) ->
 }
 
 pub fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let contact = find_sponsored(ctx)?;
-    let fields = stored_fields(ctx, &contact, &unseal(ctx, &contact)?);
+    let (id, contact) = find_editable(ctx)?;
+    if ctx.is_staff() && !staff_edit::has_proof(ctx, id) {
+        return Ok(staff_edit::reason_page(ctx, &contact));
+    }
+
+    let mut fields = forms::edit::fields(ctx, stored_fields(ctx, &contact, &unseal(ctx, &contact)?));
+    if ctx.is_staff() {
+        fields.push(staff_edit::proof_field(ctx));
+    }
     let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
     Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), fields))
 }
 
-/// Only the registrar's own users may edit personal data.
-fn find_sponsored(ctx: &RequestContext) -> Result<Contact, PageError> {
-    let (_, contact) = find(ctx)?;
-    if ctx.registrar() == Some(contact.sponsor) { Ok(contact) } else { Err(PageError::Forbidden) }
+/// A contact whose personal data the user may edit: as a user of its registrar, or as staff who may read it.
+fn find_editable(ctx: &RequestContext) -> Result<(ContactId, Contact), PageError> {
+    let (id, contact) = find(ctx)?;
+    let may_edit = ctx.registrar() == Some(contact.sponsor) || staff_edit::is_allowed(ctx);
+    if may_edit { Ok((id, contact)) } else { Err(PageError::Forbidden) }
 }
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
-    let contact = find_sponsored(&ctx)?;
+    let (id, contact) = find_editable(&ctx)?;
+    if ctx.is_staff() && !staff_edit::has_proof(&ctx, id) {
+        let alert = Alert::new(Severity::Warn, ctx.t("contact-edit-expired"));
+        return Ok(PageResponse::InvalidForm(Box::new(staff_edit::reason_page(&ctx, &contact).alert(alert))));
+    }
+
     let old = unseal(&ctx, &contact)?;
     let stored = stored_fields(&ctx, &contact, &old);
     let has_edits = forms::edit::keep_edits(&mut ctx, &stored)?;
@@ -424,7 +500,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let dialog =
         Dialog::new(page.title.clone(), ctx.t("act-update-button"), &to).back(format!("{to}/update"));
     let update = ReplaceContactData { contact: Box::new(contact), data, add, remove };
-    preview::propose(&ctx, update, dialog, Some(page)).await
+    preview::propose(&ctx, preview::with_reason(&ctx, update), dialog, Some(page)).await
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {

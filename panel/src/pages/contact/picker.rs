@@ -1,13 +1,23 @@
-//! Lets the user pick a domain's contacts instead of typing their IDs. Staff see only IDs.
+//! Lets the user pick a domain's contacts instead of typing their IDs. Staff see what is public of each, and a domain
+//! that uses it.
 
 use crate::{
     components::{Alert, Field, FieldKind, Page, PickerOption, PickerSearch, Severity},
     forms::{Checkbox, Text, form},
     page_error::PageError,
-    pages::{self, search::indexes::are_people_pending},
+    pages::{
+        self,
+        search::indexes::{are_people_pending, may_search_people},
+    },
     request_context::RequestContext,
 };
-use registry::{RegistrarId, auth::Permission, contact, view::paged_lists};
+use operations::{ApiErrorKind, SearchContacts, Workflow};
+use registry::{
+    RegistrarId,
+    auth::Permission,
+    contact::{self, Contact},
+    view::{self, paged_lists},
+};
 
 /// How many contacts the picker offers, and how many the fields of the other roles suggest.
 const OFFERED_MAX: usize = 5;
@@ -43,15 +53,26 @@ pub async fn add(
     let Some(form) = form else { return Ok(page) };
 
     let text = SearchForm::parse(ctx)?.find;
-    let is_pending = !ctx.is_staff() && are_people_pending(ctx, &text).await;
-    let found = search(ctx, &text, sponsor, !is_pending).await?;
+    // The journal records each search by staff, so showing a form again doesn't repeat it.
+    let searches_people = !ctx.is_staff() || (may_search_people(ctx) && is_search(ctx));
+    let is_pending = searches_people && are_people_pending(ctx, &text).await;
+    let found = search(ctx, &text, sponsor, searches_people && !is_pending).await?;
     for field in &mut form.fields {
         if is_registrant(field) {
+            // The form of a new contact leads back here with its ID.
+            if let Some(handle) = ctx.query.non_empty("owner")
+                && !ctx.form.has(field.name)
+            {
+                *field = field.clone().hint(ctx.t("picker-not-saved"));
+                field.value = handle;
+            }
             field.kind = picker(ctx, &text, &found, &field.value, none)?;
         } else if matches!(field.name, "admin" | "tech" | "billing") {
-            *field = field
-                .clone()
-                .suggestions(found.options.iter().map(|it| (it.value.clone(), it.text.clone())).collect());
+            *field = field.clone().suggestions(found.options.iter().map(suggestion).collect());
+            let names = public_names(ctx, &field.value)?;
+            if !names.is_empty() {
+                *field = field.clone().hint(names);
+            }
         }
     }
     form.fields.extend(SearchForm::fields(ctx, &text));
@@ -60,6 +81,27 @@ pub async fn add(
     } else {
         page
     })
+}
+
+/// An ID, and what tells it from the others.
+fn suggestion(option: &PickerOption) -> (String, String) {
+    let text = if option.text == option.value { &option.hint } else { &option.text };
+    (option.value.clone(), text.clone())
+}
+
+/// Tells staff who the contacts in a field of IDs are, as far as that is public.
+fn public_names(ctx: &RequestContext, handles: &str) -> Result<String, PageError> {
+    if !ctx.is_staff() || !ctx.has_permission(Permission::ContactRead) {
+        return Ok(String::new());
+    }
+    let mut names = Vec::new();
+    for handle in handles.split_whitespace().take(SUGGESTED_MAX) {
+        let found = contact::by_handle(&ctx.view, handle)?;
+        if let Some(name) = found.and_then(|(_, found)| pages::contact::public_name(&found)) {
+            names.push(format!("{handle}: {name}"));
+        }
+    }
+    Ok(names.join(" · "))
 }
 
 #[derive(Default)]
@@ -74,7 +116,7 @@ async fn search(
     ctx: &RequestContext,
     text: &str,
     sponsor: Option<RegistrarId>,
-    has_index: bool,
+    searches_people: bool,
 ) -> Result<Matches, PageError> {
     if !ctx.has_permission(Permission::ContactRead) {
         // Such a user can still enter an ID.
@@ -87,11 +129,8 @@ async fn search(
         return Ok(Matches::default());
     }
 
-    let (by_name, next_by_name) = if has_index {
-        pages::contact::find_own(ctx, text, None, SUGGESTED_MAX).await?
-    } else {
-        (Vec::new(), None)
-    };
+    let (by_name, has_more_by_name) =
+        if searches_people { find_people(ctx, text, sponsor).await? } else { (Vec::new(), false) };
     let max = if text.is_empty() {
         let first = paged_lists::contact_matches(&ctx.view, sponsor, "", "").take(EXAMINED_MAX);
         first.filter(|is_own| !matches!(is_own, Ok(false))).take(SUGGESTED_MAX).count()
@@ -99,16 +138,49 @@ async fn search(
         SUGGESTED_MAX
     };
     let by_handle = paged_lists::contacts(&ctx.view, sponsor, text, None, max)?;
-    let is_partial = by_handle.next.is_some() || next_by_name.is_some();
+    let is_partial = by_handle.next.is_some() || has_more_by_name;
 
     let mut all = by_handle.items;
-    for (found, _) in by_name {
+    for found in by_name {
         if !all.contains(&found) {
             all.push(found);
         }
     }
     let options = all.iter().map(|found| option(ctx, found)).collect::<Result<_, _>>()?;
     Ok(Matches { options, is_partial })
+}
+
+/// The contacts with a name or an e-mail address, and whether there may be more.
+async fn find_people(
+    ctx: &RequestContext,
+    text: &str,
+    sponsor: Option<RegistrarId>,
+) -> Result<(Vec<Contact>, bool), PageError> {
+    if !ctx.is_staff() {
+        let (own, next) = pages::contact::find_own(ctx, text, None, SUGGESTED_MAX).await?;
+        return Ok((own.into_iter().map(|(found, _)| found).collect(), next.is_some()));
+    }
+
+    let search = SearchContacts { text: text.to_owned(), reason: String::new(), from: None };
+    let result = match search.execute(&ctx.operation_context()?).await {
+        Ok(result) => result,
+        // The text has no word.
+        Err(error) if error.kind == ApiErrorKind::BadRequest => return Ok((Vec::new(), false)),
+        // Without a leader the journal can't record the search, but that by ID still works.
+        Err(error) if matches!(error.kind, ApiErrorKind::Unavailable | ApiErrorKind::Unknown) => {
+            return Ok((Vec::new(), true));
+        }
+        Err(error) => return Err(error.into()),
+    };
+    let mut all = Vec::new();
+    for one in result.contacts {
+        if let Some((_, found)) = contact::by_handle(&ctx.view, &one.handle)?
+            && sponsor.is_none_or(|sponsor| sponsor == found.sponsor)
+        {
+            all.push(found);
+        }
+    }
+    Ok((all, result.partial))
 }
 
 fn picker(
@@ -131,18 +203,41 @@ fn picker(
         _ => String::new(),
     };
     options.push(PickerOption { value: String::new(), text: ctx.t(none), hint });
-    let label = ctx.t(if ctx.is_staff() { "picker-find-id" } else { "picker-find-contact" });
+    let label = ctx.t(if may_search_people(ctx) { "picker-find-contact" } else { "picker-find-id" });
     let search = Some(PickerSearch { text: text.into(), label, button: ctx.t("picker-search") });
     Ok(FieldKind::Picker { options, search })
 }
 
-fn option(ctx: &RequestContext, found: &contact::Contact) -> Result<PickerOption, PageError> {
+fn option(ctx: &RequestContext, found: &Contact) -> Result<PickerOption, PageError> {
+    if ctx.is_staff() && ctx.has_permission(Permission::ContactRead) {
+        return public_option(ctx, found);
+    }
     if !pages::contact::sees_personal_data(ctx) || ctx.registrar() != Some(found.sponsor) {
         return Ok(by_id(&found.handle));
     }
     let data = pages::contact::unseal(ctx, found)?;
     let hint = format!("{} · {}", found.handle, data.email);
     Ok(PickerOption { value: found.handle.clone(), text: pages::contact::display_name(&data), hint })
+}
+
+/// Little is public of an individual. Its domain, or the day of its creation, still tells it from the others.
+fn public_option(ctx: &RequestContext, found: &Contact) -> Result<PickerOption, PageError> {
+    let id = contact::by_handle(&ctx.view, &found.handle)?.map(|(id, _)| id);
+    let domain = id.and_then(|id| view::domains_of_contact(&ctx.view, id).next()).transpose()?;
+    let usage = match domain {
+        Some(name) => ctx.t_args("picker-used-by", &[("name", pages::domain::unicode(&name).into())]),
+        None => ctx.t_args("picker-unused", &[("date", ctx.texts.date(found.created).into())]),
+    };
+
+    let name = pages::contact::public_name(found);
+    let mut details = Vec::new();
+    if name.is_some() {
+        details.push(found.handle.clone());
+    }
+    details.extend(found.public.preferred().map(|postal| postal.country.clone()));
+    details.push(usage);
+    let text = name.unwrap_or_else(|| found.handle.clone());
+    Ok(PickerOption { value: found.handle.clone(), text, hint: details.join(" · ") })
 }
 
 fn by_id(handle: &str) -> PickerOption {

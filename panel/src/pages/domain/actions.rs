@@ -20,6 +20,7 @@ use crate::{
         dry_run::Step,
         preview::{self, Dialog},
     },
+    routes::can_open,
 };
 use operations::{
     ApiError, CancelTransfer, ContactLink, DecideTransfer, DeleteDomain, Mutation, Prepared, RenewDomain,
@@ -32,7 +33,8 @@ use registry::{
         ContactRole::{self, Admin, Billing, Tech},
     },
     domain::{CLIENT_LOCK, Domain, DomainStage, REGISTRY_LOCK},
-    host, registrar,
+    host::{self, HostCreate},
+    registrar,
     restriction::{self, Cause, StaffMeasure},
     tld::{self, Tld},
     types::epp_status::{Status, Statuses},
@@ -210,12 +212,15 @@ async fn check(
     if is_set { Err(PageError::Invalid(ctx.t("review-already-set"))) } else { Ok(()) }
 }
 
-/// An action that lacks only funds keeps its button. Its page says what is missing.
+/// An action keeps its button if it lacks only funds, or if hosts must be deleted first. Its page says so.
 fn is_offered(checked: &Result<(), PageError>) -> bool {
-    use Refusal::{InsufficientFunds, NoAccount, NotForSale};
+    use Refusal::{HasSubordinateHosts, InsufficientFunds, NoAccount, NotForSale};
     matches!(
         checked,
-        Ok(()) | Err(PageError::Refused(NoAccount { .. } | InsufficientFunds { .. } | NotForSale { .. }))
+        Ok(())
+            | Err(PageError::Refused(
+                NoAccount { .. } | InsufficientFunds { .. } | NotForSale { .. } | HasSubordinateHosts { .. }
+            ))
     )
 }
 
@@ -333,7 +338,20 @@ pub(super) async fn prepare(
         }
     };
 
-    Ok(update.prepare(&context).await)
+    let hosts = if update.add_name_servers.is_empty() { Vec::new() } else { own_hosts(ctx, name, domain)? };
+    Ok(update.prepare(&context).await.map(|mut prepared| {
+        prepared.command = prepared.command.with_new_hosts(hosts);
+        prepared
+    }))
+}
+
+/// The form's unknown name servers, if the update creates them itself. [`host_steps`] reports the errors among them.
+fn own_hosts(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Result<Vec<HostCreate>, PageError> {
+    if !new_hosts::come_with_domain(ctx)? || !uses_host_objects(ctx, name)? {
+        return Ok(Vec::new());
+    }
+    let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?.unwrap_or_default();
+    Ok(new_hosts::for_command(missing, &registrar::handle_of(&ctx.view, domain.sponsor)?))
 }
 
 /// The parts of a domain that the form can change.
@@ -429,6 +447,9 @@ pub(super) async fn host_steps(
         return Ok(Vec::new());
     }
     let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?.or_show(form)?;
+    if new_hosts::come_with_domain(ctx)? {
+        return Ok(Vec::new());
+    }
     let sponsor =
         if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
     Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing, &sponsor).await?))
@@ -520,6 +541,10 @@ async fn page(
     let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(name).into())]);
     let to = return_path(ctx, action, name);
     let fields = form_fields(ctx, action, name, domain)?;
+    let has_registrant = fields.iter().any(|field| field.name == "owner");
+    let new_registrant = (has_registrant && can_open(ctx, "/contacts/new"))
+        .then(|| Button::new(format!("/contacts/new?domain={name}"), ctx.t("new-registrant")).icon("plus"));
+
     let form = Form::review(ctx, format!("{}/{word}", path(name.as_str())), fields)
         .hint(ctx.t("nothing-changes-yet"))
         .back(ctx, &to);
@@ -527,6 +552,7 @@ async fn page(
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .breadcrumb(to, unicode(name))
         .subtitle(ctx.t(&format!("act-{word}-text")))
+        .button(new_registrant)
         .form(form);
     pages::contact::picker::add(ctx, page, Some(domain.sponsor), "picker-no-registrant").await
 }
@@ -562,7 +588,9 @@ pub async fn form(ctx: RequestContext) -> PageResult {
         Err(error) => return Err(error),
     };
     let back = Button::new(return_path(&ctx, action, &name), ctx.t("back"));
-    Ok(Page { blocks: vec![alert.into()], subtitle: Vec::new(), ..page }.button(back).into())
+    Ok(Page { blocks: vec![alert.into()], subtitle: Vec::new(), buttons: Vec::new(), ..page }
+        .button(back)
+        .into())
 }
 
 pub async fn submit(mut ctx: RequestContext) -> PageResult {

@@ -21,10 +21,13 @@ use crate::{
         preview::{self, Dialog},
     },
 };
-use operations::{ContactLink, CreateContact, CreateDomain, ListKind, Mutation, UpdateDomain};
+use operations::{
+    ApiError, ContactLink, CreateContact, CreateDomain, ListKind, Mutation, Prepared, UpdateDomain,
+};
 use registry::{
     Command, RegistrarId,
     contact::{ContactData, ContactRole},
+    host::HostCreate,
     registrar,
     tld::{self, DataModel, HostModel, Tld},
     view,
@@ -129,6 +132,8 @@ struct Details {
     before: Vec<Command>,
     /// Name servers below the one new domain, which can be created only after it.
     later: Vec<NameServer>,
+    /// The name servers that the domain's own command creates, instead of `before` and `later`.
+    hosts: Vec<HostCreate>,
 }
 
 /// # Errors
@@ -163,7 +168,7 @@ async fn details(
         uses_objects |= tld_of(ctx, stored)?.is_some_and(|tld| tld.policy.hosts == HostModel::Objects);
     }
     let objects = if uses_objects { servers.as_slice() } else { &[] };
-    let missing = match new_hosts::missing(ctx, objects)? {
+    let mut missing = match new_hosts::missing(ctx, objects)? {
         Ok(missing) => missing,
         Err(error) => return Ok(Err(error)),
     };
@@ -177,10 +182,23 @@ async fn details(
         )));
     }
 
+    let mut hosts = Vec::new();
+    if new_hosts::come_with_domain(ctx)? {
+        hosts = new_hosts::for_command(std::mem::take(&mut missing), sponsor(ctx));
+    }
     let is_later = |server: &NameServer| matches!(names, [(_, only)] if server.is_below(only));
     let (later, first): (Vec<_>, Vec<_>) = missing.into_iter().partition(is_later);
     before.extend(new_hosts::create_commands(ctx, first, sponsor(ctx)).await?);
-    Ok(Ok(Details { years, reason, registrant, contacts: [admin, tech, billing], servers, before, later }))
+    Ok(Ok(Details {
+        years,
+        reason,
+        registrant,
+        contacts: [admin, tech, billing],
+        servers,
+        before,
+        later,
+        hosts,
+    }))
 }
 
 /// The request for one of the names. TLDs without contacts get none, so that one form serves all of them. A required
@@ -219,6 +237,18 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
         application: launch_fields::is_application(ctx, stored)?,
         reason: details.reason.clone(),
     })
+}
+
+async fn prepare(
+    ctx: &RequestContext,
+    stored: &str,
+    details: &Details,
+) -> Result<Result<Prepared, ApiError>, PageError> {
+    let prepared = create_request(ctx, stored, details)?.prepare(&ctx.operation_context()?).await;
+    Ok(prepared.map(|mut prepared| {
+        prepared.command = prepared.command.with_new_hosts(details.hosts.clone());
+        prepared
+    }))
 }
 
 /// The names of the order: those that were typed, without the ones that are unchecked in the table of their availability.
@@ -334,7 +364,7 @@ async fn review(
         let title = ctx.t_args(id, &[("name", name.as_str().into())]);
         let dialog =
             Dialog::new(title, button, path(stored)).back(back).with_steps(before, Step::all(ctx, after));
-        let prepared = create_request(ctx, stored, &details)?.prepare(&context).await;
+        let prepared = prepare(ctx, stored, &details).await?;
         return preview::build(ctx, prepared, dialog).await;
     }
 
@@ -344,7 +374,7 @@ async fn review(
         return Ok(Err(alert));
     }
     for (name, stored) in names {
-        match create_request(ctx, stored, &details)?.prepare(&context).await {
+        match prepare(ctx, stored, &details).await? {
             Ok(prepared) => commands.push((name.clone(), prepared.command)),
             Err(error) => return Ok(Err(preview::error_alert(ctx, error)?)),
         }

@@ -37,7 +37,7 @@ impl FormStep {
 }
 
 form! {
-    pub(super) struct DomainsForm(ctx, checked: &str, registrars: Options) {
+    pub(super) struct DomainsForm(ctx, checked: &str, registrars: Options, only_registrar: &str) {
         names: Edited = "register-domains" => rows(3)
             .value(checked)
             .or(ctx.form.get("names"))
@@ -50,6 +50,7 @@ form! {
         years: Years = "register-for",
         sponsor: Text = "registrar" => select(registrars)
             .value(sponsor(ctx))
+            .or(only_registrar)
             .required()
             .only_if(ctx.is_staff()),
         /// Later steps carry an unchecked box as an empty value.
@@ -86,7 +87,8 @@ fn fields(ctx: &RequestContext, step: FormStep, names: &[(String, String)]) -> R
             let checked = lines(&typed_names(ctx)?.unwrap_or_default());
             let none = ctx.t("register-choose-registrar");
             let registrars = if ctx.is_staff() { registrar::options(ctx, none)? } else { Vec::new() };
-            fields.extend(DomainsForm::fields(ctx, &checked, registrars));
+            let only_registrar = registrar::sponsor_field::only_choice(ctx)?;
+            fields.extend(DomainsForm::fields(ctx, &checked, registrars, &only_registrar));
         }
         FormStep::Registrant => {
             fields.extend(RegistrantForm::fields(ctx, &required_roles(ctx, names)?.unwrap_or_default()));

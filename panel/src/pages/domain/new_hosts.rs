@@ -8,7 +8,12 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{CreateHost, Mutation};
-use registry::{Command, DomainName, host, tld::HOSTS_MAX, view};
+use registry::{
+    Command, DomainName, Feature,
+    host::{self, HostCreate},
+    tld::HOSTS_MAX,
+    view,
+};
 use std::net::IpAddr;
 
 /// A line of the field `servers`: a name, and its addresses if it needs glue.
@@ -71,9 +76,23 @@ pub fn from_form(ctx: &RequestContext) -> Result<Vec<NameServer>, Problem> {
     parse(&ctx.form.words("servers"))
 }
 
-/// The hint below the field. The hosts that staff create may need approval, so it promises them nothing.
+/// Whether the domain's command creates the new hosts, instead of steps of their own. Staff may need approval, and a request
+/// for that holds one command.
+pub fn come_with_domain(ctx: &RequestContext) -> Result<bool, PageError> {
+    Ok(ctx.is_staff() && Feature::HostsWithTheirDomain.is_on(&ctx.view)?)
+}
+
+/// The hint below the field.
 pub fn hint(ctx: &RequestContext, id: &str) -> String {
-    if ctx.is_staff() { ctx.t(id) } else { format!("{} {}", ctx.t(id), ctx.t("register-new-hosts-hint")) }
+    let are_created = !ctx.is_staff() || come_with_domain(ctx).unwrap_or(false);
+    if are_created { format!("{} {}", ctx.t(id), ctx.t("register-new-hosts-hint")) } else { ctx.t(id) }
+}
+
+/// The hosts for [`Command::with_new_hosts`]. `sponsor` is a clID.
+pub fn for_command(servers: Vec<NameServer>, sponsor: &str) -> Vec<HostCreate> {
+    let create =
+        |NameServer { name, addresses }| HostCreate { name, addresses, sponsor: Some(sponsor.to_owned()) };
+    servers.into_iter().map(create).collect()
 }
 
 /// The name servers that are no host objects yet, or the error for one that exists with other addresses. Other domains

@@ -84,7 +84,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     verification::cases::add_domain_form(&ctx, &mut object, name, domain, &tld.policy);
 
     let history = visible_history(&ctx, name, domain)?;
-    let contacts = contacts_card(&ctx, &info);
+    let contacts = contacts_card(&ctx, &info)?;
     let verified = verification::cases::domain_card(&ctx, name, domain, &tld.policy)?;
     let dns = dns_card(&ctx, &info, dns_status(&ctx, state.dns.state, state.dns.is_paused))?;
     let mut aside: Vec<Card> = contacts.iter().cloned().collect();
@@ -149,20 +149,26 @@ fn with_actions(
     )
 }
 
-fn contacts_card(ctx: &RequestContext, info: &DomainInfo) -> Option<Card> {
-    let contact = |handle: &str| match can_open(ctx, "/contacts") {
-        true => Inline::link(contact::path(handle), handle),
-        false => Inline::Text(handle.to_owned()),
-    };
+fn contacts_card(ctx: &RequestContext, info: &DomainInfo) -> Result<Option<Card>, PageError> {
     let mut properties = Vec::new();
     if let Some(handle) = &info.registrant {
-        properties.push(Property::new(ctx.t("owner"), contact(handle)));
+        properties.push(Property::new(ctx.t("owner"), contact_line(ctx, handle)?));
     }
     for (role, handle) in &info.contacts {
-        properties.push(Property::new(ctx.t(&format!("contact-{role}")), contact(handle)));
+        properties.push(Property::new(ctx.t(&format!("contact-{role}")), contact_line(ctx, handle)?));
     }
-    (!properties.is_empty())
-        .then(|| Card::new("contacts", ctx.t("menu-contacts")).section(Section::Properties(properties)))
+    Ok((!properties.is_empty())
+        .then(|| Card::new("contacts", ctx.t("menu-contacts")).section(Section::Properties(properties))))
+}
+
+/// A contact's ID, and its name if that is public.
+fn contact_line(ctx: &RequestContext, handle: &str) -> Result<Line, PageError> {
+    if !can_open(ctx, "/contacts") {
+        return Ok(Inline::Text(handle.to_owned()).into());
+    }
+    let found = registry::contact::by_handle(&ctx.view, handle)?;
+    let name = found.and_then(|(_, found)| contact::public_name(&found));
+    Ok(Line::from(Inline::link(contact::path(handle), handle)).and(name.map(Inline::Muted)))
 }
 
 fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Result<Card, PageError> {

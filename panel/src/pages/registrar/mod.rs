@@ -12,6 +12,7 @@ pub mod epp_log;
 pub mod freeze;
 pub mod load;
 pub mod onboarding;
+pub mod sponsor_field;
 
 use crate::{
     components::{

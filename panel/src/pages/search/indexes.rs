@@ -40,7 +40,7 @@ pub fn refresh(ctx: &RequestContext) {
     });
 }
 
-fn may_search_people(ctx: &RequestContext) -> bool {
+pub fn may_search_people(ctx: &RequestContext) -> bool {
     contact::sees_personal_data(ctx) || ctx.is_staff() && ctx.has_permission(Permission::ContactReveal)
 }
 

@@ -247,13 +247,3 @@ pub fn price(class: &str, units: i64) -> PriceRow {
         restore: each,
     }
 }
-
-#[tokio::test]
-async fn a_request_for_approval_has_no_later_steps() {
-    let harness = harness();
-    let index = harness.index();
-    let fields = [("names", "own.example"), ("sponsor", "alpha"), ("servers", "ns1.own.example 192.0.2.1")];
-    let refused = complete(&harness, "administrator", "/domains/new", &fields).await.unwrap_err();
-    assert!(refused.contains("needs its own approval"), "{refused}");
-    assert_eq!(harness.index(), index);
-}

@@ -2,7 +2,7 @@
 //!
 //! `samples/` has the edits, in the format of [`sample`]. `other_routes.txt` lists the routes that edit no record.
 
-mod browser;
+pub mod browser;
 mod sample;
 mod trial;
 
