@@ -120,7 +120,7 @@ impl Mutation for CreateContact {
     }
 }
 
-/// Replaces the personal data of a contact. Only the panel offers this, to the sponsor's users.
+/// Replaces the personal data of a contact. Only the panel offers this.
 #[derive(Clone, Debug)]
 pub struct ReplaceContactData {
     /// The version that `data` is based on.
