@@ -1,6 +1,6 @@
 //! Says who a contact is, for readers who have to judge a change.
 
-use super::{display_name, path, public_summary, sees_personal_data, unseal};
+use super::{display_name, path, public_name, public_summary, sees_personal_data, unseal};
 use crate::{
     components::{Inline, Line},
     request_context::RequestContext,
@@ -18,9 +18,7 @@ pub fn link(ctx: &RequestContext, handle: &str) -> Line {
     };
 
     let data = if sees_personal_data(ctx) { unseal(ctx, &found).ok() } else { None };
-    let who = match data {
-        Some(data) => Inline::Muted(display_name(&data)).into(),
-        None => public_summary(&found),
-    };
+    let name = data.map(|data| display_name(&data)).or_else(|| public_name(&found));
+    let who = name.map_or_else(|| public_summary(&found), |name| Inline::Muted(name).into());
     Line::from(Inline::object_link(path(&found.handle), found.handle.as_str())).and(who)
 }
