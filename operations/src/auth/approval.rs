@@ -114,7 +114,7 @@ impl Query for ShowApproval {
             match CommandDetails::new(context, view, *command, preview.entries).await {
                 // A request that no longer makes sense must still be readable.
                 Err(_) if reply.obstacle.is_some() => CommandDetails::default(),
-                details => details?,
+                details => details?.of_request(number),
             };
         comparison.omit_planned_labels(&policy);
         reply.objects = comparison.objects();

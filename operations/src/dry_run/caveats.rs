@@ -48,8 +48,8 @@ pub enum Caveat {
     LikelyDuplicate(KnownPayment),
     /// A credit or a debit probably repeats this one.
     RepeatedEntry(KnownPayment),
-    /// The numbers of pending requests that would move the same money.
-    EqualRequests(Vec<u64>),
+    /// The number of a pending request that would move the same money.
+    EqualRequest(u64),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
     /// Unreserving doesn't begin their drop fee again.
@@ -131,9 +131,8 @@ impl Display for Caveat {
                 "This may be a duplicate: {money} was posted for {registrar} on {} (entry {entry}).",
                 posted.date()
             ),
-            Caveat::EqualRequests(numbers) => {
-                let numbers = Vec::from_iter(numbers.iter().map(u64::to_string)).join(", ");
-                write!(f, "This may be a duplicate: the requests {numbers} ask for the same.")
+            Caveat::EqualRequest(number) => {
+                write!(f, "This may be a duplicate: request {number} asks for the same.")
             }
             Caveat::SponsorSuspended { registrar } => {
                 write!(f, "{registrar} is suspended, so it can't renew domains.")

@@ -139,7 +139,14 @@ impl CommandDetails {
         scan(view, move |view| CommandDetails::blocking(&context, view, &command, entries)).await
     }
 
-    /// The same, for a caller that is on a blocking thread.
+    /// For the command of a stored request, which is no duplicate of itself.
+    #[must_use]
+    pub fn of_request(mut self, number: u64) -> CommandDetails {
+        self.caveats.retain(|caveat| *caveat != Caveat::EqualRequest(number));
+        self
+    }
+
+    /// Like [`CommandDetails::new`], for a caller that is on a blocking thread.
     pub fn blocking(
         context: &Context,
         view: &View,

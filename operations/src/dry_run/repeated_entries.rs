@@ -15,11 +15,13 @@ use storage::{StorageError, View};
 
 /// How many entries of an account are searched for manual ones, from its newest manual one back.
 const ENTRIES_SEARCHED_MAX: usize = 20_000;
-/// How many repeated entries of a list get a warning.
+/// How many repeated entries of a list, and how many equal requests, get a warning.
 const WARNINGS_MAX: usize = 20;
 
 /// The warnings for a command that moves money, or for the grant of one. None for other commands.
 pub(crate) fn caveats(view: &View, command: &Command) -> Result<Vec<Caveat>, StorageError> {
+    let own =
+        if let Command::ApprovalGrant(grant) = command.unconditional() { Some(grant.number) } else { None };
     let granted = approval::granted_by(view, command)?.and_then(|request| request.planned);
     let command = granted.as_deref().unwrap_or(command.unconditional());
     let mut all = match command {
@@ -34,10 +36,8 @@ pub(crate) fn caveats(view: &View, command: &Command) -> Result<Vec<Caveat>, Sto
     // Two requests can be approved at the same moment, when neither is posted yet.
     let pending = approval::pending(view, state_time(view))?.into_iter().rev();
     let equal = pending.filter(|(_, request)| request.planned.as_deref() == Some(command));
-    let numbers = Vec::from_iter(equal.map(|(number, _)| number));
-    if numbers.len() > 1 {
-        all.push(Caveat::EqualRequests(numbers));
-    }
+    let others = equal.map(|(number, _)| number).filter(|number| Some(*number) != own);
+    all.extend(others.take(WARNINGS_MAX).map(Caveat::EqualRequest));
     Ok(all)
 }
 

@@ -131,5 +131,5 @@ outcome-registered = registriert
 outcome-applied-for = beantragt
 approval-grant-job-hint = Die Aktion startet sofort und läuft im Hintergrund. Ihr Ergebnis nennt, was sie nicht ändern konnte.
 approval-grant-move-hint = Es wird noch nichts übertragen. Nach Ihrer Freigabe muss dieser Befehl erneut ausgeführt werden: { $command }
-review-equal-requests = Dies könnte ein Duplikat sein. Die Anträge { $numbers } verlangen dasselbe.
 entry-likely-duplicate = Dies könnte ein Duplikat sein. { $amount } wurde am { $date } bereits für { $name } gebucht.
+review-equal-request = Dies könnte ein Duplikat sein. Antrag { $number } verlangt dasselbe.

@@ -131,5 +131,5 @@ outcome-registered = registered
 outcome-applied-for = applied for
 approval-grant-job-hint = The action starts immediately and runs in the background. Its result lists what it couldn’t change.
 approval-grant-move-hint = Nothing is transferred yet. After your approval, the author must run this command again: { $command }
-review-equal-requests = This may be a duplicate. The requests { $numbers } ask for the same.
 entry-likely-duplicate = This may be a duplicate. { $amount } was already posted for { $name }, on { $date }.
+review-equal-request = This may be a duplicate. Request { $number } asks for the same.

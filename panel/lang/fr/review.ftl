@@ -131,5 +131,5 @@ outcome-registered = enregistré
 outcome-applied-for = demandé
 approval-grant-job-hint = L’action démarre immédiatement et s’exécute en arrière-plan. Son résultat indique ce qu’elle n’a pas pu modifier.
 approval-grant-move-hint = Rien n’est encore transféré. Après votre approbation, l’auteur doit relancer cette commande : { $command }
-review-equal-requests = Il s’agit peut-être d’un doublon. Les demandes { $numbers } portent sur la même chose.
 entry-likely-duplicate = Il s’agit peut-être d’un doublon. { $amount } a déjà été comptabilisé pour { $name }, le { $date }.
+review-equal-request = Il s’agit peut-être d’un doublon. La demande { $number } porte sur la même chose.

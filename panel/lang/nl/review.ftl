@@ -131,5 +131,5 @@ outcome-registered = geregistreerd
 outcome-applied-for = aangevraagd
 approval-grant-job-hint = De actie start direct en loopt op de achtergrond. Het resultaat toont wat niet kon worden gewijzigd.
 approval-grant-move-hint = Er wordt nog niets overgedragen. Na uw goedkeuring moet de aanvrager deze opdracht opnieuw uitvoeren: { $command }
-review-equal-requests = Dit is mogelijk een duplicaat. De verzoeken { $numbers } vragen hetzelfde.
 entry-likely-duplicate = Dit is mogelijk een duplicaat. { $amount } is op { $date } al geboekt voor { $name }.
+review-equal-request = Dit is mogelijk een duplicaat. Verzoek { $number } vraagt hetzelfde.

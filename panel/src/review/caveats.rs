@@ -35,9 +35,8 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
         Caveat::DomainsAtRisk(found) => return at_risk::cards(ctx, found),
         Caveat::LikelyDuplicate(known) => return vec![known_payment::warning(ctx, known).into()],
         Caveat::RepeatedEntry(known) => return vec![known_payment::entry_warning(ctx, known).into()],
-        Caveat::EqualRequests(numbers) => {
-            let numbers = Vec::from_iter(numbers.iter().map(u64::to_string)).join(", ");
-            ctx.t_args("review-equal-requests", &[("numbers", numbers.into())])
+        Caveat::EqualRequest(number) => {
+            ctx.t_args("review-equal-request", &[("number", number.to_string().into())])
         }
         Caveat::SponsorSuspended { registrar } => {
             ctx.t_args("review-sponsor-suspended", &[("name", registrar.as_str().into())])

@@ -37,13 +37,18 @@ pub async fn blocks(
     preview: &CommandPreview,
 ) -> Result<Vec<Block>, PageError> {
     // An approver confirms the command that waits, not the grant.
+    let request = if let Command::ApprovalGrant(grant) = command { Some(grant.number) } else { None };
     let command = &approval::effective_command(&view, command)?;
 
     let mut comparison = record_cards::compare(ctx, &view, preview)?;
     let refunds = pages::billing::charges::review_card(ctx, command)?;
     // a registrar's command can also post to the account of another registrar
     let entries = if ctx.is_staff() && refunds.is_none() { preview.entries.clone() } else { Vec::new() };
-    let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
+    let mut details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
+    if let Some(number) = request {
+        details = details.of_request(number);
+    }
+
     let (mut blocks, last) = own_blocks(ctx, command, &details).await?;
     blocks.extend(super::warnings::alerts(ctx, [preview])?);
     blocks.extend(super::caveats::of_staff(ctx, [(command.object(), preview)])?);

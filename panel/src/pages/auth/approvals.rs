@@ -242,7 +242,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let now = ctx.panel.services.backend.now();
         let preview =
             history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
-        page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
+        let grant = Command::ApprovalGrant(ApprovalGrant::new(number));
+        page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), &grant, &preview).await?);
         if let Some(policy) = review::policy::of_new_tld(&ctx, command)? {
             if matches!(policy.registrars, AdmittedRegistrars::All) {
                 page = page.block(Alert::new(Severity::Info, ctx.t("approval-opens-to-all")));

@@ -88,6 +88,7 @@ fn has_conflict(ctx: &RequestContext, approval: &Approval, command: &Command) ->
 /// What a request asked for, whatever stands in its way now.
 async fn request_blocks(
     ctx: &RequestContext,
+    number: u64,
     approval: &Approval,
     command: &Command,
 ) -> Result<Vec<Block>, PageError> {
@@ -98,7 +99,13 @@ async fn request_blocks(
     records.retain(|record| ctx.is_staff() || record.kind.is_shown_to_registrars());
 
     let mut blocks = if command.kind().can_resend() {
-        effect_cards::blocks(ctx, ctx.view.clone(), command, &preview).await?
+        effect_cards::blocks(
+            ctx,
+            ctx.view.clone(),
+            &Command::ApprovalGrant(ApprovalGrant::new(number)),
+            &preview,
+        )
+        .await?
     } else {
         records.extend(comparison.records);
         let entries = if ctx.is_staff() { preview.entries } else { Vec::new() };
@@ -132,7 +139,7 @@ pub async fn describe(
             blocks.extend(policy_drafts::differences(ctx, &rebased.request).await?);
         }
     } else {
-        blocks = request_blocks(ctx, approval, command).await?;
+        blocks = request_blocks(ctx, number, approval, command).await?;
         if command.kind().can_resend() {
             let now = ctx.panel.services.backend.now();
             let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;

@@ -234,7 +234,12 @@ async fn a_repeated_credit_or_debit_gets_a_warning() {
 
     let first = page_of("finance", credit()).await;
     assert_lacks(&first, &["duplicate"]);
-    assert_has(&page_of("administrator", credit()).await, &["The requests 1, 2 ask for the same"]);
+    let form = [("amount", "150.00"), ("currency", "EUR"), ("reason", "agreed")];
+    let second = harness.post("administrator", "/registrars/alpha/credit", &form).await;
+    assert_has(&second, &["Request 1 asks for the same"]);
+    let second = page_of("administrator", credit()).await;
+    assert_has(&second, &["Request 1 asks for the same"]);
+    assert_lacks(&second, &["Request 2 asks"]);
 
     confirm(&harness, "administrator", &first).await;
     let warning = "150.00 EUR was already posted for";
@@ -245,7 +250,10 @@ async fn a_repeated_credit_or_debit_gets_a_warning() {
     assert_lacks(&page_of("finance", Command::ManualEntry(entry("alpha", -15_000))).await, &["duplicate"]);
 
     // The decision has deleted the command, but not what its title needs.
-    assert_has(&harness.get("finance", "/approvals/1").await, &["Credit 150.00 EUR"]);
+    assert_has(
+        &harness.get("finance", "/approvals/1").await,
+        &["Credit 150.00 EUR", "Balance change, alpha: 150.00 EUR"],
+    );
 }
 
 #[tokio::test]
