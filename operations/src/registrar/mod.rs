@@ -590,7 +590,7 @@ fn access_change(update: &UpdateRegistrar) -> Result<AccessChange, ApiError> {
 pub struct DeleteRegistrar {
     /// The clID of the registrar
     pub handle: String,
-    /// Kept in the journal. The registrar can read it
+    /// Kept in the journal
     #[arg(long)]
     pub reason: String,
 }

@@ -256,6 +256,7 @@ registry-lock-change-remove = Registry Lock aufheben
 registry-lock-people = Lock-Kontakte
 registry-lock-people-hint = Bis zu 5, einer pro Zeile: Ada Lovelace <ada@example.com>. Wählen Sie Personen ohne Zugang zu diesem Konto.
 registry-lock-minutes = Minuten (1 bis 1440)
+attachment-reason-hint = Bleibt dauerhaft gespeichert. Nennen Sie ein Ticket, nicht die Person. Nur Mitarbeitende der Registry können ihn lesen.
 registry-lock-reason = Wie haben Sie den Antrag geprüft?
 registry-lock-do-request = Registry Lock beantragen
 registry-lock-do-unlock = Entsperrung beantragen

@@ -256,6 +256,7 @@ registry-lock-change-remove = Remove the registry lock
 registry-lock-people = Lock contacts
 registry-lock-people-hint = Up to 5, one per line: Ada Lovelace <ada@example.com>. Choose people who don’t use this account.
 registry-lock-minutes = Minutes (1 to 1440)
+attachment-reason-hint = Kept permanently. Name a ticket, not the person. Only staff can read it.
 registry-lock-reason = How did you verify the request?
 registry-lock-do-request = Request registry lock
 registry-lock-do-unlock = Request unlock

@@ -256,6 +256,7 @@ registry-lock-change-remove = Supprimer le verrou de registre
 registry-lock-people = Contacts de verrouillage
 registry-lock-people-hint = 5 au plus, un par ligne : Ada Lovelace <ada@example.com>. Choisissez des personnes qui n’utilisent pas ce compte.
 registry-lock-minutes = Minutes (1 à 1440)
+attachment-reason-hint = Conservé définitivement. Indiquez un ticket, pas la personne. Seul le personnel du registre peut le lire.
 registry-lock-reason = Comment avez-vous vérifié la demande ?
 registry-lock-do-request = Demander un verrou de registre
 registry-lock-do-unlock = Demander le déverrouillage

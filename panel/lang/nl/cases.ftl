@@ -256,6 +256,7 @@ registry-lock-change-remove = Registry lock opheffen
 registry-lock-people = Lockcontacten
 registry-lock-people-hint = Maximaal 5, één per regel: Ada Lovelace <ada@example.com>. Kies mensen die dit account niet gebruiken.
 registry-lock-minutes = Minuten (1 tot 1440)
+attachment-reason-hint = Wordt permanent bewaard. Noem een ticket, niet de persoon. Alleen medewerkers van de registry kunnen dit lezen.
 registry-lock-reason = Hoe hebt u het verzoek gecontroleerd?
 registry-lock-do-request = Registry lock aanvragen
 registry-lock-do-unlock = Ontgrendeling aanvragen

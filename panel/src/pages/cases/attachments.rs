@@ -25,7 +25,7 @@ form! {
 
 form! {
     struct EraseForm {
-        reason: Reason => hint("privacy-reason-hint"),
+        reason: Reason => hint("attachment-reason-hint"),
     }
 }
 

@@ -83,7 +83,10 @@ pub fn start_page(ctx: &RequestContext) -> Result<Page, PageError> {
 
     if ctx.has_permission(Permission::RulesDraft) {
         let mut fields = forms::edit::fields(ctx, retention_fields(ctx)?);
-        forms::field::<Reason>(ctx, "reason", "reason").or_query().add_to(&mut fields);
+        forms::field::<Reason>(ctx, "reason", "reason")
+            .hint("reason-audit-hint")
+            .or_query()
+            .add_to(&mut fields);
         let form = Form::review(ctx, "/privacy/retention", fields);
         object.form("retention", ctx.t("privacy-change-retention"), ctx.t("privacy-retention-text"), form);
     }

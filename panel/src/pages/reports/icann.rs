@@ -43,7 +43,7 @@ form! {
         month: Text = "reports-deleted-in" => select(months),
         requested: Optional<Number<u32>> = "reports-requested" => required(),
         granted: Optional<Number<u32>> = "reports-granted" => hint("reports-granted-hint").required(),
-        reason: Reason => hint("reason-audit-hint"),
+        reason: Reason => hint("credit-reason-hint"),
     }
 }
 
