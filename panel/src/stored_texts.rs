@@ -1,5 +1,5 @@
-//! The only place that takes the registry's English apart: texts in formats that releases have stored, and that can't
-//! change any more. Everything else keeps its type until it is shown.
+//! The panel's only place that takes stored English apart. Releases have stored these formats, and a decision's summary
+//! still has them, because the CLI prints it. Everything else keeps its type until it is shown.
 
 use crate::{
     field_changes::field_label,
@@ -7,7 +7,6 @@ use crate::{
     pages::tld::policy_keys,
     request_context::RequestContext,
 };
-use operations::Effect;
 use registry::{
     CommandKind, Timestamp,
     auth::approval::Approval,
@@ -43,7 +42,7 @@ pub fn invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<Str
     }
 
     let name = approval.object.as_str();
-    let added = Effect::Invite { user: name.into(), is_reset: false }.to_string();
+    let added = format!("invite {name}");
     let password = format!("{name}: password");
     let id = if approval.summary.contains(&added) {
         "will-person-add"
@@ -58,11 +57,11 @@ pub fn invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<Str
 /// A line of a decided request, which is stored in English, as close to the words of its review as the text allows.
 pub fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String {
     let name = approval.object.as_str();
-    for (is_reset, id) in [(false, "accounts-effect-invite"), (true, "accounts-effect-reset")] {
-        let effect = Effect::Invite { user: name.into(), is_reset }.to_string();
-        if line == effect {
-            return ctx.t_args(id, &[("name", name.into())]);
-        }
+    if line == format!("invite {name}") {
+        return ctx.t_args("accounts-effect-invite", &[("name", name.into())]);
+    }
+    if line == format!("remove the password and second factors of {name}, and invite them again") {
+        return ctx.t_args("accounts-effect-reset", &[("name", name.into())]);
     }
     if let Some(text) = policy_line(ctx, line).or_else(|| posting_line(ctx, line)) {
         return text;

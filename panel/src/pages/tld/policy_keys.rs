@@ -90,7 +90,8 @@ pub fn words(value: &str) -> Vec<&str> {
 
 /// A key's value in a history, which has only the value. A table stays as a policy file has it.
 pub fn value_text(ctx: &RequestContext, name: &str, value: &str) -> String {
-    if KEYS.iter().all(|key| key.name != name || key.kind == ValueKind::Toml) {
+    // The list of IDN tables has a line for each, with a comment.
+    if value.contains('\n') || KEYS.iter().all(|key| key.name != name || key.kind == ValueKind::Toml) {
         return value.to_owned();
     }
     let labels = Vec::from_iter(words(value).iter().map(|word| value_label(ctx, name, word)));
