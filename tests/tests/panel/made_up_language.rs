@@ -28,7 +28,7 @@ fn made_up_texts() -> String {
     out
 }
 
-/// What the demonstration's users have typed, longest first: the literals of its sources.
+/// What the demonstration's users have typed: the literals of its sources.
 fn users_texts() -> Vec<String> {
     // Three registrars' names are put together from their clIDs.
     let mut all = Vec::from(["Alpha", "Beta", "Gamma"].map(String::from));
@@ -37,8 +37,8 @@ fn users_texts() -> Vec<String> {
         let literals = source.split('"').skip(1).step_by(2);
         all.extend(literals.flat_map(|text| text.split(['{', '}'])).map(|text| text.trim().to_owned()));
     }
-    all.retain(|text| !text.is_empty());
-    all.sort_by_key(|text| std::cmp::Reverse(text.len()));
+    // A single word is mostly a key or a state. Handles are read from the lists.
+    all.retain(|text| text.contains(' '));
     all
 }
 
@@ -55,8 +55,10 @@ impl Reader {
         let (_, content) = page.text.split_once(start).unwrap_or_else(|| panic!("{path} has no {start}"));
         let mut content = content.split("</main>").next().unwrap().to_owned();
 
-        // A decision stores its summary as English text.
-        if let Some(summary) = content.find("id=\"summary\"") {
+        // A decision stores its summary as English text, in which the panel translates only money.
+        if let Some(summary) = content.find("id=\"summary\"")
+            && !content.contains("245.03")
+        {
             content.truncate(summary);
         }
         for piece in content.split('<').map(|piece| html::text(&format!("<{piece}"))).skip(1) {
@@ -158,11 +160,12 @@ fn histories_reviews_and_decided_requests_have_no_english() {
     for list in ["/domains", "/hosts", "/contacts", "/registrars", "/people", "/zones"] {
         objects.extend(reader.objects(list));
     }
-    for object in objects {
+    for object in &objects {
         reader.open(&format!("{object}?tab=history"), "<ol class=\"timeline\"");
     }
 
-    let users_texts = users_texts();
+    let mut users_texts = users_texts();
+    users_texts.extend(objects.iter().filter_map(|path| path.rsplit('/').next()).map(str::to_owned));
     let mut english = Vec::new();
     for (piece, path) in &reader.pieces {
         let words = english_words(piece, &users_texts);

@@ -111,7 +111,7 @@ async fn records(harness: &Harness, names: &[String]) -> Records {
         |name: &String| history::history(&view, ObjectKind::Domain, name, None, 100).unwrap().entries;
     let messages = |handle| queue::oldest(&view, harness.registrar(handle).0, 100).unwrap();
 
-    let undo = harness.get(APPROVER, &format!("/undo?registrar=alpha&user={AUTHOR}")).await.text;
+    let undo = harness.get(APPROVER, &format!("/undo?user={AUTHOR}")).await.text;
     Records {
         rows: rows.collect(),
         histories: names.iter().map(history).collect(),
@@ -138,6 +138,9 @@ async fn a_joint_approval_is_its_single_approvals() {
         let last = found.rows.last().unwrap();
         assert_eq!((last.command_kind(), &last.by), (Some(kind), &joint.user(AUTHOR).actor(REASON)));
         assert!(matches!(last.outcome, Outcome::Done(_)));
+        if matches!(kind, DomainDelete | DomainUpdate) {
+            assert!(NAMES.iter().all(|name| found.undo_review.contains(name)), "{}", found.undo_review);
+        }
         assert_eq!(found, records(&single, &names).await, "{kind:?}");
     }
 }

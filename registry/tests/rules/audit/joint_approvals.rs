@@ -1,7 +1,7 @@
 //! Releases 0.7.0 and 0.8.0 wrapped each grant of a joint approval, and recorded it as the approver's own command.
 
 use crate::{
-    auth::users::{add, grant, request, staff},
+    auth::users::{add, grant, reject, request, staff},
     fixture::*,
     refusals::domain_lifecycle::delete,
 };
@@ -73,4 +73,12 @@ fn a_stored_row_is_read_with_its_author_while_the_request_is_kept() {
     fixture.done(&ALPHA, create(domain("b.example")));
     fixture.done(&staff("ada"), request(delete("b.example")));
     assert_eq!(as_read(&fixture), as_stored);
+}
+
+/// Below level 9, only this keeps the author in the journal.
+#[test]
+fn a_decision_gets_no_wrapper() {
+    for decision in [grant(1), reject(1)] {
+        assert_eq!(decision.clone().in_bulk(Some(8)), decision);
+    }
 }
