@@ -7,15 +7,16 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, Reply,
+    Command, DomainName, Reply,
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureEnter, DisclosureState, DocumentKind,
     },
-    tld::{RequesterKind, is_legal_basis_name},
+    tld::{self, NameLocation, NotifyWhen, RequesterKind, is_legal_basis_name},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use storage::View;
 
 /// Enters a request for a registrant's data that came by letter. The requester gets no mail: staff write the answer.
 #[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -86,6 +87,24 @@ impl EnterDisclosure {
         };
         Err(ApiError::bad_request(field, message))
     }
+
+    /// Refuses what the rule would answer wrongly, or can't take back. The rule reports a name that is not served.
+    fn check_policy(&self, view: &View, kind: RequesterKind) -> Result<(), ApiError> {
+        let Ok(name) = DomainName::parse(&self.name) else { return Ok(()) };
+        let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(()) };
+        if tld.policy.disclosure.is_empty() {
+            let message =
+                "the TLD's policy has no legal basis for disclosure; add one to its key `disclosure` first";
+            return Err(ApiError::bad_request("ground", message));
+        }
+        let basis = tld.policy.legal_basis(kind, &self.ground);
+        if self.quiet && basis.is_some_and(|basis| basis.tell == NotifyWhen::Before) {
+            let message = "on this legal basis the registrant is told at once, and can object; enter the request without \
+                secrecy only if that is acceptable";
+            return Err(ApiError::bad_request("quiet", message));
+        }
+        Ok(())
+    }
 }
 
 impl Mutation for EnterDisclosure {
@@ -106,6 +125,8 @@ impl Mutation for EnterDisclosure {
                 "name the requested data: name, address, email, phone",
             ));
         }
+
+        self.check_policy(&context.view().await?, requester_kind)?;
 
         let services = context.services();
         let keys = services.keys.for_repository(&services.repository);

@@ -122,32 +122,34 @@ pub(super) fn receive(
     let tld = tld::for_domain(ctx, &request.name)?;
     let found = load_registrant(ctx, &request.name)?;
     let contact = found.as_ref().map(|(_, contact)| contact);
-    let state =
+    let triage =
         match evaluate(&tld.policy, contact, request.requester_kind, &request.legal_basis, request.fields) {
-            Triage::NotHeld => DisclosureState::NotHeld,
-            Triage::Public => DisclosureState::Public,
-            Triage::Refused => DisclosureState::Refused,
             // No token proves who wrote a letter, so one user decides.
             Triage::Granted(terms, _) if request.is_letter() => {
-                request.terms = Some(LegalBasis { people: 1, ..terms });
-                return Ok(());
+                Triage::Open(LegalBasis { people: 1, ..terms })
             }
-            Triage::Granted(terms, fields) => {
-                request.terms = Some(terms);
-                return grant(ctx, number, request, fields, copy, Vec::new());
-            }
-            Triage::Open(terms) => {
-                if let Some((registrant_contact, _)) = found.filter(|_| terms.tell == NotifyWhen::Before) {
-                    // a third of the time: a day, or 8 hours if it is urgent
-                    let until = ctx.at.plus_ms(request.response_time_ms() / 3);
-                    request.objection_period =
-                        Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
-                    send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
-                }
-                request.terms = Some(terms);
-                return Ok(());
-            }
+            other => other,
         };
+    let state = match triage {
+        Triage::NotHeld => DisclosureState::NotHeld,
+        Triage::Public => DisclosureState::Public,
+        Triage::Refused => DisclosureState::Refused,
+        Triage::Granted(terms, fields) => {
+            request.terms = Some(terms);
+            return grant(ctx, number, request, fields, copy, Vec::new());
+        }
+        Triage::Open(terms) => {
+            if let Some((registrant_contact, _)) = found.filter(|_| terms.tell == NotifyWhen::Before) {
+                // a third of the time: a day, or 8 hours if it is urgent
+                let until = ctx.at.plus_ms(request.response_time_ms() / 3);
+                request.objection_period =
+                    Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
+                send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
+            }
+            request.terms = Some(terms);
+            return Ok(());
+        }
+    };
 
     close(ctx, number, request, state, Vec::new())
 }

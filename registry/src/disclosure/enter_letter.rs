@@ -10,6 +10,7 @@ use crate::{
     DAY_MS, DisclosureId, HOUR_MS,
     crypto::seal::Sealed,
     engine::{
+        event::{Event, StaffAlert},
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
@@ -92,6 +93,11 @@ impl Rule for DisclosureEnter {
         let received = self.arrived.min(ctx.at);
         receive(ctx, number, &mut request, received, None)?;
         request.skip_warnings_until(ctx.at);
+        if request.warnings > 0 && request.decision.is_none() {
+            let due = received.plus_ms(request.response_time_ms());
+            let alert = StaffAlert::DisclosureDeadline { request: number, name: request.name.clone(), due };
+            ctx.emit(Event::StaffAlert(Box::new(alert)));
+        }
         write(ctx, number, None, Some(&request))?;
         Ok(reply(number, &request))
     }

@@ -408,6 +408,8 @@ fn a_letter_is_due_from_its_arrival_and_gets_only_the_warnings_that_are_left() {
         assert_eq!(request.due(), Some(arrived.plus_ms(3 * DAY)));
         let expected = next_warning_hours.map(|hours| fixture.now().plus_ms(hours * hour));
         assert_eq!(request.next_task().map(|task| task.at), expected, "{age_hours}");
+        let has_alert = fixture.events().iter().any(|event| matches!(event, Event::StaffAlert(_)));
+        assert_eq!(has_alert, age_hours > 0, "{age_hours}");
     }
 
     // East of UTC, today begins in the future.
@@ -438,4 +440,14 @@ fn a_user_decides_each_letter_and_only_the_registrant_gets_mail() {
     fixture.done(&staff_user("maria"), letter("shop.test", "curiosity", fixture.now()));
     assert_eq!(newest(&fixture, "shop.test").1.state(), DisclosureState::Refused);
     assert_eq!(recipients(), []);
+}
+
+#[test]
+fn a_registrant_can_object_to_a_letter_that_an_account_would_get_at_once() {
+    let fixture = with_disclosure_staff();
+    let mut policy = fixture.stored_tld("test").policy;
+    policy.disclosure[1].tell = NotifyWhen::Before;
+    fixture.operate(set_policy(&fixture, "test", policy));
+    fixture.done(&staff_user("maria"), letter("shop.test", "dispute", fixture.now()));
+    assert!(newest(&fixture, "shop.test").1.objection_period.is_some());
 }
