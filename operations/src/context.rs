@@ -236,6 +236,7 @@ impl Context {
         warnings.extend(
             crate::dry_run::repeated_entries::caveats(&view, &command)?.iter().map(ToString::to_string),
         );
+        warnings.extend(crate::zone::lost_keystore_warning(&view, &command)?);
         warnings.extend(crate::auth::step_after_approval(&view, &command));
         let notices = Box::pin(ReplyNotices::prepare(self, view, actor, &command)).await;
 

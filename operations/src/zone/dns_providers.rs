@@ -14,6 +14,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use storage::{StorageError, View};
 
 /// Adds a DNS provider. Unless it brings its own TSIG key, one is generated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -151,6 +152,17 @@ impl Mutation for RemoveProvider {
         let remove = zone::ProviderRemove { name: self.name };
         Ok(Prepared::new(Command::ProviderRemove(remove)))
     }
+}
+
+/// A provider that is added again, as for a new TSIG key, has no keystore.
+pub(crate) fn lost_keystore_warning(view: &View, command: &Command) -> Result<Option<String>, StorageError> {
+    let Command::ProviderRemove(remove) = command.unconditional() else { return Ok(None) };
+    let provider = zone::providers(view)?.into_iter().find(|(name, _)| *name == remove.name);
+    Ok(provider.and_then(|(_, provider)| provider.keystore).map(|id| {
+        format!(
+            "this forgets the keystore {id}; if you add the provider again, run `zone config --keystore {id}`"
+        )
+    }))
 }
 
 /// Lists the DNS providers with their servers.

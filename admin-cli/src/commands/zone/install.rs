@@ -99,6 +99,11 @@ impl<'f> Installation<'f> {
             NameServerSoftware::Knot | NameServerSoftware::Nsd => "local.conf",
         };
         let includes = self.change.lost_includes.iter().map(|lost| {
+            if lost.ends_with("/keystore.conf") {
+                return format!(
+                    "{path} no longer includes {lost}; to keep the keys in the HSM, give --keystore"
+                );
+            }
             format!("{path} no longer includes {lost}; keep your settings beside it, in {remedy}")
         });
         addresses.chain(includes).collect()
