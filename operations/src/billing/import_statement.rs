@@ -405,7 +405,12 @@ impl Candidate {
 
 /// Nothing from an account that is not the seller's is posted by itself. It may be a former one, so it is not refused.
 fn mark_other_accounts(view: &View, statement: &mut BankStatement) -> Result<(), ApiError> {
-    let own = registry::view::seller(view)?.map(|seller| seller.bank_accounts).unwrap_or_default();
+    let mut own = registry::view::seller(view)?.map(|seller| seller.bank_accounts).unwrap_or_default();
+    // Earlier versions stored a pasted IBAN with its label.
+    for account in &mut own {
+        account.number = billing::BankAccount::normalize_number(&account.number);
+    }
+
     let mut others = BTreeSet::new();
     for line in statement.lines.iter_mut().filter(|line| !line.account.is_empty() && !own.is_empty()) {
         let in_currency = own.iter().find(|account| account.currency == line.money.currency);

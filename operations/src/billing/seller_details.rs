@@ -108,7 +108,7 @@ pub struct SetSeller {
 pub struct BankAccountView {
     /// The currency of the invoices that name it, such as `EUR`.
     pub currency: String,
-    /// An IBAN, or a national account number. Spaces don't count.
+    /// An IBAN, or a national account number. Spaces and the label `IBAN` don't count.
     pub number: String,
     /// The bank's BIC (SWIFT code).
     #[serde(default)]
@@ -125,15 +125,36 @@ impl From<billing::BankAccount> for BankAccountView {
 }
 
 impl BankAccountView {
-    fn parse(self) -> Result<billing::BankAccount, ApiError> {
-        let code = |text: String| text.replace(char::is_whitespace, "").to_ascii_uppercase();
-        let currency = parse_currency(&code(self.currency))?;
-        Ok(billing::BankAccount {
-            currency,
-            number: code(self.number),
-            bic: self.bic.map(code),
+    /// `stored` are the seller's accounts so far. Their numbers stay valid, so that other details can still be changed.
+    fn parse(self, stored: &[billing::BankAccount]) -> Result<billing::BankAccount, ApiError> {
+        let account = billing::BankAccount {
+            currency: parse_currency(&self.currency.replace(char::is_whitespace, ""))?,
+            number: billing::BankAccount::normalize_number(&self.number),
+            bic: self.bic.as_deref().map(billing::BankAccount::normalize_bic),
             bank: self.bank,
-        })
+        };
+        if stored.iter().any(|old| old.number == account.number) {
+            return Ok(account);
+        }
+
+        // One in 97 IBANs with other text behind them has the right check digits.
+        if let Some(length) = finance::iban_length(&account.number)
+            && account.is_iban()
+            && account.number.len() != length
+        {
+            let message =
+                format!("{:?} is no IBAN: those of its country have {length} characters", self.number);
+            return Err(ApiError::bad_request("bank_account", message));
+        }
+        if account.is_garbled_iban() {
+            let message = format!(
+                "{:?} looks like an IBAN, but doesn't begin with a country code and two check digits; enter only the \
+                 IBAN or the account number",
+                self.number
+            );
+            return Err(ApiError::bad_request("bank_account", message));
+        }
+        Ok(account)
     }
 }
 
@@ -174,9 +195,10 @@ impl Mutation for SetSeller {
             }
         }
 
+        let stored = view.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default();
         let bank_accounts = match self.bank_accounts {
-            Some(accounts) => accounts.into_iter().map(BankAccountView::parse).collect::<Result<_, _>>()?,
-            None => view.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default(),
+            Some(accounts) => accounts.into_iter().map(|it| it.parse(&stored)).collect::<Result<_, _>>()?,
+            None => stored,
         };
 
         let rate = |(from, percent): (DateTime, String)| {

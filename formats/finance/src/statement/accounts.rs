@@ -3,6 +3,29 @@
 use super::NAME_MAX;
 use registry::billing::Currency;
 
+/// The lengths of IBANs in Europe (ISO 13616), each with its countries.
+const IBAN_LENGTHS: [(usize, &str); 12] = [
+    (15, "NO"),
+    (16, "BE"),
+    (18, "DK FI NL"),
+    (19, "SI"),
+    (20, "AT EE LT LU"),
+    (21, "CH HR LI LV"),
+    (22, "BG DE GB IE"),
+    (24, "AD CZ ES RO SE SK"),
+    (25, "PT"),
+    (27, "FR GR IT MC SM"),
+    (28, "CY HU PL"),
+    (31, "MT"),
+];
+
+/// How many characters the IBANs of this one's country have, if that is known.
+pub fn iban_length(iban: &str) -> Option<usize> {
+    let country = iban.get(..2)?;
+    let found = IBAN_LENGTHS.iter().find(|(_, countries)| countries.split(' ').any(|known| known == country));
+    found.map(|(length, _)| *length)
+}
+
 pub fn compact(text: &str) -> String {
     text.replace(|c: char| !c.is_ascii_alphanumeric(), "").to_ascii_uppercase()
 }

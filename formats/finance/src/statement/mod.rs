@@ -9,7 +9,7 @@ mod files;
 mod mt940;
 mod words;
 
-pub use accounts::is_same_account;
+pub use accounts::{iban_length, is_same_account};
 pub use csv::{ColumnRole, DATE_ORDERS, StatementColumn, StatementTable, VALUE_MEANINGS};
 pub use doubt::{Doubt, DoubtKind};
 pub use files::{STATEMENT_FILES_MAX, StatementFiles};

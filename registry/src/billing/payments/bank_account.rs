@@ -5,7 +5,10 @@ use crate::{
     billing::{Currency, ledger::payment::invalid},
     engine::refusal::RuleError,
     registrar::is_text,
-    types::{country_codes::is_country, unsafe_chars::is_xml_char},
+    types::{
+        country_codes::is_country,
+        unsafe_chars::{is_unprintable, is_xml_char},
+    },
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -22,11 +25,54 @@ pub struct BankAccount {
     pub bank: Option<String>,
 }
 
+/// The length of the shortest IBAN, that of Norway.
+const IBAN_MIN: usize = 15;
+
+fn begins_like_iban(number: &str) -> bool {
+    let has_digits = number.get(2..4).is_some_and(|check| check.bytes().all(|b| b.is_ascii_digit()));
+    has_digits && number.get(..2).is_some_and(is_country)
+}
+
+/// In capitals, without white space and the invisible characters that come with a copy.
+fn compact(text: &str) -> String {
+    let is_invisible =
+        |c: char| is_unprintable(c) || matches!(c, '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}');
+    text.replace(|c: char| c.is_whitespace() || is_invisible(c), "").to_ascii_uppercase()
+}
+
 impl BankAccount {
+    /// A number as it is stored. A pasted IBAN loses its label, and the marks between its groups.
+    pub fn normalize_number(text: &str) -> String {
+        let number = compact(text);
+        let plain = number.replace(['-', '/', '.', ':'], "");
+        let unlabelled = plain.strip_prefix("IBAN").unwrap_or(&plain);
+        if begins_like_iban(unlabelled) { unlabelled.to_owned() } else { number }
+    }
+
+    /// A BIC as it is stored. With a label before it, one of 8 characters would pass for one of 11.
+    pub fn normalize_bic(text: &str) -> String {
+        let is_label =
+            |word: &str| ["", "BIC", "SWIFT", "CODE"].iter().any(|it| it.eq_ignore_ascii_case(word));
+        let words = text.split(|c: char| c.is_whitespace() || matches!(c, ':' | '/' | '-'));
+        let code = compact(&String::from_iter(words.skip_while(|word| is_label(word))));
+        if [8, 11].contains(&code.len()) { code } else { compact(text) }
+    }
+
     /// Whether the number begins like an IBAN (ISO 13616).
     pub fn is_iban(&self) -> bool {
-        let has_digits = self.number.get(2..4).is_some_and(|check| check.bytes().all(|b| b.is_ascii_digit()));
-        has_digits && self.number.get(..2).is_some_and(is_country)
+        begins_like_iban(&self.number)
+    }
+
+    /// Whether it is an IBAN with a slip in its first characters, or with other text before it. It would pass for a
+    /// national number, which has no check digits. National numbers of this length don't begin with two letters.
+    pub fn is_garbled_iban(&self) -> bool {
+        let plain = self.number.replace(['-', '/', '.'], "");
+        if self.is_iban() || plain.len() < IBAN_MIN {
+            return false;
+        }
+        let contains_iban =
+            (0..=plain.len() - IBAN_MIN).any(|at| plain.get(at..).is_some_and(begins_like_iban));
+        contains_iban || plain.bytes().take(2).all(|b| b.is_ascii_alphabetic())
     }
 
     /// The number as it is printed: an IBAN in groups of four.
@@ -43,7 +89,7 @@ impl BankAccount {
                 "an IBAN, or an account number of 4 to 34 letters and digits",
             ));
         }
-        if self.is_iban() && (number.len() < 15 || mod_97(&number[4..], &number[..4]) != Some(1)) {
+        if self.is_iban() && (number.len() < IBAN_MIN || mod_97(&number[4..], &number[..4]) != Some(1)) {
             return Err(invalid(
                 "bank_account",
                 &format!("the check digits of the IBAN {number} don't match"),
