@@ -37,6 +37,7 @@ pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
             "billing report",
             "billing statement",
             "billing summary",
+            "billing tax",
             "billing transactions",
             "case download",
             "case statistics",

@@ -157,6 +157,7 @@ catalog! {
 
     Query "money/accounts" => ListAccounts -> Vec<AccountView>, [AccountRead];
     Mutation "money/account" => SetAccount -> Receipt, [AccountCredit];
+    Mutation "money/close-account" => CloseAccount -> Receipt, [AccountCredit];
     Mutation "money/billing" => SetBillingProfile -> Receipt, [AccountCredit];
     Workflow "money/pay" => PostPayment -> Receipt, [AccountCredit];
     Mutation "money/reverse" => ReversePayment -> Receipt, [AccountCredit];
@@ -182,6 +183,7 @@ catalog! {
     Query "money/check" => ReconcileLedger -> Vec<String>, [AccountRead];
     Stream "money/check-stream" => StreamReconciliation -> String, [AccountRead];
     Query "money/check-month" => ReconcileMonth -> MonthReconciled, [AccountRead];
+    Query "money/tax" => ExportTax -> TaxExport, [AccountRead];
     Query "money/report" => ShowReport -> BillingReport, [AccountRead];
     Query "report/figures" => ShowFigures -> Vec<FiguresView>, [AccountRead];
     Query "report/show" => ShowMonthlyReports -> MonthlyReportsView, [AccountRead];

@@ -236,6 +236,9 @@ impl Context {
         if let Some(known) = crate::KnownPayment::repeated_by(&view, &command)? {
             warnings.push(crate::Caveat::LikelyDuplicate(known).to_string());
         }
+        warnings.extend(
+            crate::registrar::currency_switch::caveats(&view, &command)?.iter().map(ToString::to_string),
+        );
         warnings.extend(crate::auth::step_after_approval(&view, &command));
         let notices = Box::pin(ReplyNotices::prepare(self, view, actor, &command)).await;
 

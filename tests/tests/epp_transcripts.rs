@@ -183,6 +183,8 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("already_reversed", "staff reverse payments"),
     ("card_payment_not_reversible", "staff reverse payments"),
     ("reversal_not_reversible", "staff reverse payments"),
+    ("last_account", "staff close accounts"),
+    ("payment_day_invalid", "staff record payments"),
     ("not_correctable", "staff correct invoices"),
     ("tax_treatment_changed", "staff correct invoices"),
     ("vat_id_invalid", "staff correct invoices"),

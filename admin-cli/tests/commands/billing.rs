@@ -7,12 +7,12 @@ use crate::{
 use std::fs;
 
 /// Runs a command that must succeed. An underscore is a space inside a word.
-async fn run_line(node: &Node, line: &str) -> String {
+pub async fn run_line(node: &Node, line: &str) -> String {
     let words: Vec<_> = line.split(' ').map(|word| word.replace('_', " ")).collect();
     run_ok(node, &words.iter().map(String::as_str).collect::<Vec<_>>()).await
 }
 
-async fn start() -> Node {
+pub async fn start() -> Node {
     let node = Node::start().await;
     let seat = "--street Quay --city Amsterdam --country NL";
     run_line(
@@ -92,7 +92,11 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
         "alpha,1.00,EUR,R2\nalpha;2.00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
     )
     .await;
-    for words in [":2: the amount is missing", ":3: the row has 5 cells", ":5: the reference is missing"] {
+    for words in [
+        ":2: the amount is missing",
+        ":3: \"March\" is not a day: put quotes",
+        ":5: the reference is missing",
+    ] {
         assert!(wrong.err.contains(words), "no {words} in {}", wrong.err);
     }
     assert!(run_line(&node, "money accounts alpha").await.contains("11.00 EUR"), "a bad file books nothing");

@@ -29,6 +29,8 @@ mod spreadsheet_input;
 mod sqlite_report;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
+mod tax_histories;
+mod vat_return;
 mod zone_publishing;
 
 use admin::TlsSocket;

@@ -16,7 +16,7 @@ pub use pdf::{CATALOG, FontError, PdfError, invoice_pdf, load_fallback_fonts, mi
 pub use statement::{
     BankStatement, ColumnRole, DATE_ORDERS, Doubt, DoubtKind, PENDING_PREFIX, STATEMENT_BYTES_MAX,
     STATEMENT_FILES_MAX, StatementColumn, StatementError, StatementFiles, StatementLine, StatementOptions,
-    StatementTable, VALUE_MEANINGS, iban_length, is_same_account, is_table, parse_statement,
+    StatementTable, VALUE_MEANINGS, iban_length, is_same_account, is_table, parse_day, parse_statement,
 };
 pub use ubl::invoice_xml;
 

@@ -66,6 +66,8 @@ pub fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
         rate: None,
         is_sandbox: false,
         original_issued: None,
+        tax_point: None,
+        states_rate: false,
     }
 }
 
@@ -104,7 +106,25 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
     begins.seller.rates = vec![(Timestamp(0), 0), (Timestamp::parse("2027-03-15").unwrap(), 2100)];
     begins.items.insert(InvoiceItem { kind: LedgerEntryKind::Renew, rate: 0, ..paid(STANDARD, 950) }, 1);
 
+    let late = Invoice { tax_point: Timestamp::parse("2027-03-30"), ..advance.clone() };
+    let late_credit = Invoice {
+        items: late.items.clone(),
+        tax_point: late.tax_point,
+        ..invoice(TaxTreatment::Standard, true)
+    };
+    let mut foreign_reverse = Invoice {
+        currency: dollar,
+        rate: foreign.rate,
+        states_rate: true,
+        ..invoice(TaxTreatment::ReverseCharge, false)
+    };
+    foreign_reverse.seller.currency = Some(euro);
+
     vec![
+        ("late-advance", late),
+        ("late-credit", late_credit),
+        ("foreign-reverse", foreign_reverse),
+        ("stated-rate", Invoice { states_rate: true, ..foreign.clone() }),
         ("tax-begins", begins),
         ("corrected", corrected(Invoice { payable: 1000, ..deducts.clone() })),
         ("corrected-advance", corrected(advance.clone())),

@@ -115,15 +115,23 @@ impl Document<'_> {
              {COMMON}>"
         );
 
+        let tax_point = invoice.tax_point.map(|day| leaf("TaxPointDate", &day.date())).unwrap_or_default();
+        let exchange_rate = match invoice.exchange_rate() {
+            Some(rate) if invoice.states_rate => leaf("Note", &format!("Exchange rate: {rate}")),
+            _ => String::new(),
+        };
+
         // The UBL schema fixes the order of these elements.
         let head = [
             leaf("CustomizationID", CUSTOMIZATION),
             leaf("ID", &invoice.number.to_string()),
             leaf("IssueDate", &invoice.issued.date()),
-            // a credit note has no due date
-            if is_credit { String::new() } else { leaf("DueDate", &invoice.due().date()) },
+            // a credit note has no due date, and has its tax point earlier than an invoice
+            if is_credit { tax_point.clone() } else { leaf("DueDate", &invoice.due().date()) },
             leaf(code, kind),
             if invoice.is_sandbox { leaf("Note", SANDBOX_NOTE) } else { String::new() },
+            exchange_rate,
+            if is_credit { String::new() } else { tax_point },
             leaf("DocumentCurrencyCode", invoice.currency.as_str()),
             own_currency.unwrap_or_default(),
             group("InvoicePeriod", &period),
@@ -313,6 +321,14 @@ mod tests {
             "PaymentID>RF242027000007<",
         ] {
             assert!(text.contains(expected), "{expected}: {text}");
+        }
+    }
+
+    #[test]
+    fn only_newer_invoices_state_their_exchange_rate() {
+        for (name, invoice) in all().into_iter().filter(|(_, invoice)| invoice.rate.is_some()) {
+            let is_stated = invoice_xml(&invoice).contains("1 USD = 0.9217 EUR");
+            assert_eq!(is_stated, ["stated-rate", "foreign-reverse"].contains(&name), "{name}");
         }
     }
 

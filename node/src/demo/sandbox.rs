@@ -35,6 +35,6 @@ pub(super) fn funds(handle: &str) -> [Command; 2] {
             limit: None,
             warn: None,
         }),
-        Command::RecordPayment(RecordPayment { registrar: handle.into(), money, reference }),
+        Command::RecordPayment(RecordPayment { registrar: handle.into(), money, reference, day: None }),
     ]
 }

@@ -105,7 +105,12 @@ fn accredit(seeder: &Seeder<'_>, number: u8, handle: &str, name: &str) -> Result
     let mut commands = vec![
         commands::registrar(seeder, handle, name.into(), None)?,
         Command::AccountSet(AccountSet { registrar: registrar.clone(), currency, limit, warn: None }),
-        Command::RecordPayment(RecordPayment { registrar, money, reference: format!("Deposit of {name}") }),
+        Command::RecordPayment(RecordPayment {
+            registrar,
+            money,
+            reference: format!("Deposit of {name}"),
+            day: None,
+        }),
         commands::domain(format!("{handle}.demo"), Vec::new(), None, Some(handle)),
     ];
     commands.extend((1..).zip(name_servers(handle)).map(|(n, name)| {

@@ -117,6 +117,9 @@ pub struct EntryView {
     /// The charge itself, or the charge that this entry refunds.
     pub charge: Option<String>,
     pub reference: String,
+    /// The day on which a payment's money moved, if it was posted on a later one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub booked: Option<String>,
     /// For the reversal of a payment, the entry of that payment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reverses: Option<String>,
@@ -154,6 +157,7 @@ fn entry_view(
         list_price: currency.format_amount(entry.list_price),
         price_rule: entry.priced_by.to_string(),
         charge: entry.charge_at(key).map(|key| key.to_string()),
+        booked: entry.booked.map(Timestamp::date),
         reverses: entry.reversed_payment(view, key)?.map(|key| key.to_string()),
         reference: entry.reference.into(),
         invoice: invoice.map(|number| number.to_string()),

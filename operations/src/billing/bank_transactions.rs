@@ -1,6 +1,6 @@
 //! Lists the transactions from bank statements, and assigns those that wait for staff.
 
-use super::invoices::original_number;
+use super::{invoices::original_number, registrar_accounts::ensure_own_currency};
 use crate::{ApiError, Context, Mutation, Open, Prepared, Query, context::scan};
 use clap::Args;
 use finance::DoubtKind;
@@ -201,6 +201,7 @@ impl Mutation for AssignTransaction {
         let view = context.view().await?;
         if let Some(found) = billing::bank_transaction(&view, self.transaction)? {
             found.booking.ensure_assignable(&view)?;
+            ensure_own_currency(&view, &self.registrar, found.booking.money.currency)?;
         }
 
         let invoices =

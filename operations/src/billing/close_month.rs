@@ -5,13 +5,14 @@ use crate::{ApiError, Context, Workflow, context::scan};
 use clap::Args;
 use registry::{
     Command, Refusal, Reply,
-    billing::{self, Currency, Decimal, ExchangeRates, Invoice},
+    billing::{self, Currency, Decimal, ExchangeRate, ExchangeRates, Invoice, Money},
     registrar,
     types::time::Month,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storage::View;
 
 /// Issues the invoices and credit notes of a month.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -40,6 +41,10 @@ impl Workflow for CloseMonth {
                 .await
                 .map_err(|error| explain_open_month(error, month))?;
 
+        // This comes first, because afterwards the new rates are the last ones.
+        let known = rates.clone();
+        let unusual_rates = scan(context.view().await?, move |view| unusual_rates(view, &known)).await?;
+
         let is_draft = self.dry_run;
         let invoices = if is_draft {
             let now = context.services().backend.now();
@@ -66,6 +71,8 @@ impl Workflow for CloseMonth {
                     .iter()
                     .map(|one| if is_draft { with_open(view, one, one.payable) } else { to_view(view, one) })
                     .collect::<Result<_, _>>()?,
+                conversions: invoices.iter().filter_map(Conversion::of).collect(),
+                unusual_rates,
                 held: blocked.collect::<Result<_, _>>()?,
             })
         })
@@ -81,6 +88,66 @@ pub struct MonthClosed {
     /// By invoice number, the characters that its PDF can't show until `cluster.invoice_fonts` has a font for them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub missing_characters: BTreeMap<String, String>,
+    /// One for each document that has an exchange rate.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub conversions: Vec<Conversion>,
+    /// The rates of the request that differ by more than 5 % from those of the last invoices.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unusual_rates: Vec<UnusualRate>,
+}
+
+/// What a document's exchange rate makes of its amounts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Conversion {
+    pub number: String,
+    pub registrar: String,
+    /// Such as `1 USD = 0.9217 EUR`.
+    pub rate: String,
+    pub tax: String,
+    /// Null if the result is too large.
+    pub net_in_tax_currency: Option<String>,
+    pub tax_in_tax_currency: Option<String>,
+}
+
+impl Conversion {
+    fn of(invoice: &Invoice) -> Option<Conversion> {
+        let rate = invoice.exchange_rate()?;
+        let sign = if invoice.number.is_credit { -1 } else { 1 };
+        let convert = |units: i64| rate.convert(sign * units).map(|money| money.to_string());
+        Some(Conversion {
+            number: invoice.number.to_string(),
+            registrar: invoice.buyer.handle.clone(),
+            rate: rate.to_string(),
+            tax: Money { units: sign * invoice.tax_amount(), currency: invoice.currency }.to_string(),
+            net_in_tax_currency: convert(invoice.net()),
+            tax_in_tax_currency: convert(invoice.tax_amount()),
+        })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct UnusualRate {
+    /// Such as `1 USD = 1.085 EUR`.
+    pub rate: String,
+    /// The rate of the last invoice, in the same form.
+    pub last: String,
+}
+
+fn unusual_rates(view: &View, rates: &ExchangeRates) -> Result<Vec<UnusualRate>, ApiError> {
+    let Some(to) = registry::view::seller(view)?.and_then(|seller| seller.currency) else {
+        return Ok(Vec::new());
+    };
+
+    let mut unusual = Vec::new();
+    for (&from, &millionths) in rates {
+        let rate = ExchangeRate { from, to, millionths };
+        if let Some(last) = ExchangeRate::last(view, from, to)?
+            && rate.is_far_from(last)
+        {
+            unusual.push(UnusualRate { rate: rate.to_string(), last: last.to_string() });
+        }
+    }
+    Ok(unusual)
 }
 
 /// The refusal's own text fits only if it names an earlier month than the one to close.

@@ -25,7 +25,10 @@ fn plain(label: &'static str, value: &dyn ToString) -> BillingEffect {
 
 pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<BillingEffect>, ApiError> {
     Ok(match command {
-        Command::RecordPayment(payment) => vec![plain("bank reference", &payment.reference)],
+        Command::RecordPayment(payment) => {
+            let day = payment.day.map(|day| plain("booking day", &day.date()));
+            [plain("bank reference", &payment.reference)].into_iter().chain(day).collect()
+        }
         Command::AuctionAllocate(auction) => auction_results(view, auction)?,
         Command::PaymentReverse(reverse) => {
             let payment = billing::find_entry(view, reverse.payment)?;

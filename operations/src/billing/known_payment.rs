@@ -63,7 +63,7 @@ impl KnownPayment {
     pub(crate) fn repeated_by(view: &View, command: &Command) -> Result<Option<KnownPayment>, StorageError> {
         let (handle, new) = match command {
             Command::RecordPayment(it) => {
-                let day = registry::view::state_time(view);
+                let day = it.day.unwrap_or(registry::view::state_time(view));
                 (&it.registrar, BankBooking { day, money: it.money, reference: it.reference.clone() })
             }
             Command::BankAssign(it) => {

@@ -1,11 +1,14 @@
 //! Posts the payments of registrars.
 
-use super::{KnownPayment, normalize_bank_reference, parse_amount::parse_amount};
+use super::{
+    KnownPayment, normalize_bank_reference, parse_amount::parse_amount,
+    registrar_accounts::ensure_own_currency,
+};
 use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan};
 use registry::{Actor, Command, Outcome, Refusal, Timestamp, billing, engine::apply};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::{Read, View};
+use storage::View;
 
 const REVERSED_ADVICE: &str =
     "if it has a bank transaction, assign that, and otherwise use another reference";
@@ -20,6 +23,9 @@ pub struct PostPayment {
     pub amount: String,
     /// The bank's reference for the payment.
     pub reference: String,
+    /// The day on which the bank booked it, such as `2027-03-01`. The default is today.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub day: Option<String>,
 }
 
 impl PostPayment {
@@ -69,6 +75,7 @@ impl Query for CheckPayments {
     async fn run(self, context: &Context) -> Result<Vec<Option<String>>, ApiError> {
         let max = CheckPayments::PAYMENTS_MAX;
         let by = context.actor().clone();
+        let now = context.services().backend.now();
         if self.payments.len() > max {
             return Err(ApiError::bad_request(
                 "too_many_payments",
@@ -76,7 +83,7 @@ impl Query for CheckPayments {
             ));
         }
         scan(context.view().await?, move |view| {
-            let refusal = |payment| match check_payment(view, &by, payment) {
+            let refusal = |payment| match check_payment(view, &by, payment, now) {
                 Err(error) if error.kind == ApiErrorKind::Internal => Err(error),
                 checked => Ok(checked.err().map(|error| error.to_string())),
             };
@@ -89,12 +96,14 @@ impl Query for CheckPayments {
 fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordPayment, ApiError> {
     let money = parse_amount(&payment.amount)?;
     let reference = normalize_bank_reference::resolve(view, money.currency, &payment.reference)?;
-    Ok(billing::RecordPayment { registrar: payment.registrar, money, reference })
+    ensure_own_currency(view, &payment.registrar, money.currency)?;
+    let day = payment.day.as_deref().map(crate::parse_day).transpose();
+    let day = day.map_err(|error| ApiError::bad_request("day", error.to_string()))?;
+    Ok(billing::RecordPayment { registrar: payment.registrar, money, reference, day })
 }
 
-fn check_payment(view: &View, by: &Actor, payment: PostPayment) -> Result<(), ApiError> {
+fn check_payment(view: &View, by: &Actor, payment: PostPayment, now: Timestamp) -> Result<(), ApiError> {
     let payment = payment_command(view, payment)?;
-    let now = Timestamp(view.header().state_time);
     match apply::dry_run(view, by, &Command::RecordPayment(payment.clone()), now)?.0 {
         Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment).map(drop),
         Outcome::Refused(refusal) if refusal != Refusal::ApprovalRequired => Err(refusal.into()),

@@ -30,10 +30,16 @@ impl Query for ReconcileMonth {
                 moved: account.moved.to_string(),
                 closing: account.closing.to_string(),
             };
+            let converted = |sale: &billing::IntraEuSale| sale.net_in_tax_currency.map(|net| net.to_string());
+            let union_sales_in_tax_currency = books.intra_eu_sales.iter().map(converted).collect();
             let sale = |sale: billing::IntraEuSale| [sale.registrar, sale.vat_id, sale.net.to_string()];
+            let late = books.late_payments;
             Ok(MonthReconciled {
                 accounts: books.accounts.into_iter().map(account).collect(),
                 union_sales: books.intra_eu_sales.into_iter().map(sale).collect(),
+                union_sales_in_tax_currency,
+                posted_later: late.posted_later.into_iter().map(LatePaymentView::from).collect(),
+                booked_earlier: late.booked_earlier.into_iter().map(LatePaymentView::from).collect(),
                 wrong: books.mismatches,
                 look: books.warnings,
             })
@@ -47,10 +53,43 @@ pub struct MonthReconciled {
     pub accounts: Vec<AccountMonthView>,
     /// Sales with reversed charge, for the sales list: registrar, VAT number, net sum.
     pub union_sales: Vec<[String; 3]>,
+    /// The net sum of each of those sales in the tax currency; null if an exchange rate is missing.
+    #[serde(default)]
+    pub union_sales_in_tax_currency: Vec<Option<String>>,
+    /// Payments that the bank booked in the month, and that were posted after it.
+    #[serde(default)]
+    pub posted_later: Vec<LatePaymentView>,
+    /// Payments that were posted in the month, and that the bank booked before it.
+    #[serde(default)]
+    pub booked_earlier: Vec<LatePaymentView>,
     /// Contradictions. Normally there are none.
     pub wrong: Vec<String>,
     /// What a user should look at.
     pub look: Vec<String>,
+}
+
+/// A payment that the bank and the ledger have in different months.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LatePaymentView {
+    /// The day on which the money moved.
+    pub booked: String,
+    pub registrar: String,
+    pub amount: String,
+    pub reference: String,
+    /// Whether it cancels a payment, whose day and reference it has.
+    pub is_reversal: bool,
+}
+
+impl From<billing::LatePayment> for LatePaymentView {
+    fn from(payment: billing::LatePayment) -> LatePaymentView {
+        LatePaymentView {
+            booked: payment.booked.date(),
+            registrar: payment.registrar,
+            amount: payment.money.to_string(),
+            reference: payment.reference,
+            is_reversal: payment.is_reversal,
+        }
+    }
 }
 
 /// An account in a month.

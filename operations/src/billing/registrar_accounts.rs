@@ -1,12 +1,13 @@
-//! Lists and opens registrars' accounts, and sets their credit limits.
+//! Lists, opens and closes registrars' accounts, and sets their credit limits.
 
 use super::parse_amount::{parse_currency, parse_units};
 use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, RegistrarId,
-    billing::{self, Money},
+    billing::{self, Currency, Money},
     registrar,
+    view::paged_lists,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -47,6 +48,7 @@ impl Query for ListAccounts {
                     open: Some(format_units(one.open())),
                     overdue: Some(format_units(one.overdue(registry::view::state_time(view)))),
                     reference: Some(billing::PaymentReference::Account(id).electronic()),
+                    is_closed: account.is_closed,
                 });
             }
 
@@ -74,6 +76,9 @@ pub struct AccountView {
     /// The payment reference for payments in advance.
     #[serde(default)]
     pub reference: Option<String>,
+    /// A closed account pays for no purchase.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_closed: bool,
 }
 
 /// Opens an account, or changes its limits.
@@ -111,6 +116,45 @@ impl SetAccount {
         let warn = self.warn.map(edit).transpose()?;
         Ok(billing::AccountSet { registrar: self.registrar, currency, limit, warn })
     }
+}
+
+/// Closes an account, and removes its credit limit. It keeps its balance and entries, and still takes refunds and payments.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CloseAccount {
+    /// The registrar, by clID
+    pub registrar: String,
+    /// The currency, as EUR
+    pub currency: String,
+}
+
+impl Mutation for CloseAccount {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let currency = parse_currency(&self.currency)?;
+        Ok(Prepared::new(Command::AccountClose(billing::AccountClose {
+            registrar: self.registrar,
+            currency,
+        })))
+    }
+}
+
+/// Refuses money in a currency in which a registrar has no account, if it has another. The rule's own refusal says only
+/// that the account is missing, which leads staff to open it.
+pub(super) fn ensure_own_currency(view: &View, handle: &str, currency: Currency) -> Result<(), ApiError> {
+    let Some((id, _)) = registrar::by_handle(view, handle)? else { return Ok(()) };
+    let Some((own, _)) = paged_lists::primary_account(view, id)? else { return Ok(()) };
+    if billing::account(view, id, currency)?.is_some() {
+        return Ok(());
+    }
+
+    let object = format!("an account of {handle} in {currency}");
+    let mut error = ApiError::from(Refusal::NotFound { about: CommandField::Object, object });
+    error.message = format!(
+        "{}; {handle} pays in {own}, and another account can change that. Convert the amount to {own}, record it with \
+         `billing pay`, and ignore its bank transaction",
+        error.message
+    );
+    Err(error)
 }
 
 pub(crate) fn registrar_id(view: &View, handle: &str) -> Result<RegistrarId, ApiError> {

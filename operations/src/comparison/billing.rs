@@ -46,8 +46,8 @@ pub(super) fn compare(all: &mut Collector<'_>) -> Result<(), StorageError> {
             continue;
         }
         // A charge can make a row before staff open the account.
-        row.before = row.before.filter(|it| it.is_opened);
-        row.after = row.after.filter(|it| it.is_opened);
+        row.before = row.before.filter(|it| it.is_opened || it.is_closed);
+        row.after = row.after.filter(|it| it.is_opened || it.is_closed);
         let name = format!("{} {currency}", all.registrar(RegistrarId(owner))?);
         all.record(ComparedKind::Account, name, &row, |it| account(it, currency))?;
     }
@@ -123,6 +123,7 @@ pub(super) fn address_text(address: &PostalAddress) -> String {
 fn account(account: &LedgerAccount, currency: Currency) -> Fields {
     let money = |units| Money { units, currency };
     Ok(vec![
+        Field::words("state", [if account.is_closed { "closed" } else { "open" }]),
         Field::amount("credit limit", money(account.limit)),
         Field::amount("low balance warning", account.warn.map(money)).if_empty(EmptyMeaning::Off),
     ])

@@ -1,8 +1,8 @@
 //! What a command overrides or leaves undone, although its author may not expect that. The panel translates each caveat.
 
 use crate::{
-    ApiError, DomainsAtRisk, KnownPayment,
-    registrar::at_risk,
+    ApiError, CurrencySwitch, DomainsAtRisk, KnownPayment,
+    registrar::{at_risk, currency_switch},
     tld::{inner, release_warnings},
 };
 use registry::{
@@ -45,6 +45,7 @@ pub enum Caveat {
     },
     /// A payment probably repeats this one.
     LikelyDuplicate(KnownPayment),
+    CurrencySwitch(CurrencySwitch),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
     /// Unreserving doesn't begin their drop fee again.
@@ -91,6 +92,9 @@ pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiErr
         Command::RecordPayment(_) | Command::BankAssign(_) => {
             Ok(Vec::from_iter(KnownPayment::repeated_by(view, command)?.map(Caveat::LikelyDuplicate)))
         }
+        Command::AccountSet(_) | Command::AccountClose(_) | Command::RegistrarOnboard(_) => {
+            Ok(currency_switch::caveats(view, command)?)
+        }
         Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
         Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
         Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
@@ -120,6 +124,7 @@ impl Display for Caveat {
             Caveat::LikelyDuplicate(known) => {
                 write!(f, "This may be a duplicate: {known}. `billing reverse` cancels a payment.")
             }
+            Caveat::CurrencySwitch(switch) => write!(f, "{switch}"),
             Caveat::SponsorSuspended { registrar } => {
                 write!(f, "{registrar} is suspended, so it can't renew domains.")
             }

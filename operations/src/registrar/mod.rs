@@ -4,12 +4,14 @@
 
 pub(crate) mod at_risk;
 mod credentials;
+pub(crate) mod currency_switch;
 mod freeze;
 pub(crate) mod onboarding;
 mod write_budget;
 
 pub use at_risk::{DomainsAtRisk, ExpiringDomain};
 pub use credentials::*;
+pub use currency_switch::CurrencySwitch;
 pub use freeze::*;
 pub use onboarding::*;
 pub use write_budget::WriteBudgetView;

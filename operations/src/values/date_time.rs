@@ -90,6 +90,15 @@ pub fn parse_time_of_day(text: &str, latest: Timestamp) -> Option<Timestamp> {
     dates.iter().map_while(|date| parse_time(&format!("{date} {text}"))).find(|at| *at <= latest)
 }
 
+/// The start of a day in UTC. It is the day that the text names, whatever time and time zone follow.
+///
+/// # Errors
+/// It is no date, or can mean two days.
+pub fn parse_day(text: &str) -> Result<Timestamp, spreadsheet::ParseTimeError> {
+    finance::parse_day(text, None)
+        .or_else(|error| finance::parse_day(&in_english(text), None).map_err(|_| error))
+}
+
 /// A date or time as [`DateTime`] reads it.
 pub fn parse_time(text: &str) -> Option<Timestamp> {
     text.parse::<DateTime>().ok().map(|time| time.0)

@@ -10,9 +10,11 @@ pub(crate) mod network;
 mod open_word;
 pub mod phone_number;
 mod secret_string;
+mod tax_period;
 
 pub use certificate::*;
 pub use date_time::*;
 pub use name_lists::*;
 pub use open_word::*;
 pub use secret_string::*;
+pub use tax_period::TaxPeriod;

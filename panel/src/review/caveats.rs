@@ -5,7 +5,11 @@ use crate::{
     components::{Alert, Block, Severity},
     i18n::group_digits,
     page_error::PageError,
-    pages::{billing::known_payment, domain::unicode, registrar::at_risk},
+    pages::{
+        billing::{close_account, known_payment},
+        domain::unicode,
+        registrar::at_risk,
+    },
     refusal_messages::refusal_message,
     request_context::RequestContext,
 };
@@ -34,6 +38,7 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
         }
         Caveat::DomainsAtRisk(found) => return at_risk::cards(ctx, found),
         Caveat::LikelyDuplicate(known) => return vec![known_payment::warning(ctx, known).into()],
+        Caveat::CurrencySwitch(switch) => close_account::currency_warning(ctx, switch),
         Caveat::SponsorSuspended { registrar } => {
             ctx.t_args("review-sponsor-suspended", &[("name", registrar.as_str().into())])
         }

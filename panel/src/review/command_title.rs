@@ -115,6 +115,7 @@ fn is_about_registrar(kind: CommandKind) -> bool {
                 | CommandKind::RecordPayment
                 | CommandKind::PaymentReverse
                 | CommandKind::AccountSet
+                | CommandKind::AccountClose
         )
 }
 

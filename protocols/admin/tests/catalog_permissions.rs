@@ -98,7 +98,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "contact/show-as-of" => {
             vec![json!({"handle": "ada-1", "as_of": fixture.node.backend.now().to_string()})]
         }
-        "money/account" => vec![json!({"currency": "EUR"})],
+        "money/account" | "money/close-account" => vec![json!({"currency": "EUR"})],
         "money/pay" | "money/book" => vec![money],
         "token/remove" => vec![json!({"id": fixture.token})],
         "disclosure/propose" => vec![json!({"number": fixture.disclosure})],

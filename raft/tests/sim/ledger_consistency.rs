@@ -124,6 +124,7 @@ fn next_command(world: &World, node: u64) -> Option<(Actor, Command)> {
                     registrar: rng.pick(&REGISTRARS)?.into(),
                     money,
                     reference,
+                    day: None,
                 }),
             )
         }

@@ -123,6 +123,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::DomainSetClass(_)
         | Command::DomainExempt(_)
         | Command::AccountSet(_)
+        | Command::AccountClose(_)
         | Command::RegistrarSetBilling(_)
         | Command::RecordPayment(_)
         | Command::PaymentReverse(_)

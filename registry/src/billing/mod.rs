@@ -17,10 +17,12 @@ pub use crate::billing::{
         advance_invoice::{AdvanceKey, AdvancePayment},
         corrected_invoice::{InvoiceCorrect, last_correction},
         entries_to_invoice_lines::InvoiceFinder,
+        exchange_rate::ExchangeRate,
         invoice::{
             BilledTo, Invoice, InvoiceItem, InvoiceItems, InvoiceNumber, TaxTreatment, by_number as invoice,
             newest as invoices,
         },
+        late_payments::{LatePayment, LatePayments},
         missing_invoice_data::MissingInvoiceData,
         monthly_accounting_report::{
             AccountMonth, IntraEuSale, MonthReport, month_report, posted_since, rows_of,
@@ -30,11 +32,14 @@ pub use crate::billing::{
             next_to_close, overdue_invoices, prepare_month_end,
         },
         seller_settings::{Seller, SellerSet, VatAt},
+        tax_rows::{DocumentKind, TaxRow, tax_rows},
     },
     ledger::{
         account::{AccountKey, AccountOwner, BalanceAlert, LedgerAccount, account},
         add_grace_refund_limit::{AgpCounts, AgpRefund},
         charges_of_command::{FeeData, FeeLine},
+        close_account::AccountClose,
+        currency_change::{CurrencyChange, changes_by_closing, changes_by_opening},
         entry::{LedgerEntry, LedgerEntryKind, PostedEntry, charge_of, entries, find_entry, load_entry},
         manual_entry::{MANUAL_ENTRIES_MAX, ManualEntry, ManualEntryBatch},
         open_account::AccountSet,

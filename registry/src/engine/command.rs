@@ -502,6 +502,8 @@ commands! {
         approval always, locks unrelated, loss money, resend no, step_up never;
     WrongCodeRecord(crate::auth::sign_in::WrongCodeRecord) "wrong_code" since 9, family Other,
         approval never, locks unrelated, loss routine, resend no, step_up never;
+    AccountClose(billing::AccountClose) "account_close" since 9, family Other,
+        approval never, locks unrelated, loss money, resend no, step_up never;
 }
 
 impl Command {

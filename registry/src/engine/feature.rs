@@ -320,6 +320,13 @@ features! {
         "A registrar gets a mail for each change of its credentials, whoever makes it.";
     OwnersRemoveAddresses = 9,
         "A registrar's owner can remove a colleague's e-mail address, which a thief may have entered.";
+    PaymentDays = 9,
+        "A payment keeps the day on which the money arrived. Its advance invoice has that day's tax rate, and states the day.";
+    RepaymentsCreditAdvances = 9,
+        "A negative payment credits advance invoices as they were issued, even if the registrar is now taxed differently.";
+    StatedExchangeRates = 9, "An invoice that states its tax in the tax currency also states the exchange rate.";
+    ReverseChargeExchangeRates = 9,
+        "An invoice with reverse charge that is not in the tax currency waits for an exchange rate, which the sales list needs.";
 }
 
 impl Feature {

@@ -627,6 +627,11 @@ refusals! {
     UnsafeRename { host: String } =>
         "unsafe_rename", 2305, None,
         "other domains depend on {host}, so rename it only below one of your own domains, or below sacrificial.invalid (RFC 9874)";
+    LastAccount { registrar: String } =>
+        "last_account", 2304, None, "{registrar} has no other open account; open one first, or suspend the registrar";
+    PaymentDayInvalid =>
+        "payment_day_invalid", 2004, None,
+        "the day of a payment can't be in the future, or more than a year ago; check its year, or leave it out";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

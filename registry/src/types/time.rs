@@ -125,6 +125,11 @@ impl Month {
         self.0 / 12
     }
 
+    /// 1 for January.
+    pub fn number(self) -> u32 {
+        self.0 % 12 + 1
+    }
+
     /// `2027-03`.
     pub fn parse(text: &str) -> Option<Month> {
         let (year, month) = text.split_once('-').filter(|_| text.len() == 7)?;

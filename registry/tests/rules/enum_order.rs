@@ -238,7 +238,7 @@ pinned! { commands Command {
     RestoreHold = Command::RestoreHold(RestoreHold { is_on: true }),
     CommandWithTerms = create(domain("a.example")).with_terms(PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() }),
     AccountSet = Command::AccountSet(AccountSet { registrar: String::new(), currency: euro().currency, limit: None, warn: None }),
-    RecordPayment = Command::RecordPayment(RecordPayment { registrar: String::new(), money: euro(), reference: String::new() }),
+    RecordPayment = Command::RecordPayment(RecordPayment { registrar: String::new(), money: euro(), reference: String::new(), day: None }),
     RegistrarSetBilling = Command::RegistrarSetBilling(RegistrarSetBilling::default()),
     TokenCreate = Command::TokenCreate(Box::new(TokenCreate { hash: TokenHash::new(""), tld: String::new(), terms: TokenTerms::default(), registrars: Vec::new(), uses: 1 })),
     TokenRemove = Command::TokenRemove(TokenRemove { hash: TokenHash::new("") }),
@@ -388,6 +388,7 @@ pinned! { commands Command {
     PaymentReverse = billing::payment_reverse(),
     InvoiceCorrect = billing::invoice_correct(),
     WrongCodeRecord = crate::auth::sign_in::wrong_code("ada"),
+    AccountClose = crate::billing::closed_accounts::close("alpha", "EUR"),
 } }
 
 pinned! { number_series NumberSeries {

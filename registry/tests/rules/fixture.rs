@@ -372,7 +372,12 @@ pub fn set_account(registrar: &str, currency: Currency, limit: Option<i64>) -> C
 }
 
 pub fn record_payment(registrar: &str, money: Money, reference: &str) -> Command {
-    Command::RecordPayment(RecordPayment { registrar: registrar.into(), money, reference: reference.into() })
+    Command::RecordPayment(RecordPayment {
+        registrar: registrar.into(),
+        money,
+        reference: reference.into(),
+        day: None,
+    })
 }
 
 pub fn set_seller(seller: Seller) -> Command {

@@ -8,6 +8,7 @@ mod serving_query;
 
 use registry::{
     AddressLine, EmailAddress, PhoneNumber, TimeSpan, Timestamp,
+    billing::{BankAccount, Currency},
     mail::registrant_link::RegistrantLink,
     sandbox::Trigger,
     types::{pasted_record, url},
@@ -34,6 +35,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         assert!(now.before(span).is_none_or(|at| at <= now));
     }
     read_as_log_search(text);
+    read_as_billing_value(text);
     let name = view::pasted_name(text);
     assert_eq!(view::pasted_name(&name), name);
     let config = config::WebhooksConfig::default();
@@ -77,4 +79,16 @@ fn read_as_log_search(text: &str) {
     let period = operations::take_period(&mut words, Timestamp(1_800_000_000_000));
     assert_eq!(period.is_some(), words.len() < count);
     assert!(period.is_none_or(|period| period.start < period.end));
+}
+
+fn read_as_billing_value(text: &str) {
+    if let Some(period) = operations::TaxPeriod::parse(text) {
+        assert_eq!(operations::TaxPeriod::parse(&period.to_string()), Some(period));
+    }
+    let _ = operations::parse_day(text);
+
+    let number = BankAccount::normalize_number(text);
+    assert_eq!(BankAccount::normalize_number(&number), number);
+    let bic = Some(BankAccount::normalize_bic(text));
+    let _ = BankAccount { currency: Currency::default(), number, bic, bank: None }.is_garbled_iban();
 }

@@ -150,6 +150,7 @@ fn billing_command(world: &ScenarioRegistry, words: &[&str]) -> Result<Command, 
             money: Money::parse(&format!("{amount} {currency}"))
                 .ok_or("an amount is written as 12.00 EUR")?,
             reference: (*reference).to_owned(),
+            day: None,
         }),
         ["class", name, class] => {
             let (label, tld) = split(name)?;

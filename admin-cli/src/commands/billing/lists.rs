@@ -131,7 +131,14 @@ pub async fn accounts(client: &Client, args: &ListArgs<ListAccounts>) -> Result<
         Some(handle) => format!("{handle} has no account. Open one with `billing account`."),
         None => "There are no accounts.".to_owned(),
     };
-    args.options.cut(&mut all)?.rows(ACCOUNT_HEADING, &all, account_row).if_empty(&sentence).output(&all)
+    let list = args.options.cut(&mut all)?;
+    let closed = String::from_iter(all.iter().filter(|it| it.is_closed).map(closed_note));
+    list.rows(ACCOUNT_HEADING, &all, account_row).if_empty(&sentence).between("", &closed).output(&all)
+}
+
+fn closed_note(account: &AccountView) -> String {
+    let currency = account.balance.rsplit(' ').next().unwrap_or_default();
+    format!("The account of {} in {currency} is closed.\n", account.registrar)
 }
 
 pub async fn invoices(client: &Client, args: ListArgs<ListInvoices>) -> Result<CommandOutput, CliError> {

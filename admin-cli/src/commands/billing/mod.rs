@@ -21,9 +21,10 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AcceptStatement, AssignTransaction, CorrectInvoice, DateTime, EntryView, IgnoreTransaction, ListAccounts,
-    ListBankTransactions, ListInvoices, PostEntry, PostPayment, RemindInvoice, ReversePayment, SetAccount,
-    SetBillingProfile, ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
+    AcceptStatement, AssignTransaction, CloseAccount, CorrectInvoice, DateTime, EntryView, ExportTax,
+    IgnoreTransaction, ListAccounts, ListBankTransactions, ListInvoices, PostEntry, PostPayment,
+    RemindInvoice, ReversePayment, SetAccount, SetBillingProfile, ShowBillingSummary, ShowInvoice,
+    ShowInvoicePdf, ShowReport, ShowStatement,
 };
 use seller_details::SellerArgs;
 use std::path::PathBuf;
@@ -37,11 +38,18 @@ pub enum BillingCommand {
     Accounts(ListArgs<ListAccounts>),
     /// Open an account, or change its credit limit and the threshold of its warning.
     ///
-    /// A registrar pays in the first currency of a TLD in which it has an account.
+    /// A registrar pays in the first currency of a TLD in which it has an open account. So a second account can change
+    /// its currency at once. --dry-run warns of that before, and `billing close-account` undoes it.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin billing account alpha EUR\n  \
         namingo-admin billing account alpha EUR --limit 500.00 --warn 100.00")]
     Account(SetAccount),
+    /// Close an account, so that the registrar pays from another one.
+    ///
+    /// The account loses its credit limit. It keeps its balance and entries, and still takes refunds and payments.
+    /// `billing account` opens it again. The last open account can't be closed.
+    #[command(after_long_help = "Example:\n  namingo-admin billing close-account beta EUR --dry-run")]
+    CloseAccount(CloseAccount),
     /// Set a registrar's price group and VAT number.
     ///
     /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does
@@ -54,10 +62,10 @@ pub enum BillingCommand {
     /// Post a payment. Each bank reference is posted only once.
     ///
     /// Use a negative amount for a payment that the bank reversed. A file is CSV or .xlsx with the columns
-    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. It is checked completely before anything is posted. Lines that were posted
-    /// already are skipped. A known reference with another amount or registrar is an error.
+    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE and optionally DAY. It is checked completely before anything is posted.
+    /// Lines that were posted already are skipped. A known reference with another amount or registrar is an error.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin billing pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
+        namingo-admin billing pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77 --day 2027-03-01\n  \
         namingo-admin billing pay --file payments.csv")]
     Pay(PayArgs),
     /// Reverse a payment that was posted by mistake.
@@ -166,6 +174,12 @@ pub enum BillingCommand {
         namingo-admin billing reconcile 2027-03")]
     #[command(alias = "check")]
     Reconcile(month_end::ReconcileArgs),
+    /// Export all that a VAT return needs, as CSV: a row for each invoice or credit note and each of its tax rates.
+    ///
+    /// The period goes by the tax date: the day of the payment for an advance, and otherwise the last day of the month
+    /// that the document is for. Credit notes are negative. A corrected invoice counts once, with its corrected buyer.
+    #[command(after_long_help = "Example:\n  namingo-admin billing tax 2027-Q1 > tax.csv")]
+    Tax(ListArgs<ExportTax>),
     /// A month's promotions, tokens, early access fees, premium names or own prices, as CSV.
     #[command(
         after_long_help = "Example:\n  namingo-admin billing report promotions 2027-03 > promotions.csv"
@@ -193,6 +207,9 @@ pub struct PayArgs {
     /// The bank's reference for the payment
     #[arg(long, value_name = "TEXT")]
     reference: Option<String>,
+    /// The day on which the bank booked it, as 2027-03-01. It decides the tax of an advance [default: today]
+    #[arg(long, value_name = "DAY", conflicts_with = "file")]
+    day: Option<String>,
     /// Payments as lines of a file, "-" for standard input
     #[arg(long, value_name = "FILE", conflicts_with = "registrar")]
     file: Option<PathBuf>,
@@ -227,6 +244,10 @@ impl BillingCommand {
                 &client.call(&request).await?,
                 &format!("{} has an account in {}", request.registrar, request.currency),
             ),
+            BillingCommand::CloseAccount(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "the account is closed")
+            }
+            BillingCommand::Tax(args) => month_end::tax(&client, args).await,
             BillingCommand::Profile(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "changed")
             }
@@ -323,7 +344,7 @@ impl PayArgs {
         if let (Some(registrar), Some(amount), Some(reference)) =
             (self.registrar, self.amount, self.reference)
         {
-            let receipt = client.call(&PostPayment { registrar, amount, reference }).await?;
+            let receipt = client.call(&PostPayment { registrar, amount, reference, day: self.day }).await?;
             return CommandOutput::receipt(&receipt, "posted");
         }
         posting_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await

@@ -1,10 +1,12 @@
-//! `namingo-admin billing close`, `reconcile` and `report`: the end of a month.
+//! `namingo-admin billing close`, `reconcile`, `tax` and `report`: the end of a month.
 
 use crate::{
     commands::billing::lists::render_invoices,
     long_request::call_with_progress,
     output::{
-        columns::columns,
+        self,
+        columns::{columns, or_dash},
+        list::ListArgs,
         result::{CliError, CommandOutput},
     },
 };
@@ -12,7 +14,8 @@ use admin::Client;
 use clap::Args;
 use config::command_hint;
 use operations::{
-    CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ShowReport, StreamReconciliation,
+    CloseMonth, Conversion, ExportTax, LatePaymentView, MonthReconciled, ReconcileLedger, ReconcileMonth,
+    ShowReport, StreamReconciliation, TAX_COLUMNS, TaxRowView,
 };
 use std::fmt::Write;
 
@@ -48,19 +51,41 @@ impl CloseArgs {
                 "warning: the PDF of {number} can't show {named}; add a font to `cluster.invoice_fonts`"
             );
         }
+        for unusual in &closed.unusual_rates {
+            let _ =
+                writeln!(waiting, "warning: {} is far from the last rate, {}", unusual.rate, unusual.last);
+        }
+
         let complete = closed.held.is_empty();
+        let tables = render_invoices(&closed.invoices) + &render_conversions(&closed.conversions);
         let issued = if closed.invoices.is_empty() {
             command_hint::complete(
                 "No new invoices. `namingo-admin billing invoices` lists the earlier ones.\n",
             )
         } else if request.dry_run {
-            render_invoices(&closed.invoices)
-                + "This is a draft. Nothing was issued, and the numbers can still change.\n"
+            tables + "This is a draft. Nothing was issued, and the numbers can still change.\n"
         } else {
-            render_invoices(&closed.invoices)
+            tables
         };
         Ok(CommandOutput::new(&closed, issued + &waiting)?.with_success(complete))
     }
+}
+
+fn render_conversions(all: &[Conversion]) -> String {
+    if all.is_empty() {
+        return String::new();
+    }
+    let row = |it: &Conversion| {
+        [
+            it.number.clone(),
+            it.registrar.clone(),
+            it.rate.clone(),
+            or_dash(it.net_in_tax_currency.as_ref()),
+            or_dash(it.tax_in_tax_currency.as_ref()),
+        ]
+    };
+    let heading = ["NUMBER", "REGISTRAR", "EXCHANGE RATE", "NET", "TAX"];
+    format!("\nIn the tax currency:\n{}", columns(heading, &Vec::from_iter(all.iter().map(row))))
 }
 
 impl ReconcileArgs {
@@ -90,8 +115,14 @@ fn render(report: &MonthReconciled) -> String {
     let mut text = columns(["ACCOUNT", "BEFORE", "IN THE MONTH", "AFTER"], &rows);
     if !report.union_sales.is_empty() {
         text += "\nSales with reversed charge, for the sales list:\n";
-        text += &columns(["REGISTRAR", "VAT NUMBER", "NET"], &report.union_sales);
+        let rows = report.union_sales.iter().cloned().enumerate().map(|(at, [registrar, vat_id, net])| {
+            let converted = report.union_sales_in_tax_currency.get(at).and_then(Option::as_ref);
+            [registrar, vat_id, net, or_dash(converted)]
+        });
+        text += &columns(["REGISTRAR", "VAT NUMBER", "NET", "IN TAX CURRENCY"], &Vec::from_iter(rows));
     }
+    text += &render_late("Booked by the bank in the month, and posted later", &report.posted_later);
+    text += &render_late("Posted in the month, and booked by the bank earlier", &report.booked_earlier);
     text += "\nCompare the bank's account with its statement.\n";
     for (mark, lines) in [("warning", &report.look), ("WRONG", &report.wrong)] {
         for line in lines {
@@ -102,6 +133,38 @@ fn render(report: &MonthReconciled) -> String {
         text += "Accounts, entries and invoices agree.\n";
     }
     text
+}
+
+fn render_late(title: &str, payments: &[LatePaymentView]) -> String {
+    if payments.is_empty() {
+        return String::new();
+    }
+    let row = |it: &LatePaymentView| {
+        let entry = if it.is_reversal { "reversal" } else { "payment" };
+        [it.booked.clone(), it.registrar.clone(), entry.into(), it.amount.clone(), it.reference.clone()]
+    };
+    let heading = ["BOOKED", "REGISTRAR", "ENTRY", "AMOUNT", "REFERENCE"];
+    format!("\n{title}:\n{}", columns(heading, &Vec::from_iter(payments.iter().map(row))))
+}
+
+/// Prints all rows unless there is a limit, because a part would give a wrong return.
+pub async fn tax(client: &Client, args: ListArgs<ExportTax>) -> Result<CommandOutput, CliError> {
+    let mut request = args.request;
+    let options = args.options.or_csv();
+    let mut warnings = Vec::new();
+    let (rows, list) = options
+        .fetch(None, usize::MAX, async |from, _| {
+            request.from = from;
+            let page = client.call(&request).await?;
+            warnings = page.warnings;
+            Ok((page.rows, page.next))
+        })
+        .await?;
+
+    for warning in warnings {
+        output::note(&format!("Warning: {warning}"));
+    }
+    list.rows(TAX_COLUMNS, &rows, TaxRowView::cells).output(&rows)
 }
 
 pub async fn report(client: &Client, request: &ShowReport) -> Result<CommandOutput, CliError> {

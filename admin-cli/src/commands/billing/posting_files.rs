@@ -23,6 +23,8 @@ const AMOUNT: ColumnSpec = ColumnSpec::required("amount");
 const CURRENCY: ColumnSpec = ColumnSpec::required("currency").aliases(&["ccy"]);
 const REFERENCE: ColumnSpec =
     ColumnSpec::required("reference").aliases(&["ref", "bank reference", "payment reference"]);
+/// A column named `date` stays ignored, because it need not be the day of the booking.
+const DAY: ColumnSpec = ColumnSpec::optional("day").aliases(&["booking day", "booking date"]);
 const ENTRY: ColumnSpec = ColumnSpec::optional("entry").aliases(&["of", "charge"]);
 /// Columns that can reverse the meaning of an amount, so they can't be ignored.
 const DIRECTIONS: &[&str] =
@@ -45,13 +47,18 @@ enum RowError {
     TruncatedReference(String),
     #[error("the reference {reference:?} is in line {first}, too: each payment needs its own")]
     DuplicateReference { reference: String, first: u64 },
+    #[error(transparent)]
+    Day(#[from] spreadsheet::ParseTimeError),
+    #[error("{0:?} is not a day: put quotes around a reference with a comma")]
+    SplitReference(String),
     #[error("column 4 seems to have the entry to refund: name it \"entry\", or remove it")]
     UnnamedEntryColumn,
 }
 
-fn layout(last: ColumnSpec) -> TableLayout {
+fn layout(last: &[ColumnSpec]) -> TableLayout {
     let reason = "can change what an amount means: remove it, and write a debit as a negative amount";
-    label_list_columns::layout([REGISTRAR, AMOUNT, CURRENCY, last]).refuse_columns(DIRECTIONS, reason)
+    label_list_columns::layout([&[REGISTRAR, AMOUNT, CURRENCY], last].concat())
+        .refuse_columns(DIRECTIONS, reason)
 }
 
 /// The registrar and the amount of a row. `None` for the total that spreadsheets have below the rows.
@@ -84,7 +91,7 @@ fn has_lost_digits(reference: &str) -> bool {
 
 fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
     let mut seen = BTreeMap::new();
-    table_file::read(file, &layout(REFERENCE), NOTHING_POSTED, |row| {
+    table_file::read(file, &layout(&[REFERENCE, DAY]), NOTHING_POSTED, |row| {
         let Some((registrar, money)) = parse_row(file, row)? else { return Ok(None) };
         let reference = row.get("reference").to_owned();
         if reference.is_empty() {
@@ -99,8 +106,19 @@ fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
         if first != row.line {
             return Err(RowError::DuplicateReference { reference, first });
         }
-        Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference })))
+        let day = parse_day(row.get("day"))?;
+        Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference, day })))
     })
+}
+
+fn parse_day(text: &str) -> Result<Option<String>, RowError> {
+    if text.is_empty() {
+        return Ok(None);
+    }
+    if !text.contains(|c: char| c.is_ascii_digit()) {
+        return Err(RowError::SplitReference(text.to_owned()));
+    }
+    Ok(Some(operations::parse_day(text)?.date()))
 }
 
 /// Asks the node whether it would refuse any of the payments.
@@ -187,7 +205,7 @@ pub async fn post_manual_entries(
     reason: String,
 ) -> Result<EntryPosted, CliError> {
     let problem = "belongs to payments: post those with `billing pay --file`, or remove the column";
-    let layout = layout(ENTRY).refuse_columns(&["reference"], problem);
+    let layout = layout(&[ENTRY]).refuse_columns(&["reference"], problem);
 
     let rows = table_file::read(file, &layout, NOTHING_POSTED, |row| {
         let of = row.value("entry").map(str::to_owned);

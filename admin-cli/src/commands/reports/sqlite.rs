@@ -7,7 +7,7 @@ use crate::output::{
 };
 use admin::{CallError, Client};
 use clap::Args;
-use operations::{REPORT_TABLES, ReportLine, ReportTable, StreamReportRows, report_layout};
+use operations::{REPORT_TABLES, ReportLine, ReportTable, StreamReportRows, report_layout, report_tables};
 use rusqlite::{Connection, Statement, params_from_iter, types::Value as SqlValue};
 use serde_json::{Value, json};
 use std::{
@@ -90,6 +90,7 @@ impl SqliteArgs {
             reason: self.reason.unwrap_or_default(),
             periods: true,
             tlds: self.tlds,
+            tax: true,
         };
         let summary =
             Box::pin(write_or_fall_back(client, request, &self.file)).await.map_err(|error| match error {
@@ -105,6 +106,9 @@ impl SqliteArgs {
         }
         if !summary.has_periods {
             text += "\nThe node is older than 0.7.0, so the ledger has no periods, and manual refunds have no TLD.";
+        }
+        if !summary.rows.contains_key("tax") {
+            text += "\nThe node is older than 0.9.0, so the table tax is missing.";
         }
         if !summary.omitted_tlds.is_empty() {
             text += &format!(
@@ -126,21 +130,28 @@ fn is_report(path: &Path) -> bool {
         && id == APPLICATION_ID
 }
 
-/// A node of 0.6.0 knows neither periods nor TLDs. Its full report must never pass for a limited one.
+/// A node of 0.8.0 has no table of tax. One of 0.6.0 also knows neither periods nor TLDs, and its full report must never
+/// pass for a limited one.
 async fn write_or_fall_back(
     client: &Client,
-    request: StreamReportRows,
+    mut request: StreamReportRows,
     path: &Path,
 ) -> Result<Summary, ReportError> {
-    match write(client, &request, path).await {
-        Err(ReportError::Call(CallError::Failed(error)))
-            if error.message.contains("unknown field `periods`") => {}
-        result => return result,
+    loop {
+        let result = write(client, &request, path).await;
+        let Err(ReportError::Call(CallError::Failed(error))) = &result else { return result };
+        if request.tax && error.message.contains("unknown field `tax`") {
+            request.tax = false;
+        } else if request.periods && error.message.contains("unknown field `periods`") {
+            if !request.tlds.is_empty() {
+                return Err(ReportError::TldsUnsupported);
+            }
+            request.periods = false;
+            request.tax = false;
+        } else {
+            return result;
+        }
     }
-    if !request.tlds.is_empty() {
-        return Err(ReportError::TldsUnsupported);
-    }
-    write(client, &StreamReportRows { periods: false, ..request }, path).await
 }
 
 async fn write(client: &Client, request: &StreamReportRows, path: &Path) -> Result<Summary, ReportError> {
@@ -162,7 +173,7 @@ async fn write(client: &Client, request: &StreamReportRows, path: &Path) -> Resu
     let id = i32::from_be_bytes(APPLICATION_ID);
     db.execute_batch(&format!("{SETTINGS} PRAGMA application_id = {id}; BEGIN;"))?;
     let mut progress = Progress::default();
-    let summary = Loader::new(&db, &mut progress, request.periods)?.load(client, request).await?;
+    let summary = Loader::new(&db, &mut progress, request)?.load(client, request).await?;
 
     // One sort for each index is faster than keeping it in order row by row.
     for table in REPORT_TABLES.iter().filter(|table| table.columns.iter().any(|it| it.name == "domain")) {
@@ -222,7 +233,7 @@ struct Loader<'d> {
     rows: u64,
     /// What the node is reading.
     stage: String,
-    has_periods: bool,
+    layout: Vec<String>,
     omitted_tlds: Vec<String>,
     is_complete: bool,
 }
@@ -231,10 +242,10 @@ impl<'d> Loader<'d> {
     fn new(
         db: &'d Connection,
         progress: &'d mut Progress,
-        has_periods: bool,
+        request: &StreamReportRows,
     ) -> Result<Loader<'d>, ReportError> {
         let mut inserts = BTreeMap::new();
-        for table in &REPORT_TABLES.map(|table| table.with_periods(has_periods)) {
+        for table in &report_tables(request) {
             db.execute_batch(&create_table(table))?;
             // The name of a deleted TLD or registrar can be used again. The newest one comes first, and stays.
             let places = vec!["?"; table.columns.len()].join(", ");
@@ -247,7 +258,7 @@ impl<'d> Loader<'d> {
             progress,
             rows: 0,
             stage: "objects".into(),
-            has_periods,
+            layout: report_layout(request),
             omitted_tlds: Vec::new(),
             is_complete: false,
         })
@@ -278,12 +289,12 @@ impl<'d> Loader<'d> {
             return Err(ReportError::Incomplete);
         }
         let rows = self.inserts.into_iter().map(|(table, (_, count))| (table, count)).collect();
-        Ok(Summary { rows, has_periods: self.has_periods, omitted_tlds: self.omitted_tlds })
+        Ok(Summary { rows, has_periods: request.periods, omitted_tlds: self.omitted_tlds })
     }
 
     fn add(&mut self, line: &[u8]) -> Result<(), ReportError> {
         match serde_json::from_slice::<ReportLine<'_>>(line)? {
-            ReportLine::Layout(layout) if layout == report_layout(self.has_periods) => {}
+            ReportLine::Layout(layout) if layout == self.layout => {}
             ReportLine::Layout(_) => return Err(ReportError::Layout),
             ReportLine::Row(table, values) => {
                 let (insert, count) = self.inserts.get_mut(table).ok_or(ReportError::Layout)?;

@@ -169,6 +169,9 @@ impl Writer<'_> {
         }
 
         self.property(RIGHT, "issued", &self.date(self.invoice.issued));
+        if let Some(day) = self.invoice.tax_point {
+            self.property(RIGHT, "paid-on", &self.date(day));
+        }
         if self.invoice.payable > 0 {
             self.property(RIGHT, "due", &self.date(self.invoice.due()));
         }
@@ -179,6 +182,12 @@ impl Writer<'_> {
         }
         if let Some(of) = self.invoice.corrects {
             self.property(RIGHT, "corrects", &of.to_string());
+        }
+        if let Some(rate) = self.invoice.exchange_rate()
+            && self.invoice.states_rate
+        {
+            let price = self.language.number(&rate.decimal());
+            self.property(RIGHT, "exchange-rate", &format!("1 {} = {price} {}", rate.from, rate.to));
         }
         self.property(RIGHT, "customer", &buyer.handle);
         if let Some(issued) = self.invoice.original_issued {

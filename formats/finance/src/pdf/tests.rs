@@ -75,6 +75,8 @@ fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
             invoice.is_correction(),
             "{name}: {text}"
         );
+        assert_eq!(text.contains("Zahlungsdatum 30.03.2027"), invoice.tax_point.is_some(), "{name}: {text}");
+        assert_eq!(text.contains("Wechselkurs 1 USD = 0,9217 EUR"), invoice.states_rate, "{name}: {text}");
         assert_eq!(text.starts_with("Sandbox: "), invoice.is_sandbox, "{name}: {text}");
         assert_eq!(
             text.contains("Steuerschuldnerschaft"),

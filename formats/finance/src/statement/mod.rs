@@ -10,7 +10,7 @@ mod mt940;
 mod words;
 
 pub use accounts::{iban_length, is_same_account};
-pub use csv::{ColumnRole, DATE_ORDERS, StatementColumn, StatementTable, VALUE_MEANINGS};
+pub use csv::{ColumnRole, DATE_ORDERS, StatementColumn, StatementTable, VALUE_MEANINGS, parse_day};
 pub use doubt::{Doubt, DoubtKind};
 pub use files::{STATEMENT_FILES_MAX, StatementFiles};
 

@@ -6,7 +6,7 @@ mod rows;
 mod scope;
 mod tables;
 
-pub use tables::{REPORT_TABLES, ReportColumn, ReportTable, report_layout};
+pub use tables::{REPORT_TABLES, ReportColumn, ReportTable, report_layout, report_tables};
 
 use crate::{
     ApiError, Chunks, Context, Prepared, Stream, auth::password_hasher::no_keys, migration::JsonLines,
@@ -44,6 +44,9 @@ pub struct StreamReportRows {
         deserialize_with = "crate::any_script::a_labels"
     )]
     pub tlds: Vec<String>,
+    /// Whether the report has the table `tax`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tax: bool,
 }
 
 /// One line of the reply to [`StreamReportRows`].

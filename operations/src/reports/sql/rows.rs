@@ -7,10 +7,10 @@ use super::{
     scope::{Scope, tld_of},
     tables,
 };
-use crate::{ApiError, Services, migration::JsonLines};
+use crate::{ApiError, Services, migration::JsonLines, reports::tax::treatment_name};
 use registry::{
     Actor, DomainName, RegistrarId, Timestamp, TldId,
-    billing::{self, LedgerEntry, STANDARD},
+    billing::{self, InvoiceNumber, LedgerEntry, LedgerEntryKind, STANDARD},
     contact,
     domain::{self, DomainPrevious},
     engine::{
@@ -24,7 +24,7 @@ use registry::{
     registrar::{self, RegistrarProfile},
     reports::{LifecycleEventKind, LifecycleReader},
     tld::{self, Tld},
-    types::roid,
+    types::{roid, time::Month},
     verification,
 };
 use serde_json::{Value, json};
@@ -41,7 +41,7 @@ pub(super) fn send_all(
     scope: Scope,
     out: &mut JsonLines<'_>,
 ) -> Result<(), ApiError> {
-    out.line(&ReportLine::Layout(report_layout(request.periods)))?;
+    out.line(&ReportLine::Layout(report_layout(request)))?;
     let at = Timestamp(view.header().state_time);
     let mut rows = Rows {
         view,
@@ -76,6 +76,7 @@ pub(super) fn send_all(
         rows.out.line(&ReportLine::OmittedTlds(omitted))?;
     } else {
         rows.invoices()?;
+        rows.tax()?;
     }
     rows.journal()?;
     rows.send_registrars()
@@ -316,6 +317,54 @@ impl Rows<'_, '_> {
         Ok(())
     }
 
+    fn tax(&mut self) -> Result<(), ApiError> {
+        if !self.request.tax || !self.request.billing {
+            return Ok(());
+        }
+        for row in billing::tax_rows(self.view, Month::default()..=Month::of(Timestamp::LAST))? {
+            let values = json!([
+                row.number.to_string(),
+                row.kind.as_str(),
+                row.tax_date.date(),
+                row.issued.date(),
+                row.corrects.map(|number| number.to_string()),
+                row.replaced_by.map(|number| number.to_string()),
+                self.clid(row.registrar)?,
+                row.buyer.name,
+                row.buyer.address.country,
+                row.buyer.vat_id,
+                row.category,
+                treatment_name(&row),
+                row.rate,
+                row.net.currency.as_str(),
+                row.net.units,
+                row.tax.units,
+                row.exchange_rate.map(billing::ExchangeRate::decimal),
+                row.tax_currency.as_str(),
+                row.net_in_tax_currency.map(|money| money.units),
+                row.tax_in_tax_currency.map(|money| money.units),
+                row.net.currency.decimals(),
+                row.tax_currency.decimals(),
+            ]);
+            self.send(&tables::TAX, values)?;
+        }
+        Ok(())
+    }
+
+    /// Only what is sold has a month of its own. Tax has that of its document, whose number is its reference.
+    fn month_of(&self, row: &JournalRow, entry: &LedgerEntry) -> Result<Month, ApiError> {
+        if entry.kind.is_invoiced() {
+            return Ok(entry.month);
+        }
+        if entry.kind == LedgerEntryKind::Vat
+            && let Some(number) = InvoiceNumber::parse(&entry.reference)
+            && let Some(document) = billing::invoice(self.view, number)?
+        {
+            return Ok(document.month);
+        }
+        Ok(Month::of(entry.booked.unwrap_or(row.at)))
+    }
+
     fn journal(&mut self) -> Result<(), ApiError> {
         let view = self.view;
         let mut reader = LifecycleReader::new(view)?;
@@ -411,7 +460,7 @@ impl Rows<'_, '_> {
         let values = json!([
             key.to_string(),
             row.due.unwrap_or(row.at).to_string(),
-            entry.month.to_string(),
+            self.month_of(row, entry)?.to_string(),
             clid,
             entry.kind.as_str(),
             entry.kind.is_invoiced(),

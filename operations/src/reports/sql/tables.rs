@@ -1,6 +1,8 @@
 //! The tables of the SQLite report. The file's schema, its reference page and the omission of personal and billing data
 //! all follow from this declaration.
 
+use super::StreamReportRows;
+
 #[derive(Clone, Copy, Debug)]
 pub struct ReportTable {
     pub name: &'static str,
@@ -235,7 +237,7 @@ pub(super) const LEDGER: ReportTable = table(
     &[
         text("id", "As on a statement").key(),
         text("at", "When it took effect"),
-        text("month", "The month whose invoice includes it"),
+        text("month", "The month whose invoice includes it. For a payment, that in which the money moved"),
         text("registrar", "Whose account it is").of("registrars"),
         text("kind", "As on a statement, such as `create`, `payment` or `vat`"),
         integer("is_revenue", "0 for payments and tax, otherwise 1"),
@@ -293,7 +295,37 @@ pub(super) const INVOICE_LINES: ReportTable = table(
 )
 .billing();
 
-pub const REPORT_TABLES: [ReportTable; 15] = [
+pub(super) const TAX: ReportTable = table(
+    "tax",
+    "What `billing tax` exports: a row for each document and tax rate.",
+    &[
+        text("number", "The invoice or credit note").of("invoices"),
+        text("kind", "`invoice`, `advance_invoice` or `credit_note`"),
+        text("tax_date", "The day that decides its period"),
+        text("issued", "The day of issue"),
+        text("corrects", "The invoice that a credit note corrects").optional().of("invoices"),
+        text("replaced_by", "The newest corrected invoice").optional().of("invoices"),
+        text("registrar", "The buyer").of("registrars"),
+        text("buyer", "Its name, after corrections"),
+        text("country", "Its country, after corrections"),
+        text("vat_id", "Its VAT number, after corrections").optional(),
+        text("category", "`S`, `Z`, `AE` or `O`"),
+        text("treatment", "The category in words"),
+        integer("tax_rate", "In hundredths of a percent"),
+        CURRENCY,
+        integer("net", "Negative for a credit note"),
+        integer("tax", "Negative for a credit note"),
+        text("exchange_rate", "What one unit of `currency` costs in `tax_currency`").optional(),
+        text("tax_currency", "That of the tax return"),
+        integer("net_in_tax_currency", "NULL without an exchange rate").optional(),
+        integer("tax_in_tax_currency", "NULL without an exchange rate").optional(),
+        DECIMALS,
+        integer("tax_decimals", "Those of the tax currency"),
+    ],
+)
+.billing();
+
+pub const REPORT_TABLES: [ReportTable; 16] = [
     ABOUT,
     TLDS,
     REGISTRARS,
@@ -309,12 +341,19 @@ pub const REPORT_TABLES: [ReportTable; 15] = [
     LEDGER,
     INVOICES,
     INVOICE_LINES,
+    TAX,
 ];
 
+/// The tables that a request gets. Programs of 0.8.0 refuse the table `tax`.
+pub fn report_tables(request: &StreamReportRows) -> Vec<ReportTable> {
+    let tables = REPORT_TABLES.into_iter().filter(|table| request.tax || table.name != TAX.name);
+    tables.map(|table| table.with_periods(request.periods)).collect()
+}
+
 /// Every column as `table.column`. Rows have no names, so their reader must have the same layout as their writer.
-pub fn report_layout(has_periods: bool) -> Vec<String> {
+pub fn report_layout(request: &StreamReportRows) -> Vec<String> {
     let mut layout = Vec::new();
-    for table in REPORT_TABLES.map(|table| table.with_periods(has_periods)) {
+    for table in report_tables(request) {
         layout.extend(table.columns.iter().map(|column| format!("{}.{}", table.name, column.name)));
     }
     layout

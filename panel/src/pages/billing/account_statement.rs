@@ -10,7 +10,7 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Row, Severity, Stat, Tab, Table,
     },
     csv_export::{self, CsvRow},
-    forms::{Amount, CurrencyCode, Edited, Optional, OrShow, Reason, Text, form},
+    forms::{Amount, CurrencyCode, Date, Edited, Optional, OrShow, Reason, Text, form},
     i18n::{format_count, group_digits},
     layout::object_page::ObjectPage,
     page_error::PageError,
@@ -21,7 +21,7 @@ use crate::{
 };
 use operations::{BillingEffect, KnownPayment, PostPayment, SetAccount};
 use registry::{
-    DAY_MS, DomainName, RegistrarId, TldId,
+    DAY_MS, DomainName, RegistrarId, Timestamp, TldId,
     auth::Permission,
     billing::{
         self, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind, Money,
@@ -44,6 +44,7 @@ form! {
         amount: Amount => hint("amount-hint").required(),
         currency: Text => hidden(code),
         reference: Text => hint("reference-hint").required(),
+        day: Optional<Date> = "payment-day" => hint("payment-day-hint"),
         reason: Reason,
     }
 }
@@ -177,7 +178,8 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         false => "/invoices".to_owned(),
     };
     let requested = SentForm::parse(ctx)?.currency.unwrap_or_else(|| ctx.query.get("in").into());
-    let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == requested).or(accounts.first());
+    let usual = accounts.iter().min_by_key(|(_, account)| account.is_closed);
+    let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == requested).or(usual);
 
     let mut page = Page::new(if ctx.is_staff() { "registrars" } else { "account" }, ctx.t("menu-account"));
     if ctx.is_staff() {
@@ -215,6 +217,12 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
             is_current: *one == currency,
         };
         page.tabs = (ctx.t("currency"), accounts.iter().map(tab).collect());
+    }
+    if account.is_closed {
+        page = page.block(Alert::new(Severity::Info, ctx.t("account-closed")));
+    } else if accounts.len() > 1 && crate::routes::can_open(ctx, "/registrars/{handle}/close-account") {
+        let close = format!("{}?currency={currency}", super::close_account::path(&owner.registrar.handle));
+        page = page.more(Button::new(close, ctx.t("account-close")).icon("alert"));
     }
 
     page = page.block(Block::Stats(balance_stats(ctx, currency, account)));
@@ -553,11 +561,12 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     let dialog = |title| Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), &owner.path);
 
     if SentForm::parse(&ctx)?.amount.is_some() {
-        let PaymentForm { amount, reference, .. } = PaymentForm::parse(&ctx).or_show(&page)?;
+        let PaymentForm { amount, reference, day, .. } = PaymentForm::parse(&ctx).or_show(&page)?;
         if let Some(known) = KnownPayment::by_reference(&ctx.view, amount.currency, &reference)? {
             return Ok(PageResponse::InvalidForm(Box::new(page.alert(known_payment::error(&ctx, &known)))));
         }
-        let payment = PostPayment { registrar, amount: amount.to_string(), reference };
+        let payment =
+            PostPayment { registrar, amount: amount.to_string(), reference, day: day.map(Timestamp::date) };
         return preview::propose(&ctx, with_reason(&ctx, payment), dialog("payment-title"), Some(*page))
             .await;
     }
@@ -572,12 +581,16 @@ pub async fn change(ctx: RequestContext) -> PageResult {
 pub fn effect_row(ctx: &RequestContext, effect: &BillingEffect) -> (&'static str, String) {
     let text = match effect.value.as_str() {
         "" => ctx.t("none"),
+        value if effect.label == "booking day" => {
+            Timestamp::parse(value).map_or_else(|| value.to_owned(), |day| ctx.texts.date(day))
+        }
         value if Money::parse(value).is_some() => group_digits(value),
         value => value.to_owned(),
     };
     let id = match effect.label {
         "bank reference" => "billing-bank-reference",
         "amount" => "amount",
+        "booking day" => "payment-day",
         "difference" => "billing-difference",
         "email" => "email",
         "invoice" => "billing-invoice",

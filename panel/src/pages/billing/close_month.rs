@@ -10,12 +10,12 @@ use crate::{
     page_response::{PageResponse, PageResult},
     pages::{
         self,
-        billing::{account_statement::month_name, invoice},
+        billing::{account_statement::month_name, format_exchange_rate, invoice},
     },
     refusal_messages,
     request_context::RequestContext,
 };
-use operations::{CloseMonth, InvoiceView, MonthClosed, Workflow};
+use operations::{CloseMonth, Conversion, InvoiceView, MonthClosed, Workflow};
 use registry::{
     auth,
     billing::{self, Currency, Decimal, InvoiceNumber, MissingInvoiceData},
@@ -59,7 +59,8 @@ fn request(month: Month, rates: &str, dry_run: bool) -> CloseMonth {
 /// Tells whether the drafts are still those that the user has seen.
 fn fingerprint(draft: &MonthClosed) -> String {
     let all: Vec<_> = draft.invoices.iter().map(|one| (&one.registrar, &one.net, &one.total)).collect();
-    hex(&auth::token(format!("{all:?}").as_bytes()))
+    let rates: Vec<_> = draft.conversions.iter().map(|one| &one.rate).collect();
+    hex(&auth::token(format!("{all:?}{rates:?}").as_bytes()))
 }
 
 /// An error that the user can correct is shown on `page`.
@@ -79,6 +80,44 @@ fn font_warning(ctx: &RequestContext, closed: &MonthClosed) -> Option<Block> {
     (!all.is_empty()).then(|| {
         Alert::new(Severity::Warn, Line::from(ctx.t("billing-no-font")).and(Inline::Codes(all))).into()
     })
+}
+
+fn rate_warnings(ctx: &RequestContext, closed: &MonthClosed) -> Vec<Block> {
+    let warnings = closed.unusual_rates.iter().map(|unusual| {
+        let args = [
+            ("rate", format_exchange_rate(&unusual.rate).into()),
+            ("last", format_exchange_rate(&unusual.last).into()),
+        ];
+        Alert::new(Severity::Warn, ctx.t_args("billing-rate-unusual", &args)).into()
+    });
+    warnings.collect()
+}
+
+/// What the exchange rates make of the documents.
+fn conversions(ctx: &RequestContext, closed: &MonthClosed) -> Option<Block> {
+    if closed.conversions.is_empty() {
+        return None;
+    }
+
+    let columns = vec![
+        Column::key(ctx.t("registrar")),
+        Column::number(ctx.t("invoice-tax")).secondary(),
+        Column::new(ctx.t("billing-rate")),
+        Column::number(ctx.t("billing-converted-net")).secondary(),
+        Column::number(ctx.t("billing-converted-tax")),
+    ];
+    let row = |one: &Conversion| {
+        vec![
+            Cell::from(one.registrar.as_str()),
+            group_digits(&one.tax).into(),
+            format_exchange_rate(&one.rate).into(),
+            one.net_in_tax_currency.as_deref().map(group_digits).into(),
+            one.tax_in_tax_currency.as_deref().map(group_digits).into(),
+        ]
+    };
+    let title = ctx.t("billing-converted");
+    let table = Table::new(title.clone(), columns).with_rows(closed.conversions.iter().map(row));
+    Some(Card::new("converted", title).section(table).into())
 }
 
 fn table(ctx: &RequestContext, caption: String, all: &[InvoiceView], is_issued: bool) -> Table {
@@ -168,6 +207,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let draft = execute(&ctx, &page, request.clone()).await?;
     let (waiting, currencies) = waiting(&ctx, month, &request)?;
     page.blocks.extend(font_warning(&ctx, &draft));
+    page.blocks.extend(rate_warnings(&ctx, &draft));
     page.blocks.extend(waiting.map(Block::Card));
 
     if !currencies.is_empty() || !rates.is_empty() {
@@ -187,7 +227,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let form =
         Form { is_confirmation: true, ..form.hint(ctx.t("billing-issue-hint")).back(&ctx, "/invoices") };
     let card = Card::new("drafts", title.clone()).section(table(&ctx, title, &draft.invoices, false));
-    Ok(page.block(card).block(Block::ConfirmBar(form)).into())
+    page = page.block(card);
+    page.blocks.extend(conversions(&ctx, &draft));
+    Ok(page.block(Block::ConfirmBar(form)).into())
 }
 
 /// A second click finds the month closed, and issues nothing.

@@ -76,6 +76,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .subtitle(ctx.t_args("invoice-issued-on", &[("date", ctx.texts.date(invoice.issued).into())]))
         .subtitle(ctx.t_args("invoice-for", &[("month", month.into())]));
 
+    if let Some(day) = invoice.tax_point {
+        page = page.subtitle(format!("{}: {}", ctx.t("payment-day"), ctx.texts.date(day)));
+    }
+
     let open = billing::open_amount(&ctx.view, &invoice)?;
     if !number.is_credit {
         page = page.status(status_label(&ctx, invoice.status(open, ctx.state_time())));
@@ -202,6 +206,9 @@ fn totals(ctx: &RequestContext, invoice: &Invoice) -> Vec<Property> {
     if let Some(tax) = invoice.tax_in_seller_currency() {
         let term = ctx.t_args("invoice-tax-in", &[("currency", tax.currency.to_string().into())]);
         properties.push(Property::new(term, account_statement::format_amount(tax.currency, tax.units)));
+    }
+    if let Some(rate) = invoice.exchange_rate() {
+        properties.push(Property::new(ctx.t("billing-rate"), super::format_exchange_rate(&rate.to_string())));
     }
     properties
 }

@@ -220,6 +220,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     }
     let mut page =
         Page::new("invoices", ctx.t("menu-invoices")).more(Button::export(query(&ctx).url(&[("as", "csv")])));
+    if crate::routes::can_open(&ctx, "/tax") {
+        page = page.button(Button::new("/tax", ctx.t("tax-export")).icon("down"));
+    }
     if crate::routes::can_open(&ctx, "/close-month") {
         page = page
             .button(Button::new("/close-month", ctx.t("billing-close")).primary())

@@ -3,6 +3,7 @@
 pub mod account_statement;
 pub mod balances;
 pub mod charges;
+pub mod close_account;
 pub mod close_month;
 pub mod correct_invoice;
 pub mod credit;
@@ -19,6 +20,7 @@ pub mod reverse_payment;
 pub mod seller;
 mod statement_columns;
 pub mod statement_entries;
+pub mod tax;
 pub mod top_up;
 
 use crate::{
@@ -31,6 +33,11 @@ use registry::billing::{Currency, InvoiceStatus, Money};
 /// `1,022.50 EUR`
 pub fn format_money(currency: Currency, units: i64) -> String {
     group_digits(&Money { units, currency }.to_string())
+}
+
+/// `1 USD = 0.9217 EUR`, with the separators of the user's language.
+fn format_exchange_rate(text: &str) -> String {
+    Vec::from_iter(text.split(" = ").map(group_digits)).join(" = ")
 }
 
 /// Whether the user may order a service for a registrar free of charge.

@@ -64,12 +64,16 @@ pub fn table<'e>(
         let entry = &posted.entry;
         let period = entry.period.map(|(from, until)| Inline::Muted(ctx.texts.period(from, until)));
         let reference = (!entry.reference.is_empty()).then(|| Inline::Code(entry.reference.to_string()));
+        let booked = entry
+            .booked
+            .map(|day| Inline::Muted(format!("{}: {}", ctx.t("payment-day"), ctx.texts.date(day))));
         table.push(vec![
             Cell::from(ctx.texts.date_time(posted.at())),
             domain.into(),
             Line::from(reason)
                 .and(period)
                 .and(reference)
+                .and(booked)
                 .and(super::reverse_payment::label_or_button(ctx, posted)?)
                 .into(),
             group_digits(&entry.money.currency.format_amount(entry.money.units)).into(),

@@ -57,6 +57,7 @@ async fn a_registrar_finds_its_advance_invoices() {
         registrar: "alpha".into(),
         money,
         reference: "bank-1".into(),
+        day: None,
     }));
     for (user_name, expected) in [("alpha-owner", true), ("beta-owner", false)] {
         assert_eq!(
@@ -146,7 +147,8 @@ async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
     let harness = Harness::new();
     let money = Money::parse("1.00 EUR").unwrap();
     for n in 0..PAYMENTS {
-        let pay = RecordPayment { registrar: "alpha".into(), money, reference: format!("bank-{n}") };
+        let pay =
+            RecordPayment { registrar: "alpha".into(), money, reference: format!("bank-{n}"), day: None };
         harness.operate(Command::RecordPayment(pay));
     }
     let statement = harness.get("alpha-accountant", "/account?as=csv").await;

@@ -5,3 +5,4 @@ pub mod charges;
 mod corrections;
 pub mod payments;
 mod statement;
+mod vat_return;

@@ -40,6 +40,7 @@ fn play(harness: &Harness, number: usize, step: u8) {
             registrar: "alpha".into(),
             money: money(500),
             reference: format!("B{number}"),
+            day: None,
         }),
         4 => {
             let charges = ledger(harness).into_iter().filter(PostedEntry::is_charge).take(2);

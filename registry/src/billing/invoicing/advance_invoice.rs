@@ -7,11 +7,14 @@ use super::{
     vat_number_syntax,
 };
 use crate::{
-    Feature, RegistrarId,
+    Feature, RegistrarId, Timestamp,
     billing::{
         AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, PostedEntry, STANDARD,
         TaxTreatment, VatAt,
-        ledger::{account::AccountChanges, payment::invalid},
+        ledger::{
+            account::AccountChanges,
+            payment::{earlier_day, invalid},
+        },
     },
     engine::{
         event::Event,
@@ -45,7 +48,7 @@ impl Record for AdvancePayment {}
 /// Registrar, currency, year and number of the advance invoice.
 pub type AdvanceKey = (RegistrarId, Currency, u32, u64);
 
-fn number(key: AdvanceKey) -> InvoiceNumber {
+pub(super) fn number(key: AdvanceKey) -> InvoiceNumber {
     InvoiceNumber { is_credit: false, year: key.2, nth: key.3 }
 }
 
@@ -64,13 +67,23 @@ fn list_open(
     db.range(&ADVANCE, (registrar, currency, 0, 0)..=(registrar, currency, u32::MAX, u64::MAX)).collect()
 }
 
-/// Invoices the tax of a payment that was just posted, or corrects earlier ones if it was reversed.
+/// Invoices the tax of a payment that was just posted, or corrects earlier ones if it was reversed. `booked` is its
+/// [`earlier_day`].
 pub(crate) fn invoice_payment(
     ctx: &mut RuleContext<'_>,
     accounts: &mut AccountChanges,
     registrar: RegistrarId,
     paid: Money,
+    booked: Option<Timestamp>,
 ) -> Result<(), RuleError> {
+    if paid.units < 0 && Feature::RepaymentsCreditAdvances.is_on(ctx)? {
+        let open = list_open(ctx, registrar, paid.currency)?;
+        for (key, advance, net) in plan_credits(ctx, open, -paid.units)? {
+            credit(ctx, accounts, key, advance, net, booked)?;
+        }
+        return Ok(());
+    }
+
     let Some(seller) = ctx.get(&SELLER, &0)?.filter(|seller| seller.vat_at == VatAt::Payment) else {
         return Ok(());
     };
@@ -81,12 +94,17 @@ pub(crate) fn invoice_payment(
         return Ok(());
     }
 
-    let rate = seller.rate(ctx.at).unwrap_or_default();
+    // The tax is due on receipt (VAT directive, article 65).
+    let received = booked.unwrap_or(ctx.at);
+    let rate = seller.rate(received).unwrap_or_default();
     let Some(mut invoice) = new_invoice(ctx.at, seller, registrar, buyer, paid.currency) else {
         return Ok(());
     };
+    invoice.month = Month::of(received);
+    invoice.tax_point = booked;
     let item = |price, rate| InvoiceItem { rate, ..payment_item(price) };
 
+    // Only without `Feature::RepaymentsCreditAdvances`.
     if paid.units < 0 {
         let current_buyer = invoice.buyer.clone();
         let open = list_open(ctx, registrar, paid.currency)?;
@@ -120,6 +138,7 @@ pub(crate) fn credit_reversed_payment(
     ctx: &mut RuleContext<'_>,
     accounts: &mut AccountChanges,
     payment: &PostedEntry,
+    booked: Option<Timestamp>,
 ) -> Result<(), RuleError> {
     let registrar = payment.entry.registrar;
     let Money { units: mut gross, currency } = payment.entry.money;
@@ -127,13 +146,13 @@ pub(crate) fn credit_reversed_payment(
     let own = advance_invoice_of(payment);
     if let Some(position) = open.iter().position(|(key, _)| Some(number(*key)) == own) {
         let (key, advance) = open.remove(position);
-        gross -= credit(ctx, accounts, key, advance, advance.left)?;
+        gross -= credit(ctx, accounts, key, advance, advance.left, booked)?;
     }
 
     let balance = accounts.get_mut(ctx, AccountOwner::Registrar(registrar), currency)?.invoiced_balance();
     let uncovered = open.iter().map(|(_, advance)| advance.left).sum::<i64>() - balance;
     for (key, advance, net) in plan_credits(ctx, open, gross.min(uncovered))? {
-        credit(ctx, accounts, key, advance, net)?;
+        credit(ctx, accounts, key, advance, net, booked)?;
     }
     Ok(())
 }
@@ -185,17 +204,20 @@ fn credit(
     key: AdvanceKey,
     advance: AdvancePayment,
     net: i64,
+    booked: Option<Timestamp>,
 ) -> Result<i64, StorageError> {
     let missing = || StorageError::inconsistent(ADVANCE.meta(), &key, "an advance has no invoice");
     let original = by_number(ctx, number(key))?.ok_or_else(missing)?;
     use_up(ctx, key, advance, net)?;
 
-    let month = Month::of(ctx.at);
+    // Tax can't come back before it was due.
+    let tax_point = earlier_day(ctx, booked.unwrap_or(ctx.at).max(original.tax_date()))?;
     let mut note = Invoice {
-        number: InvoiceNumber { is_credit: true, year: month.year(), nth: 0 },
+        number: InvoiceNumber { is_credit: true, year: Month::of(ctx.at).year(), nth: 0 },
         corrects: Some(original.number),
         issued: ctx.at,
-        month,
+        month: Month::of(tax_point.unwrap_or(ctx.at)),
+        tax_point,
         buyer: original.recipient(ctx)?,
         items: InvoiceItems::from([(InvoiceItem { rate: advance.rate, ..payment_item(net) }, 1)]),
         ..original

@@ -3,7 +3,7 @@
 use super::vat_number_syntax::is_in_eu;
 use crate::{
     RegistrarId,
-    billing::{Currency, LedgerEntryKind, Money, STANDARD, Seller},
+    billing::{Currency, ExchangeRate, LedgerEntryKind, Money, STANDARD, Seller},
     engine::tables::INVOICE,
     registrar::PostalAddress,
     types::time::{DAY_MS, Month, Timestamp},
@@ -116,6 +116,13 @@ pub struct Invoice {
     /// For a corrected invoice, when the original was issued.
     #[serde(with = "storage::Since::<8>")]
     pub original_issued: Option<Timestamp>,
+    /// For an advance invoice or its credit note: the day of the payment, if that is before the day of issue (EN 16931,
+    /// BT-7).
+    #[serde(with = "storage::Since::<9>")]
+    pub tax_point: Option<Timestamp>,
+    /// Whether its PDF and XML state the exchange rate. Those of earlier invoices don't, and must not change.
+    #[serde(with = "storage::Since::<9>")]
+    pub states_rate: bool,
 }
 
 impl Record for Invoice {}
@@ -130,14 +137,25 @@ impl Invoice {
         nets.into_iter().map(|(rate, net)| (rate, net, tax_on(net, rate))).collect()
     }
 
+    /// The exchange rate to the seller's currency, if the invoice is in another one.
+    pub fn exchange_rate(&self) -> Option<ExchangeRate> {
+        let to = self.seller.currency.filter(|tax_currency| *tax_currency != self.currency)?;
+        Some(ExchangeRate { from: self.currency, to, millionths: self.rate? })
+    }
+
     /// The tax in the seller's currency, if the invoice is in another one.
     pub fn tax_in_seller_currency(&self) -> Option<Money> {
-        let currency = self.seller.currency.filter(|tax_currency| *tax_currency != self.currency)?;
-        let scale = |currency: Currency| 10_i128.pow(currency.decimals().into());
-        let exact = i128::from(self.tax_amount()) * i128::from(self.rate?) * scale(currency);
-        let unit = 1_000_000 * scale(self.currency);
-        let units = (exact + exact.signum() * unit / 2) / unit;
-        Some(Money { units: i64::try_from(units).ok()?, currency })
+        self.exchange_rate()?.convert(self.tax_amount())
+    }
+
+    /// The day that decides which tax return includes it: that of the payment for an advance (VAT directive, article 65),
+    /// and otherwise the last of its month (article 64). Ask a corrected invoice's original.
+    pub fn tax_date(&self) -> Timestamp {
+        if self.is_advance() {
+            self.tax_point.unwrap_or(self.issued)
+        } else {
+            self.month.next().start().plus_ms(-DAY_MS)
+        }
     }
 
     /// When the payable amount is due. If there is none, the time of issue.

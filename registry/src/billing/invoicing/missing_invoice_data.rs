@@ -70,6 +70,7 @@ pub(super) fn tax_or_missing(
 
     let is_malformed = |number: &str| !vat_number_syntax::is_well_formed(number, &address.country);
     let is_foreign = seller.currency.is_some_and(|tax_currency| tax_currency != currency);
+    let lacks_rate = is_foreign && !rates.contains_key(&currency);
     Ok(match (tax(seller, &buyer), seller.highest_rate(month)) {
         (None, _) => Err(MissingInvoiceData::VatId),
         (Some(TaxTreatment::Standard), None) => Err(MissingInvoiceData::TaxRate(month.start())),
@@ -82,7 +83,10 @@ pub(super) fn tax_or_missing(
             Err(MissingInvoiceData::WellFormedVatId)
         }
         _ if !seller.has_vat_id() => Err(MissingInvoiceData::SellerVatId),
-        (Some(TaxTreatment::Standard), _) if is_foreign && !rates.contains_key(&currency) => {
+        (Some(TaxTreatment::Standard), _) if lacks_rate => Err(MissingInvoiceData::ExchangeRate(currency)),
+        (Some(TaxTreatment::ReverseCharge), _)
+            if lacks_rate && Feature::ReverseChargeExchangeRates.is_on(db)? =>
+        {
             Err(MissingInvoiceData::ExchangeRate(currency))
         }
         (Some(tax), _) => Ok(tax),

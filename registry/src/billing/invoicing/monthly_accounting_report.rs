@@ -1,18 +1,20 @@
 //! What an accountant checks at the end of a month: whether the accounts, the entries and the invoices agree, and what
 //! needs attention.
 
+use super::{advance_invoice, invoice::tax_on, late_payments::LatePayments, monthly_invoice_run::tax};
 use crate::{
     RegistrarId, TldId,
     billing::{
         AccountKey, AccountOwner, Currency, ExchangeRates, Invoice, InvoiceNumber, LedgerAccount,
-        LedgerEntry, LedgerEntryKind, Money, PostedEntry, TaxTreatment, blocked_invoices, entries,
+        LedgerEntry, LedgerEntryKind, Money, PostedEntry, TaxTreatment, account, blocked_invoices, entries,
+        invoice, tax_rows,
     },
     cluster::skipped_numbers::NumberSeries,
     engine::{
         event::{Event, EventKey},
         journal::{JournalKey, JournalRow},
         refusal::RuleError,
-        tables::{ACCOUNT, INVOICE, JOURNAL, LEDGER_SUM},
+        tables::{ACCOUNT, ADVANCE, INVOICE, JOURNAL, LEDGER_SUM, SELLER},
     },
     indexes, registrar, tld,
     types::time::{Month, Timestamp},
@@ -37,12 +39,15 @@ pub struct IntraEuSale {
     pub registrar: String,
     pub vat_id: String,
     pub net: Money,
+    /// `None`: an exchange rate is missing.
+    pub net_in_tax_currency: Option<Money>,
 }
 
 #[derive(Clone, Debug, Default)]
 pub struct MonthReport {
     pub accounts: Vec<AccountMonth>,
     pub intra_eu_sales: Vec<IntraEuSale>,
+    pub late_payments: LatePayments,
     /// Contradictions. Normally there are none.
     pub mismatches: Vec<String>,
     /// What an accountant should check.
@@ -63,7 +68,7 @@ struct Sums {
 }
 
 /// The index of the first journal row at or after an instant.
-fn first_since(db: &impl Read, at: Timestamp) -> Result<u64, StorageError> {
+pub(super) fn first_since(db: &impl Read, at: Timestamp) -> Result<u64, StorageError> {
     let mut low = 0;
     let mut high = db.header().index + 1;
     while low < high {
@@ -152,7 +157,11 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
             break;
         }
         sums.add(month, &posted);
+        if posted.row.at < end {
+            report.late_payments.add(view, month, &posted)?;
+        }
     }
+    report.late_payments.add_later(view, month)?;
     if has_sums {
         sums.add_later(view, month)?;
     }
@@ -167,7 +176,9 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
         .collect::<Result<_, _>>()?;
     report.compare_invoices(view, month, &sums, &invoices)?;
     report.compare_numbers(view, month)?;
+    report.intra_eu_sales = intra_eu_sales(view, month)?;
 
+    report.warnings.extend(stranded_advances(view, month)?);
     report.warnings.extend(missing_tax_currency(&invoices));
     match blocked_invoices(view, month, &ExchangeRates::new()) {
         Ok(blocked) => {
@@ -186,6 +197,57 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
     }
 
     Ok(report)
+}
+
+fn intra_eu_sales(view: &View, month: Month) -> Result<Vec<IntraEuSale>, StorageError> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for row in tax_rows(view, month..=month)? {
+        if row.treatment == TaxTreatment::ReverseCharge {
+            let vat_id = row.buyer.vat_id.clone().unwrap_or_default();
+            groups.entry((row.registrar, vat_id, row.net.currency, row.tax_currency)).or_default().push(row);
+        }
+    }
+
+    let mut sales = Vec::new();
+    for ((id, vat_id, currency, tax_currency), rows) in groups {
+        let converted: Option<i64> = rows.iter().map(|row| Some(row.net_in_tax_currency?.units)).sum();
+        sales.push(IntraEuSale {
+            registrar: registrar::handle_of(view, id)?,
+            vat_id,
+            net: Money { units: rows.iter().map(|row| row.net.units).sum(), currency },
+            net_in_tax_currency: converted.map(|units| Money { units, currency: tax_currency }),
+        });
+    }
+    Ok(sales)
+}
+
+/// Names what is left today of the advances up to this month that no invoice can deduct.
+fn stranded_advances(view: &View, month: Month) -> Result<Vec<String>, StorageError> {
+    let Some(seller) = view.get(&SELLER, &0)? else { return Ok(Vec::new()) };
+    let mut warnings = Vec::new();
+    for item in view.range(&ADVANCE, ..) {
+        let (key @ (id, currency, ..), advance) = item?;
+        let Some(buyer) = registrar::by_id(view, id)? else { continue };
+        let cause = if tax(&seller, &buyer).is_some_and(|treatment| treatment != TaxTreatment::Standard) {
+            "the registrar's invoices have no tax"
+        } else if account(view, id, currency)?.is_some_and(|it| it.is_closed && it.open.is_empty()) {
+            "the account is closed"
+        } else {
+            continue;
+        };
+
+        let number = advance_invoice::number(key);
+        if invoice(view, number)?.is_some_and(|found| found.month <= month) {
+            let net = Money { units: advance.left, currency };
+            let paid_tax = Money { units: tax_on(advance.left, advance.rate), currency };
+            warnings.push(format!(
+                "{}: no invoice can deduct the {net} that are left of the advance invoice {number}, because {cause}; \
+                 its tax of {paid_tax} stays paid until a negative payment credits it",
+                buyer.handle
+            ));
+        }
+    }
+    Ok(warnings)
 }
 
 /// Of several currencies with tax, at least one is not that of the tax office (VAT directive, article 230).
@@ -259,7 +321,6 @@ impl MonthReport {
         // The invoices are subtracted from the ledger's sums, so whatever remains is a difference.
         let mut tax = sums.tax.clone();
         let mut sold = sums.sold.clone();
-        let mut union = BTreeMap::<(RegistrarId, String, Currency), i64>::new();
         for invoice in invoices {
             let sign = if invoice.number.is_credit { -1 } else { 1 };
 
@@ -273,11 +334,6 @@ impl MonthReport {
             }
             let account_key = (invoice.registrar, invoice.currency);
             *sold.entry(account_key).or_default() -= sign * invoice.sold();
-            if invoice.tax == TaxTreatment::ReverseCharge {
-                let vat_id = invoice.recipient(view)?.vat_id.unwrap_or_default();
-                *union.entry((invoice.registrar, vat_id, invoice.currency)).or_default() +=
-                    sign * invoice.net();
-            }
 
             if invoice.number.is_credit && invoice.corrects.is_none() {
                 self.warnings.push(format!("the credit note {} names no invoice", invoice.number));
@@ -292,19 +348,13 @@ impl MonthReport {
         for ((id, currency), units) in sold.into_iter().filter(|(_, units)| *units != 0) {
             let handle = registrar::handle_of(view, id)?;
             let difference = Money { units, currency };
-            let account = crate::billing::account(view, id, currency)?.unwrap_or_default();
+            let account = account(view, id, currency)?.unwrap_or_default();
             if account.open.iter().any(|(open, ..)| *open == month) {
                 self.warnings.push(format!("{handle}: {difference} is not invoiced yet"));
             } else {
                 self.mismatches
                     .push(format!("{handle}: what was sold and what was invoiced differ by {difference}"));
             }
-        }
-
-        for ((id, vat_id, currency), units) in union {
-            let registrar = registrar::handle_of(view, id)?;
-            let net = Money { units, currency };
-            self.intra_eu_sales.push(IntraEuSale { registrar, vat_id, net });
         }
         Ok(())
     }

@@ -387,6 +387,8 @@ pub(super) fn new_invoice(
         rate: None,
         is_sandbox: false,
         original_issued: None,
+        tax_point: None,
+        states_rate: false,
     })
 }
 
@@ -398,6 +400,7 @@ pub(super) fn issue(
 ) -> Result<InvoiceNumber, StorageError> {
     invoice.number.nth = NumberSeries::of_invoice(invoice.number).next(ctx)?;
     invoice.is_sandbox = crate::sandbox::is_sandbox(ctx)?;
+    invoice.states_rate = invoice.exchange_rate().is_some() && Feature::StatedExchangeRates.is_on(ctx)?;
     let is_credit = invoice.number.is_credit;
 
     let tax = invoice.tax_amount();

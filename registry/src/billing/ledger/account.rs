@@ -65,6 +65,9 @@ pub struct LedgerAccount {
     /// Whether the operator opened it. Otherwise a scheduled task or a fee waiver did, since the registrar had none, and
     /// the registrar pays from another one as soon as it has one.
     pub is_opened: bool,
+    /// Whether the operator closed it. It pays for no purchase, but still takes refunds and payments.
+    #[serde(with = "storage::Since::<9>")]
+    pub is_closed: bool,
 }
 
 impl Record for LedgerAccount {}
@@ -91,6 +94,7 @@ impl LedgerAccount {
 
     pub fn warning(&self) -> BalanceAlert {
         match self.available() {
+            _ if self.is_closed => BalanceAlert::None,
             ..=0 => BalanceAlert::Empty,
             left if self.warn.is_some_and(|warn| left <= warn) => BalanceAlert::Low,
             _ => BalanceAlert::None,

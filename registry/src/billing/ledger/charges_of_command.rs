@@ -330,6 +330,7 @@ pub(crate) fn entry(registrar: RegistrarId, kind: LedgerEntryKind, money: Money)
         priced_by: PricedBy::Nothing,
         reference: "".into(),
         month: Month::default(),
+        booked: None,
     }
 }
 

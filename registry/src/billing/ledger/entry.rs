@@ -94,8 +94,11 @@ pub struct LedgerEntry {
     pub priced_by: PricedBy,
     /// The bank's reference, the number of an invoice, or the manual entry that this one reverses.
     pub reference: Box<str>,
-    /// The month whose invoice includes it.
+    /// The month whose invoice includes it. Payments and tax have none.
     pub month: Month,
+    /// The day on which a payment's money moved, if it was posted on a later one. A reversal has that of its payment.
+    #[serde(with = "storage::Since::<9>")]
+    pub booked: Option<Timestamp>,
 }
 
 impl LedgerEntry {
@@ -142,6 +145,11 @@ impl PostedEntry {
     /// When it took effect.
     pub fn at(&self) -> Timestamp {
         self.row.due.unwrap_or(self.row.at)
+    }
+
+    /// When a payment's money moved.
+    pub fn booked(&self) -> Timestamp {
+        self.entry.booked.unwrap_or(self.at())
     }
 }
 

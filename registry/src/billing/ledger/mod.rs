@@ -3,6 +3,8 @@
 pub(crate) mod account;
 pub(crate) mod add_grace_refund_limit;
 pub(crate) mod charges_of_command;
+pub(crate) mod close_account;
+pub(crate) mod currency_change;
 pub(crate) mod entry;
 pub(crate) mod manual_entry;
 pub(crate) mod open_account;

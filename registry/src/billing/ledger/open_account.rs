@@ -2,18 +2,18 @@
 
 use super::{
     account::AccountChanges,
+    currency_change::changes_by_opening,
     payment::{invalid, registrar_id, validate_amount},
 };
 use crate::{
     RegistrarId,
-    billing::{AccountOwner, BalanceAlert, Buyer, Currency, PricedCommand, account_in},
+    billing::{AccountOwner, BalanceAlert, Currency},
     engine::{
         outcome::Reply,
         refusal::RuleError,
         rule::{Rule, RuleContext},
     },
     registrar::Edit,
-    tld,
 };
 use serde::{Deserialize, Serialize};
 
@@ -50,6 +50,7 @@ impl Rule for AccountSet {
         let account = accounts.get_mut(ctx, AccountOwner::Registrar(id), self.currency)?;
         let was = (account.limit, account.warn);
         account.is_opened = true;
+        account.is_closed = false;
         account.limit = self.limit.unwrap_or(account.limit);
         account.warn = self.warn.unwrap_or(account.warn);
         if was != (account.limit, account.warn) {
@@ -66,25 +67,11 @@ fn ensure_renewable_in(
     registrar: RegistrarId,
     currency: Currency,
 ) -> Result<(), RuleError> {
-    let buyer = Buyer::default();
-    for (name, tld) in tld::all(ctx)? {
-        let policy = &tld.policy;
-        let Some((was, _)) = account_in(ctx, policy, registrar)? else { continue };
-        let position = |wanted: Currency| policy.currencies.iter().position(|known| *known == wanted);
-        if !policy.needs_renewal_prices(ctx)?
-            || position(currency).is_none_or(|new| Some(new) >= position(was))
-        {
-            continue;
-        }
-
-        let pricing = policy.pricing(currency, &buyer, ctx.at);
-        let mut classes = policy.price.iter().filter(|row| row.currency == was).map(|row| &*row.class);
-        if let Some(class) = classes.find(|class| pricing.parts(class, PricedCommand::Renew, 1).is_none()) {
-            let reason =
-                format!("it would pay in {currency} for .{name}, where the class {class} has no price in it");
-            return Err(invalid("currency", &reason));
+    for change in changes_by_opening(ctx, registrar, &[currency])? {
+        // A later currency replaces only an account that nobody opened, and that must not keep a registrar from its first.
+        if change.is_to_earlier_currency() {
+            change.ensure_renewable(ctx)?;
         }
     }
-
     Ok(())
 }

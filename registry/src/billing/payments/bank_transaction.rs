@@ -10,10 +10,10 @@ use super::{
 use crate::{
     CommandKind, Timestamp,
     billing::{
-        Currency, InvoiceNumber, Money, RecordPayment, account, invoice,
+        Currency, InvoiceNumber, Money, account, invoice,
         ledger::{
             entry::{PostedEntry, find_entry},
-            payment::{account_owner, invalid, validate_amount},
+            payment::{account_owner, invalid, record, validate_amount},
         },
     },
     crypto::{
@@ -303,9 +303,11 @@ pub(super) fn is_posted_by_hand(
     booking: &BankBooking,
     payer: Option<&Payer>,
 ) -> bool {
+    let is_near = |at: Timestamp| at.0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs();
     by_hand.iter().any(|posted| {
         posted.entry.money == booking.money
-            && (posted.at().0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs()
+            && (is_near(posted.at())
+                || is_near(posted.booked())
                 || *posted.entry.reference == booking.reference)
             && payer.is_none_or(|payer| payer.registrar == posted.entry.registrar)
     })
@@ -368,7 +370,8 @@ pub(super) fn post(
     }
 
     let reference = booking.next_reference(ctx, number)?;
-    RecordPayment { registrar: registrar::handle_of(ctx, payer.registrar)?, money, reference }.apply(ctx)?;
+    let handle = registrar::handle_of(ctx, payer.registrar)?;
+    record(ctx, &handle, &BankBooking { day: booking.day, money, reference })?;
     Ok(apply_payment(ctx, &invoices, money.units)?)
 }
 

@@ -5,7 +5,10 @@ use super::bank_transaction::{BankBooking, BankImport, NewBankTransaction};
 use crate::{
     billing::{
         RecordPayment,
-        ledger::{entry::find_entry, payment::invalid},
+        ledger::{
+            entry::find_entry,
+            payment::{invalid, record},
+        },
     },
     crypto::seal::Sealed,
     engine::{
@@ -90,9 +93,10 @@ impl CardPayment {
         Ok(self.is_estimate)
     }
 
+    /// For clusters without [`Feature::AtomicCardPayments`], whose payments have no day.
     pub fn to_payment(&self) -> RecordPayment {
         let BankBooking { money, reference, .. } = self.booking.clone();
-        RecordPayment { registrar: self.registrar.clone(), money, reference }
+        RecordPayment { registrar: self.registrar.clone(), money, reference, day: None }
     }
 
     /// It waits for staff like a bank transaction that names no registrar.
@@ -127,12 +131,12 @@ impl Rule for CardPayment {
         }
 
         if !self.needs_staff(ctx)? {
-            match self.to_payment().apply(ctx) {
+            match record(ctx, &self.registrar, &self.booking) {
                 Err(RuleError::Refused(_)) => {
                     ctx.events.clear();
                     ctx.undo();
                 }
-                result => return result,
+                result => return result.map(|()| Reply::Ok),
             }
         }
         self.to_unassigned().apply(ctx)

@@ -13,7 +13,7 @@ use crate::{
         invoicing::advance_invoice,
         ledger::{
             account::AccountChanges,
-            payment::{account_owner, post_payment},
+            payment::{account_owner, earlier_day, post_payment},
             reconcile_with_journal::key,
         },
     },
@@ -71,13 +71,15 @@ impl Rule for PaymentReverse {
         }
         ctx.insert(&REFUNDED, &key(payment.key), &money.units.unsigned_abs())?;
 
+        // No money moves today. With the payment's day, a payment that is assigned again is taxed once in its period.
+        let booked = earlier_day(ctx, payment.booked())?;
         let mut accounts = AccountChanges::default();
         let opposite = Money { units: -money.units, ..money };
-        post_payment(ctx, &mut accounts, registrar, opposite, &payment.entry.reference)?;
+        post_payment(ctx, &mut accounts, registrar, opposite, &payment.entry.reference, booked)?;
         if money.units > 0 {
-            advance_invoice::credit_reversed_payment(ctx, &mut accounts, &payment)?;
+            advance_invoice::credit_reversed_payment(ctx, &mut accounts, &payment, booked)?;
         } else {
-            advance_invoice::invoice_payment(ctx, &mut accounts, registrar, opposite)?;
+            advance_invoice::invoice_payment(ctx, &mut accounts, registrar, opposite, booked)?;
         }
 
         accounts.write(ctx)?;

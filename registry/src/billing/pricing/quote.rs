@@ -81,18 +81,26 @@ impl fmt::Display for PricedBy {
 }
 
 /// The account from which a registrar pays in a TLD: that of the TLD's first currency in which it has one. An account
-/// that nobody opened counts only if there is no other.
+/// that nobody opened counts only if there is no other, and a closed one never.
 pub fn account_in(
     db: &impl Read,
     policy: &Policy,
     registrar: RegistrarId,
 ) -> Result<Option<(Currency, LedgerAccount)>, StorageError> {
+    choose_account(policy, |currency| account(db, registrar, currency))
+}
+
+/// [`account_in`] for the accounts that `account_of` returns.
+pub(crate) fn choose_account(
+    policy: &Policy,
+    account_of: impl Fn(Currency) -> Result<Option<LedgerAccount>, StorageError>,
+) -> Result<Option<(Currency, LedgerAccount)>, StorageError> {
     let mut other = None;
     for currency in &policy.currencies {
-        match account(db, registrar, *currency)? {
+        match account_of(*currency)? {
             Some(found) if found.is_opened => return Ok(Some((*currency, found))),
-            Some(found) => other = other.or(Some((*currency, found))),
-            None => {}
+            Some(found) if !found.is_closed => other = other.or(Some((*currency, found))),
+            _ => {}
         }
     }
     Ok(other)

@@ -146,12 +146,12 @@ impl Policy {
             return Ok(());
         }
         for item in db.range(&ACCOUNT, ..) {
-            let (key, _) = item?;
+            let (key, account) = item?;
             let id = RegistrarId(key.1);
             let currency = key.2;
             let could_pay =
                 key == AccountOwner::Registrar(id).key(currency) && old.currencies.contains(&currency);
-            if could_pay && account_in(db, self, id)?.is_none() {
+            if could_pay && !account.is_closed && account_in(db, self, id)?.is_none() {
                 let handle = registrar::handle_of(db, id)?;
                 let reason = format!("must keep {currency}: {handle} has no account in another one");
                 return Err(Refusal::TldInvalid { field: "currencies".into(), reason }.into());

@@ -53,7 +53,7 @@ fn balance(fixture: &Fixture, currency: Currency) -> String {
 }
 
 /// Closes a month like the leader does, and returns the invoices.
-fn close(fixture: &Fixture, of: &str, rates: &ExchangeRates) -> Vec<Invoice> {
+pub fn close(fixture: &Fixture, of: &str, rates: &ExchangeRates) -> Vec<Invoice> {
     while fixture.tick(500).1 {}
     let mut all = Vec::new();
     for closing in prepare_month_end(&fixture.view(), month(of), rates).unwrap() {

@@ -2,6 +2,7 @@
 
 use crate::{
     billing::{
+        closed_accounts::{close, reopen},
         corrected_invoices::correct,
         month_end_invoices::euro,
         payments::{accept, imbalance, remind},
@@ -66,7 +67,8 @@ pub fn random(number: usize, object: usize, view: &View) -> Command {
     }))
 }
 
-/// [`towards_reminder`], and then the reversal of a payment and the correction of an invoice, once there are any.
+/// [`towards_reminder`], and then the reversal of a payment, the correction of an invoice and a second account that is
+/// closed again.
 pub fn invoice_steps(view: &View) -> Vec<Command> {
     let mut steps = towards_reminder(view);
     if let Some(row) = view.range(&PAYMENT, ..).next() {
@@ -74,6 +76,7 @@ pub fn invoice_steps(view: &View) -> Vec<Command> {
     }
     if let Some(row) = view.range(&INVOICE, ..).next() {
         steps.push(correct(view, &row.unwrap().1, |it| it.name.push('a')));
+        steps.extend([reopen("alpha", "GBP"), close("alpha", "GBP")]);
     }
     steps
 }

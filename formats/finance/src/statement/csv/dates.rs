@@ -14,6 +14,7 @@ fn without_time(text: &str) -> &str {
     before.trim_end_matches(|c: char| c.is_ascii_digit()).trim_end_matches(['T', ' ', ','])
 }
 
+/// The start of the day in UTC. `order` is one of [`DATE_ORDERS`]; without it, an ambiguous date is an error.
 pub fn parse_day(text: &str, order: Option<&str>) -> Result<Timestamp, ParseTimeError> {
     let date = without_time(text);
     let iso = |year: &str, month: &str, day: &str| {

@@ -8,7 +8,7 @@ mod roles;
 mod signs;
 
 pub use columns::{StatementColumn, StatementTable, VALUE_MEANINGS};
-pub use dates::DATE_ORDERS;
+pub use dates::{DATE_ORDERS, parse_day};
 pub use roles::ColumnRole;
 
 use super::{

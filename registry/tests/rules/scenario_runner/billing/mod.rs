@@ -202,6 +202,7 @@ impl Runner<'_> {
                 registrar,
                 money,
                 reference: format!("begin {handle} {currency}"),
+                day: None,
             }));
         }
     }
@@ -368,6 +369,7 @@ impl Runner<'_> {
                 registrar: text("to"),
                 money: money(&text("amount")),
                 reference: text("ref"),
+                day: None,
             }),
             "book" => {
                 let of = step.text("of").map(|word| {

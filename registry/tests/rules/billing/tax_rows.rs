@@ -1,0 +1,119 @@
+//! The rows of a VAT return: exchange rates, and advances of a registrar that is now taxed differently.
+
+use crate::{
+    billing::{
+        month_end_invoices::{adjust, close, end_month, euro, month, on_credit, pay, reconciled},
+        scenarios::seller,
+    },
+    fixture::*,
+};
+use registry::{
+    Command, Timestamp,
+    billing::{self, Currency, ExchangeRates, ManualEntry, Money, Seller, TaxRow, VatAt},
+    registrar::{PostalAddress, RegistrarSetBilling},
+};
+
+fn move_to_germany(fixture: &Fixture, handle: &str) {
+    let address = PostalAddress { country: "DE".into(), ..seller().address };
+    fixture.operate(edit_registrar(handle, |it| it.address = Some(Some(address))));
+    let vat_id = Some(Some("DE123456789".into()));
+    fixture.operate(Command::RegistrarSetBilling(RegistrarSetBilling {
+        handle: handle.into(),
+        vat_id,
+        group: None,
+    }));
+}
+
+fn dollar() -> Currency {
+    Currency::parse("USD").unwrap()
+}
+
+fn charge_dollars(fixture: &Fixture, registrar: &str, units: i64) {
+    fixture.operate(set_account(registrar, dollar(), None));
+    let money = Money { units: -units, currency: dollar() };
+    let entry = ManualEntry { registrar: registrar.into(), money, corrects: None };
+    fixture.done(&operator().with_reason("fee"), Command::ManualEntry(entry));
+}
+
+fn rows(fixture: &Fixture, of: &str) -> Vec<TaxRow> {
+    billing::tax_rows(&fixture.view(), month(of)..=month(of)).unwrap()
+}
+
+fn declaring_in_euros() -> Seller {
+    Seller { currency: Some(euro("1.00").currency), ..seller() }
+}
+
+#[test]
+fn a_repayment_credits_an_advance_by_its_own_invoice_from_level_9_on() {
+    for level in [8, 9] {
+        let fixture = on_credit(Fixture::at_level(level), Seller { vat_at: VatAt::Payment, ..seller() });
+        pay(&fixture, "1210.00");
+        move_to_germany(&fixture, "alpha");
+        adjust(&fixture, "-1000.00", None).unwrap();
+        let [invoice] = &end_month(&fixture)[..] else { panic!("one invoice") };
+        assert_eq!((invoice.net(), invoice.tax_amount(), invoice.deducts().count()), (100_000, 0, 0));
+
+        let is_named = || {
+            let left = "1000.00 EUR that are left of the advance invoice 2026-000001";
+            let warnings = reconciled(&fixture, "2026-01").warnings;
+            warnings.iter().any(|line| line.contains(left) && line.contains("210.00 EUR"))
+        };
+        assert!(is_named());
+        pay(&fixture, "-1210.00");
+        assert_eq!(is_named(), level == 8);
+
+        let notes = rows(&fixture, "2026-02");
+        let notes =
+            Vec::from_iter(notes.iter().map(|it| (it.rate, it.tax.units, &*it.buyer.address.country)));
+        assert_eq!(notes, if level == 8 { vec![] } else { vec![(2100, -21_000, "NL")] });
+    }
+}
+
+#[test]
+fn a_repayment_credits_an_advance_after_the_seller_has_stopped_taxing_payments() {
+    let fixture = on_credit(Fixture::new(), Seller { vat_at: VatAt::Payment, ..seller() });
+    pay(&fixture, "1210.00");
+    fixture.operate(set_seller(seller()));
+    pay(&fixture, "-605.00");
+    assert_eq!(Vec::from_iter(rows(&fixture, "2026-01").iter().map(|it| it.tax.units)), [21_000, -10_500]);
+}
+
+#[test]
+fn the_rows_of_a_document_add_up_to_the_converted_tax_that_it_states() {
+    let change = Timestamp::parse("2026-01-15").unwrap();
+    let rates = vec![(Timestamp(0), 1000), (change, 2000)];
+    let fixture = on_credit(Fixture::new(), Seller { rates, ..declaring_in_euros() });
+    charge_dollars(&fixture, "alpha", 1010);
+    fixture.set(change);
+    charge_dollars(&fixture, "alpha", 505);
+    fixture.advance(20 * DAY);
+
+    // Each rate has 1.01 USD of tax, which alone would be rounded up to 0.51 EUR.
+    let [invoice] = &close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 500_000)]))[..] else {
+        panic!("one invoice")
+    };
+    assert_eq!(invoice.tax_in_seller_currency(), Some(euro("1.01")));
+    let converted = Vec::from_iter(rows(&fixture, "2026-01").iter().map(|it| it.tax_in_tax_currency));
+    assert_eq!(converted, [Some(euro("0.51")), Some(euro("0.50"))]);
+}
+
+#[test]
+fn the_sales_list_gets_an_exchange_rate_at_every_level() {
+    for level in [8, 9] {
+        let fixture = on_credit(Fixture::at_level(level), declaring_in_euros());
+        move_to_germany(&fixture, "beta");
+        charge_dollars(&fixture, "alpha", 33_000);
+        charge_dollars(&fixture, "beta", 10_000);
+        let sales = || {
+            let sales = reconciled(&fixture, "2026-01").intra_eu_sales;
+            Vec::from_iter(sales.iter().map(|sale| sale.net_in_tax_currency))
+        };
+
+        // Level 8 issues the invoice without a rate, and its row gets that of the month's other invoice.
+        end_month(&fixture);
+        assert_eq!(sales(), if level == 8 { vec![None] } else { vec![] });
+        let issued = close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 921_700)]));
+        assert_eq!(sales(), [Some(euro("92.17"))]);
+        assert_eq!(issued[0].states_rate, level == 9);
+    }
+}
