@@ -237,6 +237,9 @@ impl Context {
             crate::dry_run::repeated_entries::caveats(&view, &command)?.iter().map(ToString::to_string),
         );
         warnings.extend(crate::zone::lost_keystore_warning(&view, &command)?);
+        warnings.extend(
+            crate::registrar::currency_switch::caveats(&view, &command)?.iter().map(ToString::to_string),
+        );
         warnings.extend(crate::auth::step_after_approval(&view, &command));
         let notices = Box::pin(ReplyNotices::prepare(self, view, actor, &command)).await;
 

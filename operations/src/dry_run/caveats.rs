@@ -2,8 +2,8 @@
 
 use super::repeated_entries;
 use crate::{
-    ApiError, DomainsAtRisk, KnownPayment,
-    registrar::at_risk,
+    ApiError, CurrencySwitch, DomainsAtRisk, KnownPayment,
+    registrar::{at_risk, currency_switch},
     tld::{inner, release_warnings},
 };
 use registry::{
@@ -50,6 +50,7 @@ pub enum Caveat {
     RepeatedEntry(KnownPayment),
     /// The number of a pending request that would move the same money.
     EqualRequest(u64),
+    CurrencySwitch(CurrencySwitch),
     /// A move adds no year.
     StayExpired(Vec<DomainName>),
     /// Unreserving doesn't begin their drop fee again.
@@ -93,6 +94,9 @@ impl Display for ShortNotice {
 pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiError> {
     match command {
         Command::RegistrarSuspend(it) => at_risk::suspension_caveats(view, &it.handle),
+        Command::AccountSet(_) | Command::AccountClose(_) | Command::RegistrarOnboard(_) => {
+            Ok(currency_switch::caveats(view, command)?)
+        }
         Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
         Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
         Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
@@ -134,6 +138,7 @@ impl Display for Caveat {
             Caveat::EqualRequest(number) => {
                 write!(f, "This may be a duplicate: request {number} asks for the same.")
             }
+            Caveat::CurrencySwitch(switch) => write!(f, "{switch}"),
             Caveat::SponsorSuspended { registrar } => {
                 write!(f, "{registrar} is suspended, so it can't renew domains.")
             }

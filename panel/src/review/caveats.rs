@@ -5,7 +5,11 @@ use crate::{
     components::{Alert, Block, Severity},
     i18n::group_digits,
     page_error::PageError,
-    pages::{billing::known_payment, domain::unicode, registrar::at_risk},
+    pages::{
+        billing::{close_account, known_payment},
+        domain::unicode,
+        registrar::at_risk,
+    },
     refusal_messages::refusal_message,
     request_context::RequestContext,
 };
@@ -38,6 +42,7 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
         Caveat::EqualRequest(number) => {
             ctx.t_args("review-equal-request", &[("number", number.to_string().into())])
         }
+        Caveat::CurrencySwitch(switch) => close_account::currency_warning(ctx, switch),
         Caveat::SponsorSuspended { registrar } => {
             ctx.t_args("review-sponsor-suspended", &[("name", registrar.as_str().into())])
         }

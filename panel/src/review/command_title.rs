@@ -68,5 +68,6 @@ fn is_about_registrar(kind: CommandKind) -> bool {
                 | CommandKind::RecordPayment
                 | CommandKind::PaymentReverse
                 | CommandKind::AccountSet
+                | CommandKind::AccountClose
         )
 }

@@ -504,6 +504,8 @@ commands! {
         approval never, locks unrelated, loss routine, resend no, step_up never;
     DisclosureEnter(Box<crate::disclosure::DisclosureEnter>) "disclosure_enter" since 9, family Other,
         approval never, locks unrelated, loss privacy, resend no, step_up never;
+    AccountClose(billing::AccountClose) "account_close" since 9, family Other,
+        approval never, locks unrelated, loss money, resend no, step_up never;
 }
 
 impl Command {

@@ -327,6 +327,13 @@ features! {
         "A decided request keeps what its title needs, such as an amount or a new registrar.";
     HostsWithTheirDomain = 9,
         "A create or an update of a domain by staff can bring its new name servers, so that one approval covers both.";
+    PaymentDays = 9,
+        "A payment keeps the day on which the money arrived. Its advance invoice has that day's tax rate, and states the day.";
+    RepaymentsCreditAdvances = 9,
+        "A negative payment credits advance invoices as they were issued, even if the registrar is now taxed differently.";
+    StatedExchangeRates = 9, "An invoice that states its tax in the tax currency also states the exchange rate.";
+    ReverseChargeExchangeRates = 9,
+        "An invoice with reverse charge that is not in the tax currency waits for an exchange rate, which the sales list needs.";
 }
 
 impl Feature {
