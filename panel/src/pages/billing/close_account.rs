@@ -16,7 +16,7 @@ use registry::{registrar, view::paged_lists};
 form! {
     struct CloseForm(ctx, currencies: Options) {
         currency: Text => select(currencies).or_query(),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 
