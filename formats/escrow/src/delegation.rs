@@ -6,7 +6,10 @@ use crate::{
 };
 use data_encoding::BASE64;
 use registry::{
-    types::pasted_record::{self, PastedRecord},
+    types::{
+        dnssec::Ds,
+        pasted_record::{self, PastedRecord},
+    },
     view::pasted_name,
 };
 use std::{collections::HashSet, net::IpAddr};
@@ -38,12 +41,18 @@ impl DsDataRecord {
         let malformed =
             || RecordError::Syntax { text: text.into(), form: "KEYTAG ALGORITHM DIGESTTYPE DIGEST" };
         let ds = data_for(domain, pasted_record::ds(text).ok_or_else(malformed)?)?;
-        Ok(DsDataRecord {
+        Ok(DsDataRecord::from(&ds))
+    }
+}
+
+impl From<&Ds> for DsDataRecord {
+    fn from(ds: &Ds) -> DsDataRecord {
+        DsDataRecord {
             key_tag: ds.key_tag,
             algorithm: ds.algorithm,
             digest_type: ds.digest_type,
             digest: ds.digest_hex(),
-        })
+        }
     }
 }
 

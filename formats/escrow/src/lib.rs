@@ -1,8 +1,8 @@
 //! Files with the objects of a whole registry: escrow deposits (RFC 8909 and RFC 9022, in the XML and the CSV model),
-//! and plain CSV files with simple column names. The exports of CoCCA can be read too.
+//! and plain CSV files with simple column names. The exports of CoCCA, a flat sheet and zone files can be read too.
 //!
 //! [`RecordSource`] reads any of them, and [`RecordWriter`] writes them. Both work object by object, so a file may be larger than
-//! memory. Only the CSV model of deposits spreads an object over several files, which are kept in memory.
+//! memory. Only zone files and the CSV model of deposits spread an object over many lines, and are kept in memory.
 //!
 //! Files are untrusted. So texts, lists and nesting have limits, a document type definition is refused, and each
 //! error names the file, the line, and what would be right. What a reader ignores, assumes or changes is in the
@@ -13,6 +13,7 @@
 mod census;
 mod cocca;
 mod compare_objects;
+mod completion;
 mod counting_reader;
 mod delegation;
 mod deposit;
@@ -29,7 +30,9 @@ mod source_report;
 mod statuses;
 mod timestamp;
 mod write_any_format;
+mod zone_file;
 
+pub use completion::{LossCause, LostDelegation, SourceDefaults, TargetTlds, ZoneFinding, ZoneFindingKind};
 pub use deposit::{
     DepositDataModel, DepositExpectations, DepositFinding, DepositHeader, DepositInput, DepositName,
     DepositVerdict, IdnTableRecord, verify_deposit,
@@ -47,3 +50,4 @@ pub use repository_ids::is_repository_id;
 pub use source_report::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use timestamp::RecordTime;
 pub use write_any_format::RecordWriter;
+pub use zone_file::{OldZones, ZoneFileRecord, ZoneReader};

@@ -4,6 +4,7 @@ use crate::{
     error::{FileLocation, SourceError, display_name},
     source_report::Diagnostics,
     write_any_format::LEFT_OUT_FILE,
+    zone_file::is_zone_file,
 };
 use spreadsheet::FileKind;
 use std::{
@@ -65,15 +66,22 @@ pub(crate) fn without_domains(folder: &Path, entries: &[PathBuf]) -> SourceError
 
 /// Reports the entries of a folder that no reader opened.
 pub(crate) fn report_unread(entries: &[PathBuf], read: &[&Path], log: &Diagnostics) {
-    for path in
-        entries.iter().filter(|path| !read.contains(&path.as_path()) && !path.ends_with(LEFT_OUT_FILE))
-    {
+    // An option may spell the path of a zone file in another way.
+    let real_paths: Vec<PathBuf> = read.iter().filter_map(|path| path.canonicalize().ok()).collect();
+    let is_read =
+        |path: &Path| read.contains(&path) || path.canonicalize().is_ok_and(|it| real_paths.contains(&it));
+    for path in entries.iter().filter(|path| !is_read(path) && !path.ends_with(LEFT_OUT_FILE)) {
         let location = FileLocation { file: display_name(path), line: 0 };
         let file = crate::source_report::sanitize(&file_name(path));
         if has_extension(path, &DATA_EXTENSIONS) {
             log.lost(
                 &location,
                 format!("the file {file}, which the import doesn't know: rename or remove it"),
+            );
+        } else if path.is_file() && is_zone_file(path) {
+            log.ignored(
+                &location,
+                format!("{file}, which is a zone file: to read it, name it with --delegations"),
             );
         } else {
             log.ignored(&location, format!("{file}, which is not a table or a deposit"));

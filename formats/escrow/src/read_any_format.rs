@@ -1,13 +1,16 @@
 //! Reads the objects of a registry from any of the formats.
 
 use crate::{
-    ObjectRecord, RecordError, RecordKind, RecordTime, cocca,
+    LostDelegation, ObjectRecord, OldZones, RecordError, RecordKind, RecordTime, SourceDefaults, TargetTlds,
+    ZoneFinding, cocca,
+    completion::{Completion, Survey, ZoneView},
     deposit::Deposit,
     error::{FileLocation, SourceError},
     input_file::{DepositArchive, InputFile},
     list_input_files,
     plain_csv::TableSet,
     source_report::{Diagnostics, SourceReport},
+    zone_file::is_zone_file,
 };
 use ring::digest::{Context, SHA256};
 use spreadsheet::FileKind;
@@ -29,6 +32,8 @@ pub enum DataFormat {
     PlainCsv,
     /// The CSV exports of CoCCA, which can only be read.
     Cocca,
+    /// A zone file without other files, which can only be read.
+    ZoneFile,
 }
 
 impl fmt::Display for DataFormat {
@@ -38,6 +43,7 @@ impl fmt::Display for DataFormat {
             DataFormat::CsvDeposit => "escrow deposit (CSV)",
             DataFormat::PlainCsv => "plain CSV files",
             DataFormat::Cocca => "CoCCA export",
+            DataFormat::ZoneFile => "zone file",
         })
     }
 }
@@ -64,6 +70,10 @@ pub struct RecordSource {
     input: Input,
     /// Everything in the folder, if a folder was named.
     entries: Vec<PathBuf>,
+    defaults: SourceDefaults,
+    zone_files: Vec<PathBuf>,
+    /// `None` until [`RecordSource::complete`].
+    completion: Option<(ZoneView, Completion)>,
 }
 
 #[derive(Debug)]
@@ -71,16 +81,17 @@ enum Input {
     Deposit(Deposit),
     Folder(TableSet),
     Cocca(cocca::CoccaExport),
+    ZoneFile(PathBuf),
 }
 
 impl RecordSource {
-    /// Opens a deposit's XML file, a workbook, or a folder with a deposit, plain files or an export of CoCCA.
+    /// Opens a deposit's XML file, a workbook, a flat sheet, a zone file, or a folder with a deposit, plain files or an export of CoCCA.
     ///
     /// # Errors
     /// There is no such file, or it is in none of the formats.
     pub fn open(path: &Path) -> Result<RecordSource, SourceError> {
         if !path.metadata().map_err(SourceError::io(path))?.is_dir() {
-            return Ok(RecordSource { input: open_file(path)?, entries: Vec::new() });
+            return Ok(RecordSource::new(open_file(path)?, Vec::new()));
         }
         let entries = list_input_files::entries(path)?;
         let xml: Vec<_> =
@@ -98,7 +109,17 @@ impl RecordSource {
                 ));
             }
         };
-        Ok(RecordSource { input, entries })
+        Ok(RecordSource::new(input, entries))
+    }
+
+    fn new(input: Input, entries: Vec<PathBuf>) -> RecordSource {
+        RecordSource {
+            input,
+            entries,
+            defaults: SourceDefaults::default(),
+            zone_files: Vec::new(),
+            completion: None,
+        }
     }
 
     /// Opens the deposit in an archive.
@@ -106,7 +127,7 @@ impl RecordSource {
     /// # Errors
     /// The archive holds no deposit.
     pub fn open_archive(archive: &DepositArchive) -> Result<RecordSource, SourceError> {
-        Ok(RecordSource { input: Input::Deposit(Deposit::open(&archive.xml()?)?), entries: Vec::new() })
+        Ok(RecordSource::new(Input::Deposit(Deposit::open(&archive.xml()?)?), Vec::new()))
     }
 
     /// Sets the IDs of the registry's registrars by IANA ID, for a deposit that names sponsors by that ID alone.
@@ -116,12 +137,101 @@ impl RecordSource {
         }
     }
 
+    /// Names what supplies the values that the files lack. The zone files become part of the digest.
+    pub fn set_supplements(&mut self, defaults: SourceDefaults, zone_files: Vec<PathBuf>) {
+        if defaults.is_empty() && zone_files.is_empty() {
+            return;
+        }
+        match &mut self.input {
+            Input::Folder(tables) => tables.set_defaults(defaults.clone()),
+            Input::Cocca(export) => {
+                export.defaults = defaults.clone();
+                export.has_zone = !zone_files.is_empty();
+            }
+            Input::Deposit(_) | Input::ZoneFile(_) => {}
+        }
+        self.defaults = defaults;
+        self.zone_files = zone_files;
+    }
+
+    /// Whether [`RecordSource::complete`] applies. Other files are imported as they are, with only the hosts they list.
+    pub fn is_incomplete(&self) -> bool {
+        match &self.input {
+            Input::ZoneFile(_) => true,
+            Input::Folder(tables) if tables.is_flat() => true,
+            _ => !self.zone_files.is_empty(),
+        }
+    }
+
+    /// Surveys the files, so that all later passes add what they lack: a host for each name server, and the name
+    /// servers, addresses and DS records of the zones.
+    ///
+    /// # Errors
+    /// As for [`RecordSource::read`]. A zone file alone also needs a default registrar and expiry.
+    pub fn complete(&mut self, zones: OldZones, tlds: TargetTlds) -> Result<(), SourceError> {
+        let view = ZoneView::new(zones, tlds);
+        let mut survey = Survey::new(&view, self.format() == DataFormat::ZoneFile);
+        let pass = |kind: RecordKind, each: &mut dyn FnMut(&FileLocation, &ObjectRecord)| {
+            let read = self.read_files::<SourceError>(
+                Some(&view),
+                &[kind],
+                &Diagnostics::default(),
+                &mut |record| {
+                    if let Ok(object) = &record.object {
+                        each(&record.location, object);
+                    }
+                    Ok(())
+                },
+            );
+            read.map(drop)
+        };
+
+        for kind in [RecordKind::Host, RecordKind::Domain] {
+            pass(kind, &mut |location, object| match object {
+                ObjectRecord::Host(host) => survey.add_host(location, host),
+                ObjectRecord::Domain(domain) => survey.add_domain(location, domain),
+                _ => {}
+            })?;
+        }
+        if survey.needs_parents() {
+            pass(RecordKind::Domain, &mut |_, object| {
+                if let ObjectRecord::Domain(domain) = object {
+                    survey.add_parent(domain);
+                }
+            })?;
+        }
+
+        let completion = survey.finish();
+        self.completion = Some((view, completion));
+        Ok(())
+    }
+
+    /// The zones that complete the files, each with its file.
+    pub fn zones(&self) -> impl Iterator<Item = (&String, &PathBuf)> {
+        self.completion.iter().flat_map(|(view, _)| &view.zones.apexes)
+    }
+
+    /// Whether one of those zones delegates a name.
+    pub fn is_delegated(&self, name: &str) -> bool {
+        self.completion.as_ref().is_some_and(|(view, _)| view.zones.position(name).is_some())
+    }
+
+    /// Sorted by kind.
+    pub fn zone_findings(&self) -> &[ZoneFinding] {
+        self.completion.as_ref().map_or(&[], |(_, completion)| &completion.findings)
+    }
+
+    pub fn lost_delegations(&self) -> &[LostDelegation] {
+        self.completion.as_ref().map_or(&[], |(_, completion)| &completion.lost)
+    }
+
     pub fn format(&self) -> DataFormat {
         match &self.input {
             Input::Deposit(deposit) if deposit.has_tables() => DataFormat::CsvDeposit,
             Input::Deposit(_) => DataFormat::XmlDeposit,
             Input::Folder(_) => DataFormat::PlainCsv,
             Input::Cocca(_) => DataFormat::Cocca,
+            Input::ZoneFile(_) => DataFormat::ZoneFile,
         }
     }
 
@@ -129,7 +239,7 @@ impl RecordSource {
     pub fn watermark(&self) -> Option<RecordTime> {
         match &self.input {
             Input::Deposit(deposit) => deposit.watermark,
-            Input::Folder(_) | Input::Cocca(_) => None,
+            Input::Folder(_) | Input::Cocca(_) | Input::ZoneFile(_) => None,
         }
     }
 
@@ -167,7 +277,49 @@ impl RecordSource {
         log: &Diagnostics,
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<SourceSummary, E> {
+        let view = self.completion.as_ref().map(|(view, _)| view);
+        let summary = self.read_files(view, kinds, log, &mut |mut record| {
+            if let Ok(object) = &mut record.object {
+                let at = log.at(&record.location);
+                self.defaults.apply(object, at);
+                if let Some((view, completion)) = &self.completion {
+                    completion.apply(view, object, at);
+                }
+            }
+            visit(record)
+        })?;
+
+        if let Some((view, completion)) = &self.completion {
+            if kinds.contains(&RecordKind::Host) {
+                completion.hosts(view, log, visit)?;
+            }
+            completion.report(&view.zones, log);
+        }
+        Ok(summary)
+    }
+
+    /// The objects before their completion.
+    fn read_files<E: From<SourceError>>(
+        &self,
+        view: Option<&ZoneView>,
+        kinds: &[RecordKind],
+        log: &Diagnostics,
+        visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
+    ) -> Result<SourceSummary, E> {
         match &self.input {
+            Input::ZoneFile(path) => {
+                let (Some(view), Some(registrar), Some(_)) =
+                    (view, &self.defaults.registrar, self.defaults.expiry)
+                else {
+                    let message = "a zone file has no registrars and no expiry dates: give --default-registrar and \
+                                   --default-expiry, or name a sheet that has them, and this file with --delegations";
+                    return Err(SourceError::in_file(path, message).into());
+                };
+                if kinds.contains(&RecordKind::Domain) {
+                    view.bare_domains(registrar, visit)?;
+                }
+                Ok(SourceSummary::default())
+            }
             Input::Deposit(deposit) => deposit.read(kinds, log, visit),
             Input::Folder(folder) => folder.read(kinds, log, visit).map(|()| SourceSummary::default()),
             Input::Cocca(export) => export.read(kinds, log, visit).map(|()| SourceSummary::default()),
@@ -175,11 +327,14 @@ impl RecordSource {
     }
 
     fn files(&self) -> Vec<InputFile> {
-        match &self.input {
+        let mut files: Vec<InputFile> = match &self.input {
             Input::Deposit(deposit) => deposit.files().cloned().collect(),
             Input::Folder(folder) => folder.files().map(InputFile::on_disk).collect(),
             Input::Cocca(export) => export.files().map(InputFile::on_disk).collect(),
-        }
+            Input::ZoneFile(path) => vec![InputFile::on_disk(path)],
+        };
+        files.extend(self.zone_files.iter().map(|path| InputFile::on_disk(path)));
+        files
     }
 
     /// SHA-256 of all its files.
@@ -223,8 +378,7 @@ fn open_file(path: &Path) -> Result<Input, SourceError> {
         None if list_input_files::has_extension(path, &["xml"]) => {
             Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?))
         }
-        None => {
-            Err(SourceError::in_file(path, "this is one table, not a deposit: name the folder that holds it"))
-        }
+        None if is_zone_file(path) => Ok(Input::ZoneFile(path.to_owned())),
+        None => Ok(Input::Folder(TableSet::from_flat_sheet(path, None)?)),
     }
 }

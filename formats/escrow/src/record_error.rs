@@ -59,6 +59,8 @@ pub enum RecordError {
     ContactWithoutId,
     #[error("the column {0} is empty, but the row has that contact's details: add an ID")]
     DetailsWithoutId(&'static str),
+    #[error("the row has a registrant's handle and details: empty the column registrant, or those details")]
+    HandleAndDetails,
     #[error("only one of the columns show and hide can have a value")]
     ShowAndHide,
     #[error("it has several rows in contactDisclose: keep one")]

@@ -54,8 +54,8 @@ impl RecordWriter {
                 FormatWriter::Tables(Box::new(CsvDepositWriter::create(folder, header)?))
             }
             DataFormat::PlainCsv => FormatWriter::Plain(PlainCsvWriter::create(folder)?),
-            DataFormat::Cocca => {
-                return Err(SourceError::in_file(folder, "the exports of CoCCA can only be read"));
+            DataFormat::Cocca | DataFormat::ZoneFile => {
+                return Err(SourceError::in_file(folder, format!("a {format} can only be read")));
             }
         };
 

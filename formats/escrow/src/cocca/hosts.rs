@@ -62,10 +62,10 @@ pub(super) fn read<E: From<SourceError>>(
     for (name, HostInfo { location, first_registrar, addresses }) in hosts {
         let mut suffixes = iter::successors(Some(name.as_str()), |name| Some(name.split_once('.')?.1));
         let superordinate = suffixes.find_map(|suffix| sponsors.get(suffix)).cloned();
-        if superordinate.is_some() && addresses.is_empty() {
+        if superordinate.is_some() && addresses.is_empty() && !export.has_zone {
             log.lost(
                 &location,
-                "the glue of a name server below a domain of the export: list its addresses in Hosts.csv",
+                "the glue of a name server below a domain of the export: name the zone file with --delegations",
             );
         } else if superordinate.is_none() && first_registrar.is_some() {
             log.assumed(

@@ -9,7 +9,7 @@ mod hosts;
 mod rows_to_objects;
 
 use crate::{
-    ObjectRecord, RecordError, RecordKind,
+    ObjectRecord, RecordError, RecordKind, SourceDefaults,
     census::{self, LineCensus},
     error::{FileLocation, SourceError, display_name},
     list_input_files,
@@ -24,6 +24,9 @@ use std::path::{Path, PathBuf};
 #[derive(Debug)]
 pub(crate) struct CoccaExport {
     files: Vec<(CoccaTable, PathBuf)>,
+    pub defaults: SourceDefaults,
+    /// Whether a zone file supplies the glue and the DS records, which CoCCA doesn't export.
+    pub has_zone: bool,
 }
 
 type Visitor<'e, E> = &'e mut dyn FnMut(ParsedRecord) -> Result<(), E>;
@@ -36,7 +39,8 @@ impl CoccaExport {
                 |path: &&PathBuf| list_input_files::file_name(path).eq_ignore_ascii_case(table.as_str());
             Some((table, entries.iter().filter(|path| path.is_file()).find(has_table_name)?.clone()))
         };
-        let export = CoccaExport { files: CoccaTable::ALL.into_iter().filter_map(file).collect() };
+        let files = CoccaTable::ALL.into_iter().filter_map(file).collect();
+        let export = CoccaExport { files, defaults: SourceDefaults::default(), has_zone: false };
         let markers = ["registrar_id", "registrant_contact_id", "NameServer_1"].map(ColumnSpec::optional);
         let reader =
             open(export.path(CoccaTable::Domains)?, &TableLayout::new(markers).ignore_unknown_columns())
@@ -85,12 +89,16 @@ impl CoccaExport {
 
     fn domains<E: From<SourceError>>(&self, log: &Diagnostics, visit: Visitor<'_, E>) -> Result<(), E> {
         if let Some(path) = self.path(CoccaTable::Domains) {
-            let message = "new ROIDs, and no authInfo, grace periods or DS records (except in a column ds): CoCCA exports none";
+            let message = if self.has_zone {
+                "new ROIDs, and no authInfo or grace periods: CoCCA exports none"
+            } else {
+                "new ROIDs, and no authInfo, grace periods or DS records (except in a column ds): CoCCA exports none"
+            };
             log.assumed(&FileLocation { file: display_name(path), line: 0 }, message);
         }
         self.rows(CoccaTable::Domains, log, &mut |location, row| {
             let object = row.and_then(|row| {
-                rows_to_objects::domain(&row, &location, log)
+                rows_to_objects::domain(&row, &self.defaults, &location, log)
                     .map_err(|error| error.in_object(row.value("name")))
             });
             visit(ParsedRecord {
@@ -109,7 +117,8 @@ impl CoccaExport {
     ) -> Result<(), E> {
         self.rows(CoccaTable::Domains, &Diagnostics::default(), &mut |location, row| {
             let Ok(row) = row else { return Ok(()) };
-            row.value("registrar_id").map_or(Ok(()), |registrar| visit(location, &row, registrar))
+            let registrar = row.value("registrar_id").or(self.defaults.registrar.as_deref());
+            registrar.map_or(Ok(()), |registrar| visit(location, &row, registrar))
         })
     }
 

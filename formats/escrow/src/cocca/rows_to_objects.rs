@@ -3,7 +3,8 @@
 use super::column_names::{ContactColumns, IGNORED_COLUMNS, NAME_SERVERS, ROLES};
 use crate::{
     AddressRecord, ContactRecord, DomainRecord, DsDataRecord, FileLocation, PhoneRecord, PostalRecord,
-    RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, source_report::Diagnostics,
+    RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, SourceDefaults,
+    source_report::Diagnostics,
 };
 use spreadsheet::{TableRow, same_word};
 
@@ -88,6 +89,7 @@ pub(super) fn contact(row: &TableRow, role: &ContactColumns) -> Option<ContactRe
 
 pub(super) fn domain(
     row: &TableRow,
+    defaults: &SourceDefaults,
     location: &FileLocation,
     log: &Diagnostics,
 ) -> Result<DomainRecord, RecordError> {
@@ -98,17 +100,22 @@ pub(super) fn domain(
             .map_err(|error| RecordError::from(error).context(column))
     };
 
+    let name = required(row, "name")?;
+    let registrar = defaults.registrar_or(row.value("registrar_id"), log.at(location));
     let mut domain = DomainRecord {
-        name: required(row, "name")?,
+        name,
         past: RecordMeta {
-            registrar: required(row, "registrar_id")?,
+            registrar: registrar.ok_or_else(|| RecordError::EmptyColumn("registrar_id".into()))?,
             created: time("create_date")?,
             ..RecordMeta::default()
         },
-        expiry: Some(time("expiry_date")?.ok_or_else(|| RecordError::EmptyColumn("expiry_date".into()))?),
+        expiry: time("expiry_date")?,
         hosts: name_servers(row).collect(),
         ..DomainRecord::default()
     };
+    if domain.expiry.is_none() && defaults.expiry.is_none() {
+        return Err(RecordError::EmptyColumn("expiry_date".into()));
+    }
 
     for role in &ROLES {
         let mut ids = list(row, role.id).map(str::to_owned).peekable();

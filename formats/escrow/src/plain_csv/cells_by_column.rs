@@ -2,8 +2,8 @@
 
 use super::day_month_order::{DateOrder, with_year_first};
 use crate::{
-    AddressRecord, PhoneRecord, RecordError, RecordMeta, RecordTime, TransferRecord, normalize_keywords,
-    source_report::ObjectDiagnostics,
+    AddressRecord, PhoneRecord, RecordError, RecordMeta, RecordTime, SourceDefaults, TransferRecord,
+    normalize_keywords, source_report::ObjectDiagnostics,
 };
 use spreadsheet::TableRow;
 
@@ -11,6 +11,9 @@ pub(super) struct Cells<'r> {
     pub row: &'r TableRow,
     /// The columns that the file has.
     pub columns: &'r [&'static str],
+    /// The column that names the row's object.
+    pub key: &'static str,
+    pub defaults: &'r SourceDefaults,
     pub at: ObjectDiagnostics<'r>,
     /// How the table writes dates with slashes. The first call reads all of it.
     pub date_order: &'r dyn Fn() -> Option<DateOrder>,
@@ -96,10 +99,15 @@ impl Cells<'_> {
         Some(AddressRecord { street, city, state, postal_code, country: country.unwrap_or_default() })
     }
 
+    pub fn registrar(&self) -> Result<String, RecordError> {
+        let registrar = self.defaults.registrar_or(self.row.value("registrar"), self.at);
+        registrar.ok_or_else(|| RecordError::EmptyColumn("registrar".into()))
+    }
+
     pub fn meta(&self) -> Result<RecordMeta, RecordError> {
         let mut meta = RecordMeta {
             roid: self.get("roid"),
-            registrar: self.required("registrar")?,
+            registrar: self.registrar()?,
             creator: self.get("creator"),
             created: self.time("created")?,
             updater: self.get("updater"),

@@ -1,6 +1,6 @@
 //! Which columns each file has, and what they mean.
 
-use super::cells_by_column::Cells;
+use super::{cells_by_column::Cells, flat_sheet::NAME_SERVERS};
 use crate::{
     ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
     ObjectRecord, PostalRecord, RecordError, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
@@ -228,13 +228,17 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
         contacts.extend(row.words(role).into_iter().map(|handle| (role.to_owned(), handle)));
     }
 
-    let text = row.get("name_servers").unwrap_or_default();
+    let mut text = row.get("name_servers").unwrap_or_default();
+    for server in NAME_SERVERS.iter().filter_map(|(column, _)| row.row.value(column)) {
+        text.push(' ');
+        text += server;
+    }
     let mut attributes = HostAttrRecord::parse_list(&text).map_err(|error| error.context("name_servers"))?;
     // beside a host attribute, a bare name is one without addresses
     let are_attributes = text.contains('=') || attributes.iter().any(|server| !server.addresses.is_empty());
     let hosts = if are_attributes { Vec::new() } else { attributes.drain(..).map(|one| one.name).collect() };
 
-    let name = row.required("name")?;
+    let name = row.required(row.key)?;
     Ok(DomainRecord {
         name: name.clone(),
         past: row.meta()?,

@@ -1,8 +1,14 @@
 //! Finds the tables among the files of a folder and the sheets of its workbooks.
 
-use super::{columns::columns, read, table_name};
+use super::{
+    columns::columns,
+    flat_sheet::FlatSheet,
+    read::{self, Table},
+    registrant_handles::Fingerprint,
+    table_name,
+};
 use crate::{
-    RecordKind,
+    RecordKind, SourceDefaults,
     error::{FileLocation, SourceError, display_name},
     list_input_files,
     read_any_format::ParsedRecord,
@@ -10,11 +16,14 @@ use crate::{
 };
 use spreadsheet::{FileKind, same_word};
 use std::{
+    collections::HashMap,
     fs::File,
     io::Read,
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, OnceLock},
 };
+
+const EXTENSIONS: [&str; 4] = ["csv", "tsv", "txt", "xlsx"];
 
 /// A file or a sheet.
 #[derive(Debug)]
@@ -56,15 +65,17 @@ pub(crate) struct TableSet {
     tables: Vec<TableFile>,
     /// Sheets with values that are none of the tables.
     unread: Vec<(PathBuf, String)>,
+    defaults: SourceDefaults,
+    /// How to read the domains, if their table is a flat sheet.
+    flat: Option<FlatSheet>,
+    /// Those of its registrants. Finding them takes a pass of its own.
+    handles: OnceLock<Result<HashMap<Fingerprint, String>, SourceError>>,
 }
 
 impl TableSet {
     pub fn open(path: &Path, entries: &[PathBuf]) -> Result<TableSet, SourceError> {
         let mut found = TableSet::default();
-        for entry in entries
-            .iter()
-            .filter(|entry| list_input_files::has_extension(entry, &["csv", "tsv", "txt", "xlsx"]))
-        {
+        for entry in entries.iter().filter(|entry| list_input_files::has_extension(entry, &EXTENSIONS)) {
             if list_input_files::kind(entry)? == Some(FileKind::Workbook) {
                 found.add_workbook(entry)?;
             } else if let Some(kind) = kind_of_file(entry) {
@@ -74,17 +85,72 @@ impl TableSet {
         found.with_domains().ok_or_else(|| list_input_files::without_domains(path, entries))
     }
 
+    /// A workbook without a sheet `domains` is a flat sheet, if it has only one.
     pub fn from_workbook(path: &Path) -> Result<TableSet, SourceError> {
         let mut found = TableSet::default();
         found.add_workbook(path)?;
+        if found.tables.is_empty()
+            && let [sheet] = &sheet_names(path)?[..]
+        {
+            return TableSet::from_flat_sheet(path, Some(sheet.clone()));
+        }
         let message =
             "this workbook has no sheet \"domains\": rename the sheet, or name the folder with all tables";
         found.with_domains().ok_or_else(|| SourceError::in_file(path, message))
     }
 
+    /// One table with any name, unless that name shows that it is part of a folder of tables.
+    pub fn from_flat_sheet(path: &Path, sheet: Option<String>) -> Result<TableSet, SourceError> {
+        let is_part = match kind_of_file(path) {
+            None => false,
+            Some(RecordKind::Domain) => has_other_tables_beside(path),
+            Some(_) => true,
+        };
+        if is_part {
+            return Err(SourceError::in_file(
+                path,
+                "this is one of several tables: name the folder that holds them",
+            ));
+        }
+
+        let table = TableFile { kind: RecordKind::Domain, path: path.to_owned(), sheet };
+        let mut found = TableSet { tables: vec![table], ..TableSet::default() };
+        found.detect_flat_sheet(true);
+        Ok(found)
+    }
+
     fn with_domains(mut self) -> Option<TableSet> {
         self.tables.sort_by_key(|table| table.kind);
-        self.tables.iter().any(|table| table.kind == RecordKind::Domain).then_some(self)
+        self.detect_flat_sheet(false);
+        self.has(RecordKind::Domain).then_some(self)
+    }
+
+    fn has(&self, kind: RecordKind) -> bool {
+        self.tables.iter().any(|table| table.kind == kind)
+    }
+
+    /// `is_meant`: whether the user has shown that the table is one. Otherwise its header must show it.
+    fn detect_flat_sheet(&mut self, is_meant: bool) {
+        let Some(table) = self.tables.iter().find(|table| table.kind == RecordKind::Domain) else { return };
+
+        // Reading the table reports what is wrong with its header.
+        let Ok(reader) = read::open(table, FlatSheet::columns(None), true) else { return };
+        if !reader.header().is_empty() && (is_meant || FlatSheet::is_evident(&reader)) {
+            self.flat = Some(FlatSheet::from_header(&reader, self.has(RecordKind::Contact)));
+        }
+    }
+
+    /// Reads the domains as a flat sheet, with these values for empty cells.
+    pub fn set_defaults(&mut self, defaults: SourceDefaults) {
+        self.defaults = defaults;
+        self.handles = OnceLock::new();
+        if self.flat.is_none() {
+            self.detect_flat_sheet(true);
+        }
+    }
+
+    pub fn is_flat(&self) -> bool {
+        self.flat.is_some()
     }
 
     fn add(&mut self, table: TableFile) -> Result<(), SourceError> {
@@ -102,8 +168,7 @@ impl TableSet {
 
     /// The names of its sheets tell what they hold. The file's name tells it for the only sheet with a fitting header.
     fn add_workbook(&mut self, path: &Path) -> Result<(), SourceError> {
-        let sheets = spreadsheet::TableSource::path(path).and_then(spreadsheet::sheet_names);
-        let sheets = sheets.map_err(|error| SourceError::from_table(&display_name(path), error))?;
+        let sheets = sheet_names(path)?;
         let table =
             |kind, sheet: &String| TableFile { kind, path: path.to_owned(), sheet: Some(sheet.clone()) };
         let mut tables: Vec<_> =
@@ -111,8 +176,7 @@ impl TableSet {
         let mut others: Vec<_> = sheets.into_iter().filter(|sheet| kind_of(sheet).is_none()).collect();
         let of_file = kind_of_file(path).filter(|kind| tables.iter().all(|table| table.kind != *kind));
         if let Some(kind) = of_file.filter(|_| !others.is_empty()) {
-            let is_readable =
-                |at: &usize| others.len() == 1 || read::open(&table(kind, &others[*at]), true).is_ok();
+            let is_readable = |at: &usize| others.len() == 1 || is_table(&table(kind, &others[*at]));
             let [at] = (0..others.len()).filter(is_readable).collect::<Vec<_>>()[..] else {
                 let message =
                     format!("the workbook has several sheets: name the one to read {:?}", table_name(kind));
@@ -145,10 +209,47 @@ impl TableSet {
         }
         let is_old_export =
             self.tables.iter().any(|table| table.kind == RecordKind::Domain && table.is_old_export());
-        let mut tables = self.tables.iter().filter(|table| kinds.contains(&table.kind));
-        tables
-            .try_for_each(|table| read::objects(table, !(is_old_export && table.is_old_export()), log, visit))
+        for file in &self.tables {
+            let table = Table {
+                file,
+                has_nulls: !(is_old_export && file.is_old_export()),
+                defaults: &self.defaults,
+                flat: if file.kind == RecordKind::Domain { self.flat } else { None },
+            };
+            let no_handles = HashMap::new();
+            let handles = match table.flat {
+                Some(_) => self.handles.get_or_init(|| table.handles()).as_ref().map_err(Clone::clone)?,
+                None => &no_handles,
+            };
+
+            if kinds.contains(&RecordKind::Contact) {
+                table.registrants(handles, visit)?;
+            }
+            if kinds.contains(&file.kind) {
+                table.objects(handles, log, visit)?;
+            }
+        }
+        Ok(())
     }
+}
+
+fn sheet_names(path: &Path) -> Result<Vec<String>, SourceError> {
+    let sheets = spreadsheet::TableSource::path(path).and_then(spreadsheet::sheet_names);
+    sheets.map_err(|error| SourceError::from_table(&display_name(path), error))
+}
+
+fn has_other_tables_beside(path: &Path) -> bool {
+    let folder = path.with_file_name(".");
+    let is_other_table = |entry: &PathBuf| {
+        list_input_files::has_extension(entry, &EXTENSIONS)
+            && kind_of_file(entry).is_some_and(|kind| kind != RecordKind::Domain)
+    };
+    list_input_files::entries(&folder).is_ok_and(|entries| entries.iter().any(is_other_table))
+}
+
+/// Whether a sheet has the header of its kind.
+fn is_table(table: &TableFile) -> bool {
+    read::open(table, read::plain_columns(table.kind, &SourceDefaults::default()), true).is_ok()
 }
 
 fn kind_of(name: &str) -> Option<RecordKind> {

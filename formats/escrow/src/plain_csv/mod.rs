@@ -5,7 +5,9 @@ mod cells_by_column;
 mod columns;
 mod day_month_order;
 mod find_table_files;
+mod flat_sheet;
 mod read;
+mod registrant_handles;
 mod write;
 
 pub(crate) use find_table_files::TableSet;

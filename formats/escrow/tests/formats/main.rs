@@ -5,10 +5,12 @@
 
 mod cocca_bad_rows;
 mod csv_deposits;
+mod flat_sheet;
 mod plain_csv;
 mod round_trip;
 mod verify;
 mod xml_deposits;
+mod zone_files;
 
 use escrow::{
     ContactRecord, DomainRecord, ObjectRecord, RecordKind, RecordSource, RecordTime, SourceError,

@@ -1,0 +1,106 @@
+//! Decides what becomes of each record of the zones, once the files are known. None is dropped without a finding.
+
+use super::{LossCause, Survey, ZoneFindingKind};
+use crate::{
+    FileLocation,
+    zone_file::{Delegation, OtherRecord, parent, suffixes},
+};
+use registry::{DomainName, zone::OwnRecord};
+
+impl Survey<'_> {
+    pub(super) fn account_for_records(&mut self) {
+        let zones = &self.view.zones;
+        for (position, delegation) in zones.delegations.iter().enumerate() {
+            self.account_for_delegation(delegation, self.is_registered[position]);
+        }
+
+        for (name, addresses) in &zones.addresses {
+            if self.is_glue(name) {
+                self.result.records_read += addresses.list.len() as u64;
+                continue;
+            }
+            for address in &addresses.list {
+                let line = format!("{name}. {} {address}", if address.is_ipv4() { "A" } else { "AAAA" });
+                let kind = if zones.apex_servers.contains(name) {
+                    ZoneFindingKind::OwnServer
+                } else if self.is_delegated(name) {
+                    ZoneFindingKind::UnusedGlue
+                } else {
+                    self.kind_of_own_record(name, &line)
+                };
+                self.list(kind, &addresses.location, line);
+            }
+        }
+
+        for OtherRecord { record, is_outside } in &zones.others {
+            let line = format!("{}. {} {}", record.owner, record.rtype, record.data.join(" "));
+            let kind = if *is_outside {
+                ZoneFindingKind::Outside
+            } else if self.is_delegated(&record.owner) {
+                ZoneFindingKind::Hidden
+            } else {
+                self.kind_of_own_record(&record.owner, &line)
+            };
+            self.list(kind, &record.location, line);
+        }
+
+        for ((rtype, ttl_s), (location, count)) in &zones.ttls {
+            self.note(ZoneFindingKind::Ttl, location, format!("{ttl_s} s in {count} of the {rtype} records"));
+        }
+    }
+
+    fn account_for_delegation(&mut self, delegation: &Delegation, is_registered: bool) {
+        let Delegation { name, location, servers, ds } = delegation;
+        let above = parent(name).unwrap_or_default();
+        let is_tld = self.view.tlds.all.contains(&**name);
+        let is_domain = self.view.is_domain(delegation);
+
+        if is_tld || servers.is_empty() || !is_domain && self.is_delegated(above) {
+            let server_kind = if is_tld { ZoneFindingKind::InnerTld } else { ZoneFindingKind::Hidden };
+            for server in servers {
+                self.list(server_kind, location, format!("{name}. NS {server}."));
+            }
+            let ds_kind = if is_tld { ZoneFindingKind::OwnRecord } else { ZoneFindingKind::Hidden };
+            for ds in ds {
+                self.list(ds_kind, location, format!("{name}. DS {ds}"));
+            }
+            return;
+        }
+
+        self.result.records_read += (servers.len() + ds.len()) as u64;
+        if !self.view.tlds.is_selected(name) {
+            return;
+        }
+        if !is_domain {
+            self.refuse(location, name, LossCause::TooDeep(above.to_owned()));
+        } else if !is_registered {
+            self.refuse(location, name, LossCause::NotInFiles);
+        } else if let [server] = &servers[..] {
+            self.note(ZoneFindingKind::OneServer, location, format!("{name}. NS {server}."));
+        }
+    }
+
+    /// Whether a name is at or below a delegation within its TLD, so that other servers answer for it.
+    fn is_delegated(&self, name: &str) -> bool {
+        let mut within_tld = suffixes(name).take_while(|suffix| !self.view.tlds.all.contains(*suffix));
+        within_tld.any(|suffix| self.view.zones.position(suffix).is_some())
+    }
+
+    /// Asks the parser of `dns.records`. A policy also refuses a wildcard directly below its zone, and a DS record that
+    /// is not a TLD's.
+    fn kind_of_own_record(&self, owner: &str, line: &str) -> ZoneFindingKind {
+        let tlds = &self.view.tlds;
+        let zone = tlds.tld_of(owner).and_then(|tld| DomainName::parse(tld).ok());
+        let record = zone.and_then(|zone| OwnRecord::parse(line, &zone).ok());
+        let is_wildcard = tlds.domain_of(owner).is_some_and(|domain| domain.starts_with("*."));
+        match record {
+            Some(record) if record.ds().is_none() && !is_wildcard => ZoneFindingKind::OwnRecord,
+            _ => ZoneFindingKind::Unsupported,
+        }
+    }
+
+    fn list(&mut self, kind: ZoneFindingKind, location: &FileLocation, line: String) {
+        self.result.records_listed += 1;
+        self.note(kind, location, line);
+    }
+}

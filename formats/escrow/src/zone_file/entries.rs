@@ -1,0 +1,157 @@
+//! Splits a zone file into entries: the words of a line, or of several lines that parentheses join.
+
+use crate::{
+    error::{FileLocation, SourceError, display_name},
+    list_input_files,
+};
+use std::{
+    fs::File,
+    io::{BufRead, BufReader, Cursor, Read},
+    path::Path,
+    sync::Arc,
+};
+
+/// The size of the longest entry.
+const ENTRY_BYTES_MAX: u64 = 1 << 20;
+/// The size of the largest file that has to be converted in memory.
+const CONVERTED_BYTES_MAX: u64 = 256 << 20;
+
+pub(super) struct Entry {
+    pub location: FileLocation,
+    /// An entry that begins with a blank belongs to the owner of the previous one.
+    pub is_indented: bool,
+    /// At least one. Quotes and escapes are still in them.
+    pub words: Vec<String>,
+}
+
+pub(super) struct Entries<'a> {
+    input: Box<dyn BufRead + 'a>,
+    file: Arc<str>,
+    line: u64,
+    buffer: Vec<u8>,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum SplitError {
+    #[error("the quote in this line is never closed")]
+    OpenQuote,
+    #[error("the parenthesis of this record is never closed")]
+    OpenParenthesis,
+    #[error("a parenthesis is closed that was never opened")]
+    StrayParenthesis,
+    #[error("this record is longer than {} MiB", ENTRY_BYTES_MAX >> 20)]
+    TooLong,
+    #[error("dig says here that the transfer has failed, so the zone is incomplete")]
+    FailedTransfer,
+}
+
+impl<'a> Entries<'a> {
+    pub fn new(input: impl BufRead + 'a, file: Arc<str>) -> Entries<'a> {
+        Entries { input: Box::new(input), file, line: 0, buffer: Vec::new() }
+    }
+
+    pub fn open(path: &Path) -> Result<Entries<'static>, SourceError> {
+        let mut input = BufReader::new(File::open(path).map_err(SourceError::io(path))?);
+        let start = input.fill_buf().map_err(SourceError::io(path))?;
+        if let Some(kind) = spreadsheet::file_kind(start) {
+            return Err(SourceError::in_file(path, format!("this is {kind}, not a zone file in text form")));
+        }
+
+        // PowerShell saves a command's output as UTF-16, and old Macs end lines with CR alone.
+        let is_plain = !start.contains(&0) && (start.contains(&b'\n') || !start.contains(&b'\r'));
+        if is_plain {
+            return Ok(Entries::new(input, display_name(path)));
+        }
+
+        let mut bytes = Vec::new();
+        input.take(CONVERTED_BYTES_MAX + 1).read_to_end(&mut bytes).map_err(SourceError::io(path))?;
+        if bytes.len() as u64 > CONVERTED_BYTES_MAX {
+            let name = list_input_files::file_name(path);
+            return Err(SourceError::in_file(path, format!("save {name} in UTF-8, with LF after each line")));
+        }
+        let file = display_name(path);
+        let (text, _) = spreadsheet::decode(&bytes).map_err(|error| SourceError::from_table(&file, error))?;
+        Ok(Entries::new(Cursor::new(text.replace("\r\n", "\n").replace('\r', "\n")), file))
+    }
+
+    /// `None` at the end of the file.
+    pub fn read(&mut self) -> Result<Option<Entry>, SourceError> {
+        let location = FileLocation { file: self.file.clone(), line: 0 };
+        let mut entry = Entry { location, is_indented: false, words: Vec::new() };
+        let mut is_open = false;
+        let mut size = 0;
+
+        while is_open || entry.words.is_empty() {
+            self.buffer.clear();
+            let read = self.input.by_ref().take(ENTRY_BYTES_MAX + 1).read_until(b'\n', &mut self.buffer);
+            let read = read.map_err(|cause| SourceError::at(&entry.location, cause))?;
+            if read == 0 && is_open {
+                return Err(SourceError::at(&entry.location, SplitError::OpenParenthesis));
+            }
+            if read == 0 {
+                return Ok(None);
+            }
+
+            // Comments come in any encoding. A damaged name is refused later.
+            let text = String::from_utf8_lossy(&self.buffer);
+            let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
+            self.line += 1;
+            if !is_open {
+                entry.location.line = self.line;
+                entry.is_indented = text.starts_with([' ', '\t']);
+                size = 0;
+            }
+
+            size += read as u64;
+            if size > ENTRY_BYTES_MAX {
+                return Err(SourceError::at(&entry.location, SplitError::TooLong));
+            }
+            is_open = split(text, is_open, &mut entry.words)
+                .map_err(|error| SourceError::at(&entry.location, error))?;
+        }
+        Ok(Some(entry))
+    }
+}
+
+/// Adds the words of a line. Returns whether a parenthesis is open at its end.
+fn split(line: &str, mut is_open: bool, words: &mut Vec<String>) -> Result<bool, SplitError> {
+    if line.starts_with("; Transfer failed") {
+        return Err(SplitError::FailedTransfer);
+    }
+
+    let mut start = None;
+    let mut is_quoted = false;
+    let mut is_escaped = false;
+    for (at, byte) in line.bytes().enumerate() {
+        // DOS ends a file with 0x1A.
+        let is_separator = matches!(byte, b' ' | b'\t' | b'\r' | b'\n' | 0x1A | b'(' | b')' | b';');
+        if is_escaped {
+            is_escaped = false;
+            continue;
+        }
+        if is_quoted || !is_separator {
+            start = start.or(Some(at));
+            is_escaped = byte == b'\\';
+            is_quoted ^= byte == b'"';
+            continue;
+        }
+
+        if let Some(start) = start.take() {
+            words.push(line[start..at].to_owned());
+        }
+        match byte {
+            b';' => break,
+            // Otherwise a forgotten parenthesis would swallow the records that follow it.
+            b'(' if is_open => return Err(SplitError::OpenParenthesis),
+            b')' if !is_open => return Err(SplitError::StrayParenthesis),
+            b'(' | b')' => is_open = !is_open,
+            _ => {}
+        }
+    }
+
+    if is_quoted {
+        return Err(SplitError::OpenQuote);
+    }
+    words.extend(start.map(|start| line[start..].to_owned()));
+    Ok(is_open)
+}

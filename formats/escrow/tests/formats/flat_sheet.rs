@@ -1,0 +1,111 @@
+//! One table with a domain and its registrant in each row.
+
+use crate::{ReadResult, assert_refused, folder, read, time};
+use escrow::{RecordKind, RecordSource, SourceDefaults};
+
+const HEADER: &str =
+    "name,registrar,expiry,registrant_name,registrant_email,registrant_city,registrant_country\n";
+const ROWS: [&str; 4] = [
+    "b.test,alpha,2030-01-31,Ada,ada@example.net,Riga,LV\n",
+    "a.test,ALPHA,2030-01-31,Ada,ada@example.net,Riga,lv\n",
+    "c.test,beta,2030-01-31,Ada,ada@example.net,Riga,LV\n",
+    "d.test,alpha,2030-01-31,Ada,ada@example.net,Rīga,LV\n",
+];
+
+fn sheet(text: &str) -> ReadResult {
+    read(folder(&[("list.csv", text)]).path().join("list.csv"))
+}
+
+fn handles(read: &ReadResult) -> [String; 4] {
+    ["a.test", "b.test", "c.test", "d.test"].map(|name| read.domain(name).registrant.clone().unwrap())
+}
+
+#[test]
+fn equal_registrants_of_one_registrar_share_a_contact() {
+    let read = sheet(&[HEADER, &ROWS.concat()].concat());
+    let [a, b, c, d] = handles(&read);
+    assert_eq!(a, b);
+    assert_eq!(read.objects.iter().filter(|object| object.kind() == RecordKind::Contact).count(), 3);
+
+    let contacts = [a, c, d].map(|handle| read.contact(&handle.to_lowercase()));
+    assert_eq!(contacts.map(|it| it.past.registrar.as_str()), ["alpha", "beta", "alpha"]);
+    assert_eq!(contacts.map(|it| it.postal[0].is_local), [false, false, true]);
+    assert_eq!(contacts[0].email, "ada@example.net");
+}
+
+#[test]
+fn a_handle_depends_neither_on_personal_data_nor_on_the_order_of_the_rows() {
+    let text = [HEADER, &ROWS.concat()].concat();
+    let expected = handles(&sheet(&text));
+    // An import must find the contacts that an earlier release has made.
+    assert_eq!(expected[0], "RDCK3LLHJGCK");
+
+    let reversed = [HEADER].into_iter().chain(ROWS.into_iter().rev()).collect::<String>();
+    assert_eq!(handles(&sheet(&reversed)), expected);
+    assert_eq!(handles(&sheet(&text.replace("Ada", "Bob").replace("ada@", "bob@"))), expected);
+}
+
+#[test]
+fn usual_names_of_columns_are_understood() {
+    for header in ["Domain,Name,E-Mail", "Domain name,Registrant,Email address", "Name,Holder,email"] {
+        let read = sheet(&format!(
+            "{header},Registrar,Expires,NS 1,Name server 2\na.test,Ada,ada@example.net,alpha,2030-01-31,x.invalid,y.invalid\n"
+        ));
+        let domain = read.domain("a.test");
+        assert_eq!(domain.hosts, ["x.invalid", "y.invalid"]);
+        assert_eq!(domain.expiry, time("2030-01-31T00:00:00Z"));
+        let contact = read.contact(&domain.registrant.as_ref().unwrap().to_lowercase());
+        assert_eq!((contact.postal[0].name.as_str(), contact.email.as_str()), ("Ada", "ada@example.net"));
+    }
+}
+
+#[test]
+fn defaults_fill_only_what_is_missing() {
+    let rows = "domain,expiry,owner,email,country\na.test,,Ada,a@example.net,\nb.test,2031-01-01,Bob,b@example.net,NO\n";
+    let files = folder(&[("domains.csv", rows)]);
+    assert_refused(
+        &files,
+        "the header lacks the column \"registrar\": add it, rename the one that is meant, or give",
+    );
+
+    let mut source = RecordSource::open(files.path()).unwrap();
+    let defaults = SourceDefaults {
+        registrar: Some("nic".into()),
+        expiry: time("2030-01-01T00:00:00Z"),
+        created: time("2001-01-01T00:00:00Z"),
+        city: Some("Århus".into()),
+        country: Some("DK".into()),
+    };
+    source.set_supplements(defaults, Vec::new());
+    let read = ReadResult::from_source(&source).unwrap();
+
+    for (name, expiry, country) in [("a.test", "2030", "DK"), ("b.test", "2031", "NO")] {
+        let domain = read.domain(name);
+        assert_eq!(domain.past.registrar, "nic");
+        assert_eq!(domain.expiry, time(&format!("{expiry}-01-01T00:00:00Z")));
+        assert_eq!(domain.past.created, time("2001-01-01T00:00:00Z"));
+        let postal = &read.contact(&domain.registrant.as_ref().unwrap().to_lowercase()).postal[0];
+        assert_eq!((postal.address.city.as_str(), postal.address.country.as_str()), ("Århus", country));
+        assert!(postal.is_local);
+    }
+}
+
+#[test]
+fn ambiguous_input_is_refused() {
+    let both = "name,registrar,expiry,registrant,registrant_name\na.test,alpha,2030-01-31,c-1,Ada\n";
+    assert_refused(folder(&[("domains.csv", both)]), "a.test: the row has a registrant's handle and details");
+
+    let files = folder(&[("domains.csv", HEADER), ("hosts.csv", "name,registrar\n")]);
+    for table in ["domains.csv", "hosts.csv"] {
+        assert_refused(files.path().join(table), "name the folder");
+    }
+}
+
+#[test]
+fn a_plain_table_keeps_its_unknown_columns() {
+    let plain =
+        folder(&[("domains.csv", "name,registrar,expiry,email\na.test,alpha,2030-01-31,a@example.net\n")]);
+    let read = read(plain);
+    assert_eq!(read.objects.len(), 1);
+    assert_eq!(read.audit.losses().count(), 1);
+}

@@ -1,0 +1,252 @@
+//! Zone files: their syntax, what they add to other files, and what becomes of each record.
+
+use crate::{ReadResult, folder, time, utf16};
+use escrow::{
+    ObjectRecord, OldZones, RecordKind, RecordSource, SourceDefaults, SourceError, TargetTlds, ZoneReader,
+};
+use std::{fs, path::Path};
+
+const SOA: &str = "xx. 60 IN SOA ns. admin. 1 1 1 1 1\n";
+const DIGEST: &str = "49FD46E6C4B45C55D4AC69CBD3CD34AC1AFE51DE49FD46E6C4B45C55D4AC69CB";
+
+struct Completed {
+    read: ReadResult,
+    /// `KIND: TEXT`, without those about TTLs.
+    findings: Vec<String>,
+    /// `NAME: CAUSE`
+    lost: Vec<String>,
+}
+
+impl Completed {
+    fn names(&self, kind: RecordKind) -> Vec<String> {
+        self.read.objects.iter().filter(|object| object.kind() == kind).map(ObjectRecord::name).collect()
+    }
+
+    /// Its registrar and its addresses.
+    fn host(&self, name: &str) -> String {
+        let ObjectRecord::Host(host) = self.read.find(RecordKind::Host, name) else { unreachable!() };
+        format!("{} {}", host.past.registrar, host.addresses.join(" "))
+    }
+}
+
+/// Reads `path` with the zone `xx.zone` beside or in it. The registry has `com.xx`, and `org.xx` with host attributes.
+fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
+    let mut zones = OldZones::default();
+    zones.add_file(zone, None)?;
+    let mut source = RecordSource::open(path)?;
+    let expiry = time("2030-01-01T00:00:00Z");
+    let defaults = SourceDefaults { registrar: Some("nic".into()), expiry, ..SourceDefaults::default() };
+    source.set_supplements(defaults, vec![zone.to_owned()]);
+    let tlds = TargetTlds {
+        all: ["com.xx".to_owned(), "org.xx".to_owned()].into(),
+        with_host_attributes: ["org.xx".to_owned()].into(),
+        ..TargetTlds::default()
+    };
+    source.complete(zones, tlds)?;
+
+    let findings = source.zone_findings().iter().map(|it| format!("{}: {}", it.kind, it.text));
+    Ok(Completed {
+        read: ReadResult::from_source(&source)?,
+        findings: findings.filter(|line| !line.starts_with("ttl")).collect(),
+        lost: source.lost_delegations().iter().map(|it| format!("{}: {}", it.name, it.cause)).collect(),
+    })
+}
+
+fn alone(zone: impl AsRef<[u8]>) -> Result<Completed, SourceError> {
+    let files = folder(&[("xx.zone", zone)]);
+    let path = files.path().join("xx.zone");
+    complete(&path, &path)
+}
+
+fn beside(tables: &[(&str, &str)], records: &str) -> Completed {
+    let files = folder(tables);
+    let zone = files.path().join("xx.zone");
+    fs::write(&zone, [SOA, records].concat()).unwrap();
+    complete(files.path(), &zone).unwrap()
+}
+
+fn old_zone() -> String {
+    fs::read_to_string(test_support::data("small-registry").join("xx.zone")).unwrap()
+}
+
+#[test]
+fn a_zone_alone_gives_domains_and_hosts_and_lists_all_other_records() {
+    let zone = alone(old_zone()).unwrap();
+    assert_eq!(
+        zone.names(RecordKind::Domain),
+        ["bank.xx", "cafe.xx", "shop.com.xx", "xn--bcher-kva.xx", "nic.xx"]
+    );
+    assert_eq!(
+        zone.names(RecordKind::Host),
+        ["a.host.invalid", "b.host.invalid", "dns.nic.xx", "ns1.bank.xx"]
+    );
+
+    let bank = zone.read.domain("bank.xx");
+    assert_eq!(bank.hosts, ["a.host.invalid", "ns1.bank.xx"]);
+    assert_eq!((bank.ds[0].key_tag, bank.ds[0].digest.as_str()), (12345, DIGEST));
+    assert_eq!(bank.expiry, time("2030-01-01T00:00:00Z"));
+    assert_eq!(zone.host("ns1.bank.xx"), "nic 208.77.188.1 2602:800:900e:1257::1");
+    assert_eq!(zone.host("a.host.invalid"), "nic ");
+
+    assert_eq!(
+        zone.findings,
+        [
+            "only-hosts: nic.xx",
+            "one-name-server: xn--bcher-kva.xx. NS b.host.invalid.",
+            "own-record: xx. TXT \"v=spf1 -all; (none)\"",
+            "own-record: www.xx. CNAME web.host.invalid.",
+            "own-name-server: ns.nic.xx. A 208.77.188.53",
+            "unsupported: office.xx. LOC 55 40 0.000 N 12 34 0.000 E 10m",
+            "unsupported: *.xx. MX 10 mail.host.invalid.",
+            "unused-glue: old.bank.xx. A 208.77.188.2",
+            "hidden: www.bank.xx. NS a.host.invalid.",
+            "outside: a.host.invalid. A 208.77.188.3",
+        ]
+    );
+    assert!(zone.lost.is_empty());
+    assert_eq!(zone.read.census("zone files"), (23, 12, 11));
+}
+
+#[test]
+fn all_spellings_of_a_zone_give_the_same_objects() {
+    let clean =
+        format!("{SOA}a.xx. 60 IN NS ns.a.xx.\na.xx. 60 IN NS b.example.\nns.a.xx. 60 IN A 192.0.2.1\n");
+    let expected = alone(&clean).unwrap().read.objects;
+    assert_eq!(expected.len(), 3);
+
+    let bind = "$ORIGIN .\n$TTL 60 ; 1 minute\nxx IN SOA ns. admin. (\n 1 ; serial\n 1 1 1 1 )\n$ORIGIN xx.\n\
+                a NS ns.a\n\tNS b.example.\n\tRRSIG NSEC 13 2 60 (\n 1 1 1 xx.\n AA== )\n$ORIGIN a.xx.\nns A 192.0.2.1";
+    let dig = format!(
+        "\n; <<>> DiG <<>> xx AXFR\n{clean}{SOA}key. 0 ANY TSIG hmac-sha256. 1 300 32 AA== 1 NOERROR 0\n"
+    );
+    let texts = [
+        bind.to_owned(),
+        dig,
+        format!("\u{feff}{}\x1a", clean.replace('\n', "\r\n")),
+        clean.replace('\n', "\r"),
+        clean.to_uppercase(),
+        clean.to_lowercase().replace("60 in", "in 1h30m"),
+        clean.replace("a.xx", "\\097.x\\x").replace("IN NS", "CLASS1 TYPE2"),
+        clean.lines().rev().map(|line| format!("{line}\n")).collect::<String>().repeat(2),
+    ];
+    let mut files: Vec<Vec<u8>> = texts.into_iter().map(String::into_bytes).collect();
+    files.push(utf16(&format!("\u{feff}{clean}"), u16::to_le_bytes));
+    files.push([b"; \xc7\xce\xcd\xc1\n", clean.as_bytes()].concat());
+    for file in files {
+        assert_eq!(alone(&file).unwrap().read.objects, expected, "{}", String::from_utf8_lossy(&file));
+    }
+}
+
+#[test]
+fn a_record_without_a_ttl_gets_the_default_or_else_the_last() {
+    let text = b"a 1w2d NS x.\nb NS x.\n$TTL 5m\nc 7 NS x.\nd NS x.";
+    let mut reader = ZoneReader::from_text(text, "text", Some("xx"));
+    let ttls: Vec<_> = std::iter::from_fn(|| reader.read().unwrap()?.ttl_s).collect();
+    assert_eq!(ttls, [777_600, 777_600, 7, 300]);
+}
+
+#[test]
+fn errors_name_the_line_and_the_cause() {
+    let too_long = format!("a TXT ({}", "x\n".repeat(600_000));
+    for (line, expected) in [
+        ("$INCLUDE more", "$INCLUDE is not supported"),
+        ("$GENERATE 1-9 a$ NS x.", "$GENERATE is not supported"),
+        ("a IN NSS x.", "\"NSS\" is not the type of a record"),
+        ("a CH NS x.", "\"CH\" is not the type of a record"),
+        ("a NS x. y.", "the data of this NS record has 2 words instead of 1"),
+        ("a NS", "this is no whole record"),
+        ("a 1y NS x.", "\"1y\" is not a TTL"),
+        ("a A 2001:db8::1", "the data of this A record, \"2001:db8::1\", is not an IPv4 address"),
+        ("a DS 1 13 2 XY", "the data of this DS record"),
+        ("a TXT \"open\nb NS x.", "the quote in this line is never closed"),
+        ("a TXT ( x\nb NS x.", "the parenthesis of this record is never closed"),
+        ("a TXT ( x\nb NS x.\nc TXT ( y )", "the parenthesis of this record is never closed"),
+        ("a NS x. )", "a parenthesis is closed that was never opened"),
+        ("@ SOA ns. admin. 2 1 1 1 1", "this SOA record differs from the first"),
+        ("; Transfer failed.", "dig says here that the transfer has failed"),
+        (&too_long, "this record is longer than 1 MiB"),
+    ] {
+        let error = alone(format!("{SOA}{line}\n")).err().unwrap().to_string();
+        assert!(error.contains(&format!("xx.zone:2: {expected}")), "{error}");
+    }
+    for (text, expected) in
+        [("a.xx. IN NS x.", "no SOA record"), ("@ IN SOA a b 1 1 1 1 1", "$ORIGIN example.")]
+    {
+        let error = alone(text).err().unwrap().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn the_files_win_and_a_name_that_would_stop_resolving_is_lost() {
+    let domains = format!(
+        "name,registrar,name_servers,ds\nbare.xx,alpha,,\npartly.xx,beta,ns.bare.xx x.invalid,1 13 2 {DIGEST}\n\
+         moved.xx,beta,y.invalid,\nrekeyed.xx,beta,,2 13 2 {DIGEST}\nnew.xx,beta,ns.new.xx=192.0.2.7,\nidle.xx,beta,,\n"
+    );
+    let hosts = "name,addresses\nns.partly.xx,192.0.2.8\nns.moved.xx,\n";
+    let records = format!(
+        "bare NS ns.partly\n NS ns.moved\n DS 3 13 2 {DIGEST}\nns.bare A 192.0.2.1\nns.partly A 192.0.2.2\nns.moved A 192.0.2.3\n\
+         partly NS x.invalid.\n NS z.invalid.\nmoved NS x.invalid.\n NS z.invalid.\nrekeyed NS x.invalid.\n NS z.invalid.\n\
+         rekeyed DS 1 13 2 {DIGEST}\nforgotten NS x.invalid.\na.gov NS x.invalid.\ncom NS x.invalid.\n DS 4 13 2 {DIGEST}\n"
+    );
+    let both = beside(&[("domains.csv", &domains), ("hosts.csv", hosts)], &records);
+
+    assert_eq!(both.read.domain("bare.xx").hosts, ["ns.moved.xx", "ns.partly.xx"]);
+    assert_eq!(both.read.domain("bare.xx").ds[0].key_tag, 3);
+    assert_eq!(both.read.domain("partly.xx").hosts, ["ns.bare.xx", "x.invalid"]);
+    assert_eq!(both.read.domain("new.xx").hosts, ["ns.new.xx"]);
+    let hosts = ["ns.bare.xx", "ns.moved.xx", "ns.new.xx", "ns.partly.xx"].map(|name| both.host(name));
+    assert_eq!(hosts, ["alpha 192.0.2.1", "nic 192.0.2.3", "beta 192.0.2.7", "nic 192.0.2.8"]);
+
+    let expected = [
+        "other-name-servers: partly.xx: the files have ns.bare.xx, x.invalid; the zone has x.invalid, z.invalid".into(),
+        format!("other-ds: partly.xx: the files have 1 13 2 {DIGEST}; the zone has none"),
+        "other-addresses: ns.partly.xx: the files have 192.0.2.8; the zone has 192.0.2.2".into(),
+        "newly-delegated: new.xx".into(),
+        "not-delegated: idle.xx".into(),
+        format!("own-record: com.xx. DS 4 13 2 {DIGEST}"),
+        "inner-tld: com.xx. NS x.invalid.".into(),
+    ];
+    assert_eq!(both.findings, expected);
+    let starts = [
+        "moved.xx: keeps none of its name servers",
+        "rekeyed.xx: keeps none of its DNSSEC keys",
+        "a.gov.xx: is delegated more than one label below a TLD",
+        "forgotten.xx: is delegated, but in no readable row",
+    ];
+    assert_eq!(both.lost.len(), starts.len(), "{:?}", both.lost);
+    assert!(both.lost.iter().zip(starts).all(|(line, start)| line.starts_with(start)), "{:?}", both.lost);
+    assert!(both.read.audit.notices.iter().all(|notice| !notice.message.contains("xx.zone")));
+}
+
+#[test]
+fn a_tld_with_host_attributes_gets_no_hosts() {
+    let zone = alone(format!("{SOA}a.org NS ns.a.org\n NS x.invalid.\nns.a.org A 192.0.2.1\n")).unwrap();
+    let servers = &zone.read.domain("a.org.xx").attributes;
+    let servers: Vec<_> = servers.iter().map(|it| format!("{}={}", it.name, it.addresses.concat())).collect();
+    assert_eq!(servers, ["ns.a.org.xx=192.0.2.1", "x.invalid="]);
+    assert_eq!(zone.read.objects.len(), 1);
+    assert!(zone.findings.is_empty(), "{:?}", zone.findings);
+}
+
+#[test]
+fn an_export_of_cocca_gets_its_glue_and_ds_records() {
+    let domains = "name,registrar_id,expiry_date,NameServer_1\na.xx,,,ns.a.xx\n";
+    let both =
+        beside(&[("Domains.csv", domains)], &format!("a NS ns.a\n DS 3 13 2 {DIGEST}\nns.a A 192.0.2.1\n"));
+    assert_eq!(both.host("ns.a.xx"), "nic 192.0.2.1");
+    assert_eq!(both.read.domain("a.xx").ds[0].key_tag, 3);
+    assert_eq!(both.read.audit.losses().count(), 0);
+}
+
+#[test]
+fn a_zone_file_that_no_option_names_is_only_mentioned() {
+    let files = folder(&[
+        ("domains.csv", "name,registrar,expiry\nbank.xx,alpha,2030-01-31\n"),
+        ("xx.zone", &old_zone()),
+    ]);
+    assert!(!RecordSource::open(files.path()).unwrap().is_incomplete());
+    let read = crate::read(&files);
+    assert!(read.domain("bank.xx").hosts.is_empty());
+    read.assert_notices(&["ignored: xx.zone, which is a zone file: to read it, name it with --delegations"]);
+}
