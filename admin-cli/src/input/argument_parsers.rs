@@ -12,6 +12,10 @@ pub enum ArgumentError {
     ContactPrefix,
     #[error("write OLD=NEW, with two clIDs")]
     RegistrarMapping,
+    #[error("write a date such as 2030-01-31")]
+    Date,
+    #[error("write a country code of ISO 3166-1, such as DK")]
+    Country,
     #[error("this is not a TOTP secret: 26 or more of the letters A to Z and digits 2 to 7")]
     TotpSecret,
     #[error("neither a fingerprint nor a file")]
@@ -35,6 +39,16 @@ pub fn contact_prefix(text: &str) -> Result<String, ArgumentError> {
 pub fn registrar_mapping(text: &str) -> Result<(String, String), ArgumentError> {
     let (old, new) = text.split_once('=').ok_or(ArgumentError::RegistrarMapping)?;
     Ok((old.trim().to_owned(), new.trim().to_owned()))
+}
+
+/// A date or an instant, as the files of an import can have it.
+pub fn record_time(text: &str) -> Result<escrow::RecordTime, ArgumentError> {
+    escrow::RecordTime::parse(text).ok_or(ArgumentError::Date)
+}
+
+pub fn country(text: &str) -> Result<String, ArgumentError> {
+    let code = text.trim().to_ascii_uppercase();
+    if registry::types::country_codes::is_country(&code) { Ok(code) } else { Err(ArgumentError::Country) }
 }
 
 pub fn totp_secret(text: &str) -> Result<Arc<TotpSecret>, ArgumentError> {

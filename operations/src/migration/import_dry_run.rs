@@ -4,7 +4,9 @@ use super::{convert_for_import::Importer, import_batches::find_tlds, import_warn
 use crate::{ApiError, Context, Query, context::scan};
 use escrow::{ObjectRecord, RecordKind, RecordTime};
 use registry::{
-    DomainName, Refusal, RegistrarId, contact, domain, host,
+    DomainName, HostId, Refusal, RegistrarId, contact,
+    domain::{self, Domain},
+    host,
     import::{self, DryRunResult, ImportItem},
     registrar,
     tld::{self, AtExpiry, HostModel},
@@ -60,7 +62,13 @@ impl Query for DryRunImport {
             for ((object, item), result) in positions.into_iter().zip(&items).zip(results) {
                 match result {
                     DryRunResult::New(stored) => {
-                        for (effect, what) in import_warnings::for_item(view, item, stored.as_deref(), at)? {
+                        let notes = import_warnings::for_item(view, item, stored.as_deref(), at)?;
+                        let is_deleted = notes.iter().any(|(effect, _)| *effect <= ImportEffect::Deleted);
+                        if stored.as_deref().is_some_and(|domain| is_deleted || is_withheld(domain)) {
+                            report.out_of_zone.push(object);
+                        }
+
+                        for (effect, what) in notes {
                             let mut what = what.to_owned();
                             if let (ImportEffect::Renewed, ImportItem::Domain(domain), Some(stored)) =
                                 (effect, item, &stored)
@@ -87,6 +95,12 @@ impl Query for DryRunImport {
     }
 }
 
+/// Whether its statuses or its stage keep a domain out of the zone.
+fn is_withheld(domain: &Domain) -> bool {
+    // A dry run leaves out the name servers that don't exist yet, so any host stands in for them.
+    Domain { hosts: vec![HostId(1)], ..domain.clone() }.delegation().is_none()
+}
+
 /// What would be refused, and what differs from the TLD's policy but would be imported. The numbers are positions in
 /// the request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -102,6 +116,9 @@ pub struct ImportDryRun {
     /// Refused objects whose names belong to other objects here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub taken: Vec<usize>,
+    /// Domains that a hold, their expiry or their deletion keeps out of the zone.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub out_of_zone: Vec<usize>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

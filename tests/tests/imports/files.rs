@@ -72,7 +72,7 @@ const IMPORTED: [(&str, &str, &str); 23] = [
 
 const REFUSED: [(&str, &str); 6] = [
     ("open-quote", "domains.csv:2: the quote in this line is never closed"),
-    ("open-quote/domains.csv", "name the folder"),
+    ("formula/domains.csv", "name the folder"),
     ("child-row-lost", "rows of the table domainStatuses that belong to no domain"),
     ("table-unknown", "rows of the table domainStatus, which is not in RFC 9022"),
     ("cell-too-many", "postal.csv:1: the row has 6 cells"),

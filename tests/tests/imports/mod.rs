@@ -7,6 +7,7 @@ mod foreign_registries;
 mod move_with_approval;
 mod references;
 mod round_trip;
+mod zone_files;
 
 use serde_json::Value;
 use std::{fs, process::Command};

@@ -79,7 +79,7 @@ fn zone_files_of_bind_are_converted(registry: &TestCluster, dir: &Path) {
         return;
     }
     fs::write(dir.join("more"), DELEGATION).unwrap();
-    for line in ["$INCLUDE more", "$GENERATE 1-1 old$ NS a.host.invalid.", "old1 1d NS a.host.invalid."] {
+    for line in ["$INCLUDE more", "$GENERATE 1-1 old$ NS a.host.invalid."] {
         fs::write(dir.join("xx.zone"), format!("{APEX}{line}\n")).unwrap();
         let refusal = as_operator(registry, "move compare-zone", "named-compilezone");
         run(dir, "sh", &["-c", refusal.lines().last().unwrap()]);

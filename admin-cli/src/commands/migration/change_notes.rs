@@ -1,8 +1,8 @@
 //! What an import ignores, assumes or changes, counted by text.
 
-use super::refusal_lists::ListFile;
+use super::{refusal_lists::ListFile, zone_findings::ZoneFindingGroup};
 use crate::output::result::CliError;
-use escrow::{FileLocation, RecordKind, SourceReport};
+use escrow::{FileLocation, RecordKind, SourceReport, ZoneFinding};
 use operations::ImportEffect;
 use serde::Serialize;
 use std::{borrow::Cow, collections::BTreeMap, fmt::Write, path::Path};
@@ -63,6 +63,14 @@ impl Notes {
         Ok(())
     }
 
+    /// These go only to the file, because [`ReadSummary`] has the first ones.
+    pub fn add_zone_findings(&mut self, findings: &[ZoneFinding]) -> Result<(), CliError> {
+        for ZoneFinding { kind, location, text } in findings {
+            self.file.line(format_args!("{location}: {}: {text}", kind.as_str()))?;
+        }
+        Ok(())
+    }
+
     pub fn finish(&mut self) -> Result<(), CliError> {
         self.file.finish()
     }
@@ -117,6 +125,11 @@ pub struct ReadSummary {
     /// Data that it did not read, and rows or elements that it can't account for.
     pub unread: Vec<String>,
     census: Vec<ReadCount>,
+    /// Conflicts with the zone files, and their records that are no delegation.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    zone_findings: Vec<ZoneFindingGroup>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The rows of a file, or the elements with one name.
@@ -129,7 +142,7 @@ struct ReadCount {
 }
 
 impl ReadSummary {
-    pub fn from_audit(audit: &SourceReport) -> ReadSummary {
+    pub fn from_audit(audit: &SourceReport, findings: &[ZoneFinding]) -> ReadSummary {
         let losses = audit.losses().map(ToString::to_string);
         let count = |it: &escrow::CensusCount| ReadCount {
             part: it.part.clone(),
@@ -141,6 +154,8 @@ impl ReadSummary {
             notices: audit.notices.iter().filter(|it| !it.is_loss).map(ToString::to_string).collect(),
             unread: losses.chain(audit.unbalanced().map(ToString::to_string)).collect(),
             census: audit.census.iter().map(count).collect(),
+            zone_findings: ZoneFindingGroup::all(findings),
+            warnings: Vec::new(),
         }
     }
 
@@ -151,6 +166,8 @@ impl ReadSummary {
                 let _ = writeln!(out, "\n{title}:\n  {}", lines.join("\n  "));
             }
         }
+        out.extend(self.zone_findings.iter().map(ZoneFindingGroup::text));
+        out.extend(self.warnings.iter().map(|warning| format!("\nWarning: {warning}\n")));
         out
     }
 

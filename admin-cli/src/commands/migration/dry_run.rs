@@ -65,6 +65,9 @@ pub async fn run(
     let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
     let conclusion = if !index.reading.unread.is_empty() {
         " Data that is not read stops `import run`: rename or remove it in the files."
+    } else if index.without_address > 0 {
+        // The warning about them names the remedy.
+        ""
     } else if !files.repair && plan.refused.first.iter().any(|line| line.kind == RecordKind::Contact) {
         " With --repair, common errors in phone numbers, countries and addresses are repaired."
     } else if !is_clean {
@@ -149,7 +152,7 @@ fn render_contents(plan: &ImportPlan) -> String {
 
     let domains: u64 = index.domains_by_tld.values().sum();
     let _ = writeln!(out, "\nSigned with DNSSEC: {} of {domains} domains", index.signed);
-    if index.signed == 0 && domains > 0 {
+    if index.signed == 0 && domains > 0 && source.zones().next().is_none() {
         out += "The files have no DS records and no keys. If the old zone has some, they are missing from the export.\n";
     }
 

@@ -29,6 +29,9 @@ use tokio::task::JoinHandle;
 /// How many batches the node checks at once.
 const CHECKS_IN_FLIGHT: usize = 3;
 
+const LEAVES_ZONE: &str = "is delegated, but its status or its expiry would take it out of the zone: \
+                           correct the files, or remove it from the zone file";
+
 pub struct ImportPlan {
     pub input: Arc<ImportSource>,
     pub refused: ImportFindings,
@@ -195,6 +198,10 @@ impl ImportPlan {
                 refusal.as_mut().filter(|_| kind == RecordKind::Contact && dry_run.taken.contains(&n))
             {
                 *reason += " and is another contact: choose a --contact-prefix that gives it a free handle";
+            }
+
+            if dry_run.out_of_zone.contains(&n) && self.input.source.is_delegated(&item.name) {
+                refusal = Some(LEAVES_ZONE.to_owned());
             }
 
             // a host that is here has its domain

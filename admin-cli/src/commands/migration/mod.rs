@@ -20,7 +20,9 @@ mod repair_contacts;
 mod rewrite;
 mod send_import;
 mod source_index;
+mod supplements;
 mod temp_file_store;
+mod zone_findings;
 
 pub use export::ExportArgs;
 pub use move_command::MoveCommand;
@@ -46,15 +48,18 @@ use operations::{
 use registry::import::ImportStep;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
+use supplements::Supplements;
 
 #[derive(Debug, Subcommand)]
 pub enum ImportCommand {
     /// Show what an import of the files would do, without changing anything.
     ///
-    /// The files are an escrow deposit (RFC 8909 and RFC 9022, XML or CSV) or a folder with plain CSV files.
+    /// The files are an escrow deposit (RFC 8909 and RFC 9022), plain CSV files, one flat sheet, or a zone file.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin import dry-run deposit.xml\n  \
         namingo-admin import dry-run example_2027-03-07_full_S1_R0.ryde --decryption-key ours.asc --signer-key theirs.asc\n  \
+        namingo-admin import dry-run example.zone --default-registrar nic --default-expiry 2030-01-31\n  \
+        namingo-admin import dry-run names.xlsx --delegations example.zone --default-registrar nic\n  \
         namingo-admin import dry-run files --tld example --list refused.txt")]
     #[command(alias = "try")]
     DryRun(SourceArgs),
@@ -87,7 +92,7 @@ pub enum ImportCommand {
 
 #[derive(Clone, Debug, Args, Serialize, Deserialize)]
 pub struct SourceArgs {
-    /// A deposit's .ryde or XML file, or a folder
+    /// A deposit's .ryde or XML file, a folder, a sheet, or a zone file
     path: PathBuf,
     /// Only import this TLD [default: all TLDs that the files have]
     #[arg(long = "tld", alias = "zone", value_name = "TLD", value_parser = crate::input::argument_parsers::name)]
@@ -112,6 +117,9 @@ pub struct SourceArgs {
     #[arg(long, value_name = "FILE")]
     #[serde(skip)]
     notes: Option<PathBuf>,
+    #[command(flatten)]
+    #[serde(default, skip_serializing_if = "Supplements::is_empty")]
+    supplements: Supplements,
     #[command(flatten)]
     keys: RydeKeyArgs,
 }
@@ -220,6 +228,7 @@ impl SourceArgs {
         self.zone.iter().for_each(|zone| option("--tld", zone.clone()));
         self.registrar.iter().for_each(|(old, new)| option("--registrar", format!("{old}={new}")));
         self.contact_prefix.iter().for_each(|prefix| option("--contact-prefix", prefix.clone()));
+        self.supplements.options().into_iter().for_each(|(name, value)| option(name, value));
         let RydeKeyArgs { decryption_key, passphrase_file, signer_key } = &self.keys;
         for (name, path) in [
             ("--decryption-key", decryption_key),

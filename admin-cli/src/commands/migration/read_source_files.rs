@@ -5,18 +5,19 @@ use super::{
     change_notes::{Note, Notes, note},
     refusal_lists::ImportFindings,
     source_index::SourceIndex,
+    supplements::read_zone,
 };
 use crate::output::result::CliError;
 use admin::Client;
 use data_encoding::HEXUPPER;
 use delivery::ryde;
 use escrow::{
-    DataFormat, DomainRecord, FileLocation, HostAttrRecord, ObjectRecord, ParsedRecord, RecordKind,
-    RecordSource,
+    DataFormat, DomainRecord, FileLocation, HostAttrRecord, ObjectRecord, OldZones, ParsedRecord, RecordKind,
+    RecordSource, TargetTlds, canonical_name,
 };
 use operations::{
-    DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportView, ListImportTlds, ListImports,
-    ListRegistrars,
+    DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportTld, ImportView, ListImportTlds,
+    ListImports, ListRegistrars,
 };
 use ring::digest::{Context, SHA256};
 use std::{collections::HashSet, path::PathBuf, sync::Arc};
@@ -48,8 +49,13 @@ impl ImportSource {
             let all = client.call(&ListRegistrars {}).await?;
             source.set_registrars(all.into_iter().filter_map(|it| Some((it.iana_id?, it.handle))).collect());
         }
+        let tlds = client.call(&ListImportTlds {}).await?;
+        if source.is_incomplete() {
+            complete(&mut source, files, &tlds)?;
+        }
+
         let mut notes = Notes::new(files.notes.as_deref())?;
-        let index = SourceIndex::build(client.call(&ListImportTlds {}).await?, files, &source, &mut notes)?;
+        let index = SourceIndex::build(tlds, files, &source, &mut notes)?;
         Ok((Arc::new(ImportSource { files: files.clone(), source, index }), notes))
     }
 
@@ -145,6 +151,11 @@ impl ImportSource {
         let options =
             format!("{zone:?} {registrar:?} {without_contacts} {repair} {add_registrars} {contact_prefix:?}");
         context.update(options.as_bytes());
+
+        // Without these options, the digest is that of earlier releases, so that their imports can resume.
+        for option in files.supplements.default_options() {
+            context.update(format!(" {option:?}").as_bytes());
+        }
         Ok(HEXUPPER.encode(context.finish().as_ref()))
     }
 
@@ -164,8 +175,33 @@ impl ImportSource {
     }
 }
 
-/// A `.ryde` file is decrypted in memory, again for each pass.
 fn open_source(files: &SourceArgs) -> Result<RecordSource, CliError> {
+    let mut source = open_path(files)?;
+    source.set_supplements(files.supplements.defaults(), files.supplements.zone_files());
+    Ok(source)
+}
+
+/// Reads the zone files, and lets them supply what the other files lack.
+fn complete(source: &mut RecordSource, files: &SourceArgs, tlds: &[ImportTld]) -> Result<(), CliError> {
+    let name = |tld: &ImportTld| tld.name.clone();
+    let tlds = TargetTlds {
+        all: tlds.iter().map(name).collect(),
+        with_host_attributes: tlds.iter().filter(|tld| tld.has_host_attributes).map(name).collect(),
+        selected: files.zone.iter().map(|zone| canonical_name(zone.trim_matches('.'))).collect(),
+    };
+
+    let mut zones = OldZones::default();
+    if source.format() == DataFormat::ZoneFile {
+        // If the file doesn't name its zone, that is the outermost TLD of `--tld`.
+        let origin = tlds.selected.iter().min_by_key(|tld| tld.len());
+        read_zone(&mut zones, &files.path, origin.map(String::as_str))?;
+    }
+    files.supplements.read_zones(&mut zones)?;
+    Ok(source.complete(zones, tlds)?)
+}
+
+/// A `.ryde` file is decrypted in memory, again for each pass.
+fn open_path(files: &SourceArgs) -> Result<RecordSource, CliError> {
     if !ryde::is_ryde(&files.path) && files.keys.decryption_key.is_none() {
         return Ok(RecordSource::open(&files.path)?);
     }

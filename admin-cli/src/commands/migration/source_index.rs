@@ -9,8 +9,12 @@ use super::{
     refusal_lists::ImportFinding,
 };
 use crate::output::result::CliError;
-use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource, SourceReport};
+use escrow::{
+    FileLocation, LostDelegation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource,
+    SourceReport,
+};
 use operations::{ImportEffect::Ignored, ImportTld};
+use registry::DAY_MS;
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     hash::{DefaultHasher, Hash, Hasher},
@@ -51,6 +55,10 @@ pub struct SourceIndex {
     pub signed: u64,
     /// Domains whose only hold is a computed one, which is not imported.
     held: Vec<String>,
+    /// The first and the last day on which a domain expires, counted from 1970.
+    expiry_days: Option<(i64, i64)>,
+    /// Contacts that lack a city or a country.
+    pub without_address: u64,
     /// The TLDs of the registry.
     pub served_tlds: BTreeMap<String, ImportTld>,
     /// The TLDs of the reserved names.
@@ -88,10 +96,17 @@ impl SourceIndex {
             }
         }
 
+        for LostDelegation { location, name, cause } in source.lost_delegations() {
+            index.lost.push(ImportFinding::new(location, RecordKind::Domain, name, cause.to_string()));
+            index.unusable.insert((RecordKind::Domain, name.clone()));
+        }
+        notes.add_zone_findings(source.zone_findings())?;
+
         index.lost.retain(|line| line.kind != RecordKind::Contact || !files.without_contacts);
         index.unreadable =
             index.lost.iter().filter(|line| line.name.is_empty()).map(|line| line.kind).collect();
-        index.reading = ReadSummary::from_audit(&audit);
+        index.reading = ReadSummary::from_audit(&audit, source.zone_findings());
+        index.reading.warnings = index.warnings(files);
         index.announced = audit.summary.counts;
 
         if index.domains_by_tld.is_empty() && index.reserved_tlds.is_empty() && index.lost.is_empty() {
@@ -101,6 +116,26 @@ impl SourceIndex {
         }
 
         Ok(index)
+    }
+
+    fn warnings(&self, files: &SourceArgs) -> Vec<String> {
+        let mut warnings = Vec::new();
+        let domains: u64 = self.domains_by_tld.values().sum();
+        let is_one_day = self.expiry_days.is_some_and(|(first, last)| first == last);
+        if domains > 1 && is_one_day && files.supplements.default_expiry.is_some() {
+            warnings.push(format!(
+                "all {domains} domains expire on one day. The policy then renews and charges them all at once, or takes \
+                 them all out of the zone. To avoid that, import a sheet with a column expiry."
+            ));
+        }
+        if self.without_address > 0 {
+            warnings.push(format!(
+                "contacts without a city or a country: {}. EPP and escrow need both, besides a name and an email \
+                 address. Add them to the files, or give --default-city and --default-country.",
+                self.without_address
+            ));
+        }
+        warnings
     }
 
     fn add(
@@ -165,7 +200,12 @@ impl SourceIndex {
                 self.reserved_tlds.insert(self.tld_of(name).to_owned());
                 self.classes.extend(reserved.class.clone().map(|class| (name.to_owned(), class)));
             }
-            ObjectRecord::Contact(contact) => self.count_registrars(&contact.past),
+            ObjectRecord::Contact(contact) => {
+                self.count_registrars(&contact.past);
+                let mut addresses = contact.postal.iter().map(|postal| &postal.address);
+                self.without_address +=
+                    u64::from(addresses.any(|it| it.city.is_empty() || it.country.is_empty()));
+            }
             ObjectRecord::Host(host) => {
                 self.count_registrars(&host.past);
                 self.parents.extend(self.superordinate(name).map(str::to_owned));
@@ -177,6 +217,10 @@ impl SourceIndex {
                 self.count_registrars(&domain.past);
                 if loses_hold(&domain.past) {
                     self.held.push(name.to_owned());
+                }
+                if let Some(day) = domain.expiry.map(|expiry| expiry.0.div_euclid(DAY_MS)) {
+                    let (first, last) = self.expiry_days.unwrap_or((day, day));
+                    self.expiry_days = Some((first.min(day), last.max(day)));
                 }
                 self.signed += u64::from(!domain.ds.is_empty() || !domain.keys.is_empty());
                 *self.domains_by_tld.entry(self.tld_of(name).to_owned()).or_default() += 1;

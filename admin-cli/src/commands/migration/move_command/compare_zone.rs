@@ -36,8 +36,7 @@ impl Move<'_> {
                 Ok(())
             };
             self.client.stream(&ExportZone { zone: zone.zone.clone() }, collect).await?;
-            new.add(&parse_zone(&zone.zone)?, &text)
-                .map_err(|error| CliError::Failed(format!("the export of {}: {error}", zone.zone)))?;
+            new.add_text(&parse_zone(&zone.zone)?, &format!("the export of {}", zone.zone), &text)?;
         }
 
         let found = compare(&old, &new);

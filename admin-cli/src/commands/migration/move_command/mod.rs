@@ -22,7 +22,8 @@ pub enum MoveCommand {
     /// Name the old registry's files, create the TLDs, and keep them closed until `move open`.
     ///
     /// Repeat it after you correct a policy. With other data or options, the steps begin again.
-    #[command(after_long_help = "Example:\n  \
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin move start names.csv --delegations example.zone --policy example.toml --reason takeover\n  \
         namingo-admin move start deposit.xml --policy example.toml --zone-file example=example.zone --reason takeover")]
     Start(Box<start::StartArgs>),
     /// Show which steps have passed, and name the next one.

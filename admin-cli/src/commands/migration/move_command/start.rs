@@ -30,7 +30,7 @@ pub struct StartArgs {
 pub struct MoveSettings {
     #[command(flatten)]
     pub files: SourceArgs,
-    /// A zone as the old name servers have it, with its signatures
+    /// A zone as the old name servers have it, with its signatures [default: the zone files that are imported]
     #[arg(long = "zone-file", value_name = "ZONE=FILE", value_parser = zone_and_file)]
     pub zone_files: Vec<(String, PathBuf)>,
     /// The reason, kept in the journal
@@ -59,12 +59,24 @@ impl MoveSettings {
         Ok(content)
     }
 
+    /// A zone file that is imported is also the old zone, unless `--zone-file` names another.
+    fn add_imported_zones(&mut self, input: &ImportSource) {
+        for (zone, path) in input.source.zones() {
+            if self.zone_files.iter().all(|(named, _)| named != zone) {
+                self.zone_files.push((zone.clone(), path.clone()));
+            }
+        }
+    }
+
     /// Later steps may run in another directory.
     fn make_paths_absolute(&mut self) -> Result<(), CliError> {
         let keys = &mut self.files.keys;
         let keys = [&mut keys.decryption_key, &mut keys.passphrase_file, &mut keys.signer_key];
         let zone_files = self.zone_files.iter_mut().map(|(_, path)| path);
-        for path in keys.into_iter().flatten().chain(zone_files).chain([&mut self.files.path]) {
+        let delegations = self.files.supplements.delegations.iter_mut().map(|file| &mut file.path);
+        for path in
+            keys.into_iter().flatten().chain(zone_files).chain(delegations).chain([&mut self.files.path])
+        {
             *path = std::path::absolute(&*path)
                 .map_err(|error| CliError::Usage(format!("{}: {error}", path.display())))?;
         }
@@ -78,6 +90,7 @@ impl StartArgs {
         self.settings.make_paths_absolute()?;
         self.settings.old_zones()?;
         let (input, _) = ImportSource::open(client, &self.settings.files).await?;
+        self.settings.add_imported_zones(&input);
         let mut creates = self.read_policies()?;
 
         let existing = client.call(&ListZones {}).await?;
@@ -146,7 +159,7 @@ impl StartArgs {
 
     fn ensure_covered(&self, zones: &BTreeSet<String>) -> Result<(), CliError> {
         let problem = match self.settings.zone_files.iter().find(|(zone, _)| !zones.contains(zone)) {
-            Some((zone, _)) => format!("--zone-file names {zone}, which is not among the TLDs to move"),
+            Some((zone, _)) => format!("a zone file is that of {zone}, which is not among the TLDs to move"),
             None if zones.is_empty() => "the files have no domains in a TLD of this registry".to_owned(),
             None => return Ok(()),
         };

@@ -212,8 +212,10 @@ impl<'c> Move<'c> {
         };
         let reason = self.settings.reason.clone();
         if step <= ImportStep::Compare && ImportSource::digest_of(&files, true)? != self.import.source {
+            let zones =
+                if files.supplements.delegations.is_empty() { "" } else { " or a file of --delegations" };
             return Err(CliError::Failed(format!(
-                "{} has changed since `move start`: repeat that command",
+                "{}{zones} has changed since `move start`: repeat that command",
                 files.path.display()
             )));
         }

@@ -1,15 +1,15 @@
 //! Reads zone files (RFC 1035 section 5) into a form in which they can be compared.
 
-use crate::{input, output::result::CliError};
-use config::command_hint::quote;
+use crate::{commands::migration::supplements::unreadable_zone, output::result::CliError};
 use domain::{
     base::{
         Name,
         iana::{Class, Rtype},
     },
     rdata::ZoneRecordData,
-    zonefile::inplace::{Entry, ScannedRecord, Zonefile},
+    zonefile::inplace::{Entry, ScannedRecordData, Zonefile},
 };
+use escrow::{FileLocation, SourceError, ZoneFileRecord, ZoneReader};
 use registry::{
     DomainName,
     types::dnssec::{DnsKey, hex},
@@ -20,20 +20,6 @@ use std::{
     path::Path,
     str::FromStr,
 };
-
-/// The maximum size of an old zone file, in bytes.
-const ZONE_FILE_MAX: u64 = 2 << 30;
-/// What each signer makes for itself. BIND keeps its state in the type 65534.
-const SIGNER_TYPES: [Rtype; 8] = [
-    Rtype::RRSIG,
-    Rtype::NSEC,
-    Rtype::NSEC3,
-    Rtype::NSEC3PARAM,
-    Rtype::CDS,
-    Rtype::CDNSKEY,
-    Rtype::ZONEMD,
-    Rtype::from_int(65534),
-];
 
 /// A record without its TTL. Names are in lower case; the owner has no final dot.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -66,85 +52,104 @@ pub struct ZoneContent {
     pub records: BTreeSet<ZoneRecord>,
 }
 
-#[derive(Debug, thiserror::Error)]
-pub enum ZoneFileError {
-    #[error("{0}")]
-    Syntax(String),
-    #[error("$INCLUDE is not supported")]
-    Include,
-    #[error("it has no SOA record for {0}")]
-    NoSoa(DomainName),
-}
-
 impl ZoneContent {
     pub fn add_file(&mut self, zone: &DomainName, path: &Path) -> Result<(), CliError> {
-        self.add(zone, &input::read_bytes(path, ZONE_FILE_MAX)?).map_err(|error| {
-            let file = quote(path);
-            CliError::Usage(format!(
-                "{file}: {error}. Take the zone from its name server:\n  \
-                 dig @SERVER {zone} AXFR +noall +answer +noidnout\n\
-                 Or, if the file has $INCLUDE, $GENERATE or times such as 1d, let BIND convert it:\n  \
-                 named-compilezone -i none -k ignore -o {file}.flat {zone} {file}"
-            ))
-        })
+        let name = path.display().to_string();
+        let added = ZoneReader::open(path, Some(zone.as_str()))
+            .and_then(|reader| self.add_records(zone, &name, reader));
+        added.map_err(|error| unreadable_zone(&error, path, zone.as_str()))
     }
 
-    pub fn add(&mut self, zone: &DomainName, text: &[u8]) -> Result<(), ZoneFileError> {
-        let syntax = |error: &dyn fmt::Display| ZoneFileError::Syntax(error.to_string());
-        let mut file = Zonefile::with_capacity(text.len() + 1);
-        file.extend_from_slice(text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text));
-        file.extend_from_slice(b"\n");
-        file.set_origin(Name::from_str(zone.as_str()).map_err(|error| syntax(&error))?);
-        file.set_default_class(Class::IN);
+    /// `name` is what errors call the text.
+    pub fn add_text(&mut self, zone: &DomainName, name: &str, text: &[u8]) -> Result<(), SourceError> {
+        self.add_records(zone, name, ZoneReader::from_text(text, name, Some(zone.as_str())))
+    }
 
+    fn add_records(
+        &mut self,
+        zone: &DomainName,
+        name: &str,
+        mut reader: ZoneReader<'_>,
+    ) -> Result<(), SourceError> {
         let mut apex = Apex::default();
-        while let Some(entry) = file.next_entry().map_err(|error| syntax(&error))? {
-            let Entry::Record(record) = entry else { return Err(ZoneFileError::Include) };
-            self.add_record(zone, &record, &mut apex);
+        while let Some(record) = reader.read()? {
+            self.add_record(zone, record, &mut apex)?;
         }
         if apex.serial.is_none() {
-            return Err(ZoneFileError::NoSoa(zone.clone()));
+            let location = FileLocation { file: name.into(), line: 0 };
+            return Err(SourceError::at(&location, format!("it has no SOA record for {zone}")));
         }
         self.apexes.insert(zone.clone(), apex);
         Ok(())
     }
 
-    fn add_record(&mut self, zone: &DomainName, record: &ScannedRecord, apex: &mut Apex) {
-        let owner = record.owner().to_string().trim_end_matches('.').to_ascii_lowercase();
-        let is_apex = owner == zone.as_str();
-        let rtype = record.rtype();
-        match record.data() {
-            ZoneRecordData::Soa(soa) if is_apex => apex.serial = Some(soa.serial().into_int()),
-            ZoneRecordData::Dnskey(key) if is_apex => apex.keys.push(DnsKey {
-                flags: key.flags(),
-                protocol: key.protocol(),
-                algorithm: key.algorithm().to_int(),
-                key: key.public_key().to_vec().into(),
-            }),
-            ZoneRecordData::Rrsig(signature) => {
-                let is_about_keys =
-                    [Rtype::DNSKEY, Rtype::CDS, Rtype::CDNSKEY].contains(&signature.type_covered());
-                let signers = if is_about_keys { &mut apex.key_signers } else { &mut apex.zone_signers };
-                signers.insert(signature.key_tag());
-            }
-            _ if SIGNER_TYPES.contains(&rtype) => {}
-            data => {
-                let data = match data {
-                    // with numbers, so that the line can be pasted into a policy
-                    ZoneRecordData::Ds(ds) => format!(
-                        "{} {} {} {}",
-                        ds.key_tag(),
-                        ds.algorithm().to_int(),
-                        ds.digest_type().to_int(),
-                        hex(ds.digest())
-                    ),
-                    _ if [Rtype::NS, Rtype::CNAME, Rtype::MX, Rtype::SRV].contains(&rtype) => {
-                        format!("{}.", data.to_string().trim_end_matches('.').to_ascii_lowercase())
-                    }
-                    _ => data.to_string(),
+    fn add_record(
+        &mut self,
+        zone: &DomainName,
+        record: ZoneFileRecord,
+        apex: &mut Apex,
+    ) -> Result<(), SourceError> {
+        let is_apex = record.owner == zone.as_str();
+        let malformed =
+            || SourceError::at(&record.location, format!("this {} record is malformed", record.rtype));
+
+        match record.rtype {
+            Rtype::SOA if is_apex => apex.serial = Some(record.data[2].parse().map_err(|_| malformed())?),
+            Rtype::DNSKEY if is_apex => {
+                let Some(ZoneRecordData::Dnskey(key)) = parse_data(zone, &record) else {
+                    return Err(malformed());
                 };
-                self.records.insert(ZoneRecord { owner, rtype, data });
+                apex.keys.push(DnsKey {
+                    flags: key.flags(),
+                    protocol: key.protocol(),
+                    algorithm: key.algorithm().to_int(),
+                    key: key.public_key().to_vec().into(),
+                });
+            }
+            Rtype::RRSIG => {
+                // The type that it covers is the first field, and the key tag the seventh (RFC 4034 section 3.2).
+                let tag = record.data.get(6).and_then(|tag| tag.parse().ok()).ok_or_else(malformed)?;
+                let covers = |rtype: &&str| rtype.eq_ignore_ascii_case(&record.data[0]);
+                let is_about_keys = ["DNSKEY", "CDS", "CDNSKEY"].iter().any(covers);
+                let signers = if is_about_keys { &mut apex.key_signers } else { &mut apex.zone_signers };
+                signers.insert(tag);
+            }
+            _ if record.is_made_by_signer() => {}
+            rtype => {
+                let data = comparable_data(zone, &record);
+                self.records.insert(ZoneRecord { owner: record.owner, rtype, data });
             }
         }
+        Ok(())
+    }
+}
+
+/// The same text for all spellings of a record's data. Data that the library can't parse stays as it is, and is then a
+/// mismatch.
+fn comparable_data(zone: &DomainName, record: &ZoneFileRecord) -> String {
+    if [Rtype::NS, Rtype::CNAME, Rtype::MX, Rtype::SRV].contains(&record.rtype) {
+        return record.data.join(" ");
+    }
+    match parse_data(zone, record) {
+        // with numbers, so that the line can be pasted into a policy
+        Some(ZoneRecordData::Ds(ds)) => format!(
+            "{} {} {} {}",
+            ds.key_tag(),
+            ds.algorithm().to_int(),
+            ds.digest_type().to_int(),
+            hex(ds.digest())
+        ),
+        Some(data) => data.to_string(),
+        None => record.data.join(" "),
+    }
+}
+
+fn parse_data(zone: &DomainName, record: &ZoneFileRecord) -> Option<ScannedRecordData> {
+    let mut line = Zonefile::from(format!("@ {} {}\n", record.rtype, record.data.join(" ")).as_str());
+    line.set_origin(Name::from_str(zone.as_str()).ok()?);
+    line.set_default_class(Class::IN);
+    match line.next_entry() {
+        Ok(Some(Entry::Record(parsed))) => Some(parsed.into_data()),
+        _ => None,
     }
 }

@@ -1,0 +1,116 @@
+//! A small registry moves in from its zone file, with or without a sheet.
+
+use super::{Fixture, noted};
+use serde_json::Value;
+use std::fs;
+use tests::text::assert_has;
+
+const POLICY: &str = "data = 'maximum'\ndns = { servers = ['a.host.invalid'] }";
+const BESIDE: &str = "names.csv --delegations xx.zone --default-registrar alpha";
+const ADDRESS: &str = "--default-city Town --default-country dk";
+
+fn with_files() -> Fixture {
+    let fixture = Fixture::start();
+    for name in ["xx.zone", "names.csv"] {
+        fixture.write(name, &fs::read_to_string(test_support::data("small-registry").join(name)).unwrap());
+    }
+    fixture
+}
+
+fn refused(report: &Value) -> Vec<String> {
+    let line = |it: &Value| format!("{}: {}", it["name"].as_str().unwrap(), it["what"].as_str().unwrap());
+    report["first_refused"].as_array().unwrap().iter().map(line).collect()
+}
+
+#[test]
+fn a_move_from_a_zone_file_alone_ends_with_an_equal_zone() {
+    let fixture = with_files();
+    let records = r#"['@ TXT "v=spf1 -all; (none)"', 'www CNAME web.host.invalid.']"#;
+    let dns = format!("dns = {{ servers = ['a.host.invalid'], records = {records} }}");
+    fixture.write("xx.toml", &format!("zone = 'xx'\nroid_suffix = 'XX'\n{dns}"));
+    fixture.write("com.toml", &format!("zone = 'com.xx'\nroid_suffix = 'COMXX'\n{POLICY}"));
+    let start = "move start xx.zone --policy xx.toml --policy com.toml --reason test";
+    assert_has(&fixture.text(1, start), &["give --default-registrar and --default-expiry"]);
+
+    fixture.text(0, &format!("{start} --default-registrar alpha --default-expiry 2030-01-31"));
+    let run = fixture.text(1, "move run --list differences.txt --notes notes.txt");
+    assert_has(
+        &run,
+        &[
+            "Warning: all 5 domains expire on one day",
+            "copy them to dns.records of the policy: 2\n",
+            "xx.zone:11: www.xx. CNAME web.host.invalid.\n",
+            "3600 s in 2 of the NS records",
+            "Both sides are equal",
+        ],
+    );
+
+    // These are what the dry run has listed as left out.
+    let differences = fixture.read("differences.txt");
+    let owners: Vec<&str> = differences.lines().map(|line| line.split_once(". ").unwrap().0).collect();
+    assert_eq!(owners, ["- *.xx", "- a.host.invalid", "- office.xx", "- www.bank.xx"]);
+    assert_has(&fixture.exported("domains", "cafe.xx"), &["expiry=2030-01-31T", "ds=4711 5 1 49FD"]);
+}
+
+#[test]
+fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
+    let fixture = with_files();
+    fixture.create_tld("xx", POLICY);
+    fixture.create_tld("com.xx", POLICY);
+    assert_has(
+        &fixture.text(1, &format!("import dry-run {BESIDE}")),
+        &["give --default-city and --default-country"],
+    );
+
+    let files = format!("{BESIDE} {ADDRESS}");
+    let report = fixture.import(&format!("{files} --notes notes.txt"));
+    assert_eq!(report["objects"], serde_json::json!({ "contact": 4, "host": 4, "domain": 5 }));
+    assert_has(&fixture.read("notes.txt"), &["xx.zone:21: unused-glue: old.bank.xx. A 208.77.188.2\n"]);
+
+    let handle = fixture.json(0, "domain show bank.xx")["registrant"].as_str().unwrap().to_owned();
+    assert_has(&fixture.exported("domains", "cafe.xx"), &[&format!("registrant={handle}\n"), "ns1.bank.xx"]);
+    assert_has(
+        &fixture.exported("contacts", &handle),
+        &["int_name=Ada Example", "int_city=Riga", "int_country=DK"],
+    );
+    let again = fixture.json(1, &format!("import dry-run {files}"));
+    assert_eq!(
+        noted(&again, "ignored", "is here already").iter().filter(|name| name.starts_with('r')).count(),
+        4
+    );
+}
+
+#[test]
+fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
+    let fixture = with_files();
+    fixture.create_tld("xx", "at_expiry = 'hold'\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
+    let names =
+        ["held", "expired", "forgotten", "fine", "a.gov"].map(|name| format!("{name} NS a.host.invalid.\n"));
+    fixture.write("xx.zone", &format!("@ IN SOA a b 1 1 1 1 1\nlame NS ns.fine\n{}", names.concat()));
+    fixture.write(
+        "names.csv",
+        "name,expiry,statuses\nheld.xx,2030-01-01,clientHold\nexpired.xx,2027-01-01,\nfine.xx,2030-01-01,\n\
+         lame.xx,2030-01-01,\nidle.xx,2030-01-01,clientHold\n",
+    );
+    assert_has(&fixture.text(2, &format!("import dry-run {BESIDE}")), &["xx.zone:1: \"@\" is relative"]);
+
+    let files = BESIDE.replace("xx.zone", "xx=xx.zone");
+    let lines = refused(&fixture.json(1, &format!("import dry-run {files}")));
+    assert_eq!(lines.len(), 5, "{lines:?}");
+    assert_has(
+        &lines.join("\n"),
+        &[
+            "a.gov.xx: is delegated more than one label below a TLD, so it would stop resolving: create the TLD gov.xx",
+            "forgotten.xx: is delegated, but in no readable row",
+            "held.xx: is delegated, but its status or its expiry",
+            "expired.xx: is delegated, but its status or its expiry",
+            "lame.xx: its name server ns.fine.xx is in a TLD of this registry and has no address",
+        ],
+    );
+
+    let run = format!("import run {files} --reason test");
+    assert_has(&fixture.text(1, &run), &["nothing was done: 5 objects would be refused"]);
+    let next = "--delegations xx=xx.zone --default-registrar alpha";
+    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["5 were refused", next]);
+    assert_has(&fixture.exported("domains", "fine.xx"), &["name_servers=a.host.invalid\n"]);
+}
