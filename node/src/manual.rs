@@ -90,7 +90,6 @@ pub static FILES: panel::Manual = embed! {
     "docs/how-to/launch.md"
     "docs/how-to/mail.md"
     "docs/how-to/migrate-from-namingo-or-cocca.md"
-    "docs/how-to/migrate.md"
     "docs/how-to/monitor.md"
     "docs/how-to/monthly-reports.md"
     "docs/how-to/name-servers.md"

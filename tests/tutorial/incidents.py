@@ -21,7 +21,6 @@ def assert_closed(one: Machine) -> None:
 
 def kill_import(one: Machine, command: str) -> None:
     """Relays the command's requests, and kills it in the last phase: all domains exist, but some lack name servers."""
-    one.expect("namingo-admin move import", 1, "dry-run has not passed")
     Path("/mnt/relay").mkdir()
     with socket.create_server("/mnt/relay/node-1.sock", family=socket.AF_UNIX) as listener:
         process = one.start(f"exec {command} --socket-dir /mnt/relay")

@@ -1,4 +1,4 @@
-"""The registry that is taken over: its export, and a BIND that signs with RSA and has a date as its serial."""
+"""The registry that is taken over: its sheet of names, and a BIND that signs with RSA and has a date as its serial."""
 
 import hashlib
 import re
@@ -22,9 +22,9 @@ class OldRegistry:
         # for each delegated domain, whether it has a DS record
         self.domains: dict[str, bool] = {}
         self.ds: dict[str, str] = {}
-        self.machine.run("mkdir export keys")
+        self.machine.run("mkdir keys")
 
-        records = self.write_export(names)
+        records = self.write_sheet(names)
         config = OPTIONS
         for zone in ZONES:
             self.sign(zone, records[zone])
@@ -33,11 +33,10 @@ class OldRegistry:
         self.primary_config = config
         self.start_bind(config)
 
-    def write_export(self, names: int) -> dict[str, list[str]]:
-        """Returns the same data as the records of each zone."""
+    def write_sheet(self, names: int) -> dict[str, list[str]]:
+        """Returns the records of each zone. Only they have the name servers, the glue and the DS records."""
         records: dict[str, list[str]] = {zone: [] for zone in ZONES}
-        domains = ["name,expiry,registrar,registrant,name_servers,ds,statuses"]
-        hosts = ["name,registrar,addresses", "a.example.net,alpha,", "b.example.net,alpha,"]
+        rows = ["domain,expiry,registrant_name,email,statuses"]
         for n in range(names):
             zone = "com.example" if n % 6 == 5 else "example"
             shown = f"blåbær{n}.{zone}" if n % 10 == 2 else f"name{n}.{zone}"
@@ -45,25 +44,14 @@ class OldRegistry:
             servers = ["a.example.net", f"ns1.{name}" if n % 25 == 0 else "b.example.net"]
             ds = f"{n % 65536} 13 2 {hashlib.sha256(name.encode()).hexdigest()}" if n % 7 == 0 else ""
             status = "clientHold" if n % 100 == 99 else ""
-            domains.append(f"{shown},{time.gmtime().tm_year + 2}-01-01,alpha,registrant,{' '.join(servers)},{ds},{status}")
+            rows.append(f"{shown},{time.gmtime().tm_year + 2}-01-01,Example {n % 50} Ltd,registrant{n % 50}@example.net,{status}")
             if n % 25 == 0:
-                hosts.append(f"ns1.{name},alpha,208.77.188.1")
                 records[zone].append(f"ns1.{name}. A 208.77.188.1")
             if not status:
                 records[zone] += [f"{name}. NS {server}." for server in servers] + [f"{name}. DS {ds}"] * bool(ds)
                 self.domains[name] = bool(ds)
 
-        tables = {
-            "domains": domains,
-            "hosts": hosts,
-            "registrars": ["id,name,email,street1,city,country", "alpha,Alpha Ltd,alpha@example.net,1 Main Street,Town,DK"],
-            "contacts": [
-                "id,registrar,int_name,int_street1,int_city,int_country,email",
-                "registrant,alpha,Example Ltd,2 Main Street,Town,DK,registrant@example.net",
-            ],
-        }
-        for table, rows in tables.items():
-            self.machine.path(f"export/{table}.csv").write_text("\n".join([*rows, ""]), encoding="utf-8")
+        self.machine.path("names.csv").write_text("\n".join([*rows, ""]), encoding="utf-8")
         return records
 
     def sign(self, zone: str, records: list[str]) -> None:
@@ -85,7 +73,7 @@ class OldRegistry:
             self.machine.wait_for("hostmaster", f"kdig @127.0.0.1 +tcp +short {zone} SOA")
 
     def hand_over(self, to: Machine) -> None:
-        to.run(f"mkdir old && scp -r {self.machine.address}:{{export,keys}} old")
+        to.run(f"mkdir old && scp -r {self.machine.address}:{{names.csv,keys}} old")
         for zone in ZONES:
             to.run(f"dig @{self.machine.address} {zone} AXFR +noall +answer +noidnout >old/{zone}.zone")
 

@@ -114,15 +114,15 @@ class Player:
         self.world.point_services(list(range(1, machines[-1].number + 1)))
 
     def keep_password(self) -> None:
-        """From the output of `registrar onboard`."""
+        """From the output of `registrar onboard` or `registrar set-password`."""
         password = re.findall(r"password.*: (\S+)", self.output)[0]
         self.one.path("alpha.password").write_text(password)
         self.one.run("cp alpha.password /mnt/offline")
 
-    def register(self, name: str) -> None:
+    def register(self, name: str, registrant: str = "registrant") -> None:
         """The registrar registers a name, and the resolver validates its delegation."""
         epp = "namingo-admin epp --host epp.example.net --as alpha --password-file /mnt/offline/alpha.password"
-        create = f"{epp} create {name} --registrant registrant --ns a.example.net --ns b.example.net"
+        create = f"{epp} create {name} --registrant {registrant} --ns a.example.net --ns b.example.net"
         # A node that has just started may not listen yet, or lack its certificate. 2302: an earlier try has worked.
         self.one.wait_for("registered", f"{create} 2>&1 | sed -E 's/^(1000|2302) /registered /'")
         wait_for("no DS", lambda: ask_for_ds(name))

@@ -56,11 +56,19 @@ class Takeover(Player):
     @contextmanager
     def around(self, command: str) -> Iterator[None]:
         one = self.one
-        if "move run" in command:
+        if "move dry-run" in command:
+            one.expect("namingo-admin move import", 1, "dry-run has not passed")
+            yield
+        elif "move run" in command:
             incidents.kill_import(one, command)
             yield
             assert "resumes with batch" in self.output
             incidents.fail_steps(one)
+        elif command.startswith("curl"):
+            # the edge may still lack its certificate
+            one.wait_for("ldhName", command)
+            yield
+            assert "b.example.net" in self.output
         elif "move open" in command:
             self.cut_over()
             yield
@@ -70,10 +78,10 @@ class Takeover(Player):
         elif "duty set escrow" in command:
             self.world.admit_depositor(one.path("escrow-login.pub").read_text())
             yield
-        elif "registrar onboard" in command:
+        elif "registrar set-password" in command:
             yield
             self.keep_password()
-            self.register(NEW_DOMAIN)
+            self.register(NEW_DOMAIN, self.ask("domain show name1.example")["registrant"])
         elif command == "namingo-admin doctor":
             incidents.check_with_zonemaster(self.world.resolver)
             # the first deposits may still be on their way

@@ -75,6 +75,12 @@ async fn a_guide_has_anchors_links_tables_and_images() {
 }
 
 #[tokio::test]
+async fn the_address_of_a_merged_guide_leads_to_its_successor() {
+    let page = Harness::new().get("support", "/help/docs/how-to/migrate.md").await;
+    assert_eq!(page.headers["location"], "/help/docs/how-to/cut-over.md");
+}
+
+#[tokio::test]
 async fn the_contents_are_english_in_a_translated_frame() {
     let page =
         Harness::new().request("support", "GET", "/help/", String::new(), &[("accept-language", "de")]).await;

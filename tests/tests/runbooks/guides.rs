@@ -23,14 +23,13 @@ const PAGES: [&str; 8] = [
 ];
 
 /// The pages whose samples the tests get from [`shown`].
-const ROUTINE_PAGES: [&str; 10] = [
+const ROUTINE_PAGES: [&str; 9] = [
     "billing.md",
     "cut-over.md",
     "dns.md",
     "dnssec.md",
     "doctor.md",
     "escrow.md",
-    "migrate.md",
     "payments.md",
     "policy.md",
     "users.md",

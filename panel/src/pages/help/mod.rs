@@ -17,6 +17,8 @@ pub type Manual = &'static [(&'static str, &'static [u8])];
 
 pub const PATH: &str = "/help/";
 const CONTENTS: &str = "docs/SUMMARY.md";
+/// Pages of earlier releases, each with the one that has its sections now. `packaging/book.toml` has the same list.
+const MOVED: [(&str, &str); 1] = [("docs/how-to/migrate.md", "docs/how-to/cut-over.md")];
 
 static MANUAL: OnceLock<Manual> = OnceLock::new();
 
@@ -31,6 +33,10 @@ fn find(path: &str) -> Option<&'static [u8]> {
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let path = ctx.path.non_empty("path").unwrap_or_else(|| CONTENTS.into());
+    if let Some((_, successor)) = MOVED.iter().find(|(old, _)| *old == path) {
+        return Ok(PageResponse::Redirect(format!("{PATH}{successor}")));
+    }
+
     let bytes = find(&path).ok_or(PageError::NotFound)?;
     let media_type = match path.rsplit_once('.') {
         Some((_, "md")) => return Ok(ctx.blocking(move |ctx| Ok(page(ctx, &path, bytes))).await?.into()),
