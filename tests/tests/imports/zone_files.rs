@@ -110,7 +110,7 @@ fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
 
     let run = format!("import run {files} --reason test");
     assert_has(&fixture.text(1, &run), &["nothing was done: 5 objects would be refused"]);
-    let next = "--delegations xx=xx.zone --default-registrar alpha";
+    let next = "--delegations 'xx=xx.zone' --default-registrar alpha";
     assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["5 were refused", next]);
     assert_has(&fixture.exported("domains", "fine.xx"), &["name_servers=a.host.invalid\n"]);
 }

@@ -15,7 +15,7 @@ words! {
         OnlyHosts = "only-hosts"
             => "Names that are not delegated, but hold others' name servers. They are registered without name servers",
         OneServer = "one-name-server" => "Delegations with only one name server. They stay as they are",
-        OwnRecord = "own-record" => "Records that are not imported. To keep them, copy them to dns.records of the policy",
+        OwnRecord = "own-record" => "Records that stay only if you copy them to dns.records of the policy",
         OwnServer = "own-name-server"
             => "Addresses of the zone's own name servers. If those stay, put them in dns.servers of the policy",
         InnerTld = "inner-tld" => "Delegations of TLDs of this registry. Their policies name the servers from now on",

@@ -170,15 +170,18 @@ impl Completion {
 
     /// Accounts for all records of the zones. The reader has counted them, and the survey what became of them.
     pub fn report(&self, zones: &OldZones, log: &Diagnostics) {
-        let Some(path) = zones.apexes.values().next() else { return };
-        let location = FileLocation { file: display_name(path), line: 0 };
+        if zones.apexes.is_empty() {
+            return;
+        }
+        let files: Vec<_> = zones.apexes.values().map(|path| display_name(path)).collect();
+        let location = FileLocation { file: files.join(", ").into(), line: 0 };
         let OldZones { records, replaced, repeated, .. } = zones;
         log.ignored(
             &location,
-            format!("{replaced} records that are made anew: the SOA, the zone's own NS, keys and signatures"),
+            format!("the SOA, the zone's own NS records, keys and signatures, which are made anew: {replaced} in all"),
         );
         if *repeated > 0 {
-            log.ignored(&location, format!("{repeated} records that repeat earlier ones"));
+            log.ignored(&location, format!("records that repeat earlier ones: {repeated} in all"));
         }
 
         let part = "zone files";

@@ -99,7 +99,7 @@ impl Cells<'_> {
         Some(AddressRecord { street, city, state, postal_code, country: country.unwrap_or_default() })
     }
 
-    pub fn registrar(&self) -> Result<String, RecordError> {
+    fn registrar(&self) -> Result<String, RecordError> {
         let registrar = self.defaults.registrar_or(self.row.value("registrar"), self.at);
         registrar.ok_or_else(|| RecordError::EmptyColumn("registrar".into()))
     }

@@ -125,9 +125,11 @@ impl FlatSheet {
         let lines = address.street.iter().flat_map(|cell| cell.lines()).map(str::trim);
         address.street = lines.filter(|line| !line.is_empty()).map(str::to_owned).collect();
 
+        // The row's domain has the notice about a default, or the error if there is none.
+        let registrar = row.row.value("registrar").or(row.defaults.registrar.as_deref()).unwrap_or_default();
         let is_local = !is_ascii(&name, org.as_deref(), &address);
         Ok(Some(ContactRecord {
-            past: RecordMeta { registrar: row.registrar()?, ..RecordMeta::default() },
+            past: RecordMeta { registrar: registrar.to_owned(), ..RecordMeta::default() },
             postal: vec![PostalRecord { is_local, name, org, address }],
             voice: row.phone("registrant_voice", "")?,
             fax: row.phone("registrant_fax", "")?,

@@ -112,6 +112,9 @@ impl Table<'_> {
         let mut seen = HashSet::new();
         self.rows(&Diagnostics::default(), &mut |location, row| {
             let Ok(Some(mut contact)) = row.and_then(|row| flat.registrant(row)) else { return Ok(()) };
+            if contact.past.registrar.is_empty() {
+                return Ok(());
+            }
             let fingerprint = Fingerprint::of(&contact);
             let Some(handle) = handles.get(&fingerprint) else { return Ok(()) };
             if !seen.insert(fingerprint) {

@@ -4,9 +4,10 @@
 //! data would let anybody confirm a guessed name or address. So a handle stays the same in any order of the rows, in
 //! any registry, and after a correction of that data.
 
-use crate::ContactRecord;
+use crate::{AddressRecord, ContactRecord, PostalRecord};
 use data_encoding::BASE32_NOPAD;
-use ring::digest::{SHA256, digest};
+use icu_normalizer::ComposingNormalizerBorrowed;
+use ring::digest::{Context, SHA256, digest};
 use std::collections::HashMap;
 
 /// How many characters of the hash a handle has: 55 bits. That leaves four for `--contact-prefix`.
@@ -19,12 +20,31 @@ pub(super) struct Fingerprint([u8; 16]);
 impl Fingerprint {
     pub fn of(contact: &ContactRecord) -> Fingerprint {
         let registrar = contact.past.registrar.to_ascii_lowercase();
-        let postal = Vec::from_iter(contact.postal.iter().map(|it| (&it.name, &it.org, &it.address)));
-        let phones = [&contact.voice, &contact.fax].map(|phone| phone.as_ref().map(|it| &it.number));
-        let fields = format!("{:?}", (registrar, postal, phones, &contact.email, &contact.kind));
+        let mut fields = vec![Some(&registrar), Some(&contact.email), contact.kind.as_ref()];
+        fields.extend([&contact.voice, &contact.fax].map(|phone| phone.as_ref().map(|it| &it.number)));
+        for PostalRecord { name, org, address, .. } in &contact.postal {
+            let AddressRecord { street, city, state, postal_code, country } = address;
+            fields.extend([
+                Some(name),
+                org.as_ref(),
+                Some(city),
+                state.as_ref(),
+                postal_code.as_ref(),
+                Some(country),
+            ]);
+            fields.extend(street.iter().map(Some));
+        }
+
+        // An accent can be part of its letter, or follow it. No text in UTF-8 has the byte between the fields.
+        let mut hash = Context::new(&SHA256);
+        for field in fields {
+            let text = field.map_or("", String::as_str);
+            hash.update(ComposingNormalizerBorrowed::new_nfc().normalize(text).as_bytes());
+            hash.update(&[0xFF]);
+        }
 
         let mut bytes = [0; 16];
-        bytes.copy_from_slice(&digest(&SHA256, fields.as_bytes()).as_ref()[..16]);
+        bytes.copy_from_slice(&hash.finish().as_ref()[..16]);
         Fingerprint(bytes)
     }
 }

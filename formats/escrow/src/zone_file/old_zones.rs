@@ -6,7 +6,7 @@ use crate::{
     source_report::sanitize,
 };
 use domain::base::iana::Rtype;
-use registry::types::dnssec::Ds;
+use registry::{DomainName, types::dnssec::Ds};
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
     net::IpAddr,
@@ -66,8 +66,10 @@ impl OldZones {
     /// The file is malformed, doesn't have exactly one zone, or has one that was added before.
     pub fn add_file(&mut self, path: &Path, origin: Option<&str>) -> Result<String, SourceError> {
         let soa = find_soa(path, origin)?;
-        if soa.owner.is_empty() {
-            return Err(SourceError::at(&soa.location, "this is the root zone, not that of a TLD"));
+        if DomainName::parse(&soa.owner).is_err() {
+            let message =
+                format!("this SOA record is for \"{}.\", which can't be a TLD", sanitize(&soa.owner));
+            return Err(SourceError::at(&soa.location, message));
         }
         if let Some(other) = self.apexes.insert(soa.owner.clone(), path.to_owned()) {
             let message = format!("{} has the zone {} too: name only one", other.display(), soa.owner);
@@ -184,7 +186,6 @@ impl OldZones {
             }
             is_same
         });
-        self.delegations.shrink_to_fit();
 
         for delegation in &mut self.delegations {
             self.repeated += remove_repeats(&mut delegation.servers) + remove_repeats(&mut delegation.ds);

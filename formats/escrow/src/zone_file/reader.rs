@@ -70,6 +70,8 @@ enum EntryError {
         "{0:?} is relative, and nothing names the zone: begin the file with a line such as `$ORIGIN example.`"
     )]
     NoOrigin(String),
+    #[error("the name {0:?} has an invisible character: remove it")]
+    Invisible(String),
     #[error("the first record has no name: remove the blanks before it")]
     NoOwner,
     #[error("{0:?} is not a TTL")]
@@ -193,6 +195,10 @@ impl<'a> ZoneReader<'a> {
     }
 
     fn name(&self, word: &str) -> Result<String, EntryError> {
+        let is_plain = word.bytes().all(|byte| byte.is_ascii_graphic());
+        if !is_plain && word.contains(|c: char| c.is_control() || c.is_whitespace()) {
+            return Err(EntryError::Invisible(sanitize(word)));
+        }
         absolute(word, self.origin.as_deref()).ok_or_else(|| EntryError::NoOrigin(sanitize(word)))
     }
 }

@@ -31,6 +31,10 @@ fn equal_registrants_of_one_registrar_share_a_contact() {
     assert_eq!(contacts.map(|it| it.past.registrar.as_str()), ["alpha", "beta", "alpha"]);
     assert_eq!(contacts.map(|it| it.postal[0].is_local), [false, false, true]);
     assert_eq!(contacts[0].email, "ada@example.net");
+
+    let decomposed = ROWS[3].replace("d.test", "e.test").replace('ī', "i\u{304}");
+    let read = sheet(&[HEADER, ROWS[3], &decomposed].concat());
+    assert_eq!(read.domain("d.test").registrant, read.domain("e.test").registrant);
 }
 
 #[test]

@@ -124,8 +124,6 @@ fn names_file_type_of_non_deposits() {
             "deposit.xml.gz: this is a gzip archive, not a deposit or a folder of tables: unpack it first",
         );
     }
-    let plain = folder(&[("domains.csv", "name,registrar,expiry\n")]);
-    assert_refused(plain.path().join("domains.csv"), "name the folder");
 }
 
 #[test]

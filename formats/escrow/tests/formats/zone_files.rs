@@ -154,6 +154,7 @@ fn errors_name_the_line_and_the_cause() {
         ("a IN NSS x.", "\"NSS\" is not the type of a record"),
         ("a CH NS x.", "\"CH\" is not the type of a record"),
         ("a NS x. y.", "the data of this NS record has 2 words instead of 1"),
+        ("a NS x.\u{a0}", "the name \"x.\\u{a0}\" has an invisible character"),
         ("a NS", "this is no whole record"),
         ("a 1y NS x.", "\"1y\" is not a TTL"),
         ("a A 2001:db8::1", "the data of this A record, \"2001:db8::1\", is not an IPv4 address"),
@@ -169,9 +170,11 @@ fn errors_name_the_line_and_the_cause() {
         let error = alone(format!("{SOA}{line}\n")).err().unwrap().to_string();
         assert!(error.contains(&format!("xx.zone:2: {expected}")), "{error}");
     }
-    for (text, expected) in
-        [("a.xx. IN NS x.", "no SOA record"), ("@ IN SOA a b 1 1 1 1 1", "$ORIGIN example.")]
-    {
+    for (text, expected) in [
+        ("a.xx. IN NS x.", "no SOA record"),
+        (". IN SOA a. b. 1 1 1 1 1", "can't be a TLD"),
+        ("@ IN SOA a b 1 1 1 1 1", "$ORIGIN example."),
+    ] {
         let error = alone(text).err().unwrap().to_string();
         assert!(error.contains(expected), "{error}");
     }
