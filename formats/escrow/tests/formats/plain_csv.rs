@@ -292,6 +292,11 @@ fn tables_can_be_workbooks_or_their_sheets() {
         assert_eq!(together.objects, clean);
         assert_eq!(together.census("all.xlsx[Reserved names]"), (2, 1, 1));
     }
+    let flat = folder(&[("Our list.xlsx", workbook(&[("Sheet1", DOMAINS)]))]);
+    assert_eq!(
+        read(flat.path().join("Our list.xlsx")).objects,
+        read(folder(&[("domains.csv", DOMAINS)])).objects
+    );
     let twice = workbook(&[("2025", DOMAINS), ("2026", DOMAINS)]);
     assert_refused(folder(&[("domains.xlsx", twice)]), "name the one to read \"domains\"");
 }

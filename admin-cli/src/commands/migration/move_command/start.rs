@@ -30,7 +30,7 @@ pub struct StartArgs {
 pub struct MoveSettings {
     #[command(flatten)]
     pub files: SourceArgs,
-    /// A zone as the old name servers have it, with its signatures [default: the zone files that are imported]
+    /// A zone as the old name servers have it, with its signatures [default: the imported ones]
     #[arg(long = "zone-file", value_name = "ZONE=FILE", value_parser = zone_and_file)]
     pub zone_files: Vec<(String, PathBuf)>,
     /// The reason, kept in the journal
