@@ -8,6 +8,14 @@ use test_support::html;
 use tests::test_cluster::TestCluster;
 
 const REASON: &str = "4711";
+/// Stored values that are no literal of the demonstration: names that it puts together, a city, and a language's tag.
+const STORED_TEXTS: [&str; 5] = [
+    "Registrar Alpha (demonstration)",
+    "Registrar Beta (demonstration)",
+    "Registrar Gamma (demonstration)",
+    "Exampleton",
+    "en",
+];
 
 /// The panel's English texts, with a Greek letter for each Latin one. Ids, variables and selectors stay.
 fn made_up_texts() -> String {
@@ -30,8 +38,7 @@ fn made_up_texts() -> String {
 
 /// What the demonstration's users have typed: the literals of its sources.
 fn users_texts() -> Vec<String> {
-    // Three registrars' names are put together from their clIDs.
-    let mut all = Vec::from(["Alpha", "Beta", "Gamma"].map(String::from));
+    let mut all = Vec::new();
     for path in test_support::files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/src/demo")) {
         let source = fs::read_to_string(path).unwrap();
         let literals = source.split('"').skip(1).step_by(2);
@@ -165,6 +172,7 @@ fn histories_reviews_and_decided_requests_have_no_english() {
     }
 
     let mut users_texts = users_texts();
+    users_texts.extend(STORED_TEXTS.map(String::from));
     users_texts.extend(objects.iter().filter_map(|path| path.rsplit('/').next()).map(str::to_owned));
     let mut english = Vec::new();
     for (piece, path) in &reader.pieces {
