@@ -10,7 +10,7 @@ fn every_field_for_a_reason_has_a_hint() {
         let forms = source.split("\nform! {").skip(1).map(|rest| rest.split("\n}").next().unwrap());
         let declarations = forms.flat_map(|form| form.split("\n        reason: ").skip(1));
         fields.extend(declarations.map(|rest| (path.clone(), rest.split(",\n").next().unwrap().to_owned())));
-        let single = source.split("Reason>(").skip(1);
+        let single = source.split("field::<Reason>(").skip(1);
         fields.extend(single.map(|rest| (path.clone(), rest.split(';').next().unwrap().to_owned())));
     }
     assert!(fields.len() > 40, "{fields:#?}");
