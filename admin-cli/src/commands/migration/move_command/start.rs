@@ -89,7 +89,7 @@ impl StartArgs {
         // All files are read before anything is changed.
         self.settings.make_paths_absolute()?;
         self.settings.old_zones()?;
-        let (input, _) = ImportSource::open(client, &self.settings.files).await?;
+        let (mut input, _) = ImportSource::open(client, &self.settings.files).await?;
         self.settings.add_imported_zones(&input);
         let mut creates = self.read_policies()?;
 
@@ -104,7 +104,8 @@ impl StartArgs {
             )));
         }
         let mut zones = BTreeSet::from_iter(input.index.target_tlds());
-        zones.extend(creates.iter().map(|create| create.name.clone()));
+        let new_tlds = Vec::from_iter(creates.iter().map(|create| create.name.clone()));
+        zones.extend(new_tlds.clone());
         self.ensure_covered(&zones)?;
 
         creates.retain(|create| find(&create.name).is_none());
@@ -122,7 +123,16 @@ impl StartArgs {
             text += &applied.text;
         }
 
-        let import = self.begin(client, Vec::from_iter(zones), input.digest(true)?).await?;
+        // While a new TLD didn't exist, its names counted for the TLD around it.
+        let is_inner =
+            |create: &CreateTld| existing.iter().any(|it| create.name.ends_with(&format!(".{}", it.zone)));
+        if creates.iter().any(is_inner) {
+            input = ImportSource::open(client, &self.settings.files).await?.0;
+            zones = BTreeSet::from_iter(input.index.target_tlds());
+            zones.extend(new_tlds);
+        }
+
+        let import = self.begin(client, zones, input.digest(true)?).await?;
         let mut status = steps::status(client, Some(import)).await?;
         status.text.insert_str(0, &text);
         Ok(status)
@@ -167,17 +177,30 @@ impl StartArgs {
     }
 
     /// Returns the number of the move. The same move is not begun twice.
-    async fn begin(&self, client: &Client, zones: Vec<String>, source: String) -> Result<u64, CliError> {
+    async fn begin(
+        &self,
+        client: &Client,
+        mut zones: BTreeSet<String>,
+        source: String,
+    ) -> Result<u64, CliError> {
+        // Only a move with all its TLDs replaces an open one, even if corrected files have no names in one of them.
+        let imports = client.call(&ListImports {}).await?;
+        for open in imports.iter().filter(|it| it.ended.is_none() && it.move_settings.is_some()) {
+            if open.zones.iter().any(|zone| zones.contains(zone)) {
+                zones.extend(open.zones.iter().cloned());
+            }
+        }
+
         let settings =
             serde_json::to_string(&self.settings).map_err(|error| CliError::Usage(error.to_string()))?;
         let begin = BeginImport {
-            zones,
+            zones: Vec::from_iter(zones),
             source,
             reason: self.settings.reason.clone(),
             reports_steps: true,
             move_settings: Some(settings),
         };
-        let same = client.call(&ListImports {}).await?.into_iter().find(|open| {
+        let same = imports.into_iter().find(|open| {
             open.ended.is_none()
                 && open.zones == begin.zones
                 && open.source == begin.source
