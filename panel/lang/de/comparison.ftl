@@ -23,6 +23,7 @@ change-method-data = Adressdatenbank
 change-write-budget = { $rate } pro Sekunde, in Spitzen { $burst }
 value-auto = wie im Browser
 value-unlimited = unbegrenzt
+value-unstated = nicht angegeben
 value-natural = natürliche Person
 value-legal = juristische Person
 value-sole = Einzelunternehmen

@@ -21,3 +21,5 @@ new-registrant = Neuer Inhaber
 contact-for-domain = Danach können Sie diesen Kontakt zum Inhaber von { $name } machen.
 contact-edit-reveals = Das Formular zeigt die personenbezogenen Daten dieses Kontakts. Geben Sie zuerst an, warum Sie es öffnen.
 contact-edit-expired = Nichts wurde gespeichert. Das Formular gilt eine Stunde lang. Öffnen Sie es erneut.
+contact-kind = Art des Inhabers
+contact-kind-hint = Die Organisation einer juristischen Person sehen Mitarbeitende ohne Angabe eines Grundes, und die Richtlinie einer TLD kann sie veröffentlichen.

@@ -23,6 +23,7 @@ change-method-data = address database
 change-write-budget = { $rate } a second, in bursts of { $burst }
 value-auto = as in the browser
 value-unlimited = unlimited
+value-unstated = not stated
 value-natural = natural person
 value-legal = legal person
 value-sole = sole proprietorship

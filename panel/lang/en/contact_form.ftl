@@ -21,3 +21,5 @@ new-registrant = New registrant
 contact-for-domain = Next, you can make this contact the registrant of { $name }.
 contact-edit-reveals = The form shows this contact’s personal data, so first say why you open it.
 contact-edit-expired = Nothing was saved. The form is valid for an hour, so open it again.
+contact-kind = Registrant type
+contact-kind-hint = Staff see a legal person’s organisation without giving a reason, and a TLD’s policy can publish it.

@@ -23,6 +23,7 @@ change-method-data = base d’adresses
 change-write-budget = { $rate } par seconde, par rafales de { $burst }
 value-auto = comme le navigateur
 value-unlimited = illimité
+value-unstated = non indiqué
 value-natural = personne physique
 value-legal = personne morale
 value-sole = entreprise individuelle

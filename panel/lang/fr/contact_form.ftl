@@ -21,3 +21,5 @@ new-registrant = Nouveau titulaire
 contact-for-domain = Vous pourrez ensuite faire de ce contact le titulaire de { $name }.
 contact-edit-reveals = Le formulaire affiche les données personnelles de ce contact. Indiquez d’abord pourquoi vous l’ouvrez.
 contact-edit-expired = Rien n’a été enregistré. Le formulaire est valable une heure. Ouvrez-le de nouveau.
+contact-kind = Type de titulaire
+contact-kind-hint = Le personnel voit l’organisation d’une personne morale sans donner de motif, et la politique d’un TLD peut la publier.

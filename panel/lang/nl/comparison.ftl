@@ -23,6 +23,7 @@ change-method-data = adressenbestand
 change-write-budget = { $rate } per seconde, in pieken van { $burst }
 value-auto = zoals in de browser
 value-unlimited = onbeperkt
+value-unstated = niet opgegeven
 value-natural = natuurlijke persoon
 value-legal = rechtspersoon
 value-sole = eenmanszaak

@@ -21,3 +21,5 @@ new-registrant = Nieuwe houder
 contact-for-domain = Daarna kunt u dit contact de houder van { $name } maken.
 contact-edit-reveals = Het formulier toont de persoonsgegevens van dit contact. Geef eerst aan waarom u het opent.
 contact-edit-expired = Er is niets opgeslagen. Het formulier is een uur geldig. Open het opnieuw.
+contact-kind = Soort houder
+contact-kind-hint = Medewerkers zien de organisatie van een rechtspersoon zonder een reden op te geven, en het beleid van een TLD kan die publiceren.

@@ -13,6 +13,7 @@ use registry::{
     audit::history::{FieldChange, FieldValue},
     contact::{ContactData, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType},
     types::country_codes::{CODES, is_country},
+    verification::RegistrantKind,
 };
 
 /// The names of the fields of one postal address.
@@ -44,6 +45,13 @@ form! {
         voice_extension: Edited<Optional> = "phone-extension" => values(voice.and_then(extension)),
         fax: Edited<Optional> = "field-contact-fax" => input("tel").values(fax.map(|fax| &fax.number)),
         fax_extension: Edited<Optional> = "fax-extension" => values(fax.and_then(extension)),
+    }
+}
+
+form! {
+    struct KindForm(ctx, kind: RegistrantKind) {
+        registrant_kind: Edited = "contact-kind"
+            => value(kind.as_str()).select_words("value-{}", RegistrantKind::ALL).hint("contact-kind-hint"),
     }
 }
 
@@ -116,6 +124,8 @@ pub fn all_fields(ctx: &RequestContext, data: Option<&ContactData>, more: Vec<Fi
     let mark = |field: Field| if REQUIRED.contains(&field.name) { field.required() } else { field };
     let mut fields: Vec<_> = main_fields(ctx, data).into_iter().map(mark).collect();
 
+    fields.extend(KindForm::fields(ctx, data.map(|data| data.kind).unwrap_or_default()));
+
     let fax = data.and_then(|data| data.fax.as_ref());
     fields.extend(FaxForm::fields(ctx, data.and_then(|data| data.voice.as_ref()), fax));
     fields.extend(more);
@@ -162,13 +172,14 @@ pub fn parse(ctx: &RequestContext, old: Option<&ContactData>) -> Result<ContactD
     let first_kind = old.and_then(|old| old.postal.first()).map(|first| first.kind);
     postal.sort_by_key(|postal| Some(postal.kind) != first_kind);
 
+    let chosen = KindForm::parse(ctx)?.registrant_kind.and_then(|word| word.parse().ok());
     Ok(ContactData {
         postal,
         voice,
         fax,
         email,
         disclose,
-        kind: old.map(|old| old.kind).unwrap_or_default(),
+        kind: chosen.or(old.map(|old| old.kind)).unwrap_or_default(),
         identity: identity_number::parse(ctx, old.and_then(|old| old.identity.as_ref()))?,
     })
 }

@@ -77,6 +77,8 @@ pub async fn open(mut ctx: RequestContext) -> PageResult {
 
     let proof = Proof { contact: id, at: ctx.panel.services.backend.now() };
     let sealed = sealed_field::seal(&ctx, SEAL_KIND, &ctx.current_user()?.user.name, &proof)?;
+    // This reason is only for staff, and the registrar can read that of the edit.
+    ctx.form.0.retain(|(name, _)| name != "reason");
     ctx.form.0.insert(0, (FIELD.to_owned(), sealed));
     Ok(edit_page(&ctx)?.into())
 }
