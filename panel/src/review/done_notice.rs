@@ -31,12 +31,12 @@ pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {
     let is_own = |by: &Actor| own.is_some() && by.user_name() == own;
     let row = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED).ok().flatten();
     let row = row.filter(|row| is_own(&row.by) || row.approver.as_ref().is_some_and(is_own));
-    let text = row.and_then(|row| describe(ctx, row)).unwrap_or_else(|| ctx.t("done-saved"));
+    let text = row.and_then(|row| describe(ctx, &row)).unwrap_or_else(|| ctx.t("done-saved"));
     let reference = ctx.t_args("done-reference", &[("id", svtrid.to_string().into())]);
     Alert::new(Severity::Ok, Line::from(Inline::Strong(text)).and(Inline::Muted(reference)))
 }
 
-fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
+fn describe(ctx: &RequestContext, row: &JournalRow) -> Option<String> {
     let Outcome::Done(reply) = row.outcome.clone() else { return None };
     let command = row.command.replace('_', "-");
     let (id, date) = match reply.split_fees().0 {
@@ -73,7 +73,7 @@ fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
     let own_text = ctx.texts.find(&id, &[("name", name.as_str().into()), ("date", date.into())]);
     own_text.or_else(|| {
         ctx.texts.find(&format!("did-{command}"), &[])?;
-        let what = crate::history::row_label(ctx, &row);
+        let what = crate::history::row_label(ctx, row);
         Some(if name.is_empty() { format!("{what}.") } else { format!("{what}: {name}.") })
     })
 }
