@@ -87,3 +87,17 @@ fn zone_files_of_bind_are_converted(registry: &TestCluster, dir: &Path) {
         assert!(admin(registry, "move compare-zone").contains("1 records are equal"), "{line}");
     }
 }
+
+#[test]
+fn the_move_of_an_inner_tld_leaves_the_outer_one_alone_and_can_be_repeated() {
+    let fixture = super::Fixture::start();
+    fixture.write("gov.toml", "zone = 'gov.example'\nroid_suffix = 'GOV'");
+    for name in ["tax", "health"] {
+        fixture.write(
+            "old/domains.csv",
+            &format!("name,registrar,expiry\n{name}.gov.example,alpha,2030-01-31\n"),
+        );
+        let status = fixture.text(0, "move start old --policy gov.toml --reason test");
+        assert!(status.contains(": gov.example") && !status.contains("example, "), "{status}");
+    }
+}
