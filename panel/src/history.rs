@@ -97,6 +97,9 @@ fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> Timeli
         other => author_label(ctx, other),
     };
     let mut details = vec![author];
+    if let Some(approver) = entry.approver.as_ref().filter(|by| ctx.is_staff() || by.registrar().is_some()) {
+        details.push(ctx.t_args("history-approved-by", &[("name", author_label(ctx, approver).into())]));
+    }
     if !entry.reason.is_empty() {
         details.push(ctx.t_args("reason-was", &[("reason", entry.reason.as_str().into())]));
     }

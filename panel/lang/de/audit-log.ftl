@@ -7,6 +7,7 @@ what = Aktion
 who = Akteur
 what-changed = Änderungen
 log-entry = Log-Eintrag
+history-approved-by = genehmigt von { $name }
 reason-was = Grund: { $reason }
 by-time = automatisch
 by-registry = die Registry

@@ -7,6 +7,7 @@ what = Action
 who = Actor
 what-changed = Changes
 log-entry = Log entry
+history-approved-by = approved by { $name }
 reason-was = Reason: { $reason }
 by-time = automatic
 by-registry = the registry

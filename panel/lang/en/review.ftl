@@ -133,3 +133,4 @@ approval-grant-job-hint = The action starts immediately and runs in the backgrou
 approval-grant-move-hint = Nothing is transferred yet. After your approval, the author must run this command again: { $command }
 entry-likely-duplicate = This may be a duplicate. { $amount } was already posted for { $name }, on { $date }.
 review-equal-request = This may be a duplicate. Request { $number } asks for the same.
+review-host-used-by = Domains that use this name server: { $count }.

@@ -7,6 +7,7 @@ what = Action
 who = Auteur
 what-changed = Modifications
 log-entry = Entrée du journal
+history-approved-by = approuvé par { $name }
 reason-was = Motif : { $reason }
 by-time = automatique
 by-registry = le registre

@@ -133,3 +133,4 @@ approval-grant-job-hint = L’action démarre immédiatement et s’exécute en 
 approval-grant-move-hint = Rien n’est encore transféré. Après votre approbation, l’auteur doit relancer cette commande : { $command }
 entry-likely-duplicate = Il s’agit peut-être d’un doublon. { $amount } a déjà été comptabilisé pour { $name }, le { $date }.
 review-equal-request = Il s’agit peut-être d’un doublon. La demande { $number } porte sur la même chose.
+review-host-used-by = Domaines qui utilisent ce serveur de noms : { $count }.

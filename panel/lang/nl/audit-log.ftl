@@ -7,6 +7,7 @@ what = Actie
 who = Door
 what-changed = Wijzigingen
 log-entry = Logregel
+history-approved-by = goedgekeurd door { $name }
 reason-was = Reden: { $reason }
 by-time = automatisch
 by-registry = de registry

@@ -3,12 +3,13 @@
 use super::{registrar::sponsor_field, registrar_link, status_switches};
 use crate::{
     components::{
-        Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section,
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section,
         Severity, Table,
     },
     csv_export,
     forms::{self, Name, OrShow, Words, form},
     history::History,
+    i18n::format_count,
     layout::object_page::{self, DeleteForm, ObjectPage},
     list_query::ListQuery,
     page_error::PageError,
@@ -300,4 +301,20 @@ pub async fn delete(ctx: RequestContext) -> PageResult {
     let dialog = Dialog::new(title, ctx.t("act-delete-button"), "/hosts").back(path(&host.name));
     let delete = DeleteHost { name: host.name.to_string(), reason: DeleteForm::parse(&ctx)?.reason };
     preview::propose(&ctx, delete, dialog.destructive(true), None).await
+}
+
+/// Tells a review how many domains a change of this host affects. `None` for one domain or none.
+pub fn usage_note(ctx: &RequestContext, name: &str) -> Result<Option<Block>, PageError> {
+    const COUNTED_MAX: usize = 1000;
+
+    let Ok(name) = registry::DomainName::parse(name) else { return Ok(None) };
+    let Some((id, _)) = registry::host::by_name(&ctx.view, &name)? else { return Ok(None) };
+    let count = registry::view::domains_of_host(&ctx.view, id).take(COUNTED_MAX).count();
+    if count < 2 {
+        return Ok(None);
+    }
+    let more = if count == COUNTED_MAX { "+" } else { "" };
+    let count = format!("{}{more}", format_count(count as u64));
+    let text = ctx.t_args("review-host-used-by", &[("count", count.into())]);
+    Ok(Some(Alert::new(Severity::Info, text).into()))
 }

@@ -100,7 +100,7 @@ async fn own_blocks(
             last = pages::tld::timeline(ctx, &set.policy);
         }
         Command::RegistrarFreeze(it) => {
-            first.extend(pages::registrar::freeze::review_warning(ctx, &it.handle)?)
+            first.extend(pages::registrar::freeze::review_warning(ctx, &it.handle)?);
         }
         Command::BulkStart(it) => {
             if it.waives_fees {
@@ -115,6 +115,7 @@ async fn own_blocks(
                 first.push(Alert::new(Severity::Warn, ctx.t("move-domain-restricted")).into());
             }
         }
+        Command::HostUpdate(it) if ctx.is_staff() => first.extend(pages::host::usage_note(ctx, &it.name)?),
         _ => last = pages::notices::review_card(ctx, command),
     }
     Ok((first, last))

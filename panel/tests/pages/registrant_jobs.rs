@@ -216,6 +216,7 @@ async fn an_address_changes_after_a_reason_and_an_approval() {
 async fn a_contacts_form_opens_for_one_user_one_contact_and_an_hour() {
     let harness = Harness::new();
     let form = harness.post(CLERK, "/contacts/alpha-owner/open", &[("reason", "letter 12")]).await;
+    assert_lacks(&form, &["letter 12"]);
     let proof = hidden_field(&form, "revealed");
     let shows_data = async |user: &str, handle: &str, proof: &str| {
         let fields = [("revealed", proof), ("voice", "call me"), ("reason", "letter 12")];

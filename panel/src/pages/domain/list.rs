@@ -183,13 +183,34 @@ fn add_filters(ctx: &RequestContext, list: &mut List) -> Result<(), PageError> {
     Ok(())
 }
 
+/// The registrant, and the other contacts as `admin:ID tech:ID`.
+fn contact_handles(ctx: &RequestContext, item: &DomainItem) -> Result<[String; 2], PageError> {
+    let Some(domain) = registry::domain::by_name(&ctx.view, &item.name)? else {
+        return Ok(Default::default());
+    };
+    let handle = |id| Ok::<_, PageError>(registry::contact::load_linked(&ctx.view, id)?.handle);
+    let mut others = Vec::new();
+    for (role, id) in domain.contacts {
+        others.push(format!("{role}:{}", handle(id)?));
+    }
+    Ok([domain.registrant.map(handle).transpose()?.unwrap_or_default(), others.join(" ")])
+}
+
 /// Sends the selected domains, or else all that match the filter.
 async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
     let filter = matches::filter(&ctx, &query)?;
-    let header = &["name", "registrar", "statuses", "created", "expiry"];
+    let header = &["name", "registrar", "statuses", "created", "expiry", "registrant", "contacts"];
     let description = query.describe();
     csv_export::stream(ctx, "domains", &description, header, move |ctx, rows| {
+        let mut failure = None;
         let mut write = |item: DomainItem| {
+            let [registrant, contacts] = match contact_handles(ctx, &item) {
+                Ok(handles) => handles,
+                Err(error) => {
+                    failure = Some(error);
+                    return false;
+                }
+            };
             let statuses = item.statuses.join(" ");
             let row = [
                 item.name.to_string(),
@@ -197,17 +218,20 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
                 statuses,
                 item.created.to_string(),
                 item.expiry.to_string(),
+                registrant,
+                contacts,
             ];
             rows.add(row.map(Into::into).to_vec())
         };
         if ctx.query.has("all") || !ctx.query.has("pick") {
-            return Ok(Matches::new(ctx, filter, query.get("sort"))?.each(write)?);
+            Matches::new(ctx, filter, query.get("sort"))?.each(write)?;
+        } else {
+            for name in ctx.query.all("pick").filter(|name| registry::DomainName::parse(name).is_ok()) {
+                let filter = DomainFilter { name: Some(format!("{name}*")), ..filter.clone() };
+                Matches::new(ctx, filter, "")?.each(|item| item.name.as_str() == name && write(item))?;
+            }
         }
-        for name in ctx.query.all("pick").filter(|name| registry::DomainName::parse(name).is_ok()) {
-            let filter = DomainFilter { name: Some(format!("{name}*")), ..filter.clone() };
-            Matches::new(ctx, filter, "")?.each(|item| item.name.as_str() == name && write(item))?;
-        }
-        Ok(())
+        failure.map_or(Ok(()), Err)
     })
     .await
 }

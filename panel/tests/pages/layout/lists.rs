@@ -238,3 +238,12 @@ async fn a_search_with_more_hits_than_it_shows_says_so_and_shows_more() {
         assert!(page.text.contains(&name(last)) && !page.text.contains(CUT), "{query}");
     }
 }
+
+#[tokio::test]
+async fn the_export_of_domains_has_their_contacts() {
+    let csv = Harness::new().get("alpha-owner", "/domains?q=alpha-name&as=csv").await.text;
+    assert!(
+        csv.contains("expiry,registrant,contacts") && csv.contains(",alpha-owner,admin:alpha-owner"),
+        "{csv}"
+    );
+}
