@@ -78,10 +78,7 @@ pub(crate) fn invoice_payment(
 ) -> Result<(), RuleError> {
     if paid.units < 0 && Feature::RepaymentsCreditAdvances.is_on(ctx)? {
         let open = list_open(ctx, registrar, paid.currency)?;
-        for (key, advance, net) in plan_credits(ctx, open, -paid.units)? {
-            credit(ctx, accounts, key, advance, net, booked)?;
-        }
-        return Ok(());
+        return credit_uncovered(ctx, accounts, registrar, open, paid, booked);
     }
 
     let Some(seller) = ctx.get(&SELLER, &0)?.filter(|seller| seller.vat_at == VatAt::Payment) else {
@@ -149,9 +146,22 @@ pub(crate) fn credit_reversed_payment(
         gross -= credit(ctx, accounts, key, advance, advance.left, booked)?;
     }
 
-    let balance = accounts.get_mut(ctx, AccountOwner::Registrar(registrar), currency)?.invoiced_balance();
+    credit_uncovered(ctx, accounts, registrar, open, Money { units: -gross, currency }, booked)
+}
+
+/// Credits the `open` advances for a negative payment, as far as the balance no longer covers them.
+fn credit_uncovered(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    registrar: RegistrarId,
+    open: Vec<(AdvanceKey, AdvancePayment)>,
+    paid: Money,
+    booked: Option<Timestamp>,
+) -> Result<(), RuleError> {
+    let balance =
+        accounts.get_mut(ctx, AccountOwner::Registrar(registrar), paid.currency)?.invoiced_balance();
     let uncovered = open.iter().map(|(_, advance)| advance.left).sum::<i64>() - balance;
-    for (key, advance, net) in plan_credits(ctx, open, gross.min(uncovered))? {
+    for (key, advance, net) in plan_credits(ctx, open, uncovered.min(-paid.units))? {
         credit(ctx, accounts, key, advance, net, booked)?;
     }
     Ok(())

@@ -232,6 +232,19 @@ fn reversing_an_untaxed_payment_leaves_a_covered_advance_alone() {
 }
 
 #[test]
+fn a_negative_payment_leaves_a_covered_advance_alone_from_level_9_on() {
+    for (level, credited) in [(8, vec![(1, 41_322, 8678)]), (9, vec![])] {
+        let fixture = on_credit(Fixture::at_level(level), seller());
+        pay(&fixture, "500.00");
+        fixture.operate(set_seller(Seller { vat_at: VatAt::Payment, ..seller() }));
+        pay(&fixture, "1210.00");
+
+        pay(&fixture, "-500.00");
+        assert_eq!(credit_notes(&fixture), credited);
+    }
+}
+
+#[test]
 fn reversals_count_towards_the_approval_threshold_like_payments() {
     let fixture = with_staff(on_credit(Fixture::new(), seller()));
     let [large, first, second] = ["600.00", "30.00", "20.01"].map(|amount| {
