@@ -298,7 +298,13 @@ async fn exported(history: &History, quarter: &str) -> Sums {
         assert!((net * exchange_rate - converted).abs() < 0.0051, "{line}");
         if row["kind"] == "advance_invoice" {
             assert!(history.booked.contains(row["tax_date"]), "{line}");
-            assert_eq!(rate, RATES.iter().rfind(|(from, _)| *from <= row["tax_date"]).unwrap().1, "{line}");
+            let days_rate = RATES.iter().rfind(|(from, _)| *from <= row["tax_date"]).unwrap().1;
+            // The reversal of a negative payment has the day and the rate of that payment's credit note.
+            let note = format!(",credit_note,{},", row["tax_date"]);
+            let same_rate = format!(",{},EUR,-", row["tax_rate"]);
+            let is_reissued =
+                output.out.lines().any(|other| other.contains(&note) && other.contains(&same_rate));
+            assert!(rate == days_rate || is_reissued, "{line}");
         }
     }
     sums

@@ -323,7 +323,8 @@ features! {
     PaymentDays = 9,
         "A payment keeps the day on which the money arrived. Its advance invoice has that day's tax rate, and states the day.";
     RepaymentsCreditAdvances = 9,
-        "A negative payment credits advance invoices as they were issued, even if the registrar is now taxed differently.";
+        "A negative payment credits advance invoices as they were issued, even if the registrar is now taxed differently. \
+         It spares those that the balance covers, and its reversal issues the others again.";
     StatedExchangeRates = 9, "An invoice that states its tax in the tax currency also states the exchange rate.";
     ReverseChargeExchangeRates = 9,
         "An invoice with reverse charge that is not in the tax currency waits for an exchange rate, which the sales list needs.";

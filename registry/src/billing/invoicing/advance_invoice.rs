@@ -167,6 +167,99 @@ fn credit_uncovered(
     Ok(())
 }
 
+/// Issues the advance invoices for `paid`, which was just posted and undoes the negative payment `undone`.
+///
+/// Each credit note of that payment becomes an advance invoice again, whatever has changed since.
+pub(crate) fn invoice_undone_repayment(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    undone: &PostedEntry,
+    paid: Money,
+    booked: Option<Timestamp>,
+) -> Result<(), RuleError> {
+    let registrar = undone.entry.registrar;
+    if !Feature::RepaymentsCreditAdvances.is_on(ctx)? {
+        return invoice_payment(ctx, accounts, registrar, paid, booked);
+    }
+
+    let owner = AccountOwner::Registrar(registrar);
+    let mut gross = paid.units;
+    if deducts_advances(ctx, registrar)? {
+        // What pays an invoice that was issued meanwhile was taxed there.
+        gross = gross.min(accounts.get_mut(ctx, owner, paid.currency)?.invoiced_balance());
+    }
+
+    let notes = credit_notes_of(ctx, undone)?;
+    let debt = -undone.entry.balance - notes.iter().map(Invoice::tax_amount).sum::<i64>();
+    // The last note is of the oldest advance.
+    for note in notes.into_iter().rev() {
+        gross -= reissue(ctx, accounts, note, gross, booked)?;
+    }
+
+    // If the registrar has meanwhile paid the debt that the negative payment left, that money is a new advance.
+    let taxed: i64 = list_open(ctx, registrar, paid.currency)?.iter().map(|(_, advance)| advance.left).sum();
+    let untaxed = accounts.get_mut(ctx, owner, paid.currency)?.invoiced_balance() - taxed;
+    let units = gross.min(debt).min(untaxed);
+    if units > 0 {
+        invoice_payment(ctx, accounts, registrar, Money { units, ..paid }, booked)?;
+    }
+    Ok(())
+}
+
+/// Whether the registrar's monthly invoices have tax today.
+fn deducts_advances(db: &impl Read, registrar: RegistrarId) -> Result<bool, StorageError> {
+    let Some(seller) = db.get(&SELLER, &0)? else { return Ok(false) };
+    let buyer = registrar::by_id(db, registrar)?;
+    Ok(buyer.is_some_and(|buyer| tax(&seller, &buyer) == Some(TaxTreatment::Standard)))
+}
+
+/// The tax of a negative payment's credit notes is posted right after it, with their numbers as references.
+fn credit_notes_of(db: &impl Read, payment: &PostedEntry) -> Result<Vec<Invoice>, StorageError> {
+    let mut notes = Vec::new();
+    for event in payment.row.events.iter().skip(usize::from(payment.key.n) + 1) {
+        let Event::LedgerEntry(next) = event else { continue };
+        if next.kind != LedgerEntryKind::Vat {
+            break;
+        }
+        if let Some(number) = InvoiceNumber::parse(&next.reference) {
+            notes.extend(by_number(db, number)?);
+        }
+    }
+    Ok(notes)
+}
+
+/// Invoices again what a credit note took back, as far as it fits into `gross`. Returns that sum with its tax.
+fn reissue(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    note: Invoice,
+    gross: i64,
+    booked: Option<Timestamp>,
+) -> Result<i64, StorageError> {
+    let Some(&(rate, credited, _)) = note.totals().first() else { return Ok(0) };
+    let net = without_tax(gross.max(0), rate).min(credited);
+    if net <= 0 {
+        return Ok(0);
+    }
+
+    // Tax isn't due again before it came back.
+    let tax_point = earlier_day(ctx, booked.unwrap_or(ctx.at).max(note.tax_date()))?;
+    let mut invoice = Invoice {
+        number: InvoiceNumber { is_credit: false, year: Month::of(ctx.at).year(), nth: 0 },
+        corrects: None,
+        issued: ctx.at,
+        month: Month::of(tax_point.unwrap_or(ctx.at)),
+        tax_point,
+        buyer: note.recipient(ctx)?,
+        items: InvoiceItems::from([(InvoiceItem { rate, ..payment_item(net) }, 1)]),
+        ..note
+    };
+    let InvoiceNumber { year, nth, .. } = issue(ctx, accounts, &mut invoice)?;
+    let key = (invoice.registrar, invoice.currency, year, nth);
+    ctx.insert(&ADVANCE, &key, &AdvancePayment { left: net, rate })?;
+    Ok(net + invoice.tax_amount())
+}
+
 /// Divides `gross` among the `open` advances, the newest first, each at the rate at which it was taxed. Returns the net
 /// sum to credit of each.
 fn plan_credits(

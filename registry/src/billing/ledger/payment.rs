@@ -8,7 +8,7 @@ use crate::{
     Feature, RegistrarId, Timestamp,
     audit::daily_usage_counts::{day_of, day_start},
     billing::{
-        AccountOwner, BalanceAlert, BankBooking, Currency, LedgerEntry, LedgerEntryKind, Money,
+        AccountOwner, BalanceAlert, BankBooking, Currency, LedgerEntry, LedgerEntryKind, Money, PostedEntry,
         invoicing::advance_invoice,
     },
     engine::{
@@ -82,6 +82,7 @@ impl Rule for RecordPayment {
             ctx,
             &self.registrar,
             &BankBooking { day, money: self.money, reference: self.reference.clone() },
+            None,
         )?;
 
         // This comes last, so that the payments of an old file are still recognized as posted.
@@ -93,11 +94,12 @@ impl Rule for RecordPayment {
     }
 }
 
-/// Posts a payment with its tax, wherever it comes from.
+/// Posts a payment with its tax, wherever it comes from. `undone` is a negative payment whose money it brings back.
 pub(crate) fn record(
     ctx: &mut RuleContext<'_>,
     handle: &str,
     booking: &BankBooking,
+    undone: Option<&PostedEntry>,
 ) -> Result<(), RuleError> {
     let money = booking.money;
     let registrar = account_owner(ctx, handle, money.currency)?;
@@ -120,7 +122,12 @@ pub(crate) fn record(
     let booked = earlier_day(ctx, booking.day)?;
     let mut accounts = AccountChanges::default();
     post_payment(ctx, &mut accounts, registrar, money, reference, booked)?;
-    advance_invoice::invoice_payment(ctx, &mut accounts, registrar, money, booked)?;
+    match undone {
+        Some(undone) if undone.entry.registrar == registrar => {
+            advance_invoice::invoice_undone_repayment(ctx, &mut accounts, undone, money, booked)?;
+        }
+        _ => advance_invoice::invoice_payment(ctx, &mut accounts, registrar, money, booked)?,
+    }
     Ok(accounts.write(ctx)?)
 }
 

@@ -371,7 +371,7 @@ pub(super) fn post(
 
     let reference = booking.next_reference(ctx, number)?;
     let handle = registrar::handle_of(ctx, payer.registrar)?;
-    record(ctx, &handle, &BankBooking { day: booking.day, money, reference })?;
+    record(ctx, &handle, &BankBooking { day: booking.day, money, reference }, None)?;
     Ok(apply_payment(ctx, &invoices, money.units)?)
 }
 

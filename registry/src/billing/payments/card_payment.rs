@@ -6,7 +6,7 @@ use crate::{
     billing::{
         RecordPayment,
         ledger::{
-            entry::find_entry,
+            entry::{PostedEntry, find_entry},
             payment::{invalid, record},
         },
     },
@@ -93,6 +93,19 @@ impl CardPayment {
         Ok(self.is_estimate)
     }
 
+    /// The refund or dispute whose money it brings back, if that is posted.
+    fn undone(&self, db: &impl Read) -> Result<Option<PostedEntry>, StorageError> {
+        let Some(refund) = self.earlier.iter().find(|earlier| earlier.money.units < 0) else {
+            return Ok(None);
+        };
+        let currency = self.booking.money.currency;
+        if self.booking.money.units <= 0 || refund.money.currency != currency {
+            return Ok(None);
+        }
+        let Some(key) = db.get(&PAYMENT, &(currency, refund.reference.clone()))? else { return Ok(None) };
+        find_entry(db, key)
+    }
+
     /// For clusters without [`Feature::AtomicCardPayments`], whose payments have no day.
     pub fn to_payment(&self) -> RecordPayment {
         let BankBooking { money, reference, .. } = self.booking.clone();
@@ -131,7 +144,8 @@ impl Rule for CardPayment {
         }
 
         if !self.needs_staff(ctx)? {
-            match record(ctx, &self.registrar, &self.booking) {
+            let undone = self.undone(ctx)?;
+            match record(ctx, &self.registrar, &self.booking, undone.as_ref()) {
                 Err(RuleError::Refused(_)) => {
                     ctx.events.clear();
                     ctx.undo();

@@ -79,7 +79,7 @@ impl Rule for PaymentReverse {
         if money.units > 0 {
             advance_invoice::credit_reversed_payment(ctx, &mut accounts, &payment, booked)?;
         } else {
-            advance_invoice::invoice_payment(ctx, &mut accounts, registrar, opposite, booked)?;
+            advance_invoice::invoice_undone_repayment(ctx, &mut accounts, &payment, opposite, booked)?;
         }
 
         accounts.write(ctx)?;

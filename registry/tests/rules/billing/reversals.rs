@@ -10,6 +10,7 @@ use crate::{
         month_end_invoices::{adjust, buy, end_month, euro, on_credit, pay},
         payments::{assign, balance, import, reference, statuses, with_two_invoices},
         scenarios::seller,
+        tax_rows::move_to_germany,
     },
     engine::determinism::assert_consistent,
     fixture::*,
@@ -242,6 +243,86 @@ fn a_negative_payment_leaves_a_covered_advance_alone_from_level_9_on() {
         pay(&fixture, "-500.00");
         assert_eq!(credit_notes(&fixture), credited);
     }
+}
+
+#[test]
+fn undoing_a_repayment_brings_its_tax_back_as_it_was() {
+    let changes: [fn(&Fixture); 4] = [
+        |fixture| move_to_germany(fixture, "alpha"),
+        |fixture| {
+            move_to_germany(fixture, "alpha");
+            adjust(fixture, "-1000.00", None).unwrap();
+            end_month(fixture);
+        },
+        |fixture| drop(fixture.operate(set_seller(seller()))),
+        |fixture| {
+            let rates = vec![(Timestamp(0), 2500)];
+            fixture.operate(set_seller(Seller { vat_at: VatAt::Payment, rates, ..seller() }));
+        },
+    ];
+    for (case, change) in changes.iter().enumerate() {
+        for is_dispute in [false, true] {
+            let fixture = taxing_payments();
+            pay(&fixture, "1000.00");
+            pay(&fixture, "210.00");
+            change(&fixture);
+            let books = || (balance(&fixture), balance_of(&fixture, AccountOwner::Tax));
+            let before = books();
+
+            if is_dispute {
+                let Command::CardPayment(lost) = top_up("dp_1", "-1210.00") else { unreachable!() };
+                let Command::CardPayment(mut won) = top_up("dp_1 won", "1210.00") else { unreachable!() };
+                won.earlier.push(lost.booking.clone());
+                fixture.done(&Actor::System, Command::CardPayment(lost));
+                fixture.done(&Actor::System, Command::CardPayment(won));
+            } else {
+                pay(&fixture, "-1210.00");
+                reverse_of_alpha(&fixture, "-1210.00");
+            }
+
+            assert_eq!((credit_notes(&fixture).len(), books()), (2, before), "{case} {is_dispute}");
+            let newest = billing::invoices(&fixture.view(), false, None).next().unwrap().unwrap();
+            assert_eq!((newest.totals(), &*newest.buyer.address.country), (vec![(2100, 17_355, 3645)], "NL"));
+        }
+    }
+}
+
+#[test]
+fn undoing_a_repayment_taxes_nothing_twice() {
+    let fixture = taxing_payments();
+    pay(&fixture, "1210.00");
+    pay(&fixture, "-1210.00");
+    adjust(&fixture, "-300.00", None).unwrap();
+    end_month(&fixture);
+
+    reverse_of_alpha(&fixture, "-1210.00");
+    assert_eq!((balance(&fixture), balance_of(&fixture, AccountOwner::Tax)), (70_000, 21_000));
+}
+
+#[test]
+fn undoing_a_repayment_makes_an_advance_only_of_a_debt_that_was_paid() {
+    for (is_paid, books) in [(false, (100_000, 21_000)), (true, (110_000, 23_100))] {
+        let fixture = taxing_payments();
+        pay(&fixture, "1210.00");
+        pay(&fixture, "-1331.00");
+        if is_paid {
+            pay(&fixture, "121.00");
+        }
+
+        reverse_of_alpha(&fixture, "-1331.00");
+        assert_eq!((balance(&fixture), balance_of(&fixture, AccountOwner::Tax)), books);
+    }
+}
+
+#[test]
+fn undoing_a_repayment_goes_by_todays_settings_below_level_9() {
+    let fixture = on_credit(Fixture::at_level(8), Seller { vat_at: VatAt::Payment, ..seller() });
+    pay(&fixture, "1210.00");
+    pay(&fixture, "-1210.00");
+    move_to_germany(&fixture, "alpha");
+
+    reverse_of_alpha(&fixture, "-1210.00");
+    assert_eq!(balance_of(&fixture, AccountOwner::Tax), 0);
 }
 
 #[test]

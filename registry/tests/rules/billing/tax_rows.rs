@@ -13,7 +13,7 @@ use registry::{
     registrar::{PostalAddress, RegistrarSetBilling},
 };
 
-fn move_to_germany(fixture: &Fixture, handle: &str) {
+pub fn move_to_germany(fixture: &Fixture, handle: &str) {
     let address = PostalAddress { country: "DE".into(), ..seller().address };
     fixture.operate(edit_registrar(handle, |it| it.address = Some(Some(address))));
     let vat_id = Some(Some("DE123456789".into()));
