@@ -93,3 +93,12 @@ fn closing_needs_renewal_prices_in_the_next_currency() {
     assert!(refusal.contains("pay in USD for .example, where the class gold has no price"), "{refusal}");
     fixture.operate(close("alpha", "USD"));
 }
+
+#[test]
+fn the_only_account_for_a_tld_with_domains_stays_open() {
+    let fixture = on_credit(Fixture::new(), seller());
+    buy(&fixture, "a.example");
+    fixture.operate(reopen("alpha", "GBP"));
+    let refusal = fixture.refused(&operator(), close("alpha", "EUR")).to_string();
+    assert!(refusal.contains("alpha has domains in .example"), "{refusal}");
+}
