@@ -226,10 +226,15 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
     }
 
     page = page.block(Block::Stats(balance_stats(ctx, currency, account)));
-    let pay_in = payment_details::card(ctx, billing::PaymentReference::Account(owner.id), currency, None)?;
+    let mut pay_in: Vec<Block> = Vec::new();
+    if account.expects_payments() {
+        let reference = billing::PaymentReference::Account(owner.id);
+        pay_in.push(payment_details::card(ctx, reference, currency, None)?.into());
+    }
     let Some(found) = found else {
-        page = page.block(Alert::new(Severity::Info, ctx.t("entries-none"))).block(pay_in);
-        return Ok(with_billing_forms(ctx, owner, Some(currency), page).into());
+        page = page.block(Alert::new(Severity::Info, ctx.t("entries-none")));
+        page.blocks.extend(pay_in);
+        return Ok(with_billing_forms(ctx, owner, chosen, page).into());
     };
 
     // A month has no sums only if the cursor is of the registrar's account in another currency.
@@ -247,8 +252,10 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         list = list.footer(Inline::link(cursor_url(&owner.path, currency, older) + rest, ctx.t("older")));
     }
     let sums = Card::new("sums", title.clone()).section(summary_table(ctx, currency, month, title));
-    page = page.block(Block::Columns("aside", vec![list.into()], vec![sums.into(), pay_in.into()]));
-    Ok(with_billing_forms(ctx, owner, Some(currency), page).into())
+    let mut aside: Vec<Block> = vec![sums.into()];
+    aside.extend(pay_in);
+    page = page.block(Block::Columns("aside", vec![list.into()], aside));
+    Ok(with_billing_forms(ctx, owner, chosen, page).into())
 }
 
 /// The letterhead of the printed statement.
@@ -523,10 +530,14 @@ fn csv_row(
 fn with_billing_forms(
     ctx: &RequestContext,
     owner: &AccountOwner,
-    currency: Option<Currency>,
+    chosen: Option<&(Currency, LedgerAccount)>,
     page: Page,
 ) -> Page {
+    let currency = chosen.map(|(currency, _)| *currency);
     if !ctx.is_staff() {
+        if chosen.is_some_and(|(_, account)| !account.expects_payments()) {
+            return page;
+        }
         return top_up::with_form(ctx, page, currency);
     }
     if !ctx.has_permission(Permission::AccountCredit) {

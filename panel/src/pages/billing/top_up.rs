@@ -61,7 +61,7 @@ pub async fn start(ctx: &RequestContext, handle: &str, form: Page) -> Result<Pag
     let currency = amount.currency;
     let (min, max, text) = limits(ctx, currency).ok_or(PageError::NotFound)?;
     let accounts = paged_lists::accounts(&ctx.view, ctx.registrar().ok_or(PageError::Forbidden)?)?;
-    if !accounts.iter().any(|(own, _)| *own == currency) {
+    if !accounts.iter().any(|(own, account)| *own == currency && account.expects_payments()) {
         return Err(PageError::NotFound);
     }
     if !(min.units..=max.units).contains(&amount.units) {

@@ -109,6 +109,14 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
         &["This account is closed"],
     );
 
+    for (amount, expects_payments) in [("-100000.00 EUR", true), ("200000.00 EUR", false)] {
+        let money = Money::parse(amount).unwrap();
+        let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None };
+        harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
+        let page = harness.get("alpha-owner", "/account?in=EUR").await;
+        assert_eq!(page.text.contains("how-to-pay"), expects_payments);
+    }
+
     let review = harness.post("finance", "/registrars/alpha/account", &form).await;
     assert_has(&review, &["alpha will pay in EUR instead of USD for .aa"]);
 }

@@ -49,6 +49,9 @@ struct Account {
     available: String,
     /// Quote it in a bank transfer to this account.
     payment_reference: String,
+    /// Present if the registry has closed the account. It pays for no purchase, so transfer only what you owe.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    closed: bool,
 }
 
 async fn accounts(call: Arc<Call>, _: Empty) -> Answer<Page<Account>> {
@@ -60,6 +63,7 @@ async fn accounts(call: Arc<Call>, _: Empty) -> Answer<Page<Account>> {
         credit_limit: currency.format_amount(account.limit),
         available: currency.format_amount(account.available()),
         payment_reference: PaymentReference::Account(call.registrar).electronic(),
+        closed: account.is_closed,
     });
     Ok(Page::whole(items.collect()))
 }

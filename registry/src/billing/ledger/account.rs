@@ -92,6 +92,11 @@ impl LedgerAccount {
         self.balance - self.open.iter().map(|(_, sum, _)| sum).sum::<i64>()
     }
 
+    /// Whether money is expected here. In a closed account, it can only pay a debt.
+    pub fn expects_payments(&self) -> bool {
+        !self.is_closed || self.balance < 0
+    }
+
     pub fn warning(&self) -> BalanceAlert {
         match self.available() {
             _ if self.is_closed => BalanceAlert::None,

@@ -1,7 +1,8 @@
 //! Posts the payments of a statement whose balances disagree with its transactions, once staff have looked at it.
 
 use super::bank_transaction::{
-    BankState, BankTransaction, bank_transaction, is_posted_by_hand, post, posted_by_hand, stop_waiting,
+    BankState, BankTransaction, bank_transaction, is_posted_by_hand, is_unexpected, post, posted_by_hand,
+    stop_waiting,
 };
 use crate::{
     billing::{Currency, Money, account},
@@ -81,6 +82,7 @@ impl Rule for BankAccept {
                 Some(payer) if is_posted_by_hand(&by_hand, booking, Some(payer)) => {
                     BankState::PossibleDuplicate(Some(payer.clone()))
                 }
+                Some(payer) if is_unexpected(ctx, booking, payer)? => BankState::Unassigned,
                 Some(payer) => {
                     post(ctx, number, booking, payer)?;
                     stop_waiting(ctx, number, &old)?;

@@ -188,6 +188,7 @@ impl BankImport {
                 }
                 _ if is_known => BankState::PossibleDuplicate(payer.clone()),
                 (_, Some(imbalance)) => BankState::Unbalanced(imbalance, payer.clone()),
+                (Some(payer), None) if is_unexpected(db, booking, payer)? => BankState::Unassigned,
                 (Some(payer), None) => BankState::Posted(payer.clone()),
                 (None, None) => BankState::Unassigned,
             }))
@@ -277,6 +278,16 @@ impl Rule for BankImport {
 
         Ok(Reply::Ok)
     }
+}
+
+/// Whether the money would lie unused in a closed account.
+pub(super) fn is_unexpected(
+    db: &impl Read,
+    booking: &BankBooking,
+    payer: &Payer,
+) -> Result<bool, StorageError> {
+    let found = account(db, payer.registrar, booking.money.currency)?;
+    Ok(booking.money.units > 0 && found.is_some_and(|it| !it.expects_payments()))
 }
 
 /// The payments that staff have posted since shortly before a statement's first day.

@@ -4,6 +4,7 @@ use crate::{
     billing::{
         charges::{PRICES, open, sell},
         month_end_invoices::{buy, euro, on_credit},
+        payments::{accept, assign, imbalance, import, statement},
         scenarios::seller,
     },
     fixture::*,
@@ -11,7 +12,7 @@ use crate::{
 };
 use registry::{
     Command, Refusal, RegistrarId,
-    billing::{self, AccountClose, BalanceAlert, Currency, LedgerAccount},
+    billing::{self, AccountClose, BalanceAlert, BankState, Currency, LedgerAccount, PaymentReference},
 };
 
 fn currency(code: &str) -> Currency {
@@ -101,4 +102,27 @@ fn the_only_account_for_a_tld_with_domains_stays_open() {
     fixture.operate(reopen("alpha", "GBP"));
     let refusal = fixture.refused(&operator(), close("alpha", "EUR")).to_string();
     assert!(refusal.contains("alpha has domains in .example"), "{refusal}");
+}
+
+#[test]
+fn a_transfer_to_a_closed_account_waits_unless_it_pays_a_debt() {
+    let fixture = with_two_accounts();
+    buy(&fixture, "a.example");
+    fixture.operate(close("alpha", "EUR"));
+    let text = PaymentReference::Account(RegistrarId(3)).electronic();
+    import(&fixture, &[("B1", "12.00", &text)]);
+    import(&fixture, &[("B2", "50.00", &text)]);
+
+    let Command::BankImport(mut unbalanced) = statement(&fixture, &[("B3", "70.00", &text)]) else {
+        unreachable!()
+    };
+    unbalanced.transactions[0].imbalance = Some(imbalance(1));
+    fixture.operate(Command::BankImport(unbalanced));
+    fixture.operate(accept(3));
+
+    let state = |number| billing::bank_transaction(&fixture.view(), number).unwrap().unwrap().state;
+    assert_eq!([state(2), state(3)], [BankState::Unassigned, BankState::Unassigned]);
+    assert_eq!(account(&fixture, "EUR").balance, 0);
+    fixture.operate(assign(2, Some("alpha"), &[]));
+    assert_eq!(account(&fixture, "EUR").balance, 5000);
 }
