@@ -71,6 +71,23 @@ async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
 }
 
 #[tokio::test]
+async fn the_export_warns_of_sales_that_count_with_a_later_advance() {
+    let node = start().await;
+    run_line(&node, "billing seller --vat-at-payment").await;
+    advance_days(&node, 60).await;
+    run_line(&node, "billing adjust alpha -1000.00_EUR --reason fee").await;
+    advance_days(&node, 16).await;
+    run_line(&node, "billing pay alpha 1210.00_EUR --reference B1").await;
+    run_line(&node, "billing close 2027-03").await;
+
+    for (period, is_moved) in [("2027-Q1", true), ("2027-Q2", true), ("2027", false), ("2027-02", false)] {
+        let warnings = run_on(&node, &["billing", "tax", period]).await.err;
+        let warning = "Sales of 2027-03 for 1000.00 EUR without tax count in 2027-04";
+        assert_eq!(warnings.contains(warning), is_moved, "{period}: {warnings}");
+    }
+}
+
+#[tokio::test]
 async fn sqlite_has_the_columns_of_the_export_but_not_for_older_programs() {
     let table = REPORT_TABLES.iter().find(|table| table.name == "tax").unwrap();
     assert!(Vec::from_iter(table.columns.iter().map(|column| column.name)).starts_with(&TAX_COLUMNS));
