@@ -225,16 +225,21 @@ fn visible_tabs(ctx: &RequestContext, entry: &Entry) -> Vec<&'static str> {
     entry.tabs.iter().map(|tab| tab.key).filter(|key| is_visible(ctx, key)).collect()
 }
 
-/// The guide of a page's tab. A page outside the menu gets the manual's contents.
+/// A page's own guide, or that of its tab. A page outside the menu gets the manual's contents.
 fn help_url(ctx: &RequestContext, page: &Page) -> String {
     let own = menu(ctx).iter().flat_map(|entry| entry.tabs).find(|tab| tab.key == page.menu_key);
-    own.map_or_else(|| help::PATH.into(), |tab| format!("{}docs/{}", help::PATH, tab.guide))
+    let guide = page.guide.or(own.map(|tab| tab.guide));
+    guide.map_or_else(|| help::PATH.into(), |guide| format!("{}docs/{guide}", help::PATH))
 }
 
-/// The path and label of every tab that the user sees.
+/// The path and label of every tab that the user sees, and of the VAT export, which has none.
 pub fn pages(ctx: &RequestContext) -> Vec<(String, String)> {
     let tabs = menu(ctx).iter().flat_map(|entry| visible_tabs(ctx, entry));
-    tabs.map(|tab| (path(tab), ctx.t(&format!("menu-{tab}")))).collect()
+    let mut all = Vec::from_iter(tabs.map(|tab| (path(tab), ctx.t(&format!("menu-{tab}")))));
+    if routes::can_open(ctx, "/tax") {
+        all.push(("/tax".into(), ctx.t("tax-export")));
+    }
+    all
 }
 
 /// The inbox has one task for all messages, but their tab counts each.

@@ -23,6 +23,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let typed = ctx.query.non_empty("period").unwrap_or_else(last_quarter);
     let form = Form::new("/tax", PeriodForm::fields(&ctx, &typed), ctx.t("tax-show"));
     let page = Page::new("invoices", ctx.t("tax-export"))
+        .guide("how-to/billing.md#file-a-vat-return")
         .breadcrumb("/invoices", ctx.t("menu-invoices"))
         .subtitle(ctx.t("tax-export-lede"))
         .block(Card::untitled().section(Form { uses_get: true, ..form }));
@@ -41,7 +42,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         })
         .await?;
 
-    let mut page = page.button(Button::export(format!("/tax?period={period}&as=csv")).primary());
+    // The label names the period, because the form may hold another that wasn't sent yet.
+    let label = ctx.t_args("tax-export-period", &[("period", period.to_string().into())]);
+    let mut page =
+        page.button(Button::new(format!("/tax?period={period}&as=csv"), label).icon("down").primary());
     for gap in gaps {
         page = page.block(Alert::new(Severity::Warn, gap_text(&ctx, gap)));
     }
@@ -49,6 +53,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let card = Card::new("period", title)
         .hint(ctx.t_args("tax-rows", &[("n", count.into())]))
         .section(Line::from(ctx.t("tax-how-to-add")))
+        .section(Line::from(ctx.t("tax-corrected")))
         .section(Line::from(ctx.t("tax-which-day")));
     Ok(page.block(card).into())
 }

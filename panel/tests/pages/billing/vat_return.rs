@@ -41,6 +41,12 @@ async fn staff_export_a_quarter_with_a_payment_on_its_day() {
 
     assert_has(&harness.get("auditor", "/invoices").await, &["href=\"/tax\""]);
     assert_has(&harness.get("auditor", "/tax").await, &["1 Oct 2025 – 31 Dec 2025", "/tax?period=2025-Q4"]);
+    assert_has(
+        &harness.get("auditor", "/tax").await,
+        &["Export 2025-Q4 as CSV", "billing.md#file-a-vat-return"],
+    );
+    assert_has(&harness.get("auditor", "/search?q=VAT&as=list").await, &["href=\"/tax\""]);
+    assert_lacks(&harness.get("alpha-owner", "/search?q=VAT&as=list").await, &["href=\"/tax\""]);
     let export = harness.get("auditor", "/tax?period=Q4+2025&as=csv").await;
     assert_eq!(export.text.lines().next().unwrap(), operations::TAX_COLUMNS.join(","));
     assert_has(
