@@ -158,6 +158,44 @@ async fn a_draft_shows_its_exchange_rate_and_warns_of_an_unusual_one() {
 }
 
 #[tokio::test]
+async fn sqlite_has_every_value_of_the_csv_file() {
+    let node = start().await;
+    run_line(&node, "billing seller --currency EUR").await;
+    run_line(&node, "registrar update alpha --name Alpha_BV").await;
+    run_line(&node, "billing account alpha JPY").await;
+    for (month, amount) in [("2027-01", -33_000), ("2027-02", 11_000)] {
+        run_line(&node, &format!("billing adjust alpha {amount}_JPY --reason fee")).await;
+        advance_days(&node, 31).await;
+        run_line(&node, &format!("billing close {month} --rate JPY=0.0061")).await;
+    }
+    let correction = serde_json::json!({"number": "2027-000001", "vat_id": "NL123456789B01"});
+    node.request::<operations::CorrectInvoice>(correction).await;
+
+    // SQLite has whole numbers: hundredths of a percent, and each currency's smallest unit.
+    let csv = run_on(&node, &["billing", "tax", "2027-Q1"]).await.out;
+    let mut expected = Vec::new();
+    for line in csv.lines().skip(1) {
+        let mut cells = Vec::from_iter(line.split(',').map(str::to_owned));
+        for (cell, column) in cells.iter_mut().zip(TAX_COLUMNS) {
+            if column == "tax_rate" || column.ends_with("_in_tax_currency") {
+                *cell = cell.replace('.', "");
+            }
+        }
+        expected.push(format!("{},0,2", cells.join(",")));
+    }
+    assert_eq!(expected.len(), 2, "{csv}");
+
+    run_line(&node, "report sqlite report.db").await;
+    let db = Connection::open(node.data_dir().join("report.db")).unwrap();
+    let table = REPORT_TABLES.iter().find(|table| table.name == "tax").unwrap();
+    let cells = Vec::from_iter(table.columns.iter().map(|column| format!("ifnull({}, '')", column.name)));
+    let mut query =
+        db.prepare(&format!("SELECT {} FROM tax ORDER BY number", cells.join(" || ',' || "))).unwrap();
+    let rows = query.query_map([], |row| row.get::<_, String>(0)).unwrap();
+    assert_eq!(Vec::from_iter(rows.map(Result::unwrap)), expected);
+}
+
+#[tokio::test]
 async fn a_second_account_warns_and_can_be_closed() {
     let node = start().await;
     let prices = ["EUR", "USD"].map(|code| {
