@@ -42,6 +42,8 @@ pub struct Transaction {
     payment: BankBooking,
     /// For the failure of a refund: the refund.
     cancels: Option<BankBooking>,
+    /// For the return of disputed funds: their withdrawal.
+    returns: Option<BankBooking>,
     /// Whether it is a part of disputed funds that Stripe has converted, so that its amount is not exact.
     is_estimate: bool,
 }
@@ -96,7 +98,11 @@ impl Transaction {
             registrar: self.registrar.clone(),
             details: sealed_values::seal(keys, &booking.sealed_key(), nonce, text.as_bytes())?,
             booking,
-            earlier: [Some(&self.payment), self.cancels.as_ref()].into_iter().flatten().cloned().collect(),
+            earlier: [Some(&self.payment), self.cancels.as_ref(), self.returns.as_ref()]
+                .into_iter()
+                .flatten()
+                .cloned()
+                .collect(),
             is_estimate: self.is_estimate,
         })
     }
@@ -124,7 +130,14 @@ impl Merchant {
     pub(crate) fn payment(&self, intent: &PaymentIntent) -> Option<Transaction> {
         let registrar = self.registrar(intent).filter(|_| intent.status == "succeeded")?.clone();
         let booking = booking(intent.id.clone(), intent.created, intent.amount_received, &intent.currency)?;
-        Some(Transaction { registrar, payment: booking.clone(), booking, cancels: None, is_estimate: false })
+        Some(Transaction {
+            registrar,
+            payment: booking.clone(),
+            booking,
+            cancels: None,
+            returns: None,
+            is_estimate: false,
+        })
     }
 
     /// The payment, which may be older than the refund's period, and then the refund or its failure.
@@ -146,11 +159,19 @@ impl Merchant {
     pub(crate) fn dispute(&self, dispute: &Dispute) -> Option<Vec<Transaction>> {
         let payment = self.payment(dispute.payment_intent.as_ref()?)?;
         let mut all = vec![payment.clone()];
+        let mut withdrawal = None;
         for moved in dispute.balance_transactions.iter().filter(|moved| moved.amount != 0) {
             let (amount, is_estimate) = disputed_amount(dispute, moved)?;
             let reference = format!("{} {}", dispute.id, moved.id);
             let booking = booking(reference, moved.created, amount, &dispute.currency)?;
-            all.push(Transaction { is_estimate, ..payment.reversal(booking) });
+
+            let mut returns = None;
+            if amount < 0 {
+                withdrawal = Some(booking.clone());
+            } else {
+                returns = withdrawal.take();
+            }
+            all.push(Transaction { returns, is_estimate, ..payment.reversal(booking) });
         }
         Some(all)
     }
@@ -160,6 +181,26 @@ impl Merchant {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn the_return_of_disputed_funds_names_their_withdrawal() {
+        let metadata = json!({ REGISTRY_KEY: "ours", REGISTRAR_KEY: "alpha" });
+        let intent = json!({
+            "id": "pi", "created": 1, "status": "succeeded", "livemode": true, "amount_received": 100, "currency": "eur",
+            "metadata": metadata,
+        });
+        let moved =
+            |id: &str, amount: i64| json!({ "id": id, "created": 1, "amount": amount, "currency": "eur" });
+        let dispute = json!({
+            "id": "dp", "amount": 100, "currency": "eur", "payment_intent": intent,
+            "balance_transactions": [moved("out", -100), moved("back", 100)],
+        });
+
+        let merchant = Merchant { name: "ours".into(), is_live: true };
+        let all = merchant.dispute(&serde_json::from_value(dispute).unwrap()).unwrap();
+        let returns = Vec::from_iter(all.iter().map(|it| it.returns.as_ref()));
+        assert_eq!(returns, [None, None, Some(&all[1].booking)]);
+    }
 
     #[test]
     fn only_a_part_of_converted_funds_is_an_estimate() {
