@@ -71,6 +71,43 @@ async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
 }
 
 #[tokio::test]
+async fn the_days_in_a_file_of_payments_are_ignored_below_level_9() {
+    for level in [8, 9] {
+        let node = Node::at_level(level).await;
+        node.create_registrars(&["alpha"]).await;
+        run_line(&node, "billing account alpha EUR").await;
+        let file = "registrar,amount,currency,reference,booking date\n\
+            alpha,1.00,EUR,B1,2026-12-30\nalpha,2.00,EUR,B2,01/02/2027";
+        fs::write(node.data_dir().join("paid.csv"), file).unwrap();
+
+        let output = run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await;
+        if level == 8 {
+            assert_has(&output.out, &["2 payments are posted"]);
+            assert_has(&output.err, &["its days are ignored"]);
+        } else {
+            assert_has(&output.err, &["paid.csv:3", "or remove the column of days", "Nothing was posted"]);
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_export_warns_of_sales_that_count_with_a_later_advance() {
+    let node = start().await;
+    run_line(&node, "billing seller --vat-at-payment").await;
+    advance_days(&node, 60).await;
+    run_line(&node, "billing adjust alpha -1000.00_EUR --reason fee").await;
+    advance_days(&node, 16).await;
+    run_line(&node, "billing pay alpha 1210.00_EUR --reference B1").await;
+    run_line(&node, "billing close 2027-03").await;
+
+    for (period, is_moved) in [("2027-Q1", true), ("2027-Q2", true), ("2027", false), ("2027-02", false)] {
+        let warnings = run_on(&node, &["billing", "tax", period]).await.err;
+        let warning = "Sales of 2027-03 for 1000.00 EUR without tax count in 2027-04";
+        assert_eq!(warnings.contains(warning), is_moved, "{period}: {warnings}");
+    }
+}
+
+#[tokio::test]
 async fn sqlite_has_the_columns_of_the_export_but_not_for_older_programs() {
     let table = REPORT_TABLES.iter().find(|table| table.name == "tax").unwrap();
     assert!(Vec::from_iter(table.columns.iter().map(|column| column.name)).starts_with(&TAX_COLUMNS));
@@ -138,6 +175,44 @@ async fn a_draft_shows_its_exchange_rate_and_warns_of_an_unusual_one() {
     let row = "2027-000001,invoice,2027-01-31,2027-03-18,,,alpha,alpha,NL,,S,standard rate,21.00,USD,330.00,69.30,0.9217,\
         EUR,304.16,63.87";
     assert_eq!(run_line(&node, "billing tax 2027-01").await, format!("{}\n{row}\n", TAX_COLUMNS.join(",")));
+}
+
+#[tokio::test]
+async fn sqlite_has_every_value_of_the_csv_file() {
+    let node = start().await;
+    run_line(&node, "billing seller --currency EUR").await;
+    run_line(&node, "registrar update alpha --name Alpha_BV").await;
+    run_line(&node, "billing account alpha JPY").await;
+    for (month, amount) in [("2027-01", -33_000), ("2027-02", 11_000)] {
+        run_line(&node, &format!("billing adjust alpha {amount}_JPY --reason fee")).await;
+        advance_days(&node, 31).await;
+        run_line(&node, &format!("billing close {month} --rate JPY=0.0061")).await;
+    }
+    let correction = serde_json::json!({"number": "2027-000001", "vat_id": "NL123456789B01"});
+    node.request::<operations::CorrectInvoice>(correction).await;
+
+    // SQLite has whole numbers: hundredths of a percent, and each currency's smallest unit.
+    let csv = run_on(&node, &["billing", "tax", "2027-Q1"]).await.out;
+    let mut expected = Vec::new();
+    for line in csv.lines().skip(1) {
+        let mut cells = Vec::from_iter(line.split(',').map(str::to_owned));
+        for (cell, column) in cells.iter_mut().zip(TAX_COLUMNS) {
+            if column == "tax_rate" || column.ends_with("_in_tax_currency") {
+                *cell = cell.replace('.', "");
+            }
+        }
+        expected.push(format!("{},0,2", cells.join(",")));
+    }
+    assert_eq!(expected.len(), 2, "{csv}");
+
+    run_line(&node, "report sqlite report.db").await;
+    let db = Connection::open(node.data_dir().join("report.db")).unwrap();
+    let table = REPORT_TABLES.iter().find(|table| table.name == "tax").unwrap();
+    let cells = Vec::from_iter(table.columns.iter().map(|column| format!("ifnull({}, '')", column.name)));
+    let mut query =
+        db.prepare(&format!("SELECT {} FROM tax ORDER BY number", cells.join(" || ',' || "))).unwrap();
+    let rows = query.query_map([], |row| row.get::<_, String>(0)).unwrap();
+    assert_eq!(Vec::from_iter(rows.map(Result::unwrap)), expected);
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! The export of tax for a VAT return, with what its period still lacks.
 
-use super::account_statement::month_name;
+use super::{account_statement::month_name, format_money};
 use crate::{
     components::{Alert, Button, Card, Form, Line, Page, Severity},
     csv_export,
@@ -23,6 +23,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let typed = ctx.query.non_empty("period").unwrap_or_else(last_quarter);
     let form = Form::new("/tax", PeriodForm::fields(&ctx, &typed), ctx.t("tax-show"));
     let page = Page::new("invoices", ctx.t("tax-export"))
+        .guide("how-to/billing.md#file-a-vat-return")
         .breadcrumb("/invoices", ctx.t("menu-invoices"))
         .subtitle(ctx.t("tax-export-lede"))
         .block(Card::untitled().section(Form { uses_get: true, ..form }));
@@ -41,7 +42,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         })
         .await?;
 
-    let mut page = page.button(Button::export(format!("/tax?period={period}&as=csv")).primary());
+    // The label names the period, because the form may hold another that wasn't sent yet.
+    let label = ctx.t_args("tax-export-period", &[("period", period.to_string().into())]);
+    let mut page =
+        page.button(Button::new(format!("/tax?period={period}&as=csv"), label).icon("down").primary());
     for gap in gaps {
         page = page.block(Alert::new(Severity::Warn, gap_text(&ctx, gap)));
     }
@@ -49,6 +53,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let card = Card::new("period", title)
         .hint(ctx.t_args("tax-rows", &[("n", count.into())]))
         .section(Line::from(ctx.t("tax-how-to-add")))
+        .section(Line::from(ctx.t("tax-corrected")))
         .section(Line::from(ctx.t("tax-which-day")));
     Ok(page.block(card).into())
 }
@@ -65,6 +70,14 @@ fn gap_text(ctx: &RequestContext, gap: TaxGap) -> String {
             ctx.t_args("tax-no-rate", &args)
         }
         TaxGap::SeveralTaxCurrencies => ctx.t("tax-several-currencies"),
+        TaxGap::LaterAdvances { sold, paid, currency, net } => {
+            let args = [
+                ("month", month_name(ctx, sold).into()),
+                ("later", month_name(ctx, paid).into()),
+                ("amount", format_money(currency, net).into()),
+            ];
+            ctx.t_args("tax-later-advances", &args)
+        }
     }
 }
 
