@@ -15,6 +15,9 @@ use std::{
 const ENTRY_BYTES_MAX: u64 = 1 << 20;
 /// The size of the largest file that has to be converted in memory.
 const CONVERTED_BYTES_MAX: u64 = 256 << 20;
+/// What `dig` prints when it loses the server. It then tries again, so these do no harm before the first record.
+const LOST_CONNECTION: [&str; 3] =
+    [";; communications error", ";; connection timed out", ";; no servers could be reached"];
 
 pub(super) struct Entry {
     pub location: FileLocation,
@@ -29,6 +32,9 @@ pub(super) struct Entries<'a> {
     file: Arc<str>,
     line: u64,
     buffer: Vec<u8>,
+    has_entries: bool,
+    /// The banner of `dig`, if it promises a transfer that ends with a second SOA record.
+    pub transfer_banner: Option<FileLocation>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -47,7 +53,14 @@ enum SplitError {
 
 impl<'a> Entries<'a> {
     pub fn new(input: impl BufRead + 'a, file: Arc<str>) -> Entries<'a> {
-        Entries { input: Box::new(input), file, line: 0, buffer: Vec::new() }
+        Entries {
+            input: Box::new(input),
+            file,
+            line: 0,
+            buffer: Vec::new(),
+            has_entries: false,
+            transfer_banner: None,
+        }
     }
 
     pub fn open(path: &Path) -> Result<Entries<'static>, SourceError> {
@@ -106,19 +119,30 @@ impl<'a> Entries<'a> {
             if size > ENTRY_BYTES_MAX {
                 return Err(SourceError::at(&entry.location, SplitError::TooLong));
             }
+
+            let is_cut_off = self.has_entries && LOST_CONNECTION.iter().any(|start| text.starts_with(start));
+            if is_cut_off || text.starts_with("; Transfer failed") {
+                return Err(SourceError::at(&entry.location, SplitError::FailedTransfer));
+            }
+            if !self.has_entries && is_transfer_banner(text) {
+                self.transfer_banner = Some(entry.location.clone());
+            }
+
             is_open = split(text, is_open, &mut entry.words)
                 .map_err(|error| SourceError::at(&entry.location, error))?;
         }
+        self.has_entries = true;
         Ok(Some(entry))
     }
 }
 
+/// The banner repeats the command line. With `+onesoa`, `dig` leaves out the closing SOA record.
+fn is_transfer_banner(line: &str) -> bool {
+    line.starts_with("; <<>> DiG") && !line.contains("+onesoa")
+}
+
 /// Adds the words of a line. Returns whether a parenthesis is open at its end.
 fn split(line: &str, mut is_open: bool, words: &mut Vec<String>) -> Result<bool, SplitError> {
-    if line.starts_with("; Transfer failed") {
-        return Err(SplitError::FailedTransfer);
-    }
-
     let mut start = None;
     let mut is_quoted = false;
     let mut is_escaped = false;

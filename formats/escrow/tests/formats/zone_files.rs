@@ -253,3 +253,22 @@ fn a_zone_file_that_no_option_names_is_only_mentioned() {
     assert!(read.domain("bank.xx").hosts.is_empty());
     read.assert_notices(&["ignored: xx.zone, which is a zone file: to read it, name it with --delegations"]);
 }
+
+#[test]
+fn a_transfer_that_was_cut_off_is_refused() {
+    let banner = "; <<>> DiG 9.18.28 <<>> @192.0.2.1 xx AXFR";
+    let start = format!("{SOA}a.xx. 60 IN NS x.invalid.\n");
+    for lost in [
+        ";; communications error to 192.0.2.1#53: end of file",
+        ";; connection timed out; no servers could be reached",
+    ] {
+        let error = alone(format!("{start}{lost}\n")).err().unwrap().to_string();
+        assert!(error.contains("xx.zone:3: dig says here that the transfer has failed"), "{error}");
+        alone(format!("{lost}\n{banner}\n{start}{SOA}")).unwrap();
+    }
+
+    let error = alone(format!("{banner}\n{start}")).err().unwrap().to_string();
+    assert!(error.contains("xx.zone:1: this transfer by dig lacks its closing SOA record"), "{error}");
+    alone(format!("{banner} +onesoa\n{start}")).unwrap();
+    alone(format!("{banner}\n{start}{SOA}b NS x.invalid.\n")).unwrap();
+}
