@@ -5,7 +5,10 @@ use crate::{
     DomainRecord, FileLocation, HostRecord, KeyDataRecord, canonical_name,
     zone_file::{Delegation, is_at_or_below, suffixes},
 };
-use registry::types::pasted_record;
+use registry::{
+    DomainName,
+    types::{dnssec::Ds, pasted_record},
+};
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
     net::IpAddr,
@@ -147,24 +150,20 @@ impl<'v> Survey<'v> {
         }
     }
 
-    /// The key tags tell whether a key stays, because it can have DS records with several digest types.
     fn compare_keys(&mut self, location: &FileLocation, delegation: &Delegation, domain: &DomainRecord) {
         if domain.ds.is_empty() && domain.keys.is_empty() {
             return;
         }
-        let tag_of = |key: &KeyDataRecord| Some(pasted_record::key(&key.text())?.data.tag());
-        let tags = domain.ds.iter().map(|ds| ds.key_tag).chain(domain.keys.iter().filter_map(tag_of));
-        let file_tags: BTreeSet<String> = tags.map(|tag| format!("key {tag}")).collect();
-        let zone_tags: BTreeSet<String> =
-            delegation.ds.iter().map(|ds| format!("key {}", ds.key_tag)).collect();
 
-        let (files, zone) = if domain.ds.is_empty() {
-            (file_tags.clone(), zone_tags.clone())
-        } else {
-            let files = domain.ds.iter().map(|ds| ds.text().to_ascii_uppercase());
-            (files.collect(), delegation.ds.iter().map(ToString::to_string).collect())
-        };
-        if !zone.is_empty() && zone_tags.is_disjoint(&file_tags) {
+        // A name, a DS record or a key that can't be parsed is refused later.
+        let Ok(owner) = DomainName::parse(&delegation.name) else { return };
+        let ds_of = |key: &KeyDataRecord| Some(pasted_record::key(&key.text())?.data.ds(&owner));
+        let stated = domain.ds.iter().filter_map(|ds| ds.text().parse().ok());
+        let records: Vec<Ds> = stated.chain(domain.keys.iter().filter_map(ds_of)).collect();
+
+        let files: BTreeSet<String> = records.iter().map(Ds::to_string).collect();
+        let zone: BTreeSet<String> = delegation.ds.iter().map(Ds::to_string).collect();
+        if !zone.is_empty() && !records.iter().any(|ds| has_key_of(&delegation.ds, ds)) {
             self.refuse(location, &delegation.name, LossCause::NoKeyStays(both(&files, &zone)));
         } else if zone != files {
             self.note(
@@ -229,6 +228,16 @@ impl<'v> Survey<'v> {
     pub(super) fn refuse(&mut self, location: &FileLocation, name: &str, cause: LossCause) {
         self.result.lost.push(LostDelegation { location: location.clone(), name: name.to_owned(), cause });
     }
+}
+
+/// Whether the zone has a DS record for the same key. Only digests of one type can be compared.
+fn has_key_of(zone: &[Ds], ds: &Ds) -> bool {
+    let alike: Vec<&Ds> =
+        zone.iter().filter(|old| old.key_tag == ds.key_tag && old.algorithm == ds.algorithm).collect();
+    if alike.iter().any(|old| old.digest_type == ds.digest_type) {
+        return alike.contains(&ds);
+    }
+    !alike.is_empty()
 }
 
 /// What is no address is refused later.

@@ -272,3 +272,21 @@ fn a_transfer_that_was_cut_off_is_refused() {
     alone(format!("{banner} +onesoa\n{start}")).unwrap();
     alone(format!("{banner}\n{start}{SOA}b NS x.invalid.\n")).unwrap();
 }
+
+#[test]
+fn a_key_stays_only_with_its_tag_its_algorithm_and_its_digest() {
+    let sha1 = &DIGEST[..40];
+    let wrong = DIGEST.replace('4', "5");
+    for (files, zone, is_lost) in [
+        (format!("1 13 2 {DIGEST}"), format!("1 13 2 {DIGEST}"), false),
+        (format!("1 13 2 {DIGEST}"), format!("1 13 1 {sha1}"), false),
+        (format!("1 13 2 {wrong} | 1 13 2 {DIGEST}"), format!("1 13 2 {DIGEST}"), false),
+        (format!("1 8 2 {DIGEST}"), format!("1 13 2 {DIGEST}"), true),
+        (format!("1 13 2 {wrong}"), format!("1 13 2 {DIGEST}"), true),
+        (format!("1 13 2 {wrong}"), format!("1 13 2 {DIGEST}\n DS 1 13 1 {sha1}"), true),
+    ] {
+        let domains = format!("name,ds\na.xx,{files}\n");
+        let both = beside(&[("domains.csv", &domains)], &format!("a NS x.invalid.\n DS {zone}\n"));
+        assert_eq!(both.lost.concat().contains("keeps none of its DNSSEC keys"), is_lost, "{files}, {zone}");
+    }
+}
