@@ -133,11 +133,17 @@ impl Table<'_> {
         };
 
         let reader = open(self.file, FlatSheet::columns(Some(flat.domain_column)), self.has_nulls)?;
+        let location = FileLocation { file: self.file.name(), line: reader.header_line() };
+        if ["domain", "name", "registrant_name"].iter().all(|column| reader.has(column)) {
+            let message = "beside \"domain\", the column \"name\" has the registrant's name, but so has another \
+                           (registrant_name, holder or owner): remove one, or rename it to registrant_org";
+            return Err(SourceError::at(&location, message));
+        }
+
         let defaults = self.defaults;
         let needed = [("registrar", defaults.registrar.is_some()), ("expiry", defaults.expiry.is_some())];
         for (column, has_default) in needed {
             if !has_default && !reader.has(column) {
-                let location = FileLocation { file: self.file.name(), line: reader.header_line() };
                 let message = format!(
                     "the header lacks the column {column:?}: add it, rename the one that is meant, or give --default-{column}"
                 );

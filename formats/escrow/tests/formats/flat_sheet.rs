@@ -99,6 +99,11 @@ fn ambiguous_input_is_refused() {
     let both = "name,registrar,expiry,registrant,registrant_name\na.test,alpha,2030-01-31,c-1,Ada\n";
     assert_refused(folder(&[("domains.csv", both)]), "a.test: the row has a registrant's handle and details");
 
+    let two_names =
+        "domain,name,owner,email,registrar,expiry\na.test,Ada,Ltd,a@example.net,alpha,2030-01-31\n";
+    let files = folder(&[("list.csv", two_names)]);
+    assert_refused(files.path().join("list.csv"), "list.csv:1: beside \"domain\", the column \"name\"");
+
     let files = folder(&[("domains.csv", HEADER), ("hosts.csv", "name,registrar\n")]);
     for table in ["domains.csv", "hosts.csv"] {
         assert_refused(files.path().join(table), "name the folder");
