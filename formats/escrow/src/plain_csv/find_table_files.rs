@@ -134,9 +134,10 @@ impl TableSet {
         let Some(table) = self.tables.iter().find(|table| table.kind == RecordKind::Domain) else { return };
 
         // Reading the table reports what is wrong with its header.
-        let Ok(reader) = read::open(table, FlatSheet::columns(None), true) else { return };
-        if !reader.header().is_empty() && (is_meant || FlatSheet::is_evident(&reader)) {
-            self.flat = Some(FlatSheet::from_header(&reader, self.has(RecordKind::Contact)));
+        let Ok(reader) = read::open(table, FlatSheet::all_columns(), true) else { return };
+        let has_contacts = self.has(RecordKind::Contact);
+        if !reader.header().is_empty() && (is_meant || FlatSheet::is_evident(&reader, has_contacts)) {
+            self.flat = Some(FlatSheet::from_header(&reader, has_contacts));
         }
     }
 

@@ -51,11 +51,26 @@ pub(super) struct FlatSheet {
     /// The column with the registrant's name. Without `registrant_name`, it can be `name` or `registrant`.
     pub name_column: &'static str,
     pub has_registrants: bool,
+    /// Whether a table of contacts is beside it. The registrants are then there, and their columns here are unknown.
+    has_contacts: bool,
 }
 
 impl FlatSheet {
-    /// All columns that a flat sheet can have. Only `required` is required.
-    pub fn columns(required: Option<&str>) -> Vec<ColumnSpec> {
+    /// All columns that a flat sheet can have. None is required.
+    pub fn all_columns() -> Vec<ColumnSpec> {
+        FlatSheet::columns_where(None, |_| true)
+    }
+
+    /// The columns that are read from this sheet.
+    pub fn columns(&self) -> Vec<ColumnSpec> {
+        let is_registrants =
+            |name: &str| name.starts_with("registrant_") || name == "name" && self.domain_column != "name";
+        FlatSheet::columns_where(Some(self.domain_column), |name| {
+            !(self.has_contacts && is_registrants(name))
+        })
+    }
+
+    fn columns_where(required: Option<&str>, is_read: impl Fn(&str) -> bool) -> Vec<ColumnSpec> {
         let aliases = |name| -> &'static [&'static str] {
             match name {
                 "domain" => &["domain_name"],
@@ -71,24 +86,29 @@ impl FlatSheet {
             let column = if is_required { ColumnSpec::required(name) } else { ColumnSpec::optional(name) };
             column.aliases(aliases)
         };
-        all.map(column).collect()
+        all.filter(|(name, _)| is_read(name)).map(column).collect()
     }
 
     /// Whether a header can only be that of a flat sheet. In other tables, columns such as `email` stay unknown.
-    pub fn is_evident(reader: &TableReader<'_>) -> bool {
+    pub fn is_evident(reader: &TableReader<'_>, has_contacts: bool) -> bool {
         let is_registrants = |cell: &String| REGISTRANT.iter().any(|(name, _)| same_word(name, cell));
         let is_named = |name: &&str| reader.header().iter().any(|cell| same_word(name, cell));
-        reader.header().iter().any(is_registrants) || !["name", "registrar", "expiry"].iter().all(is_named)
+        if !["name", "registrar", "expiry"].iter().all(is_named) {
+            return true;
+        }
+
+        // A complete table that refers to contacts is read as in earlier releases, whatever else it has.
+        let has_handles = has_contacts || is_named(&"registrant");
+        !has_handles && reader.header().iter().any(is_registrants)
     }
 
-    /// `has_contacts`: whether a table of contacts is beside it, to which the column `registrant` then refers.
     pub fn from_header(reader: &TableReader<'_>, has_contacts: bool) -> FlatSheet {
         let has_details = REGISTRANT.iter().any(|(name, _)| reader.has(name));
         let name_column = if reader.has("registrant_name") {
             "registrant_name"
         } else if reader.has("domain") && reader.has("name") {
             "name"
-        } else if reader.has("registrant") && has_details && !has_contacts {
+        } else if reader.has("registrant") && has_details {
             "registrant"
         } else {
             "registrant_name"
@@ -96,12 +116,16 @@ impl FlatSheet {
         FlatSheet {
             domain_column: if reader.has("domain") { "domain" } else { "name" },
             name_column,
-            has_registrants: has_details || reader.has(name_column),
+            has_registrants: !has_contacts && (has_details || reader.has(name_column)),
+            has_contacts,
         }
     }
 
     /// The registrant of a row, without a handle. `None` if its cells are all empty.
     pub fn registrant(&self, row: &Cells<'_>) -> Result<Option<ContactRecord>, RecordError> {
+        if !self.has_registrants {
+            return Ok(None);
+        }
         let name = row.text(self.name_column);
         if name.is_none() && REGISTRANT.iter().all(|(column, _)| row.row.value(column).is_none()) {
             return Ok(None);

@@ -132,7 +132,7 @@ impl Table<'_> {
             return open(self.file, plain_columns(self.file.kind, self.defaults), self.has_nulls);
         };
 
-        let reader = open(self.file, FlatSheet::columns(Some(flat.domain_column)), self.has_nulls)?;
+        let reader = open(self.file, flat.columns(), self.has_nulls)?;
         let location = FileLocation { file: self.file.name(), line: reader.header_line() };
         if ["domain", "name", "registrant_name"].iter().all(|column| reader.has(column)) {
             let message = "beside \"domain\", the column \"name\" has the registrant's name, but so has another \

@@ -97,7 +97,8 @@ fn defaults_fill_only_what_is_missing() {
 #[test]
 fn ambiguous_input_is_refused() {
     let both = "name,registrar,expiry,registrant,registrant_name\na.test,alpha,2030-01-31,c-1,Ada\n";
-    assert_refused(folder(&[("domains.csv", both)]), "a.test: the row has a registrant's handle and details");
+    let files = folder(&[("list.csv", both)]);
+    assert_refused(files.path().join("list.csv"), "a.test: the row has a registrant's handle and details");
 
     let two_names =
         "domain,name,owner,email,registrar,expiry\na.test,Ada,Ltd,a@example.net,alpha,2030-01-31\n";
@@ -117,4 +118,28 @@ fn a_plain_table_keeps_its_unknown_columns() {
     let read = read(plain);
     assert_eq!(read.objects.len(), 1);
     assert_eq!(read.audit.losses().count(), 1);
+}
+
+#[test]
+fn a_table_that_refers_to_contacts_keeps_its_handles() {
+    let domains = "name,registrar,expiry,registrant,registrant_name,registrant_email\n\
+                   a.test,alpha,2030-01-31,c-1,Ada,ada@example.net\n";
+    let tables = [("domains.csv", domains), ("contacts.csv", "id,registrar\n")];
+    let with_default = SourceDefaults { city: Some("Riga".into()), ..SourceDefaults::default() };
+    for (tables, defaults) in [
+        (&tables[..], SourceDefaults::default()),
+        (&tables[..1], SourceDefaults::default()),
+        (&tables[..], with_default),
+    ] {
+        let files = folder(tables);
+        let mut source = RecordSource::open(files.path()).unwrap();
+        let is_plain = defaults.is_empty();
+        source.set_supplements(defaults, Vec::new());
+        assert_eq!(source.is_incomplete(), !is_plain);
+
+        let read = ReadResult::from_source(&source).unwrap();
+        assert_eq!(read.domain("a.test").registrant.as_deref(), Some("c-1"));
+        assert_eq!(read.objects.len(), 1);
+        assert_eq!(read.audit.losses().count(), 2);
+    }
 }
