@@ -14,6 +14,7 @@ words! {
         NotDelegated = "not-delegated" => "Domains that are not in the zone. They are registered without name servers",
         OnlyHosts = "only-hosts"
             => "Names that are not delegated, but hold others' name servers. They are registered without name servers",
+        OtherTld = "other-tld" => "Delegations in TLDs that --tld doesn't name. They are left out",
         OneServer = "one-name-server" => "Delegations with only one name server. They stay as they are",
         OwnRecord = "own-record" => "Records that stay only if you copy them to dns.records of the policy",
         OwnServer = "own-name-server"

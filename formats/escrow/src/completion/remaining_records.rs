@@ -67,10 +67,14 @@ impl Survey<'_> {
             return;
         }
 
-        self.result.records_read += (servers.len() + ds.len()) as u64;
+        let records = (servers.len() + ds.len()) as u64;
         if !self.view.tlds.is_selected(name) {
+            self.result.records_listed += records;
+            self.note(ZoneFindingKind::OtherTld, location, name.to_string());
             return;
         }
+
+        self.result.records_read += records;
         if !is_domain {
             self.refuse(location, name, LossCause::TooDeep(above.to_owned()));
         } else if !is_registered {

@@ -30,7 +30,7 @@ impl Completed {
 }
 
 /// Reads `path` with the zone `xx.zone` beside or in it. The registry has `com.xx`, and `org.xx` with host attributes.
-fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
+fn complete(path: &Path, zone: &Path, tlds: TargetTlds) -> Result<Completed, SourceError> {
     let mut zones = OldZones::default();
     zones.add_file(zone, None)?;
     let mut source = RecordSource::open(path)?;
@@ -40,7 +40,7 @@ fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
     let tlds = TargetTlds {
         all: ["com.xx".to_owned(), "org.xx".to_owned()].into(),
         with_host_attributes: ["org.xx".to_owned()].into(),
-        ..TargetTlds::default()
+        ..tlds
     };
     source.complete(zones, tlds)?;
 
@@ -55,14 +55,18 @@ fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
 fn alone(zone: impl AsRef<[u8]>) -> Result<Completed, SourceError> {
     let files = folder(&[("xx.zone", zone)]);
     let path = files.path().join("xx.zone");
-    complete(&path, &path)
+    complete(&path, &path, TargetTlds::default())
 }
 
 fn beside(tables: &[(&str, &str)], records: &str) -> Completed {
+    beside_for(TargetTlds::default(), tables, records)
+}
+
+fn beside_for(tlds: TargetTlds, tables: &[(&str, &str)], records: &str) -> Completed {
     let files = folder(tables);
     let zone = files.path().join("xx.zone");
     fs::write(&zone, [SOA, records].concat()).unwrap();
-    complete(files.path(), &zone).unwrap()
+    complete(files.path(), &zone, tlds).unwrap()
 }
 
 fn old_zone() -> String {
@@ -289,4 +293,13 @@ fn a_key_stays_only_with_its_tag_its_algorithm_and_its_digest() {
         let both = beside(&[("domains.csv", &domains)], &format!("a NS x.invalid.\n DS {zone}\n"));
         assert_eq!(both.lost.concat().contains("keeps none of its DNSSEC keys"), is_lost, "{files}, {zone}");
     }
+}
+
+#[test]
+fn delegations_of_a_tld_that_is_not_selected_are_listed() {
+    let tlds = TargetTlds { selected: ["xx".to_owned()].into(), ..TargetTlds::default() };
+    let records = "a NS x.invalid.\n NS y.invalid.\nshop.com NS x.invalid.\n NS y.invalid.\n";
+    let both = beside_for(tlds, &[("domains.csv", "name,registrar\na.xx,alpha\n")], records);
+    assert_eq!(both.findings, ["other-tld: shop.com.xx"]);
+    assert_eq!(both.read.census("zone files"), (5, 2, 3));
 }
