@@ -22,6 +22,8 @@ words! {
         InnerTld = "inner-tld" => "Delegations of TLDs of this registry. Their policies name the servers from now on",
         Unsupported = "unsupported" => "Records that a zone can't have here. They stop resolving",
         UnusedGlue = "unused-glue" => "Glue that no imported domain uses. It is left out",
+        SiblingGlue = "sibling-glue"
+            => "Glue that only other domains use. Host attributes can't hold it, so resolvers must ask its own domain",
         Hidden = "hidden" => "Records in a delegated domain, or DS records without a delegation. They are left out",
         Outside = "outside" => "Records outside their zone. They are left out",
         Ttl = "ttl" => "TTLs, which are not imported. Set them in dns.ttl_s of the policy",
@@ -61,4 +63,14 @@ pub enum LossCause {
         "keeps none of its DNSSEC keys ({0}): correct the files, or remove them there to take the zone's"
     )]
     NoKeyStays(String),
+    #[error(
+        "keeps none of the addresses that the zone has for its name servers ({0}): correct the files, or remove the \
+         addresses there to take the zone's"
+    )]
+    NoAddressStays(String),
+    #[error(
+        "needs glue in other domains ({0}), which host attributes can't hold: let those domains use these name \
+         servers too, or give the TLD host objects"
+    )]
+    NeedsSiblingGlue(String),
 }

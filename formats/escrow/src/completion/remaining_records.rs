@@ -23,6 +23,8 @@ impl Survey<'_> {
                 let line = format!("{name}. {} {address}", if address.is_ipv4() { "A" } else { "AAAA" });
                 let kind = if zones.apex_servers.contains(name) {
                     ZoneFindingKind::OwnServer
+                } else if self.is_delegated(name) && self.siblings.contains(name) {
+                    ZoneFindingKind::SiblingGlue
                 } else if self.is_delegated(name) {
                     ZoneFindingKind::UnusedGlue
                 } else {
@@ -79,8 +81,43 @@ impl Survey<'_> {
             self.refuse(location, name, LossCause::TooDeep(above.to_owned()));
         } else if !is_registered {
             self.refuse(location, name, LossCause::NotInFiles);
+        } else if let Some(cause) = self.loss_of_glue(delegation) {
+            self.refuse(location, name, cause);
         } else if let [server] = &servers[..] {
             self.note(ZoneFindingKind::OneServer, location, format!("{name}. NS {server}."));
+        }
+    }
+
+    /// Why none of the name servers that a domain keeps could be reached as before.
+    fn loss_of_glue(&self, delegation: &Delegation) -> Option<LossCause> {
+        let servers: Vec<&str> = match self.common_servers.get(&*delegation.name) {
+            Some(common) => common.iter().map(String::as_str).collect(),
+            None => delegation.servers.iter().map(|server| &**server).collect(),
+        };
+        let is_replaced = |server: &&str| self.keeps_address.get(*server) == Some(&false);
+        if servers.is_empty() || !servers.iter().all(|server| is_replaced(server) || self.is_stranded(server))
+        {
+            return None;
+        }
+
+        if servers.iter().any(is_replaced) {
+            return Some(LossCause::NoAddressStays(servers.join(", ")));
+        }
+        Some(LossCause::NeedsSiblingGlue(servers.join(", ")))
+    }
+
+    /// Whether a name server loses its glue, and its own domain has no name server that could tell its address.
+    fn is_stranded(&self, server: &str) -> bool {
+        let zones = &self.view.zones;
+        let loses_glue = |name: &str| {
+            self.siblings.contains(name) && !self.is_glue(name) && !zones.apex_servers.contains(name)
+        };
+        if !loses_glue(server) {
+            return false;
+        }
+        match self.view.tlds.domain_of(server).and_then(|domain| zones.position(domain)) {
+            Some(position) => zones.delegations[position].servers.iter().all(|other| loses_glue(other)),
+            None => true,
         }
     }
 

@@ -22,6 +22,12 @@ pub(crate) struct Survey<'v> {
     pub(super) is_registered: Vec<bool>,
     /// The name servers that are host attributes with addresses.
     attributes_with_glue: HashSet<String>,
+    /// The name servers with glue that are host attributes of other domains than their own.
+    pub(super) siblings: HashSet<String>,
+    /// For each name server with addresses in both the files and the zones, whether they share one.
+    pub(super) keeps_address: HashMap<String, bool>,
+    /// For each domain whose name servers differ from the zone's, those that both have.
+    pub(super) common_servers: HashMap<String, Vec<String>>,
     /// The registrar of each superordinate domain of a missing host, if the files have that domain.
     parents: HashMap<String, Option<String>>,
     /// Whether the domains come from the zones themselves.
@@ -35,6 +41,9 @@ impl<'v> Survey<'v> {
             result: Completion::default(),
             is_registered: vec![false; view.zones.delegations.len()],
             attributes_with_glue: HashSet::new(),
+            siblings: HashSet::new(),
+            keeps_address: HashMap::new(),
+            common_servers: HashMap::new(),
             parents: HashMap::new(),
             has_only_zones,
         }
@@ -91,6 +100,8 @@ impl<'v> Survey<'v> {
         if self.view.tlds.has_host_attributes(name) {
             if is_at_or_below(server, name) {
                 self.attributes_with_glue.insert(server.to_owned());
+            } else if self.view.zones.addresses.contains_key(server) {
+                self.siblings.insert(server.to_owned());
             }
             return;
         }
@@ -142,9 +153,14 @@ impl<'v> Survey<'v> {
         files: &BTreeSet<String>,
     ) {
         let zone: BTreeSet<String> = delegation.servers.iter().map(ToString::to_string).collect();
+        if zone == *files {
+            return;
+        }
+
+        self.common_servers.insert(delegation.name.to_string(), zone.intersection(files).cloned().collect());
         if zone.is_disjoint(files) {
             self.refuse(location, &delegation.name, LossCause::NoServerStays(both(files, &zone)));
-        } else if zone != *files {
+        } else {
             let text = format!("{}: {}", delegation.name, both(files, &zone));
             self.note(ZoneFindingKind::OtherServers, location, text);
         }
@@ -180,7 +196,15 @@ impl<'v> Survey<'v> {
         }
         let files: BTreeSet<String> = addresses.iter().map(|text| canonical_address(text)).collect();
         let zone = BTreeSet::from_iter(self.view.zones.addresses_of(host));
-        if !zone.is_empty() && zone != files {
+        if zone.is_empty() {
+            return;
+        }
+
+        // A host's own row counts, not the addresses beside a domain.
+        if !self.result.file_hosts.contains(host) {
+            *self.keeps_address.entry(host.to_owned()).or_default() |= !zone.is_disjoint(&files);
+        }
+        if zone != files {
             self.note(ZoneFindingKind::OtherAddresses, location, format!("{host}: {}", both(&files, &zone)));
         }
     }

@@ -22,6 +22,12 @@ impl Completed {
         self.read.objects.iter().filter(|object| object.kind() == kind).map(ObjectRecord::name).collect()
     }
 
+    /// The lost names. All must have this cause.
+    fn lost_because(&self, cause: &str) -> Vec<&str> {
+        assert!(self.lost.iter().all(|line| line.contains(cause)), "{:?}", self.lost);
+        self.lost.iter().map(|line| line.split_once(':').unwrap().0).collect()
+    }
+
     /// Its registrar and its addresses.
     fn host(&self, name: &str) -> String {
         let ObjectRecord::Host(host) = self.read.find(RecordKind::Host, name) else { unreachable!() };
@@ -302,4 +308,31 @@ fn delegations_of_a_tld_that_is_not_selected_are_listed() {
     let both = beside_for(tlds, &[("domains.csv", "name,registrar\na.xx,alpha\n")], records);
     assert_eq!(both.findings, ["other-tld: shop.com.xx"]);
     assert_eq!(both.read.census("zone files"), (5, 2, 3));
+}
+
+#[test]
+fn a_domain_whose_glue_is_all_replaced_is_lost() {
+    let records = "a NS ns1.a\n NS ns2.a\nb NS ns1.a\nns1.a A 192.0.2.1\nns2.a A 192.0.2.2\n";
+    for (servers, hosts, expected) in [
+        ("ns1.a.xx=192.0.2.1 ns2.a.xx=192.0.2.9", "", &[][..]),
+        ("ns1.a.xx=192.0.2.8 ns2.a.xx", "", &["b.xx"]),
+        ("ns1.a.xx=192.0.2.8 ns2.a.xx=192.0.2.9", "", &["a.xx", "b.xx"]),
+        ("ns2.a.xx=192.0.2.9 x.invalid", "", &["a.xx"]),
+        ("", "ns1.a.xx,192.0.2.8\nns2.a.xx,192.0.2.9\n", &["a.xx", "b.xx"]),
+        ("", "ns1.a.xx,192.0.2.8 192.0.2.1\nns2.a.xx,192.0.2.9\n", &[]),
+    ] {
+        let domains = format!("name,name_servers\nb.xx,\na.xx,{servers}\n");
+        let hosts = format!("name,addresses\n{hosts}");
+        let both = beside(&[("domains.csv", &domains), ("hosts.csv", &hosts)], records);
+        assert_eq!(both.lost_because("keeps none of the addresses"), expected, "{servers}{hosts}");
+    }
+}
+
+#[test]
+fn glue_that_host_attributes_cannot_hold_is_listed_or_its_domain_is_lost() {
+    let records = "$ORIGIN org.xx.\na NS ns.b\nb NS x.invalid.\nns.b A 192.0.2.1\n\
+                   c NS ns.d\nd NS ns.c\nns.c A 192.0.2.2\nns.d A 192.0.2.3\ne NS ns.none\nns.none A 192.0.2.4\n";
+    let zone = alone([SOA, records].concat()).unwrap();
+    assert!(zone.findings.contains(&"sibling-glue: ns.b.org.xx. A 192.0.2.1".into()), "{:?}", zone.findings);
+    assert_eq!(zone.lost_because("needs glue in other domains"), ["c.org.xx", "d.org.xx", "e.org.xx"]);
 }
