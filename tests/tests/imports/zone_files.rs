@@ -39,7 +39,7 @@ fn a_move_from_a_zone_file_alone_ends_with_an_equal_zone() {
         &[
             "Warning: all 5 domains expire on one day",
             "copy them to dns.records of the policy: 2\n",
-            "xx.zone:11: www.xx. CNAME web.host.invalid.\n",
+            "xx.zone:11: www.xx. 86400 CNAME web.host.invalid.\n",
             "3600 s in 2 of the NS records",
             "Both sides are equal",
         ],

@@ -35,15 +35,16 @@ impl Survey<'_> {
         }
 
         for OtherRecord { record, is_outside } in &zones.others {
-            let line = format!("{}. {} {}", record.owner, record.rtype, record.data.join(" "));
+            let data = format!("{} {}", record.rtype, record.data.join(" "));
             let kind = if *is_outside {
                 ZoneFindingKind::Outside
             } else if self.is_delegated(&record.owner) {
                 ZoneFindingKind::Hidden
             } else {
-                self.kind_of_own_record(&record.owner, &line)
+                self.kind_of_own_record(&record.owner, &format!("{}. {data}", record.owner))
             };
-            self.list(kind, &record.location, line);
+            let ttl = record.ttl_s.map(|ttl_s| format!("{ttl_s} ")).unwrap_or_default();
+            self.list(kind, &record.location, format!("{}. {ttl}{data}", record.owner));
         }
 
         for ((rtype, ttl_s), (location, count)) in &zones.ttls {

@@ -103,14 +103,14 @@ fn a_zone_alone_gives_domains_and_hosts_and_lists_all_other_records() {
         [
             "only-hosts: nic.xx",
             "one-name-server: xn--bcher-kva.xx. NS b.host.invalid.",
-            "own-record: xx. TXT \"v=spf1 -all; (none)\"",
-            "own-record: www.xx. CNAME web.host.invalid.",
+            "own-record: xx. 86400 TXT \"v=spf1 -all; (none)\"",
+            "own-record: www.xx. 86400 CNAME web.host.invalid.",
             "own-name-server: ns.nic.xx. A 208.77.188.53",
-            "unsupported: office.xx. LOC 55 40 0.000 N 12 34 0.000 E 10m",
-            "unsupported: *.xx. MX 10 mail.host.invalid.",
+            "unsupported: office.xx. 86400 LOC 55 40 0.000 N 12 34 0.000 E 10m",
+            "unsupported: *.xx. 86400 MX 10 mail.host.invalid.",
             "unused-glue: old.bank.xx. A 208.77.188.2",
             "hidden: www.bank.xx. NS a.host.invalid.",
-            "outside: a.host.invalid. A 208.77.188.3",
+            "outside: a.host.invalid. 86400 A 208.77.188.3",
         ]
     );
     assert!(zone.lost.is_empty());
