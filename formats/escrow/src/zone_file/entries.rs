@@ -11,6 +11,8 @@ use std::{
     sync::Arc,
 };
 
+/// The size of the largest file. Those who read one keep its records in memory.
+const ZONE_FILE_MAX: u64 = 2 << 30;
 /// The size of the longest entry.
 const ENTRY_BYTES_MAX: u64 = 1 << 20;
 /// The size of the largest file that has to be converted in memory.
@@ -64,6 +66,14 @@ impl<'a> Entries<'a> {
     }
 
     pub fn open(path: &Path) -> Result<Entries<'static>, SourceError> {
+        if path.metadata().map_err(SourceError::io(path))?.len() > ZONE_FILE_MAX {
+            let message = format!(
+                "a zone file can have {} GiB: remove its RRSIG and NSEC records below the apex",
+                ZONE_FILE_MAX >> 30
+            );
+            return Err(SourceError::in_file(path, message));
+        }
+
         let mut input = BufReader::new(File::open(path).map_err(SourceError::io(path))?);
         let start = input.fill_buf().map_err(SourceError::io(path))?;
         if let Some(kind) = spreadsheet::file_kind(start) {

@@ -14,6 +14,9 @@ use std::{
     sync::Arc,
 };
 
+/// How many records the zones can have that are neither delegations nor addresses. Each becomes a finding.
+const OTHER_RECORDS_MAX: usize = 100_000;
+
 /// The zones of the old registry, together: a second level may be part of the zone above it, or have its own file.
 #[derive(Debug, Default)]
 pub struct OldZones {
@@ -99,8 +102,7 @@ impl OldZones {
     fn add(&mut self, apex: &str, record: ZoneFileRecord) -> Result<(), SourceError> {
         self.records += 1;
         if !is_at_or_below(&record.owner, apex) {
-            self.others.push(OtherRecord { record, is_outside: true });
-            return Ok(());
+            return self.add_other(OtherRecord { record, is_outside: true });
         }
 
         let is_apex = record.owner == apex;
@@ -125,8 +127,19 @@ impl OldZones {
             Rtype::A | Rtype::AAAA => self.add_address(record)?,
             Rtype::SOA | Rtype::DNSKEY if is_apex => self.replaced += 1,
             _ if record.is_made_by_signer() => self.replaced += 1,
-            _ => self.others.push(OtherRecord { record, is_outside: false }),
+            _ => self.add_other(OtherRecord { record, is_outside: false })?,
         }
+        Ok(())
+    }
+
+    fn add_other(&mut self, other: OtherRecord) -> Result<(), SourceError> {
+        if self.others.len() == OTHER_RECORDS_MAX {
+            let message = format!(
+                "more than {OTHER_RECORDS_MAX} records are neither delegations nor glue: remove them from the file"
+            );
+            return Err(SourceError::at(&other.record.location, message));
+        }
+        self.others.push(other);
         Ok(())
     }
 

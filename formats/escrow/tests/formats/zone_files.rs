@@ -336,3 +336,14 @@ fn glue_that_host_attributes_cannot_hold_is_listed_or_its_domain_is_lost() {
     assert!(zone.findings.contains(&"sibling-glue: ns.b.org.xx. A 192.0.2.1".into()), "{:?}", zone.findings);
     assert_eq!(zone.lost_because("needs glue in other domains"), ["c.org.xx", "d.org.xx", "e.org.xx"]);
 }
+
+#[test]
+fn what_is_kept_of_a_zone_has_limits() {
+    let error = alone([SOA, &"a MX 1 b\n".repeat(100_001)].concat()).err().unwrap().to_string();
+    assert!(error.contains("xx.zone:100002: more than 100000 records are neither"), "{error}");
+
+    let sparse = tempfile::NamedTempFile::new().unwrap();
+    sparse.as_file().set_len((2 << 30) + 1).unwrap();
+    let error = ZoneReader::open(sparse.path(), None).err().unwrap().to_string();
+    assert!(error.contains("a zone file can have 2 GiB"), "{error}");
+}
