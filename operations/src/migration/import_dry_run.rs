@@ -170,6 +170,7 @@ impl Query for ListImportTlds {
                         .filter(|_| tld.policy.is_priced())
                         .map(ToString::to_string)
                         .collect(),
+                    own_records: tld.policy.dns.records.clone(),
                     has_redemption: tld.policy.redemption_days > 0,
                     waiting_hosts: waiting.iter().map(|waiting| waiting.host.name.to_string()).collect(),
                 });
@@ -193,6 +194,9 @@ pub struct ImportTld {
     /// The currencies of its prices. Empty: it has none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub currencies: Vec<String>,
+    /// The lines of `dns.records` in its policy.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub own_records: Vec<String>,
 }
 
 /// Finds out which of some objects exist here.

@@ -83,20 +83,26 @@ fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
 #[test]
 fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
     let fixture = with_files();
-    fixture.create_tld("xx", "at_expiry = 'hold'\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
+    let dns = "dns = { servers = ['a.host.invalid'], records = ['own CNAME web.host.invalid.'] }";
+    fixture.create_tld(
+        "xx",
+        &format!("at_expiry = 'hold'\nexpired_hold_days = 30\nauto_renew_grace_days = 0\n{dns}"),
+    );
     let names =
         ["held", "expired", "forgotten", "fine", "a.gov"].map(|name| format!("{name} NS a.host.invalid.\n"));
-    fixture.write("xx.zone", &format!("@ IN SOA a b 1 1 1 1 1\nlame NS ns.fine\n{}", names.concat()));
+    let aliases = "own CNAME web.host.invalid.\nweb CNAME web.host.invalid.\n";
+    fixture
+        .write("xx.zone", &format!("@ IN SOA a b 1 1 1 1 1\nlame NS ns.fine\n{aliases}{}", names.concat()));
     fixture.write(
         "names.csv",
         "name,expiry,statuses\nheld.xx,2030-01-01,clientHold\nexpired.xx,2027-01-01,\nfine.xx,2030-01-01,\n\
-         lame.xx,2030-01-01,\nidle.xx,2030-01-01,clientHold\n",
+         lame.xx,2030-01-01,\nidle.xx,2030-01-01,clientHold\nown.xx,2030-01-01,\nweb.xx,2030-01-01,\n",
     );
     assert_has(&fixture.text(2, &format!("import dry-run {BESIDE}")), &["xx.zone:1: \"@\" is relative"]);
 
     let files = BESIDE.replace("xx.zone", "xx=xx.zone");
     let lines = refused(&fixture.json(1, &format!("import dry-run {files}")));
-    assert_eq!(lines.len(), 5, "{lines:?}");
+    assert_eq!(lines.len(), 6, "{lines:?}");
     assert_has(
         &lines.join("\n"),
         &[
@@ -104,13 +110,14 @@ fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
             "forgotten.xx: is delegated, but in no readable row",
             "held.xx: is delegated, but its status or its expiry",
             "expired.xx: is delegated, but its status or its expiry",
+            "web.xx: resolves only through records in the zone, such as web.xx. CNAME",
             "lame.xx: its name server ns.fine.xx is in a TLD of this registry and has no address",
         ],
     );
 
     let run = format!("import run {files} --reason test");
-    assert_has(&fixture.text(1, &run), &["nothing was done: 5 objects would be refused"]);
+    assert_has(&fixture.text(1, &run), &["nothing was done: 6 objects would be refused"]);
     let next = "--delegations 'xx=xx.zone' --default-registrar alpha";
-    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["5 were refused", next]);
+    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["6 were refused", next]);
     assert_has(&fixture.exported("domains", "fine.xx"), &["name_servers=a.host.invalid\n"]);
 }

@@ -19,6 +19,7 @@ use operations::{
     DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportTld, ImportView, ListImportTlds,
     ListImports, ListRegistrars,
 };
+use registry::{DomainName, zone::OwnRecord};
 use ring::digest::{Context, SHA256};
 use std::{collections::HashSet, path::PathBuf, sync::Arc};
 
@@ -188,6 +189,7 @@ fn complete(source: &mut RecordSource, files: &SourceArgs, tlds: &[ImportTld]) -
         all: tlds.iter().map(name).collect(),
         with_host_attributes: tlds.iter().filter(|tld| tld.has_host_attributes).map(name).collect(),
         selected: files.zone.iter().map(|zone| canonical_name(zone.trim_matches('.'))).collect(),
+        own_records: tlds.iter().flat_map(own_records).collect(),
     };
 
     let mut zones = OldZones::default();
@@ -198,6 +200,11 @@ fn complete(source: &mut RecordSource, files: &SourceArgs, tlds: &[ImportTld]) -
     }
     files.supplements.read_zones(&mut zones)?;
     Ok(source.complete(zones, tlds)?)
+}
+
+fn own_records(tld: &ImportTld) -> Vec<OwnRecord> {
+    let Ok(zone) = DomainName::parse(&tld.name) else { return Vec::new() };
+    tld.own_records.iter().filter_map(|line| OwnRecord::parse(line, &zone).ok()).collect()
 }
 
 /// A `.ryde` file is decrypted in memory, again for each pass.

@@ -73,4 +73,9 @@ pub enum LossCause {
          servers too, or give the TLD host objects"
     )]
     NeedsSiblingGlue(String),
+    #[error(
+        "resolves only through records in the zone, such as {0}, so it would stop resolving: copy them to dns.records \
+         of the policy, or give it name servers"
+    )]
+    OnlyRecords(String),
 }

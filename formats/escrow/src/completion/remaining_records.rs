@@ -5,6 +5,7 @@ use crate::{
     FileLocation,
     zone_file::{Delegation, OtherRecord, parent, suffixes},
 };
+use domain::base::iana::Rtype;
 use registry::{DomainName, zone::OwnRecord};
 
 impl Survey<'_> {
@@ -20,7 +21,8 @@ impl Survey<'_> {
                 continue;
             }
             for address in &addresses.list {
-                let line = format!("{name}. {} {address}", if address.is_ipv4() { "A" } else { "AAAA" });
+                let rtype = if address.is_ipv4() { Rtype::A } else { Rtype::AAAA };
+                let line = format!("{name}. {rtype} {address}");
                 let kind = if zones.apex_servers.contains(name) {
                     ZoneFindingKind::OwnServer
                 } else if self.is_delegated(name) && self.siblings.contains(name) {
@@ -28,6 +30,7 @@ impl Survey<'_> {
                 } else if self.is_delegated(name) {
                     ZoneFindingKind::UnusedGlue
                 } else {
+                    self.refuse_if_needed(&addresses.location, name, rtype);
                     self.kind_of_own_record(name, &line)
                 };
                 self.list(kind, &addresses.location, line);
@@ -41,6 +44,9 @@ impl Survey<'_> {
             } else if self.is_delegated(&record.owner) {
                 ZoneFindingKind::Hidden
             } else {
+                if [Rtype::MX, Rtype::CNAME].contains(&record.rtype) {
+                    self.refuse_if_needed(&record.location, &record.owner, record.rtype);
+                }
                 self.kind_of_own_record(&record.owner, &format!("{}. {data}", record.owner))
             };
             let ttl = record.ttl_s.map(|ttl_s| format!("{ttl_s} ")).unwrap_or_default();
@@ -126,6 +132,15 @@ impl Survey<'_> {
     fn is_delegated(&self, name: &str) -> bool {
         let mut within_tld = suffixes(name).take_while(|suffix| !self.view.tlds.all.contains(*suffix));
         within_tld.any(|suffix| self.view.zones.position(suffix).is_some())
+    }
+
+    /// Refuses the domain of the files that resolves through this record, unless the policy has taken that over.
+    fn refuse_if_needed(&mut self, location: &FileLocation, owner: &str, rtype: Rtype) {
+        let tlds = &self.view.tlds;
+        let Some(domain) = tlds.domain_of(owner) else { return };
+        if !tlds.has_own_record(owner, rtype) && self.undelegated.remove(domain) {
+            self.refuse(location, domain, LossCause::OnlyRecords(format!("{owner}. {rtype}")));
+        }
     }
 
     /// Asks the parser of `dns.records`. A policy also refuses a wildcard directly below its zone, and a DS record that

@@ -28,6 +28,8 @@ pub(crate) struct Survey<'v> {
     pub(super) keeps_address: HashMap<String, bool>,
     /// For each domain whose name servers differ from the zone's, those that both have.
     pub(super) common_servers: HashMap<String, Vec<String>>,
+    /// The domains of the files that have name servers neither there nor in the zones, until they are refused.
+    pub(super) undelegated: HashSet<String>,
     /// The registrar of each superordinate domain of a missing host, if the files have that domain.
     parents: HashMap<String, Option<String>>,
     /// Whether the domains come from the zones themselves.
@@ -44,6 +46,7 @@ impl<'v> Survey<'v> {
             siblings: HashSet::new(),
             keeps_address: HashMap::new(),
             common_servers: HashMap::new(),
+            undelegated: HashSet::new(),
             parents: HashMap::new(),
             has_only_zones,
         }
@@ -141,6 +144,7 @@ impl<'v> Survey<'v> {
         } else if has_servers {
             ZoneFindingKind::NewlyDelegated
         } else {
+            self.undelegated.insert(name.clone());
             ZoneFindingKind::NotDelegated
         };
         self.note(kind, location, name);

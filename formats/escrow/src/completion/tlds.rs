@@ -1,6 +1,8 @@
 //! What the completion has to know of the registry.
 
 use crate::zone_file::{parent, suffixes};
+use domain::base::iana::Rtype;
+use registry::zone::OwnRecord;
 use std::collections::BTreeSet;
 
 /// The TLDs of the registry that takes the files. A second level such as `com.example` is one too.
@@ -10,6 +12,8 @@ pub struct TargetTlds {
     pub with_host_attributes: BTreeSet<String>,
     /// Those that are imported. Empty: all of them.
     pub selected: BTreeSet<String>,
+    /// What their policies have in `dns.records`.
+    pub own_records: Vec<OwnRecord>,
 }
 
 impl TargetTlds {
@@ -27,6 +31,10 @@ impl TargetTlds {
     pub(super) fn has_host_attributes(&self, name: &str) -> bool {
         !self.with_host_attributes.is_empty()
             && self.tld_of(name).is_some_and(|tld| self.with_host_attributes.contains(tld))
+    }
+
+    pub(super) fn has_own_record(&self, owner: &str, rtype: Rtype) -> bool {
+        self.own_records.iter().any(|own| own.owner == owner && own.rtype == rtype.to_int())
     }
 
     pub(super) fn is_selected(&self, name: &str) -> bool {

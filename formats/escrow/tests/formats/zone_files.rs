@@ -4,6 +4,7 @@ use crate::{ReadResult, folder, time, utf16};
 use escrow::{
     ObjectRecord, OldZones, RecordKind, RecordSource, SourceDefaults, SourceError, TargetTlds, ZoneReader,
 };
+use registry::{DomainName, zone::OwnRecord};
 use std::{fs, path::Path};
 
 const SOA: &str = "xx. 60 IN SOA ns. admin. 1 1 1 1 1\n";
@@ -346,4 +347,21 @@ fn what_is_kept_of_a_zone_has_limits() {
     sparse.as_file().set_len((2 << 30) + 1).unwrap();
     let error = ZoneReader::open(sparse.path(), None).err().unwrap().to_string();
     assert!(error.contains("a zone file can have 2 GiB"), "{error}");
+}
+
+#[test]
+fn a_registered_name_that_resolves_only_through_records_is_lost() {
+    let domains =
+        "name,name_servers\nweb.xx,\nsix.xx,\nmail.xx,\nalias.xx,\ntext.xx,\nown.xx,\nmoved.xx,x.invalid\n";
+    let records = "web A 192.0.2.1\n MX 1 web\nsix AAAA 2001:db8::1\nmail MX 1 x.invalid.\nwww.alias CNAME x.invalid.\n\
+                   text TXT x\nown A 192.0.2.2\nmoved A 192.0.2.3\nunregistered A 192.0.2.4\n";
+    let xx = DomainName::parse("xx").unwrap();
+    let own_records =
+        ["own A 192.0.2.2", "mail TXT x"].map(|line| OwnRecord::parse(line, &xx).unwrap()).into();
+    let tlds = TargetTlds { own_records, ..TargetTlds::default() };
+    let both = beside_for(tlds, &[("domains.csv", domains)], records);
+    assert_eq!(
+        both.lost_because("resolves only through records"),
+        ["six.xx", "web.xx", "mail.xx", "alias.xx"]
+    );
 }
