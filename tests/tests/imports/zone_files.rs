@@ -23,7 +23,7 @@ fn refused(report: &Value) -> Vec<String> {
 }
 
 #[test]
-fn a_move_from_a_zone_file_alone_ends_with_an_equal_zone() {
+fn a_move_from_a_zone_file_alone_differs_only_in_the_listed_records() {
     let fixture = with_files();
     let records = r#"['@ TXT "v=spf1 -all; (none)"', 'www CNAME web.host.invalid.']"#;
     let dns = format!("dns = {{ servers = ['a.host.invalid'], records = {records} }}");
@@ -74,6 +74,14 @@ fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
         &["int_name=Ada Example", "int_city=Riga", "int_country=DK"],
     );
     let again = fixture.json(1, &format!("import dry-run {files}"));
+
+    // Without ROIDs, nothing shows that the domains and their hosts are the same.
+    let mut lines = refused(&again);
+    lines.sort();
+    let names =
+        ["bank.xx", "cafe.xx", "dns.nic.xx", "nic.xx", "ns1.bank.xx", "shop.com.xx", "xn--bcher-kva.xx"];
+    assert_eq!(lines.iter().map(|line| line.split_once(": ").unwrap().0).collect::<Vec<_>>(), names);
+    assert!(lines.iter().all(|line| line.contains("exists")), "{lines:?}");
     assert_eq!(
         noted(&again, "ignored", "is here already").iter().filter(|name| name.starts_with('r')).count(),
         4

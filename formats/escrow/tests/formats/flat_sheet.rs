@@ -143,3 +143,36 @@ fn a_table_that_refers_to_contacts_keeps_its_handles() {
         assert_eq!(read.audit.losses().count(), 2);
     }
 }
+
+#[test]
+fn registrants_that_differ_in_one_field_stay_apart() {
+    let fields = [
+        ("registrar", "alpha", "beta"),
+        ("owner", "Ada", "Bob"),
+        ("org", "One", "Two"),
+        ("street1", "A", "B"),
+        ("street2", "C", "D"),
+        ("street3", "E", "F"),
+        ("city", "Riga", "Oslo"),
+        ("province", "North", "South"),
+        ("zip", "1000", "2000"),
+        ("country", "LV", "NO"),
+        ("phone", "+1.5550100", "+1.5550101"),
+        ("fax", "+1.5550102", "+1.5550103"),
+        ("email", "a@example.net", "b@example.net"),
+        ("registrant_kind", "natural", "legal"),
+    ];
+    let header = fields.map(|(column, ..)| column).join(",");
+    let usual = fields.map(|(_, value, _)| value);
+    for (at, (column, _, other)) in fields.into_iter().enumerate() {
+        let mut changed = usual;
+        changed[at] = other;
+        let rows = [("a", usual), ("b", usual), ("c", changed)]
+            .map(|(name, cells)| format!("{name}.test,2030-01-31,{}\n", cells.join(",")));
+        let read = sheet(&format!("domain,expiry,{header}\n{}", rows.concat()));
+
+        let [a, b, c] = ["a.test", "b.test", "c.test"].map(|name| &read.domain(name).registrant);
+        assert_eq!(a, b, "{column}");
+        assert_ne!(a, c, "{column}");
+    }
+}
