@@ -1,7 +1,8 @@
 //! Completes the objects of files that lack something: a flat sheet, an export without glue, or a zone file alone.
 //!
 //! The files decide what is registered, and their values win. The zones supply the name servers, addresses and DS
-//! records that they lack. Each name server becomes a host. Whatever else the zones have is a [`ZoneFinding`].
+//! records that they lack. Each name server becomes a host, unless its TLD has host attributes. Whatever else the
+//! zones have is a [`ZoneFinding`].
 //!
 //! One survey of the files finds the hosts and the conflicts. After it, each pass completes its objects as they go by.
 
