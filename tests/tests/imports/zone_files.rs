@@ -23,7 +23,7 @@ fn refused(report: &Value) -> Vec<String> {
 }
 
 #[test]
-fn a_move_from_a_zone_file_alone_ends_with_an_equal_zone() {
+fn a_move_from_a_zone_file_alone_differs_only_in_the_listed_records() {
     let fixture = with_files();
     let records = r#"['@ TXT "v=spf1 -all; (none)"', 'www CNAME web.host.invalid.']"#;
     let dns = format!("dns = {{ servers = ['a.host.invalid'], records = {records} }}");
@@ -39,7 +39,7 @@ fn a_move_from_a_zone_file_alone_ends_with_an_equal_zone() {
         &[
             "Warning: all 5 domains expire on one day",
             "copy them to dns.records of the policy: 2\n",
-            "xx.zone:11: www.xx. CNAME web.host.invalid.\n",
+            "xx.zone:11: www.xx. 86400 CNAME web.host.invalid.\n",
             "3600 s in 2 of the NS records",
             "Both sides are equal",
         ],
@@ -74,6 +74,14 @@ fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
         &["int_name=Ada Example", "int_city=Riga", "int_country=DK"],
     );
     let again = fixture.json(1, &format!("import dry-run {files}"));
+
+    // Without ROIDs, nothing shows that the domains and their hosts are the same.
+    let mut lines = refused(&again);
+    lines.sort();
+    let names =
+        ["bank.xx", "cafe.xx", "dns.nic.xx", "nic.xx", "ns1.bank.xx", "shop.com.xx", "xn--bcher-kva.xx"];
+    assert_eq!(lines.iter().map(|line| line.split_once(": ").unwrap().0).collect::<Vec<_>>(), names);
+    assert!(lines.iter().all(|line| line.contains("exists")), "{lines:?}");
     assert_eq!(
         noted(&again, "ignored", "is here already").iter().filter(|name| name.starts_with('r')).count(),
         4
@@ -83,20 +91,26 @@ fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
 #[test]
 fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
     let fixture = with_files();
-    fixture.create_tld("xx", "at_expiry = 'hold'\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
+    let dns = "dns = { servers = ['a.host.invalid'], records = ['own CNAME web.host.invalid.'] }";
+    fixture.create_tld(
+        "xx",
+        &format!("at_expiry = 'hold'\nexpired_hold_days = 30\nauto_renew_grace_days = 0\n{dns}"),
+    );
     let names =
         ["held", "expired", "forgotten", "fine", "a.gov"].map(|name| format!("{name} NS a.host.invalid.\n"));
-    fixture.write("xx.zone", &format!("@ IN SOA a b 1 1 1 1 1\nlame NS ns.fine\n{}", names.concat()));
+    let aliases = "own CNAME web.host.invalid.\nweb CNAME web.host.invalid.\n";
+    fixture
+        .write("xx.zone", &format!("@ IN SOA a b 1 1 1 1 1\nlame NS ns.fine\n{aliases}{}", names.concat()));
     fixture.write(
         "names.csv",
         "name,expiry,statuses\nheld.xx,2030-01-01,clientHold\nexpired.xx,2027-01-01,\nfine.xx,2030-01-01,\n\
-         lame.xx,2030-01-01,\nidle.xx,2030-01-01,clientHold\n",
+         lame.xx,2030-01-01,\nidle.xx,2030-01-01,clientHold\nown.xx,2030-01-01,\nweb.xx,2030-01-01,\n",
     );
     assert_has(&fixture.text(2, &format!("import dry-run {BESIDE}")), &["xx.zone:1: \"@\" is relative"]);
 
     let files = BESIDE.replace("xx.zone", "xx=xx.zone");
     let lines = refused(&fixture.json(1, &format!("import dry-run {files}")));
-    assert_eq!(lines.len(), 5, "{lines:?}");
+    assert_eq!(lines.len(), 6, "{lines:?}");
     assert_has(
         &lines.join("\n"),
         &[
@@ -104,13 +118,14 @@ fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
             "forgotten.xx: is delegated, but in no readable row",
             "held.xx: is delegated, but its status or its expiry",
             "expired.xx: is delegated, but its status or its expiry",
+            "web.xx: resolves only through records in the zone, such as web.xx. CNAME",
             "lame.xx: its name server ns.fine.xx is in a TLD of this registry and has no address",
         ],
     );
 
     let run = format!("import run {files} --reason test");
-    assert_has(&fixture.text(1, &run), &["nothing was done: 5 objects would be refused"]);
+    assert_has(&fixture.text(1, &run), &["nothing was done: 6 objects would be refused"]);
     let next = "--delegations 'xx=xx.zone' --default-registrar alpha";
-    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["5 were refused", next]);
+    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["6 were refused", next]);
     assert_has(&fixture.exported("domains", "fine.xx"), &["name_servers=a.host.invalid\n"]);
 }

@@ -5,6 +5,7 @@ use crate::{
     FileLocation,
     zone_file::{Delegation, OtherRecord, parent, suffixes},
 };
+use domain::base::iana::Rtype;
 use registry::{DomainName, zone::OwnRecord};
 
 impl Survey<'_> {
@@ -20,12 +21,16 @@ impl Survey<'_> {
                 continue;
             }
             for address in &addresses.list {
-                let line = format!("{name}. {} {address}", if address.is_ipv4() { "A" } else { "AAAA" });
+                let rtype = if address.is_ipv4() { Rtype::A } else { Rtype::AAAA };
+                let line = format!("{name}. {rtype} {address}");
                 let kind = if zones.apex_servers.contains(name) {
                     ZoneFindingKind::OwnServer
+                } else if self.is_delegated(name) && self.siblings.contains(name) {
+                    ZoneFindingKind::SiblingGlue
                 } else if self.is_delegated(name) {
                     ZoneFindingKind::UnusedGlue
                 } else {
+                    self.refuse_if_needed(&addresses.location, name, rtype);
                     self.kind_of_own_record(name, &line)
                 };
                 self.list(kind, &addresses.location, line);
@@ -33,15 +38,19 @@ impl Survey<'_> {
         }
 
         for OtherRecord { record, is_outside } in &zones.others {
-            let line = format!("{}. {} {}", record.owner, record.rtype, record.data.join(" "));
+            let data = format!("{} {}", record.rtype, record.data.join(" "));
             let kind = if *is_outside {
                 ZoneFindingKind::Outside
             } else if self.is_delegated(&record.owner) {
                 ZoneFindingKind::Hidden
             } else {
-                self.kind_of_own_record(&record.owner, &line)
+                if [Rtype::MX, Rtype::CNAME].contains(&record.rtype) {
+                    self.refuse_if_needed(&record.location, &record.owner, record.rtype);
+                }
+                self.kind_of_own_record(&record.owner, &format!("{}. {data}", record.owner))
             };
-            self.list(kind, &record.location, line);
+            let ttl = record.ttl_s.map(|ttl_s| format!("{ttl_s} ")).unwrap_or_default();
+            self.list(kind, &record.location, format!("{}. {ttl}{data}", record.owner));
         }
 
         for ((rtype, ttl_s), (location, count)) in &zones.ttls {
@@ -67,16 +76,55 @@ impl Survey<'_> {
             return;
         }
 
-        self.result.records_read += (servers.len() + ds.len()) as u64;
+        let records = (servers.len() + ds.len()) as u64;
         if !self.view.tlds.is_selected(name) {
+            self.result.records_listed += records;
+            self.note(ZoneFindingKind::OtherTld, location, name.to_string());
             return;
         }
+
+        self.result.records_read += records;
         if !is_domain {
             self.refuse(location, name, LossCause::TooDeep(above.to_owned()));
         } else if !is_registered {
             self.refuse(location, name, LossCause::NotInFiles);
+        } else if let Some(cause) = self.loss_of_glue(delegation) {
+            self.refuse(location, name, cause);
         } else if let [server] = &servers[..] {
             self.note(ZoneFindingKind::OneServer, location, format!("{name}. NS {server}."));
+        }
+    }
+
+    /// Why none of the name servers that a domain keeps could be reached as before.
+    fn loss_of_glue(&self, delegation: &Delegation) -> Option<LossCause> {
+        let servers: Vec<&str> = match self.common_servers.get(&*delegation.name) {
+            Some(common) => common.iter().map(String::as_str).collect(),
+            None => delegation.servers.iter().map(|server| &**server).collect(),
+        };
+        let is_replaced = |server: &&str| self.keeps_address.get(*server) == Some(&false);
+        if servers.is_empty() || !servers.iter().all(|server| is_replaced(server) || self.is_stranded(server))
+        {
+            return None;
+        }
+
+        if servers.iter().any(is_replaced) {
+            return Some(LossCause::NoAddressStays(servers.join(", ")));
+        }
+        Some(LossCause::NeedsSiblingGlue(servers.join(", ")))
+    }
+
+    /// Whether a name server loses its glue, and its own domain has no name server that could tell its address.
+    fn is_stranded(&self, server: &str) -> bool {
+        let zones = &self.view.zones;
+        let loses_glue = |name: &str| {
+            self.siblings.contains(name) && !self.is_glue(name) && !zones.apex_servers.contains(name)
+        };
+        if !loses_glue(server) {
+            return false;
+        }
+        match self.view.tlds.domain_of(server).and_then(|domain| zones.position(domain)) {
+            Some(position) => zones.delegations[position].servers.iter().all(|other| loses_glue(other)),
+            None => true,
         }
     }
 
@@ -84,6 +132,15 @@ impl Survey<'_> {
     fn is_delegated(&self, name: &str) -> bool {
         let mut within_tld = suffixes(name).take_while(|suffix| !self.view.tlds.all.contains(*suffix));
         within_tld.any(|suffix| self.view.zones.position(suffix).is_some())
+    }
+
+    /// Refuses the domain of the files that resolves through this record, unless the policy has taken that over.
+    fn refuse_if_needed(&mut self, location: &FileLocation, owner: &str, rtype: Rtype) {
+        let tlds = &self.view.tlds;
+        let Some(domain) = tlds.domain_of(owner) else { return };
+        if !tlds.has_own_record(owner, rtype) && self.undelegated.remove(domain) {
+            self.refuse(location, domain, LossCause::OnlyRecords(format!("{owner}. {rtype}")));
+        }
     }
 
     /// Asks the parser of `dns.records`. A policy also refuses a wildcard directly below its zone, and a DS record that

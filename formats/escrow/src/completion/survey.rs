@@ -5,7 +5,10 @@ use crate::{
     DomainRecord, FileLocation, HostRecord, KeyDataRecord, canonical_name,
     zone_file::{Delegation, is_at_or_below, suffixes},
 };
-use registry::types::pasted_record;
+use registry::{
+    DomainName,
+    types::{dnssec::Ds, pasted_record},
+};
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
     net::IpAddr,
@@ -19,6 +22,14 @@ pub(crate) struct Survey<'v> {
     pub(super) is_registered: Vec<bool>,
     /// The name servers that are host attributes with addresses.
     attributes_with_glue: HashSet<String>,
+    /// The name servers with glue that are host attributes of other domains than their own.
+    pub(super) siblings: HashSet<String>,
+    /// For each name server with addresses in both the files and the zones, whether they share one.
+    pub(super) keeps_address: HashMap<String, bool>,
+    /// For each domain whose name servers differ from the zone's, those that both have.
+    pub(super) common_servers: HashMap<String, Vec<String>>,
+    /// The domains of the files that have name servers neither there nor in the zones, until they are refused.
+    pub(super) undelegated: HashSet<String>,
     /// The registrar of each superordinate domain of a missing host, if the files have that domain.
     parents: HashMap<String, Option<String>>,
     /// Whether the domains come from the zones themselves.
@@ -32,6 +43,10 @@ impl<'v> Survey<'v> {
             result: Completion::default(),
             is_registered: vec![false; view.zones.delegations.len()],
             attributes_with_glue: HashSet::new(),
+            siblings: HashSet::new(),
+            keeps_address: HashMap::new(),
+            common_servers: HashMap::new(),
+            undelegated: HashSet::new(),
             parents: HashMap::new(),
             has_only_zones,
         }
@@ -88,6 +103,8 @@ impl<'v> Survey<'v> {
         if self.view.tlds.has_host_attributes(name) {
             if is_at_or_below(server, name) {
                 self.attributes_with_glue.insert(server.to_owned());
+            } else if self.view.zones.addresses.contains_key(server) {
+                self.siblings.insert(server.to_owned());
             }
             return;
         }
@@ -127,6 +144,7 @@ impl<'v> Survey<'v> {
         } else if has_servers {
             ZoneFindingKind::NewlyDelegated
         } else {
+            self.undelegated.insert(name.clone());
             ZoneFindingKind::NotDelegated
         };
         self.note(kind, location, name);
@@ -139,32 +157,33 @@ impl<'v> Survey<'v> {
         files: &BTreeSet<String>,
     ) {
         let zone: BTreeSet<String> = delegation.servers.iter().map(ToString::to_string).collect();
+        if zone == *files {
+            return;
+        }
+
+        self.common_servers.insert(delegation.name.to_string(), zone.intersection(files).cloned().collect());
         if zone.is_disjoint(files) {
             self.refuse(location, &delegation.name, LossCause::NoServerStays(both(files, &zone)));
-        } else if zone != *files {
+        } else {
             let text = format!("{}: {}", delegation.name, both(files, &zone));
             self.note(ZoneFindingKind::OtherServers, location, text);
         }
     }
 
-    /// The key tags tell whether a key stays, because it can have DS records with several digest types.
     fn compare_keys(&mut self, location: &FileLocation, delegation: &Delegation, domain: &DomainRecord) {
         if domain.ds.is_empty() && domain.keys.is_empty() {
             return;
         }
-        let tag_of = |key: &KeyDataRecord| Some(pasted_record::key(&key.text())?.data.tag());
-        let tags = domain.ds.iter().map(|ds| ds.key_tag).chain(domain.keys.iter().filter_map(tag_of));
-        let file_tags: BTreeSet<String> = tags.map(|tag| format!("key {tag}")).collect();
-        let zone_tags: BTreeSet<String> =
-            delegation.ds.iter().map(|ds| format!("key {}", ds.key_tag)).collect();
 
-        let (files, zone) = if domain.ds.is_empty() {
-            (file_tags.clone(), zone_tags.clone())
-        } else {
-            let files = domain.ds.iter().map(|ds| ds.text().to_ascii_uppercase());
-            (files.collect(), delegation.ds.iter().map(ToString::to_string).collect())
-        };
-        if !zone.is_empty() && zone_tags.is_disjoint(&file_tags) {
+        // A name, a DS record or a key that can't be parsed is refused later.
+        let Ok(owner) = DomainName::parse(&delegation.name) else { return };
+        let ds_of = |key: &KeyDataRecord| Some(pasted_record::key(&key.text())?.data.ds(&owner));
+        let stated = domain.ds.iter().filter_map(|ds| ds.text().parse().ok());
+        let records: Vec<Ds> = stated.chain(domain.keys.iter().filter_map(ds_of)).collect();
+
+        let files: BTreeSet<String> = records.iter().map(Ds::to_string).collect();
+        let zone: BTreeSet<String> = delegation.ds.iter().map(Ds::to_string).collect();
+        if !zone.is_empty() && !records.iter().any(|ds| has_key_of(&delegation.ds, ds)) {
             self.refuse(location, &delegation.name, LossCause::NoKeyStays(both(&files, &zone)));
         } else if zone != files {
             self.note(
@@ -181,7 +200,15 @@ impl<'v> Survey<'v> {
         }
         let files: BTreeSet<String> = addresses.iter().map(|text| canonical_address(text)).collect();
         let zone = BTreeSet::from_iter(self.view.zones.addresses_of(host));
-        if !zone.is_empty() && zone != files {
+        if zone.is_empty() {
+            return;
+        }
+
+        // A host's own row counts, not the addresses beside a domain.
+        if !self.result.file_hosts.contains(host) {
+            *self.keeps_address.entry(host.to_owned()).or_default() |= !zone.is_disjoint(&files);
+        }
+        if zone != files {
             self.note(ZoneFindingKind::OtherAddresses, location, format!("{host}: {}", both(&files, &zone)));
         }
     }
@@ -229,6 +256,16 @@ impl<'v> Survey<'v> {
     pub(super) fn refuse(&mut self, location: &FileLocation, name: &str, cause: LossCause) {
         self.result.lost.push(LostDelegation { location: location.clone(), name: name.to_owned(), cause });
     }
+}
+
+/// Whether the zone has a DS record for the same key. Only digests of one type can be compared.
+fn has_key_of(zone: &[Ds], ds: &Ds) -> bool {
+    let alike: Vec<&Ds> =
+        zone.iter().filter(|old| old.key_tag == ds.key_tag && old.algorithm == ds.algorithm).collect();
+    if alike.iter().any(|old| old.digest_type == ds.digest_type) {
+        return alike.contains(&ds);
+    }
+    !alike.is_empty()
 }
 
 /// What is no address is refused later.

@@ -4,6 +4,7 @@ use crate::{ReadResult, folder, time, utf16};
 use escrow::{
     ObjectRecord, OldZones, RecordKind, RecordSource, SourceDefaults, SourceError, TargetTlds, ZoneReader,
 };
+use registry::{DomainName, zone::OwnRecord};
 use std::{fs, path::Path};
 
 const SOA: &str = "xx. 60 IN SOA ns. admin. 1 1 1 1 1\n";
@@ -22,6 +23,12 @@ impl Completed {
         self.read.objects.iter().filter(|object| object.kind() == kind).map(ObjectRecord::name).collect()
     }
 
+    /// The lost names. All must have this cause.
+    fn lost_because(&self, cause: &str) -> Vec<&str> {
+        assert!(self.lost.iter().all(|line| line.contains(cause)), "{:?}", self.lost);
+        self.lost.iter().map(|line| line.split_once(':').unwrap().0).collect()
+    }
+
     /// Its registrar and its addresses.
     fn host(&self, name: &str) -> String {
         let ObjectRecord::Host(host) = self.read.find(RecordKind::Host, name) else { unreachable!() };
@@ -30,7 +37,7 @@ impl Completed {
 }
 
 /// Reads `path` with the zone `xx.zone` beside or in it. The registry has `com.xx`, and `org.xx` with host attributes.
-fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
+fn complete(path: &Path, zone: &Path, tlds: TargetTlds) -> Result<Completed, SourceError> {
     let mut zones = OldZones::default();
     zones.add_file(zone, None)?;
     let mut source = RecordSource::open(path)?;
@@ -40,7 +47,7 @@ fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
     let tlds = TargetTlds {
         all: ["com.xx".to_owned(), "org.xx".to_owned()].into(),
         with_host_attributes: ["org.xx".to_owned()].into(),
-        ..TargetTlds::default()
+        ..tlds
     };
     source.complete(zones, tlds)?;
 
@@ -55,14 +62,18 @@ fn complete(path: &Path, zone: &Path) -> Result<Completed, SourceError> {
 fn alone(zone: impl AsRef<[u8]>) -> Result<Completed, SourceError> {
     let files = folder(&[("xx.zone", zone)]);
     let path = files.path().join("xx.zone");
-    complete(&path, &path)
+    complete(&path, &path, TargetTlds::default())
 }
 
 fn beside(tables: &[(&str, &str)], records: &str) -> Completed {
+    beside_for(TargetTlds::default(), tables, records)
+}
+
+fn beside_for(tlds: TargetTlds, tables: &[(&str, &str)], records: &str) -> Completed {
     let files = folder(tables);
     let zone = files.path().join("xx.zone");
     fs::write(&zone, [SOA, records].concat()).unwrap();
-    complete(files.path(), &zone).unwrap()
+    complete(files.path(), &zone, tlds).unwrap()
 }
 
 fn old_zone() -> String {
@@ -93,14 +104,14 @@ fn a_zone_alone_gives_domains_and_hosts_and_lists_all_other_records() {
         [
             "only-hosts: nic.xx",
             "one-name-server: xn--bcher-kva.xx. NS b.host.invalid.",
-            "own-record: xx. TXT \"v=spf1 -all; (none)\"",
-            "own-record: www.xx. CNAME web.host.invalid.",
+            "own-record: xx. 86400 TXT \"v=spf1 -all; (none)\"",
+            "own-record: www.xx. 86400 CNAME web.host.invalid.",
             "own-name-server: ns.nic.xx. A 208.77.188.53",
-            "unsupported: office.xx. LOC 55 40 0.000 N 12 34 0.000 E 10m",
-            "unsupported: *.xx. MX 10 mail.host.invalid.",
+            "unsupported: office.xx. 86400 LOC 55 40 0.000 N 12 34 0.000 E 10m",
+            "unsupported: *.xx. 86400 MX 10 mail.host.invalid.",
             "unused-glue: old.bank.xx. A 208.77.188.2",
             "hidden: www.bank.xx. NS a.host.invalid.",
-            "outside: a.host.invalid. A 208.77.188.3",
+            "outside: a.host.invalid. 86400 A 208.77.188.3",
         ]
     );
     assert!(zone.lost.is_empty());
@@ -252,4 +263,105 @@ fn a_zone_file_that_no_option_names_is_only_mentioned() {
     let read = crate::read(&files);
     assert!(read.domain("bank.xx").hosts.is_empty());
     read.assert_notices(&["ignored: xx.zone, which is a zone file: to read it, name it with --delegations"]);
+}
+
+#[test]
+fn a_transfer_that_was_cut_off_is_refused() {
+    let banner = "; <<>> DiG 9.18.28 <<>> @192.0.2.1 xx AXFR";
+    let start = format!("{SOA}a.xx. 60 IN NS x.invalid.\n");
+    for lost in [
+        ";; communications error to 192.0.2.1#53: end of file",
+        ";; connection timed out; no servers could be reached",
+    ] {
+        let error = alone(format!("{start}{lost}\n")).err().unwrap().to_string();
+        assert!(error.contains("xx.zone:3: dig says here that the transfer has failed"), "{error}");
+        alone(format!("{lost}\n{banner}\n{start}{SOA}")).unwrap();
+    }
+
+    let error = alone(format!("{banner}\n{start}")).err().unwrap().to_string();
+    assert!(error.contains("xx.zone:1: this transfer by dig lacks its closing SOA record"), "{error}");
+    alone(format!("{banner} +onesoa\n{start}")).unwrap();
+    alone(format!("{banner}\n{start}{SOA}b NS x.invalid.\n")).unwrap();
+}
+
+#[test]
+fn a_key_stays_only_with_its_tag_its_algorithm_and_its_digest() {
+    let sha1 = &DIGEST[..40];
+    let wrong = DIGEST.replace('4', "5");
+    for (files, zone, is_lost) in [
+        (format!("1 13 2 {DIGEST}"), format!("1 13 2 {DIGEST}"), false),
+        (format!("1 13 2 {DIGEST}"), format!("1 13 1 {sha1}"), false),
+        (format!("1 13 2 {wrong} | 1 13 2 {DIGEST}"), format!("1 13 2 {DIGEST}"), false),
+        (format!("1 8 2 {DIGEST}"), format!("1 13 2 {DIGEST}"), true),
+        (format!("1 13 2 {wrong}"), format!("1 13 2 {DIGEST}"), true),
+        (format!("1 13 2 {wrong}"), format!("1 13 2 {DIGEST}\n DS 1 13 1 {sha1}"), true),
+    ] {
+        let domains = format!("name,ds\na.xx,{files}\n");
+        let both = beside(&[("domains.csv", &domains)], &format!("a NS x.invalid.\n DS {zone}\n"));
+        assert_eq!(both.lost.concat().contains("keeps none of its DNSSEC keys"), is_lost, "{files}, {zone}");
+    }
+}
+
+#[test]
+fn delegations_of_a_tld_that_is_not_selected_are_listed() {
+    let tlds = TargetTlds { selected: ["xx".to_owned()].into(), ..TargetTlds::default() };
+    let records = "a NS x.invalid.\n NS y.invalid.\nshop.com NS x.invalid.\n NS y.invalid.\n";
+    let both = beside_for(tlds, &[("domains.csv", "name,registrar\na.xx,alpha\n")], records);
+    assert_eq!(both.findings, ["other-tld: shop.com.xx"]);
+    assert_eq!(both.read.census("zone files"), (5, 2, 3));
+}
+
+#[test]
+fn a_domain_whose_glue_is_all_replaced_is_lost() {
+    let records = "a NS ns1.a\n NS ns2.a\nb NS ns1.a\nns1.a A 192.0.2.1\nns2.a A 192.0.2.2\n";
+    for (servers, hosts, expected) in [
+        ("ns1.a.xx=192.0.2.1 ns2.a.xx=192.0.2.9", "", &[][..]),
+        ("ns1.a.xx=192.0.2.8 ns2.a.xx", "", &["b.xx"]),
+        ("ns1.a.xx=192.0.2.8 ns2.a.xx=192.0.2.9", "", &["a.xx", "b.xx"]),
+        ("ns2.a.xx=192.0.2.9 x.invalid", "", &["a.xx"]),
+        ("", "ns1.a.xx,192.0.2.8\nns2.a.xx,192.0.2.9\n", &["a.xx", "b.xx"]),
+        ("", "ns1.a.xx,192.0.2.8 192.0.2.1\nns2.a.xx,192.0.2.9\n", &[]),
+    ] {
+        let domains = format!("name,name_servers\nb.xx,\na.xx,{servers}\n");
+        let hosts = format!("name,addresses\n{hosts}");
+        let both = beside(&[("domains.csv", &domains), ("hosts.csv", &hosts)], records);
+        assert_eq!(both.lost_because("keeps none of the addresses"), expected, "{servers}{hosts}");
+    }
+}
+
+#[test]
+fn glue_that_host_attributes_cannot_hold_is_listed_or_its_domain_is_lost() {
+    let records = "$ORIGIN org.xx.\na NS ns.b\nb NS x.invalid.\nns.b A 192.0.2.1\n\
+                   c NS ns.d\nd NS ns.c\nns.c A 192.0.2.2\nns.d A 192.0.2.3\ne NS ns.none\nns.none A 192.0.2.4\n";
+    let zone = alone([SOA, records].concat()).unwrap();
+    assert!(zone.findings.contains(&"sibling-glue: ns.b.org.xx. A 192.0.2.1".into()), "{:?}", zone.findings);
+    assert_eq!(zone.lost_because("needs glue in other domains"), ["c.org.xx", "d.org.xx", "e.org.xx"]);
+}
+
+#[test]
+fn what_is_kept_of_a_zone_has_limits() {
+    let error = alone([SOA, &"a MX 1 b\n".repeat(100_001)].concat()).err().unwrap().to_string();
+    assert!(error.contains("xx.zone:100002: more than 100000 records are neither"), "{error}");
+
+    let sparse = tempfile::NamedTempFile::new().unwrap();
+    sparse.as_file().set_len((2 << 30) + 1).unwrap();
+    let error = ZoneReader::open(sparse.path(), None).err().unwrap().to_string();
+    assert!(error.contains("a zone file can have 2 GiB"), "{error}");
+}
+
+#[test]
+fn a_registered_name_that_resolves_only_through_records_is_lost() {
+    let domains =
+        "name,name_servers\nweb.xx,\nsix.xx,\nmail.xx,\nalias.xx,\ntext.xx,\nown.xx,\nmoved.xx,x.invalid\n";
+    let records = "web A 192.0.2.1\n MX 1 web\nsix AAAA 2001:db8::1\nmail MX 1 x.invalid.\nwww.alias CNAME x.invalid.\n\
+                   text TXT x\nown A 192.0.2.2\nmoved A 192.0.2.3\nunregistered A 192.0.2.4\n";
+    let xx = DomainName::parse("xx").unwrap();
+    let own_records =
+        ["own A 192.0.2.2", "mail TXT x"].map(|line| OwnRecord::parse(line, &xx).unwrap()).into();
+    let tlds = TargetTlds { own_records, ..TargetTlds::default() };
+    let both = beside_for(tlds, &[("domains.csv", domains)], records);
+    assert_eq!(
+        both.lost_because("resolves only through records"),
+        ["six.xx", "web.xx", "mail.xx", "alias.xx"]
+    );
 }
