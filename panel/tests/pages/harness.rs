@@ -413,6 +413,12 @@ impl Harness {
         }
     }
 
+    /// Keeps a user's session alive. A request does that too, but only in the background.
+    pub fn touch_session(&self, name: &str) {
+        let touch = auth::SessionTouch { user: name.into(), token: auth::token(&secret(name)) };
+        self.run_ok(&self.user(name).actor(""), Command::SessionTouch(touch));
+    }
+
     /// `code` must be greater than at the user's last login.
     pub fn log_in(&self, name: &str, code: u64) {
         let user = self.user(name);

@@ -228,8 +228,11 @@ async fn a_contacts_form_opens_for_one_user_one_contact_and_an_hour() {
     assert!(!shows_data(APPROVER, "alpha-owner", &proof).await);
     assert_eq!(harness.post("abuse", "/contacts/alpha-owner/open", &[("reason", "a")]).await.status, 403);
 
-    harness.advance(HOUR_MS);
-    harness.log_in(CLERK, 100);
+    // The user stays active, so the session outlasts the proof.
+    for _ in 0..3 {
+        harness.advance(HOUR_MS / 3);
+        harness.touch_session(CLERK);
+    }
     let expired = harness.post(CLERK, "/contacts/alpha-owner/update", &[("revealed", &proof)]).await;
     assert_has(&expired, &["valid for an hour"]);
     assert_lacks(&expired, &[" Street"]);
