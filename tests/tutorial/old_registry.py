@@ -75,7 +75,7 @@ class OldRegistry:
     def hand_over(self, to: Machine) -> None:
         to.run(f"mkdir old && scp -r {self.machine.address}:{{names.csv,keys}} old")
         for zone in ZONES:
-            to.run(f"dig @{self.machine.address} {zone} AXFR +noall +answer +noidnout >old/{zone}.zone")
+            to.run(f"dig @{self.machine.address} {zone} AXFR +noidnout >old/{zone}.zone")
 
     def become_secondary(self, validator_config: str) -> None:
         """BIND keeps its zones, so it takes the new ones only if their serials are higher."""

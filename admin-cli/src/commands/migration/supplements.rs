@@ -114,7 +114,7 @@ pub fn unreadable_zone(error: &SourceError, path: &Path, zone: &str) -> CliError
     let zone = quote(zone);
     CliError::Usage(format!(
         "{error}. Take the zone from its name server:\n  \
-         dig @SERVER {zone} AXFR +noall +answer +noidnout\n\
+         dig @SERVER {zone} AXFR +noidnout\n\
          Or, if the file has $INCLUDE or $GENERATE, let BIND convert it:\n  \
          named-compilezone -i none -k ignore -o {file}.flat {zone} {file}"
     ))

@@ -75,7 +75,10 @@ enum EntryError {
     Invisible(String),
     #[error("the first record has no name: remove the blanks before it")]
     NoOwner,
-    #[error("this transfer by dig lacks its closing SOA record, so the zone is incomplete")]
+    #[error(
+        "this transfer by dig lacks its closing SOA record, so the zone is incomplete; transfer it again, or remove \
+         this line if you know that it is complete"
+    )]
     CutOffTransfer,
     #[error("{0:?} is not a TTL")]
     Ttl(String),
