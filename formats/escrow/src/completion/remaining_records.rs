@@ -117,7 +117,10 @@ impl Survey<'_> {
     fn is_stranded(&self, server: &str) -> bool {
         let zones = &self.view.zones;
         let loses_glue = |name: &str| {
-            self.siblings.contains(name) && !self.is_glue(name) && !zones.apex_servers.contains(name)
+            let is_own =
+                [Rtype::A, Rtype::AAAA].into_iter().any(|rtype| self.view.tlds.has_own_record(name, rtype));
+            let is_kept = is_own || self.is_glue(name) || zones.apex_servers.contains(name);
+            self.siblings.contains(name) && self.view.tlds.is_selected(name) && !is_kept
         };
         if !loses_glue(server) {
             return false;

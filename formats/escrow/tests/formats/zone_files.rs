@@ -365,3 +365,14 @@ fn a_registered_name_that_resolves_only_through_records_is_lost() {
         ["six.xx", "web.xx", "mail.xx", "alias.xx"]
     );
 }
+
+#[test]
+fn a_name_server_among_the_tlds_own_records_keeps_its_domain() {
+    let files =
+        folder(&[("xx.zone", [SOA, "$ORIGIN org.xx.\ne NS ns.none\nns.none A 192.0.2.4\n"].concat())]);
+    let path = files.path().join("xx.zone");
+    let own = OwnRecord::parse("ns.none A 192.0.2.4", &DomainName::parse("org.xx").unwrap()).unwrap();
+    let zone =
+        complete(&path, &path, TargetTlds { own_records: vec![own], ..TargetTlds::default() }).unwrap();
+    assert!(zone.lost_because("needs glue in other domains").is_empty());
+}
