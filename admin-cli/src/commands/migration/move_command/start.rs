@@ -11,7 +11,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{BeginImport, CreateTld, ListImports, ListZones, read_policy};
+use operations::{BeginImport, CreateTld, ImportView, ListImports, ListZones, read_policy};
 use registry::DomainName;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, path::PathBuf};
@@ -84,6 +84,18 @@ impl MoveSettings {
     }
 }
 
+/// Only a move with all its TLDs replaces an open one, even if corrected files have no names in one of them.
+fn tlds_to_move(input: &ImportSource, new_tlds: &[String], imports: &[ImportView]) -> BTreeSet<String> {
+    let mut zones = BTreeSet::from_iter(input.index.target_tlds());
+    zones.extend(new_tlds.iter().cloned());
+    for open in imports.iter().filter(|it| it.ended.is_none() && it.move_settings.is_some()) {
+        if open.zones.iter().any(|zone| zones.contains(zone)) {
+            zones.extend(open.zones.iter().cloned());
+        }
+    }
+    zones
+}
+
 impl StartArgs {
     pub async fn run(mut self, client: &Client) -> Result<CommandOutput, CliError> {
         // All files are read before anything is changed.
@@ -103,9 +115,9 @@ impl StartArgs {
                 open.zone
             )));
         }
-        let mut zones = BTreeSet::from_iter(input.index.target_tlds());
+        let imports = client.call(&ListImports {}).await?;
         let new_tlds = Vec::from_iter(creates.iter().map(|create| create.name.clone()));
-        zones.extend(new_tlds.clone());
+        let mut zones = tlds_to_move(&input, &new_tlds, &imports);
         self.ensure_covered(&zones)?;
 
         creates.retain(|create| find(&create.name).is_none());
@@ -128,11 +140,11 @@ impl StartArgs {
             |create: &CreateTld| existing.iter().any(|it| create.name.ends_with(&format!(".{}", it.zone)));
         if creates.iter().any(is_inner) {
             input = ImportSource::open(client, &self.settings.files).await?.0;
-            zones = BTreeSet::from_iter(input.index.target_tlds());
-            zones.extend(new_tlds);
+            zones = tlds_to_move(&input, &new_tlds, &imports);
+            zones.extend(self.settings.zone_files.iter().map(|(zone, _)| zone.clone()));
         }
 
-        let import = self.begin(client, zones, input.digest(true)?).await?;
+        let import = self.begin(client, Vec::from_iter(zones), input.digest(true)?).await?;
         let mut status = steps::status(client, Some(import)).await?;
         status.text.insert_str(0, &text);
         Ok(status)
@@ -177,30 +189,17 @@ impl StartArgs {
     }
 
     /// Returns the number of the move. The same move is not begun twice.
-    async fn begin(
-        &self,
-        client: &Client,
-        mut zones: BTreeSet<String>,
-        source: String,
-    ) -> Result<u64, CliError> {
-        // Only a move with all its TLDs replaces an open one, even if corrected files have no names in one of them.
-        let imports = client.call(&ListImports {}).await?;
-        for open in imports.iter().filter(|it| it.ended.is_none() && it.move_settings.is_some()) {
-            if open.zones.iter().any(|zone| zones.contains(zone)) {
-                zones.extend(open.zones.iter().cloned());
-            }
-        }
-
+    async fn begin(&self, client: &Client, zones: Vec<String>, source: String) -> Result<u64, CliError> {
         let settings =
             serde_json::to_string(&self.settings).map_err(|error| CliError::Usage(error.to_string()))?;
         let begin = BeginImport {
-            zones: Vec::from_iter(zones),
+            zones,
             source,
             reason: self.settings.reason.clone(),
             reports_steps: true,
             move_settings: Some(settings),
         };
-        let same = imports.into_iter().find(|open| {
+        let same = client.call(&ListImports {}).await?.into_iter().find(|open| {
             open.ended.is_none()
                 && open.zones == begin.zones
                 && open.source == begin.source
