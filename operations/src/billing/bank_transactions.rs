@@ -48,7 +48,7 @@ pub struct BankTransactionView {
     pub payer: Option<String>,
     pub text: Option<String>,
     /// Why it waits: `unmatched`, `duplicate`, `unknown_value`, `not_booked`, `debit`, `returned`, `other_currency`,
-    /// `other_account`, `batch`, `incomplete`, `unbalanced` or `reversed`.
+    /// `other_account`, `batch`, `incomplete`, `unbalanced`, `reversed` or `closed_account`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// What the file says about that, such as `State: REVERTED`.

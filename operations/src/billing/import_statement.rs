@@ -238,6 +238,14 @@ impl ImportPlan {
                 line.doubt = Some(DoubtKind::Debit.because(""));
             }
 
+            if let Some(payer) = &payer
+                && line.money.units > 0
+                && billing::account(view, payer.registrar, line.money.currency)?
+                    .is_some_and(|it| !it.expects_payments())
+            {
+                line.doubt.get_or_insert_with(|| DoubtKind::ClosedAccount.because(""));
+            }
+
             let difference = line.difference.filter(|_| !line.is_pending());
             if let Some(difference) = difference.filter(|_| !can_accept && line.doubt.is_none()) {
                 line.doubt = Some(DoubtKind::Unbalanced.because(&difference.to_string()));

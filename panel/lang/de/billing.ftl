@@ -104,6 +104,7 @@ billing-waits-other-account = Nicht das Konto auf Ihren Rechnungen
 billing-waits-batch = Summe mehrerer Zahlungen
 billing-waits-incomplete = Zeile oder Auszug ist unvollständig
 billing-waits-unbalanced = Salden und Umsätze des Auszugs weichen ab
+billing-waits-closed-account = Nennt ein geschlossenes Konto
 billing-waits-reversed = Die Zahlung wurde storniert
 billing-waits-duplicate = Ähnelt einer bekannten Zahlung
 billing-waits-unmatched = Nennt keine Rechnung und kein Konto genau eines Registrars in dieser Währung

@@ -104,6 +104,7 @@ billing-waits-other-account = Not the account on your invoices
 billing-waits-batch = The sum of several payments
 billing-waits-incomplete = The row or the statement is incomplete
 billing-waits-unbalanced = The statement’s balances and transactions differ
+billing-waits-closed-account = Names a closed account
 billing-waits-reversed = Its payment was reversed
 billing-waits-duplicate = Looks like a known payment
 billing-waits-unmatched = Names no invoice or account of one registrar in this currency

@@ -104,6 +104,7 @@ billing-waits-other-account = Compte différent de celui de vos factures
 billing-waits-batch = Somme de plusieurs paiements
 billing-waits-incomplete = La ligne ou le relevé est incomplet
 billing-waits-unbalanced = Les soldes et les opérations du relevé diffèrent
+billing-waits-closed-account = Cite un compte clôturé
 billing-waits-reversed = Son paiement a été contre-passé
 billing-waits-duplicate = Ressemble à un paiement connu
 billing-waits-unmatched = Ne cite ni facture ni compte d’un seul bureau d’enregistrement dans cette devise

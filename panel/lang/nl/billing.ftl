@@ -104,6 +104,7 @@ billing-waits-other-account = Niet de rekening op uw facturen
 billing-waits-batch = Som van meerdere betalingen
 billing-waits-incomplete = De regel of het afschrift is onvolledig
 billing-waits-unbalanced = De saldi en transacties van het afschrift verschillen
+billing-waits-closed-account = Noemt een gesloten rekening
 billing-waits-reversed = De betaling is teruggeboekt
 billing-waits-duplicate = Lijkt op een bekende betaling
 billing-waits-unmatched = Noemt geen factuur of rekening van één registrar in deze valuta

@@ -17,6 +17,7 @@ words! {
         Duplicate = "duplicate" => "it looks like a payment that is known already",
         Unmatched = "unmatched" => "it names no invoice or account of one registrar in this currency",
         Reversed = "reversed" => "its payment was reversed",
+        ClosedAccount = "closed_account" => "it names an account that is closed",
     }
     pub fn sentence;
 }

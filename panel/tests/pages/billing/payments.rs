@@ -13,7 +13,7 @@ const STATEMENT: &str = "date;amount;currency;payer;description;transaction id\n
     01.01.2026;493,75;EUR;<b>Ada</b>;thanks;A2\n\
     01.01.2026;3,00;EUR;Bank;interest;A3\n";
 
-async fn upload(harness: &Harness, user_name: &str, file: &str) -> TestResponse {
+pub async fn upload(harness: &Harness, user_name: &str, file: &str) -> TestResponse {
     let body = format!(
         "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.csv\"\r\n\r\n{file}\r\n--b--\r\n"
     );

@@ -142,6 +142,9 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
         let page = harness.get("alpha-owner", "/account?in=EUR").await;
         assert_eq!(page.text.contains("how-to-pay"), expects_payments);
     }
+    let statement =
+        "date,amount,currency,description,transaction id\n2026-01-01,100.00,EUR,2026-000001,B7001";
+    assert_has(&super::payments::upload(&harness, "finance", statement).await, &["Names a closed account"]);
 
     let review = harness.post("finance", "/registrars/alpha/account", &form).await;
     assert_has(&review, &["alpha will pay in EUR instead of USD for .aa"]);
