@@ -184,6 +184,7 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("card_payment_not_reversible", "staff reverse payments"),
     ("reversal_not_reversible", "staff reverse payments"),
     ("last_account", "staff close accounts"),
+    ("arrival_out_of_range", "staff enter letters"),
     ("payment_day_invalid", "staff record payments"),
     ("not_correctable", "staff correct invoices"),
     ("tax_treatment_changed", "staff correct invoices"),

@@ -102,7 +102,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "money/pay" | "money/book" => vec![money],
         "token/remove" => vec![json!({"id": fixture.token})],
         "disclosure/enter" => vec![json!({
-            "name": "shop.example", "arrived": "2020-01-01", "kind": "authority", "ground": "crime", "fields": ["name"],
+            "name": "shop.invalid", "arrived": "2020-01-01", "kind": "authority", "ground": "crime", "fields": ["name"],
             "person": "Police", "why": "fraud",
         })],
         "disclosure/propose" => vec![json!({"number": fixture.disclosure})],
