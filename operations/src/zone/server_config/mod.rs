@@ -5,6 +5,7 @@
 mod bind;
 mod chain;
 mod file_change;
+mod first_publication;
 mod keystore;
 mod knot;
 mod nsd;
@@ -135,7 +136,7 @@ impl Workflow for GenerateServerConfig {
         let cluster = control.cluster_status().await;
         let statuses = control.check_signed_zones().await;
         let mut warnings = Vec::new();
-        let view = context.view().await?;
+        let view = first_publication::wait(context).await?;
 
         let providers = zone::providers(&view)?;
         let (name, provider) = self.choose(&providers)?;
