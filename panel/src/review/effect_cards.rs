@@ -14,6 +14,7 @@ use registry::{
     audit::history::CommandPreview,
     auth::{Permission, approval},
     billing::{Currency, Money},
+    bulk::BulkWork,
     tld::KEYS,
     types::dnssec::hex,
     verification::CaseDecision,
@@ -107,6 +108,12 @@ async fn own_blocks(
                 first.push(Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
             }
             first.extend(bulk::review::selection_card(ctx, it).map(Block::Card));
+            if let BulkWork::Contact { old, new, .. } = &it.work {
+                let contacts = [("before", old), ("after", new)]
+                    .map(|(id, handle)| Property::new(ctx.t(id), contact::link(ctx, handle)));
+                let card = Card::new("contacts", ctx.t("menu-contacts"));
+                first.push(card.section(Section::Properties(contacts.into())).into());
+            }
         }
         Command::DomainMove(it) => {
             if let Ok(name) = registry::DomainName::parse(&it.name)

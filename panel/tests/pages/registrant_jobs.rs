@@ -363,3 +363,15 @@ async fn the_form_of_a_letter_says_what_is_wrong_and_what_the_policy_answers() {
     let entered = confirm(desk, uncovered).await;
     assert_has(&desk.get(&entered.location).await, &["You send the answer"]);
 }
+
+#[tokio::test]
+async fn staff_see_the_organisation_of_a_legal_person_only() {
+    let harness = Harness::new();
+    for (kind, is_shown) in [("natural", false), ("legal", true)] {
+        let fields = [("org", "Ministry of Health"), ("registrant_kind", kind)];
+        let review = harness.post("alpha-owner", "/contacts/alpha-owner/update", &fields).await;
+        crate::harness::confirm(&harness, "alpha-owner", &review).await;
+        let page = harness.get(CLERK, "/contacts/alpha-owner").await;
+        assert_eq!(page.text.contains("Ministry of Health"), is_shown, "{kind}");
+    }
+}

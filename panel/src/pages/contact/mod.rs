@@ -322,7 +322,11 @@ async fn page(
     ];
     match data {
         Some(data) => properties.extend(data_properties(ctx, data)),
-        None => properties.push(Property::new(ctx.t("personal-data"), Inline::Muted(ctx.t("hidden")))),
+        None => {
+            let organization = contact.public.legal.as_ref().and_then(|legal| legal.preferred()?.org.clone());
+            properties.extend(organization.map(|name| Property::new(ctx.t("organisation"), name)));
+            properties.push(Property::new(ctx.t("personal-data"), Inline::Muted(ctx.t("hidden"))));
+        }
     }
     properties.push(object_page::statuses_property(ctx, &contact.status_names(is_linked)).starts_group());
 

@@ -170,7 +170,10 @@ async fn replacing_a_contact_says_what_a_new_registrant_causes() {
     let new = harness.add_contact("buyer", "alpha");
     let fields = [("old", "alpha-owner"), ("new", new.as_str()), ("tld", "test")];
     let review = harness.post(USER, "/bulk/portfolio?do=contact", &fields).await;
-    assert_has(&review, &["1 domain gets another registrant"]);
+    assert_has(
+        &review,
+        &["1 domain gets another registrant", "href=\"/contacts/alpha-owner\"", "Person of alpha"],
+    );
     confirm(&harness, USER, &review).await;
     run_job(&harness, 1);
 
