@@ -179,7 +179,7 @@ impl Completion {
         let OldZones { records, replaced, repeated, .. } = zones;
         log.ignored(
             &location,
-            format!("the SOA, the zone's own NS records, keys and signatures, which are made anew: {replaced} in all"),
+            format!("the SOA, the zone's own NS records, keys and signatures, which are generated here: {replaced} in all"),
         );
         if *repeated > 0 {
             log.ignored(&location, format!("records that repeat earlier ones: {repeated} in all"));

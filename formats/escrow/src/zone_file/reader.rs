@@ -43,7 +43,7 @@ pub struct ZoneFileRecord {
 }
 
 impl ZoneFileRecord {
-    /// Whether a signer makes records of this type anew. DNSKEY is none of them, because keys can move.
+    /// Whether a signer generates records of this type. DNSKEY is none of them, because keys can move.
     pub fn is_made_by_signer(&self) -> bool {
         SIGNER_TYPES.contains(&self.rtype)
     }
