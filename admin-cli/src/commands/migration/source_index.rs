@@ -11,7 +11,7 @@ use super::{
 use crate::output::result::CliError;
 use escrow::{
     FileLocation, LostDelegation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource,
-    SourceReport,
+    SourceReport, suffixes,
 };
 use operations::{ImportEffect::Ignored, ImportTld};
 use registry::DAY_MS;
@@ -350,9 +350,4 @@ fn audit_ahead(
 pub fn registrars(provenance: &RecordMeta) -> impl Iterator<Item = &String> {
     let transfer = provenance.transfer.iter().flat_map(|it| [&it.gaining, &it.acting]);
     [&provenance.registrar].into_iter().chain(&provenance.creator).chain(&provenance.updater).chain(transfer)
-}
-
-/// `a.b.c`, `b.c`, `c`
-fn suffixes(name: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(name), |name| name.split_once('.').map(|(_, rest)| rest))
 }

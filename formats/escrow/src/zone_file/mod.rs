@@ -11,7 +11,8 @@ mod names;
 mod old_zones;
 mod reader;
 
-pub(crate) use names::{is_at_or_below, parent, suffixes};
+pub use names::suffixes;
+pub(crate) use names::{is_at_or_below, parent};
 pub use old_zones::OldZones;
 pub(crate) use old_zones::{Delegation, OtherRecord};
 pub(crate) use reader::is_zone_file;

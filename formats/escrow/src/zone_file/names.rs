@@ -3,7 +3,7 @@
 use crate::canonical_name;
 
 /// `a.b.c`, `b.c`, `c`
-pub(crate) fn suffixes(name: &str) -> impl Iterator<Item = &str> {
+pub fn suffixes(name: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(name), |name| parent(name))
 }
 
